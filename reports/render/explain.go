@@ -30,29 +30,29 @@ func (s Style) Explain(sc harness.Scenario) (string, error) {
 		field("source", sc.Source.String())
 	}
 	field("labels", strings.Join(sc.Labels, ", "))
-	field("given", given(sc))
-	field("under", fmt.Sprintf("%s, %d writes/s, values of %d bytes, %s, one probe every 20 ms",
+	field("cluster", given(sc))
+	field("workload", fmt.Sprintf("%s, %d writes/s, values of %d bytes, %s, one probe every 20 ms",
 		words.Count(sc.Under.Writers, "writer"), sc.Under.Rate, sc.Under.ValueSize, words.Count(sc.Under.Leases, "lease")))
 	if sc.Backups.Every > 0 {
 		text := "a snapshot every " + sections.Limit(sc.Backups.Every)
 		if age := sc.Backups.Age; age > 0 {
-			text += ", the newest " + sections.Limit(age) + " old when disaster strikes"
+			text += ", the newest " + sections.Limit(age) + " old at the time of the disaster"
 		}
 		field("backups", text)
 	}
-	field("break", lists.Map(sc.Break, harness.Fault.String)...)
+	field("faults", lists.Map(sc.Break, harness.Fault.String)...)
 	if sc.AtBirth {
 		field("when", "while the cluster is first created; preload, traffic and steady state come after the procedure")
 	}
-	field("stand-ins", sc.StandIns...)
-	field("left out", sc.LeftOut...)
+	field("simulated", sc.StandIns...)
+	field("omitted", sc.LeftOut...)
 	if err := s.recovery(&b, sc); err != nil {
 		return "", err
 	}
-	s.checks(&b, "premises: if one is not met, the drill proves nothing", sc.Premises)
-	s.checks(&b, "promises", sc.Promises)
-	s.checks(&b, "promises if Kubernetes runs on the cluster", sc.OnKubernetes)
-	s.checks(&b, "hazards: present where one of these does not hold; promises with --strict, unless accepted", sc.Hazards)
+	s.checks(&b, "preconditions: the drill is inconclusive unless all are met", sc.Premises)
+	s.checks(&b, "required checks", sc.Promises)
+	s.checks(&b, "required checks if Kubernetes runs on the cluster", sc.OnKubernetes)
+	s.checks(&b, "hazards: present if the check fails; with --strict, they fail the drill unless accepted", sc.Hazards)
 	return b.String(), nil
 }
 
@@ -60,7 +60,7 @@ func (s Style) Explain(sc harness.Scenario) (string, error) {
 func given(sc harness.Scenario) string {
 	text := words.Count(sc.Given.Members, "member")
 	if sc.Given.Grown && sc.Given.Members > 1 {
-		text += ", born as one, to which the others were added"
+		text += ", grown from a single member"
 	}
 	if sc.Given.TLS != (harness.TLSFiles{}) {
 		text += ", TLS for clients and peers"
@@ -72,10 +72,10 @@ func given(sc harness.Scenario) string {
 		text += ", initial cluster token " + sc.Given.Token
 	}
 	if sc.Given.OnlyBecause != "" {
-		return text + "; --members cannot change that: " + sc.Given.OnlyBecause
+		return text + "; --members cannot change the size: " + sc.Given.OnlyBecause
 	}
 	if sc.Recover == nil {
-		return text + "; --members may change that"
+		return text + "; --members changes the size"
 	}
 	works := false
 	var not string
@@ -91,16 +91,16 @@ func given(sc harness.Scenario) string {
 	}
 	switch {
 	case works && sc.Sized != nil:
-		text += "; --members may change that and the steps, also for explain"
+		text += "; --members changes the size and the steps, also in firedrill explain"
 	case works:
-		text += "; --members may change that"
+		text += "; --members changes the size"
 	}
 	return text + not
 }
 
 func (s Style) recovery(b *strings.Builder, sc harness.Scenario) error {
 	if sc.Recover == nil {
-		who := "nobody does anything"
+		who := "no operator action"
 		if sc.NeedsRecovery {
 			who = fmt.Sprintf("by your runbook: firedrill run %s --cluster systemd --runbook FILE\n  or by your team: firedrill gameday %[1]s --cluster systemd", sc.Name)
 		}
@@ -157,7 +157,7 @@ func where(step harness.Step) string {
 		return " [the operator's machine]"
 	}
 	if step.AtOnce {
-		return " [" + step.On.Words() + ", at once]"
+		return " [" + step.On.Words() + ", in parallel]"
 	}
 	return " [" + step.On.Words() + "]"
 }
@@ -165,22 +165,22 @@ func where(step harness.Step) string {
 func notes(step harness.Step) []string {
 	var notes []string
 	if step.Skipped {
-		return []string{"skipped: this step is not done"}
+		return []string{"this step is skipped"}
 	}
 	if step.Precondition {
-		notes = append(notes, "if this fails the procedure refuses and goes no further")
+		notes = append(notes, "if this step fails, the procedure refuses to continue")
 	}
 	if step.Await {
-		notes = append(notes, "repeated until it succeeds")
+		notes = append(notes, "retried until it succeeds")
 	}
 	if step.Replaces {
-		notes = append(notes, "from here on members start from other data than clients were last told")
+		notes = append(notes, "after this point, members start from data that differs from what clients last saw")
 	}
 	if step.Completes != "" {
 		notes = append(notes, fmt.Sprintf("ends the phase %q", step.Completes))
 	}
 	for _, f := range step.Learns {
-		notes = append(notes, "learns the "+f.Name)
+		notes = append(notes, "captures the "+f.Name)
 	}
 	return notes
 }
@@ -226,7 +226,7 @@ func (s Style) checks(b *strings.Builder, title string, checks []harness.Check) 
 	for _, c := range checks {
 		text := c.Claim()
 		for _, trial := range c.Needs() {
-			text += "; needs the trial " + trial.String()
+			text += "; requires the post-recovery test " + trial.String()
 		}
 		b.WriteString(s.hang("  - ", 4, s.paint(bold, c.Name())+": "+text))
 	}

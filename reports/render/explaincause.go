@@ -14,7 +14,7 @@ func ExplainedCauses() []string {
 	return lists.Map(checkdoc.Causes(), func(c checkdoc.Cause) string { return c.ID })
 }
 
-const causeNote = "This is a cause of violated drills. Prefer the remedy in your result, which fits the drill."
+const causeNote = "This is a known cause of failed drills. Your drill's result has more specific advice."
 
 // ExplainCause returns the mistake that a cause stands for, and its usual remedy.
 func (s Style) ExplainCause(id string) (string, error) {
@@ -38,7 +38,7 @@ func ExplainCauseJSON(w io.Writer, id string) error {
 func causeEntry(id string) (*checkdoc.Cause, error) {
 	found := lists.Find(checkdoc.Causes(), func(c checkdoc.Cause) bool { return c.ID == id })
 	if found == nil {
-		return nil, fmt.Errorf("there is no cause %q", id)
+		return nil, fmt.Errorf("unknown cause %q", id)
 	}
 	return found, nil
 }

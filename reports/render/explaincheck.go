@@ -20,7 +20,7 @@ func (s Style) ExplainCheck(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	facts := s.headerFact("holds if", e.HoldsIf) + s.headerFact("otherwise", e.Remedy)
+	facts := s.headerFact("passes if", e.HoldsIf) + s.headerFact("otherwise", e.Remedy)
 	return s.paint(bold, e.Check) + "\n" + facts + "\n" + s.paragraph(2, e.Note), nil
 }
 
@@ -36,7 +36,7 @@ func ExplainCheckJSON(w io.Writer, name string) error {
 func checkEntry(name string) (checkdoc.Entry, error) {
 	e, ok := checkdoc.Find(name)
 	if !ok {
-		return e, fmt.Errorf("there is no check %q", name)
+		return e, fmt.Errorf("unknown check %q", name)
 	}
 	return e, nil
 }

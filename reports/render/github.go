@@ -73,7 +73,7 @@ func GitHubAnnotations(w io.Writer, drills []Outcome) error {
 	}
 	if len(all) > githubShows {
 		others := lists.Map(all[githubShows-1:], func(a annotation) string { return a.title })
-		all = append(all[:githubShows-1], annotation{title: fmt.Sprintf("%d more drills did not hold", len(others)), text: strings.Join(others, "\n")})
+		all = append(all[:githubShows-1], annotation{title: fmt.Sprintf("%d more drills did not pass", len(others)), text: strings.Join(others, "\n")})
 	}
 	for _, a := range all {
 		if _, err := fmt.Fprintln(w, a); err != nil {

@@ -33,7 +33,7 @@ func writePage(w io.Writer, name, title string, content any) error {
 		"CSS": template.CSS(pageCSS + chart.CSS + chart.PeopleCSS), "Patterns": template.HTML(chart.Patterns + chart.PeoplePatterns),
 	})
 	if err != nil {
-		return fmt.Errorf("write the HTML page: %w", err)
+		return fmt.Errorf("write the HTML report: %w", err)
 	}
 	return nil
 }

@@ -84,11 +84,11 @@ func JUnit(w io.Writer, outcomes []Outcome) error {
 		suite.Cases = append(append(suite.Cases, c), notTried(o, c.Class)...)
 		if drill.LacksSecondTime() {
 			id := junitID{Name: numbered(titles[i]+sections.SecondTime, repetition(o)), Class: c.Class}
-			suite.Cases = append(suite.Cases, junitCase{junitID: id, Time: seconds(0), Skipped: &junitProblem{Type: "not tried", Message: "the first time did not hold"}})
+			suite.Cases = append(suite.Cases, junitCase{junitID: id, Time: seconds(0), Skipped: &junitProblem{Type: "not tried", Message: "the first recovery did not pass"}})
 		}
 	}
 	for _, disaster := range sections.WithoutRunbook(drills) {
-		skipped := &junitProblem{Type: "not tried", Message: "the plan has no runbook for it"}
+		skipped := &junitProblem{Type: "not tried", Message: "the plan has no runbook for this disaster"}
 		suite.Cases = append(suite.Cases, junitCase{junitID: junitID{Name: disaster, Class: suite.Cases[0].Class}, Time: seconds(0), Skipped: skipped})
 	}
 	suite.Time = seconds(total)

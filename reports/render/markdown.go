@@ -112,7 +112,7 @@ func (m markdownWriter) results(results []sections.Result, level, left int) (tex
 	for i, r := range results {
 		next := "\n" + limitedMarkdown(r, level, m.limit*2/3)
 		if len(text)+len(next)+reserve > left {
-			return text + "\n" + words.Count(len(results)-i, "drill") + " more had no room here.\n"
+			return text + "\n" + words.Count(len(results)-i, "drill") + " omitted to save space.\n"
 		}
 		text += next
 	}
@@ -192,7 +192,7 @@ func (m markdownWriter) list(items []string) string {
 	for i, item := range items {
 		size += len(item)
 		if m.limit > 0 && size > m.room {
-			return strings.Join(items[:i], "") + "\n" + words.Count(len(items)-i, "row") + " more had no room here; the report has them all.\n"
+			return strings.Join(items[:i], "") + "\n" + words.Count(len(items)-i, "row") + " omitted to save space; see the full report.\n"
 		}
 	}
 	return strings.Join(items, "")

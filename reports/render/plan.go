@@ -47,20 +47,20 @@ func (s Style) SweepPlan(f policy.Forecast) string {
 		planLine(&b, name, value+planUnits[key])
 	}
 	b.WriteString("\n  " + s.paint(bold, "drills") + "\n")
-	planLine(&b, "number", fmt.Sprintf("%d: %s of each of %s", f.Drills, words.Count(f.Sweep.Runs, "run"), words.Count(f.Drills/f.Sweep.Runs, "combination")))
+	planLine(&b, "number", fmt.Sprintf("%d: %s for each of %s", f.Drills, words.Count(f.Sweep.Runs, "run"), words.Count(f.Drills/f.Sweep.Runs, "configuration")))
 	for _, u := range f.Untried {
-		planLine(&b, "left out", u.String())
+		planLine(&b, "omitted", u.String())
 	}
 	planLine(&b, "runtime", f.Runtime)
 	if len(f.EtcdArgs) > 0 {
-		planLine(&b, "flags of etcd", strings.Join(f.EtcdArgs, " "))
+		planLine(&b, "etcd flags", strings.Join(f.EtcdArgs, " "))
 	}
 	if f.Disk > 0 {
 		planLine(&b, "disk space", "about "+f.Disk.String())
 	}
 	interval := policy.Duration(f.Sweep.Scaled(f.Policy.Interval))
 	planLine(&b, "interval", interval.Words()+" in the drills")
-	b.WriteString(s.hang("    time", planColumn, fmt.Sprintf("about %s. Each drill waits %s to %s for its backups; the rest is estimated by the size of the database, as seen on two cores",
+	b.WriteString(s.hang("    time", planColumn, fmt.Sprintf("about %s. Each drill waits %s to %s for its backups; the rest is estimated from the database size, for a two-core machine",
 		policy.Duration(f.Takes*1e6).Roughly(), interval.Words(), (2*interval).Words())))
 	for _, w := range f.Warnings {
 		b.WriteString("\n")
@@ -149,7 +149,7 @@ func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 	s.planTitle(&b, words.Count(len(p.Drills)+secondTimes, "drill"))
 	if fold < foldRuntime {
 		planLine(&b, "runtime", p.Runtime)
-		planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+", as seen on two cores")
+		planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+" on a two-core machine")
 	}
 	for _, step := range p.Skipped {
 		planLine(&b, "skipped", step)
@@ -163,7 +163,7 @@ func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 	if fold < foldChecks {
 		s.planChecks(&b, p)
 	} else if len(p.Checks) > 0 {
-		planLine(&b, "checks", words.Count(len(p.Checks[0].Promises), "promise")+", which --verbose lists")
+		planLine(&b, "checks", words.Count(len(p.Checks[0].Promises), "required check")+"; --verbose lists them")
 	}
 	if !s.Brief {
 		s.planParts(&b, p.RealHosts)
@@ -231,27 +231,27 @@ func (s Style) RehearsalPlan(p RehearsalPlan) string {
 		planLine(&b, "snapshot", p.Snapshot)
 	}
 	if !p.Taken.IsZero() {
-		planLine(&b, "age", fmt.Sprintf("%s, by its last change at %s", policy.Duration(p.Age*1e6).Roughly(), p.Taken.UTC().Format(time.RFC3339)))
+		planLine(&b, "age", fmt.Sprintf("%s, last modified at %s", policy.Duration(p.Age*1e6).Roughly(), p.Taken.UTC().Format(time.RFC3339)))
 	}
 	if p.Bytes > 0 {
 		planLine(&b, "size", words.Bytes(p.Bytes))
 	}
 	for _, name := range p.PassedOver {
-		planLine(&b, "passed over", name)
+		planLine(&b, "skipped", name)
 	}
 	if p.Deltas > 0 {
-		planLine(&b, "deltas", words.Number(p.Deltas)+", which are checked and not applied")
+		planLine(&b, "deltas", words.Number(p.Deltas)+", verified but not applied")
 	}
 	for _, note := range p.Notes {
 		planLine(&b, "note", note)
 	}
 	planLine(&b, "restored on", words.Count(p.Members, "member")+", runtime "+p.Runtime)
-	planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+", as seen on two cores")
+	planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+" on a two-core machine")
 	return b.String()
 }
 
 func (s Style) planTitle(b *strings.Builder, what string) {
-	b.WriteString(s.paint(bold, what) + ": this would be done; nothing was started\n")
+	b.WriteString(s.paint(bold, what) + ": dry run; nothing was started\n")
 }
 
 func planLine(b *strings.Builder, name, value string) {

@@ -53,7 +53,7 @@ func (s Style) planParts(b *strings.Builder, parts []reports.PlanPart) {
 func (s Style) planChecks(b *strings.Builder, p DrillsPlan) {
 	for i, checks := range p.Checks {
 		if s.Brief && i > 0 {
-			planLine(b, "other drills", "have other checks, which --verbose lists")
+			planLine(b, "other drills", "have different checks; --verbose lists them")
 			break
 		}
 		title := "checks"
@@ -64,11 +64,11 @@ func (s Style) planChecks(b *strings.Builder, p DrillsPlan) {
 		if !s.isCompact(p) {
 			b.WriteString("\n  " + s.paint(bold, title) + "\n")
 		}
-		s.planFact(b, "premises", strings.Join(checks.Premises, ", "))
-		s.planFact(b, "promises", strings.Join(checks.Promises, ", "))
+		s.planFact(b, "preconditions", strings.Join(checks.Premises, ", "))
+		s.planFact(b, "required checks", strings.Join(checks.Promises, ", "))
 		s.planFact(b, "hazards", strings.Join(checks.Hazards, ", "))
 		for _, line := range leftOutByReason(checks.LeftOut) {
-			s.planFact(b, "left out", line)
+			s.planFact(b, "omitted", line)
 		}
 	}
 }

@@ -28,10 +28,10 @@ func RehearsalMetrics(w io.Writer, r reports.Rehearsal, before []byte) error {
 		m.set("snapshot_timestamp_seconds", "When the snapshot was last modified.", unixSeconds(*r.Source.Taken))
 	}
 	if age, ok := r.Age(); ok {
-		m.set("snapshot_age_seconds", "How long before the rehearsal began the snapshot was last modified.", age.Seconds())
+		m.set("snapshot_age_seconds", "Age of the snapshot file at the start of the rehearsal.", age.Seconds())
 	}
 	if r.Source.Bytes > 0 {
-		m.set("snapshot_bytes", "Size of the snapshot's file.", float64(r.Source.Bytes))
+		m.set("snapshot_bytes", "Size of the snapshot file.", float64(r.Source.Bytes))
 	}
 	if r.Snapshot != nil {
 		m.set("snapshot_revision", "Revision of the snapshot.", float64(r.Snapshot.Revision))
@@ -51,12 +51,12 @@ func RehearsalMetrics(w io.Writer, r reports.Rehearsal, before []byte) error {
 		{"recovered", p.Recovered}, {"census", p.Census}, {"member_loss", p.MemberLoss}, {"total", p.Total},
 	} {
 		if phase.ms > 0 {
-			m.set("phase_seconds", "How long parts of the rehearsal took; recovered is from the beginning of the fetch until every member served the same.",
+			m.set("phase_seconds", "Duration of each rehearsal phase; recovered lasts from the start of the fetch until all members serve the same data.",
 				inSeconds(phase.ms), "phase", phase.name)
 		}
 	}
 	for _, f := range r.Findings {
-		m.flag("check_held", "1 if the check held, 0 if it was violated or could not be seen.", f.Verdict == harness.Held, "check", f.Check)
+		m.flag("check_held", "1 if the check passed, 0 if it failed or was inconclusive.", f.Verdict == harness.Held, "check", f.Check)
 	}
 	return m.write(w)
 }
@@ -77,20 +77,20 @@ func unixSeconds(t time.Time) float64 { return inSeconds(t.UnixMilli()) }
 // lastRun sets whether the rehearsal held, and when one last did.
 func (p *exposition) lastRun(began time.Time, held bool, before []byte) {
 	p.set("last_run_timestamp_seconds", "When the last rehearsal began.", unixSeconds(began))
-	p.flag("success", "1 if the last rehearsal held.", held)
+	p.flag("success", "1 if the last rehearsal passed.", held)
 	at := unixSeconds(began)
 	if !held {
 		at = p.earlier(lastSuccess, before)
 	}
 	if at > 0 {
-		p.set(lastSuccess, "When the last rehearsal that held began.", at)
+		p.set(lastSuccess, "When the last successful rehearsal began.", at)
 	}
 }
 
 // cameTo sets the verdict of a rehearsal.
 func (p *exposition) cameTo(verdict string) {
 	for _, v := range []string{"held", "violated", "inconclusive", "broke"} {
-		p.flag("verdict", "1 for what the last rehearsal came to; broke: the snapshot could not be reached, or firedrill itself failed.", v == verdict, "verdict", v)
+		p.flag("verdict", "1 for the verdict of the last rehearsal; broke means that the snapshot was unreachable or firedrill itself failed.", v == verdict, "verdict", v)
 	}
 }
 

@@ -23,14 +23,14 @@ func Splice(document, section string) (string, error) {
 		for text := range strings.Lines(document) {
 			if strings.TrimRight(text, "\r\n") == marker {
 				if at[i] >= 0 {
-					return "", fmt.Errorf("the line %s is there more than once", marker)
+					return "", fmt.Errorf("the line %s appears more than once", marker)
 				}
 				at[i] = offset
 			}
 			offset += len(text)
 		}
 		if at[i] < 0 {
-			return "", fmt.Errorf("there is no line %s", marker)
+			return "", fmt.Errorf("the line %s is missing", marker)
 		}
 	}
 	if at[1] < at[0] {

@@ -22,9 +22,9 @@ func SweepPrometheus(to io.Writer, r policy.Result) error {
 			text.flag("target", "1 for the verdict of a target of the policy, 0 for the others.", t.Verdict == v, "target", t.Target, "verdict", v.String())
 		}
 		if t.Wanted > 0 {
-			text.set("target_wanted_seconds", "What a target of the policy allows; for loss-bound, the largest expected loss in the run that came closest.", inSeconds(t.Wanted), "target", t.Target)
+			text.set("target_wanted_seconds", "Limit set by a policy target; for loss-bound, the maximum expected loss of the run closest to its limit.", inSeconds(t.Wanted), "target", t.Target)
 			if !sections.Unseen(t) {
-				text.set("target_worst_seconds", "Worst that was seen; for rpo, the most that the policy can lose (computed).", inSeconds(t.Worst), "target", t.Target)
+				text.set("target_worst_seconds", "Worst measured value; for rpo, the maximum possible loss under the policy (computed).", inSeconds(t.Worst), "target", t.Target)
 			}
 		}
 	}
@@ -32,20 +32,20 @@ func SweepPrometheus(to io.Writer, r policy.Result) error {
 }
 
 func (p *exposition) sweep(r policy.Result) {
-	p.set("info", "What the drills ran on; always 1.", 1, "firedrill_version", r.Firedrill, "etcd_version", r.Etcd, "runtime", r.Runtime, "cpu_model", r.Machine.Model)
+	p.set("info", "Environment of the drills; always 1.", 1, "firedrill_version", r.Firedrill, "etcd_version", r.Etcd, "runtime", r.Runtime, "cpu_model", r.Machine.Model)
 	if m := r.VersionMismatch; m != nil {
-		p.set("version_mismatch", "The drills ran another minor version of etcd than the user's nodes; always 1.", 1, "etcd_version", m.Drill, "nodes_etcd_version", m.Nodes)
+		p.set("version_mismatch", "The drills ran a different minor version of etcd than your nodes; always 1.", 1, "etcd_version", m.Drill, "nodes_etcd_version", m.Nodes)
 	}
-	p.set("started_timestamp_seconds", "When the sweep was begun.", float64(r.Started.Unix()))
+	p.set("started_timestamp_seconds", "When the sweep started.", float64(r.Started.Unix()))
 	p.flag("finished", "1 if every planned drill was run, else 0.", r.Finished)
 	p.set("planned_runs", "Drills that were planned.", float64(r.Planned))
-	p.set("time_scale", "How many times shorter the policy's interval was in the drills.", r.Sweep.TimeScale)
-	p.set("interval_seconds", "The policy's interval, in production.", time.Duration(r.Policy.Interval).Seconds())
+	p.set("time_scale", "Factor by which the drills shortened the policy's backup interval.", r.Sweep.TimeScale)
+	p.set("interval_seconds", "The policy's backup interval in production.", time.Duration(r.Policy.Interval).Seconds())
 	for _, u := range r.Untried {
-		p.set("untried", "Pairs of procedure and members that were not tried; always 1.", 1, "procedure", u.Procedure, "members", strconv.Itoa(u.Members))
+		p.set("untried", "Combinations of procedure and cluster size that were not tested; always 1.", 1, "procedure", u.Procedure, "members", strconv.Itoa(u.Members))
 	}
 	for _, a := range r.Alternatives {
-		p.set("computed_loss_seconds", "Most that a policy of this interval may lose, computed by what was measured at the largest size.", inSeconds(a.LossMS), "alternative", a.Name)
+		p.set("computed_loss_seconds", "Maximum possible loss with this backup interval, computed from the measurements of the largest database.", inSeconds(a.LossMS), "alternative", a.Name)
 	}
 }
 
@@ -56,17 +56,17 @@ func (p *exposition) summary(s policy.Summary) {
 	}
 	with := func(more ...string) []string { return append(append([]string{}, point...), more...) }
 	p.set("runs", "Drills that were run.", float64(s.Runs), point...)
-	p.set("runs_held", "Drills whose promises all held.", float64(s.Held), point...)
-	p.set("runs_counted", "Drills whose figures are counted.", float64(s.Counted), point...)
-	p.set("runs_left_out", "Drills that were made and whose figures are not counted, because the machine was too busy or the drill was inconclusive.", float64(s.LeftOut), point...)
+	p.set("runs_held", "Drills that passed all required checks.", float64(s.Held), point...)
+	p.set("runs_counted", "Drills included in the statistics.", float64(s.Counted), point...)
+	p.set("runs_left_out", "Drills excluded from the statistics because the machine was overloaded or the drill was inconclusive.", float64(s.LeftOut), point...)
 	if s.LeftOutMS > 0 {
-		p.set("left_out_worst_seconds", "Longest that one of the drills left out took to recover, or had no service when watching ended.", inSeconds(s.LeftOutMS), point...)
+		p.set("left_out_worst_seconds", "Longest recovery time among the excluded drills, or downtime until monitoring ended.", inSeconds(s.LeftOutMS), point...)
 	}
-	p.set("runs_unrecovered", "Drills whose figures are counted and that were not seen to recover: recovered_seconds is of the others.", float64(s.Unrecovered), point...)
+	p.set("runs_unrecovered", "Counted drills in which no recovery was observed; recovered_seconds excludes them.", float64(s.Unrecovered), point...)
 	if s.UnrecoveredMS > 0 {
-		p.set("unrecovered_worst_seconds", "For how long at least one of the drills that were not seen to recover had no service.", inSeconds(s.UnrecoveredMS), point...)
+		p.set("unrecovered_worst_seconds", "Lower bound of the longest downtime among drills in which no recovery was observed.", inSeconds(s.UnrecoveredMS), point...)
 	}
-	p.set("runs_exceeded", "Drills that lost more than the policy can explain.", float64(s.Exceeded), point...)
+	p.set("runs_exceeded", "Drills that lost more data than expected under the policy.", float64(s.Exceeded), point...)
 	spread := func(name, help string, of policy.Spread, scale float64, labels []string) {
 		if of.Of == 0 {
 			return
@@ -85,15 +85,15 @@ func (p *exposition) summary(s policy.Summary) {
 		}
 	}
 	for _, phase := range policy.Phases() {
-		spread("phase_seconds", "How long a phase of backing up or recovering took.", s.Phases[phase], 1000, with("phase", string(phase)))
+		spread("phase_seconds", "Duration of a backup or recovery phase.", s.Phases[phase], 1000, with("phase", string(phase)))
 	}
 	for _, app := range s.Applications {
-		spread("application_outage_seconds", "How long the check of an application was seen to fail.", app.Outage, 1000, with("application", app.Name))
+		spread("application_outage_seconds", "Time during which an application's check failed.", app.Outage, 1000, with("application", app.Name))
 	}
-	spread("recovered_seconds", "From the strike to the first acknowledged write of the recovered cluster.", s.Recovered, 1000, point)
-	spread("lost_seconds", "Time whose acknowledged writes were lost, in the drills' compressed time.", s.LostMS, 1000, point)
+	spread("recovered_seconds", "Time from the fault to the first write acknowledged by the recovered cluster.", s.Recovered, 1000, point)
+	spread("lost_seconds", "Period of lost acknowledged writes, with the drills' shortened backup interval.", s.LostMS, 1000, point)
 	spread("lost_writes", "Acknowledged writes that were lost.", s.LostWrites, 1, point)
-	spread("bound_seconds", "What the policy says may be lost, in the drills' compressed time.", s.BoundMS, 1000, point)
+	spread("bound_seconds", "Maximum expected loss, with the drills' shortened backup interval.", s.BoundMS, 1000, point)
 }
 
 func inSeconds(ms int64) float64 { return float64(ms) / 1000 }

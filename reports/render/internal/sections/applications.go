@@ -29,7 +29,7 @@ func outagesOf(r reports.Report) []Figure {
 		switch {
 		case app.Outage > 0:
 		case app.OutageOpen || app.Unseen > 0:
-			f.Value = "not seen"
+			f.Value = "unknown"
 			f.Class = "none"
 			f.Notes = []string{"whether " + app.Name + " had an outage"}
 		default:
@@ -39,10 +39,10 @@ func outagesOf(r reports.Report) []Figure {
 		}
 		if app.OutageOpen && app.Outage > 0 {
 			f.Class = "bad"
-			f.Notes = append(f.Notes, "it was not seen to come back")
+			f.Notes = append(f.Notes, "no recovery was observed")
 		}
 		if app.Unseen > 0 {
-			f.Notes = append(f.Notes, fmt.Sprintf("not checked for %s, without its host %s", human(app.Unseen), app.Host))
+			f.Notes = append(f.Notes, fmt.Sprintf("not checked for %s while its host %s was unavailable", human(app.Unseen), app.Host))
 		}
 		figures = append(figures, f)
 	}
@@ -71,7 +71,7 @@ func applicationSentences(r reports.Report) (text string) {
 
 // outputChangesOf lists the changes of the checks' output.
 func outputChangesOf(r reports.Report) Section {
-	s := Section{Title: "Changes of the applications"}
+	s := Section{Title: "Application changes"}
 	for _, app := range r.Applications {
 		for i, change := range app.Changes {
 			if app.ChangesMore > 0 && i == len(app.Changes)-1 {
@@ -86,12 +86,12 @@ func outputChangesOf(r reports.Report) Section {
 func momentOfChange(r reports.Report, at int64) string {
 	struck := r.Moments[string(harness.Struck)]
 	if at < struck {
-		return "before the strike"
+		return "before the fault"
 	}
 	if collected, ok := r.Moments[string(harness.Collected)]; ok && at > collected {
-		return "in the trials"
+		return "during the post-recovery tests"
 	}
-	return human(at-struck) + " after the strike"
+	return human(at-struck) + " after the fault"
 }
 
 func outputChangeWords(app reports.Application, c reports.OutputChange) string {
@@ -105,14 +105,15 @@ func foreignKeysOf(r reports.Report) Section {
 		return Section{}
 	}
 	return Section{Warnings: []Fact{{"hint", fmt.Sprintf(
-		"etcd has %s of no known owner, starting with %s. If an application of yours writes there, add it to applications in cluster.yaml, so that the drill checks it too.",
+		"etcd contains %s with no known owner, starting with %s. "+
+			"To check the application that writes there, add it to applications in cluster.yaml.",
 		words.Count(f.Keys, "key"), words.And(lists.Map(f.Prefixes, strconv.Quote)))}}}
 }
 
 var (
 	applicationPaints = map[harness.ApplicationStatus]chart.Paint{harness.ApplicationUp: chart.Serving, harness.ApplicationDown: chart.Gap}
 	applicationVerbs  = map[harness.ApplicationStatus]string{
-		harness.ApplicationUp: "works", harness.ApplicationDown: "does not work", harness.ApplicationUnseen: "cannot be checked",
+		harness.ApplicationUp: "works", harness.ApplicationDown: "is down", harness.ApplicationUnseen: "cannot be checked",
 	}
 )
 
@@ -151,7 +152,7 @@ func (c course) applicationEvents() (all []event) {
 // withApplications extends the entries of a legend whose paints the applications' lanes use too.
 func (c course) withApplications(entry LegendEntry) LegendEntry {
 	if len(c.Applications) > 0 {
-		entry.Text += map[chart.Paint]string{chart.Serving: ", or an application works", chart.Gap: ", or its check fails"}[entry.Paint]
+		entry.Text += map[chart.Paint]string{chart.Serving: ", or an application works", chart.Gap: ", or an application's check fails"}[entry.Paint]
 	}
 	return entry
 }

@@ -52,13 +52,13 @@ func (c catalogue) provenance() (s Section) {
 	if len(c.drills) > 0 {
 		s.Paragraphs = append(s.Paragraphs, c.verdicts()+" "+c.conditions())
 	}
-	text := "Each figure is a median, with the number of its drills in brackets. For an even number, it is the lower of the two middle values."
+	text := "Each value is a median, with the number of drills in brackets. For an even number of drills, the lower middle value is used."
 	if n := c.measuredOnce(); n > 0 {
-		text += fmt.Sprintf(" **For %d of %s, each figure comes from a single drill**, so small differences mean nothing.", n, words.Count(len(c.all), "scenario"))
+		text += fmt.Sprintf(" **For %d of %s, each value comes from a single drill**, so small differences are not significant.", n, words.Count(len(c.all), "scenario"))
 	}
-	s.Paragraphs = append(s.Paragraphs, text+" A drill is unfit if the machine was too busy. Its verdict and hazards count, but its figures do not.")
+	s.Paragraphs = append(s.Paragraphs, text+" If the machine was overloaded, a drill's verdict and hazards count, but its measurements do not.")
 	text = fmt.Sprintf("The outage is the sum of all gaps of more than %d ms without an acknowledged write. ≥ means that service "+
-		"did not come back. The loss is the number of lost acknowledged writes, and the time from the first to the last.", harness.GapThreshold.Milliseconds())
+		"did not recover. The loss is the number of acknowledged writes that were lost, and the period that they span.", harness.GapThreshold.Milliseconds())
 	if every := c.backups(); every != "" {
 		text += " A restore loses all writes after the newest backup. Here a backup starts " + every + ", so you may lose more."
 	}
@@ -90,12 +90,12 @@ func (c catalogue) verdicts() string {
 		unmet += t.Unmet
 		parts[i] = fmt.Sprintf("%d on the %s runtime", t.Drills, rt)
 	}
-	text := fmt.Sprintf("The tables come from %s: %s. Of these, %d held.", words.Count(len(c.drills), "drill"), words.And(parts), held)
+	text := fmt.Sprintf("The tables are based on %s: %s. Of these, %d passed.", words.Count(len(c.drills), "drill"), words.And(parts), held)
 	if unfit > 0 {
-		text += fmt.Sprintf(" In %d, the machine was too busy.", unfit)
+		text += fmt.Sprintf(" In %d, the machine was overloaded.", unfit)
 	}
 	if unmet > 0 {
-		text += fmt.Sprintf(" In %d, a premise was not met.", unmet)
+		text += fmt.Sprintf(" In %d, a precondition was not met.", unmet)
 	}
 	return text
 }
@@ -124,10 +124,10 @@ func (c catalogue) conditions() string {
 			flags[own]++
 		}
 	}
-	text := fmt.Sprintf("They ran on %s, with etcd %s and %s. The last one began on %s.",
+	text := fmt.Sprintf("The drills ran on %s, with etcd %s and %s. The last drill began on %s.",
 		sortedList(cores), sortedList(etcd), sortedList(builds), latest.UTC().Format(time.DateOnly))
 	for _, own := range slices.Sorted(maps.Keys(flags)) {
-		text += fmt.Sprintf(" %s had the flags %s.", words.Count(flags[own], "drill"), code(own))
+		text += fmt.Sprintf(" %s used the flags %s.", words.Count(flags[own], "drill"), code(own))
 	}
 	return text
 }
@@ -189,8 +189,8 @@ func (c catalogue) variants() Section {
 		}
 	}
 	if len(s.Rows) > 0 {
-		s.Paragraphs = []string{"A variant changes one thing in a scenario. This table has two more figures from the same drills. The first is the number of gaps in the outage. " +
-			"Redundancy is the time from the start of the procedure until every voter is healthy, has caught up and has the same data."}
+		s.Paragraphs = []string{"A variant changes one thing in a scenario. This table adds two measurements from the same drills. The first is the number of gaps in the outage. " +
+			"Redundancy is the time from the start of the procedure until all voting members are healthy and in sync."}
 	}
 	return s
 }
@@ -207,13 +207,13 @@ func outageFigure(t reports.Tally) string {
 		notes = append(notes, fmt.Sprint(t.Timed))
 	}
 	if t.Unfit > 0 {
-		notes = append(notes, fmt.Sprintf("%d of %d unfit", t.Unfit, t.Drills))
+		notes = append(notes, fmt.Sprintf("%d of %d overloaded", t.Unfit, t.Drills))
 	}
 	if t.Unmet > 0 {
-		notes = append(notes, fmt.Sprintf("%d of %d without its premises", t.Unmet, t.Drills))
+		notes = append(notes, fmt.Sprintf("%d of %d with unmet preconditions", t.Unmet, t.Drills))
 	}
 	if t.Held < t.Drills {
-		notes = append(notes, fmt.Sprintf("**%d of %d held**", t.Held, t.Drills))
+		notes = append(notes, fmt.Sprintf("**%d of %d passed**", t.Held, t.Drills))
 	}
 	return measured(t, median(t.Outage, human)) + " (" + strings.Join(notes, "; ") + ")"
 }
@@ -224,7 +224,7 @@ func measured(t reports.Tally, text string) string {
 	case t.Drills == 0:
 		return notMeasured
 	case t.Timed == 0:
-		return "no figure"
+		return "no data"
 	}
 	return text
 }
@@ -234,7 +234,7 @@ func gapsFigure(t reports.Tally) string { return measured(t, median(t.Gaps, word
 func redundancyFigure(t reports.Tally) string {
 	text := median(t.Redundancy, human)
 	if missing := t.Timed - t.Redundancy.Of; missing > 0 && t.Redundancy.Of > 0 {
-		text += fmt.Sprintf("; not seen in %d", missing)
+		text += fmt.Sprintf("; not observed in %d", missing)
 	}
 	return measured(t, text)
 }

@@ -14,8 +14,8 @@ import (
 
 // hazards returns the table of hazards, with one row for each scenario.
 func (c catalogue) hazards() Section {
-	s := Section{Title: "Hazards", Columns: []Column{{"scenario", HeadingCell}, {"drills", NumberCell}, {"present", TextCell}, {"absent", TextCell}, {"not judged", TextCell}}}
-	s.Paragraphs = []string{"A hazard is a weakness about which the procedure promises nothing. It is present if its check fails. " +
+	s := Section{Title: "Hazards", Columns: []Column{{"scenario", HeadingCell}, {"drills", NumberCell}, {"present", TextCell}, {"absent", TextCell}, {"not evaluated", TextCell}}}
+	s.Paragraphs = []string{"A hazard is a risk that remains after the recovery, such as stale client caches. It is present if its check fails. " +
 		"The table counts the drills on all runtimes. A hazard without a number had the same result in every drill."}
 	var without []string
 	for _, sc := range c.all {
@@ -26,7 +26,7 @@ func (c catalogue) hazards() Section {
 		s.AddRow(c.hazardRow(sc)...)
 	}
 	if len(without) > 0 {
-		s.Note = "These scenarios check no hazard: " + strings.Join(without, ", ") + "."
+		s.Note = "These scenarios have no hazard checks: " + strings.Join(without, ", ") + "."
 	}
 	return s
 }

@@ -10,12 +10,12 @@ import (
 
 // promises says how each scenario's promises differ from the usual ones. A full list for each would hide the differences.
 func (c catalogue) promises() Section {
-	s := Section{Title: "Promises", Columns: []Column{{"scenario", HeadingCell}, {"promises", TextCell}}}
-	s.Paragraphs = []string{"`firedrill explain CHECK` describes a promise or a hazard. " +
+	s := Section{Title: "Required checks", Columns: []Column{{"scenario", HeadingCell}, {"required checks", TextCell}}}
+	s.Paragraphs = []string{"`firedrill explain CHECK` describes a required check or a hazard. " +
 		"`firedrill explain SCENARIO` adds the details, such as the members and the cluster ID that the scenario expects."}
 	usual := c.usual()
 	if len(usual) > 0 {
-		s.Paragraphs = append(s.Paragraphs, "Most scenarios make these usual promises: "+strings.Join(usual, ", ")+".")
+		s.Paragraphs = append(s.Paragraphs, "Most scenarios require these standard checks: "+strings.Join(usual, ", ")+".")
 	}
 	for _, sc := range c.all {
 		s.AddRow(code(sc.Name), against(usual, lists.Distinct(sc.Promises, checkName)))
@@ -45,12 +45,12 @@ func against(usual, own []string) string {
 	more := without(own, usual)
 	less := without(usual, own)
 	if len(own) == 0 {
-		return "nothing"
+		return "none"
 	}
 	if len(usual) == 0 || len(more)+len(less) >= len(own) {
 		return "only " + strings.Join(own, ", ")
 	}
-	text := "the usual"
+	text := "the standard checks"
 	if len(more) > 0 {
 		text += ", and " + strings.Join(more, ", ")
 	}

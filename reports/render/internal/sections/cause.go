@@ -110,7 +110,7 @@ func otherFindings(r reports.Report, decisive *harness.Finding) string {
 		parts = append(parts, "violated: "+words.Few(violated, maxOthers, len(violated)))
 	}
 	if unjudged > 0 {
-		parts = append(parts, words.Count(unjudged, "promise")+" not judged")
+		parts = append(parts, words.Count(unjudged, "check")+" not evaluated")
 	}
 	return strings.Join(parts, "; ")
 }

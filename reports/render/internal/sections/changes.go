@@ -14,11 +14,11 @@ const widestValue = 32
 // changesOf returns the settings, users and roles that the recovery changed. A screen leaves out the initial-* flags,
 // because nearly every recovery changes them, and etcd reads them only at a member's first start.
 func changesOf(r reports.Report, out Output) Section {
-	t := Section{Title: "What the recovery changed", Columns: []Column{
+	t := Section{Title: "Changes made by the recovery", Columns: []Column{
 		{"setting", HeadingCell}, {"member", WordCell}, {"before", CommandCell}, {"after", CommandCell}, {"", TextCell},
 	}}
 	if r.Changes != nil && len(r.Changes) == 0 && out != Screen {
-		t.Paragraphs = []string{"No setting, user or role."}
+		t.Paragraphs = []string{"No settings, users or roles changed."}
 	}
 	for _, c := range r.Changes {
 		if out == Screen && strings.HasPrefix(c.Setting, "initial-") {

@@ -15,7 +15,7 @@ import (
 // doubt marks an unreliable figure.
 const doubt = " †"
 
-const comparisonTitle = "Beside the documented procedure"
+const comparisonTitle = "Comparison with the documented procedure"
 
 // Comparison returns the section that compares a game day with the documented procedure.
 func Comparison(c reports.Comparison, out Output) Section {
@@ -23,11 +23,11 @@ func Comparison(c reports.Comparison, out Output) Section {
 	recovery := "its documented procedure"
 	if c.Runbook != "" {
 		recovery = "the runbook " + c.Runbook
-		s.Title = "Beside " + recovery
+		s.Title = "Comparison with " + recovery
 	}
-	s.About = fmt.Sprintf("%s with seed %d, recovered by %s: %s. A seed repeats the plan, but not the timing.", c.Scenario, c.Seed, recovery, c.Book.Verdict)
+	s.About = fmt.Sprintf("%s with seed %d, recovered by %s: %s. The same seed reproduces the random choices, but not the timing.", c.Scenario, c.Seed, recovery, c.Book.Verdict)
 	if c.Book.Directory != "" {
-		s.Verbatim = []Fact{{"its evidence", c.Book.Directory}}
+		s.Verbatim = []Fact{{"baseline evidence", c.Book.Directory}}
 	}
 	if out > Text {
 		s.Sections = []Section{documentedSteps(c)}
@@ -39,7 +39,7 @@ func Comparison(c reports.Comparison, out Output) Section {
 // comparedFigures returns the table of figures, and a list of caveats that explains missing and unreliable ones.
 func comparedFigures(c reports.Comparison) Section {
 	var caveats []string
-	t := NumberTable(comparisonTitle, "figure", "team", "excluding pauses", "document", "difference", "ratio")
+	t := NumberTable(comparisonTitle, "measurement", "team", "excluding pauses", "document", "difference", "ratio")
 	paused, doubted := false, false
 	for _, l := range c.Lines {
 		name := strings.ReplaceAll(string(l.Figure), "-", " ")
@@ -75,10 +75,10 @@ func comparedFigures(c reports.Comparison) Section {
 	t.AddRow("verdict", c.Team.Verdict.String(), "", c.Book.Verdict.String(), "", "")
 	caveats = append(caveats, c.Caveats...)
 	if paused {
-		caveats = append(caveats, "difference and ratio leave pauses out")
+		caveats = append(caveats, "difference and ratio exclude pauses")
 	}
 	if doubted {
-		caveats = append(caveats, strings.TrimSpace(doubt)+" marks an unreliable figure")
+		caveats = append(caveats, strings.TrimSpace(doubt)+" marks an unreliable measurement")
 	}
 	t.List = caveats
 	return t.compact()
@@ -114,7 +114,7 @@ func times(ratio float64) string {
 
 func documentedSteps(c reports.Comparison) Section {
 	t := Section{Title: "Steps of the documented procedure", Class: "folded", Columns: []Column{
-		{"no.", NumberCell}, {"step", TextCell}, {"on", WordCell}, {"since the strike", NumberCell}, {"took", NumberCell},
+		{"no.", NumberCell}, {"step", TextCell}, {"on", WordCell}, {"since the fault", NumberCell}, {"took", NumberCell},
 	}}
 	for _, s := range c.Steps {
 		since := ""
@@ -128,7 +128,7 @@ func documentedSteps(c reports.Comparison) Section {
 
 // drawBars adds bars to the rows that are times on the drill's clock, because only these share a scale.
 func drawBars(s *Section, lines []reports.Line) {
-	s.Legend = []LegendEntry{{chart.AsBar, chart.PhaseA, "the team"}, {chart.AsBar, chart.Paused, "of it, paused"}, {chart.AsBar, chart.PhaseB, "the documented procedure"}}
+	s.Legend = []LegendEntry{{chart.AsBar, chart.PhaseA, "the team"}, {chart.AsBar, chart.Paused, "time paused"}, {chart.AsBar, chart.PhaseB, "the documented procedure"}}
 	part := func(paint chart.Paint, name string, ms int64) chart.Part {
 		return chart.Part{Paint: paint, MS: float64(ms), Title: name + ": " + human(ms)}
 	}

@@ -10,12 +10,12 @@ import (
 
 // complicationWords has the cell and the sentence for each outcome of a complication.
 var complicationWords = map[reports.ComplicationOutcome]struct{ cell, sentence string }{
-	reports.ComplicationRecovered: {"recovers", "The recovery succeeded in spite of that."},
-	reports.ComplicationStopped:   {"stops, data still there", "The recovery stopped, and the data that it began with are still there."},
-	reports.ComplicationLost:      {"DATA LOST", "The recovery destroyed the data that it began with."},
-	reports.ComplicationHung:      {"HANGS", "The recovery had neither succeeded nor stopped at its deadline."},
+	reports.ComplicationRecovered: {"recovers", "The recovery succeeded despite the complication."},
+	reports.ComplicationStopped:   {"stops, data intact", "The recovery stopped, and the existing data is intact."},
+	reports.ComplicationLost:      {"DATA LOST", "The recovery destroyed the data that existed when it started."},
+	reports.ComplicationHung:      {"HANGS", "The recovery was still running at its deadline."},
 	reports.ComplicationBroken:    {"BROKEN", "The recovery neither succeeded nor stopped safely."},
-	reports.ComplicationNotSeen:   {"not seen", "The drill could not show whether the recovery copes with that."},
+	reports.ComplicationNotSeen:   {"unknown", "The drill could not determine whether the recovery handles the complication."},
 }
 
 func complicationHeadline(c reports.Complication) string {

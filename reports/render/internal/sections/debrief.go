@@ -106,7 +106,7 @@ func (c course) teamFigures() []Figure {
 		noticed = reached(noticed.Name, deed.At)
 	}
 
-	service := Figure{Name: "Service back", Value: "not seen", Class: "none bad"}
+	service := Figure{Name: "Service restored", Value: "not observed", Class: "none bad"}
 	if n := len(c.Gaps); c.OutageUnmeasured == "" && !c.OutageOpen {
 		switch {
 		case c.lastOutageEnd() > c.Phases.Recovered:
@@ -116,11 +116,11 @@ func (c course) teamFigures() []Figure {
 		case n > 0:
 			service = reached(service.Name, c.Gaps[n-1].To)
 		default:
-			service = Figure{Name: service.Name, Value: "never lost", Class: "none"}
+			service = Figure{Name: service.Name, Value: "no outage", Class: "none"}
 		}
 	}
 
-	members := Figure{Name: "All members healthy", Value: "not seen", Class: "none"}
+	members := Figure{Name: "All members healthy", Value: "not observed", Class: "none"}
 	if at, seen := c.at(harness.Redundant); seen {
 		members = reached(members.Name, at)
 	}
@@ -167,10 +167,10 @@ func (c course) lessons() Section {
 		lessons = append(lessons, lesson)
 	}
 	if c.GameDay.Noticed == nil && c.GameDay.Alarm > 0 {
-		lessons = append(lessons, "Nobody responded to the alarm. Check that your monitoring has an alert for this symptom, and agree on who answers it.")
+		lessons = append(lessons, "Nobody responded to the alarm. Check that your monitoring alerts on this symptom, and agree on who responds.")
 	}
 	if f := decisiveOf(c.Report); f != nil && c.Verdict == harness.Violated && c.Procedure.Outcome != "failed" {
-		lessons = append(lessons, "Verify each goal before you declare the incident over. This one was not met: "+fullStop(oneLine(f.Detail, 200)))
+		lessons = append(lessons, "Verify each goal before you declare the incident over. This goal was not met: "+fullStop(oneLine(f.Detail, 200)))
 	}
 	if ranOutOfTime(c.Report) && c.GameDay.Noticed != nil {
 		lessons = append(lessons, "Walk through the runbook for this disaster together, and then repeat the game day with the same seed.")
@@ -185,16 +185,16 @@ func (c course) lessons() Section {
 
 	// Published procedures add voters to a cluster of one, so this is not a setback. Only this lesson explains it, so it is never cut.
 	if g := lists.Find(c.Gaps, c.followsNewVoter); g != nil {
-		lessons = append(lessons, fmt.Sprintf("Writes stopped for %s after member add. A new voter counts towards the quorum before it runs; "+
+		lessons = append(lessons, fmt.Sprintf("Writes stopped for %s after member add. A new voting member counts towards quorum even before it starts; "+
 			"add it with --learner, and promote it afterwards.", roughly(g.MS)))
 	}
 	if loss := c.GameDay.AvoidableLoss; loss != "" {
 		lessons = slices.Insert(lessons, 0, "Data loss was avoidable. "+loss)
 	}
 	if len(lessons) == 0 && c.Verdict == harness.Held {
-		lessons = []string{"The team met every goal. Check that your runbook has the steps that worked today."}
+		lessons = []string{"The team met every goal. Check that your runbook includes the steps that worked today."}
 	}
-	return Section{Title: "What to learn", List: lessons}
+	return Section{Title: "Lessons learned", List: lessons}
 }
 
 // followsNewVoter reports whether a long gap began during a successful command that adds a voting member.
@@ -278,11 +278,11 @@ func ranOutOfTime(r reports.Report) bool {
 func unfinished(r reports.Report) string {
 	switch {
 	case ranOutOfTime(r) && r.GameDay.Noticed == nil:
-		return "Nobody noticed the fault before the time ran out."
+		return "Nobody noticed the fault before time ran out."
 	case ranOutOfTime(r):
-		return "The time ran out before the team was done."
+		return "Time ran out before the team was done."
 	case r.GameDay != nil && r.GameDay.Stopped != "":
 		return "The game day was stopped before the team was done."
 	}
-	return "The recovery stopped before its end."
+	return "The recovery did not finish."
 }

@@ -16,7 +16,7 @@ func Drill(o Outcome, id string, out Output) Result {
 	if o.Err != nil {
 		return Result{
 			ID: id, Verdict: Broke, Tone: harness.Inconclusive.String(), Title: o.verdictName(), Setting: fmt.Sprintf("on %s, seed %d", o.Runtime, o.Seed),
-			Sentence: "The harness broke before the drill was judged, so nothing is known about the procedure.",
+			Sentence: "firedrill failed before it could evaluate the drill, so this result says nothing about the procedure.",
 			Sections: []Section{{Verbatim: []Fact{{"error", o.Err.Error()}}}},
 		}
 	}
@@ -79,7 +79,7 @@ func reasonOf(r reports.Report) string { return drillHeader(withUserNames(r)).Re
 func drillHeader(r reports.Report) Result {
 	result := Result{
 		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: r.Scenario + timeOf(r), Sentence: withOccurrence(headline(r), r),
-		Setting: fmt.Sprintf("on %s, etcd %s, seed %d", hostsOf(r.Runtime, r.Cluster), orUnknown(r.Etcd()), r.Seed),
+		Setting: fmt.Sprintf("%s, etcd %s, seed %d", hostsOf(r.Runtime, r.Cluster), orUnknown(r.Etcd()), r.Seed),
 	}
 	explain(&result, r)
 	explainVersion(&result, r)
@@ -102,12 +102,12 @@ func drillHeader(r reports.Report) Result {
 	return result
 }
 
-// hostsOf names the hosts of a result.
+// hostsOf returns where a drill ran, as in "on process".
 func hostsOf(runtime, cluster string) string {
 	if cluster != "" {
-		return "real hosts (" + cluster + ")"
+		return "in system containers (" + cluster + ")"
 	}
-	return runtime
+	return "on " + runtime
 }
 
 // evidenceOf says which real host is which, where the evidence is, and how to run the drill again.
@@ -123,7 +123,7 @@ func evidenceOf(r reports.Report, out Output) Section {
 	}
 	s := Section{Verbatim: []Fact{{"hosts", strings.Join(hosts, "; ")}, {"evidence", r.Directory}, {"picture", r.Picture}}}
 	if r.OutputWithheld {
-		s.Verbatim = append(s.Verbatim, Fact{"withheld", "output that may be your snapshot's data; --show-output keeps it"})
+		s.Verbatim = append(s.Verbatim, Fact{"withheld", "output that may contain data from your snapshot; pass --show-output to keep it"})
 	}
 	if out > Text || r.Verdict != harness.Held {
 		s.Verbatim = append(s.Verbatim, Fact{"run again", r.Rerun})
@@ -133,9 +133,9 @@ func evidenceOf(r reports.Report, out Output) Section {
 	}
 	s.Verbatim = slices.DeleteFunc(s.Verbatim, func(f Fact) bool { return f.Value == "" })
 	if out > Text {
-		s.Title = "Look closer, or run it again"
-		s.About = "The evidence has the ledger, the transcript, the timeline and each host's etcd log."
-		s.Link = Fact{"Open the picture of the operations that are not linearizable", r.Picture}
+		s.Title = "Investigate or rerun"
+		s.About = "The evidence contains the operation log, the transcript, the timeline and each host's etcd log."
+		s.Link = Fact{"Open the diagram of the non-linearizable operations", r.Picture}
 	}
 	return s
 }

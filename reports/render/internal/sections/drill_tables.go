@@ -22,7 +22,7 @@ func (c course) gaps() Section {
 		for _, g := range short {
 			total += g.MS
 		}
-		t.AddRow(c.clock(short[0].From), human(total), fmt.Sprintf("%d short gaps together; the longest took %s, at %s", len(short), human(longest.MS), c.clock(longest.From)))
+		t.AddRow(c.clock(short[0].From), human(total), fmt.Sprintf("total of %d short gaps; the longest lasted %s, at %s", len(short), human(longest.MS), c.clock(longest.From)))
 	}
 	return t
 }
@@ -56,16 +56,16 @@ func membersOf(r reports.Report) Section {
 	for _, name := range slices.Compact(names) {
 		before := slices.Contains(r.MembersBefore, name)
 		after := slices.Contains(r.MembersAfter, name)
-		note := "new, of the same name"
+		note := "new member, same name"
 		switch {
 		case len(r.MembersAfter) == 0:
-			note = "no member answered"
+			note = "no member responded"
 		case !after:
 			note = "gone"
 		case !before:
 			note = "new"
 		case r.MemberIDsBefore[name] == r.MemberIDsAfter[name]:
-			note = "the same"
+			note = "unchanged"
 		}
 		t.AddRow(name, shortID(r.MemberIDsBefore[name]), shortID(r.MemberIDsAfter[name]), note)
 	}
@@ -73,9 +73,9 @@ func membersOf(r reports.Report) Section {
 		note := ""
 		switch {
 		case before == after:
-			note = "the same"
+			note = "unchanged"
 		case before != "" && after != "":
-			note = "a new one"
+			note = "new cluster"
 		}
 		t.AddRow("cluster", shortID(before), shortID(after), note)
 	}
@@ -128,7 +128,7 @@ func backupFate(b reports.Backup) string {
 	case b.Problem != "":
 		return b.Problem
 	case !b.Kept:
-		return "not there when disaster struck"
+		return "not available at the time of the disaster"
 	}
 	return "kept"
 }

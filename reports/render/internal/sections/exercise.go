@@ -64,7 +64,7 @@ func (e exercise) Unheld() (unheld []Finding) {
 		}
 	}
 	if len(unjudged) > 0 {
-		unheld = append(unheld, Finding{Word: "not judged", Check: words.Count(len(unjudged), "check"), Detail: strings.Join(unjudged, ", ")})
+		unheld = append(unheld, Finding{Word: "not evaluated", Check: words.Count(len(unjudged), "check"), Detail: strings.Join(unjudged, ", ")})
 	}
 	return unheld
 }
@@ -163,11 +163,11 @@ const (
 func rehearsalExercise(r reports.Rehearsal) exercise {
 	e := exercise{
 		Kind: kindRehearsal, Rehearsal: &r, Subject: r.Source.Location, Reference: r.ID, Started: r.Started, Verdict: r.Verdict.String(),
-		Followed: "firedrill rehearse: etcdutl snapshot restore on every member", Failure: "loss of all members: the backup goes into a new cluster",
+		Followed: "firedrill rehearse: etcdutl snapshot restore on every member", Failure: "loss of all members: the backup is restored into a new cluster",
 		Backup: fetchedBackup{Name: snapshotName(r), Checksum: r.Source.SHA256},
 		Checks: checksHeld(r.Findings, false), Findings: r.Findings, Notes: r.Notes, Why: decisive(r.Verdict, r.Findings, false),
 		Where: ranIn(r.Firedrill, r.EtcdVersion, r.Runtime, r.Members),
-		RTO:   objective{Reached: "not seen"}, RPO: objective{Reached: "not seen"},
+		RTO:   objective{Reached: "not measured"}, RPO: objective{Reached: "not measured"},
 	}
 	age, dated := r.Age()
 	if dated {
@@ -218,7 +218,7 @@ func drillExercise(r reports.Report, written string) exercise {
 	}
 	if (Outcome{Report: r}).stoppedSafely() {
 		e.RTO.Reached = "not recovered: the procedure stopped safely"
-		e.RPO.Reached = "the remaining data are intact"
+		e.RPO.Reached = "the remaining data is intact"
 	}
 	if s := r.BackupSchedule; s != nil {
 		e.RPO.Reached += "; the backup schedule can lose " + scheduleLoss(*s)
@@ -229,28 +229,28 @@ func drillExercise(r reports.Report, written string) exercise {
 		e.Notes = append(e.Notes, m.String())
 	}
 	for _, why := range r.Unfit {
-		e.Notes = append(e.Notes, "the times are unreliable: "+why)
+		e.Notes = append(e.Notes, "timing is unreliable: "+why)
 	}
 	if r.Loss != nil && r.Loss.Bound > 0 {
-		e.RPO.Wanted = notRecorded + "; by the backup policy, up to " + human(r.Loss.Bound) + " may be lost"
+		e.RPO.Wanted = notRecorded + "; under the backup policy, up to " + human(r.Loss.Bound) + " may be lost"
 	}
 	if b := r.Batch; b != nil && b.RPO > 0 {
-		e.RPO.Wanted = objectiveWords(b.RPO) + "; a policy measurement judges it, and a drill does not"
+		e.RPO.Wanted = objectiveWords(b.RPO) + "; evaluated only in a policy measurement, not in a drill"
 	}
 	if c := r.Cause; c != nil {
 		e.Why = strings.TrimSpace(fullStop(c.Text) + " " + c.Remedy)
 	}
 	if g := r.GameDay; g != nil {
 		e.Kind = kindGameDay
-		e.Followed = "by hand"
+		e.Followed = "manual recovery"
 		if written != "" {
-			e.Followed += "; the scenario is that of " + written
+			e.Followed += "; the scenario is based on " + written
 		}
 		names := lists.Map(g.Shells, func(s reports.Shell) string { return s.Name })
 		slices.Sort(names)
 		e.Operator = strings.Join(slices.Compact(names), ", ")
 		if g.Recovery != nil && g.Recovery.LessPauses != nil {
-			e.RTO.Reached += ", " + human(*g.Recovery.LessPauses) + " without pauses"
+			e.RTO.Reached += ", " + human(*g.Recovery.LessPauses) + " excluding pauses"
 		}
 		return e
 	}
@@ -258,7 +258,7 @@ func drillExercise(r reports.Report, written string) exercise {
 		e.Followed = "runbook " + e.Drill.Runbook
 	}
 	if e.Drill.Skipped != "" {
-		e.Followed = cmp.Or(written, "the document") + ", without: " + e.Drill.Skipped
+		e.Followed = cmp.Or(written, "the documented procedure") + ", skipping: " + e.Drill.Skipped
 	}
 	if c := r.Complication; c != nil {
 		e.Notes = append(e.Notes, complicationHeadline(*c))
@@ -274,14 +274,14 @@ func objectiveWords(ms int64) string {
 func timeWanted(r reports.Report) string {
 	if f := finding(r, outageCheck); f != nil {
 		limit := policy.Duration(rtoOf(r)).Words()
-		result := [...]string{harness.Held: "met", harness.Violated: "missed", harness.Inconclusive: "not judged"}[f.Verdict]
+		result := [...]string{harness.Held: "met", harness.Violated: "missed", harness.Inconclusive: "not evaluated"}[f.Verdict]
 		return "at most " + limit + " without service: " + result
 	}
 	if r.Complication != nil && r.Procedure.Outcome != "completed" {
-		return "not judged, because a procedure may stop at a complication"
+		return "not evaluated, because a procedure is allowed to stop at a complication"
 	}
 	if r.Procedure.Within > 0 {
-		return "none was set; the procedure had to end within " + span(time.Duration(r.Procedure.Within)*time.Millisecond)
+		return "not set; the procedure had to finish within " + span(time.Duration(r.Procedure.Within)*time.Millisecond)
 	}
 	return ""
 }
@@ -342,14 +342,14 @@ func preparationNotes(r reports.Report) []string {
 	if !ranRunbook || !recovered || preparation == 0 {
 		return nil
 	}
-	const note = "the recovery time includes %s in which firedrill prepared the hosts; a policy measurement counts the other %s"
+	const note = "the recovery time includes %s of harness overhead to prepare the hosts; a policy measurement counts only the remaining %s"
 	return []string{fmt.Sprintf(note, human(preparation), human(r.Phases.Recovered-preparation))}
 }
 
 func pointReached(l *reports.Loss) string {
 	switch {
 	case l == nil:
-		return "not seen"
+		return "not measured"
 	case l.LostWrites == 0:
 		return "no data was lost"
 	case l.BackTo > 0:
@@ -362,7 +362,7 @@ func pointReached(l *reports.Loss) string {
 func sweepScope(r policy.Result) string {
 	data := fmt.Sprint(r.Sweep.Sizes, r.Sweep.ValueSizes)
 	if r.OwnData != nil {
-		data = "own snapshot"
+		data = "user-supplied snapshot"
 	}
 	runbook := r.Sweep.Runbook
 	return fmt.Sprintln(data, r.Sweep.Members, r.Etcd, path.Clean(runbook.Cluster), path.Clean(runbook.File), runbook.Disaster,
@@ -382,12 +382,12 @@ func sweepFailure(s policy.Sweep) string {
 }
 
 func sweepExercise(r policy.Result) exercise {
-	const noTarget = "the policy has none"
+	const noTarget = "not set in the policy"
 	e := exercise{
 		RTO: objective{restoreAnswer(r), noTarget}, RPO: objective{words.Capital(lossAnswer(r)), noTarget},
 		Kind: kindSweep, Sweep: &r, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
 		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: sweepFailure(r.Sweep),
-		Backup: fetchedBackup{Name: "the newest of each drill, taken as the policy says", Alone: true}, Notes: r.Notes(),
+		Backup: fetchedBackup{Name: "the newest backup in each drill, taken according to the policy", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
 	}
 	e.Scope = sweepScope(r)
@@ -398,9 +398,9 @@ func sweepExercise(r policy.Result) exercise {
 		e.Notes = append(e.Notes, m.String())
 	}
 	held := lists.Count(r.Runs, func(run policy.Run) bool { return run.Broke == "" && run.Verdict == harness.Held })
-	e.Checks = fmt.Sprintf("%d of %s held", held, words.Count(r.Planned, "drill"))
+	e.Checks = fmt.Sprintf("%d of %s passed", held, words.Count(r.Planned, "drill"))
 	for _, t := range r.Targets {
-		worst, computed := "not seen", ""
+		worst, computed := "not measured", ""
 		if !Unseen(t) {
 			worst = bound(t.AtLeast) + lasting(t.Worst)
 			computed = ", computed"
@@ -436,5 +436,5 @@ func checksHeld(findings []harness.Finding, strict bool) string {
 		return ""
 	}
 	held := lists.Count(promises, func(f harness.Finding) bool { return f.Verdict == harness.Held })
-	return fmt.Sprintf("%d of %d held", held, len(promises))
+	return fmt.Sprintf("%d of %d passed", held, len(promises))
 }

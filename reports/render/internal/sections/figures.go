@@ -17,7 +17,7 @@ func figuresOf(r reports.Report) []Figure {
 		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because an application was not ready"}}}
 	}
 	if endedWithoutBackup(r) {
-		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because the drill had no backup"}}}
+		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because there was no backup"}}}
 	}
 	if neverBooted(r) {
 		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because the cluster did not start"}}}
@@ -36,7 +36,7 @@ func figuresOf(r reports.Report) []Figure {
 	restored, _ := sinceStrike(r, r.Phases.Restore)
 	add("Fetched", fetched, "after "+zero+": backup and keys are on the hosts")
 	add("Restored", restored, "after "+zero+": data directories are ready")
-	add("Recovered", r.Phases.Recovered, "after the strike: first acknowledged write of the recovered cluster")
+	add("Recovered", r.Phases.Recovered, "after the fault: first write acknowledged by the recovered cluster")
 	figures = append(figures, redundancyOf(r))
 	if r.Procedure.Outcome != "none" && r.Procedure.Outcome != "" {
 		figures = append(figures, procedureOf(r))
@@ -49,7 +49,7 @@ func unfitOf(r reports.Report) (warnings []Fact) {
 		return nil
 	}
 	for _, why := range r.Unfit {
-		warnings = append(warnings, Fact{"unfit", "the figures are unreliable, but verdicts on data are not affected: " + why})
+		warnings = append(warnings, Fact{"overloaded", "timing is unreliable, but data checks are not affected: " + why})
 	}
 	return warnings
 }
@@ -65,55 +65,55 @@ func outageOf(r reports.Report) Figure {
 	case n == 1:
 		f.Notes = []string{"in one gap"}
 	default:
-		f.Notes = []string{fmt.Sprintf("in %d gaps, %s from the first to the last", n, human(r.Phases.OutageSpan))}
+		f.Notes = []string{fmt.Sprintf("in %d gaps over a period of %s", n, human(r.Phases.OutageSpan))}
 	}
 	if r.OutageOpen {
 		f.Class = "bad"
-		f.Notes = append(f.Notes, "service did not come back")
+		f.Notes = append(f.Notes, "service did not recover")
 	}
 	if own := r.Phases.OutageOwn; own > 0 {
-		f.Notes = append(f.Notes, "firedrill's own part: "+human(own))
+		f.Notes = append(f.Notes, "harness overhead: "+human(own))
 	}
 	if r.StockOutage > 0 {
-		f.Notes = append(f.Notes, "a client with default settings: "+bound(r.StockOutageOpen)+human(r.StockOutage))
+		f.Notes = append(f.Notes, "with default client settings: "+bound(r.StockOutageOpen)+human(r.StockOutage))
 	}
 	return f
 }
 
 func lossOf(l *reports.Loss) Figure {
 	if l == nil {
-		return Figure{Name: "Loss", Value: "unknown", Class: "none", Notes: []string{"because no consistent cut was found"}}
+		return Figure{Name: "Loss", Value: "unknown", Class: "none", Notes: []string{"because the data could not be matched to a point in the write history"}}
 	}
 	f := Figure{Name: "Loss", Value: "none", Notes: []string{"of " + words.Count(l.AckedWrites, "acknowledged write")}}
 	if l.LostWrites > 0 {
 		f.Value = words.Number(l.LostWrites)
 	}
 	if l.LostSpan > 0 {
-		f.Notes = append(f.Notes, human(l.LostSpan)+" from the first to the last")
+		f.Notes = append(f.Notes, human(l.LostSpan)+" of writes")
 	}
 	if l.Cut > 0 && l.LostWrites > 0 {
-		f.Notes = append(f.Notes, fmt.Sprintf("those after revision %d", l.Cut))
+		f.Notes = append(f.Notes, fmt.Sprintf("all after revision %d", l.Cut))
 	}
 	return f
 }
 
 // detectionNotes says how the strike was detected, because in a game day people notice it too.
 func detectionNotes(r reports.Report) []string {
-	notes := []string{"after the strike, by a probe"}
+	notes := []string{"after the fault, by a probe"}
 	if l := r.Listed; l != nil && l.Answered {
-		notes = append(notes, "a linearizable member list was answered after "+human(l.Took))
+		notes = append(notes, "a linearizable member list request returned after "+human(l.Took))
 	} else if l != nil {
-		notes = append(notes, "a linearizable member list was not answered in "+human(l.Took))
+		notes = append(notes, "a linearizable member list request got no response within "+human(l.Took))
 	}
 	return notes
 }
 
 func redundancyOf(r reports.Report) Figure {
 	if r.Phases.Redundancy == 0 {
-		return Figure{Name: "Redundancy", Value: "not seen", Class: "none", Notes: []string{"that every member was healthy, caught up and equal"}}
+		return Figure{Name: "Redundancy", Value: "not confirmed", Class: "none", Notes: []string{"(requires all members to be healthy and in sync)"}}
 	}
 	ms, zero := sinceStrike(r, r.Phases.Redundancy)
-	return Figure{Name: "Redundancy", Value: human(ms), Notes: []string{"after " + zero + ": every member healthy, caught up and equal"}}
+	return Figure{Name: "Redundancy", Value: human(ms), Notes: []string{"after " + zero + ": all members healthy and in sync"}}
 }
 
 // sinceStrike converts a phase that counts from the procedure's beginning, and names the moment from which the result counts.
@@ -127,7 +127,7 @@ func sinceStrike(r reports.Report, phase int64) (ms int64, zero string) {
 	case known && phase > 0:
 		phase += began - struck
 	}
-	return phase, "the strike"
+	return phase, "the fault"
 }
 
 func procedureOf(r reports.Report) Figure {
@@ -137,17 +137,17 @@ func procedureOf(r reports.Report) Figure {
 	}
 	switch within := r.Procedure.Within; {
 	case within > 0 && r.GameDay != nil:
-		f.Notes = append(f.Notes, "with a deadline of "+chart.Time(float64(within))+", pauses left out")
+		f.Notes = append(f.Notes, "with a deadline of "+chart.Time(float64(within))+", excluding pauses")
 	case within > 0:
 		f.Notes = append(f.Notes, "with a deadline of "+Limit(time.Duration(within)*time.Millisecond))
 	}
 	for _, step := range r.Skipped {
-		f.Notes = append(f.Notes, fmt.Sprintf("without the step %q", step))
+		f.Notes = append(f.Notes, fmt.Sprintf("step %q was skipped", step))
 	}
 	if i := r.Interruption; i != nil && i.At == 0 {
 		f.Notes = append(f.Notes, fmt.Sprintf("not interrupted, because it did not reach step %d", i.Step))
 	} else if i != nil {
-		f.Notes = append(f.Notes, fmt.Sprintf("interrupted at step %d, %q, and started again: %s", i.Step, i.Name, outcomeOf(i.Outcome)))
+		f.Notes = append(f.Notes, fmt.Sprintf("interrupted at step %d, %q, and rerun: %s", i.Step, i.Name, outcomeOf(i.Outcome)))
 	}
 	// Where a check judges the procedure, its finding has the detail.
 	if r.Procedure.Detail != "" && finding(r, "procedure-completed") == nil && finding(r, "procedure-refused") == nil {

@@ -16,9 +16,9 @@ var findingKinds = []struct {
 	kind        harness.FindingKind
 	noun, about string
 }{
-	{harness.Promise, "promise", "They must hold after the recovery."},
-	{harness.Hazard, "hazard", "Weaknesses of the procedure. They do not change the verdict."},
-	{harness.Premise, "premise", "They must be met, or the drill proves nothing."},
+	{harness.Promise, "required check", "These checks must pass after the recovery."},
+	{harness.Hazard, "hazard", "Risks that remain after the recovery. They do not affect the verdict."},
+	{harness.Premise, "precondition", "If a precondition is not met, the drill is inconclusive."},
 }
 
 // maxOffending is how many offending operations Markdown lists for a finding.
@@ -33,7 +33,7 @@ func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *h
 	for _, k := range findingKinds {
 		s := Section{Title: words.Capital(k.noun) + "s", About: k.about}
 		if k.kind == harness.Hazard && strict {
-			s.About = "Weaknesses of the procedure. This drill was strict, so they count as promises unless they are accepted."
+			s.About = "Risks that remain after the recovery. In strict mode, a hazard fails the drill unless you accept it."
 		}
 		var held []Finding
 		for _, f := range findings {
@@ -81,7 +81,7 @@ func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *h
 func foldedBeside(s Section, decisive harness.Finding, out Output) Section {
 	isDecisive := func(f Finding) bool { return f.Check == decisive.Check && f.Detail == decisive.Detail }
 	if out == HTML {
-		s.Sections = []Section{{Title: "Other promises", Class: "folded", Findings: slices.DeleteFunc(slices.Clone(s.Findings), isDecisive)}}
+		s.Sections = []Section{{Title: "Other required checks", Class: "folded", Findings: slices.DeleteFunc(slices.Clone(s.Findings), isDecisive)}}
 	}
 	s.Findings = lists.Filter(s.Findings, isDecisive)
 	return s
@@ -138,7 +138,7 @@ func isInherent(f harness.Finding) bool {
 // Markdown show such a hazard only if it did not hold in a strict drill.
 func inherentOf(findings []harness.Finding, strict bool, out Output) []Section {
 	short := out == Screen || out == Markdown
-	s := Section{Title: "Behaviour of etcd", About: "It does not depend on the procedure."}
+	s := Section{Title: "Behaviour of etcd", About: "etcd behaves this way regardless of the procedure."}
 	for _, f := range lists.Filter(findings, isInherent) {
 		if short && (!strict || f.Verdict == harness.Held) {
 			continue
@@ -163,7 +163,7 @@ func inherentOf(findings []harness.Finding, strict bool, out Output) []Section {
 // findingWord returns the word for a verdict. A hazard is present or absent, because nobody promised it.
 func findingWord(kind harness.FindingKind, v harness.Verdict) string {
 	if kind == harness.Hazard {
-		return [...]string{harness.Inconclusive: "not seen", harness.Held: "absent", harness.Violated: "present"}[v]
+		return [...]string{harness.Inconclusive: "unknown", harness.Held: "absent", harness.Violated: "present"}[v]
 	}
 	return v.String()
 }

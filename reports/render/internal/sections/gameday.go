@@ -12,9 +12,9 @@ import (
 )
 
 // noWrongMove names the limits of the search for wrong moves.
-const noWrongMove = "None was seen on the hosts' disks. Each host that was on was checked after every command on it. Once writes were " +
-	"acknowledged again, deleted data was no longer looked for. These were not checked: later effects of a command, hosts that were off " +
-	"or were changed outside these shells, and copies of the data outside a host's own disk. Backups have a check of their own."
+const noWrongMove = "No wrong moves were detected. After each command on a running host, its disk was checked for deleted data, until etcd " +
+	"accepted writes again. Not checked: delayed effects of commands, hosts that were powered off " +
+	"or changed outside the game day shells, and copies of the data outside a host's own disk. Backups are checked separately."
 
 // maxWrongMoves is how many wrong moves text lists.
 const maxWrongMoves = 10
@@ -33,7 +33,7 @@ func comparedWith(comparison *reports.Comparison, out Output) Section {
 
 // afterAction returns the sections that end the Markdown report, which a team continues with its own notes.
 func (c course) afterAction(comparison *reports.Comparison) []Section {
-	notes := Section{Title: "Notes", List: []string{"What went well:", "What was hard:", "What we change, who does it, and by when:"}}
+	notes := Section{Title: "Notes", List: []string{"What went well:", "What was hard:", "Action items, with owners and due dates:"}}
 	return []Section{c.events(true), c.commands(), comparedWith(comparison, Markdown), notes}
 }
 
@@ -89,7 +89,7 @@ func shortName(name string) string { return oneLine(nameOrSomebody(name), 60) }
 // times lists the milestones of the team and of the cluster, counted from the strike. A milestone that was not reached has a
 // row too.
 func (c course) times() Section {
-	t := Section{Title: "The team's times", Columns: []Column{{"", HeadingCell}, {"after the strike", NumberCell}, {"excluding pauses", NumberCell}, {"by", NameCell}, {"", TextCell}}}
+	t := Section{Title: "Response times", Columns: []Column{{"", HeadingCell}, {"after the fault", NumberCell}, {"excluding pauses", NumberCell}, {"by", NameCell}, {"", TextCell}}}
 	if c.struck < 0 {
 		return t
 	}
@@ -113,34 +113,34 @@ func (c course) times() Section {
 		mistaken = "after " + words.Count(n, "false alarm")
 	}
 	did("noticed", g.Noticed, mistaken, "nobody noticed")
-	did("first look", c.firstLook(), "", "nobody typed a new command")
+	did("first command", c.firstLook(), "", "nobody typed a new command")
 	did("first change", g.Decided, "", "nobody changed anything")
 	switch back := c.Phases.Recovered; {
 	case back > 0:
-		add("service back", c.struck+back, "", "writes are acknowledged again")
+		add("service restored", c.struck+back, "", "writes are acknowledged again")
 		if last := c.lastOutageEnd(); last > back {
 			add("last outage ended", c.struck+last, "", "writes had stopped again")
 		}
 	case len(c.Gaps) == 0 && c.OutageUnmeasured == "":
-		t.AddRow("service back", "–", "", "", "service was not lost")
+		t.AddRow("service restored", "–", "", "", "service was not interrupted")
 	default:
-		t.AddRow("service back", "–", "", "", "not seen")
+		t.AddRow("service restored", "–", "", "", "not observed")
 	}
 	switch at, seen := c.at(harness.Redundant); {
 	case !seen:
-		t.AddRow("members back", "–", "", "", "it was not seen that every member was back")
+		t.AddRow("members healthy", "–", "", "", "not all members were confirmed healthy")
 	case g.Ended != nil && at > g.Ended.At:
-		add("members back", at, "", "every member serves, with the same data; not seen before the end")
+		add("members healthy", at, "", "all members serve the same data; confirmed only at the end")
 	default:
-		add("members back", at, "", "every member serves, with the same data")
+		add("members healthy", at, "", "all members serve the same data")
 	}
 	switch {
 	case g.Stopped != "":
 		did("stopped", g.Ended, "before the team was done", "")
 	case g.Left:
-		did("left as it is", g.Ended, "", "")
+		did("left as is", g.Ended, "", "")
 	default:
-		did("declared done", g.Ended, "", "nobody said so")
+		did("declared done", g.Ended, "", "nobody declared the recovery done")
 	}
 	return t.compact()
 }
@@ -199,13 +199,13 @@ func (c course) commands() Section {
 	wrong := map[int]string{}
 	for _, w := range c.GameDay.WrongMoves {
 		for _, number := range w.Marked() {
-			wrong[number] += "; a wrong move: " + w.Text
+			wrong[number] += "; wrong move: " + w.Text
 		}
 	}
 	for _, s := range c.GameDay.Setbacks {
 		wrong[s.Step] = "; led to the setback at " + c.teamClock(s.At)
 	}
-	t := Section{Title: "Every command in order", Columns: []Column{
+	t := Section{Title: "Command history", Columns: []Column{
 		{"no.", NumberCell}, {c.clockName(), NumberCell}, {"excluding pauses", NumberCell}, {"by", NameCell},
 		{"host", WordCell}, {"command", CommandCell}, {"took", NumberCell}, {"exit", NumberCell}, {"note", TextCell},
 	}}
@@ -218,7 +218,7 @@ func (c course) commands() Section {
 			note = "; still running at the end" + note
 		case s.Error != "":
 			exit = "–"
-			note = "; not run to its end: " + s.Error + note
+			note = "; did not finish: " + s.Error + note
 		}
 		lessPauses := "" // as the facilitator's page showed it
 		if paused := c.GameDay.Paused(c.struck, s.At); paused > 0 {
@@ -231,7 +231,7 @@ func (c course) commands() Section {
 }
 
 func (c course) wrongMoves(out Output) Section {
-	s := Section{Title: "Wrong moves", Appendix: out == HTML, About: "Each destroyed the only copy of data that was still needed, as seen on the host's disk."}
+	s := Section{Title: "Wrong moves", Appendix: out == HTML, About: "Each of these commands destroyed the only copy of data that was still needed, according to a check of the host's disk."}
 	moves := c.GameDay.WrongMoves
 	if len(moves) == 0 {
 		return Section{Title: s.Title, Appendix: s.Appendix, Note: noWrongMove}
@@ -255,19 +255,19 @@ func (c course) announcements() Section {
 	add := func(name, format string, args ...any) { told.addFact(name, fmt.Sprintf(format, args...)) }
 	g := c.GameDay
 	if g.Surprise {
-		add("surprise", "nobody was told which scenario it is")
+		add("surprise", "the team was not told the scenario")
 	}
 	if g.Alarm > 0 {
 		add("alarm", "%s", c.when(g.Alarm))
 	} else {
-		add("alarm", "did not ring")
+		add("alarm", "did not fire")
 	}
 	for _, a := range g.FalseAlarms {
 		add("false alarm", "%s, by %s", c.when(a.At), shortName(a.By))
 	}
 	for _, s := range c.Strikes {
 		if s.By != "" {
-			add("also broken", "%s: %s", c.when(s.At), strikeWords(s))
+			add("extra fault", "%s: %s", c.when(s.At), strikeWords(s))
 		}
 	}
 	for _, h := range g.Hints {
@@ -277,7 +277,7 @@ func (c course) announcements() Section {
 		add("pause", "%s, for %s", c.when(p.From), human(c.until(p.To)-p.From))
 	}
 	for _, w := range g.GivenUp {
-		add("given up", "%s, by %s on %s (command %d): %s", c.when(w.At), shortName(w.By), oneLine(w.Host, 60), w.Step, oneLine(w.Text, 300))
+		add("discarded", "%s, by %s on %s (command %d): %s", c.when(w.At), shortName(w.By), oneLine(w.Host, 60), w.Step, oneLine(w.Text, 300))
 	}
 	add("ended", "%s", c.ended())
 	return told
@@ -306,11 +306,11 @@ func (c course) ended() string {
 	case g.Stopped != "":
 		return "stopped before the team was done: " + oneLine(g.Stopped, 300)
 	case g.Ended != nil && g.Left:
-		return fmt.Sprintf("%s: %s said that the team leaves the cluster as it is", c.when(g.Ended.At), shortName(g.Ended.By))
+		return fmt.Sprintf("%s: %s chose to leave the cluster as is", c.when(g.Ended.At), shortName(g.Ended.By))
 	case g.Ended != nil:
-		return fmt.Sprintf("%s: %s said that it is done", c.when(g.Ended.At), shortName(g.Ended.By))
+		return fmt.Sprintf("%s: %s declared the recovery done", c.when(g.Ended.At), shortName(g.Ended.By))
 	}
-	return "nobody ended it: the time was over, or the drill was ended"
+	return "time ran out, or the drill was interrupted"
 }
 
 // when formats an offset as the time before or after the strike.
@@ -319,7 +319,7 @@ func (c course) when(at int64) string {
 		return "at " + c.clock(at) + " of the drill"
 	}
 	if at < c.struck {
-		return human(c.struck-at) + " before the strike"
+		return human(c.struck-at) + " before the fault"
 	}
-	return human(at-c.struck) + " after the strike"
+	return human(at-c.struck) + " after the fault"
 }

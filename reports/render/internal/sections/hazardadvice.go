@@ -31,5 +31,5 @@ func hazardAdvice(r reports.Report, decisive *harness.Finding) (advice []Observa
 			flags = append(flags, "--accept-hazard "+f.Check)
 		}
 	}
-	return append(advice, Observation{Name: "to accept", Subject: "add " + strings.Join(flags, " ") + ", or use the plan's list accept-hazard"})
+	return append(advice, Observation{Name: "to accept", Subject: "pass " + strings.Join(flags, " ") + ", or use the accept-hazard list in the plan"})
 }

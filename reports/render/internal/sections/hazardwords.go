@@ -9,21 +9,21 @@ import (
 // hazardSubjects describe each hazard, because its check is named after the good case.
 var hazardSubjects = map[string]string{
 	"restart-keeps-members": "a restart removes members",
-	"revisions-unique":      "revisions are handed out twice",
-	"watcher-informed":      "watchers miss changes and are not told",
-	"caches-fresh":          "clients keep outdated data",
+	"revisions-unique":      "revision numbers are reused",
+	"watcher-informed":      "watchers silently miss changes",
+	"caches-fresh":          "clients keep stale data",
 	"lease-terms-kept":      "etcd itself resets the TTL of leases",
-	"dead-stay-out":         "lost hosts do harm when they come back",
-	"old-tokens-work":       "clients that were logged in are not answered",
+	"dead-stay-out":         "lost hosts cause problems if they return",
+	"old-tokens-work":       "logged-in clients get no response",
 	"pods-undisturbed":      "Kubernetes deletes healthy pods",
-	"informers-current":     "clients of Kubernetes keep outdated data",
+	"informers-current":     "Kubernetes clients keep stale data",
 	"objects-kept":          "Kubernetes objects are lost or outdated",
-	"peer-url-kept":         "no second member can join",
-	"endpoints-complete":    "clients do not know every member",
+	"peer-url-kept":         "a second member cannot join",
+	"endpoints-complete":    "client endpoint lists are incomplete",
 
-	"backups-spread":         "other victims would take every backup",
+	"backups-spread":         "losing different hosts would destroy all backups",
 	"stopped-before-restore": "the restore does not stop etcd",
-	"wiped-members-replaced": "a member has forgotten its votes",
+	"wiped-members-replaced": "a wiped member has lost its Raft voting state",
 }
 
 // hazardRemedy returns the first sentence of a check's remedy as a clause, or "" if the check has none.

@@ -14,16 +14,17 @@ import (
 // headline sums up a drill for somebody who does not know etcd.
 func headline(r reports.Report) string {
 	if refused := finding(r, "procedure-refused"); refused != nil && refused.Verdict == harness.Held && r.Verdict == harness.Held {
-		return "The procedure refused, as it should, and changed nothing."
+		return "The procedure refused to run, as expected, and changed nothing."
 	}
 	if busy := finding(r, "machine-kept-up"); busy != nil && busy.Verdict != harness.Held {
-		return "The drill was broken off, because this machine was too busy."
+		return "The drill was aborted because this machine was overloaded."
 	}
 	if endedWithoutBackup(r) {
-		return "The drill ended before the disaster, because it had no backup. The recovery was not tried."
+		return "The drill ended before the disaster because there was no backup. The recovery was not tested."
 	}
 	if endedWithoutApplication(r) {
-		return "The drill ended before the disaster, because an application was not ready. Check its entry in cluster.yaml; --keep lets you look at its hosts."
+		return "The drill ended before the disaster because an application was not ready. " +
+			"Check its entry in cluster.yaml, or pass --keep to inspect its hosts."
 	}
 	if r.Schedule != nil {
 		return scheduleHeadline(r)
@@ -32,18 +33,18 @@ func headline(r reports.Report) string {
 		return strings.TrimSpace(complicationHeadline(*c) + " " + r.Diagnosis)
 	}
 	if r.Diagnosis != "" {
-		return r.Diagnosis + " It does not hold."
+		return r.Diagnosis + " The drill failed."
 	}
 	if undone := finding(r, "deletion-undone"); undone != nil && undone.Verdict == harness.Violated && r.Verdict == harness.Violated {
-		return sentence(undone.Detail) + " The recovery does not hold."
+		return sentence(undone.Detail) + " The drill failed."
 	}
-	parts := []string{"it is not known which data came back"}
+	parts := []string{"data loss could not be determined"}
 	if l := r.Loss; l != nil {
 		parts = nil
 		if l.LostWrites == 0 {
 			parts = append(parts, "no data was lost")
 		} else if l.BackTo > 0 {
-			parts = append(parts, "data is back to "+roughly(l.BackTo)+" before the failure")
+			parts = append(parts, "data was rolled back to "+roughly(l.BackTo)+" before the failure")
 			if s := r.BackupSchedule; s != nil {
 				parts[0] += ", but the backup schedule can lose " + scheduleLoss(*s)
 			}
@@ -52,9 +53,9 @@ func headline(r reports.Report) string {
 	switch {
 	case r.OutageUnmeasured != "":
 	case r.OutageOpen:
-		parts = append(parts, "service did not come back")
+		parts = append(parts, "service did not recover")
 	case len(r.Gaps) == 0:
-		parts = append(parts, "neither failure nor recovery interrupted service")
+		parts = append(parts, "service was not interrupted")
 	default:
 		parts = append(parts, "service was down for "+roughly(r.Phases.Outage))
 	}
@@ -83,7 +84,7 @@ func headline(r reports.Report) string {
 	case harness.Violated:
 		text += " " + violationSentence(decisiveOf(r))
 	case harness.Inconclusive:
-		text += " The drill could not show whether the recovery holds."
+		text += " The drill could not determine whether the recovery works."
 	}
 	return text
 }
@@ -91,12 +92,12 @@ func headline(r reports.Report) string {
 // violationSentence ends the headline of a violated drill. It does not blame the recovery for etcd's own behaviour.
 func violationSentence(decisive *harness.Finding) string {
 	if decisive == nil || decisive.Kind != harness.Hazard {
-		return "The recovery does not hold."
+		return "The drill failed."
 	}
 	if isInherent(*decisive) {
-		return inherentHazards[decisive.Check] + ", and this strict drill does not accept that."
+		return inherentHazards[decisive.Check] + ", which fails the drill in strict mode."
 	}
-	return "The recovery does not hold, because this strict drill does not accept one of its hazards."
+	return "The drill failed in strict mode because it found a hazard that you have not accepted."
 }
 
 // endedWithoutBackup reports whether the user's backup job ended a drill before its strike, so that it has no figures.
@@ -178,9 +179,9 @@ func because(verdict harness.Verdict, decisive *harness.Finding) string {
 	case verdict == harness.Held:
 		return ""
 	case decisive == nil:
-		return "nothing was promised"
+		return "there are no required checks"
 	case decisive.Kind == harness.Premise:
-		return "a premise was not met: " + words.FirstLine(decisive.Detail)
+		return "a precondition was not met: " + words.FirstLine(decisive.Detail)
 	}
 	return decisive.Check + ": " + words.FirstLine(decisive.Detail)
 }

@@ -14,7 +14,7 @@ import (
 // outcomeOf returns the outcome of an interruption in words.
 func outcomeOf(o reports.InterruptionOutcome) string {
 	return map[reports.InterruptionOutcome]string{
-		"": "–", reports.Converges: "converges", reports.DataStillThere: "data still there", reports.DataLost: "LOST", reports.NotSeen: "not seen",
+		"": "–", reports.Converges: "recovers", reports.DataStillThere: "data intact", reports.DataLost: "LOST", reports.NotSeen: "unknown",
 		reports.WritesLost: "WRITES LOST", reports.NoDataYet: "no data yet",
 	}[o]
 }
@@ -65,7 +65,7 @@ func dataAtRisk(p reports.Interrupted) string {
 	for _, risk := range []struct {
 		outcome reports.InterruptionOutcome
 		text    string
-	}{{reports.DataLost, "data LOST, first at"}, {reports.WritesLost, "WRITES LOST, first at"}, {reports.NotSeen, "outcome not seen at"}} {
+	}{{reports.DataLost, "data LOST, first at"}, {reports.WritesLost, "WRITES LOST, first at"}, {reports.NotSeen, "outcome unknown at"}} {
 		if s := first(risk.outcome); s != nil {
 			risks = append(risks, fmt.Sprintf("%s step %d (%s)", risk.text, s.Step, s.Name))
 		}
@@ -80,15 +80,15 @@ func procedureName(p reports.Interrupted) string {
 	if p.Runbook == "" {
 		return p.Scenario
 	}
-	return p.Scenario + " by " + p.Runbook
+	return p.Scenario + " with " + p.Runbook
 }
 
 // interruptedSteps returns the table of steps, and the reasons to which its last column refers.
 func interruptedSteps(p reports.Interrupted) Section {
 	title := fmt.Sprintf("%s, interrupted %s, on %s, etcd %s", procedureName(p), words.Count(p.Drills, "time"), p.Runtime, p.Etcd)
 	t := Section{Title: title, Paragraphs: []string{p.NoReturn()}, Columns: []Column{
-		{"", NumberCell}, {"step", HeadingCell}, {"after it", WordCell}, {"after it, power", WordCell},
-		{"in the middle", WordCell}, {"in the middle, power", WordCell}, {"why", WordCell},
+		{"", NumberCell}, {"step", HeadingCell}, {"after step", WordCell}, {"after, power off", WordCell},
+		{"during step", WordCell}, {"during, power off", WordCell}, {"why", WordCell},
 	}}
 	for _, step := range p.Steps {
 		cells := append([]string{fmt.Sprint(step.Step), step.Name}, lists.Map(step.Outcomes(), outcomeOf)...)

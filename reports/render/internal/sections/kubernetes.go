@@ -20,7 +20,7 @@ func kubernetesOf(k *reports.Kubernetes) []Figure {
 	case k == nil:
 		return nil
 	case k.Incomplete != "":
-		return []Figure{{Name: "Kubernetes", Value: "not seen", Class: "none", Notes: []string{"because " + k.Incomplete}}}
+		return []Figure{{Name: "Kubernetes", Value: "not observed", Class: "none", Notes: []string{"because " + k.Incomplete}}}
 	}
 	return []Figure{apiOutageOf(k), informersOf(k), podsFigure(k), objectsOf(k)}
 }
@@ -30,7 +30,7 @@ func apiOutageOf(k *reports.Kubernetes) Figure {
 	switch n := len(k.APIGaps); {
 	case k.APIOutageOpen:
 		f.Class = "bad"
-		f.Notes = append(f.Notes, "it did not come back")
+		f.Notes = append(f.Notes, "the API did not recover")
 	case n == 0:
 		f.Value = "none"
 	case n > 1:
@@ -44,20 +44,20 @@ var informerNames = map[string]string{harness.InformerClient: "a client that was
 
 func informersOf(k *reports.Kubernetes) Figure {
 	after, atLeast := k.InformersEqual()
-	f := Figure{Name: "Informers", Value: human(after), Notes: []string{"after etcd was back every one held what etcd holds"}}
+	f := Figure{Name: "Informers", Value: human(after), Notes: []string{"after etcd recovered, all caches matched etcd"}}
 	if k.EtcdBack == 0 {
-		f.Notes[0] = "after the strike every one held what etcd holds"
+		f.Notes[0] = "after the fault, all caches matched etcd"
 	}
 	if atLeast {
-		f.Value = "not seen"
+		f.Value = "unknown"
 		f.Class = "none"
-		f.Notes = []string{"that every one held what etcd holds"}
+		f.Notes = []string{"whether all caches matched etcd"}
 	}
 	for _, i := range k.Informers {
 		name := cmp.Or(informerNames[i.Name], i.Name)
 		switch {
 		case i.EqualAfter != nil:
-			f.Notes = append(f.Notes, name+": equal after "+human(*i.EqualAfter))
+			f.Notes = append(f.Notes, name+": in sync after "+human(*i.EqualAfter))
 		case i.ComparedAfter == 0:
 			f.Notes = append(f.Notes, name+": not compared")
 		default:
@@ -80,7 +80,7 @@ func election(k *reports.Kubernetes) string {
 
 func podsFigure(k *reports.Kubernetes) Figure {
 	if !k.PodsSeen() {
-		return Figure{Name: "Pods", Value: "not seen", Class: "none", Notes: []string{"whether Kubernetes disturbs them, because no pod was ready or no controller acted"}}
+		return Figure{Name: "Pods", Value: "unknown", Class: "none", Notes: []string{"whether Kubernetes disrupts pods, because no pod was ready or no controller was active"}}
 	}
 	f := Figure{Name: "Pods", Value: "none deleted", Class: "none", Notes: []string{fmt.Sprintf("of %d that were healthy%s", k.ReadyPods, election(k))}}
 	if n := len(k.DisturbedPods); n > 0 {
@@ -96,8 +96,8 @@ func podsFigure(k *reports.Kubernetes) Figure {
 func objectsOf(k *reports.Kubernetes) Figure {
 	f := Figure{Name: "Objects", Value: "none wrong", Class: "none", Notes: []string{fmt.Sprintf("of %d that clients had changed", k.Changed)}}
 	if k.Changed == 0 {
-		f.Value = "not seen"
-		f.Notes = []string{"because clients had changed none"}
+		f.Value = "not checked"
+		f.Notes = []string{"because clients had not changed any objects"}
 	}
 	if n := len(k.Wrong); n > 0 {
 		f.Value = fmt.Sprintf("%d wrong", n)
@@ -116,7 +116,7 @@ func objectsOf(k *reports.Kubernetes) Figure {
 // pods lists the healthy pods that controllers deleted.
 func (c course) pods() Section {
 	k := c.Kubernetes
-	t := Section{Title: "Healthy pods that Kubernetes deleted", Columns: []Column{{"at", NumberCell}, {"pod", HeadingCell}, {"of", WordCell}, {"by", TextCell}}}
+	t := Section{Title: "Healthy pods that Kubernetes deleted", Columns: []Column{{"at", NumberCell}, {"pod", HeadingCell}, {"workload", WordCell}, {"by", TextCell}}}
 	if k == nil || k.Incomplete != "" {
 		return t
 	}
@@ -150,7 +150,7 @@ func (c course) kubernetes() chart.Lane {
 		return lane
 	}
 	for _, g := range c.Kubernetes.APIGaps {
-		bar := chart.Bar{From: g.From, To: c.end, Paint: chart.Gap, Title: "no write through kube-apiserver succeeds from " + c.clock(g.From) + " on"}
+		bar := chart.Bar{From: g.From, To: c.end, Paint: chart.Gap, Title: "no write through kube-apiserver succeeds from " + c.clock(g.From) + " onwards"}
 		if g.To != nil {
 			bar.To = *g.To
 			bar.Title = fmt.Sprintf("no write through kube-apiserver succeeds for %s from %s", human(*g.To-g.From), c.clock(g.From))
@@ -177,7 +177,7 @@ func componentWords(e reports.ComponentEvent) string {
 	case e.Asked:
 		return e.Component + " is stopped"
 	}
-	return e.Component + " ends by itself"
+	return e.Component + " exits on its own"
 }
 
 func podWords(d reports.DisturbedPod) string {
@@ -211,8 +211,8 @@ func (c course) kubernetesEvents(brief bool) []event {
 // kubernetesTable compares commands by their effect on Kubernetes. A row has the medians of all drills of a
 // command, whatever their seeds.
 func kubernetesTable(drills []Outcome) Section {
-	t := Section{Title: "What Kubernetes made of the recovery", Columns: []Column{
-		{"drills", NumberCell}, {"API outage", NumberCell}, {"informers equal etcd after", NumberCell}, {"healthy pods deleted", NumberCell},
+	t := Section{Title: "Impact on Kubernetes", Columns: []Column{
+		{"drills", NumberCell}, {"API outage", NumberCell}, {"informers in sync after", NumberCell}, {"healthy pods deleted", NumberCell},
 		{"objects wrong", NumberCell}, {"command", CommandCell},
 	}}
 	var all []reports.Report
@@ -236,7 +236,7 @@ func kubernetesTable(drills []Outcome) Section {
 func deletedPods(k reports.KubernetesTally) string {
 	switch {
 	case k.Watched == 0:
-		return "not seen"
+		return "not observed"
 	case k.Disturbed == 0:
 		return "none in " + words.Count(k.Watched, "drill")
 	}

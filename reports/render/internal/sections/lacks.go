@@ -17,9 +17,9 @@ func explainLacks(result *Result, r reports.Report) {
 	lacks := r.Lacks
 	if len(lacks) > 0 && lacks[0].Fatal && r.Verdict == harness.Inconclusive {
 		l := lacks[0]
-		result.Sentence = l.Text + " So the runbook could not be judged."
+		result.Sentence = l.Text + " As a result, the runbook could not be evaluated."
 		if l.WentOn {
-			result.Sentence = l.Text + " The runbook went on without it, and did not hold. If it does not need that command, say so with `|| true`."
+			result.Sentence = l.Text + " The runbook continued without this dependency, and the drill failed. If the command is optional, append `|| true`."
 		}
 		result.Cause = &Cause{Line: Observation{Name: nameWhere, Subject: l.Place}, Remedy: l.Remedy}
 		if l.File != "" { // rather than the line of a fact
@@ -34,13 +34,13 @@ func explainLacks(result *Result, r reports.Report) {
 		return strings.TrimSuffix(name+" ("+words.Few(places, maxLacks, len(places))+")", " ()")
 	})
 	if len(names) > 0 {
-		result.NeverRan = "the drill's machines lack " + words.Few(names, maxLacks, len(names))
+		result.NeverRan = "the drill's hosts lack " + words.Few(names, maxLacks, len(names))
 	}
 }
 
 // lacksOf lists each lack with its remedy, unless the header has said all.
 func lacksOf(r reports.Report, header Result) Section {
-	s := Section{Title: "Missing on the drill's machines"}
+	s := Section{Title: "Missing dependencies"}
 	if header.NeverRan != "" {
 		s.List = lists.Map(r.Lacks, func(l reports.Lack) string { return strings.TrimPrefix(l.Place+": "+l.Text+" "+l.Remedy, ": ") })
 	}

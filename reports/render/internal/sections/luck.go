@@ -26,7 +26,7 @@ func caveatsOf(r reports.Report) (text string) {
 		}
 	}
 	if n := len(r.FailedChanges); n > 0 {
-		text += fmt.Sprintf(" The runbook went on after %s.", words.Count(n, "failed change"))
+		text += fmt.Sprintf(" The runbook continued after %s.", words.Count(n, "failed change"))
 	}
 	return text
 }
@@ -61,12 +61,12 @@ func Reservations(result Result, r reports.Report) string {
 		ofDrill[i] = words.Clip(note, maxScreenLacks)
 	}
 	ofRunbook := len(r.Runbook.Notes) - len(ofDrill)
-	add(len(ofDrill) > 0, words.Count(len(ofDrill), "note")+" on the drill: "+strings.Join(ofDrill, ". "))
-	add(ofRunbook > 0, words.Count(ofRunbook, "note")+" on the runbook")
-	add(!Section{Sections: pageOf(r.Runbook)}.Empty(), "parts of the page did not run as written")
-	add(r.ForeignKeys != nil, "the keys of other programs were not checked")
+	add(len(ofDrill) > 0, words.Count(len(ofDrill), "note")+" about the drill: "+strings.Join(ofDrill, ". "))
+	add(ofRunbook > 0, words.Count(ofRunbook, "note")+" about the runbook")
+	add(!Section{Sections: pageOf(r.Runbook)}.Empty(), "parts of the Markdown runbook did not run as written")
+	add(r.ForeignKeys != nil, "keys written by other applications were not checked")
 	add(r.Schedule != nil && len(r.Schedule.Crashes) > 0, "etcd crashed")
-	add(len(r.Unfit) > 0, "the figures are unreliable")
+	add(len(r.Unfit) > 0, "timing is unreliable")
 	add(result.NotVaried != "", "not varied: "+result.NotVaried)
 	return strings.Join(parts, "; ")
 }
@@ -76,7 +76,7 @@ const maxFailedChanges = 5
 
 // failedChangesOf lists the failed changes of a held drill. A violated one has the first among its facts.
 func failedChangesOf(r reports.Report, out Output) Section {
-	s := Section{Title: "Changes that failed"}
+	s := Section{Title: "Failed changes"}
 	if r.Verdict != harness.Held {
 		return s
 	}
@@ -109,9 +109,9 @@ func scheduleFigures(s *reports.BackupSchedule) []Figure {
 	if s == nil {
 		return nil
 	}
-	f := Figure{Name: "Schedule", Value: scheduleLoss(*s), Notes: []string{"can be lost between two runs of the backup job (" + strings.Join(s.Lines, "; ") + ")"}}
+	f := Figure{Name: "Schedule", Value: scheduleLoss(*s), Notes: []string{"of writes can be lost between two runs of the backup job (" + strings.Join(s.Lines, "; ") + ")"}}
 	if s.RarestInterval > s.Interval {
-		f.Notes = append(f.Notes, "its commands or hosts have different schedules")
+		f.Notes = append(f.Notes, "the job's commands or hosts have different schedules")
 	}
 	return []Figure{f}
 }

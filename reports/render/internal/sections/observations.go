@@ -147,13 +147,13 @@ func failureWords(c reports.FailedChange) string {
 func stopWords(s reports.Stop) string {
 	switch {
 	case s.TimedOut && s.Output != "":
-		return "its last output before the deadline"
+		return "last output before the deadline"
 	case s.TimedOut:
-		return "it still ran at the deadline"
+		return "still running at the deadline"
 	case s.ExitCode == 0:
 		return ""
 	case s.Output == "":
-		return fmt.Sprintf("exit status %d, without output", s.ExitCode)
+		return fmt.Sprintf("exit status %d, no output", s.ExitCode)
 	}
 	return fmt.Sprintf("exit status %d", s.ExitCode)
 }
@@ -230,7 +230,7 @@ func groupEffects(effects []reports.Effect) (groups []effectGroup) {
 func effectWords(e reports.Effect) string {
 	switch {
 	case e.Change == harness.ChangeMode && e.Before == e.After: // by a directory above, or a file within
-		return "changed who may use it"
+		return "changed the effective permissions"
 	case e.Change == harness.ChangeMode, e.Change == harness.ChangeOwner:
 		return fmt.Sprintf("changed the %s from %s to %s", e.Change, e.Before, e.After)
 	case e.Object == harness.ObjectData:

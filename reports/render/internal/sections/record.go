@@ -107,7 +107,7 @@ func recordFigures(all []exercise) []Figure {
 	return []Figure{
 		{Name: "Period", Value: first.Day(), Notes: []string{"to " + all[len(all)-1].Day()}},
 		{Name: "Exercises", Value: fmt.Sprint(len(all)), Notes: []string{strings.Join(parts, ", ")}},
-		{Name: "Held", Value: fmt.Sprint(counts[harness.Held.String()]), Notes: []string{
+		{Name: "Held (passed)", Value: fmt.Sprint(counts[harness.Held.String()]), Notes: []string{
 			fmt.Sprintf("%d violated, %d inconclusive", counts[harness.Violated.String()], counts[harness.Inconclusive.String()])}},
 		{Name: "Open", Value: fmt.Sprint(open), Class: class, Notes: []string{"not yet repeated successfully"}},
 	}

@@ -51,14 +51,14 @@ func rehearsalWarnings(r reports.Rehearsal) []Fact {
 	if !r.OnlyEvents {
 		return nil
 	}
-	return []Fact{{"warning", "the snapshot has nothing but Kubernetes' Events: rehearse the backup of the main etcd too"}}
+	return []Fact{{"warning", "the snapshot contains only Kubernetes Events: also rehearse the backup of the main etcd cluster"}}
 }
 
 func rehearsalFacts(r reports.Rehearsal) []Fact {
 	var facts Section
 	facts.addFact("file", snapshotFile(r))
 	facts.addFact("sha256", r.Source.SHA256)
-	facts.addFact("holds", snapshotContent(r))
+	facts.addFact("contains", snapshotContent(r))
 	facts.addFact("content", contentAge(r))
 	facts.addFact("recovered", recoveredAfter(r.Phases.Recovered))
 	facts.addFact("times", rehearsedTimes(r.Phases))
@@ -84,7 +84,7 @@ func snapshotFile(r reports.Rehearsal) string {
 		parts = append(parts, sizeCell(r.Source.Bytes))
 	}
 	if r.Source.Packed != "" {
-		parts = append(parts, "unpacked from "+words.And(strings.Split(r.Source.Packed, ", ")))
+		parts = append(parts, "extracted from "+words.And(strings.Split(r.Source.Packed, ", ")))
 	}
 	if r.Source.Taken != nil {
 		parts = append(parts, "last modified "+aged(r.Started.Sub(*r.Source.Taken), "ago")+", at "+r.Source.Taken.Format("2006-01-02 15:04:05 MST"))
@@ -111,10 +111,10 @@ func snapshotContent(r reports.Rehearsal) string {
 		text += ", with authentication"
 	}
 	if f.ClusterVersion != "" {
-		text += "; of etcd " + f.ClusterVersion
+		text += "; etcd " + f.ClusterVersion
 	}
 	if len(f.TakenOf) > 0 {
-		text += "; taken of a cluster of " + strings.Join(f.TakenOf, ", ")
+		text += "; taken from a cluster with members " + strings.Join(f.TakenOf, ", ")
 	}
 	return text
 }
@@ -138,9 +138,9 @@ func aged(age time.Duration, word string) string {
 
 func recoveredAfter(ms int64) string {
 	if ms == 0 {
-		return "not seen that every member served the same data"
+		return "could not confirm that all members serve the same data"
 	}
-	return human(ms) + " after the fetch began: every member serves the same data"
+	return human(ms) + " after the fetch began: all members serve the same data"
 }
 
 func rehearsedTimes(p reports.RehearsalPhases) string {
@@ -149,7 +149,7 @@ func rehearsedTimes(p reports.RehearsalPhases) string {
 		name string
 		ms   int64
 	}{
-		{"fetch", p.Fetch}, {"verify", p.Verify}, {"restore", p.Restore}, {"first write", p.FirstAck}, {"page check", p.Pages}, {"census", p.Census}, {"member loss", p.MemberLoss},
+		{"fetch", p.Fetch}, {"verify", p.Verify}, {"restore", p.Restore}, {"first write", p.FirstAck}, {"page check", p.Pages}, {"key count", p.Census}, {"member loss", p.MemberLoss},
 	} {
 		if part.ms > 0 {
 			parts = append(parts, part.name+" "+human(part.ms))
@@ -159,7 +159,7 @@ func rehearsedTimes(p reports.RehearsalPhases) string {
 }
 
 func rehearsedHosts(r reports.Rehearsal) Section {
-	t := Section{Title: "Hosts", Columns: []Column{{"host", HeadingCell}, {"restored in", NumberCell}, {"answered after", NumberCell}, {"hashed in", NumberCell}, {"hash", WordCell}, {"problem", TextCell}}}
+	t := Section{Title: "Hosts", Columns: []Column{{"host", HeadingCell}, {"restored in", NumberCell}, {"responded after", NumberCell}, {"hashed in", NumberCell}, {"hash", WordCell}, {"problem", TextCell}}}
 	for _, h := range r.Hosts {
 		t.AddRow(h.Host, cell(h.Restore), cell(h.Up), cell(h.HashKV), h.Hash, h.Problem)
 	}
@@ -173,13 +173,13 @@ func censusTable(census *reports.Census) Section {
 		return t
 	}
 	for _, r := range census.Prefixes {
-		prefix := oneLine(cmp.Or(r.Prefix, "(without a common prefix)"), 60)
+		prefix := oneLine(cmp.Or(r.Prefix, "(no common prefix)"), 60)
 		if r.Others > 0 {
 			prefix += fmt.Sprintf(" (%d others)", r.Others)
 		}
 		t.AddRow(words.Number(r.Keys), sizeCell(r.Bytes), prefix)
 	}
-	t.AddRow(words.Number(census.Keys), sizeCell(census.Bytes), "in all")
+	t.AddRow(words.Number(census.Keys), sizeCell(census.Bytes), "total")
 	return t
 }
 

@@ -37,7 +37,7 @@ func RehearsalPage(r reports.Rehearsal) Result {
 func BrokenRehearsal(message string) Result {
 	return Result{
 		Verdict: Broke, Tone: harness.Inconclusive.String(), Title: "no result",
-		Sentence: "The rehearsal ended before it had a verdict, so nothing is known about the backup.",
+		Sentence: "The rehearsal ended without a verdict, so this result says nothing about the backup.",
 		Sections: []Section{{Verbatim: []Fact{{"error", message}}}},
 	}
 }
@@ -45,13 +45,13 @@ func BrokenRehearsal(message string) Result {
 func rehearsalSentence(r reports.Rehearsal) string {
 	switch {
 	case r.Held():
-		return "The backup was restored, and every check held."
+		return "The backup was restored, and all checks passed."
 	case r.Verdict != harness.Violated:
-		return "The rehearsal could not show whether the backup is sound."
+		return "The rehearsal could not determine whether the backup is usable."
 	case r.Phases.Recovered > 0:
-		return "The backup was restored, but it fails a check."
+		return "The backup was restored, but a check failed."
 	}
-	return "No restored cluster was seen to work."
+	return "The rehearsal did not produce a working cluster."
 }
 
 // rehearsalFigures returns nothing unless the backup was restored, because only then is its age a recovery point.
@@ -65,10 +65,10 @@ func rehearsalFigures(r reports.Rehearsal) []Figure {
 	}
 	add("Restored in", human(r.Phases.Recovered), "until every member served the same data")
 	if age, dated := r.Age(); dated {
-		add("File", aged(age, "old"), "by its last change")
+		add("File", aged(age, "old"), "based on the modification time")
 	}
 	if r.Snapshot != nil && r.Snapshot.Renewed != nil {
-		add("Content", aged(r.Started.Sub(*r.Snapshot.Renewed), "old"), "by the last renewal of a Kubernetes Lease")
+		add("Content", aged(r.Started.Sub(*r.Snapshot.Renewed), "old"), "based on the last renewal of a Kubernetes Lease")
 	}
 	if r.Keys != nil {
 		add("Keys", words.Number(*r.Keys), "in the snapshot")

@@ -35,8 +35,8 @@ func drillNotes(r harness.RunbookRecord) (texts []string) {
 // pageOf returns the parts of a page that did not run as they are written.
 func pageOf(r harness.RunbookRecord) []Section {
 	return []Section{
-		pageParts("Failed, and the page went on", r.Tolerated), pageParts("Repeated", r.Repeated),
-		pageParts("Not run", r.Omitted), pageParts("Run in the place of prose", r.StandIns),
+		pageParts("Failed, but the runbook continued", r.Tolerated), pageParts("Repeated", r.Repeated),
+		pageParts("Not run", r.Omitted), pageParts("Run in place of manual steps", r.StandIns),
 	}
 }
 

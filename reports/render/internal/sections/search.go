@@ -18,7 +18,7 @@ import (
 func Search(s reports.Search, out Output) Result {
 	result := Result{
 		ID: "search", Verdict: s.Verdict.String(), Tone: s.Verdict.String(), Title: "chaos", Sentence: searchSentence(s),
-		Setting: fmt.Sprintf("on %s, etcd %s, seed %d", hostsOf(s.Runtime, s.Cluster), orUnknown(s.EtcdVersion), s.Seed), OtherEtcd: otherEtcd(s.VersionMismatch),
+		Setting: fmt.Sprintf("%s, etcd %s, seed %d", hostsOf(s.Runtime, s.Cluster), orUnknown(s.EtcdVersion), s.Seed), OtherEtcd: otherEtcd(s.VersionMismatch),
 	}
 	if s.Shard > 0 {
 		result.Setting += fmt.Sprintf(", shard %d of %d", s.Shard, s.Shards)
@@ -38,20 +38,20 @@ func Search(s reports.Search, out Output) Result {
 }
 
 func searchSentence(s reports.Search) string {
-	held := words.Count(s.Held, "schedule") + " held in " + roughly(s.Took)
+	held := words.Count(s.Held, "schedule") + " passed in " + roughly(s.Took)
 	switch open := len(s.Open()); {
 	case len(s.Violations) > 0:
 		v := s.Violations[0]
-		return fmt.Sprintf("etcd did not survive a schedule of %s. It was found after %s, and %s held.",
+		return fmt.Sprintf("etcd did not survive a schedule of %s. The failure was found after %s, and %s passed.",
 			words.Count(len(v.Events), "event"), roughly(s.Took), words.Count(s.Held, "other schedule"))
 	case len(s.MissingShards) > 0:
 		return held + ", but not every shard has a result."
 	case open > 0:
-		return fmt.Sprintf("%s, but %d could not be judged.", held, open)
+		return fmt.Sprintf("%s, but %d could not be evaluated.", held, open)
 	case s.Interrupted:
-		return "The search was interrupted. " + held + ", and none was violated."
+		return "The search was interrupted. " + held + ", and none failed."
 	}
-	return held + ", and none was violated. That does not rule out a rarer failure."
+	return held + ", and none failed. Rarer failures are still possible."
 }
 
 func violationOf(v reports.SearchViolation) Section {
@@ -62,15 +62,15 @@ func violationOf(v reports.SearchViolation) Section {
 	s.addFact("violated", v.Check+": "+words.FirstLine(v.Detail))
 	if played := v.Report.Schedule; played != nil {
 		for _, e := range lists.Filter(played.Played, func(e harness.PlayedEvent) bool { return e.Missed != "" }) {
-			s.addFact("not done", e.Event+": "+words.FirstLine(e.Missed))
+			s.addFact("no effect", e.Event+": "+words.FirstLine(e.Missed))
 		}
 		if left := played.Planned - len(played.Played); left > 0 {
-			s.addFact("not played", "the last "+words.Count(left, "event"))
+			s.addFact("not run", "the last "+words.Count(left, "event"))
 		}
 	}
 	for _, exit := range v.LastWords {
 		if !strings.Contains(v.Detail, exit) {
-			s.addFact("last words", "etcd "+exit)
+			s.addFact("crash", "etcd "+exit)
 		}
 	}
 	if v.Replays > 0 {
@@ -81,7 +81,7 @@ func violationOf(v reports.SearchViolation) Section {
 	case v.Candidates == 0:
 		shrunk = fmt.Sprintf("no; these are all events of seed %d", v.Seed)
 	case !v.Minimal:
-		shrunk += "; more time may shrink it further"
+		shrunk += "; a longer run may shrink the schedule further"
 	}
 	s.addFact("shrunk", shrunk)
 	s.Verbatim = []Fact{{"evidence", v.Report.Directory}, {"replay", v.Report.Rerun}}
@@ -90,7 +90,7 @@ func violationOf(v reports.SearchViolation) Section {
 
 func otherViolationsOf(search reports.Search) Section {
 	evidence := func(v reports.OtherViolation) Fact { return Fact{v.Check, v.Directory} }
-	return Section{Title: "Other schedules violated other promises", Verbatim: lists.Map(search.Others, evidence)}
+	return Section{Title: "Schedules that failed other checks", Verbatim: lists.Map(search.Others, evidence)}
 }
 
 // maxUnjudged is how many drills without a verdict a result names.
@@ -105,7 +105,7 @@ func unjudgedOf(search reports.Search) Section {
 	for _, d := range all[:min(len(all), maxUnjudged)] {
 		name := fmt.Sprintf("seed %d", d.Seed)
 		if d.Settled {
-			s.addFact(name, "a second drill had a verdict; the first said: "+words.FirstLine(d.Reason))
+			s.addFact(name, "a retry reached a verdict; the first attempt reported: "+words.FirstLine(d.Reason))
 		} else {
 			s.addFact(name, d.Reason)
 		}
@@ -114,13 +114,13 @@ func unjudgedOf(search reports.Search) Section {
 		}
 	}
 	if more := len(all) - maxUnjudged; more > 0 {
-		s.Note = fmt.Sprintf("The JSON has %d more.", more)
+		s.Note = fmt.Sprintf("The JSON report lists %d more.", more)
 	}
 	return s
 }
 
 func crashesOf(search reports.Search) Section {
-	s := Section{Title: "Crashes without a fault, after which every promise held"}
+	s := Section{Title: "Crashes without an injected fault (all required checks still passed)"}
 	for _, c := range search.Crashes {
 		s.Warnings = append(s.Warnings, Fact{fmt.Sprintf("seed %d", c.Seed), "etcd " + c.Exit})
 		s.Verbatim = slices.Compact(append(s.Verbatim, Fact{"evidence", c.Directory}))
@@ -138,7 +138,7 @@ func coverageOf(search reports.Search) Section {
 		return fmt.Sprintf("%d on %s", search.Sizes[members], words.Count(members, "member"))
 	}), ", "))
 	if search.Aged > 0 {
-		s.addFact("aged", fmt.Sprintf("%d of them began with Raft snapshots and a compacted history", search.Aged))
+		s.addFact("aged", fmt.Sprintf("%d of the schedules began with Raft snapshots and a compacted history", search.Aged))
 	}
 
 	var played, tookEffect int
@@ -150,7 +150,7 @@ func coverageOf(search reports.Search) Section {
 			counts = append(counts, fmt.Sprintf("%s×%d", k.Kind, k.TookEffect))
 		}
 	}
-	s.addFact("events", fmt.Sprintf("%s of %s took effect; %s struck in the middle of an operation",
+	s.addFact("events", fmt.Sprintf("%s of %s took effect; %s occurred during an operation",
 		words.Number(tookEffect), words.Number(played), words.Count(search.Overlaps, "fault")))
 	s.addFact("by kind", strings.Join(counts, ", "))
 	return s
@@ -168,7 +168,7 @@ func untriedOf(search reports.Search) Section {
 	}
 	s := Section{Title: "Not tried"}
 	if search.Held > 0 {
-		s.addFact("by chance", strings.Join(kinds[""], ", "))
+		s.addFact("not picked", strings.Join(kinds[""], ", "))
 	}
 	for _, reason := range reasons {
 		if reason != "" {
@@ -191,7 +191,7 @@ func scheduleHeadline(r reports.Report) string {
 	case harness.Violated:
 		return "etcd did not survive the schedule. " + events
 	}
-	return "The drill could not show whether etcd survives the schedule. " + events
+	return "The drill could not determine whether etcd survives the schedule. " + events
 }
 
 // scheduleOf lists the events that a drill played, and etcd's crashes.
@@ -205,7 +205,7 @@ func scheduleOf(r reports.Report) Section {
 	}
 	for _, e := range r.Schedule.Played {
 		if e.Missed != "" {
-			e.Event += " (not done: " + words.FirstLine(e.Missed) + ")"
+			e.Event += " (no effect: " + words.FirstLine(e.Missed) + ")"
 		}
 		s.List = append(s.List, e.Event)
 	}

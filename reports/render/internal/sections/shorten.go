@@ -26,7 +26,7 @@ func (r Result) Shortened(room Room) Result {
 	r.Observations = nil
 	for _, name := range lists.Distinct(all, func(o Observation) string { return o.Name }) {
 		named := lists.Filter(all, func(o Observation) bool { return o.Name == name })
-		limit, more := room.Changes, "other hosts have other changes"
+		limit, more := room.Changes, "more changes on other hosts"
 		if name == nameDown {
 			limit = room.Down
 			more = "more are down"

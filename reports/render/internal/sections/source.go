@@ -34,7 +34,7 @@ func sourcesOf(r reports.Report) (s Section) {
 	for i, source := range r.Sources {
 		file := Section{Title: source.Name, Source: sourceLines(r, source)}
 		if source.Cut {
-			file.Note = "The file has more lines."
+			file.Note = "The rest of the file is not shown."
 		}
 		if marked := slices.ContainsFunc(file.Source, func(l SourceLine) bool { return l.Mark != "" }); r.Verdict == harness.Held || (i > 0 && !marked) {
 			file.Class = "folded"
@@ -73,7 +73,7 @@ func sourceLines(r reports.Report, source reports.Source) (lines []SourceLine) {
 func markOf(r reports.Report, line string) string {
 	switch c := r.Cause; {
 	case c != nil && isAt(c.Place, line):
-		return "at fault"
+		return "caused the failure"
 	case r.StoppedAt != nil && isAt(r.StoppedAt.Place, line):
 		return "stopped here"
 	}

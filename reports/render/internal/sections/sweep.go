@@ -47,7 +47,7 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 		} else {
 			details = append(details, recovered)
 		}
-		runs := Section{Title: "Every run", Tag: "measured", About: "The first write and redundancy count from the strike.", Sections: lists.Map(groups, group.everyRun)}
+		runs := Section{Title: "All runs", Tag: "measured", About: "The times to the first write and to redundancy are measured from the fault.", Sections: lists.Map(groups, group.everyRun)}
 		details = slices.Concat(details, others, []Section{worstRunOf(r, worst), runs})
 	}
 
@@ -68,13 +68,13 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 const computedTag = "computed, not measured"
 
 func measurements(r policy.Result, groups []group) Section {
-	s := Section{Title: "Time and loss", Tag: "measured"}
+	s := Section{Title: "Recovery time and data loss", Tag: "measured"}
 	if len(groups) == 0 {
-		s.Note = "Nothing was measured yet."
+		s.Note = "Nothing has been measured yet."
 		return s
 	}
 
-	s.About = "p50 is the median. The expected loss is at most the drill's interval, plus its longest backup and its own delays."
+	s.About = "p50 is the median. The maximum expected loss is the drill's backup interval, plus its longest backup time and harness delays."
 	for _, g := range groups {
 		s.Sections = append(s.Sections, g.overview(), g.spreads(), g.phases())
 		s.Sections = append(s.Sections, g.runbookLines(r)...)
@@ -83,14 +83,14 @@ func measurements(r policy.Result, groups []group) Section {
 }
 
 func fittedLines(r policy.Result, groups []group, out Output) Section {
-	s := Section{Title: "Time by the size of the database", Tag: computedTag, Class: "computed small-pictures"}
+	s := Section{Title: "Time by database size", Tag: computedTag, Class: "computed small-pictures"}
 	r = r.Refitted()
-	s.Warnings = lists.Map(r.Unfitted, func(why string) Fact { return Fact{"no line", why} })
+	s.Warnings = lists.Map(r.Unfitted, func(why string) Fact { return Fact{"no fit", why} })
 	if len(r.Fits) == 0 {
 		return s
 	}
 
-	s.About = "Straight lines, fitted by least squares. They apply only between the measured sizes. The residual is the typical distance of a figure from the line."
+	s.About = "Linear least-squares fits, valid only between the measured sizes. The residual is the typical distance of a measurement from the line."
 	for _, g := range groups {
 		s.Sections = append(s.Sections, g.fits(r)...)
 	}
@@ -118,7 +118,7 @@ func worstRunOf(r policy.Result, report *reports.Report) Section {
 		s.Results = []Result{Drill(Outcome{Report: *report}, "worst", HTML)}
 	} else if run, ok := WorstRun(r); ok {
 		s.Warnings = []Fact{{"no report", fmt.Sprintf("The timeline of %s is missing, because there was no report in %s. "+
-			"Run firedrill policy --resume with the sweep's directory, in the place where the sweep ran.", runName(run), run.Directory)}}
+			"Run firedrill policy --resume with the sweep's directory, from where you ran the sweep.", runName(run), run.Directory)}}
 	}
 	return s
 }
@@ -150,7 +150,7 @@ func runsToLookAt(r policy.Result) Section {
 			others = append(others, line)
 		}
 	}
-	return Section{Title: "Runs to look at", List: slices.Concat(failed, others)}
+	return Section{Title: "Runs to investigate", List: slices.Concat(failed, others)}
 }
 
 func runName(run policy.Run) string {
@@ -161,25 +161,25 @@ func runName(run policy.Run) string {
 func problemsOf(run policy.Run) string {
 	var parts []string
 	if run.Broke != "" {
-		parts = append(parts, "the harness broke: "+words.FirstLine(run.Broke))
+		parts = append(parts, "firedrill failed: "+words.FirstLine(run.Broke))
 	} else if run.Verdict != harness.Held {
 		parts = append(parts, run.Verdict.String())
 	}
 	if len(run.Failed) > 0 {
-		parts = append(parts, "not held: "+strings.Join(run.Failed, ", "))
+		parts = append(parts, "did not pass: "+strings.Join(run.Failed, ", "))
 	}
 	if run.Loss != nil && run.Loss.Exceeded() {
 		age := ""
 		if run.Loss.AgeMS > 0 {
-			age = fmt.Sprintf(", by a backup that was %s old", human(run.Loss.AgeMS))
+			age = fmt.Sprintf(" with a backup that was %s old", human(run.Loss.AgeMS))
 		}
-		parts = append(parts, fmt.Sprintf("lost %s%s, and at most %s was expected", human(run.Loss.LostMS), age, human(run.Loss.BoundMS)))
+		parts = append(parts, fmt.Sprintf("lost %s%s, but at most %s was expected", human(run.Loss.LostMS), age, human(run.Loss.BoundMS)))
 	}
 	if run.Unrecovered > 0 {
-		parts = append(parts, fmt.Sprintf("no service for more than %s, and it was not back when watching ended", human(run.Unrecovered)))
+		parts = append(parts, fmt.Sprintf("service was down for more than %s, and had not recovered when monitoring ended", human(run.Unrecovered)))
 	}
 	for _, why := range run.Unfit {
-		parts = append(parts, "figures not counted: "+why)
+		parts = append(parts, "measurements excluded: "+why)
 	}
 	return strings.Join(parts, "; ")
 }

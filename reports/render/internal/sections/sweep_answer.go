@@ -31,7 +31,7 @@ func restoreAnswer(r policy.Result) string {
 		return "No restore was measured"
 	}
 	if n := lists.Count(counted, func(run policy.Run) bool { return run.Recovered == 0 }); n > 0 {
-		return fmt.Sprintf("The cluster was not seen to recover in %d of %s", n, words.Count(len(counted), "counted run"))
+		return fmt.Sprintf("No recovery was observed in %d of %s", n, words.Count(len(counted), "counted run"))
 	}
 	slowest := slices.MaxFunc(counted, func(a, b policy.Run) int { return cmp.Compare(a.Recovered, b.Recovered) })
 	return fmt.Sprintf("A restore of %s took up to %s", slowest.Size, lasting(slowest.Recovered))
@@ -44,7 +44,7 @@ func lossAnswer(r policy.Result) string {
 	}
 	ms := r.PossibleLoss(0)
 	if ms == 0 {
-		return "the possible loss is not known"
+		return "the possible data loss is unknown"
 	}
 	return "the policy can lose " + lasting(ms) + " of writes (computed)"
 }
@@ -87,22 +87,22 @@ func sweepCaveats(r policy.Result) (caveats []string) {
 		caveats = append(caveats, caveat)
 	}
 	if rto := targetNamed(r, policy.TargetRTO); rto != nil && rto.Verdict == harness.Held && rto.Worst > rto.Wanted {
-		caveats = append(caveats, "The time beyond the RTO was firedrill's own.")
+		caveats = append(caveats, "The RTO was exceeded only because of harness overhead.")
 	}
 	made := lists.Filter(r.Runs, func(run policy.Run) bool { return run.Broke == "" })
 	if n := lists.Count(made, func(run policy.Run) bool { return run.Verdict != harness.Held }); n > 0 {
-		caveats = append(caveats, fmt.Sprintf("%d of %s did not hold.", n, words.Count(len(made), "drill")))
+		caveats = append(caveats, fmt.Sprintf("%d of %s did not pass.", n, words.Count(len(made), "drill")))
 	}
 	if n := len(made) - lists.Count(made, policy.Run.Counts); n > 0 {
-		caveats = append(caveats, "The figures leave out "+words.Count(n, "run")+".")
+		caveats = append(caveats, "The statistics exclude "+words.Count(n, "run")+".")
 	}
 	switch {
 	case !r.Finished:
 		caveats = append(caveats, "The sweep is not finished.")
 	case r.Sweep.Runs < policy.MinRuns && r.Verdict() == harness.Inconclusive:
-		caveats = append(caveats, fmt.Sprintf("A verdict needs %d runs of each size, and this sweep has %d.", policy.MinRuns, r.Sweep.Runs))
+		caveats = append(caveats, fmt.Sprintf("A verdict requires %d runs per size, but this sweep has %d.", policy.MinRuns, r.Sweep.Runs))
 	case len(r.Untried) > 0:
-		caveats = append(caveats, "Not every procedure was tried with every number of members.")
+		caveats = append(caveats, "Not every procedure was tested with every cluster size.")
 	}
 	return caveats
 }

@@ -59,7 +59,7 @@ type part struct {
 
 var recoveryStacks = stacks{
 	"recover", "Phases of a recovery",
-	"Medians, from the beginning of the procedure, one bar for each size of the database.",
+	"Median times from the start of the procedure, with one bar per database size.",
 	[]part{
 		{chart.PhaseA, "fetched onto the hosts", policy.Fetch, false},
 		{chart.PhaseB, "verified", policy.VerifyFetched, false},
@@ -70,7 +70,7 @@ var recoveryStacks = stacks{
 }
 
 var backupStacks = stacks{
-	"backup", "Phases of a backup", "Medians, of the backup that was restored.",
+	"backup", "Phases of a backup", "Median times for the backup that was restored.",
 	[]part{
 		{chart.PhaseA, "snapshot saved and pulled", policy.Snapshot, false},
 		{chart.PhaseB, "verified", policy.VerifyTaken, false},
@@ -87,7 +87,7 @@ func (k stacks) chart(groups []group) Section {
 		return v
 	}
 	if slices.ContainsFunc(all, func(bar chart.Whole) bool { return strings.HasPrefix(bar.Note, ">") }) {
-		v.About += " A figure with “>” is of runs of which none recovered."
+		v.About += " “>” means that none of the runs recovered."
 	}
 	scale := chart.StackScale(all)
 	for i, g := range groups {
@@ -109,7 +109,7 @@ func headingOf(id, title string, i int, g group, said []string) chart.Heading {
 }
 
 func (k stacks) bar(p measuredPoint) chart.Whole {
-	bar := chart.Whole{Name: p.Size.String(), Note: "no figures"}
+	bar := chart.Whole{Name: p.Size.String(), Note: "no data"}
 	if p.summary == nil {
 		return bar
 	}
@@ -150,13 +150,13 @@ func spreadsOf(result policy.Result) (recovered, outage, loss spreadOf) {
 		median: func(s policy.Summary) policy.Spread { return s.Recovered }, target: result.Policy.Targets.RTO,
 	}
 	outage = spreadOf{
-		id: "outage", title: "Outage", text: "All gaps longer than 250 ms without an acknowledged write, added up.",
+		id: "outage", title: "Outage", text: "The sum of all gaps longer than 250 ms without an acknowledged write.",
 		figure: func(r policy.Run) (int64, bool) { return r.Phases[policy.Outage], r.Phases[policy.Outage] > 0 },
 		median: func(s policy.Summary) policy.Spread { return s.Phases[policy.Outage] },
 	}
 	loss = spreadOf{
-		id: "loss", title: "How much is lost", bounds: true,
-		text: "From the first lost acknowledgement to the last, beside the largest expected loss in the same run.",
+		id: "loss", title: "Data loss", bounds: true,
+		text: "The time between the first and last lost writes, compared with the maximum expected loss for the same run.",
 		figure: func(r policy.Run) (int64, bool) {
 			if r.Loss == nil {
 				return 0, false
@@ -166,7 +166,7 @@ func spreadsOf(result policy.Result) (recovered, outage, loss spreadOf) {
 		median: func(s policy.Summary) policy.Spread { return s.LostMS },
 	}
 	if result.Sweep.TimeScale > 1 {
-		loss.text += " The RPO is not drawn: it is in real time, and this axis is not."
+		loss.text += " The RPO is not shown, because the drills used a shortened backup interval."
 	} else {
 		loss.target = result.Policy.Targets.RPO
 	}
@@ -175,12 +175,12 @@ func spreadsOf(result policy.Result) (recovered, outage, loss spreadOf) {
 
 func (k spreadOf) chart(groups []group) Section {
 	v := Section{Title: k.title, About: k.text, Legend: []LegendEntry{
-		{chart.AsMark, chart.SeriesA, "a run"}, {chart.AsMark, chart.Uncounted, "one that is not counted"}, {chart.AsLine, chart.Median, "the median"},
+		{chart.AsMark, chart.SeriesA, "a run"}, {chart.AsMark, chart.Uncounted, "an excluded run"}, {chart.AsLine, chart.Median, "the median"},
 	}}
 	if k.bounds {
-		v.Legend = append(v.Legend, LegendEntry{chart.AsLine, chart.Bound, "the largest expected loss of a run"}, LegendEntry{chart.AsMark, chart.Failed, "a loss beyond it"})
+		v.Legend = append(v.Legend, LegendEntry{chart.AsLine, chart.Bound, "a run's maximum expected loss"}, LegendEntry{chart.AsMark, chart.Failed, "a larger loss than expected"})
 	} else {
-		v.Legend = append(v.Legend, LegendEntry{chart.AsMark, chart.Unended, "one that was not back when watching ended: it took longer"})
+		v.Legend = append(v.Legend, LegendEntry{chart.AsMark, chart.Unended, "a run that had not recovered when monitoring ended"})
 	}
 	var limits []chart.Limit
 	if k.target > 0 {
@@ -203,7 +203,7 @@ func (k spreadOf) chart(groups []group) Section {
 		strip := chart.Strip{Heading: headingOf(k.id, k.title, i, g, said), Scale: scale, Rows: rows[i], Limits: limits}
 		p := Picture{Caption: g.title(), SVG: template.HTML(strip.SVG())}
 		if scale.Logarithmic() {
-			p.Axis = "logarithmic axis: each step is ten times the one before"
+			p.Axis = "logarithmic scale (base 10)"
 		}
 		v.Pictures = append(v.Pictures, p)
 	}
@@ -220,7 +220,7 @@ func (k spreadOf) row(p measuredPoint) chart.Row {
 		if !seen && !k.bounds && r.Unrecovered > 0 {
 			ms = r.Unrecovered
 			open = true
-			took = beyond(ms) + ", not back when watching ended"
+			took = beyond(ms) + ", not recovered when monitoring ended"
 		}
 		if !seen && !open {
 			continue
@@ -251,12 +251,12 @@ func fitsOf(result policy.Result, groups []group) (legend []LegendEntry, picture
 	for _, phase := range phasesOf(result.Fits) {
 		pictures = append(pictures, fitPicture(result, groups, phase))
 	}
-	return append([]LegendEntry{{chart.AsFit, chart.SeriesA, "computed, in the colour of its points"}}, usedLegend(legend, pictures)...), pictures
+	return append([]LegendEntry{{chart.AsFit, chart.SeriesA, "linear fit, in the colour of its data points"}}, usedLegend(legend, pictures)...), pictures
 }
 
 func fitPicture(result policy.Result, groups []group, phase policy.Phase) Picture {
 	k := chart.Scatter{
-		Heading: chart.Heading{ID: "fit-" + string(phase), Title: phase.Words() + " over the size of the database"},
+		Heading: chart.Heading{ID: "fit-" + string(phase), Title: phase.Words() + " by database size"},
 		Name:    func(v float64) string { return policy.Size(v).String() },
 	}
 	k.Ticks = lists.Map(result.Sweep.Sizes, func(size policy.Size) float64 { return float64(size) })
@@ -283,5 +283,5 @@ func fitPicture(result policy.Result, groups []group, phase policy.Phase) Pictur
 	}
 	k.X = chart.Linear(sizes...)
 	k.Description = strings.Join(said, "; ")
-	return Picture{Caption: phase.Words(), SVG: template.HTML(k.SVG()), Axis: "size of the database"}
+	return Picture{Caption: phase.Words(), SVG: template.HTML(k.SVG()), Axis: "database size"}
 }

@@ -99,12 +99,12 @@ func machineWords(m reports.Machine) string {
 func diskCondition(r policy.Result) string {
 	speed := r.DiskSpeed
 	if speed == nil {
-		return "its speed was not measured"
+		return "speed not measured"
 	}
 
 	text := fmt.Sprintf("%s/s for sequential writes, and %.2f ms for an fsync of 4 KiB (measured)", sizeCell(speed.Write), float64(speed.Fsync)/1000)
 	if !speed.OfHosts {
-		return text + "; this is the disk of the results, and the hosts may use another"
+		return text + "; measured in the results directory, so the hosts may use a different disk"
 	}
 	if r.Machine.Disk == "tmpfs" {
 		return text + "; this is memory (tmpfs), so a real disk is slower"
@@ -123,7 +123,7 @@ func excludedTime(r policy.Result) string {
 func backupCondition(r policy.Result) string {
 	text := "every " + r.Policy.Interval.Words() + ", as stated in the policy and not read from a backup job"
 	if s := r.BackupSchedule(); s != nil {
-		text = fmt.Sprintf("%s, by your job's schedule (%s)", r.ScheduleWords(), words.Clip(strings.Join(s.Lines, "; "), maxConditionText))
+		text = fmt.Sprintf("%s, according to your backup job's schedule (%s)", r.ScheduleWords(), words.Clip(strings.Join(s.Lines, "; "), maxConditionText))
 	}
 
 	loss := r.PossibleLoss(1)

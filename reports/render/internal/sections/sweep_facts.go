@@ -32,9 +32,9 @@ func sweepSettings(r policy.Result) []Fact {
 	}
 
 	var s Section
-	s.addFact("runs", words.Count(r.Sweep.Runs, "run")+" each of "+words.Count(len(r.Points()), "configuration"))
+	s.addFact("runs", words.Count(r.Sweep.Runs, "run")+" for each of "+words.Count(len(r.Points()), "configuration"))
 	s.addFact("policy", described)
-	s.addFact("tried over", joined(
+	s.addFact("parameters", joined(
 		Fact{"databases of", tried("sizes")}, Fact{"value sizes in bytes", tried("value_sizes")}, Fact{"members", tried("members")}, Fact{"procedures", tried("procedures")},
 		Fact{"the runbook", r.Sweep.Runbook.Name()}, Fact{"on the cluster", r.Sweep.Runbook.Cluster},
 		Fact{"seeds from", tried("seed")}, Fact{"writers", tried("writers")},
@@ -58,7 +58,7 @@ func trafficWords(r policy.Result) string {
 
 	var parts []string
 	if ms > 0 {
-		parts = append(parts, fmt.Sprintf("%.0f writes per second in the lost periods, from the writers and from firedrill's probes", 1000*float64(writes)/float64(ms)))
+		parts = append(parts, fmt.Sprintf("%.0f writes per second during the periods of data loss, including firedrill's probes", 1000*float64(writes)/float64(ms)))
 	}
 	if r.Sweep.Rate > 0 {
 		parts = append(parts, fmt.Sprintf("the writers alone were limited to %d per second", r.Sweep.Rate))
@@ -77,7 +77,7 @@ func policyWords(p policy.Policy) string {
 	case age > 0:
 		kept = "snapshots not older than " + age.Words()
 	}
-	store := cmp.Or(p.Store, "a directory of each drill's own")
+	store := cmp.Or(p.Store, "a separate directory for each drill")
 	if p.Endpoint != "" {
 		store += " at " + p.Endpoint
 	}
@@ -99,7 +99,7 @@ func policyWords(p policy.Policy) string {
 func ranOn(r policy.Result) string {
 	m := r.Machine
 	return joined(
-		Fact{"etcd", orUnknown(r.Etcd)}, Fact{"image", r.Image}, Fact{"binaries", r.EtcdBin}, Fact{"flags of etcd", strings.Join(r.EtcdArgs, " ")}, Fact{"firedrill", r.Firedrill}, Fact{"runtime", r.Runtime},
+		Fact{"etcd", orUnknown(r.Etcd)}, Fact{"image", r.Image}, Fact{"binaries", r.EtcdBin}, Fact{"etcd flags", strings.Join(r.EtcdArgs, " ")}, Fact{"firedrill", r.Firedrill}, Fact{"runtime", r.Runtime},
 		Fact{"machine with", machineWords(m)}, Fact{"file system", m.Disk}, Fact{"system", m.OS}, Fact{"kernel", m.Kernel},
 	)
 }
@@ -107,9 +107,10 @@ func ranOn(r policy.Result) string {
 // scaleWords is in every output, because a compressed figure does not hold for production.
 func scaleWords(r policy.Result) string {
 	if r.Sweep.TimeScale <= 1 {
-		return "the interval in the drills was that of the policy"
+		return "the drills used the policy's backup interval"
 	}
-	return fmt.Sprintf("the drills compressed the interval of %s to %s, so they lost less than production would; backups and restores ran at their real speed",
+	return fmt.Sprintf("the drills shortened the backup interval from %s to %s, so they lost less data than production would; "+
+		"backups and restores ran at normal speed",
 		r.Policy.Interval.Words(), span(r.Sweep.Scaled(r.Policy.Interval).Round(time.Millisecond)))
 }
 
@@ -119,19 +120,19 @@ func targetFigures(t policy.Verdict) string {
 	wanted := span((time.Duration(t.Wanted) * time.Millisecond).Round(time.Second))
 	switch {
 	case t.Target == policy.TargetBound && t.Verdict == harness.Violated:
-		return "expected at most " + lasting(t.Wanted) + ", seen " + lasting(t.Worst)
+		return "expected at most " + lasting(t.Wanted) + ", measured " + lasting(t.Worst)
 	case t.Wanted == 0, t.Target == policy.TargetBound:
 		return ""
 	case t.Worst == 0 && t.Target == policy.TargetRPO:
-		return "target " + wanted + ", none computed"
+		return "target " + wanted + ", not computed"
 	case t.Target == policy.TargetRPO:
 		return "target " + wanted + ", possible loss " + lasting(t.Worst)
 	case t.Worst == 0:
-		return "target " + wanted + ", none seen"
+		return "target " + wanted + ", not measured"
 	case t.AtLeast:
-		return "target " + wanted + ", worst seen more than " + lasting(t.Worst)
+		return "target " + wanted + ", worst run more than " + lasting(t.Worst)
 	}
-	return "target " + wanted + ", worst seen " + lasting(t.Worst)
+	return "target " + wanted + ", worst run " + lasting(t.Worst)
 }
 
 // lasting shows a time as policies have them, of hours and days too.

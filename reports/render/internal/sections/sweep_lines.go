@@ -24,8 +24,8 @@ func (g group) runbookLines(r policy.Result) []Section {
 	if len(lines) == 0 {
 		return nil
 	}
-	t := Section{Title: "Time in each line of " + g.title(), Columns: []Column{{"line", WordCell}}}
-	t.About = "Medians of the runs that held."
+	t := Section{Title: "Time per line of " + g.title(), Columns: []Column{{"line", WordCell}}}
+	t.About = "Medians of the runs that passed."
 	if slices.ContainsFunc(lines, func(l policy.Line) bool { return l.PerGiB > 0 }) {
 		t.About += " The growth is computed from the smallest and the largest size."
 	}

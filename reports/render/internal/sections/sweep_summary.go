@@ -35,7 +35,7 @@ func restoreTimes(r policy.Result) Section {
 			return cmp.Or(cmp.Compare(b.Unrecovered, a.Unrecovered), cmp.Compare(b.Recovered.Worst, a.Recovered.Worst))
 		})
 		shown = shown[:maxSummaryRows]
-		t.Note = fmt.Sprintf("These are the %d slowest of %d configurations. %s has all of them.", len(shown), len(r.Summaries), fullResult)
+		t.Note = fmt.Sprintf("These are the %d slowest of %d configurations. %s lists all of them.", len(shown), len(r.Summaries), fullResult)
 	}
 
 	for _, s := range shown {
@@ -58,7 +58,7 @@ func ifVaried[T any](values []T, text string) string {
 
 func worstRestore(s policy.Summary) string {
 	if s.Unrecovered > 0 {
-		return "not seen to recover"
+		return "no recovery observed"
 	}
 	return cell(s.Recovered.Worst)
 }
@@ -76,7 +76,7 @@ func longestBackupAt(r policy.Result, point policy.Point) (ms int64) {
 func (s Section) abridged() Section {
 	if more := len(s.List) - maxSummaryItems; more > 0 {
 		s.List = s.List[:maxSummaryItems]
-		s.Note = fmt.Sprintf("%s has %d more.", fullResult, more)
+		s.Note = fmt.Sprintf("%s lists %d more.", fullResult, more)
 	}
 	s.List = lists.Map(s.List, func(item string) string { return words.Clip(item, maxSummaryText) })
 	return s

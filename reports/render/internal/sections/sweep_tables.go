@@ -27,7 +27,7 @@ func (s Section) withoutEmptyFigures() Section {
 
 // overview is a row for each size: how the drills went.
 func (g group) overview() Section {
-	t := NumberTable("Drills of "+g.title(), "size", "snapshot", "runs", "held", "counted", "not seen to recover", "lost more than expected")
+	t := NumberTable("Drills of "+g.title(), "size", "snapshot", "runs", "passed", "counted", "no recovery observed", "lost more than expected")
 	for _, p := range g.points {
 		if s := p.summary; s != nil {
 			t.AddRow(s.Size.String(), p.snapshotSize(), fmt.Sprint(s.Runs), fmt.Sprint(s.Held), fmt.Sprint(s.Counted), fmt.Sprint(s.Unrecovered), fmt.Sprint(s.Exceeded))
@@ -51,7 +51,7 @@ func (p measuredPoint) snapshotSize() string {
 }
 
 func spreadTable(title, subject string) Section {
-	return NumberTable(title, subject, "size", "of", "p50", "median between", "p95", "worst")
+	return NumberTable(title, subject, "size", "n", "p50", "median (conf. interval)", "p95", "worst")
 }
 
 // addSpread adds a row to a spreadTable for each size that has the figure.
@@ -79,16 +79,16 @@ func (g group) phases() Section {
 
 // spreads shows how the times from the strike and the losses are spread over the runs of each size.
 func (g group) spreads() Section {
-	t := spreadTable("Figures of "+g.title(), "figure")
-	g.addSpread(&t, "strike → first write", human, func(s policy.Summary) policy.Spread { return s.Recovered })
+	t := spreadTable("Measurements of "+g.title(), "measurement")
+	g.addSpread(&t, "fault → first write", human, func(s policy.Summary) policy.Spread { return s.Recovered })
 	for _, p := range g.points {
 		if s := p.summary; s != nil && s.UnrecoveredMS > 0 {
-			t.AddRow("not back after", p.Size.String(), fmt.Sprint(s.Unrecovered), "", "", "", beyond(s.UnrecoveredMS))
+			t.AddRow("still down after", p.Size.String(), fmt.Sprint(s.Unrecovered), "", "", "", beyond(s.UnrecoveredMS))
 		}
 	}
 	g.addSpread(&t, "loss, in time", human, func(s policy.Summary) policy.Spread { return s.LostMS })
 	g.addSpread(&t, "loss, in writes", words.Number, func(s policy.Summary) policy.Spread { return s.LostWrites })
-	g.addSpread(&t, "expected loss, at most", human, func(s policy.Summary) policy.Spread { return s.BoundMS })
+	g.addSpread(&t, "maximum expected loss", human, func(s policy.Summary) policy.Spread { return s.BoundMS })
 	g.addSpread(&t, policy.Outage.Words(), human, func(s policy.Summary) policy.Spread { return s.Phases[policy.Outage] })
 	for _, figure := range g.applicationFigures() {
 		g.addSpread(&t, figure, human, func(s policy.Summary) policy.Spread {
@@ -137,11 +137,11 @@ func between(s policy.Spread, show func(int64) string) string {
 // fits returns a row for each phase through which a line was drawn. The outage has its own table, because it begins at the strike.
 func (g group) fits(r policy.Result) []Section {
 	phases := lists.Filter(phasesOf(r.Fits), func(p policy.Phase) bool { return p != policy.Outage })
-	return []Section{g.fitTable(r, "Lines of ", phases...), g.fitTable(r, "Line of the outage of ", policy.Outage)}
+	return []Section{g.fitTable(r, "Linear fits for ", phases...), g.fitTable(r, "Linear fit of the outage for ", policy.Outage)}
 }
 
 func (g group) fitTable(r policy.Result, title string, phases ...policy.Phase) Section {
-	t := NumberTable(title+g.title(), "phase", "fixed", "growth", "R²", "residual", "worst off", "of", "between")
+	t := NumberTable(title+g.title(), "phase", "fixed", "growth", "R²", "residual", "max error", "n", "between")
 	for _, phase := range phases {
 		if f := g.fit(r.Fits, phase); f != nil {
 			t.AddRow(f.Phase.Words(), rounded(f.Fixed), growth(f.PerGiB, f.To-f.From), fmt.Sprintf("%.3f", f.R2), rounded(f.Residual), rounded(f.Worst), fmt.Sprint(f.Figures), sizeCell(f.From)+" – "+sizeCell(f.To))
@@ -172,16 +172,16 @@ func growth(msPerGiB float64, measuredRange int64) string {
 
 // alternatives is a row for each policy.
 func alternatives(r policy.Result) Section {
-	t := NumberTable("Other policies", "policy", "interval", "kept", "stored", "a day", "lost at worst", "within the RPO")
+	t := NumberTable("Other policies", "policy", "interval", "kept", "stored", "per day", "maximum loss", "within the RPO")
 	t.Columns = append(t.Columns, Column{"", TextCell})
 	t.Tag = computedTag
 	t.Class = "computed"
-	t.About = "The next cheaper and the next safer policy, by the figures of the largest database."
+	t.About = "The next cheaper and the next safer policy, based on the measurements of the largest database."
 	if len(r.Alternatives) == 0 {
-		t.Note = "None can be computed, because no backup was restored."
+		t.Note = "No alternatives can be computed, because no backup was restored."
 	}
 	for _, a := range r.Alternatives {
-		kept, stored := "all", "grows for ever"
+		kept, stored := "all", "unbounded"
 		if r.HasUserJob() { // the job has its own retention
 			kept = ""
 			stored = ""

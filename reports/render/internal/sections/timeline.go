@@ -23,10 +23,10 @@ func (c course) timeline(id string) Section {
 	s := Section{Title: "Timeline", Legend: lists.Map(legendOf(whole.SVG), c.withApplications), Pictures: []Picture{whole}, Sections: []Section{events}}
 	if from, to, ok := c.closeUp(); ok {
 		text := fmt.Sprintf("Enlarged: %s to %s.", c.clock(from), c.clock(to))
-		s.Pictures = []Picture{draw(id+"-close", "From the strike to the recovered cluster", text, from, to), whole}
+		s.Pictures = []Picture{draw(id+"-close", "From the fault to the recovery", text, from, to), whole}
 	}
 	if len(c.Tracks) == 0 { // written by an older version
-		s.Note = "This report does not say when hosts and their etcd were up."
+		s.Note = "This report does not record when hosts and etcd were running."
 	}
 	return s
 }
@@ -38,7 +38,7 @@ func (c course) chart(id, title string, from, to int64) chart.Timeline {
 		t.Flags = append(t.Flags, chart.Key{At: s.At, Key: flagKey(i, len(c.Strikes)), Title: strikeWords(s) + " at " + c.clock(s.At)})
 	}
 	if len(t.Flags) == 0 && c.struck >= 0 {
-		t.Flags = []chart.Key{{At: c.struck, Key: "strike", Title: strings.Join(c.Faults, "; ")}}
+		t.Flags = []chart.Key{{At: c.struck, Key: "fault", Title: strings.Join(c.Faults, "; ")}}
 	}
 	for _, g := range c.Gaps {
 		t.Bands = append(t.Bands, chart.Bar{From: g.From, To: g.To, Paint: chart.Gap})
@@ -80,26 +80,26 @@ func (c course) description() string {
 
 // legend explains the paints of a timeline.
 var legend = []LegendEntry{
-	{chart.AsMark, chart.Strike, "the strike"},
+	{chart.AsMark, chart.Strike, "fault injected"},
 	{chart.AsBar, chart.Serving, "writes are acknowledged"},
 	{chart.AsBar, chart.Gap, "no write is acknowledged"},
-	{chart.AsMark, chart.Changed, "its check prints something else"},
-	{chart.AsBar, chart.Working, "the procedure is under way"},
-	{chart.AsBar, chart.Shell, "somebody is at a shell"},
-	{chart.AsBar, chart.Step, "a step or a command, by its number"},
-	{chart.AsBar, chart.Failed, "one that ended with an error or was refused"},
+	{chart.AsMark, chart.Changed, "an application's check output changes"},
+	{chart.AsBar, chart.Working, "the procedure is running"},
+	{chart.AsBar, chart.Shell, "a shell is open"},
+	{chart.AsBar, chart.Step, "a numbered step or command"},
+	{chart.AsBar, chart.Failed, "a failed or refused step or command"},
 	{chart.AsMark, chart.Wrong, "a wrong move"},
 	{chart.AsMark, chart.Advice, "a hint"},
 	{chart.AsBar, chart.Paused, "the game day is paused"},
 	{chart.AsBar, chart.Backup, "a backup is taken"},
-	{chart.AsBar, chart.Dropped, "one that could not be restored from"},
+	{chart.AsBar, chart.Dropped, "an unusable backup"},
 	{chart.AsBar, chart.Fetched, "a backup is fetched"},
 	{chart.AsMark, chart.Deleted, "Kubernetes deletes a healthy pod"},
-	{chart.AsMark, chart.Started, "a process of its control plane starts"},
-	{chart.AsMark, chart.Ended, "one ends"},
-	{chart.AsBar, chart.Powered, "a host is on"},
-	{chart.AsHost, chart.Etcd, "and etcd runs on it"},
-	{chart.AsMark, chart.Moment, "a moment, by its letter"},
+	{chart.AsMark, chart.Started, "a control plane process starts"},
+	{chart.AsMark, chart.Ended, "a control plane process exits"},
+	{chart.AsBar, chart.Powered, "a host is powered on"},
+	{chart.AsHost, chart.Etcd, "etcd is running on the host"},
+	{chart.AsMark, chart.Moment, "an event, labelled with a letter"},
 }
 
 // legendOf returns the entries for the paints that a picture uses.

@@ -17,20 +17,20 @@ var moments = []struct {
 	text string
 }{
 	{harness.Provisioned, "every host is up"},
-	{harness.Booted, "every member serves for the first time"},
+	{harness.Booted, "all members have started serving"},
 	{harness.TrafficBegan, "clients begin to write"},
-	{harness.SteadyStateSeen, "a steady state is seen"},
-	{harness.Struck, "disaster strikes"},
+	{harness.SteadyStateSeen, "the cluster reaches a steady state"},
+	{harness.Struck, "the fault is injected"},
 	{harness.TookEffect, "the last fault has taken effect"},
-	{harness.Detected, "a fresh client is not served"},
-	{harness.QuorumLost, "quorum is seen to be lost"},
+	{harness.Detected, "a request from a new client fails"},
+	{harness.QuorumLost, "quorum loss is detected"},
 	{harness.ProcedureBegan, "the procedure begins"},
 	{harness.Fetched, "backup and keys are on the hosts"},
 	{harness.Restored, "data directories are ready"},
-	{harness.HistoryReplaced, "history is replaced: members start from other data than clients were told"},
+	{harness.HistoryReplaced, "history is replaced: members start from data that differs from what clients last saw"},
 	{harness.ProcedureEnded, "the procedure ends"},
-	{harness.Redundant, "full redundancy: every member is healthy, caught up and equal"},
-	{harness.Settled, "2 s have passed without a gap"},
+	{harness.Redundant, "full redundancy: all members are healthy and in sync"},
+	{harness.Settled, "service has been stable for 2 s"},
 	{harness.TrafficEnded, "clients have stopped"},
 	{harness.Collected, "the evidence is collected"},
 }
@@ -94,7 +94,7 @@ func (c course) events(brief bool) Section {
 		all = append(all, c.hostEvents()...)
 	}
 	slices.SortStableFunc(all, func(a, b event) int { return cmp.Compare(a.at, b.at) })
-	t := Section{Title: "Events in order", Columns: []Column{{c.clockName(), NumberCell}, {"mark", WordCell}, {"what happened", TextCell}}}
+	t := Section{Title: "Events in order", Columns: []Column{{c.clockName(), NumberCell}, {"label", WordCell}, {"what happened", TextCell}}}
 	for _, e := range all {
 		t.AddRow(c.clock(e.at), e.key, e.text)
 	}
@@ -113,8 +113,8 @@ func (c course) hostEvents() []event {
 		}
 	}
 	for _, t := range c.Tracks {
-		spans(t.Power, t.Host+" is on", t.Host+" is off")
-		spans(t.Etcd, t.Host+": etcd starts", t.Host+": etcd ends")
+		spans(t.Power, t.Host+" is powered on", t.Host+" is powered off")
+		spans(t.Etcd, t.Host+": etcd starts", t.Host+": etcd stops")
 	}
 	for _, b := range c.Backups {
 		text := "backup " + b.Name + " begins"
@@ -145,13 +145,13 @@ func (c course) clockName() string {
 	if c.struck < 0 {
 		return "since the drill began"
 	}
-	return "since the strike"
+	return "since the fault"
 }
 
 // flagKey returns the label of a strike in the picture.
 func flagKey(i, of int) string {
 	if of == 1 {
-		return "strike"
+		return "fault"
 	}
 	return strconv.Itoa(i + 1)
 }

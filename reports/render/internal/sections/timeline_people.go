@@ -15,18 +15,18 @@ func peopleMoments(g *reports.GameDay) []moment {
 	}
 	var all []moment
 	if g.Alarm > 0 {
-		all = append(all, moment{mark: "alarm", at: g.Alarm, text: "the alarm rings"})
+		all = append(all, moment{mark: "alarm", at: g.Alarm, text: "the alarm fires"})
 	}
 	if d := g.Noticed; d != nil {
-		all = append(all, moment{mark: "noticed", at: d.At, text: shortName(d.By) + " notices"})
+		all = append(all, moment{mark: "noticed", at: d.At, text: shortName(d.By) + " notices the fault"})
 	}
 	if d := g.Decided; d != nil {
-		all = append(all, moment{mark: "decided", at: d.At, text: shortName(d.By) + " decides, by changing something for the first time"})
+		all = append(all, moment{mark: "decided", at: d.At, text: shortName(d.By) + " makes the first change"})
 	}
 	if d := g.Ended; d != nil {
-		text := shortName(d.By) + " says that it is done"
+		text := shortName(d.By) + " declares the recovery done"
 		if g.Left {
-			text = shortName(d.By) + " says that the team leaves the cluster as it is"
+			text = shortName(d.By) + " chooses to leave the cluster as is"
 		}
 		if g.Stopped != "" {
 			text = shortName(d.By) + " stops the game day: " + oneLine(g.Stopped, 300)
@@ -42,14 +42,14 @@ func (c course) peopleEvents() []event {
 	for _, p := range c.GameDay.Pauses {
 		all = append(all, event{at: p.From, text: "the game day is paused"})
 		if p.To != nil {
-			all = append(all, event{at: *p.To, text: "it goes on, after " + human(*p.To-p.From)})
+			all = append(all, event{at: *p.To, text: "the game day resumes after " + human(*p.To-p.From)})
 		}
 	}
 	for _, h := range c.GameDay.Hints {
-		all = append(all, event{at: h.At, text: "a hint for all: " + oneLine(h.Text, 300)})
+		all = append(all, event{at: h.At, text: "hint to the team: " + oneLine(h.Text, 300)})
 	}
 	for _, w := range c.GameDay.WrongMoves {
-		all = append(all, event{at: w.At, text: fmt.Sprintf("a wrong move, by %s on %s (%d): %s", shortName(w.By), w.Host, w.Step, w.Text)})
+		all = append(all, event{at: w.At, text: fmt.Sprintf("wrong move by %s on %s (command %d): %s", shortName(w.By), w.Host, w.Step, w.Text)})
 	}
 	return all
 }
@@ -84,7 +84,7 @@ func (c course) person(p person) chart.Lane {
 		}
 		to := c.until(closed)
 		lane.Bars = append(lane.Bars, chart.Bar{
-			From: s.Opened, To: to, Paint: chart.Shell, Title: fmt.Sprintf("%s is at a shell from %s to %s", shortName(p.Name), c.clock(s.Opened), c.clock(to)),
+			From: s.Opened, To: to, Paint: chart.Shell, Title: fmt.Sprintf("%s has a shell open from %s to %s", shortName(p.Name), c.clock(s.Opened), c.clock(to)),
 		})
 	}
 	for _, s := range p.Steps {
@@ -98,7 +98,7 @@ func (c course) person(p person) chart.Lane {
 	}
 	for _, w := range p.Wrong {
 		lane.Points = append(lane.Points, chart.Point{
-			At: w.At, Paint: chart.Wrong, Title: fmt.Sprintf("a wrong move at %s (%d): %s", c.clock(w.At), w.Step, w.Text),
+			At: w.At, Paint: chart.Wrong, Title: fmt.Sprintf("wrong move at %s (command %d): %s", c.clock(w.At), w.Step, w.Text),
 		})
 	}
 	return lane

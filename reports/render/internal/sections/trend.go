@@ -30,7 +30,7 @@ func Trend(t trend.Trend) Result {
 
 func trendWords(t trend.Trend) string {
 	if len(t.Sources) < 2 {
-		return "one file alone has no trend"
+		return "a trend requires at least two files"
 	}
 	from := t.Sources[0]
 	to := t.Sources[len(t.Sources)-1]
@@ -41,7 +41,7 @@ func trendWords(t trend.Trend) string {
 	}
 	switch t.Change {
 	case trend.NoLonger:
-		return "what always recovered in " + first + " no longer does in " + last + failed
+		return "a configuration that always recovered in " + first + " no longer does in " + last + failed
 	case trend.LessOften:
 		return "recoveries fail more often in " + last + " than in " + first + failed
 	case trend.MoreOften:
@@ -51,9 +51,9 @@ func trendWords(t trend.Trend) string {
 	case trend.Faster:
 		return "restoring takes less time in " + last + " than in " + first + failed
 	case trend.TooFew:
-		return "so few runs cannot tell whether restoring has changed between " + first + " and " + last + failed
+		return "there are too few runs to determine whether restore times changed between " + first + " and " + last + failed
 	}
-	return "between " + first + " and " + last + " no change beyond chance is seen" + failed
+	return "between " + first + " and " + last + " there is no statistically significant change" + failed
 }
 
 // trendSources gives each file the letter that heads its columns of figures.
@@ -70,7 +70,7 @@ func trendSources(t trend.Trend) Section {
 		sources.AddRow(strings.ToUpper(letter(i)), s.Name, s.Started.UTC().Format(time.DateOnly), fmt.Sprint(s.Runs), fmt.Sprint(s.Counted), fmt.Sprint(s.Unrecovered), s.Firedrill, s.Etcd, cores)
 	}
 	if len(t.Differences) > 0 {
-		sources.Warnings = []Fact{{"not alike", strings.Join(t.Differences, "; ")}}
+		sources.Warnings = []Fact{{"setup differs", strings.Join(t.Differences, "; ")}}
 	}
 	return sources
 }
@@ -137,13 +137,16 @@ func changeWords(c trend.Change) string {
 
 func trendMethod(t trend.Trend) string {
 	names := lists.Distinct(t.Rows, func(r trend.Row) string { return string(r.Phase) })
-	text := fmt.Sprintf("The last file is compared with the first by the two-sided Mann-Whitney U test. p is adjusted for the number of rows (Benjamini and Hochberg; slower and faster apart); below %g it counts as a change. The ratio is that of the medians, and n the number of figures. Phases: %s.",
+	text := fmt.Sprintf("The last file is compared with the first using the two-sided Mann-Whitney U test. "+
+		"p is adjusted for the number of rows (Benjamini-Hochberg, separately for slower and faster); p below %g counts as a change. "+
+		"The ratio compares the medians, and n is the number of measurements. Phases: %s.",
 		statistics.Alpha, strings.Join(names, ", "))
 	if slices.ContainsFunc(t.Recoveries, func(r trend.Recovery) bool { return slices.Max(r.Unrecovered) > 0 }) {
-		text += " Runs that did not recover have no times. Fisher's exact test, adjusted in the same way, says whether there are more of them. If there are, even by chance, the times of the other runs are not called unchanged or faster."
+		text += " Runs that did not recover have no times. Fisher's exact test, adjusted in the same way, determines whether such runs increased. " +
+			"After any increase, even an insignificant one, the remaining runs are not reported as unchanged or faster."
 	}
 	if len(shownSources(len(t.Sources))) < len(t.Sources) {
-		text += " Of the files in between the newest are shown."
+		text += " Only the newest of the intermediate files are shown."
 	}
 	return text
 }

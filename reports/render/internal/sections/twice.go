@@ -26,9 +26,9 @@ func (o Outcome) LacksSecondTime() bool {
 func withOccurrence(headline string, r reports.Report) string {
 	switch {
 	case r.Occurrence == harness.SecondTime:
-		return "This is the second time, on the hosts that the first recovery left. " + headline
+		return "This is the second disaster, on the hosts from the first recovery. " + headline
 	case Outcome{Report: r}.LacksSecondTime():
-		return headline + " So the second time was not tried."
+		return headline + " The second disaster was therefore skipped."
 	}
 	return headline
 }

@@ -73,7 +73,7 @@ func bound(atLeast bool) string {
 // median formats a median. A median of 0 is "none".
 func median(m reports.Median, show func(int64) string) string {
 	if m.Of == 0 {
-		return "not seen"
+		return "not observed"
 	}
 	text := "none"
 	switch {

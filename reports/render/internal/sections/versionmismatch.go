@@ -12,7 +12,7 @@ func otherEtcd(m *reports.VersionMismatch) string {
 	if m == nil {
 		return ""
 	}
-	return m.String() + "; give --etcd-version nodes"
+	return m.String() + "; pass --etcd-version nodes"
 }
 
 // explainVersion puts another version of etcd into a header. A difference that made the drill inconclusive is its cause.
@@ -23,8 +23,8 @@ func explainVersion(result *Result, r reports.Report) {
 		return
 	}
 	result.OtherEtcd = m.String()
-	result.Sentence = words.Capital(m.String()) + ". That can explain its failure, because " + m.Difference + "."
-	result.Cause = &Cause{Remedy: "Run it on their version: give --etcd-version nodes, or write `etcd-version: nodes` in firedrill.yaml."}
+	result.Sentence = words.Capital(m.String()) + ". This may explain the failure, because " + m.Difference + "."
+	result.Cause = &Cause{Remedy: "Use the same etcd version as your nodes: pass --etcd-version nodes, or set `etcd-version: nodes` in firedrill.yaml."}
 }
 
 // neverBooted reports whether a drill ended because its etcd could not start with the flags of the user's nodes.

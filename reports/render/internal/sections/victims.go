@@ -43,11 +43,11 @@ func notVaried(r reports.Report) string {
 		fixed = []string{v.String()}
 		flags = []string{"--victim each"}
 		if v.Leader != "" {
-			fixed = append(fixed, v.Leader+" leads")
+			fixed = append(fixed, v.Leader+" is the leader")
 		}
 	}
 	if r.Occurrence == "" && r.Cluster != "" {
-		fixed = append(fixed, "it strikes once")
+		fixed = append(fixed, "the disaster occurs once")
 		flags = append(flags, "--twice")
 	}
 	if len(fixed) == 0 {
@@ -82,7 +82,7 @@ func victimsSentences(drills []Outcome) (s Section) {
 	return s
 }
 
-// victimsSentence sums up the drills of one disaster, as in "Holds unless m1 is lost." unknown counts its drills whose
+// victimsSentence sums up the drills of one disaster, as in "Passes unless m1 is lost." unknown counts its drills whose
 // reports are missing, so that their victims are not known.
 func victimsSentence(drills []Outcome, unknown int) string {
 	held, violated := subjectsByVerdict(drills)
@@ -91,21 +91,21 @@ func victimsSentence(drills []Outcome, unknown int) string {
 	var sentences []string
 	switch {
 	case len(violated) == v.Choices:
-		sentences = []string{"Does not hold, whichever host " + v.Predicate + "."}
+		sentences = []string{"Fails no matter which host " + v.Predicate + "."}
 	case len(held)+len(violated) < v.Choices || unknown > 0:
 		if len(violated) > 0 {
-			sentences = append(sentences, "Does not hold if "+clause(violated)+".")
+			sentences = append(sentences, "Fails if "+clause(violated)+".")
 		}
 		if len(held) > 0 && unknown == 0 {
-			sentences = append(sentences, "Holds if "+clause(held)+".")
+			sentences = append(sentences, "Passes if "+clause(held)+".")
 		}
-		sentences = append(sentences, "Not every choice of victims has a result.")
+		sentences = append(sentences, "Some choices of victim hosts have no result.")
 	case len(violated) == 0:
-		sentences = []string{"Holds whichever host " + v.Predicate + "."}
+		sentences = []string{"Passes no matter which host " + v.Predicate + "."}
 	case len(violated) <= len(held):
-		sentences = []string{"Holds unless " + clause(violated) + "."}
+		sentences = []string{"Passes unless " + clause(violated) + "."}
 	default:
-		sentences = []string{"Holds only if " + clause(held) + "."}
+		sentences = []string{"Passes only if " + clause(held) + "."}
 	}
 	return strings.Join(sentences, " ")
 }
