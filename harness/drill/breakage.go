@@ -67,8 +67,8 @@ func (d *drill) explainFailure(ctx context.Context, doing string, err error) err
 }
 
 const (
-	etcdHint = "the lines above are etcd's own; --etcd-arg, --etcd-version, --etcd-bin and --image decide what runs there"
-	diskHint = "free some space, or put evidence elsewhere by --out DIR and the process runtime's hosts by TMPDIR"
+	etcdHint = "the lines above are from etcd's log; check --etcd-arg, --etcd-version, --etcd-bin and --image"
+	diskHint = "free some disk space, or move the evidence with --out DIR and the process runtime's hosts with TMPDIR"
 )
 
 // boot creates the cluster.
@@ -104,9 +104,9 @@ func (d *drill) whyTooBusy(ctx context.Context, err error) (why string) {
 	if !explains {
 		return ""
 	}
-	d.recorder.Say(harness.WarningEvent, "", "broken off: %s: %v", busy, err)
+	d.recorder.Say(harness.WarningEvent, "", "drill aborted: %s: %v", busy, err)
 	d.breakOff(ctx, machineTooBusy)
-	return fmt.Sprintf("%s, and this was not done in time: %v", busy, err)
+	return fmt.Sprintf("%s, and the drill timed out: %v", busy, err)
 }
 
 // shortDeadline is the usual length of a wait within a part of a drill.
@@ -211,7 +211,7 @@ func (d *drill) abortOnCrashLoop(host string, exit harness.EtcdExit) {
 	if exits == startsAllowed {
 		d.abortWith(breakage{
 			host: host, hint: cmp.Or(d.plan.startHint, etcdHint),
-			err: fmt.Errorf("etcd on %s does not start: it ended %d times, the last time it %s", host, startsAllowed, exit),
+			err: fmt.Errorf("etcd on %s does not start: it exited %d times; the last time it %s", host, startsAllowed, exit),
 		})
 	}
 }

@@ -35,7 +35,7 @@ func (d *drill) needlessTrials() (why string, err error) {
 
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), checks, opened)
 	if cause := stored.CertainCause(ev); cause != nil {
-		why = cause.Check + " is violated already, and the cause is known"
+		why = cause.Check + " has already failed, and the cause is known"
 	}
 	return why, done()
 }

@@ -31,8 +31,8 @@ func (p *plan) checkExpiry() error {
 
 	for _, m := range p.layout.Members {
 		if !strings.HasPrefix(m.ClientURL, "https:") {
-			err := fmt.Errorf("it needs TLS, and in %s the clients of %s use %s", p.layout.Name, m.Hostname, m.ClientURL)
-			return hint.Add(err, "choose another disaster, or --cluster systemd or --cluster kubeadm, which have TLS for this one")
+			err := fmt.Errorf("it needs TLS, but in %s the clients of %s use %s", p.layout.Name, m.Hostname, m.ClientURL)
+			return hint.Add(err, "choose another disaster, or pass --cluster systemd or --cluster kubeadm, which enable TLS for this disaster")
 		}
 	}
 	return nil

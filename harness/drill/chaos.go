@@ -109,7 +109,7 @@ func (p *plan) addSchedule(o Options) error {
 	hasOwnDisaster := len(p.scenario.Break) > 0 || p.scenario.Recover != nil
 	switch {
 	case hasOwnDisaster || o.Kubernetes || o.Twice:
-		return errors.New("a schedule runs once, without other faults, a recovery or Kubernetes")
+		return errors.New("a chaos schedule runs once, and cannot be combined with other faults, a recovery or Kubernetes")
 	case s.Members != len(p.hosts):
 		return fmt.Errorf("the schedule is for %d members, but the cluster has %d", s.Members, len(p.hosts))
 	}

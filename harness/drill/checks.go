@@ -113,12 +113,12 @@ func (c *checks) addForApplications(s harness.Scenario) {
 	survive := check.ApplicationsSurviveReboot{}
 	switch {
 	case hasCheck(c.promises, check.ProcedureRefused{}):
-		c.leaveOut("the recovery must refuse", work, survive)
+		c.leaveOut("the recovery is expected to refuse to run", work, survive)
 	case slices.Contains(trialsOf(s), survive.Needs()[0]):
 		c.promises = append(c.promises, work, survive)
 	default:
 		c.promises = append(c.promises, work)
-		c.leaveOut("the scenario does not cut the power after the recovery", survive)
+		c.leaveOut("the scenario has no power failure after the recovery", survive)
 	}
 }
 
@@ -148,14 +148,14 @@ func inapplicable(promise harness.Check, p plan) string {
 			return "the cluster does not use TLS"
 		}
 		if s.AtBirth {
-			return "no cluster exists before the strike"
+			return "no cluster exists before the fault"
 		}
 	case check.BackupJobWorks:
 		if s.Backups.Every == 0 {
 			return takesNoBackups
 		}
 		if s.Backups.Dies > 0 {
-			return "the scenario's backup job dies"
+			return "the backup job stops working in this scenario"
 		}
 	}
 	return ""
@@ -231,7 +231,7 @@ func acceptsEveryone(c check.MembersAre) bool {
 // adaptToTrouble sets the checks of a recovery that is interrupted, or has a complication.
 func (c *checks) adaptToTrouble(s harness.Scenario, strict bool) {
 	if !strict { // a drill without trouble shows them, and their trials take long
-		c.leaveOut("with an interruption or a complication, hazards need --strict", c.hazards...)
+		c.leaveOut("with an interruption or a complication, hazards are checked only with --strict", c.hazards...)
 		c.hazards = nil
 	}
 	if !s.AtBirth { // a cluster that is struck at its creation has no data

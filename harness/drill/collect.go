@@ -49,7 +49,7 @@ func (d *drill) settle(ctx context.Context) error {
 	waiting.Wait()
 	for _, err := range []error{calmErr, writersErr, redundantErr} {
 		if err != nil {
-			d.recorder.Say(harness.DrillEvent, "", "not settled: %v", err)
+			d.recorder.Say(harness.DrillEvent, "", "the cluster did not stabilize: %v", err)
 		}
 	}
 	return nil
@@ -123,7 +123,7 @@ func (d *drill) collect(ctx context.Context) error {
 			return err
 		}
 	} else {
-		d.recorder.Say(harness.WarningEvent, "", "no member serves, so the cluster's keys cannot be read")
+		d.recorder.Say(harness.WarningEvent, "", "no member serves requests, so the cluster's keys cannot be read")
 	}
 
 	d.recorder.SetSettingsAfter(d.readSettings(ctx, living, views, auth))

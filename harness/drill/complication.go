@@ -33,19 +33,19 @@ func (p *plan) cannotHave(c harness.Complication) string {
 	case len(p.steps) == 0:
 		return "the cluster recovers by itself"
 	case s.AtBirth:
-		return "it strikes before the cluster has data"
+		return "the fault occurs before the cluster has data"
 	case hasCheck(s.Promises, check.ProcedureRefused{}):
-		return "its recovery must refuse anyway"
+		return "the recovery is already expected to refuse to run"
 	case ofBackup && s.Backups.Every == 0:
-		return "it takes no backups"
+		return "the scenario takes no backups"
 	case ofBackup && hasCheck(s.Premises, check.PrefixWasDeleted{}):
-		return "its newest backup lacks the deleted keys anyway"
+		return "the newest backup already lacks the deleted keys"
 	case c == harness.HostDiskFull && hasCheck(s.Premises, check.DisksWereFull{}):
-		return "its disks are full already"
+		return "the disks are already full"
 	case c == harness.HostUnreachable && len(p.hosts) == 1:
-		return "it has only one host"
+		return "the cluster has only one host"
 	case !ofBackup && slices.ContainsFunc(s.Premises, p.leavesNoHost):
-		return "no host is on when its recovery begins"
+		return "no host is running when the recovery begins"
 	}
 	return ""
 }
@@ -109,7 +109,7 @@ func (d *drill) stillServes(ctx context.Context) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, detectTimeout+d.site.Pace().ElectionSlack())
 	defer cancel()
-	return wait.Until(ctx, wait.Often, "the cluster serves", func(ctx context.Context) (bool, string) {
+	return wait.Until(ctx, wait.Often, "the cluster serves requests", func(ctx context.Context) (bool, string) {
 		probe, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
 		return observe.FreshServed(probe, d.site.Hosts.Targets()) == nil, ""
@@ -123,7 +123,7 @@ const returnTimeout = 30 * time.Second
 // day with its old disk. If it serves, every promise applies to it. Otherwise the others are judged without it.
 func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) error {
 	h := d.site.Hosts.Named(c.Host)
-	d.recorder.Say(harness.DrillEvent, c.Host, "the host can be reached again, and starts with its old disk")
+	d.recorder.Say(harness.DrillEvent, c.Host, "the host is reachable again, and starts with its old disk")
 	if err := d.site.Reconnect(ctx, h); err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) err
 	// The other members run, so they do not hold up its initial check.
 	limited, cancel := context.WithTimeout(ctx, d.site.Limit(returnTimeout)-d.site.Pace().InitialCheck)
 	defer cancel()
-	if wait.Until(limited, wait.Often, c.Host+" serves", func(ctx context.Context) (bool, string) {
+	if wait.Until(limited, wait.Often, c.Host+" serves requests", func(ctx context.Context) (bool, string) {
 		ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
 		return observe.FreshServed(ctx, d.site.Hosts.Client().Targets(h)) == nil, ""
@@ -141,7 +141,7 @@ func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) err
 		return nil
 	}
 
-	d.recorder.Say(harness.DrillEvent, c.Host, "it does not serve, so the cluster is judged without it")
+	d.recorder.Say(harness.DrillEvent, c.Host, "this member does not serve requests, so the cluster is checked without it")
 	err := d.site.CutOff(ctx, h)
 	if len(d.living(ctx)) < 3 {
 		d.reviseChecks(noMemberToSpare)

@@ -93,7 +93,7 @@ func (d *drill) hashTargets(ctx context.Context, source observe.Target, hosts []
 			behind := fmt.Sprintf("etcd on %s has no leader, and stays at revision %d", t.Host, view.Revision)
 			others = append(others, harness.MemberHash{Host: t.Host, Reached: view.Revision, Error: behind})
 		case view.Serves && isBehind && d.staysBehind(ctx, hosts[i], revision):
-			behind := fmt.Sprintf("etcd on %s serves, and stays at revision %d", t.Host, view.Revision)
+			behind := fmt.Sprintf("etcd on %s serves requests, but stays at revision %d", t.Host, view.Revision)
 			others = append(others, harness.MemberHash{Host: t.Host, Reached: view.Revision, Error: behind})
 		default:
 			targets = append(targets, t)
@@ -125,7 +125,7 @@ func (d *drill) replay(ctx context.Context, source observe.Target, newest int64)
 		return nil, ledgerErr
 	}
 	if err != nil {
-		d.recorder.Say(harness.WarningEvent, source.Host, "the cluster's own history could not be read: %v", err)
+		d.recorder.Say(harness.WarningEvent, source.Host, "the cluster's revision history could not be read: %v", err)
 		return nil, nil
 	}
 	return &rec, nil

@@ -32,10 +32,10 @@ func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
 		path := filepath.Join("hosts", h.Name(), dataFile)
 		state, _ := h.Etcd(ctx) // saveTree reports a host that cannot be asked
 		if err := saveTree(ctx, h, cmp.Or(state.DataDir, d.site.Hosts.DataDir(h.Name()).Dir), filepath.Join(d.recorder.Dir, path)); err != nil {
-			d.recorder.Say(harness.WarningEvent, h.Name(), "its data directory could not be saved: %v", err)
+			d.recorder.Say(harness.WarningEvent, h.Name(), "the data directory could not be saved: %v", err)
 			return err
 		}
-		d.recorder.SayRoutine(harness.DrillEvent, h.Name(), "its data directory is saved in %s", path)
+		d.recorder.SayRoutine(harness.DrillEvent, h.Name(), "saved the data directory in %s", path)
 		return nil
 	})
 }

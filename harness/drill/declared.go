@@ -54,7 +54,7 @@ func (a *declaredApplication) confirm(ctx context.Context) error {
 		return err
 	}
 	if keys.Count == 0 {
-		a.drill.recorder.Say(harness.WarningEvent, "", "%s has no key below %s: is its prefix right?", a.declared.Name, a.prefix())
+		a.drill.recorder.Say(harness.WarningEvent, "", "%s has no keys under %s: check its prefix", a.declared.Name, a.prefix())
 	}
 	a.lease = keys.LongestLease
 	return a.awaitBeforeStrike(ctx, max(0, a.ready+a.lease-a.drill.recorder.Now()))
@@ -87,7 +87,7 @@ func (a *declaredApplication) recordRecovery(ctx context.Context) error {
 	case !d.recorder.Evidence().Procedure.Completed:
 		a.recordUnseen(harness.AfterRecovery, "the drill did not wait, because the recovery did not complete")
 	case d.allStuck(ctx):
-		a.recordUnseen(harness.AfterRecovery, "the drill did not wait, because no member of etcd serves")
+		a.recordUnseen(harness.AfterRecovery, "the drill did not wait, because no etcd member serves requests")
 	default:
 		a.recovered = a.await(ctx, harness.AfterRecovery, a.lease, a.returnTimeout())
 	}

@@ -67,7 +67,7 @@ func (d *drill) steady(ctx context.Context) error {
 
 	d.recorder.SetSettingsBefore(d.readSettings(ctx, d.site.Hosts.Present(), members, d.readAuth(ctx, d.site.Hosts.Targets()[0])))
 	d.recorder.Mark(harness.SteadyStateSeen)
-	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", words.Count(len(members), "member"))
+	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer has completed a write, %s", words.Count(len(members), "member"))
 	return nil
 }
 
@@ -98,7 +98,7 @@ func (d *drill) operationEnded(o harness.Operation) {
 
 // askMembers returns the view of every member. It retries, because a member may answer late on a busy machine.
 func (d *drill) askMembers(ctx context.Context) (views []harness.MemberView, err error) {
-	err = wait.Until(ctx, wait.Often, "every member has answered before the strike", func(ctx context.Context) (bool, string) {
+	err = wait.Until(ctx, wait.Often, "every member has responded before the fault", func(ctx context.Context) (bool, string) {
 		views = observe.Members(ctx, d.site.Hosts.Targets())
 		for _, v := range views {
 			if v.Error != "" {
@@ -165,7 +165,7 @@ func (d *drill) awaitStrikeMoment(ctx context.Context) error {
 func (d *drill) strike(ctx context.Context) error {
 	defer d.site.Backups.Release()
 	if len(d.scenario.Break) == 0 && d.scenario.Schedule == nil {
-		return errors.New("the scenario breaks nothing")
+		return errors.New("the scenario has no faults")
 	}
 	return d.recoverer.Strike(ctx, d.inject)
 }
@@ -244,7 +244,7 @@ func (d *drill) detect(ctx context.Context) error {
 		if !wantsQuorumLoss && !detected && d.lossIsMasked(ctx) {
 			return true, ""
 		}
-		return detected && (lost || !wantsQuorumLoss), fmt.Sprintf("a fresh client: %v", probeErr)
+		return detected && (lost || !wantsQuorumLoss), fmt.Sprintf("a new client: %v", probeErr)
 	})
 	if ctx.Err() != nil {
 		return err
@@ -318,9 +318,9 @@ func describeMemberList(l *harness.ListRecord) string {
 	case l == nil:
 		return ""
 	case l.Error != "":
-		return fmt.Sprintf("; a linearizable member list was not answered in %.2f s", l.Took.Seconds())
+		return fmt.Sprintf("; a linearizable member list got no response in %.2f s", l.Took.Seconds())
 	}
-	return fmt.Sprintf("; a linearizable member list was answered after %.2f s", l.Took.Seconds())
+	return fmt.Sprintf("; a linearizable member list returned after %.2f s", l.Took.Seconds())
 }
 
 // readSurvivors reads every host whose etcd runs. It reports whether every one of them answered that it has no

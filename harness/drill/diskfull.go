@@ -29,7 +29,7 @@ func (d *drill) noSpace(host string) {
 		return
 	}
 	d.recorder.AddFullDisk(harness.FullDisk{Host: host, At: d.recorder.Now()})
-	d.recorder.Say(harness.WarningEvent, host, "the disk is full: etcd found %v", syscall.ENOSPC)
+	d.recorder.Say(harness.WarningEvent, host, "the disk is full: etcd reported %v", syscall.ENOSPC)
 }
 
 // mayFillDisks reports whether a manual recovery has begun. Unlike a documented step, it may fill a disk.

@@ -20,7 +20,7 @@ func (d *drill) awaitElection(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, detectTimeout+slack)
 	defer cancel()
 	// If they never serve, that is part of the disaster.
-	_ = wait.Until(ctx, 2*wait.Often, "the other members serve", func(ctx context.Context) (bool, string) {
+	_ = wait.Until(ctx, 2*wait.Often, "the other members serve requests", func(ctx context.Context) (bool, string) {
 		return d.eachServes(ctx, others), ""
 	})
 	d.recorder.Mark(harness.ElectionAwaited)

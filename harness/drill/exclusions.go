@@ -28,7 +28,7 @@ func (p *plan) checkExclusions(paths []string) error {
 		dir, _ := userdir.Resolve(excluded) // a missing directory has no runbook
 		for _, rb := range runbooks {
 			if rb != nil && rb.Files.Dir == dir {
-				err := fmt.Errorf("the directory %s must not be copied to the hosts, but it has the runbook %s", excluded, rb.Name)
+				err := fmt.Errorf("the directory %s must not be copied to the hosts, but it contains the runbook %s", excluded, rb.Name)
 				return refusal.Of(hint.Add(err, "move the runbook, or name only the backups, as in '%s'", filepath.Join(excluded, "snapshot*")), "exclude")
 			}
 		}

@@ -43,7 +43,7 @@ func (g guardedRuntime) Build(ctx context.Context, drill string) (harness.Rack, 
 
 	if g.plan.recoversFromThisMachine() {
 		reason := errors.New("the runbook runs on this machine, and may connect to any address of the hosts")
-		g.report(hint.Add(reason, "run it on real hosts, with --cluster"))
+		g.report(hint.Add(reason, "pass --cluster to run the runbook in system containers"))
 		return g.runtime.Build(ctx, drill)
 	}
 

@@ -59,19 +59,19 @@ func (g *GameDay) quiet() (shortest, longest time.Duration) {
 func (g *GameDay) unsuited(s harness.Scenario, team bool) string {
 	switch {
 	case g == nil && team:
-		return "people recover it, and no game day is held"
+		return "a recovery by a team requires a game day"
 	case g == nil:
 		return ""
 	case !team:
-		return "a game day needs a scenario that a team recovers"
+		return "a game day requires a scenario in which a team performs the recovery"
 	case s.AtBirth:
-		return "it strikes while the cluster is created, so there is no quiet time before the strike"
+		return "the fault occurs during cluster creation, so there is no quiet period before it"
 	case len(g.Invited) > 0 && s.Given.Room > 0:
-		return "its small quota would fill up while the invited players wait in the lobby"
+		return "the scenario's small storage quota would fill up while the invited players wait in the lobby"
 	case g.Open == nil:
-		return "a game day needs Open, which invites the team"
+		return "a game day requires GameDay.Open, which invites the team"
 	case g.QuietLeast < 0 || g.QuietMost < g.QuietLeast:
-		return fmt.Sprintf("the strike cannot come between %v and %v after it was opened", g.QuietLeast, g.QuietMost)
+		return fmt.Sprintf("the quiet period before the fault has an invalid range: %v to %v", g.QuietLeast, g.QuietMost)
 	}
 	return ""
 }

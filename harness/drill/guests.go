@@ -39,7 +39,7 @@ func (g guestRuntime) Build(ctx context.Context, drill string) (harness.Rack, er
 func (g guestRuntime) checkIsolation(ctx context.Context, rack harness.Rack) error {
 	isolated, ok := rack.(isolatedRack)
 	if !ok {
-		return errors.New("only real hosts are isolated from this machine")
+		return errors.New("only system containers (--cluster) are isolated from this machine")
 	}
 	if why := isolated.WhyConfined(); why != "" {
 		g.warn("the invited players will be root on hosts without a user namespace, because " + why)

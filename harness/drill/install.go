@@ -31,11 +31,11 @@ func (d *drill) install(ctx context.Context) error {
 		_, err := h.AwaitEtcd(watch, "etcd failed to start", func(now harness.EtcdState) bool { return now.Exits >= check.FailedStarts })
 		switch {
 		case err == nil:
-			d.recorder.Say(harness.DrillEvent, h.Name(), "etcd does not start: it ended %d times", check.FailedStarts)
+			d.recorder.Say(harness.DrillEvent, h.Name(), "etcd does not start: it exited %d times", check.FailedStarts)
 		case errors.Is(err, harness.ErrAgentLost) || ctx.Err() != nil:
 			return err
 		case !errors.Is(err, harness.ErrHostOff):
-			d.recorder.Say(harness.WarningEvent, h.Name(), "it was not seen that etcd does not start: %v", err)
+			d.recorder.Say(harness.WarningEvent, h.Name(), "could not confirm that etcd fails to start: %v", err)
 		}
 	}
 
@@ -55,7 +55,7 @@ func (d *drill) lookAtInstallation(ctx context.Context) (last []harness.MemberVi
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout+d.site.Pace().ElectionSlack()) // new members check nothing
 	defer cancel()
 
-	_ = wait.Until(ctx, wait.Often, "the others serve", func(ctx context.Context) (bool, string) {
+	_ = wait.Until(ctx, wait.Often, "the other members serve requests", func(ctx context.Context) (bool, string) {
 		views := d.site.Hosts.Client().Look(ctx, d.site.Hosts.Present())
 		if ctx.Err() != nil && found != nil {
 			return false, "" // keep the previous views, because these requests were interrupted
@@ -68,7 +68,7 @@ func (d *drill) lookAtInstallation(ctx context.Context) (last []harness.MemberVi
 			how := " serves"
 			switch {
 			case v.Error != "":
-				how = " does not answer"
+				how = " does not respond"
 			case !v.Serves:
 				how = " does not serve"
 			}
@@ -155,6 +155,6 @@ func (d *drill) openToClients(ctx context.Context) error {
 
 	d.recorder.SetSteadyState(version, nil, leases) // there were no members before the strike
 	d.recorder.Mark(harness.SteadyStateSeen)
-	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer acknowledged, for the first time")
+	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer has completed its first write")
 	return ctx.Err()
 }

@@ -81,7 +81,7 @@ func (d *drill) verifyFiles() error {
 		return err
 	}
 	if err := errors.Join(d.ledger.Intact(), d.recorder.Intact()); err != nil {
-		return hint.Add(fmt.Errorf("verify the drill's files: %w", err), "do not write to a drill's directory while it runs; run it again")
+		return hint.Add(fmt.Errorf("verify the drill's files: %w", err), "run the drill again, and do not write to its directory while it runs")
 	}
 	return nil
 }

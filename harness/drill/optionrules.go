@@ -20,10 +20,11 @@ type OptionRule struct {
 // OptionRules returns the rules that Validate enforces for every scenario.
 func OptionRules() []OptionRule {
 	return []OptionRule{
-		{Option: "preload-from", Excludes: []string{"preload-keys"}, Reason: "each of them chooses the cluster's first data"},
-		{Option: "complication", Excludes: []string{"interrupt"}, Reason: "each of them judges the recovery by its own rules"},
-		{Option: "twice", Excludes: []string{"complication", "interrupt"}, Reason: "such a recovery need not leave a whole cluster"},
-		{Option: "twice", Needs: "cluster", Reason: "only real hosts can be struck again", hint: "add --cluster systemd, --cluster kubeadm or --cluster DIR"},
+		{Option: "preload-from", Excludes: []string{"preload-keys"}, Reason: "both set the cluster's initial data"},
+		{Option: "complication", Excludes: []string{"interrupt"}, Reason: "they evaluate the recovery by different rules"},
+		{Option: "twice", Excludes: []string{"complication", "interrupt"}, Reason: "such a recovery may leave the cluster incomplete"},
+		{Option: "twice", Needs: "cluster", Reason: "the disaster can be repeated only in system containers",
+			hint: "add --cluster systemd, --cluster kubeadm or --cluster DIR"},
 	}
 }
 
@@ -42,11 +43,11 @@ func (o Options) checkRules() error {
 			continue
 		}
 		if rule.Needs != "" && !isSet[rule.Needs] {
-			return rule.refuse("needs", rule.Needs, rule.hint)
+			return rule.refuse("requires", rule.Needs, rule.hint)
 		}
 		for _, other := range rule.Excludes {
 			if isSet[other] {
-				return rule.refuse("cannot be combined with", other, "leave out one of them")
+				return rule.refuse("cannot be combined with", other, "remove one of them")
 			}
 		}
 	}

@@ -203,7 +203,8 @@ func newDraftPlan(s harness.Scenario, o Options) (plan, error) {
 func (p *plan) load(o Options) (err error) {
 	s := &p.scenario
 	if s.NeedsRecovery && s.Recover == nil {
-		return hint.Add(errors.New("it is a disaster without a procedure"), "give your own by --runbook FILE, or let a team recover it: firedrill gameday %s", s.Name)
+		return hint.Add(errors.New("this disaster has no built-in recovery procedure"),
+			"pass your own with --runbook FILE, or let a team recover the cluster: firedrill gameday %s", s.Name)
 	}
 
 	if p.layout, err = loadLayout(*s, o); err != nil {
@@ -247,15 +248,16 @@ func (p *plan) validate(o Options) error {
 	hasCertificate := s.Given.TLS.ClientCert != "" && s.Given.TLS.ClientKey != ""
 	switch {
 	case len(p.steps) > 0 && p.within <= 0:
-		return fmt.Errorf("a procedure of %d steps needs time: its deadline is %v", len(p.steps), p.within)
+		return fmt.Errorf("a procedure of %d steps requires a positive time limit, got %v", len(p.steps), p.within)
 	case s.AtBirth && o.PreloadFrom != "":
-		return refusal.Of(errors.New("the cluster is struck while it is first created, and its procedure installs an empty one: it cannot start from a snapshot"), "preload-from")
+		return refusal.Of(errors.New("the cluster cannot start from a snapshot, "+
+			"because the fault occurs during its creation and the procedure installs an empty cluster"), "preload-from")
 	case s.AtBirth && (s.Backups.Every > 0 || s.Given.Grown):
-		return errors.New("a cluster that is struck while it is created cannot have backups, or grow from one member")
+		return errors.New("a scenario with a fault during cluster creation cannot have backups, or grow from one member")
 	case s.AtBirth && o.Kubernetes && p.layout == nil:
-		return refusal.Of(errors.New("the cluster is struck while it is first created, so no Kubernetes can run on it before"), "kubernetes")
+		return refusal.Of(errors.New("Kubernetes cannot run before the fault, because the fault occurs during cluster creation"), "kubernetes")
 	case s.Given.Auth && (!hasCertificate || s.AtBirth):
-		return errors.New("with authentication the operator's etcdctl needs a certificate of its own, and a cluster that is there before the strike")
+		return errors.New("authentication requires a client certificate for the operator's etcdctl, and a cluster that exists before the fault")
 	}
 	return nil
 }
@@ -311,7 +313,8 @@ func (p *plan) applyDefaults(o Options) error {
 	t.ValueSize = cmp.Or(o.ValueSize, t.ValueSize)
 	t.Maintenance = cmp.Or(o.Maintenance, t.Maintenance)
 	if t.ValueSize < workload.MinValueSize {
-		return refusal.Of(fmt.Errorf("values of %d bytes: they are unique only from %d", t.ValueSize, workload.MinValueSize), "value-size", "value-sizes")
+		return refusal.Of(fmt.Errorf("values of %d bytes are too small to be unique: the minimum is %d", t.ValueSize, workload.MinValueSize),
+			"value-size", "value-sizes")
 	}
 	if t.Writers < 1 || t.Rate < 1 || t.Leases < 0 {
 		return fmt.Errorf("traffic of %d writers, %d writes per second and %d leases: at least one writer and one write are needed", t.Writers, t.Rate, t.Leases)
@@ -340,7 +343,8 @@ func (p *plan) applyPolicy(o Options) error {
 	changesJob := o.BackupEvery != 0 || o.BackupKeep != (harness.Retention{}) || o.BackupUnverified
 	hasPolicy := changesJob || len(o.Promises) > 0
 	if hasPolicy && p.scenario.Backups.Every == 0 {
-		return hint.Add(errors.New("it takes no backups, so no interval, no retention and no promise of a snapshot policy applies to it"), "choose a scenario that restores a snapshot, such as etcd-snapshot-restore")
+		return hint.Add(errors.New("the scenario takes no backups, so a backup interval, retention or policy check does not apply"),
+			"choose a scenario that restores a snapshot, such as etcd-snapshot-restore")
 	}
 
 	if o.BackupEvery != 0 {
@@ -353,7 +357,7 @@ func (p *plan) applyPolicy(o Options) error {
 
 	for _, c := range o.Promises {
 		if c == nil {
-			return errors.New("one of the promises is nil")
+			return errors.New("one of the required checks is nil")
 		}
 		// A promise is judged from the stored evidence, so it must be possible to store and load it.
 		stored, err := check.Store(harness.Promise, c)
@@ -371,13 +375,13 @@ func (p *plan) applyPolicy(o Options) error {
 	hasStorageRules := b.Keep != (harness.Retention{}) || b.Unverified
 	switch {
 	case b.Every < 0 || b.Dies < 0 || hasNegativeRetention:
-		return errors.New("intervals, numbers and ages of backups cannot be negative")
+		return errors.New("backup intervals, counts and ages cannot be negative")
 	case b.Every == 0 && (hasTiming || hasStorageRules):
-		return errors.New("the scenario takes no backups, so it cannot have a retention")
+		return errors.New("the scenario takes no backups, so it cannot have a retention policy")
 	case b.Age < 0 || (b.Age > 0 && b.Age >= b.Every):
-		return fmt.Errorf("the newest backup cannot be %v old when one is begun every %v", b.Age, b.Every)
+		return fmt.Errorf("the newest backup cannot be %v old when a backup starts every %v", b.Age, b.Every)
 	case b.Age > 0 && b.Dies > 0:
-		return errors.New("the age of the newest backup cannot be set if the backup job dies")
+		return errors.New("the age of the newest backup cannot be set if the scenario stops the backup job")
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ type part struct {
 // order returns the parts of a drill in order, up to and including its trials.
 func (d *drill) order(rt harness.Runtime) []part {
 	provision := part{"provision hosts", hostsDeadline, func(ctx context.Context) error { return d.site.Hosts.Build(ctx, d.guard(rt)) }}
-	strike := part{"strike", strikeDeadline, d.strike}
+	strike := part{"inject the fault", strikeDeadline, d.strike}
 	recovery := part{"recover", 0, d.recover}
 
 	parts := []part{
@@ -31,7 +31,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		{"wait for the applications", 0, d.eachApplication(application.start)},
 		{"reach a steady state", 0, func(ctx context.Context) error { return wait.Within(ctx, d.steadyDeadline(), d.steady) }},
 		{"check the applications again", 0, d.eachApplication(application.confirm)},
-		{"wait for the strike", 0, d.awaitStrike},
+		{"wait for the fault", 0, d.awaitStrike},
 		strike,
 		{"detect", detectDeadline, d.detect},
 		recovery,
@@ -43,7 +43,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 			strike,
 			{"install the cluster", bootDeadline, d.install},
 			recovery,
-			{"see what was created", bootDeadline, d.awaitCreated},
+			{"inspect the new cluster", bootDeadline, d.awaitCreated},
 			{"preload", preloadDeadline, func(ctx context.Context) error { return d.bootstrap.PreloadServed(ctx, d.announced()) }},
 			{"open to clients", 0, d.openToClients},
 		}
@@ -55,14 +55,14 @@ func (d *drill) order(rt harness.Runtime) []part {
 	return slices.Concat(parts, []part{
 		{"let the recovery take effect", 0, d.eachApplication(application.finishRecovery)},
 		{"read the calls of etcd's tools", 0, d.recordVersionedCalls},
-		{"read the members' pace", paceDeadline, d.readPace},
+		{"read the members' timing settings", paceDeadline, d.readPace},
 		{"settle", settleDeadline + 2*d.timeForWrites(check.RestoredAcks), d.settle},
 		{"record the applications", 0, d.eachApplication(application.recordRecovery)},
 		{"record the revision gap", 0, d.recordRevisionGap},
 		{"collect evidence", collectDeadline, d.collect},
-		{"try the recovered cluster", 0, d.runTrials},
+		{"test the recovered cluster", 0, d.runTrials},
 		{"read the settings again", collectDeadline, d.recordFinalSettings},
-		{"end what was left running", 0, func(context.Context) error { return errors.Join(d.closeApplications(), d.recoverer.Close()) }},
+		{"stop background processes", 0, func(context.Context) error { return errors.Join(d.closeApplications(), d.recoverer.Close()) }},
 	})
 }
 

@@ -22,7 +22,7 @@ func checkPlaceholders(s harness.Scenario, o runbook.Options) error {
 		reasons[runbook.BackupDir] = reasons[runbook.Backup]
 	}
 	if s.Victims.Survivor == "" {
-		reasons[runbook.SurvivorAddress] = "the disaster strikes all hosts alike"
+		reasons[runbook.SurvivorAddress] = "the disaster affects all hosts equally"
 	}
 	if !hasVictims(s) {
 		for _, name := range []string{runbook.VictimAddress, runbook.VictimID, runbook.SurvivorAddress} {
@@ -33,7 +33,7 @@ func checkPlaceholders(s harness.Scenario, o runbook.Options) error {
 	for _, name := range slices.Sorted(maps.Keys(reasons)) {
 		if option := o.OptionWith(name); option != "" {
 			err := fmt.Errorf("%s in --%s has no value, because %s", name, option, reasons[name])
-			return refusal.Of(hint.Add(err, "write the value in its place, or choose another disaster"), option)
+			return refusal.Of(hint.Add(err, "replace the placeholder with a value, or choose another disaster"), option)
 		}
 	}
 	return nil

@@ -109,7 +109,7 @@ type portable interface {
 	StepsOnRealHosts(hosts []string) ([]harness.Step, error)
 }
 
-const disastersHint = "run your runbook with one of the disasters in firedrill list, such as quorum-lost, or leave out --cluster"
+const disastersHint = "run your runbook with one of the disasters in firedrill list, such as quorum-lost, or remove --cluster"
 
 // onRealHosts adapts the plan to real hosts, or returns why they cannot run it.
 func (p *plan) onRealHosts(o Options) (err error) {
@@ -121,29 +121,29 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		return err
 	}
 	if p.layout.Job != nil && o.Store != "" {
-		return refusal.Of(hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store), "leave out the store"), "store")
+		return refusal.Of(hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store), "remove the store option"), "store")
 	}
 
 	procedure, ok := s.Recover.(portable)
 	why := ""
 	switch {
 	case s.Recover != nil && !ok && !p.kind.manual:
-		why = "its documented procedure is not written for them"
+		why = "its documented procedure is not written for system containers"
 	case ok && p.layout.Auth != nil:
 		why = "its documented procedure is not written for a cluster with authentication"
 	case s.AtBirth:
-		why = "it strikes while the cluster is created"
+		why = "its fault occurs while the cluster is created"
 	case s.TwoVersions:
-		why = "it needs two versions of etcd"
+		why = "it requires two versions of etcd"
 	case s.Given.TLS != (harness.TLSFiles{}) || s.Given.Room > 0:
-		why = "its cluster has certificates or a quota of its own"
+		why = "it requires its own certificates or storage quota"
 	case hasCheck(s.Premises, check.HostsWereOff{}) && !s.OldHostsReturn:
-		why = "its lost hosts stay off with their disks, and real hosts come back as new machines"
+		why = "its lost hosts stay off and keep their disks, but lost system containers are replaced by new ones"
 	case ok:
 		p.steps, err = procedure.StepsOnRealHosts(p.hosts)
 	}
 	if why != "" {
-		return hint.Add(errors.New("real hosts cannot run it, because "+why), disastersHint)
+		return hint.Add(errors.New("the scenario does not support --cluster, because "+why), disastersHint)
 	}
 
 	calls.UseDockerForJob(p.layout)
@@ -157,7 +157,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		s.Backups.Every = max(s.Backups.Every, minBackupInterval)
 	}
 
-	p.startHint = "the files of --cluster " + o.Cluster + ", --etcd-version, --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
+	p.startHint = "check the files of --cluster " + o.Cluster + ", --etcd-version, --etcd-bin and --image; --dry-run shows how the files were interpreted"
 	if p.layout.BuildDir != "" || len(p.layout.Members[0].Sandboxing) > 0 {
 		p.startHint += "; with --no-user-namespace, a firewall and the unit's sandbox have no effect"
 	}
@@ -165,7 +165,8 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	for _, c := range s.Promises {
 		if c, is := c.(check.MembersAre); is && !acceptsEveryone(c) {
 			if _, unknown := c.Who.Select(p.hosts, p.hosts[0]); unknown != nil {
-				return refusal.Of(hint.Add(fmt.Errorf("it expects the members %s, and the real hosts are %s", c.Who, harness.Hosts(p.hosts...)), "give --expect-members with only these hosts"), "expect-members")
+				return refusal.Of(hint.Add(fmt.Errorf("the scenario expects the members %s, but the cluster's hosts are %s", c.Who, harness.Hosts(p.hosts...)),
+					"pass --expect-members with only these hosts"), "expect-members")
 			}
 		}
 	}
@@ -184,12 +185,14 @@ func (p *plan) onRealNodes(o Options) error {
 	hasCronJob := p.layout.Job != nil && p.layout.Job.InKubernetes != nil
 	switch {
 	case !o.Kubernetes && hasCronJob && p.scenario.Backups.Every > 0:
-		p.layout.Obstruct(refusal.Of(hint.Add(fmt.Errorf("the backup job of %s is a CronJob, which needs real nodes", o.Cluster), "give --kubernetes, or write kubernetes: true in the plan"), "kubernetes"))
+		p.layout.Obstruct(refusal.Of(hint.Add(fmt.Errorf("the backup job of %s is a CronJob, which requires Kubernetes nodes", o.Cluster),
+			"pass --kubernetes, or set kubernetes: true in the plan"), "kubernetes"))
 		return nil
 	case !o.Kubernetes:
 		return nil
 	case o.hasUserData():
-		return refusal.Of(hint.Add(errors.New("real nodes cannot start from a snapshot, because they would act on its objects"), "firedrill rehearse --kubernetes checks a snapshot"), "preload-from", "kubernetes")
+		return refusal.Of(hint.Add(errors.New("Kubernetes nodes cannot start from a snapshot, because they would act on its objects"),
+			"to check a snapshot, run firedrill rehearse --kubernetes"), "preload-from", "kubernetes")
 	case len(o.ControllerManagerArgs) > 0 && slices.ContainsFunc(p.layout.Members, hasManager):
 		return refusal.Of(hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0]), "kube-controller-manager-arg")
 	}
@@ -208,8 +211,8 @@ func (p *plan) runtime(ctx context.Context, rt harness.Runtime, o *Options) (_ h
 
 	builder, ok := rt.(realhost.Runtime)
 	if !ok {
-		err := &unsuitedError{scenario: p.scenario.Name, reason: fmt.Errorf("real hosts need a Docker engine, and the runtime is %s", rt.Name())}
-		return nil, hint.Add(err, "use --runtime container, or leave out --cluster")
+		err := &unsuitedError{scenario: p.scenario.Name, reason: fmt.Errorf("--cluster requires a Docker engine, but the runtime is %s", rt.Name())}
+		return nil, hint.Add(err, "use --runtime container, or remove --cluster")
 	}
 
 	if k := p.layout.Kubernetes; k != nil {

@@ -85,7 +85,7 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 		targets = d.site.Hosts.Client().Targets(living...)
 		ok, seen := d.redundant(ctx, living)
 		if standstill := watch.err(); !ok && standstill != nil {
-			return false, seen, fmt.Errorf("redundancy cannot come: %w; last seen: %s", standstill, seen)
+			return false, seen, fmt.Errorf("stopped waiting for all members to be healthy and in sync: %w; last seen: %s", standstill, seen)
 		}
 		return ok, seen, nil
 	})
@@ -99,7 +99,7 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 		since = d.allServing.since
 	}
 	d.recorder.MarkAt(harness.Redundant, since)
-	d.recorder.SayRoutine(harness.DrillEvent, "", "redundant since %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())
+	d.recorder.SayRoutine(harness.DrillEvent, "", "redundancy restored at %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())
 	return nil
 }
 

@@ -115,7 +115,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 			err = hint.Default(err, d.diskFullHint())
 		}
 		if d.recorder.Dir != "" {
-			err = fmt.Errorf("drill %s of %s (what was seen is in %s): %w", d.recorder.ID, d.scenario.Name, d.recorder.Dir, err)
+			err = fmt.Errorf("drill %s of %s (evidence in %s): %w", d.recorder.ID, d.scenario.Name, d.recorder.Dir, err)
 		}
 	}()
 
@@ -144,7 +144,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 	}
 
 	if report, err = d.judge(gaveUp); err != nil {
-		return reports.Report{}, fmt.Errorf("judge: %w", err)
+		return reports.Report{}, fmt.Errorf("evaluate the evidence: %w", err)
 	}
 
 	// Most interrupted recoveries fail with their data intact, and there are dozens of them.

@@ -11,7 +11,7 @@ import (
 // matches errors.ErrUnsupported.
 func (c ClusterFacts) StarterRunbook(templates fs.FS, disaster string) (starter.Runbook, error) {
 	if c.files == nil {
-		return starter.Runbook{}, errors.New("a starter runbook needs a cluster of real hosts")
+		return starter.Runbook{}, errors.New("a starter runbook requires --cluster")
 	}
 	return starter.Generate(templates, c.files, disaster)
 }

@@ -59,9 +59,9 @@ func (d *drill) runTrials(ctx context.Context) error {
 
 		begun := d.recorder.Now()
 		if tried.Reason == "" {
-			d.recorder.Say(harness.TrialEvent, "", "trial: %s", t)
+			d.recorder.Say(harness.TrialEvent, "", "post-recovery test: %s", t)
 			if tried, err = d.runTrial(ctx, t); err != nil {
-				return fmt.Errorf("trial %s: %w", spec, err)
+				return fmt.Errorf("post-recovery test %s: %w", spec, err)
 			}
 		}
 		tried.Begun = begun
@@ -69,11 +69,11 @@ func (d *drill) runTrials(ctx context.Context) error {
 		d.recorder.AddTrial(tried)
 
 		if !tried.Ran {
-			d.recorder.Say(harness.TrialEvent, "", "not tried: %s: %s", t, tried.Reason)
+			d.recorder.Say(harness.TrialEvent, "", "test skipped: %s: %s", t, tried.Reason)
 			continue
 		}
 		if tried.Sent > 0 {
-			d.recorder.SayRoutine(harness.TrialEvent, "", "%d of %d writes acknowledged after it", tried.Acked, tried.Sent)
+			d.recorder.SayRoutine(harness.TrialEvent, "", "%d of %d writes acknowledged after the test", tried.Acked, tried.Sent)
 		}
 		if err := d.recordApplicationsAfter(ctx, tried); err != nil {
 			return err
@@ -110,11 +110,11 @@ func brokenFor(spec harness.TrialSpec, promises []harness.Check, ev *harness.Evi
 
 	switch {
 	case len(broken) == len(ev.After):
-		return "no member served after the recovery"
+		return "no member served requests after the recovery"
 	case spec == trial.KillOneMember{}.Spec():
 		return ""
 	}
-	return strings.Join(broken, ", ") + " did not serve after the recovery"
+	return strings.Join(broken, ", ") + " did not serve requests after the recovery"
 }
 
 // changedMembers reports whether a trial saw that a restart changed the members.
@@ -178,7 +178,7 @@ const unchangedTimeout = 15 * time.Second
 func (d *drill) awaitUnchanged(ctx context.Context) (differs string) {
 	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(unchangedTimeout))
 	defer cancel()
-	_ = wait.Until(ctx, wait.Often, "the cluster is what it was", func(ctx context.Context) (bool, string) {
+	_ = wait.Until(ctx, wait.Often, "the cluster is back in its previous state", func(ctx context.Context) (bool, string) {
 		recovered := d.recovered()
 		broken := slices.ContainsFunc(d.recorder.Evidence().Trials, changedMembers)
 		if broken {
@@ -202,13 +202,13 @@ func firstDifference(before, now []harness.MemberView) string {
 		i := slices.IndexFunc(now, func(is harness.MemberView) bool { return is.Host == was.Host })
 		switch {
 		case i < 0:
-			return was.Host + " is no longer there"
+			return was.Host + " no longer exists"
 		case now[i].Error != "":
-			return fmt.Sprintf("%s no longer answers: %s", was.Host, now[i].Error)
+			return fmt.Sprintf("%s no longer responds: %s", was.Host, now[i].Error)
 		case now[i].Membership() != was.Membership():
-			return fmt.Sprintf("%s lists %s, and when the evidence was collected %s", was.Host, now[i].Membership(), was.Membership())
+			return fmt.Sprintf("%s lists %s, but listed %s when the evidence was collected", was.Host, now[i].Membership(), was.Membership())
 		case was.Serves && !now[i].Serves:
-			return fmt.Sprintf("%s no longer serves: %s", was.Host, now[i].ServeError)
+			return fmt.Sprintf("%s no longer serves requests: %s", was.Host, now[i].ServeError)
 		}
 	}
 	return ""

@@ -22,17 +22,17 @@ func (p *plan) checkTwice(o Options) error {
 	var why string
 	switch members := p.promisedMembers(); {
 	case p.kind.gameDay:
-		why = "a team recovers it"
+		why = "a team performs the recovery"
 	case hasCheck(p.scenario.Promises, check.ProcedureRefused{}):
-		why = "its recovery must refuse, and leaves the cluster broken"
+		why = "the recovery is expected to refuse to run, which leaves the cluster broken"
 	case hasCheck(slices.Concat(p.scenario.Promises, p.scenario.Hazards), check.DeadStayOut{}):
-		why = "the return of its lost hosts may break the recovered cluster"
+		why = "the return of the lost hosts may break the recovered cluster"
 	case len(members) != len(p.hosts):
-		why = "the disaster needs " + words.Count(len(p.hosts), "member") + ", and the recovery is expected to leave only " + words.And(members)
+		why = "the disaster requires " + words.Count(len(p.hosts), "member") + ", but the recovery is expected to leave only " + words.And(members)
 	default:
 		return nil
 	}
-	return hint.Add(errors.New("it cannot strike twice, because "+why), "leave out --twice")
+	return hint.Add(errors.New("the disaster cannot be repeated, because "+why), "remove --twice")
 }
 
 // runTwice runs a drill and, if that holds, a second one on its hosts. It returns the report of the last.
@@ -65,7 +65,7 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 
 // takeOver begins the second drill, in place of the creation of the cluster.
 func (d *drill) takeOver(ctx context.Context) error {
-	d.recorder.Say(harness.DrillEvent, "", "the second time: the hosts are as the first recovery left them")
+	d.recorder.Say(harness.DrillEvent, "", "repeating the disaster on the hosts as the first recovery left them")
 	d.site.Hosts.Follow()
 	if err := d.site.Hosts.Everywhere(ctx, heal); err != nil {
 		return err

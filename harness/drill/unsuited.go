@@ -10,7 +10,7 @@ import (
 
 // ErrUnsuited is wrapped by errors that say why a scenario cannot be run as
 // asked. Nothing was started.
-var ErrUnsuited = errors.New("the scenario cannot be run like this")
+var ErrUnsuited = errors.New("the scenario cannot run with these options")
 
 // unsuitedError is ErrUnsuited with its scenario and its reason.
 type unsuitedError struct {
@@ -30,7 +30,7 @@ type complicationError struct {
 }
 
 func (e *complicationError) Error() string {
-	return fmt.Sprintf("it cannot have the complication %s, because %s", e.name, e.reason)
+	return fmt.Sprintf("the complication %s does not apply, because %s", e.name, e.reason)
 }
 
 // WhyUnsuited returns the reason in an error of Validate, without the scenario, the complication and the hints. It is for

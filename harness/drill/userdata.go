@@ -79,7 +79,7 @@ func (d *drill) removeData(kept bool) error {
 // diskFullHint returns the advice for a full disk of this machine.
 func (d *drill) diskFullHint() string {
 	if d.private != nil {
-		return diskHint + "; the backups of your snapshot are below TMPDIR too"
+		return diskHint + "; the backups of your snapshot are also under TMPDIR"
 	}
 	return diskHint
 }

@@ -38,7 +38,8 @@ func VictimChoices(s harness.Scenario, o Options) (choices []harness.Victims, ho
 func hasVictims(s harness.Scenario) bool { return s.NeedsRecovery && len(s.Choices) > 0 }
 
 func notADisaster() error {
-	return refusal.Of(hint.Add(errors.New("its victims cannot be chosen, because its document names them"), "give --victim with a disaster, such as member-lost or quorum-lost"), "victim")
+	return refusal.Of(hint.Add(errors.New("the victims cannot be chosen, because the scenario's documented procedure names specific hosts"),
+		"pass --victim with a disaster, such as member-lost or quorum-lost"), "victim")
 }
 
 func hostnamesOf(s harness.Scenario, cluster *layout.Cluster) map[string]string {
@@ -68,15 +69,16 @@ func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluste
 			host = cluster.HostNamed(name)
 		}
 		if !slices.Contains(s.Given.Hosts(), host) {
-			err := fmt.Errorf("the victim %s is not the host of a member", words.Quote(name))
-			return s, hint.Add(err, "give each, or some of %s", victimFlagValue(s.Given.Hosts(), hostnamesOf(s, cluster)))
+			err := fmt.Errorf("the victim %s is not a host with an etcd member", words.Quote(name))
+			return s, hint.Add(err, "pass --victim each, or choose from %s", victimFlagValue(s.Given.Hosts(), hostnamesOf(s, cluster)))
 		}
 		choices = slices.DeleteFunc(choices, func(v harness.Victims) bool { return !slices.Contains(v.Hosts, host) })
 	}
 
 	if len(choices) == 0 {
-		err := fmt.Errorf("it cannot strike %s together", words.And(names))
-		return s, hint.Add(err, "it strikes %s, as with --victim %s", words.Count(len(s.Victims.Hosts), "host"), victimFlagValue(s.Victims.Hosts, hostnamesOf(s, cluster)))
+		err := fmt.Errorf("the disaster cannot affect %s together", words.And(names))
+		return s, hint.Add(err, "the disaster affects %s, for example --victim %s",
+			words.Count(len(s.Victims.Hosts), "host"), victimFlagValue(s.Victims.Hosts, hostnamesOf(s, cluster)))
 	}
 	return s.WithVictims(choices[0]), nil
 }
@@ -115,7 +117,7 @@ func (d *drill) placeLeader(ctx context.Context) {
 	defer cancel()
 	host := leaderFor(d.opts.Seed, d.plan.hosts)
 	if err := d.site.Hosts.Client().AwaitLeader(ctx, d.site.Hosts.Present(), host); err != nil {
-		d.recorder.Say(harness.WarningEvent, host, "its member did not become the leader, so this seed may give another verdict next time: %v", err)
+		d.recorder.Say(harness.WarningEvent, host, "this member did not become the leader, so the same seed may give a different verdict next time: %v", err)
 	}
 }
 

@@ -45,6 +45,6 @@ func ReadKeys(ctx context.Context, s *site.Site, prefix string) (keys Keys, err 
 		}
 		return nil
 	}
-	err = s.Hosts.Client().Retry(ctx, "the keys below "+prefix+" are read", s.Hosts.Present(), read, nil)
+	err = s.Hosts.Client().Retry(ctx, "the keys under "+prefix+" are read", s.Hosts.Present(), read, nil)
 	return keys, err
 }

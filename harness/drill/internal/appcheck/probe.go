@@ -88,7 +88,7 @@ func (p *Probe) check(ctx context.Context) result {
 func (p *Probe) failure(subject string, out harness.Output, limit time.Duration) string {
 	text := fmt.Sprintf("%s on %s exits with status %d", subject, p.app.Host, out.ExitCode)
 	if out.ExitCode == exitTimedOut && out.Duration >= limit {
-		text = fmt.Sprintf("%s on %s does not end within %.0f s", subject, p.app.Host, limit.Seconds())
+		text = fmt.Sprintf("%s on %s does not finish within %.0f s", subject, p.app.Host, limit.Seconds())
 	}
 	if printed := cmp.Or(strings.TrimSpace(out.Stderr), strings.TrimSpace(out.Stdout)); printed != "" {
 		text += ": " + p.oneLine(words.LastLine(printed))
@@ -174,13 +174,13 @@ func (p *Probe) AwaitOnePass(ctx context.Context, stage harness.ApplicationStage
 
 // RunBeforeStrike runs the application's command before-strike. It returns the problem, "" if the command succeeds.
 func (p *Probe) RunBeforeStrike(ctx context.Context) (problem string) {
-	p.say("running before-strike of %s", p.app.Name)
+	p.say("running the before-strike command of %s", p.app.Name)
 	out, err := p.shell(ctx, p.app.BeforeStrike, beforeStrikeTimeout)
 	switch {
 	case err != nil:
 		return hostProblem(p.app.Host, err)
 	case out.ExitCode != 0:
-		return p.failure("its command before-strike", out, beforeStrikeTimeout)
+		return p.failure("its before-strike command", out, beforeStrikeTimeout)
 	}
 	return ""
 }

@@ -46,7 +46,7 @@ func hostProblem(host string, err error) string {
 	case errors.Is(err, harness.ErrHostGone):
 		return "its host " + host + " is lost"
 	case errors.Is(err, harness.ErrHostOff):
-		return "its host " + host + " is off"
+		return "its host " + host + " is powered off"
 	}
-	return fmt.Sprintf("its host %s does not answer: %v", host, err)
+	return fmt.Sprintf("its host %s does not respond: %v", host, err)
 }

@@ -52,7 +52,7 @@ func (b *Backups) choose(ctx context.Context, kept []harness.Backup, host string
 		b.recorder.AddFetch(record)
 		switch {
 		case errors.Is(err, ErrUnfit):
-			passed += fmt.Sprintf("passed over %s: %v\n", one.Name, err)
+			passed += fmt.Sprintf("skipped %s: %v\n", one.Name, err)
 		case err != nil:
 			return "", err
 		case back > 0:
@@ -62,7 +62,7 @@ func (b *Backups) choose(ctx context.Context, kept []harness.Backup, host string
 			return passed + fmt.Sprintf("%s: hash %x, revision %d, total keys %d, total size %d", one.Name, one.Hash, one.Revision, one.Keys, one.Size), nil
 		}
 	}
-	return "", fmt.Errorf("%s%w in %s: %d were taken, and %d passed over", passed, harness.ErrNoBackup, b.Store.objects, len(kept), len(kept)-usable)
+	return "", fmt.Errorf("%s%w in %s: %d were taken, and %d skipped", passed, harness.ErrNoBackup, b.Store.objects, len(kept), len(kept)-usable)
 }
 
 // Every machine gets a copy of the older backups, so their number and their size together are limited.
@@ -157,7 +157,7 @@ func (b *Backups) KeepBundle(ctx context.Context, write func(io.Writer) error) (
 	file := filepath.Join(b.Store.scratch, b.Job.Bundle)
 	f, err := os.OpenFile(file, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
-		return fmt.Errorf("write the bundle of certificates: %w", err)
+		return fmt.Errorf("write the certificate bundle: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.Remove(file)) }()
 	if err = errors.Join(write(f), f.Close()); err != nil {
@@ -170,7 +170,7 @@ func (b *Backups) KeepBundle(ctx context.Context, write func(io.Writer) error) (
 // BundleFile makes a local file of the bundle of certificates, for one host.
 func (b *Backups) BundleFile(ctx context.Context, host string) (path string, done func(), err error) {
 	if b.Job.Bundle == "" {
-		return "", func() {}, fmt.Errorf("%w: this site keeps no bundle of certificates", harness.ErrNoBackup)
+		return "", func() {}, fmt.Errorf("%w: this scenario stores no certificate bundle", harness.ErrNoBackup)
 	}
 	return b.Store.fetch(ctx, b.Job.Bundle, b.bundle, host)
 }

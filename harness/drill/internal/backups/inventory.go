@@ -144,11 +144,11 @@ func (b *Backups) stateOf(ctx context.Context, one harness.Backup) state {
 	case b.isSpoiled(one):
 		return state{}
 	case is.Bytes != one.Bytes:
-		return state{Changed: fmt.Sprintf("it has %d bytes, and had %d", is.Bytes, one.Bytes)}
+		return state{Changed: fmt.Sprintf("it has %d bytes instead of %d", is.Bytes, one.Bytes)}
 	case desk == "" && is.SHA256 == "":
-		return state{Changed: "it has no SHA-256 beside it any more"}
+		return state{Changed: "its stored SHA-256 checksum is missing"}
 	case desk == "" && is.SHA256 != one.SHA256:
-		return state{Changed: "it was put there again, with another SHA-256"}
+		return state{Changed: "it was overwritten, and has a different SHA-256"}
 	}
 	other, err := b.isOther(ctx, desk, one.Name, is.Modified)
 	switch {
@@ -157,7 +157,7 @@ func (b *Backups) stateOf(ctx context.Context, one harness.Backup) state {
 	case err != nil:
 		return state{Unseen: words.FirstLine(err.Error())}
 	case other:
-		return state{Changed: "it was written again, with another content"}
+		return state{Changed: "it was overwritten with different content"}
 	}
 	return state{}
 }
@@ -296,7 +296,7 @@ func (b *Backups) damage(ctx context.Context, desk, name string) (string, error)
 	case errors.Is(err, store.ErrDamaged), errors.Is(err, store.ErrUnchecked):
 		return words.FirstLine(err.Error()), nil
 	case err == nil && sum != kept[at].SHA256:
-		return fmt.Sprintf("its SHA-256 is %s, and was %s", sum, kept[at].SHA256), nil
+		return fmt.Sprintf("its SHA-256 is %s instead of %s", sum, kept[at].SHA256), nil
 	}
 	return "", err
 }

@@ -107,7 +107,7 @@ func (b *Backups) Add(taken ...harness.Backup) {
 // takes none.
 func (b *Backups) NewestFirst() ([]harness.Backup, error) {
 	if b.Job.Every == 0 {
-		return nil, fmt.Errorf("%w: this site takes no backups", harness.ErrNoBackup)
+		return nil, fmt.Errorf("%w: this scenario takes no backups", harness.ErrNoBackup)
 	}
 	now := b.recorder.Now()
 	kept := slices.DeleteFunc(b.List(), func(one harness.Backup) bool { return !one.KeptAt(now) })

@@ -35,7 +35,7 @@ func (b *Backups) AwaitFirst(ctx context.Context) error {
 // AwaitAnother waits for a backup that is begun from now on.
 func (b *Backups) AwaitAnother(ctx context.Context) error {
 	if b.Job.Every == 0 {
-		return errors.New("wait for a backup: this site takes none")
+		return errors.New("wait for a backup: this scenario takes no backups")
 	}
 	b.Release()
 	if err := b.awaitKept(ctx, 1, b.recorder.Now()); err != nil || !b.ByUser() {
@@ -48,7 +48,7 @@ func (b *Backups) AwaitAnother(ctx context.Context) error {
 // awaitKept waits until this many runs that were begun since an offset have kept a backup.
 func (b *Backups) awaitKept(ctx context.Context, want int, since time.Duration) error {
 	return wait.UntilOr(ctx, wait.Often, "the job has taken "+words.Count(want, "backup"), func(context.Context) (bool, string, error) {
-		kept, last := 0, "none was begun"
+		kept, last := 0, "no backup was started"
 		begun := slices.DeleteFunc(b.List(), func(one harness.Backup) bool { return one.Begun < since })
 		for _, one := range slices.CompactFunc(begun, harness.Backup.SameRun) {
 			if one.Kept() {
@@ -83,11 +83,11 @@ func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(sin
 
 // awaitLooked waits until the drill knows the content of the newest backup.
 func (b *Backups) awaitLooked(ctx context.Context) error {
-	return wait.Until(ctx, wait.Often, "the drill has looked at the newest backup", func(context.Context) (bool, string) {
+	return wait.Until(ctx, wait.Often, "the drill has inspected the newest backup", func(context.Context) (bool, string) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		// At a moment that the seed chose our own backup may well be under way.
-		return !b.pace.looking && ((b.Job.Age == 0 && !b.ByUser()) || !b.pace.underWay), "it is under way"
+		return !b.pace.looking && ((b.Job.Age == 0 && !b.ByUser()) || !b.pace.underWay), "still in progress"
 	})
 }
 
@@ -97,7 +97,7 @@ func (b *Backups) awaitLooked(ctx context.Context) error {
 func (b *Backups) awaitLongDead(ctx context.Context, late func(since time.Duration) time.Duration) error {
 	select {
 	case <-ctx.Done():
-		return fmt.Errorf("wait for the backup job to die after %d backups: %w", b.Job.Dies, ctx.Err())
+		return fmt.Errorf("wait for the backup job to stop after %d backups: %w", b.Job.Dies, ctx.Err())
 	case <-b.ended:
 	}
 	begun := b.newest()
@@ -125,9 +125,9 @@ func (b *Backups) holdAt(ctx context.Context, age time.Duration) (begun time.Dur
 		return passed, nil
 	}
 	b.Release()
-	err = wait.Until(ctx, wait.Often, "another backup is begun", func(context.Context) (bool, string) {
+	err = wait.Until(ctx, wait.Often, "another backup starts", func(context.Context) (bool, string) {
 		begun = b.newest()
-		return begun != passed, fmt.Sprintf("the last was begun at %.3fs", passed.Seconds())
+		return begun != passed, fmt.Sprintf("the last backup started at %.3fs", passed.Seconds())
 	})
 	if err == nil {
 		b.hold()

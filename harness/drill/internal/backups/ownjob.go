@@ -22,7 +22,7 @@ func (b *Backups) runOwn(ctx context.Context, n int) ([]harness.Backup, error) {
 	case ctx.Err() == nil:
 		b.tell(one)
 	case !one.Kept():
-		one.Problem = "the job was told to stop while it was taken"
+		one.Problem = "the job was stopped during this backup"
 	}
 	if err != nil {
 		err = fmt.Errorf("take backup %s on %s: %w", one.Name, one.Host, err)
@@ -63,7 +63,7 @@ func (b *Backups) Try(ctx context.Context, hosts []harness.Host) (*harness.Backu
 		one.Verified = err == nil
 		one.Problem = ""
 		if errors.Is(err, dataset.ErrDamaged) {
-			one.Problem = "the snapshot does not verify: " + err.Error()
+			one.Problem = "the snapshot failed verification: " + err.Error()
 			err = nil
 		}
 		return err
@@ -82,7 +82,7 @@ func (b *Backups) take(ctx context.Context, begun harness.Backup, hosts []harnes
 	}()
 	ctx, cancel := context.WithTimeout(ctx, takeDeadline+passes*b.recorder.Slack(takeDeadline))
 	defer cancel()
-	one.Problem = "no host is there to take it from"
+	one.Problem = "no host is available to take the backup from"
 	for _, h := range hosts {
 		one.Host = h.Name()
 		script, err := b.hosts.Render(backupScript, h.Name())
@@ -125,7 +125,7 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 	var err error
 	if one.Bytes, err = copyOff(ctx, h, partial); err != nil {
 		one.Problem = err.Error()
-		return fmt.Errorf("keep backup %s: %w", one.Name, err)
+		return fmt.Errorf("store backup %s: %w", one.Name, err)
 	}
 	pulled := b.recorder.Now()
 	one.Snapshot = pulled - one.Begun
@@ -197,7 +197,7 @@ func (b *Backups) status(ctx context.Context, h harness.Host, one *harness.Backu
 	switch {
 	case err != nil:
 		one.Problem = err.Error()
-		return false, fmt.Errorf("ask what is in backup %s: %w", one.Name, err)
+		return false, fmt.Errorf("inspect backup %s: %w", one.Name, err)
 	case status.Problem != "":
 		one.Problem = status.Problem
 		return false, nil

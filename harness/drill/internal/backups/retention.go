@@ -30,7 +30,7 @@ func (b *Backups) retain(ctx context.Context) {
 			}
 		}
 		b.mu.Unlock()
-		b.recorder.SayRoutine(harness.BackupEvent, "", "backup %s is removed: newer ones are kept", name)
+		b.recorder.SayRoutine(harness.BackupEvent, "", "backup %s was removed by the retention policy", name)
 	}
 }
 

@@ -54,7 +54,7 @@ func (b *Backups) Open(ctx context.Context, location, endpoint string) (err erro
 	own := filepath.Join(b.recorder.DataDir, record.BackupsDir)
 	s.scratch = filepath.Join(b.recorder.DataDir, "on-its-way")
 	if err := errors.Join(os.MkdirAll(own, 0o700), os.Mkdir(s.scratch, 0o700)); err != nil {
-		return fmt.Errorf("open the store of backups: %w", err)
+		return fmt.Errorf("open the backup store: %w", err)
 	}
 	switch {
 	case location != "":
@@ -80,7 +80,7 @@ func (s *Store) serve(ctx context.Context, dir, bucket string) error {
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return errors.Join(fmt.Errorf("listen for the drill's own S3 server: %w", err), server.Close())
+		return errors.Join(fmt.Errorf("start the drill's S3 server: %w", err), server.Close())
 	}
 	s.own = &ownServer{server: server, endpoint: "http://" + l.Addr().String(), bucket: bucket, ended: make(chan error, 1)}
 	go func() { s.own.ended <- crew.Surely(func() error { return server.Serve(l) }) }()
@@ -107,12 +107,12 @@ func (s *Store) Own() (endpoint string, credentials s3server.Credentials, ok boo
 func (s *Store) put(ctx context.Context, name, path string) (sum string, err error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return "", fmt.Errorf("keep %s: %w", name, err)
+		return "", fmt.Errorf("store %s: %w", name, err)
 	}
 	defer f.Close()
 	info, err := f.Stat()
 	if err != nil {
-		return "", fmt.Errorf("keep %s: %w", name, err)
+		return "", fmt.Errorf("store %s: %w", name, err)
 	}
 	return s.putFrom(ctx, name, info.Size(), f)
 }
@@ -130,7 +130,7 @@ func (s *Store) putFrom(ctx context.Context, name string, size int64, content io
 
 // ErrUnfit is wrapped by errors of objects that cannot be used, because of the store or of
 // somebody who wrote to it.
-var ErrUnfit = errors.New("not to be used")
+var ErrUnfit = errors.New("unusable backup")
 
 // fetch makes a local file of an object, for one host. done removes it again. An object that
 // is missing, damaged, or not the one that was kept is ErrUnfit.
@@ -148,13 +148,13 @@ func (s *Store) fetch(ctx context.Context, name, sum, host string) (path string,
 		return "", func() {}, err
 	case sum != "" && got.SHA256 != sum:
 		done()
-		return "", func() {}, fmt.Errorf("%w: %s in %s is another object than was kept under this name: its SHA-256 is %s, and was %s", ErrUnfit, name, s.objects, got.SHA256, sum)
+		return "", func() {}, fmt.Errorf("%w: %s in %s has changed since it was stored: its SHA-256 is %s instead of %s", ErrUnfit, name, s.objects, got.SHA256, sum)
 	}
 	return path, done, nil
 }
 
 // ErrSilent is wrapped where time ran out because the store does not answer at all.
-var ErrSilent = errors.New("the store does not answer")
+var ErrSilent = errors.New("the backup store does not respond")
 
 // silentTimeout is how long a store has to show that it is there.
 const silentTimeout = 5 * time.Second
@@ -174,7 +174,7 @@ func (s *Store) silent(ctx context.Context, name string, err error) error {
 // remove removes an object of ours from the store. It may never have been put, or be gone already.
 func (s *Store) remove(ctx context.Context, name string) error {
 	if err := s.objects.Remove(ctx, s.prefix+name); err != nil && !errors.Is(err, store.ErrNotFound) {
-		return fmt.Errorf("remove the drill's own %s: %w", name, err)
+		return fmt.Errorf("remove the drill's object %s: %w", name, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -191,7 +191,7 @@ func (s *Store) clear(ctx context.Context) error {
 	for _, name := range names {
 		errs = append(errs, s.remove(ctx, name))
 	}
-	return hint.Add(errors.Join(errs...), "give the credentials the right to remove objects, or keep the backups (--keep-backups)")
+	return hint.Add(errors.Join(errs...), "grant the credentials permission to delete objects, or pass --keep-backups")
 }
 
 // Close ends a server of the drill's own, and leaves the backups. The bundle of certificates

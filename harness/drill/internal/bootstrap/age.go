@@ -38,10 +38,11 @@ func (c *Cluster) confirmAge(ctx context.Context) error {
 
 	recorder := c.Site.Recorder
 	if view.Term < ageing.Term {
-		recorder.Say(harness.WarningEvent, view.Host, "the cluster could not be aged, because etcd did not start from the data in %s", c.Site.Hosts.DataDir(view.Host).Dir)
+		recorder.Say(harness.WarningEvent, view.Host,
+			"could not simulate a long-running cluster, because etcd did not start from the data in %s", c.Site.Hosts.DataDir(view.Host).Dir)
 		return nil
 	}
 	recorder.SetAged()
-	recorder.SayRoutine(harness.DrillEvent, "", "the cluster is aged: it has Raft snapshots, and the beginning of its log is purged")
+	recorder.SayRoutine(harness.DrillEvent, "", "simulated a long-running cluster: it has Raft snapshots, and the beginning of its log is purged")
 	return nil
 }

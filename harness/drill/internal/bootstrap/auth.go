@@ -60,7 +60,7 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 	defer to.Close()
 	if !c.Site.Recorder.Evidence().Aged {
 		if err := growLog(ctx, to, prefix+"never"); err != nil {
-			return fmt.Errorf("let the log grow: %w", err)
+			return fmt.Errorf("grow the Raft log: %w", err)
 		}
 	}
 	for _, do := range []func() error{
@@ -91,7 +91,7 @@ func addAdmins(ctx context.Context, c *clientv3.Client, passwords map[string]str
 			return fmt.Errorf("add the user %s: %w", user, err)
 		}
 		if _, err := c.UserGrantRole(ctx, user, site.Root); err != nil {
-			return fmt.Errorf("give %s the role root: %w", user, err)
+			return fmt.Errorf("grant %s the root role: %w", user, err)
 		}
 	}
 	return nil
@@ -145,7 +145,8 @@ func (c *Cluster) AskAgain(ctx context.Context, source observe.Target) error {
 	login.After = &fresh
 	login.Held = &told
 	c.Site.Recorder.SetLogin(&login)
-	c.Site.Recorder.SayRoutine(harness.DrillEvent, "", "a fresh client of user %s was answered after %d ms, one logged in before the strike after %d ms: %s",
+	c.Site.Recorder.SayRoutine(harness.DrillEvent, "",
+		"user %s got a response after %d ms with a new login, and after %d ms with a login from before the fault: %s",
 		login.User, fresh.Below.Took.Milliseconds(), told.Took.Milliseconds(), outcomeOf(told))
 	return ctx.Err()
 }

@@ -63,7 +63,7 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := c.awaitMembers(ctx, "the cluster serves for the first time"); err != nil {
+	if err := c.awaitMembers(ctx, "the cluster serves its first request"); err != nil {
 		return err
 	}
 	return c.Site.Provider.FinishBirth(ctx)
@@ -143,7 +143,7 @@ func (c *Cluster) uploadFiles(ctx context.Context) error {
 	for _, f := range c.Site.Cluster.Given.Files {
 		names, err := f.On.Select(c.Site.Cluster.Initial, "")
 		if err != nil {
-			return fmt.Errorf("place %s: %w", f.Path, err)
+			return fmt.Errorf("install %s: %w", f.Path, err)
 		}
 		for _, name := range names {
 			if err := c.Site.Hosts.Named(name).Upload(ctx, f.Path, 0o644, strings.NewReader(f.Text)); err != nil {

@@ -121,7 +121,7 @@ func (c *Cluster) SetQuota(written int64) error {
 	if c.Plan.From != "" {
 		info, err := os.Stat(c.Plan.From)
 		if err != nil {
-			return fmt.Errorf("look at the snapshot to preload: %w", err)
+			return fmt.Errorf("inspect the snapshot to preload: %w", err)
 		}
 		bytes = info.Size()
 	}
@@ -166,7 +166,7 @@ func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) e
 		return nil
 	}
 	if err := observe.FreshServed(ctx, targets); err != nil {
-		c.Site.Recorder.Say(harness.WarningEvent, "", "nothing is preloaded, because no member serves: %v", err)
+		c.Site.Recorder.Say(harness.WarningEvent, "", "nothing is preloaded, because no member serves requests: %v", err)
 		return ctx.Err()
 	}
 	to, err := client.New(site.Endpoints(targets), c.Site.Certificates.TLS)
@@ -184,7 +184,7 @@ func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) e
 		err = loader.flush(ctx)
 	}
 	if err != nil {
-		c.Site.Recorder.Say(harness.WarningEvent, "", "the cluster did not take the keys to preload: %v", err)
+		c.Site.Recorder.Say(harness.WarningEvent, "", "the keys could not be preloaded: %v", err)
 		return ctx.Err()
 	}
 	loaded := loader.digest.Sum()

@@ -20,7 +20,7 @@ func (c *Cluster) Inherit(former *Cluster) {
 
 // Resume is Boot for a cluster that an earlier drill has recovered.
 func (c *Cluster) Resume(ctx context.Context) error {
-	if err := c.awaitMembers(ctx, "every member of the recovered cluster serves"); err != nil {
+	if err := c.awaitMembers(ctx, "every member of the recovered cluster serves requests"); err != nil {
 		return err
 	}
 	c.Site.Recorder.Mark(harness.Booted)
@@ -33,7 +33,7 @@ func (c *Cluster) Resume(ctx context.Context) error {
 	}
 	defer to.Close()
 	if err := growLog(ctx, to, c.app.user.Prefix+"never"); err != nil { // a restore has shortened it
-		return fmt.Errorf("let the log grow: %w", err)
+		return fmt.Errorf("grow the Raft log: %w", err)
 	}
 	return nil
 }
@@ -56,5 +56,5 @@ func (c *Cluster) TakeStock(ctx context.Context) error {
 type noTraffic struct{}
 
 func (noTraffic) Add(s harness.KeyState) error {
-	return errors.New("the key " + s.Key + " is there before the drill's clients")
+	return errors.New("the key " + s.Key + " already exists, although the drill's clients have not started")
 }

@@ -17,7 +17,7 @@ import (
 // exits. A leader that misses its first commit decides it 4 s later (isCompatibleWithVers and monitorClusterVersions in
 // etcd's server/etcdserver).
 func awaitJoinable(ctx context.Context, member observe.Target) error {
-	if err := wait.Until(ctx, wait.Often, member.Host+" serves", func(ctx context.Context) (bool, string) {
+	if err := wait.Until(ctx, wait.Often, member.Host+" serves requests", func(ctx context.Context) (bool, string) {
 		view := observe.Members(ctx, []observe.Target{member})[0]
 		return view.Serves, view.Error + view.ServeError
 	}); err != nil {
@@ -37,7 +37,7 @@ func awaitClusterVersion(ctx context.Context, member observe.Target) error {
 		return err
 	}
 	client := http.Client{Transport: &http.Transport{TLSClientConfig: member.TLS, DisableKeepAlives: true}, Timeout: 2 * time.Second}
-	return wait.Until(ctx, wait.Often, member.Host+" knows the cluster's version", func(context.Context) (bool, string) {
+	return wait.Until(ctx, wait.Often, member.Host+" reports the cluster version", func(context.Context) (bool, string) {
 		resp, err := client.Do(req)
 		if err != nil {
 			return !os.IsTimeout(err), err.Error()

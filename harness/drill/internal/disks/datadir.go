@@ -56,10 +56,10 @@ func (s *Searcher) lookAt(ctx context.Context, h harness.Host) (is harness.HostD
 		return is, err
 	}
 	if out.ExitCode != 0 || out.Dropped > 0 {
-		return is, fmt.Errorf("look at the disk of %s: exit status %d: %s", h.Name(), out.ExitCode, strings.TrimSpace(out.Stderr))
+		return is, fmt.Errorf("inspect the disk of %s: exit status %d: %s", h.Name(), out.ExitCode, strings.TrimSpace(out.Stderr))
 	}
 	if is.Manifest, is.Files, err = at.listed(out.Stdout, manifest); err != nil {
-		return is, fmt.Errorf("look at the disk of %s: %w", h.Name(), err)
+		return is, fmt.Errorf("inspect the disk of %s: %w", h.Name(), err)
 	}
 	heads, err := ReadHeads(ctx, h, at.DB, is.OldestLog())
 	is.Database = heads.IsDatabase
@@ -92,7 +92,7 @@ func (at DataDir) listed(printed, manifestPath string) (manifest string, files [
 		}
 		inode, err := strconv.ParseUint(first, 10, 64)
 		if err != nil {
-			return "", nil, fmt.Errorf("this is not a file and its inode: %q", line)
+			return "", nil, fmt.Errorf("expected an inode and a file name, got %q", line)
 		}
 		if ext := path.Ext(name); at.isDirectory(name) || name == at.DB || ext == harness.LogExt || ext == harness.SnapshotExt {
 			files = append(files, harness.DiskFile{Path: name, Inode: inode})

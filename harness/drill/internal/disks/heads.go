@@ -61,7 +61,7 @@ func isWritten(log []byte) bool {
 }
 
 // errEnough ends the copying of a file of which no more is wanted.
-var errEnough = errors.New("no more is wanted")
+var errEnough = errors.New("read limit reached")
 
 // firstBytes takes the beginning of what is written to it.
 type firstBytes struct {

@@ -44,9 +44,9 @@ func OfJob(job harness.BackupJobRecord) (doubt, offPath string) {
 	case trace.TestsMount, notMounted.MatchString(trace.Output), slices.ContainsFunc(failed, testsMount):
 		return "the drill's hosts lack your mounts", ""
 	case f.ExitCode != 0 && inaccessible.MatchString(f.Output):
-		return "your nodes may have a file or an owner that the cluster's directory lacks", ""
+		return "the job may depend on a file or a file owner that your nodes have, but the cluster's directory lacks", ""
 	case trace.EndedAtTest, endedAtTest && job.Delivered == 0:
-		return "the job may look for your earlier backups, or for something else that the drill lacks", ""
+		return "the job may depend on your earlier backups, or on something else that is missing in the drill", ""
 	}
 	return "", ""
 }

@@ -11,9 +11,9 @@ import (
 // describeApplication returns an application's prefix, host and commands in one line.
 func describeApplication(app layout.Application) string {
 	shown := func(command string) string { return strings.Join(strings.Fields(password.Mask(command)), " ") }
-	text := fmt.Sprintf("%s, with its keys below %s, is checked on %s by `%s`", app.Name, app.Prefix, app.Host, shown(app.Check))
+	text := fmt.Sprintf("%s, with keys under %s, is checked on %s by `%s`", app.Name, app.Prefix, app.Host, shown(app.Check))
 	if app.BeforeStrike != "" {
-		text += fmt.Sprintf("; `%s` runs before the strike", shown(app.BeforeStrike))
+		text += fmt.Sprintf("; `%s` runs before the fault", shown(app.BeforeStrike))
 	}
 	return text
 }

@@ -28,7 +28,7 @@ func (r *review) checkBackupPaths() {
 	for _, option := range slices.Sorted(maps.Keys(texts)) {
 		for _, text := range texts[option] {
 			if file := text[strings.LastIndex(text, "=")+1:]; r.isMissingBackup(file) {
-				w.Hint = "write " + runbook.Backup + " in its place, which stands for the newest backup"
+				w.Hint = "replace the path with " + runbook.Backup + ", which expands to the newest backup"
 				r.warn(w, file, "--"+option)
 				seen = append(seen, file)
 			}
@@ -50,7 +50,7 @@ func (r *review) checkBackupPaths() {
 			continue
 		}
 
-		w.Hint = "let the runbook take the path from --arg or --env, and pass " + runbook.Backup + " for the newest backup"
+		w.Hint = "make the runbook read the path from --arg or --env, and pass " + runbook.Backup + " for the newest backup"
 		if r.kind.Proposes && strings.Contains(rb.Source, file) {
 			set := reports.PlanFlag{Name: "set", Value: file + "=" + runbook.Backup}
 			w.Hint = "pass --set " + words.Quote(set.Value)

@@ -18,7 +18,7 @@ func (r *review) checkConfiguration(ctx context.Context) {
 	if r.etcd.Err != nil || r.images.EtcdWithConfig == nil || slices.Contains(layout.Builtins, r.cluster.Name) {
 		return
 	}
-	w := reports.PlanWarning{Kind: "cluster-config", Problem: "the cluster cannot start, because etcd " + r.etcd.Version + " refuses its configuration:"}
+	w := reports.PlanWarning{Kind: "cluster-config", Problem: "the cluster cannot start, because etcd " + r.etcd.Version + " rejects its configuration:"}
 	w.Hint = "correct the file, and compare it with the one on your nodes"
 
 	for _, m := range r.cluster.Members {

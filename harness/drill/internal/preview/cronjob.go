@@ -21,9 +21,9 @@ func (r *review) checkCronJob(ctx context.Context) {
 		return
 	}
 	job := r.cluster.Job.InKubernetes
-	lines := []string{fmt.Sprintf("at %q, which can lose %s", job.Manifests.Schedule().Text(), words.Roughly(job.Interval))}
+	lines := []string{fmt.Sprintf("runs at %q, so %s of writes can be lost", job.Manifests.Schedule().Text(), words.Roughly(job.Interval))}
 	for _, c := range job.Manifests.Containers() {
-		origin := "from your engine"
+		origin := "from your Docker engine"
 		isMissing := r.images.Lacks(ctx, c.Image)
 		switch dir := r.cluster.ImageDirs.Of(c.Image); {
 		case r.cluster.GetsOurEtcd(c.Image, isMissing):
@@ -32,7 +32,8 @@ func (r *review) checkCronJob(ctx context.Context) {
 		case dir != "":
 			origin = "from " + dir
 		case isMissing:
-			r.warn(reports.PlanWarning{Kind: "program", Problem: "your engine lacks the image", Hint: realhost.HowToAddImage}, c.Image, c.Spec.At("image").Place())
+			r.warn(reports.PlanWarning{Kind: "program", Problem: "your Docker engine lacks the image",
+				Hint: realhost.HowToAddImage}, c.Image, c.Spec.At("image").Place())
 		}
 		lines = append(lines, fmt.Sprintf("%s runs %s %s", c.Name, c.Image, origin))
 	}
@@ -59,7 +60,7 @@ func (r *review) checkChanges(m jobmanifest.Manifests) []string {
 		w.Hint = "check that the Pod gets credentials in your cluster, from a Secret or from a role"
 		r.warn(w, "AWS_ACCESS_KEY_ID", m.Pod().Place())
 	}
-	return []string{"the drill overrides " + words.And(others), "it adds to affinity, nodeSelector, env and volumes, and may add a toleration"}
+	return []string{"the drill overrides " + words.And(others), "the drill adds entries to affinity, nodeSelector, env and volumes, and may add a toleration"}
 }
 
 // checkEtcdContainer checks the command of a container that has the drill's etcd.

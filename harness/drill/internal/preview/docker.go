@@ -40,7 +40,7 @@ func (r *review) summarizeDocker() {
 	}
 	isOwn := func(image string) bool { return image == own }
 	if images := slices.DeleteFunc(slices.Clone(d.EtcdImages), isOwn); len(images) > 0 {
-		fact.Values = append(fact.Values, "the drill's etcd stands in for "+words.And(images)+", unless your engine has the image")
+		fact.Values = append(fact.Values, "the drill's etcd replaces "+words.And(images)+", unless your Docker engine has the image")
 	}
 	if images := slices.DeleteFunc(slices.Clone(d.Images), isOwn); len(images) > 0 {
 		fact.Values = append(fact.Values, "other images: "+words.And(images))
@@ -58,7 +58,8 @@ func (r *review) checkContainers(ctx context.Context) {
 	}
 	for _, c := range r.found.Calls {
 		if r.getsStandIn(ctx, c.Image) && programName.MatchString(c.Program()) && !hasProgram(c.Image, c.Program()) {
-			w := reports.PlanWarning{Kind: "program", Problem: "etcd's image lacks", Hint: "call etcdctl or etcdutl directly, with variables by -e, and handle files on the host"}
+			w := reports.PlanWarning{Kind: "program", Problem: "etcd's image lacks",
+				Hint: "call etcdctl or etcdutl directly, pass variables with -e, and handle files on the host"}
 			r.warn(w, c.Program(), c.Place(c.Program()))
 		}
 	}
@@ -86,7 +87,8 @@ func (r *review) checkComposeFiles(ctx context.Context, m layout.Member) {
 	if err != nil {
 		r.unchecked("the keys of the Compose files: %v", err)
 	} else if code != 0 {
-		r.warn(reports.PlanWarning{Kind: "compose", Problem: "the cluster cannot start, because Compose refuses its files:"}, password.Mask(words.LastLine(output)), m.Hostname)
+		r.warn(reports.PlanWarning{Kind: "compose", Problem: "the cluster cannot start, because Compose rejects its files:"},
+			password.Mask(words.LastLine(output)), m.Hostname)
 	}
 }
 
@@ -112,11 +114,11 @@ func (r *review) checkStartImages(ctx context.Context) {
 func (r *review) checkDockerImage(ctx context.Context, name, place string) {
 	switch {
 	case r.etcd.Version != "" && r.getsStandIn(ctx, name) && !r.cluster.CanStandIn(name, r.etcd.Version, r.images.EtcdIsChosen):
-		w := reports.PlanWarning{Kind: "image", Problem: "etcd " + r.etcd.Version + " cannot stand in for the missing image"}
+		w := reports.PlanWarning{Kind: "image", Problem: "etcd " + r.etcd.Version + " cannot replace the missing image"}
 		w.Hint = "pull the image; if your nodes run it, you can pass its full version to --etcd-version instead"
 		r.warn(w, name, place)
 	case slices.Contains(r.cluster.Dockerd.Images, name) && r.images.Lacks != nil && r.images.Lacks(ctx, name):
-		r.warn(reports.PlanWarning{Kind: "image", Problem: "your engine lacks the image", Hint: realhost.HowToAddImage}, name, place)
+		r.warn(reports.PlanWarning{Kind: "image", Problem: "your Docker engine lacks the image", Hint: realhost.HowToAddImage}, name, place)
 	}
 }
 

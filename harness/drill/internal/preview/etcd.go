@@ -18,9 +18,9 @@ var otherTool = map[string]string{"etcdctl": "etcdutl", "etcdutl": "etcdctl"}
 func (r *review) chooseEtcd() string {
 	switch {
 	case r.cluster.EtcdVersion == "":
-		return "if your nodes run another etcd, give it by --etcd-version"
+		return "if your nodes run a different etcd version, pass it with --etcd-version"
 	case r.runsOtherEtcd():
-		return "give the etcd of your nodes: --etcd-version nodes"
+		return "to use the same etcd version as your nodes, pass --etcd-version nodes"
 	}
 	return ""
 }

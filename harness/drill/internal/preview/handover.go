@@ -21,8 +21,9 @@ func (r *review) checkBackupHandover() {
 		return
 	}
 	r.warn(reports.PlanWarning{
-		Kind: "backup", Problem: "all members must restore the same file, but only one host of --on has",
-		Hint: "unless your backup job copies it to every host, add that step: for example, a script for the workstation that runs scp, and then your runbook by ssh",
+		Kind: "backup", Problem: "all members must restore the same file, but only one of the hosts in --on has",
+		Hint: "unless your backup job copies the file to every host, add that step: " +
+			"for example, a script on the workstation that runs scp, and then your runbook over ssh",
 	}, runbook.Backup, "--"+option)
 }
 
@@ -38,6 +39,6 @@ func (r *review) checkBackupDir() {
 	}
 	r.warn(reports.PlanWarning{
 		Kind: "backup", Problem: "the runbook starts on a machine without the backup job, and the drill does not copy",
-		Hint: "unless your backup job copies the directory there, add that step to the runbook, or choose a host of the job with --on",
+		Hint: "unless your backup job copies the directory there, add that step to the runbook, or pass --on with a host that runs the job",
 	}, runbook.BackupDir, "--"+option)
 }

@@ -73,8 +73,8 @@ func (r *review) checkWorkdirExists() {
 		dir := strings.TrimSuffix(rb.WorkdirOn(host), "/") + "/"
 		exists := slices.ContainsFunc(known, func(name string) bool { return strings.HasPrefix(name+"/", dir) })
 		if !exists && !strings.HasPrefix(dir, runbook.Dir+"/") {
-			w := reports.PlanWarning{Kind: "directory", Problem: "unless its image has it, " + machine + " lacks the working directory"}
-			w.Hint = "correct --workdir or --on, or put a file of that directory into the cluster's directory"
+			w := reports.PlanWarning{Kind: "directory", Problem: "unless its image provides the directory, " + machine + " lacks the working directory"}
+			w.Hint = "correct --workdir or --on, or copy a file from the working directory into the cluster's directory"
 			r.warn(w, rb.Workdir, "")
 		}
 	}

@@ -15,7 +15,8 @@ import (
 // checkMisplacedSettings finds files near the cluster that are meant to be its cluster.yaml, and that no drill reads.
 func (r *review) checkMisplacedSettings(rb *runbook.Runbook) {
 	c := r.cluster
-	w := reports.PlanWarning{Kind: "misplaced", Problem: "the drill does not read", Hint: "it reads only the cluster.yaml in the directory of a cluster, and " + c.Name + " is built in"}
+	w := reports.PlanWarning{Kind: "misplaced", Problem: "the drill does not read",
+		Hint: "cluster.yaml is read only from a cluster's directory, and " + c.Name + " is built in"}
 	dirs := []string{"."}
 	if !slices.Contains(layout.Builtins, c.Name) {
 		w.Hint = "move its keys to " + filepath.Join(c.Name, "cluster.yaml")

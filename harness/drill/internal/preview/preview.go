@@ -124,8 +124,8 @@ func (p *preview) system(m layout.Member) {
 		p.add("etcd's tools", cmp.Or(strings.Join(s.Tools, " "), "none"))
 	}
 	p.add("users", strings.Join(s.Users, " "))
-	p.add("PATH of a login", s.Path)
-	p.add("PATH of sudo", s.SudoPath)
+	p.add("login PATH", s.Path)
+	p.add("sudo PATH", s.SudoPath)
 	p.add("cron", s.Cron, s.CronPath)
 	p.add("sh", s.Sh)
 }
@@ -170,6 +170,6 @@ func (p *preview) step(step page.Step) {
 		}
 	}
 	if slices.ContainsFunc(step.Parts, func(part page.Part) bool { return part.AsSSHUser }) {
-		p.add(name, "the ssh user types the lines with sudo")
+		p.add(name, "the ssh user runs the lines with sudo")
 	}
 }

@@ -99,7 +99,7 @@ func (r *review) checkPrograms(ctx context.Context) {
 	for _, c := range r.missing(ctx, hosts) {
 		hint := r.howToAdd(hosts)
 		if r.runbook == nil && path.IsAbs(sought(c)) {
-			hint = "the backup job needs it: copy it with its path into the directory of its node, or into all/, or install it by the cluster's Dockerfile"
+			hint = "the backup job needs this program: copy it with its path into the node's directory or all/, or install it in the cluster's Dockerfile"
 		}
 		r.warnOfProgram(c, hosts, hint)
 	}
@@ -116,11 +116,11 @@ func (r *review) checkPrograms(ctx context.Context) {
 func (r *review) howToAdd(m machine) string {
 	switch {
 	case slices.Contains(layout.Builtins, r.cluster.Name):
-		return "add programs or stand-ins to an image of Debian 12, and give it by --base-image"
+		return "add the programs or stubs to a Debian 12 image, and pass it with --base-image"
 	case m.isHost:
-		return "add programs or stand-ins to the cluster's all/usr/local/bin, or its Dockerfile"
+		return "add the programs or stubs to the cluster's all/usr/local/bin, or its Dockerfile"
 	default:
-		return "add programs or stand-ins to the cluster's workstation/usr/local/bin, or its workstation/Dockerfile"
+		return "add the programs or stubs to the cluster's workstation/usr/local/bin, or its workstation/Dockerfile"
 	}
 }
 
@@ -135,13 +135,13 @@ func (r *review) warnOfProgram(c calls.Call, m machine, hint string) {
 		problem = "the hosts lack"
 	}
 	if r.isOfRealNodes(c) {
-		hint = "add --kubernetes, which makes the hosts real nodes"
+		hint = "pass --kubernetes to run the hosts as Kubernetes nodes"
 	}
 	if m.isHost && layout.IsToolPath("/bin/"+c.Program()) && r.cluster.Members[0].System.Tools != nil {
-		hint = "if your nodes have it, add its path to the tools in cluster.yaml"
+		hint = "if your nodes have this program, add its path to tools in cluster.yaml"
 	}
 	if shellscan.Lookup(c.Argv).UsesDocker() {
-		hint = "only the hosts get Docker, if etcd runs in it or if the runbook creates a container there: see --on and --cluster docker"
+		hint = "Docker is installed only on the hosts, and only if etcd or the runbook uses a container there: see --on and --cluster docker"
 	}
 	if m.image.Unseen != "" {
 		problem = "unless " + m.image.Unseen + " adds such programs, " + problem

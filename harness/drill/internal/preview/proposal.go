@@ -31,7 +31,8 @@ func (r *review) propose(ctx context.Context) {
 	}
 	if err := r.kind.Page.LaterRefusal; err != nil {
 		problem, advice := hint.Cut(password.Mask(err.Error()))
-		r.warn(reports.PlanWarning{Kind: "mark", Problem: "a drill refuses the page with the proposed flags:", Hint: words.FirstLine(advice)}, problem, "")
+		r.warn(reports.PlanWarning{Kind: "mark", Problem: "a drill would reject the Markdown runbook with the proposed flags:",
+			Hint: words.FirstLine(advice)}, problem, "")
 	}
 	proposal := &reports.PlanProposal{Required: r.runbook.Refusal != nil}
 	for _, f := range r.kind.Page.Flags {

@@ -92,7 +92,7 @@ func (r *review) checkCalls(ctx context.Context, found calls.Found) {
 // warnOfObstacles counts the cluster's obstacles among the warnings. The command's error lists them.
 func (r *review) warnOfObstacles() {
 	if o := r.cluster.Obstacles; o != nil {
-		w := reports.PlanWarning{Kind: "obstacle", Problem: "a drill refuses this cluster because of", Hint: "see the error at the end"}
+		w := reports.PlanWarning{Kind: "obstacle", Problem: "a drill would reject this cluster because of", Hint: "see the error at the end"}
 		r.warn(w, words.Count(len(o.List), "obstacle"), "")
 	}
 }
@@ -135,12 +135,12 @@ func (r *review) checkSyntax(ctx context.Context) {
 	case err != nil:
 		r.unchecked("the playbook's syntax and modules: %v", err)
 	case message == "":
-		r.summarize("Ansible", "its syntax check passes")
+		r.summarize("Ansible", "the syntax check passed")
 	default:
 		w := reports.PlanWarning{Kind: "ansible", Problem: "Ansible's syntax check fails:"}
 		if strings.Contains(message, "couldn't resolve module") {
 			message, _, _ = strings.Cut(message, ". This often")
-			w.Hint = "for a collection, run beside the playbook: ansible-galaxy collection install -p collections NAME"
+			w.Hint = "to install a collection, run this in the playbook's directory: ansible-galaxy collection install -p collections NAME"
 		}
 		var passwords password.Masker
 		r.runbook.LearnSecrets(&passwords)

@@ -37,6 +37,6 @@ func (r *review) summarizeServices(ctx context.Context) {
 		}
 	}
 	r.summarize("also running", slices.Compact(slices.Sorted(slices.Values(running)))...)
-	r.summarize("stand-ins", slices.Compact(slices.Sorted(slices.Values(standIns)))...)
+	r.summarize("stubs", slices.Compact(slices.Sorted(slices.Values(standIns)))...)
 	r.summarize("not started", slices.Compact(slices.Sorted(slices.Values(idle)))...)
 }

@@ -60,7 +60,7 @@ func (r *review) summarizeCluster() {
 		r.summarize("authentication", logins(c.Auth))
 	}
 	if c.Kubernetes != nil {
-		r.summarize("Kubernetes", "the hosts are real nodes, with containerd, the kubelet, kubeadm and kubectl")
+		r.summarize("Kubernetes", "the hosts are Kubernetes nodes, with containerd, the kubelet, kubeadm and kubectl")
 	}
 	r.summarizeDocker()
 	r.summarize("note", slices.DeleteFunc(slices.Clone(c.Notes), r.isAboutFirstStart)...)
@@ -125,10 +125,10 @@ func (r *review) summarizeRunbook() {
 	}
 	tlsFiles := workstation.TLSStandIns(rb, r.cluster)
 	if keys := slices.DeleteFunc(rb.Files.SSHKeys(), func(name string) bool { return slices.Contains(tlsFiles, name) }); len(keys) > 0 {
-		r.summarize("ssh keys", "a key of the drill replaces "+words.Few(keys, maxNamed, len(keys)))
+		r.summarize("ssh keys", "a generated key replaces "+words.Few(keys, maxNamed, len(keys)))
 	}
 	if len(tlsFiles) > 0 {
-		r.summarize("TLS files", "certificates and keys of the drill replace "+words.Few(tlsFiles, maxNamed, len(tlsFiles)))
+		r.summarize("TLS files", "generated certificates and keys replace "+words.Few(tlsFiles, maxNamed, len(tlsFiles)))
 	}
 }
 

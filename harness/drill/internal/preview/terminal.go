@@ -9,8 +9,10 @@ import (
 
 // checkTerminal finds the commands that need a person at a terminal.
 func (r *review) checkTerminal() {
-	terminal := reports.PlanWarning{Kind: "terminal", Problem: "a drill has no terminal for", Hint: cmp.Or(r.kind.TerminalHint, "use commands that need none, such as sed -i or an until loop")}
-	endless := reports.PlanWarning{Kind: "endless", Problem: "nobody presses Ctrl-C to end", Hint: cmp.Or(r.kind.EndlessHint, "use a form that ends by itself")}
+	terminal := reports.PlanWarning{Kind: "terminal", Problem: "a drill has no terminal for",
+		Hint: cmp.Or(r.kind.TerminalHint, "use non-interactive commands, such as sed -i or an until loop")}
+	endless := reports.PlanWarning{Kind: "endless", Problem: "a drill cannot press Ctrl-C to stop",
+		Hint: cmp.Or(r.kind.EndlessHint, "use a command that exits by itself")}
 	for _, c := range r.found.Calls {
 		call := shellscan.Lookup(c.Argv)
 		switch name := call.Interactive(); {

@@ -37,10 +37,10 @@ func NewDirectory(out, scenario string, now time.Time) (id, dir string, err erro
 		err = os.Mkdir(dir, 0o700)
 	}
 	if err != nil {
-		return "", "", hint.Add(fmt.Errorf("make the run directory: %w", err), "--out DIR puts evidence elsewhere")
+		return "", "", hint.Add(fmt.Errorf("create the run directory: %w", err), "pass --out DIR to store the evidence elsewhere")
 	}
 	if err := os.MkdirAll(filepath.Join(dir, BackupsDir), 0o700); err != nil {
-		return "", "", fmt.Errorf("make the directory of backups: %w", err)
+		return "", "", fmt.Errorf("create the backup directory: %w", err)
 	}
 	return id, dir, pointLatest(out, name, id)
 }

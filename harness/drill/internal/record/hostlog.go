@@ -52,7 +52,7 @@ const tailBytes = 4096
 func newHostLog(dir, host string, broke func(error), full func()) (*HostLog, error) {
 	parent := filepath.Join(dir, "hosts", host)
 	if err := os.MkdirAll(parent, 0o700); err != nil {
-		return nil, fmt.Errorf("make the directory for %s's log: %w", host, err)
+		return nil, fmt.Errorf("create the directory for %s's log: %w", host, err)
 	}
 	f, err := files.Begin(filepath.Join(parent, "etcd.log"))
 	if err != nil {
@@ -98,7 +98,7 @@ func (l *HostLog) keep(p []byte) (int, error) {
 	}
 	n, err := to.Write(p)
 	if err != nil {
-		err = fmt.Errorf("keep the log of etcd on %s: %w", l.host, err)
+		err = fmt.Errorf("save the log of etcd on %s: %w", l.host, err)
 		l.broke(err)
 	}
 	close(l.more)
@@ -174,7 +174,7 @@ func (l *HostLog) Last(n int) string {
 		telling = append(telling, line)
 	}
 	if len(telling) == 0 {
-		return "(it logged nothing)"
+		return "(the log is empty)"
 	}
 	telling = slices.Compact(telling)
 	return strings.Join(telling[max(0, len(telling)-n):], "\n")

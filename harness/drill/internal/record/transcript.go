@@ -80,7 +80,8 @@ func (t *Transcript) afford(s harness.StepRecord) (harness.StepRecord, error) {
 	}
 	if !t.full {
 		t.full = true
-		return abridged(s), t.printf("%8.3fs  (the limit of %d bytes for commands is reached: from here on, only the first %d bytes of each and its exit status are kept)\n\n", s.At.Seconds(), maxKept, maxCommand)
+		return abridged(s), t.printf("%8.3fs  (transcript limit of %d bytes reached: "+
+			"from here on, only the first %d bytes of each command and its exit status are recorded)\n\n", s.At.Seconds(), maxKept, maxCommand)
 	}
 	return abridged(s), nil
 }
@@ -113,17 +114,17 @@ func (t *Transcript) Add(s harness.StepRecord) error {
 	indent(&b, "  + ", s.Expanded)
 	indent(&b, "  < ", s.Input)
 	if s.InputDropped > 0 {
-		fmt.Fprintf(&b, "  < (%d bytes of input not kept)\n", s.InputDropped)
+		fmt.Fprintf(&b, "  < (%d bytes of input omitted)\n", s.InputDropped)
 	}
 	printed := []string{s.Output.Stdout, s.Output.Stderr}
 	if s.Host == "" && s.By == "" && t.said {
-		printed = []string{"(what it printed is above, as it came)"}
+		printed = []string{"(the output is shown above)"}
 	}
 	for _, text := range printed {
 		indent(&b, "    ", text)
 	}
 	if s.Output.Dropped > 0 {
-		fmt.Fprintf(&b, "    (%d bytes of output not kept)\n", s.Output.Dropped)
+		fmt.Fprintf(&b, "    (%d bytes of output omitted)\n", s.Output.Dropped)
 	}
 	attempts := ""
 	if s.Attempts > 1 {
@@ -131,7 +132,7 @@ func (t *Transcript) Add(s harness.StepRecord) error {
 	}
 	ended := fmt.Sprintf("exit status %d", s.Output.ExitCode)
 	if s.Error != "" {
-		ended = "not run to its end: " + s.Error
+		ended = "did not finish: " + s.Error
 	} else if s.Kind == harness.StepTask {
 		ended += " (" + string(s.Outcome) + ")"
 	}

@@ -28,7 +28,7 @@ func (p *Procedure) AwaitRebooted(ctx context.Context) {
 	if p.Interruption.Power {
 		ctx, cancel := context.WithTimeout(ctx, p.Site.Limit(bootTimeout))
 		defer cancel()
-		_ = wait.Until(ctx, wait.Often, "every etcd that is to run serves", func(ctx context.Context) (bool, string) {
+		_ = wait.Until(ctx, wait.Often, "every member that should be running serves requests", func(ctx context.Context) (bool, string) {
 			hosts := slices.DeleteFunc(p.Site.Hosts.Present(), func(h harness.Host) bool {
 				state, err := h.Etcd(ctx)
 				return err != nil || !state.Manifest

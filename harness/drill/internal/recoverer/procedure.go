@@ -88,7 +88,7 @@ func (p *Procedure) Run(ctx, within context.Context) error {
 	p.Recorder.Mark(harness.ProcedureEnded)
 	switch {
 	case record.Refused != "":
-		p.Recorder.Say(harness.DrillEvent, "", "the procedure refuses: %s", record.Refused)
+		p.Recorder.Say(harness.DrillEvent, "", "the procedure refused to continue: %s", record.Refused)
 	case record.Failed != "":
 		p.Recorder.Say(harness.DrillEvent, "", "the procedure did not complete: %s", record.Failed)
 	case len(p.Steps) > 0:
@@ -108,7 +108,7 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 	if !step.On.IsZero() {
 		selected, err := p.Site.Hosts.Select(ctx, step.On)
 		if err == nil && len(selected) == 0 {
-			err = fmt.Errorf("select %s: there is no such host here", step.On)
+			err = fmt.Errorf("select %s: no such host", step.On)
 		}
 		if err != nil {
 			return p.untried(number, step, "", err)
@@ -213,7 +213,7 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	case errors.Is(runErr, harness.ErrAgentLost), errors.Is(runErr, backups.ErrSilent):
 		return outcome{}, runErr
 	case runErr != nil && ctx.Err() != nil:
-		o := failed(fmt.Sprintf(" was not done when the time limit of %v passed, after %s; %s", p.Within, words.Count(record.Attempts, "attempt"), p.cause(record)))
+		o := failed(fmt.Sprintf(" did not finish within the time limit of %v, after %s; %s", p.Within, words.Count(record.Attempts, "attempt"), p.cause(record)))
 		o.timedOut = true
 		return o, nil
 	case errors.Is(runErr, harness.ErrHostOff), errors.Is(runErr, harness.ErrHostGone), errors.Is(runErr, site.ErrMistake):

@@ -20,7 +20,7 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication, chosen
 	if name == harness.BackupDamaged || name == harness.BackupMissing {
 		kept, _ := s.Backups.NewestFirst()                            // the plan has seen that the site takes some
 		if len(kept) == 0 || (len(kept) < 2 && !s.Backups.ByUser()) { // the user's job may keep only one
-			c.Text = "the site has fewer than two backups"
+			c.Text = "there are fewer than two backups"
 			return c, nil
 		}
 		c.Backup = kept[0].Name
@@ -28,7 +28,7 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication, chosen
 	} else {
 		on := s.Hosts.PoweredOn(ctx)
 		if len(on) == 0 {
-			c.Text = "no host is on"
+			c.Text = "no host is running"
 			return c, nil
 		}
 		h := s.victim(name, on, chosen)

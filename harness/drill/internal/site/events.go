@@ -19,7 +19,7 @@ func (hs *Hosts) NoteLost(h harness.Host, err error) {
 // hostEvent records what happens on a host by itself. It runs in a goroutine of the host's.
 func (hs *Hosts) hostEvent(e harness.HostEvent) {
 	if err := crew.Caught(func() { hs.note(e) }); err != nil {
-		hs.recorder.Broke(e.Host, fmt.Errorf("the record of what happens on %s panicked: %w", e.Host, err))
+		hs.recorder.Broke(e.Host, fmt.Errorf("the event recorder for %s panicked: %w", e.Host, err))
 		panic(err) // after the drill only the host can report it
 	}
 }
@@ -60,8 +60,8 @@ func lineOf(e harness.HostEvent) harness.Event {
 func told(e harness.HostEvent) string {
 	what := map[harness.HostEventKind]string{
 		harness.EtcdStarted: "etcd started", harness.EtcdExited: "etcd",
-		harness.ManifestBad: "the manifest cannot be run", harness.HostPowered: "host is on", harness.HostUnpowered: "host is off",
-		harness.HostDestroyed: "host is gone, machine and disk", harness.AgentLost: "the agent is lost",
+		harness.ManifestBad: "the manifest cannot be run", harness.HostPowered: "host powered on", harness.HostUnpowered: "host powered off",
+		harness.HostDestroyed: "host and its disk destroyed", harness.AgentLost: "lost the connection to the host's agent",
 		harness.EtcdUnobserved: "unobserved etcd",
 	}[e.Kind]
 	switch {

@@ -16,7 +16,7 @@ import (
 // Inject applies a fault, records it, and returns the hosts that it damaged. by is who ordered it, "" for the scenario.
 func (s *Site) Inject(ctx context.Context, f harness.Fault, by string) (hosts []string, err error) {
 	begun := s.Recorder.Now()
-	s.Recorder.Say(harness.FaultEvent, "", "%s: %s", cmp.Or(by, "strike"), f)
+	s.Recorder.Say(harness.FaultEvent, "", "%s: %s", cmp.Or(by, "fault"), f)
 	hosts, err = f.Inject(ctx, strike{site: s, initialOnly: by == ""})
 	took := s.Recorder.Now() - begun
 	// A fault that failed halfway has done damage too, unless it found no file to damage.

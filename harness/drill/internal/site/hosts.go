@@ -100,10 +100,10 @@ const slowHost = 10 * time.Second
 // until a step writes others.
 func (hs *Hosts) order(ctx context.Context, name string) error {
 	if !harness.ValidHostName(name) {
-		return fmt.Errorf("%w: order host %q: a name is lower-case letters, digits and -", ErrMistake, name)
+		return fmt.Errorf("%w: create host %q: a name must consist of lower-case letters, digits and -", ErrMistake, name)
 	}
 	if err := hs.provider.CheckNewHost(name); err != nil {
-		return fmt.Errorf("%w: order host %s: %w", ErrMistake, name, err)
+		return fmt.Errorf("%w: create host %s: %w", ErrMistake, name, err)
 	}
 	if h := hs.Named(name); h != nil {
 		if hs.recorder.Evidence().Interruption != nil && hs.MayPowerOn(h) == nil {
@@ -116,7 +116,8 @@ func (hs *Hosts) order(ctx context.Context, name string) error {
 	ordered := time.Now()
 	if err := hs.provision(ctx, name); err != nil {
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) && time.Since(ordered) > slowHost {
-			hs.recorder.Broke("", hint.Add(fmt.Errorf("the new host %s was not there after %s: %w", name, time.Since(ordered).Round(time.Second), err), "--within gives the recovery more time"))
+			hs.recorder.Broke("", hint.Add(fmt.Errorf("the new host %s was not ready after %s: %w", name, time.Since(ordered).Round(time.Second), err),
+				"increase --within to give the recovery more time"))
 		}
 		return err
 	}
@@ -173,7 +174,7 @@ func (hs *Hosts) TearDown(ctx context.Context, keep bool) error {
 	hs.keyring.Close()
 	if !keep {
 		hs.recorder.Quiet()
-		hs.recorder.SayRoutine(harness.DrillEvent, "", "the drill is over: its hosts are removed")
+		hs.recorder.SayRoutine(harness.DrillEvent, "", "the drill is over: removing its hosts")
 		hs.over.Store(true)
 	}
 	return hs.rack.Close(ctx, keep)

@@ -50,7 +50,7 @@ func IsOff(ctx context.Context, h harness.Host) bool {
 // for good is given up, with its disk.
 func (hs *Hosts) giveUp(ctx context.Context, h harness.Host) error {
 	if !hs.IsLost(h) {
-		return fmt.Errorf("%w: order host %s: a host of that name exists", ErrMistake, h.Name())
+		return fmt.Errorf("%w: create host %s: a host with that name already exists", ErrMistake, h.Name())
 	}
 	if err := h.Destroy(ctx); err != nil {
 		return err
@@ -69,10 +69,11 @@ func (hs *Hosts) IsLost(h harness.Host) bool {
 // MayPowerOn returns an error if a recovery cannot power the host on.
 func (hs *Hosts) MayPowerOn(h harness.Host) error {
 	if hs.IsCutOff(h) {
-		return fmt.Errorf("%w: %s cannot be reached, and neither can its power switch", ErrMistake, h.Name())
+		return fmt.Errorf("%w: %s is unreachable, and cannot be powered on or off", ErrMistake, h.Name())
 	}
 	if hs.IsLost(h) {
-		return hint.Add(fmt.Errorf("%w: %s is lost for good in this drill: no power brings it back", ErrMistake, h.Name()), "firedrill host new NAME orders a new, clean one")
+		return hint.Add(fmt.Errorf("%w: %s is permanently lost in this drill, and cannot be powered on", ErrMistake, h.Name()),
+			"run firedrill host new NAME to create an empty host")
 	}
 	return nil
 }

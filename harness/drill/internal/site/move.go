@@ -45,7 +45,7 @@ func (hs *Hosts) move(ctx context.Context, h harness.Host) error {
 	hs.mu.Lock()
 	hs.moves[h.Name()] = AddressChange{former, h.PeerAddress()}
 	hs.mu.Unlock()
-	hs.recorder.SayRoutine(harness.HostLine, h.Name(), "its address was %s, and is %s", former, h.PeerAddress())
+	hs.recorder.SayRoutine(harness.HostLine, h.Name(), "the address changed from %s to %s", former, h.PeerAddress())
 	return nil
 }
 

@@ -58,7 +58,7 @@ type Cluster struct {
 
 // ErrMistake is wrapped by errors of what no site could do: the procedure's failure, and not
 // the harness's.
-var ErrMistake = errors.New("this is not possible")
+var ErrMistake = errors.New("invalid operation")
 
 // New returns a site without hosts.
 func New(recorder *record.Recorder, of Cluster, job harness.BackupJob, newProvider func(*Site) Provider) *Site {
@@ -145,7 +145,7 @@ func (s *Site) Certify(ctx context.Context, on harness.Host, path string) (strin
 		s.Hosts.NoteLost(on, err)
 		return "", err
 	}
-	return "certificates of the bundle's authority: " + s.Cluster.Given.TLS.CA + ", " + s.Cluster.Given.TLS.Cert, nil
+	return "certificates issued by the bundle's CA: " + s.Cluster.Given.TLS.CA + ", " + s.Cluster.Given.TLS.Cert, nil
 }
 
 // Rejoin starts a host's etcd as a member that was added to the cluster. The procedures in recovery call it on real hosts.

@@ -27,10 +27,10 @@ type condition string
 const (
 	serving    condition = "serves"
 	refusing   condition = "refuses requests" // as a learner does
-	stopped    condition = "does not run"
-	restarting condition = "does not stay up"
-	leaderless condition = "finds no leader"
-	starting   condition = "starts or catches up"
+	stopped    condition = "is not running"
+	restarting condition = "keeps restarting"
+	leaderless condition = "has no leader"
+	starting   condition = "is starting or catching up"
 )
 
 const (

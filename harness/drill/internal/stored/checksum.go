@@ -38,11 +38,11 @@ func verify(dir string, text []byte) error {
 	for i := range max(len(found), len(want)) {
 		switch {
 		case i >= len(found):
-			return fmt.Errorf("%s:%d: the evidence is damaged: it ends here, and %s has %d lines", filepath.Join(dir, evidenceFile), len(found), path, len(want))
+			return fmt.Errorf("%s:%d: the evidence is damaged: the file ends here, but %s has %d lines", filepath.Join(dir, evidenceFile), len(found), path, len(want))
 		case i >= len(want):
-			return fmt.Errorf("%s:%d: the evidence is damaged: its checksums end here, and %s has %d lines", path, len(want), evidenceFile, len(found))
+			return fmt.Errorf("%s:%d: the evidence is damaged: the checksums end here, but %s has %d lines", path, len(want), evidenceFile, len(found))
 		case !bytes.Equal(found[i], want[i]):
-			return fmt.Errorf("%s:%d: the evidence is damaged: this line is not what the drill wrote (line %d of %s is %.40q, not %q)",
+			return fmt.Errorf("%s:%d: the evidence is damaged: this line does not match its checksum (line %d of %s is %.40q, not %q)",
 				filepath.Join(dir, evidenceFile), i+1, i+1, checksumFile, want[i], found[i])
 		}
 	}

@@ -109,7 +109,7 @@ func versionDifference(ev *harness.Evidence, outputMatters bool) string {
 	}
 
 	if found := unknownToTool.FindStringSubmatch(failureOutput(ev)); found != nil && ours < theirs { // the nodes' newer version may have added it
-		return "the tools of this etcd have no " + found[1]
+		return "the tools of this etcd version do not support " + found[1]
 	}
 	return ""
 }

@@ -17,14 +17,14 @@ func excuseAllBut(kept []string, findings []harness.Finding, subject, reason str
 	var premises []harness.Finding
 	excused := []harness.Finding{{
 		Check: completed.Name(), Kind: harness.Promise, Claim: completed.Claim(),
-		Detail: subject + " could not do its work, because " + reason,
+		Detail: subject + " could not be tested, because " + reason,
 	}}
 	for _, f := range findings {
 		if f.Verdict == harness.Violated && f.Kind != harness.Premise && !slices.Contains(kept, damageOf(f)) {
 			f.Verdict = harness.Inconclusive
 			f.Outcome = ""
 			f.Offending = nil
-			f.Detail = "not judged, because " + subject + " could not do its work: " + f.Detail
+			f.Detail = "not evaluated, because " + subject + " could not be tested: " + f.Detail
 		}
 		switch {
 		case f.Kind == harness.Premise:

@@ -66,11 +66,11 @@ func Draw(dir, scratch string, report reports.Report) (path string, err error) {
 
 	var page bytes.Buffer
 	if _, err := (check.Linearizable{UntilOutage: ev.DatasetAfter == nil}).Picture(ev, &page); err != nil {
-		return "", fmt.Errorf("draw the operations that have no order: %w", err)
+		return "", fmt.Errorf("visualize the non-linearizable operations: %w", err)
 	}
 	path = filepath.Join(dir, pictureFile)
 	if err := os.WriteFile(path, page.Bytes(), 0o600); err != nil {
-		return "", fmt.Errorf("write the picture of the operations: %w", err)
+		return "", fmt.Errorf("write the visualization of the operations: %w", err)
 	}
 	return path, nil
 }
@@ -116,7 +116,7 @@ func Open(dir, scratch string) (ev *harness.Evidence, done func() error, err err
 func OpenLedger(dir, scratch string) (opened *ledger.Reader, done func() error, err error) {
 	sorted, err := os.MkdirTemp(scratch, "firedrill-judge-")
 	if err != nil {
-		return nil, nil, fmt.Errorf("make room for judging: %w", err)
+		return nil, nil, fmt.Errorf("create a temporary directory for the checks: %w", err)
 	}
 	opened, err = ledger.Open(dir, sorted)
 	if err != nil {
@@ -179,7 +179,7 @@ func readEvidence(dir string) (*harness.Evidence, error) {
 	path := filepath.Join(dir, evidenceFile)
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("read the evidence: %w", err), "give the directory of one drill, such as firedrill-runs/latest")
+		return nil, hint.Add(fmt.Errorf("read the evidence: %w", err), "pass the directory of one drill, such as firedrill-runs/latest")
 	}
 
 	ev := &harness.Evidence{}
@@ -190,7 +190,7 @@ func readEvidence(dir string) (*harness.Evidence, error) {
 		return nil, err
 	}
 	if ev.Schema != harness.EvidenceSchema {
-		return nil, fmt.Errorf("%s: this is evidence of schema %d, and this firedrill reads schema %d", path, ev.Schema, harness.EvidenceSchema)
+		return nil, fmt.Errorf("%s: the evidence has schema %d, but this version of firedrill reads schema %d", path, ev.Schema, harness.EvidenceSchema)
 	}
 
 	Upgrade(ev)

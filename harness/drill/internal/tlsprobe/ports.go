@@ -80,5 +80,5 @@ func (k portKind) ask(ctx context.Context, from optional.Dialer, url string) (se
 	if served || refused || (k == gatewayPort && resp.StatusCode == http.StatusNotFound) {
 		return served, ""
 	}
-	return false, fmt.Sprintf("it answered %q", said)
+	return false, fmt.Sprintf("it responded with %q", said)
 }

@@ -76,7 +76,7 @@ func refusal(c *site.Certificates, chain []*x509.Certificate, advertised, listen
 	}
 	switch {
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return fmt.Sprintf("it is from a new authority, %q, and the cluster's clients trust only the old one", chain[0].Issuer.CommonName)
+		return fmt.Sprintf("it is from a new authority, %q, but the cluster's clients trust only the old CA", chain[0].Issuer.CommonName)
 	case err != nil:
 		return "clients refuse it: " + err.Error()
 	}
@@ -123,7 +123,7 @@ func readCertificate(ctx context.Context, h harness.Host, path string) harness.C
 	seen := harness.Certificate{Host: h.Name(), Place: path}
 	var file site.SmallFile
 	if err := h.Download(ctx, path, &file); errors.Is(err, fs.ErrNotExist) {
-		seen.Problem = "the file is gone"
+		seen.Problem = "the file no longer exists"
 	} else if err != nil {
 		seen.Error = err.Error()
 	} else if cert, err := pki.Leaf(file.Bytes()); err != nil {

@@ -25,7 +25,7 @@ func run(ctx context.Context, h harness.Host, s harness.Streams, inDir, inBucket
 	s.Err = &printed
 	code, err := h.Exec(ctx, append([]string{"/bin/sh", "-ec", script, "sh", at}, more...), s)
 	if err == nil && code != 0 {
-		err = fmt.Errorf("reach %s on %s: %s", path, h.Name(), words.LastLine(printed.String()))
+		err = fmt.Errorf("access %s on %s: %s", path, h.Name(), words.LastLine(printed.String()))
 	}
 	return err
 }

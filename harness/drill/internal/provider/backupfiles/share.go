@@ -34,7 +34,8 @@ func Share(ctx context.Context, dir string, server harness.Host, clients []harne
 		}
 		now, last, isKnown := strings.Cut(both, "\f")
 		if !isKnown && now != "" {
-			return hint.Add(fmt.Errorf("%s cannot hold a volume, because it has other files on %s", dir, h.Name()), "name an empty directory in backup-job.volumes")
+			return hint.Add(fmt.Errorf("%s cannot be used for a volume, because it contains other files on %s", dir, h.Name()),
+				"name an empty directory in backup-job.volumes")
 		}
 		if err := sendChanges(ctx, dir, h, server, last, now); err != nil {
 			return err

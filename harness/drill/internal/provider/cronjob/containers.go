@@ -48,7 +48,7 @@ func (run *Run) Start(ctx context.Context) (pods []Pod, err error) {
 		return nil, err
 	}
 	active := time.Now()
-	err = wait.UntilOr(ctx, pollInterval, "the job has ended", func(ctx context.Context) (bool, string, error) {
+	err = wait.UntilOr(ctx, pollInterval, "the job has finished", func(ctx context.Context) (bool, string, error) {
 		var running []Container
 		exited := len(run.exits)
 		for _, h := range run.runner.nodes(ctx) {
@@ -65,7 +65,7 @@ func (run *Run) Start(ctx context.Context) (pods []Pod, err error) {
 		if run.hasEnded(pods) {
 			return true, "", nil
 		}
-		return false, "it runs", run.whyIdle(ctx, active)
+		return false, "still running", run.whyIdle(ctx, active)
 	})
 	return pods, err
 }

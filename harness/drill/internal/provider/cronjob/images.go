@@ -42,7 +42,7 @@ func (r *Runner) LoadImages(ctx context.Context) error {
 		})
 		if errors.Is(err, realhost.ErrNoImage) {
 			return &Obstacle{
-				Reason: "the drill pulls no image: " + realhost.HowToAddImage,
+				Reason: "the drill does not pull images: " + realhost.HowToAddImage,
 				Doubt:  "the drill's hosts lack the image " + c.Image, Place: c.Spec.At("image").Place(),
 			}
 		}
@@ -84,7 +84,7 @@ func (r *Runner) open(ctx context.Context, h harness.Host, image string) (io.Rea
 	tagged := layout.EtcdVersionOf(image)
 	isKnown := tagged != "" && podimage.ContentsOfPulled(image) != podimage.UnknownPrograms
 	if !isKnown || tagged != version {
-		r.note("The job's image %s is a stand-in with etcd %s. The real one may have other programs.", image, version)
+		r.note("The job's image %s was replaced by a substitute with etcd %s. The real image may have different programs.", image, version)
 	}
 	archive, err := podimage.Archive([]podimage.Image{podimage.OfEtcd(image)})
 	return io.NopCloser(bytes.NewReader(archive)), Origin{Etcd: version, StandIn: !isKnown}, err

@@ -65,7 +65,7 @@ func (r *Runner) ownObjects(ctx context.Context) ([]any, error) {
 		for key, file := range files {
 			content, err := sh(ctx, r.site.Hosts.Present()[0], nil, `cat -- "$1"`, file)
 			if _, failed := errors.AsType[exitError](err); failed {
-				return nil, &Obstacle{Reason: "the Secret " + name + " could not be made", Doubt: "the drill's hosts lack " + file}
+				return nil, &Obstacle{Reason: "the Secret " + name + " could not be created", Doubt: "the drill's hosts lack " + file}
 			} else if err != nil {
 				return nil, err
 			}
@@ -124,7 +124,7 @@ func (r *Runner) noteAssumptions(pod *corev1.PodSpec) {
 		r.note("The CronJob selects no node. The drill runs it on the control plane, but your scheduler may choose a worker.")
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.cluster.Job.Volumes)) {
-		r.note("Every machine has the volume %s at %s. Check that yours can mount it while Kubernetes is down.", name, r.cluster.Job.Volumes[name])
+		r.note("In the drill, every host has the volume %s at %s. Check that your servers can mount it while Kubernetes is down.", name, r.cluster.Job.Volumes[name])
 	}
 }
 

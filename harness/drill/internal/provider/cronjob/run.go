@@ -52,7 +52,7 @@ func (r *Runner) Prepare(ctx context.Context, o Options) (*Run, error) {
 	case err != nil:
 		return nil, err
 	case cronJob.Name == "":
-		return nil, &Obstacle{Reason: "the CronJob " + name + " is gone"}
+		return nil, &Obstacle{Reason: "the CronJob " + name + " no longer exists"}
 	case cronJob.Spec.Suspend != nil && *cronJob.Spec.Suspend:
 		return nil, &Obstacle{Reason: "the CronJob " + name + " is suspended", Place: r.manifests.CronJob.Top.At("spec", "suspend").Place()}
 	}

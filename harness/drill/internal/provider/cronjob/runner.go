@@ -73,7 +73,7 @@ func (r *Runner) kubectl(ctx context.Context, objects []any, args ...string) (st
 			return "", err
 		}
 	}
-	reason := "no node is on"
+	reason := "no node is running"
 	for _, h := range r.nodes(ctx) {
 		out, err := sh(ctx, h, bytes.NewReader(input.Bytes()), `kubectl --kubeconfig=/etc/kubernetes/admin.conf --request-timeout=20s "$@"`, args...)
 		if err == nil || ctx.Err() != nil {

@@ -46,7 +46,7 @@ func (p *Provider) notePods(ctx context.Context, runs bool) error {
 			ev := p.site.Recorder.Evidence()
 			for name, host := range ev.ComponentHosts {
 				if runs && host == h.Name() && !ev.Components[name] {
-					return false, name + " does not run", nil
+					return false, name + " is not running", nil
 				}
 			}
 			return true, "", nil

@@ -41,7 +41,7 @@ func (p *Provider) confirmContainer(ctx context.Context, host string) error {
 		return nil
 	}
 	return hint.Add(fmt.Errorf("on %s, Docker and firedrill read %s differently: %s", m.Hostname, m.Container.Source, strings.Join(differences, "; ")),
-		"write these settings literally in the copy; `docker compose config` prints a Compose file in that form")
+		"use literal values for these settings in the cluster's directory; `docker compose config` prints a Compose file in that form")
 }
 
 // differencesFrom lists the settings of a running etcd that the drill depends on, and that the files did not predict.

@@ -46,7 +46,7 @@ func onEach(ctx context.Context, hosts []harness.Host, do func(context.Context, 
 // introduce says which host is which, and which lines of their units have no effect.
 func (p *Provider) introduce(whyConfined string) {
 	if whyConfined != "" {
-		p.site.Recorder.Say(harness.WarningEvent, "", "root on the hosts cannot mount or use a firewall, because %s", whyConfined)
+		p.site.Recorder.Say(harness.WarningEvent, "", "root on the hosts cannot mount file systems or use a firewall, because %s", whyConfined)
 	}
 	if warning := p.layout.LinkWarning; warning != "" {
 		p.site.Recorder.Say(harness.WarningEvent, "", "%s", warning)
@@ -69,7 +69,7 @@ func (p *Provider) introduce(whyConfined string) {
 		}
 	}
 	for _, line := range slices.Compact(slices.Sorted(slices.Values(unenforced))) {
-		p.site.Recorder.Say(harness.WarningEvent, "", "a drill's hosts may not enforce %s", line)
+		p.site.Recorder.Say(harness.WarningEvent, "", "the drill's hosts might not enforce %s", line)
 	}
 }
 

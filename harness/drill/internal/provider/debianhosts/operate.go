@@ -87,7 +87,7 @@ func (p *Provider) ageCrashLoop(ctx context.Context, h harness.Host) error {
 // CheckNewHost accepts only the names of the cluster's hosts, because no other host has files.
 func (p *Provider) CheckNewHost(name string) error {
 	if hosts := p.site.Cluster.Initial; !slices.Contains(hosts, name) {
-		return fmt.Errorf("the real hosts of this cluster are %s", words.And(hosts))
+		return fmt.Errorf("the hosts of this cluster are %s", words.And(hosts))
 	}
 	return nil
 }

@@ -64,18 +64,18 @@ func (b *placedBackups) BeforeRecovery(ctx context.Context, r site.Recovery) err
 		return parallel.Do(machines, func(h harness.Host) error {
 			err := p.placeFile(ctx, h, file, to, kept)
 			if err != nil && diskfull.In(strings.ToLower(err.Error())) && site.FilledByFault(h) {
-				p.site.Recorder.Say(harness.WarningEvent, h.Name(), "it has no %s, because its disk is full", to)
+				p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s was not copied to this host, because its disk is full", to)
 				return nil
 			}
 			return err
 		})
 	})
 	if err != nil {
-		return fmt.Errorf("put the backups in %s: %w", dir, err)
+		return fmt.Errorf("copy the backups to %s: %w", dir, err)
 	}
 	p.site.Recorder.SayRoutine(harness.BackupEvent, "", "%s is %s", latest, chose)
 	if len(older) > 0 {
-		p.site.Recorder.SayRoutine(harness.BackupEvent, "", "older backups lie beside it: %s", strings.Join(older, ", "))
+		p.site.Recorder.SayRoutine(harness.BackupEvent, "", "older backups in the same directory: %s", strings.Join(older, ", "))
 	}
 	return nil
 }
@@ -124,7 +124,7 @@ func (b *placedBackups) InspectCopies(ctx context.Context, kept []harness.KeptBa
 			is.Error = err.Error()
 		case is.SHA256 == "" || slices.Contains(slices.Collect(maps.Values(sums)), is.SHA256):
 		case sums[file] != "":
-			is.Damage = file + " on " + workstation.Name() + " has another content"
+			is.Damage = file + " on " + workstation.Name() + " has different content"
 		default:
 			is.Missing = true
 		}

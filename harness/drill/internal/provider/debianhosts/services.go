@@ -57,7 +57,7 @@ func (p *Provider) BeforeStrike(ctx context.Context) error {
 			}
 			if out.ExitCode != 0 {
 				p.failedUnits.Store(hostUnit{h.Name(), s.Unit}, true)
-				p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s does not stay up here, so a stand-in runs in its place", s.Unit)
+				p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s does not keep running in the drill, so a stub replaces it", s.Unit)
 			}
 		}
 		return p.installServices(ctx, h)
@@ -94,7 +94,7 @@ func (p *Provider) recordServices(ctx context.Context, h harness.Host) error {
 	for _, unit := range units {
 		out, err := h.Run(ctx, fmt.Sprintf(showState, unit))
 		if err != nil && !site.IsOff(ctx, h) {
-			return fmt.Errorf("ask for %s on %s: %w", unit, h.Name(), err)
+			return fmt.Errorf("query the state of %s on %s: %w", unit, h.Name(), err)
 		}
 		name := strings.TrimSuffix(unit, ".service")
 		is := func(state string) bool { return slices.Contains(strings.Fields(out.Stdout), state) }

@@ -53,7 +53,8 @@ func (p *Provider) FitQuota(preloaded, written int64) {
 	}
 	if flag := harness.RaisedQuota(p.site.Cluster.Args, preloaded); flag != "" {
 		p.site.Cluster.Args = append(slices.Clone(p.site.Cluster.Args), flag)
-		p.site.Recorder.Say(harness.DrillEvent, "", "members are started with --%s: the preloaded data nearly fill or exceed etcd's default quota of 2 GiB", flag)
+		p.site.Recorder.Say(harness.DrillEvent, "",
+			"members are started with --%s: the preloaded data nearly fills or exceeds etcd's default quota of 2 GiB", flag)
 	}
 }
 

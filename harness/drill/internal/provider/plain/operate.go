@@ -74,7 +74,7 @@ func (*Provider) StopEtcd(ctx context.Context, h harness.Host) error {
 	if out.ExitCode != 0 {
 		return fmt.Errorf("%w: remove the manifest of %s: %s", site.ErrMistake, h.Name(), strings.TrimSpace(out.Stderr))
 	}
-	_, err = h.AwaitEtcd(ctx, "the end of etcd", func(s harness.EtcdState) bool { return s.PID == 0 && !s.Manifest })
+	_, err = h.AwaitEtcd(ctx, "the exit of etcd", func(s harness.EtcdState) bool { return s.PID == 0 && !s.Manifest })
 	return err
 }
 

@@ -91,7 +91,7 @@ func (p *Provider) makeShared(ctx context.Context, h harness.Host) (_ *shared, e
 		return nil, err
 	}
 	if err := runPhases(ctx, h, "certs ca", "certs front-proxy-ca"); err != nil {
-		return nil, hint.Add(err, "real nodes need Kubernetes 1.31 or later, and this is %s", s.version)
+		return nil, hint.Add(err, "the nodes require Kubernetes 1.31 or later, got %s", s.version)
 	}
 	if _, err := run(ctx, h, "kubeadm init phase certs sa"); err != nil {
 		return nil, err

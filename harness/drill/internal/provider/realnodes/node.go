@@ -38,7 +38,7 @@ func newNode(ctx context.Context, h harness.Host, name, kubeconfig string, began
 		able: map[string]time.Time{programs.APIServer: began}, failures: map[string]int{}, lastWords: map[string]string{},
 	}
 	if err := n.connect(ctx, kubeconfig); err != nil {
-		n.apiErr = fmt.Errorf("cannot be asked with %s: %w", kubeconfig, err)
+		n.apiErr = fmt.Errorf("cannot be queried with %s: %w", kubeconfig, err)
 	}
 	return n
 }

@@ -34,7 +34,8 @@ func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (si
 	}
 	c.Say("Kubernetes %s works on %s", p.shared.version, words.Count(len(p.layout.Members), "node"))
 	if p.token, err = p.issueToken(ctx); err != nil {
-		p.site.Recorder.AddNote("", "", fmt.Sprintf("No token of a service account is tried after the recovery, because before the disaster %v.", err))
+		p.site.Recorder.AddNote("", "", fmt.Sprintf("Service account tokens are not tested after the recovery, "+
+			"because they did not work before the disaster: %v.", err))
 	}
 	kubeconfig, err := download(ctx, p.site.Hosts.Present()[0], adminConf)
 	if err != nil {
@@ -73,7 +74,7 @@ func (p *Provider) awaitWorking(ctx context.Context, kubeconfig string) error {
 	for _, c := range check.OfNodes() {
 		if result := c.Judge(&harness.Evidence{Nodes: []harness.NodesView{*view}}); !view.Works() && result.Verdict != harness.Held {
 			return hint.Add(errors.New(result.Detail),
-				"the manifests of --cluster %s must suit Kubernetes %s, and the cluster must have the files that they name", p.layout.Name, p.shared.version)
+				"the manifests of --cluster %s must be compatible with Kubernetes %s, and the files that they refer to must exist", p.layout.Name, p.shared.version)
 		}
 	}
 	return nil

@@ -161,14 +161,15 @@ func (j *Job) lowestRevision(ctx context.Context) (lowest int64) {
 // must not begin to fail on a host.
 func (j *Job) judge(a attempt, current int64) *harness.JobFailure {
 	if len(a.results) == 0 {
-		return &harness.JobFailure{Host: "its hosts", Problem: "did not run", Doubt: "no host of the job is on"}
+		return &harness.JobFailure{Host: "its hosts", Problem: "did not run", Doubt: "none of the job's hosts is running"}
 	}
 	for _, r := range a.results {
 		switch {
 		case r.unscheduled != "":
 			return r.notScheduled()
 		case r.timedOut:
-			return &harness.JobFailure{Host: r.host, Problem: "did not end in time", Doubt: "a drill cannot wait for a job that sleeps, or that retries a server outside it"}
+			return &harness.JobFailure{Host: r.host, Problem: "did not finish in time",
+				Doubt: "a drill cannot wait for a job that sleeps, or that keeps retrying an external server"}
 		}
 	}
 	blamed := a.results[max(0, slices.IndexFunc(a.results, func(r result) bool { return r.code != 0 }))]
@@ -191,7 +192,7 @@ func (j *Job) judge(a attempt, current int64) *harness.JobFailure {
 		}
 	}
 	if current == 0 {
-		return &harness.JobFailure{Host: blamed.host, Problem: "left a backup of unknown age", Doubt: "no member gave its revision"}
+		return &harness.JobFailure{Host: blamed.host, Problem: "left a backup of unknown age", Doubt: "no member reported its revision"}
 	}
 	return nil
 }
@@ -207,6 +208,6 @@ func (a attempt) judgeLocation(location string, current int64) *harness.JobFailu
 		return &harness.JobFailure{Problem: "left no new file in " + location}
 	}
 	f := a.written[at]
-	problem := cmp.Or(f.content.problem, fmt.Sprintf("it has revision %d, and every member had %d before the job began", f.content.revision, current))
+	problem := cmp.Or(f.content.problem, fmt.Sprintf("it has revision %d, but every member had reached %d before the job began", f.content.revision, current))
 	return &harness.JobFailure{Problem: fmt.Sprintf("%s is not a usable backup: %s", f.path, problem), Doubt: f.content.doubt}
 }

@@ -56,7 +56,7 @@ func (c *catalog) examine(ctx context.Context, local *os.File) (*content, error)
 	}
 	if !snapshot.IsUnfit(err) && errors.As(err, new(*hint.Error)) { // a limit, or an archive with several snapshots
 		found.problem = words.FirstLine(err.Error())
-		found.doubt = "the drill cannot unpack the backup"
+		found.doubt = "the drill cannot extract the backup"
 		return found, nil
 	}
 	if !snapshot.IsUnfit(err) {
@@ -101,7 +101,7 @@ func (c *catalog) decrypt(ctx context.Context, encrypted *os.File, size int64) (
 		return nil, err
 	}
 	if code != 0 {
-		return &content{size: size, problem: "it cannot be decrypted: " + lastLine(printed.String()), doubt: "the command decrypt of cluster.yaml failed"}, nil
+		return &content{size: size, problem: "it cannot be decrypted: " + lastLine(printed.String()), doubt: "the decrypt command in cluster.yaml failed"}, nil
 	}
 	found, err := c.examine(ctx, plain)
 	if err != nil {

@@ -79,7 +79,7 @@ func (h jobHost) scheduled(ctx context.Context, job *layout.BackupJob) (_ []cron
 	}
 	text, code, err := h.sh(ctx, `cat "$1"`, job.Cron)
 	if code != 0 || err != nil {
-		return nil, job.Cron + " is gone", err
+		return nil, job.Cron + " no longer exists", err
 	}
 	entries, problem := crontab.Parse(job.Cron, text)
 	if problem != nil {
@@ -90,7 +90,7 @@ func (h jobHost) scheduled(ctx context.Context, job *layout.BackupJob) (_ []cron
 	})
 	entries = crontab.Repeating(entries)
 	if len(entries) == 0 {
-		return nil, job.Cron + " no longer has its command", nil
+		return nil, job.Cron + " no longer contains the job's command", nil
 	}
 	return entries, "", nil
 }

@@ -35,7 +35,7 @@ func (j *Job) tryWithPlaceholders(ctx context.Context, first attempt) (attempt, 
 	if again.failure != nil {
 		return first, j.catalog.remove(ctx, slices.Concat(left, again.written))
 	}
-	j.note("", "The first run of the backup job failed. It worked after the drill had put an earlier file into each place of its backups.")
+	j.note("", "The first run of the backup job failed. It succeeded after the drill added an earlier file to each backup location.")
 	return again, j.catalog.remove(ctx, left)
 }
 

@@ -127,7 +127,8 @@ func (j *Job) keep(ctx context.Context, a attempt, run int) (taken []harness.Bac
 		}
 		j.site.Recorder.SayRoutine(harness.BackupEvent, f.host, "backup %s: revision %d, %d bytes", f.path, one.Revision, f.content.size)
 		if unpacked.Bytes%pageMultiple == 0 {
-			j.site.Recorder.AddNote(f.host, "", "The backup job copies a database without a checksum. A copy from a running member can be torn, and `snapshot restore` takes it only with --skip-hash-check.")
+			j.site.Recorder.AddNote(f.host, "", "The backup job copies a database without a checksum. "+
+				"A copy from a running member can be inconsistent, and `snapshot restore` accepts it only with --skip-hash-check.")
 		}
 		taken = append(taken, one)
 	}
@@ -184,7 +185,7 @@ func (j *Job) BeforeRecovery(ctx context.Context, _ site.Recovery) error {
 		lost := !slices.Contains(j.catalog.files, f)
 		j.record.Files = append(j.record.Files, harness.BackupFile{Host: f.host, Path: f.path, Packed: f.content.packed, Lost: lost})
 		if lost && !j.catalog.has(harness.Backup{Revision: f.content.revision}) {
-			j.site.Recorder.AddNote(f.host, "", "The disaster took backups that lay only in "+f.location+".")
+			j.site.Recorder.AddNote(f.host, "", "The disaster destroyed backups that lay only in "+f.location+".")
 		}
 	}
 	j.site.Recorder.SetBackupJob(j.record)

@@ -79,7 +79,7 @@ func (k *inKubernetes) create(ctx context.Context, env []string) (*cronjob.Run, 
 		return nil, k.obstacle
 	}
 	if views := k.site.Recorder.Evidence().Nodes; len(views) > 0 && !slices.ContainsFunc(views, harness.NodesView.Works) {
-		return nil, &cronjob.Obstacle{Reason: "it needs Kubernetes", Doubt: "Kubernetes was not seen to work"}
+		return nil, &cronjob.Obstacle{Reason: "it needs Kubernetes", Doubt: "the drill could not confirm that Kubernetes works"}
 	}
 	limited, cancel := context.WithTimeout(ctx, k.site.Limit(runTimeout))
 	defer cancel()
@@ -163,15 +163,15 @@ func (k *inKubernetes) doubtAbout(c jobmanifest.Container, exit cronjob.Containe
 	case strings.Contains(exit.Output, `is forbidden: User "system:serviceaccount:`):
 		return "the manifests may lack a role, a binding or the namespace of the service account"
 	case exit.NotStarted && origin.StandIn:
-		return "the drill has a stand-in for the image " + c.Image
+		return "the drill uses a substitute for the image " + c.Image
 	case exit.NotStarted:
 		return ""
 	case origin.Etcd != "" && versions.RanOtherEtcd():
-		return fmt.Sprintf("the image %s has etcd %s in this drill: give --etcd-version %s", c.Image, versions.EtcdVersion, versions.NodesEtcdVersion)
+		return fmt.Sprintf("the image %s has etcd %s in this drill: pass --etcd-version %s", c.Image, versions.EtcdVersion, versions.NodesEtcdVersion)
 	}
 	for _, o := range k.manifests.Others {
 		if k.cluster.Job.Secrets[o.Name] == nil && o.SecretHas("BEGIN CERTIFICATE") {
-			return "the Secret " + o.Name + " has a certificate, and the drill has its own authority: name the node's files in backup-job.secrets"
+			return "the Secret " + o.Name + " contains a certificate, but the drill uses its own CA: list the node's files in backup-job.secrets"
 		}
 	}
 	return ""

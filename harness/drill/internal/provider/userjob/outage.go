@@ -53,13 +53,15 @@ func (o outage) isComplete() bool {
 func (j *Job) judgeIncomplete(host string, seen outage) *harness.JobFailure {
 	switch {
 	case len(seen.notPaused) > 0:
-		return &harness.JobFailure{Host: host, Problem: "was not tried while etcd is down", Doubt: "the drill could not pause etcd on " + words.And(seen.notPaused)}
+		return &harness.JobFailure{Host: host, Problem: "was not tested while etcd is down",
+			Doubt: "the drill could not pause etcd on " + words.And(seen.notPaused)}
 	case seen.notStarted != "":
-		return &harness.JobFailure{Host: host, Problem: "was not tried while etcd is down", Doubt: seen.notStarted}
+		return &harness.JobFailure{Host: host, Problem: "was not tested while etcd is down", Doubt: seen.notStarted}
 	case len(seen.restarted) > 0:
-		j.note(seen.restarted[0], "The backup job starts etcd, so the drill did not see what it does while etcd stays down.")
+		j.note(seen.restarted[0], "The backup job starts etcd, so the drill could not test the job while etcd stays down.")
 	case seen.waited > 0:
-		j.note("", fmt.Sprintf("While etcd was down, the backup job did not end within %s. The drill did not see what it does if it gives up later.", words.Roughly(seen.waited)))
+		j.note("", fmt.Sprintf("While etcd was down, the backup job did not finish within %s. Its behavior after a longer wait was not tested.",
+			words.Roughly(seen.waited)))
 	}
 	return nil
 }
@@ -74,7 +76,7 @@ func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func()
 		j.resumeEtcd(ctx, members)
 		return seen, ctx.Err()
 	}
-	j.site.Recorder.SayRoutine(harness.BackupEvent, "", "etcd is paused, and the backup job runs")
+	j.site.Recorder.SayRoutine(harness.BackupEvent, "", "running the backup job while etcd is paused")
 	running, ended := context.WithTimeout(ctx, limit)
 	defer ended()
 	var results []result
@@ -125,7 +127,7 @@ func (j *Job) resumeEtcd(ctx context.Context, members []harness.Host) {
 	j.signalEtcd(context.WithoutCancel(ctx), members, syscall.SIGCONT)
 	ctx, cancel := context.WithTimeout(ctx, j.site.Limit(pauseTimeout))
 	defer cancel()
-	_ = wait.Until(ctx, wait.Often, "a member serves", func(ctx context.Context) (bool, string) { return j.lowestRevision(ctx) > 0, "" })
+	_ = wait.Until(ctx, wait.Often, "a member serves requests", func(ctx context.Context) (bool, string) { return j.lowestRevision(ctx) > 0, "" })
 }
 
 // withRunningEtcd returns the hosts whose etcd is not known to be paused or down.

@@ -50,10 +50,10 @@ func (j *Job) tryRetention(ctx context.Context, a attempt) (f *harness.JobFailur
 	case len(h.datedBackups()) > 0:
 		next.older, f, err = j.tryAmongOldBackups(ctx, h)
 	case !a.rewrites(j.last):
-		j.note("", j.ownWords("The backup job was not tried among old backups, because the drill finds no date in the names of its files."))
+		j.note("", j.ownWords("The backup job's retention was not tested, because the drill found no date in its file names."))
 		err = wait.For(ctx, catchUp) // the names may have the time of day, and the next run must get another
 	case a.isDated():
-		j.note("", "The backup job was not tried while etcd is down, because the drill cannot give its only backup the name of an earlier day.")
+		j.note("", "The backup job was not tested while etcd is down, because the drill cannot rename its only backup to an earlier date.")
 		return nil, nil
 	}
 	if f == nil && err == nil {
@@ -72,7 +72,7 @@ func (j *Job) tryAmongOldBackups(ctx context.Context, h *history) (map[place][]i
 	for _, d := range dated {
 		full.older[d.file.place()] = h.ages(d.file.place())
 	}
-	j.site.Recorder.SayRoutine(harness.BackupEvent, "", "the backup job runs among old backups")
+	j.site.Recorder.SayRoutine(harness.BackupEvent, "", "running the backup job with old backups present, to test its retention")
 	a, err := j.tryIn(ctx, h, full)
 	if err != nil {
 		return nil, nil, err
@@ -156,7 +156,7 @@ func (j *Job) judgeMissedBackup(ctx context.Context, h *history, a attempt, s sc
 
 	f := a.failureAmongOldBackups(j.ownWords(fmt.Sprintf("does not keep its new backup once %s has many old ones", location)))
 	if !delivers {
-		f.Doubt = j.ownWords("the job took no backup without the old ones either, so the drill did not see which ones it removes")
+		f.Doubt = j.ownWords("the job also took no backup without the old backups, so its retention could not be tested")
 		return f, nil
 	}
 	if failed && keptLast {
@@ -213,8 +213,8 @@ func (j *Job) tryInOutage(ctx context.Context, h *history, a attempt, s scene) (
 			return nil, err
 		}
 		if len(h.copies()) == 0 {
-			doubt := "the drill lost the newest backup when it moved the files into the past"
-			return &harness.JobFailure{Host: a.results[0].host, Problem: "was not tried while etcd is down", Doubt: j.ownWords(doubt)}, nil
+			doubt := "the drill lost the newest backup while backdating the files"
+			return &harness.JobFailure{Host: a.results[0].host, Problem: "was not tested while etcd is down", Doubt: j.ownWords(doubt)}, nil
 		}
 
 		before := j.catalog.files
@@ -286,7 +286,7 @@ func (h *history) lossIn(s scene) string {
 		problem += " for " + words.Roughly(time.Duration(s.age)*h.step)
 	}
 	if len(s.debris) > 0 {
-		problem += ", and each failed run leaves a file or a directory that is no backup"
+		problem += ", and each failed run leaves a file or a directory that is not a backup"
 	}
 	return problem
 }

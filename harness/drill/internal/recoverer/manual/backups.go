@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-var errUsersJob = hint.Add(fmt.Errorf("%w: the drill takes none, because cluster.yaml names your backup job", harness.ErrNoBackup), "use the files of that job")
+var errUsersJob = hint.Add(fmt.Errorf("%w: the drill takes no backups itself, because cluster.yaml configures your backup job", harness.ErrNoBackup), "use the files of that job")
 
 // listBackups prints the backups, newest first, with their current state in the store.
 func listBackups(ctx context.Context, r *request) error {
@@ -61,13 +61,14 @@ func fetchBackup(ctx context.Context, r *request) error {
 	files := r.site.Backups.Files()
 	at := slices.IndexFunc(kept, func(b harness.Backup) bool { return b.Name == name || files[b.Name] == name })
 	if at < 0 {
-		return hint.Add(fmt.Errorf("%w of the name %s", harness.ErrNoBackup, name), "firedrill backups lists them")
+		return hint.Add(fmt.Errorf("%w with the name %s", harness.ErrNoBackup, name), "run firedrill backups to list the backups")
 	}
 	fetch := harness.FetchRecord{Backup: kept[at].Name, At: r.recorder.Now()}
 	if harm := r.site.Backups.Harmed(ctx, kept[at].Name); harm != "" {
 		fetch.Problem = harm
 		r.recorder.AddFetch(fetch)
-		return hint.Add(fmt.Errorf("%w: %s %s", harness.ErrNoBackup, name, harm), "it was intact when the recovery began, and later changes are not undone")
+		return hint.Add(fmt.Errorf("%w: %s %s", harness.ErrNoBackup, name, harm),
+			"the backup was intact when the recovery began, and the drill does not undo later changes")
 	}
 	path, done, err := r.site.Backups.File(ctx, kept[at], &fetch)
 	if errors.Is(err, backups.ErrUnfit) {

@@ -26,7 +26,7 @@ func startEtcd(ctx context.Context, r *request) error {
 	}
 	original, ok := r.site.Hosts.Flags(r.host.Name())
 	if !ok {
-		return fmt.Errorf("%w: start etcd on %s: it was never given any flags", site.ErrMistake, r.host.Name())
+		return fmt.Errorf("%w: start etcd on %s: no flags have been configured", site.ErrMistake, r.host.Name())
 	}
 	unchanged, err := r.site.Provider.StartEtcd(ctx, r.host, original, flags)
 	if unchanged {

@@ -111,11 +111,11 @@ func (a HostAPI) host(name string) (harness.Host, error) {
 	case h != nil:
 		return h, nil
 	case slices.Contains(a.site.Cluster.Others, name):
-		return nil, hint.Add(fmt.Errorf("%w: %s has no etcd", site.ErrMistake, name), "reach it by ssh")
+		return nil, hint.Add(fmt.Errorf("%w: %s has no etcd", site.ErrMistake, name), "connect to the host with ssh")
 	case slices.Contains(a.site.Hosts.EverKnown(), name):
-		return nil, hint.Add(fmt.Errorf("%s: %w", name, harness.ErrHostGone), "firedrill host new %s orders a new, clean one of that name", name)
+		return nil, hint.Add(fmt.Errorf("%s: %w", name, harness.ErrHostGone), "run firedrill host new %s to create an empty host with that name", name)
 	}
-	return nil, hint.Add(fmt.Errorf("%w: there is no host %s", site.ErrMistake, name), "firedrill host ls lists them")
+	return nil, hint.Add(fmt.Errorf("%w: there is no host %s", site.ErrMistake, name), "run firedrill host ls to list the hosts")
 }
 
 func printKit(ctx context.Context, r *request) error {

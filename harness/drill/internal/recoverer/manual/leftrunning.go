@@ -41,7 +41,7 @@ func (r *Recovery) settle(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, leftTimeout)
 	defer cancel()
-	_ = wait.Until(ctx, wait.Often, "what was left running has ended", func(ctx context.Context) (bool, string) {
+	_ = wait.Until(ctx, wait.Often, "the background processes have exited", func(ctx context.Context) (bool, string) {
 		running := false
 		for i := range left {
 			if left[i].Ended == 0 && !r.stillRuns(ctx, left[i]) {

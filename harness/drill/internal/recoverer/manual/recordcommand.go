@@ -210,7 +210,8 @@ func withDiskFullHint(host string, err error) error {
 		return err
 	}
 	if host == "" {
-		return hint.Default(err, "the disk is full: free some space on it, by firedrill host exec NAME -- rm FILE on a host that shares it, and try again")
+		return hint.Default(err, "the disk is full: free some space with firedrill host exec NAME -- rm FILE on a host that shares it, and try again")
 	}
-	return hint.Default(err, fmt.Sprintf("the disk of host %s is full: free some space on it, by firedrill host exec %[1]s -- rm FILE, and try again; if a fault filled it: firedrill host heal %[1]s", host))
+	return hint.Default(err, fmt.Sprintf("the disk of host %s is full: free some space with firedrill host exec %[1]s -- rm FILE, "+
+		"and try again; if a fault filled the disk, run firedrill host heal %[1]s", host))
 }

@@ -70,7 +70,7 @@ func New(p *recoverer.Procedure) *Recovery {
 func NewFromWorkstation(p *recoverer.Procedure) *Recovery {
 	r := New(p)
 	r.announced = true
-	r.noDesk = "a runbook on real hosts has no variables of the drill"
+	r.noDesk = "the drill's environment variables are not available to a runbook with --cluster"
 	return r
 }
 
@@ -208,7 +208,7 @@ func (r *Recovery) watch(e harness.HostEvent) {
 		r.following.Go(func() {
 			<-decided
 			if err := crew.Surely(func() error { return r.starts(context.Background(), e.Host) }); err != nil {
-				r.recorder.Broke(e.Host, fmt.Errorf("tell clients of %s: %w", e.Host, err))
+				r.recorder.Broke(e.Host, fmt.Errorf("announce %s to the clients: %w", e.Host, err))
 			}
 		})
 	}

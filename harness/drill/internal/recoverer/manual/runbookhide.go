@@ -21,7 +21,8 @@ func (r *runbook) hide(ctx context.Context) {
 		return
 	}
 	if ways := r.pathsToEvidence(os.Environ()); len(ways) > 0 {
-		r.recorder.Say(harness.WarningEvent, "", "the evidence cannot be hidden from the runbook here (%v), and this leads there: %s; --out DIR keeps it elsewhere",
+		r.recorder.Say(harness.WarningEvent, "", "the evidence cannot be hidden here (%v), and the runbook can find it through: %s; "+
+			"pass --out DIR to store it elsewhere",
 			why, strings.Join(ways, ", "))
 	}
 }
@@ -56,9 +57,9 @@ func (r *runbook) pathsToEvidence(env []string) (ways []string) {
 		work, err := os.Getwd()
 		switch programDir := filepath.Dir(own.Path); {
 		case holds(programDir, evidence) || holds(filepath.Dir(resolved(own.Path)), evidence):
-			ways = append(ways, "the directory that it lies in")
+			ways = append(ways, "the runbook's directory")
 		case err == nil && holds(work, evidence) && holds(work, resolved(own.Path)):
-			ways = append(ways, "the directory that firedrill is run in, in which it lies as well")
+			ways = append(ways, "firedrill's working directory, which also contains the runbook")
 		}
 	}
 	for _, entry := range withoutPathsTo(r.recorder.Dir, env) {

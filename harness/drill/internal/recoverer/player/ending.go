@@ -16,7 +16,7 @@ import (
 // repairAll plays the model's ending, and then some more events. It always ends every fault. But it leaves the members as they
 // are once an event has stalled or an etcd keeps exiting, because a replacement would hide that from the checks.
 func (p *player) repairAll(ctx context.Context, more []harness.ScheduleEvent) (harness.ProcedureRecord, error) {
-	p.site.Recorder.Say(harness.DrillEvent, "", "the schedule is over: everything is repaired")
+	p.site.Recorder.Say(harness.DrillEvent, "", "the schedule has ended: repairing all faults")
 	ending := harness.ProcedureRecord{Completed: true}
 	for _, e := range slices.Concat(p.model.Ending(), more) {
 		if e.Kind != schedule.Repair && (!ending.Completed || p.health.crashLoop() != nil) {

@@ -101,7 +101,7 @@ func (p *player) promote(ctx context.Context, host string) error {
 	if err := p.site.Announce(ctx, p.site.Cluster.Initial); err != nil || asked {
 		return err
 	}
-	return missedError{errors.New("etcd lists the learner as a voter already")}
+	return missedError{errors.New("etcd already lists the learner as a voter")}
 }
 
 // sparePort is the port of a member's second peer URL. Nothing listens there.

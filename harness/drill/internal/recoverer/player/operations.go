@@ -82,7 +82,7 @@ func (p *player) middleOfHistory(current int64) int64 {
 func (p *player) moveLeader(ctx context.Context, to string) error {
 	members := p.site.Hosts.Client()
 	if v := members.Look(ctx, p.hostsNamed([]string{to}))[0]; v.Serves && v.Leader == v.MemberID {
-		return fmt.Errorf("%s leads already", to)
+		return fmt.Errorf("%s is already the leader", to)
 	}
 	return wait.Within(ctx, p.site.Limit(serviceTimeout), func(ctx context.Context) error {
 		return members.AwaitLeader(ctx, p.hostsNamed(p.model.Available()), to)

@@ -206,7 +206,7 @@ func (p *player) addStep(o outcome) error {
 	}
 	if o.err != nil {
 		step.Output = harness.Output{Stderr: o.err.Error() + "\n", ExitCode: 1}
-		p.site.Recorder.Say(harness.StepEvent, o.event.Host, "%s was not done: %v", o.event.Kind, o.err)
+		p.site.Recorder.Say(harness.StepEvent, o.event.Host, "%s did not complete: %v", o.event.Kind, o.err)
 	}
 	step.Outcome = derived.Outcome(step)
 	return p.site.Recorder.AddStep(step)

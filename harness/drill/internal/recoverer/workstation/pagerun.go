@@ -62,7 +62,7 @@ func (d pageDriver) fixedSleeps(file string) map[int]string {
 }
 
 func (pageDriver) afterFailure() string {
-	return "\na page ends when a change or a test fails: if a person would go on, put <!-- firedrill: line=N may-fail --> before its block"
+	return "\na Markdown runbook stops when a change or a test fails: to continue, put <!-- firedrill: line=N may-fail --> before the block"
 }
 
 // pageRun is one run of a page.
@@ -83,7 +83,7 @@ func (d pageDriver) run(ctx context.Context, r *runner, on shellsOn) {
 	var open terminals
 	for i, step := range d.page.Parsed.Steps {
 		if !open.awaitBefore(i, d.page.Hosts[i]) {
-			first := page.Excerpt{Line: step.Line, Reason: "the page ended before it", Text: words.FirstLine(strings.TrimSpace(step.Text))}
+			first := page.Excerpt{Line: step.Line, Reason: "the runbook stopped before this line", Text: words.FirstLine(strings.TrimSpace(step.Text))}
 			p.record.Omitted = append(p.record.Omitted, d.pagePart(first))
 			continue
 		}
@@ -139,7 +139,7 @@ func (p *pageRun) runPart(ctx context.Context, s *shell, part page.Part, file st
 		return
 	}
 	if part.Pause > 0 {
-		s.runner.procedure.Recorder.Say(harness.DrillEvent, s.host, "the page waits %s before line %d", part.Pause, part.Command().Line)
+		s.runner.procedure.Recorder.Say(harness.DrillEvent, s.host, "the runbook waits %s before line %d", part.Pause, part.Command().Line)
 		_ = wait.For(ctx, part.Pause) // the end of ctx also ends the shell
 	}
 	user := "-"
@@ -168,7 +168,7 @@ func (p *pageRun) runPart(ctx context.Context, s *shell, part page.Part, file st
 	}
 	if tries > 1 {
 		p.setGaveUp(status != 0)
-		p.note(&p.record.Repeated, s, part, fmt.Sprintf("%d tries in %s", tries, time.Since(began).Round(time.Second)))
+		p.note(&p.record.Repeated, s, part, fmt.Sprintf("%d attempts in %s", tries, time.Since(began).Round(time.Second)))
 	}
 	switch {
 	case status == 0 || !s.waits:

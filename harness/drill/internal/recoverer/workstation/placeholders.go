@@ -244,7 +244,7 @@ func copyIfMissing(ctx context.Context, from, to harness.Host, name, owner strin
 		var code int
 		code, sendErr = from.Exec(ctx, []string{"cat", name}, harness.Streams{Out: sink})
 		if sendErr == nil && code != 0 {
-			sendErr = fmt.Errorf("read it on %s: exit status %d", from.Name(), code)
+			sendErr = fmt.Errorf("read the file on %s: exit status %d", from.Name(), code)
 		}
 	})
 	var complaint strings.Builder

@@ -138,7 +138,7 @@ func (r *runner) checkWorkdir(ctx context.Context, host string, h realhost.Host)
 		return err
 	}
 	err := fmt.Errorf("the runbook's working directory %s does not exist on %s", dir, h.Name())
-	return hint.Add(err, "correct --workdir or --on, or put a file of that directory into the cluster's directory")
+	return hint.Add(err, "correct --workdir or --on, or copy a file from the working directory into the cluster's directory")
 }
 
 // install equips a machine, and copies the runbook's directory to it if the runbook runs there.

@@ -63,7 +63,8 @@ func (r *runner) awaitStep(ctx context.Context, step page.Step, nextHost string,
 		case step.NextStart == 0 || !slices.ContainsFunc(shellscan.Calls(last.text), shellscan.Call.StartsEtcd):
 			since = time.Now()
 		case time.Since(since) > quorumTimeout && r.runsEtcd(ctx, shells[0].host) && !r.runsEtcd(ctx, nextHost):
-			r.procedure.Recorder.Say(harness.DrillEvent, shells[0].host, "%s still waits for etcd, so the page goes on in the next terminal", placeOf(last.place))
+			r.procedure.Recorder.Say(harness.DrillEvent, shells[0].host,
+				"%s is still waiting for etcd, so the runbook continues in the next terminal", placeOf(last.place))
 			return true
 		}
 	}
