@@ -10,44 +10,43 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// GameDay is what a drill needs whose procedure is people (harness.ByTeam).
+// GameDay configures a drill in which a team performs the recovery (harness.ByTeam).
 type GameDay struct {
 	Surprise bool // the team does not know the scenario
-	// The strike comes at a moment between these after the game day was opened. The
-	// seed says which. Both 0: the constants of these names.
+	// QuietLeast and QuietMost bound the time between the opening of the game day and the fault. The seed determines the
+	// exact time. If both are zero, the constants with the same names apply.
 	QuietLeast, QuietMost time.Duration
 	// Book names the steps of the documented procedure, for the facilitator.
 	Book []string
-	// Runbooks are copied to the workstation of real hosts. They should not depend on the scenario of a surprise.
+	// Runbooks are copied to the workstation of system containers. With Surprise, they should not reveal the scenario.
 	Runbooks []TeamRunbook
 	// Invited names the players who join from other machines. If there are any, the game day waits in a lobby until the
-	// facilitator starts it, and the facilitator's commands are refused on real hosts and on their workstation.
+	// facilitator starts it, and the facilitator's commands are refused on the hosts and on the workstation.
 	Invited []string
-	// Open is called once the team may come: it tells people how, and has the pages
-	// served. It returns soon, and ctx is for that alone. An error ends the drill. The
-	// game day outlives the drill.
+	// Open is called when the team can join. It tells the players how to connect, and starts serving the dashboard. It must
+	// return promptly, and ctx covers only this call. An error ends the drill. The exercise remains valid after the drill.
 	Open func(ctx context.Context, e gameday.Exercise, socket string) error
-	// Paper writes the after-action report into the run directory, before the pages tell
-	// the verdict, and returns where it lies; "" if it could not be written. nil: none is.
+	// Paper writes the after-action report into the run directory, before the dashboard shows the verdict. It returns the
+	// report's path, or "" if writing failed. If Paper is nil, no report is written.
 	Paper func(reports.Report) string
 }
 
 // TeamRunbook is a runbook that the team of a game day can read and run.
 type TeamRunbook struct {
 	Path    string
-	Options RunbookOptions // with which a drill would run it; they decide which files belong to it
+	Options RunbookOptions // determine which files are copied with the runbook
 }
 
-// TeamWithin is the time that a team gets, unless Options.Within is set.
+// TeamWithin is the time limit for a team's recovery, unless Options.Within is set.
 const TeamWithin = 30 * time.Minute
 
-// How long nothing happens after a game day was opened, unless the user says another.
+// QuietLeast and QuietMost are the default bounds of the quiet period before the fault.
 const (
 	QuietLeast = 20 * time.Second
 	QuietMost  = 3 * time.Minute
 )
 
-// quiet bounds how long nothing happens.
+// quiet returns the bounds of the quiet period before the fault.
 func (g *GameDay) quiet() (shortest, longest time.Duration) {
 	if g.QuietLeast == 0 && g.QuietMost == 0 {
 		return QuietLeast, QuietMost
@@ -55,7 +54,7 @@ func (g *GameDay) quiet() (shortest, longest time.Duration) {
 	return g.QuietLeast, g.QuietMost
 }
 
-// unsuited returns why no game day can be held like this, "" if one can.
+// unsuited returns why the scenario cannot run with these game day settings, or "" if it can.
 func (g *GameDay) unsuited(s harness.Scenario, team bool) string {
 	switch {
 	case g == nil && team:

@@ -12,9 +12,10 @@ import (
 )
 
 // interimEvidence returns a copy of the evidence with the current state of the cluster, so that a team can check its goals
-// during the recovery. It only reads, and stores nothing. The copy has no ledger. Unused spare hosts are left out.
+// during the recovery. It only reads, and stores nothing. The copy has no operation log and no unused spare hosts.
 func (d *drill) interimEvidence(ctx context.Context, unused []string) harness.Evidence {
 	ev := d.recorder.Evidence()
+
 	announced := ev.Procedure.Announced
 	running := d.site.Hosts.Running(ctx)
 	hosts := slices.DeleteFunc(d.living(ctx), func(h harness.Host) bool {

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
-// checkPlaceholders refuses a placeholder that has no value in a scenario.
+// checkPlaceholders returns an error for a placeholder that has no value in a scenario.
 func checkPlaceholders(s harness.Scenario, o runbook.Options) error {
 	reasons := map[string]string{}
 	if s.Backups.Every == 0 {
@@ -39,8 +39,8 @@ func checkPlaceholders(s harness.Scenario, o runbook.Options) error {
 	return nil
 }
 
-// withAddressPlaceholders returns a copy of a cluster in which the placeholder of a host's address is a name of that host.
-// So a page can log in to it.
+// withAddressPlaceholders returns a copy of a cluster in which the placeholder of a host's address is an alias of that host.
+// This lets a Markdown runbook use the placeholder as an ssh destination.
 func withAddressPlaceholders(cluster layout.Cluster, v harness.Victims) *layout.Cluster {
 	cluster.Members = slices.Clone(cluster.Members)
 	for i, m := range cluster.Members {
