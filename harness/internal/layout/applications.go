@@ -39,7 +39,7 @@ func (c *Cluster) readApplications(given settings) error {
 
 func (c *Cluster) validateApplication(app Application) error {
 	if !userName.MatchString(app.Name) {
-		return hint.Add(fmt.Errorf("%q is not a valid name of an application", words.Clip(app.Name, maxQuoted)), "use up to 32 letters, digits, dots and dashes")
+		return hint.Add(fmt.Errorf("%q is not a valid application name", words.Clip(app.Name, maxQuoted)), "use up to 32 letters, digits, dots and dashes")
 	}
 	for _, required := range []struct{ key, value string }{{"prefix", app.Prefix}, {"host", app.Host}, {"check", app.Check}} {
 		if strings.TrimSpace(required.value) == "" {
@@ -53,8 +53,8 @@ func (c *Cluster) validateApplication(app Application) error {
 	for _, m := range c.Hosts() {
 		nodes = append(nodes, m.Hostname)
 	}
-	return hint.Add(fmt.Errorf("the application %s names the host %q, which is not a node", app.Name, words.Clip(app.Host, maxQuoted)),
-		"the nodes are %s; hosts: {NAME: {etcd: false}} adds one", words.And(nodes))
+	return hint.Add(fmt.Errorf("the application %s refers to the host %q, which is not a node", app.Name, words.Clip(app.Host, maxQuoted)),
+		"the nodes are %s; add a node with hosts: {NAME: {etcd: false}}", words.And(nodes))
 }
 
 // lineOfApplication searches only below applications, because a host may have the same name.

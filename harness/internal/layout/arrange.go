@@ -71,7 +71,7 @@ func checkNames(nodes []*node) error {
 		}
 		for _, name := range names {
 			if other := owners[name]; other != nil && other != n {
-				return fmt.Errorf("%s: %s is both %s and %s", cmp.Or(n.placeOf(name), n.cluster.Name), name, other.Hostname, n.Hostname)
+				return fmt.Errorf("%s: %s is used by both %s and %s", cmp.Or(n.placeOf(name), n.cluster.Name), name, other.Hostname, n.Hostname)
 			}
 			owners[name] = n
 		}
@@ -85,7 +85,7 @@ func prepareBirth(nodes []*node, founder *node, initial string) {
 	for _, change := range birth {
 		name, value, _ := strings.Cut(change, "=")
 		if at := slices.IndexFunc(nodes, func(n *node) bool { return n.config.Get(name) != value }); at >= 0 {
-			founder.notes = append(founder.notes, nodes[at].errorf(name, "only for the cluster's first start, all members get %s", change).Error())
+			founder.notes = append(founder.notes, nodes[at].errorf(name, "to bootstrap the cluster, all members use %s for their first start only", change).Error())
 			for _, n := range nodes {
 				n.Birth = append(n.Birth, change)
 			}
@@ -143,10 +143,10 @@ func checkFormerMembers(nodes []*node) error {
 		list := strings.Join(absent, ", ")
 		if !changed || len(nodes)%2 == 0 {
 			return hint.Add(n.errorf("initial-cluster", "the initial cluster has %s, but the nodes' members are %s", strings.Join(n.peers(), ", "), strings.Join(names, ", ")),
-				"add the files of %s; if a member has left the cluster, remove it from this setting in the copies", list)
+				"add the files of %s; if a member has left the cluster, remove it from this setting in the copied files", list)
 		}
 		former = append(former, absent...)
-		n.notes = append(n.notes, n.errorf("initial-cluster", "members without a directory are taken to have left the cluster: %s", list).Error())
+		n.notes = append(n.notes, n.errorf("initial-cluster", "members without a directory are assumed to have left the cluster: %s", list).Error())
 	}
 	return nil
 }

@@ -93,7 +93,7 @@ func (c *Cluster) readBackupJob(given settings, nodes []*node, files []File) err
 	}
 	for _, name := range job.Hosts {
 		if !slices.ContainsFunc(nodes, func(n *node) bool { return slices.Contains(n.Names(), name) }) {
-			return fmt.Errorf("%s: backup-job names the host %q, which is not a node", place, name)
+			return fmt.Errorf("%s: backup-job refers to the host %q, which is not a node", place, name)
 		}
 	}
 	for i, n := range nodes {
@@ -116,7 +116,7 @@ func (c *Cluster) readBackupJob(given settings, nodes []*node, files []File) err
 		m.Idle = slices.DeleteFunc(m.Idle, func(unit string) bool { return unit == onHost.Service })
 	}
 	if c.Job == nil {
-		return hint.Add(fmt.Errorf("%s: %s is not among the files of any node", place, job.Name()), "copy it with its path into the directory of a node, or into all/")
+		return hint.Add(fmt.Errorf("%s: %s is not among the files of any node", place, job.Name()), "copy the file, with its full path, into a node's directory or into all/")
 	}
 	return nil
 }
@@ -134,19 +134,19 @@ func (j *BackupJob) complete() error {
 	kinds := slices.DeleteFunc([]string{j.Script, j.Cron, j.Timer, cmp.Or(j.CronJob...)}, func(name string) bool { return name == "" })
 	switch {
 	case len(kinds) != 1:
-		return errors.New("needs exactly one of script, cron, timer and cronjob")
+		return errors.New("requires exactly one of script, cron, timer and cronjob")
 	case len(j.Files) == 0:
-		return errors.New("needs files: the directories or buckets in which it leaves backups")
+		return errors.New("requires `files`: the directories or buckets where the job stores backups")
 	case j.User != "" && j.Script == "":
-		return errors.New("takes user only with script, because cron files and units name their own")
+		return errors.New("accepts `user` only with `script`, because cron files and units specify their own user")
 	case j.Lines != nil && j.Cron == "":
-		return errors.New("takes lines only with cron")
+		return errors.New("accepts `lines` only with `cron`")
 	case j.Path != "" && j.Timer != "":
-		return errors.New("takes no path with timer, because systemd sets it")
+		return errors.New("cannot combine `path` with `timer`, because systemd sets the PATH")
 	case len(j.CronJob) > 0 && (j.Path != "" || j.Hosts != nil):
-		return errors.New("takes neither path nor hosts with cronjob, because its manifest sets them")
+		return errors.New("cannot combine `path` or `hosts` with `cronjob`, because the manifest sets them")
 	case len(j.CronJob) == 0 && len(j.Volumes)+len(j.Secrets) > 0:
-		return errors.New("takes volumes and secrets only with cronjob")
+		return errors.New("accepts `volumes` and `secrets` only with `cronjob`")
 	case j.Timer != "":
 		j.Timer = strings.TrimSuffix(path.Base(j.Timer), ".timer") + ".timer"
 	case j.Script != "":
@@ -204,8 +204,8 @@ func (n *node) readJob(job *BackupJob, f File, place string) (h *HostJob, err er
 	h.Scripts = n.scriptsIn(commands)
 	for _, file := range append(slices.Clone(h.Scripts), f) {
 		if (file.isScript() || job.Cron != "") && file.text() != string(file.Content) {
-			return nil, hint.Add(fmt.Errorf("%s has the line ends of Windows or a byte order mark, so it would fail on a node", path.Join(n.cluster.Name, file.From)),
-				"copy it from the node again, without an editor or git's autocrlf in between")
+			return nil, hint.Add(fmt.Errorf("%s has Windows line endings or a byte order mark, so it would fail on a node", path.Join(n.cluster.Name, file.From)),
+				"copy the file from the node again, and do not let an editor or git's autocrlf convert it")
 		}
 	}
 	return h, nil
@@ -229,7 +229,7 @@ func (n *node) readCron(job *BackupJob, f File) (*HostJob, error) {
 	}
 	for _, line := range job.Lines {
 		if !slices.ContainsFunc(entries, func(e crontab.Entry) bool { return e.Line == line }) {
-			return nil, fmt.Errorf("%s: backup-job names this line, and it has no scheduled command", c.place(f, line))
+			return nil, fmt.Errorf("%s: backup-job refers to this line, which has no scheduled command", c.place(f, line))
 		}
 	}
 	entries = slices.DeleteFunc(entries, func(e crontab.Entry) bool { return job.Lines != nil && !slices.Contains(job.Lines, e.Line) })
@@ -239,12 +239,12 @@ func (n *node) readCron(job *BackupJob, f File) (*HostJob, error) {
 	var neverStarted []string
 	for _, e := range entries {
 		if crontab.LongestInterval([]crontab.Entry{e}) == 0 {
-			neverStarted = append(neverStarted, fmt.Sprintf("%s: cron never starts this command, because no minute matches %q", c.place(f, e.Line), e.Schedule.Text))
+			neverStarted = append(neverStarted, fmt.Sprintf("%s: cron never starts this command, because the schedule %q never matches", c.place(f, e.Line), e.Schedule.Text))
 		}
 	}
 	entries = crontab.Repeating(entries)
 	if len(entries) == 0 {
-		return nil, hint.Add(errors.New(neverStarted[0]), "name a date that exists, and write each range upwards, such as 22-23,0-2 for hours or 1-7 for weekdays")
+		return nil, hint.Add(errors.New(neverStarted[0]), "use a date that exists and ascending ranges, such as 22-23,0-2 for hours or 1-7 for weekdays")
 	}
 	c.Notes = append(c.Notes, neverStarted...)
 	if err := n.checkWeekdays(f, entries); err != nil {
@@ -252,10 +252,10 @@ func (n *node) readCron(job *BackupJob, f File) (*HostJob, error) {
 	}
 	// cron(8) under DEBIAN SPECIFIC, and crontab(5) under DIAGNOSTICS. Other distributions run such files.
 	if strings.HasPrefix(f.Path, "/etc/cron.") && strings.Contains(path.Base(f.Path), ".") {
-		c.Notes = append(c.Notes, c.place(f, 1)+": the drill runs this file, but the cron of Debian and Ubuntu ignores it, because its name has a dot")
+		c.Notes = append(c.Notes, c.place(f, 1)+": the drill runs this file, but cron on Debian and Ubuntu ignores it, because its name contains a dot")
 	}
 	if !f.isScript() && !strings.HasSuffix(f.text(), "\n") {
-		return nil, hint.Add(fmt.Errorf("%s does not end in a newline, so cron would not run it", path.Join(c.Name, f.From)), "add one, and check the file on your nodes too")
+		return nil, hint.Add(fmt.Errorf("%s does not end in a newline, so cron would not run it", path.Join(c.Name, f.From)), "add a final newline, and check the file on your nodes too")
 	}
 	h := &HostJob{Entries: entries, Command: entries[0].Command, Place: c.place(f, entries[0].Line)}
 	for _, e := range entries {
@@ -271,7 +271,7 @@ func (n *node) checkWeekdays(f File, entries []crontab.Entry) error {
 		if !e.Schedule.NeedsCronie || n.System.Cron == Cronie {
 			continue
 		}
-		problem := fmt.Sprintf("%s: the cron of Debian and Ubuntu skips the range of weekdays in %q, because it ends at 0 or sun", n.cluster.place(f, e.Line), e.Schedule.Text)
+		problem := fmt.Sprintf("%s: cron on Debian and Ubuntu skips the weekday range in %q, because it ends at 0 or sun", n.cluster.place(f, e.Line), e.Schedule.Text)
 		if n.System.Cron == DebianCron {
 			return hint.Add(errors.New(problem), remedy)
 		}

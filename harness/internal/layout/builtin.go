@@ -91,10 +91,10 @@ func (v Variant) builtin(name string, members int, etcdArgs []string) (files []F
 func Write(dir, from string) error {
 	from = cmp.Or(from, Builtins[0])
 	if !slices.Contains(Builtins, from) {
-		return hint.Add(fmt.Errorf("no built-in cluster has the name %q", from), "name %s", strings.Join(Builtins, " or "))
+		return hint.Add(fmt.Errorf("unknown built-in cluster %q", from), "use %s", strings.Join(Builtins, " or "))
 	}
 	if entries, err := os.ReadDir(dir); len(entries) > 0 {
-		return hint.Add(fmt.Errorf("%s is not empty", dir), "name a new directory")
+		return hint.Add(fmt.Errorf("%s is not empty", dir), "specify a new directory")
 	} else if dir == "" || (err != nil && !errors.Is(err, fs.ErrNotExist)) {
 		return fmt.Errorf("write the cluster to %q: %w", dir, err)
 	}

@@ -30,12 +30,12 @@ func fitted(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	case kind == reflect.Struct || kind == reflect.Map:
 		return fittedMapping(key, n, t)
 	case n.Kind != yaml.ScalarNode:
-		return nil, []error{hint.Add(fmt.Errorf("%d: %s takes a value here, not a list or keys", n.Line, key), "quote a value that has a colon, a bracket or a brace")}
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a single value here, not a list or mapping", n.Line, key), "quote values that contain a colon, bracket or brace")}
 	case n.Decode(reflect.New(t).Interface()) == nil && (kind != reflect.Int || n.ShortTag() == "!!int"):
 		return n, nil
 	}
 	wanted := map[reflect.Kind]string{reflect.Bool: "true or false", reflect.Int: "a whole number"}[t.Kind()]
-	return nil, []error{fmt.Errorf("%d: %s takes %s, not %q", n.Line, key, cmp.Or(wanted, "a text"), words.Clip(n.Value, maxQuoted))}
+	return nil, []error{fmt.Errorf("%d: %s must be %s, got %q", n.Line, key, cmp.Or(wanted, "a string"), words.Clip(n.Value, maxQuoted))}
 }
 
 func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Node, errs []error) {
@@ -44,7 +44,7 @@ func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Nod
 		items = []*yaml.Node{n}
 	}
 	if n.Kind == yaml.ScalarNode && n.Style == 0 && strings.ContainsAny(n.Value, ", ") {
-		return nil, []error{hint.Add(fmt.Errorf("%d: %s takes a list, and %q may be several values", n.Line, key, words.Clip(n.Value, maxQuoted)), "write %s: [A, B]", key)}
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a list; %q looks like several values in one string", n.Line, key, words.Clip(n.Value, maxQuoted)), "write %s: [A, B]", key)}
 	}
 	list = &yaml.Node{Kind: yaml.SequenceNode, Line: n.Line, Content: make([]*yaml.Node, len(items))}
 	for i, item := range items {
@@ -57,7 +57,7 @@ func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Nod
 
 func fittedMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	if n.Kind != yaml.MappingNode {
-		return nil, []error{hint.Add(fmt.Errorf("%d: %s takes keys with their values", n.Line, key), "write each as KEY: VALUE, with a space after the colon")}
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a mapping of keys to values", n.Line, key), "write each entry as KEY: VALUE, with a space after the colon")}
 	}
 	mapping := &yaml.Node{Kind: yaml.MappingNode, Line: n.Line}
 	var errs []error
@@ -90,11 +90,11 @@ func typeOfKey(key *yaml.Node, t reflect.Type) (reflect.Type, error) {
 		}
 	}
 	name := words.Clip(key.Value, maxQuoted)
-	err := fmt.Errorf("%d: there is no key %q", key.Line, name)
+	err := fmt.Errorf("%d: unknown key %q", key.Line, name)
 	if near := nearest.Names(name, known); len(near) > 0 {
 		return nil, hint.Add(err, "did you mean %s?", strings.Join(near, " or "))
 	}
-	return nil, hint.Add(err, "the keys here are %s", strings.Join(known, ", "))
+	return nil, hint.Add(err, "valid keys here are %s", strings.Join(known, ", "))
 }
 
 // keyOfField returns the key that sets a field of a struct, or "" if none does.

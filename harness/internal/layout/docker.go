@@ -125,12 +125,12 @@ func (d *inDocker) adopt() error {
 	n.start = d.place()
 	switch {
 	case d.call.Engine != "docker":
-		return hint.Add(fmt.Errorf("%s: %s runs etcd, and a drill's hosts have only Docker", n.start, d.call.Engine),
-			"write docker in the copy and in the runbook; `firedrill rehearse` tests your backups as they are")
+		return hint.Add(fmt.Errorf("%s: %s runs etcd, but a drill's hosts support only Docker", n.start, d.call.Engine),
+			"use docker in the copied files and the runbook; `firedrill rehearse` tests your backups without this change")
 	case strings.Contains(d.Image+d.Name+d.User, unknownOutput):
-		return hint.Add(fmt.Errorf("%s: the container's image, name or user depends on the output of a program, which the files do not tell", n.start), "write the value in the copy")
+		return hint.Add(fmt.Errorf("%s: cannot determine the container's image, name or user, because it depends on a program's output", n.start), "use a literal value in the copied file")
 	case !isImageName(d.Image):
-		return fmt.Errorf("%s: %q is not a valid name of an image", n.start, d.Image)
+		return fmt.Errorf("%s: %q is not a valid image name", n.start, d.Image)
 	}
 	if err := d.readImage(); err != nil {
 		return errors.Join(fmt.Errorf("%s: %w", n.start, err), d.checkKeys())
@@ -170,15 +170,15 @@ func (d *inDocker) mountOf(inside string) (best dockerconfig.Mount) {
 	return best
 }
 
-var errUnsupportedMount = errors.New("which Compose provides by a key that a drill does not support")
+var errUnsupportedMount = errors.New("which is mounted with a Compose key that drills do not support")
 
 func (d *inDocker) onHost(inside string) (string, error) {
 	best := d.mountOf(inside)
 	switch below := strings.TrimPrefix(inside, best.Inside); {
 	case best.Unsupported != "":
-		return inside, hint.Add(fmt.Errorf("%w: %s", errUnsupportedMount, best.Unsupported), "in the copy, mount a file, a directory or a whole volume there")
+		return inside, hint.Add(fmt.Errorf("%w: %s", errUnsupportedMount, best.Unsupported), "in the copied file, mount a file, a directory or a whole volume at that path")
 	case strings.Contains(best.Volume+best.HostPath, unknownOutput):
-		return inside, errors.New("whose volume depends on the output of a program, which the files do not tell")
+		return inside, errors.New("whose volume cannot be determined, because it depends on a program's output")
 	case best.Volume != "":
 		return path.Join(DockerVolumes, best.Volume, "_data", below), nil
 	case best.HostPath != "":
@@ -186,7 +186,7 @@ func (d *inDocker) onHost(inside string) (string, error) {
 	case d.provisional:
 		return inside, nil
 	}
-	return inside, hint.Add(errors.New("which lies in no named volume or bind mount"), "files outside them go away with the container: mount a directory of the host or a named volume there")
+	return inside, hint.Add(errors.New("which is not in a named volume or bind mount"), "such files are deleted with the container: mount a host directory or a named volume at that path")
 }
 
 // finish returns all obstacles at once.
@@ -254,7 +254,7 @@ func (d *inDocker) reachClientPort() error {
 	n := d.node
 	open := d.openPorts(setting)
 	if len(open) == 0 {
-		return hint.Add(n.errorf(setting, "no client outside the container can reach etcd, because %s is %s", setting, n.config.Get(setting)), "let etcd listen on 0.0.0.0")
+		return hint.Add(n.errorf(setting, "no client outside the container can reach etcd, because %s is %s", setting, n.config.Get(setting)), "configure etcd to listen on 0.0.0.0")
 	}
 	if d.isPublished(n.ClientURL, open) {
 		return nil
@@ -272,8 +272,8 @@ func (d *inDocker) checkPeerPort() error {
 	if len(n.peers()) < 2 || d.isPublished(n.PeerURL, d.openPorts("listen-peer-urls")) {
 		return nil
 	}
-	return hint.Add(n.errorf("initial-advertise-peer-urls", "the other members cannot reach %s, because no published port leads from there to %s", n.PeerURL, n.config.Get("listen-peer-urls")),
-		"a drill has no overlay network: in the copy, publish the port and let etcd listen on 0.0.0.0, or use the host's network")
+	return hint.Add(n.errorf("initial-advertise-peer-urls", "the other members cannot reach %s, because no published port forwards it to %s", n.PeerURL, n.config.Get("listen-peer-urls")),
+		"drills have no overlay network: in the copied file, publish the port and listen on 0.0.0.0, or use host networking")
 }
 
 // hostAndPort returns zero values for a URL without them.

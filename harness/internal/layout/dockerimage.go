@@ -17,7 +17,7 @@ import (
 
 var (
 	errEntrypoint = errors.New("etcd is started by the entrypoint")
-	errNoImage    = errors.New("your engine lacks the image")
+	errNoImage    = errors.New("your container engine lacks the image")
 )
 
 // findImage returns the engine's reference to a container's image. Like Compose, it builds only an image that is missing.
@@ -79,7 +79,7 @@ func (d *inDocker) readImage() error {
 		return d.err
 	case errors.Is(err, errNoImage) && errors.Is(d.err, errEntrypoint):
 		return hint.Add(fmt.Errorf("%w of its image, but %w", d.err, err),
-			"pull or build the image first; without it, set the entrypoint to etcd in the copy, and add the image's settings, such as ETCD_DATA_DIR")
+			"pull or build the image first, or set the entrypoint to etcd in the copied file and add the image's settings, such as ETCD_DATA_DIR")
 	case errors.Is(err, errNoImage):
 		if !isEtcdImage(d.Image) {
 			n.cluster.warn(Warning{
@@ -99,7 +99,7 @@ func (d *inDocker) readImage() error {
 	if image.Unportable != "" {
 		n.cluster.warn(Warning{
 			Problem: "the drill's etcd replaces the server in the image", Subject: d.Image + " (" + image.Unportable + ")", Place: n.start, Departs: true,
-			Hint: "--etcd-version " + cmp.Or(image.EtcdVersion, "VERSION") + " chooses the official release of the same version",
+			Hint: "--etcd-version " + cmp.Or(image.EtcdVersion, "VERSION") + " selects the official release of the same version",
 		})
 	}
 	d.useImage(image)
@@ -156,7 +156,7 @@ func (d *inDocker) probeEntrypoint() error {
 	launch, err := d.node.cluster.Engine.Probe(d.image, c, mounted)
 	if err != nil {
 		return hint.Add(fmt.Errorf("the entrypoint of %s did not start etcd: %w", d.Image, err),
-			"firedrill runs it without a network, to learn etcd's settings; if it needs other hosts, set the entrypoint to etcd in the copy")
+			"firedrill runs the entrypoint offline to detect etcd's settings; if it needs other hosts, set the entrypoint to etcd in the copied file")
 	}
 	launch.Given = variablesWith("ETCD_", d.givenSettings())
 	d.useLaunch(launch)

@@ -14,8 +14,8 @@ import (
 func (d *inDocker) checkKeys() error {
 	var obstacles []error
 	for _, word := range d.Unavailable {
-		err := fmt.Errorf("%s: a drill's Docker cannot follow %s, because its hosts limit no CPUs and reach no other servers", d.placeOf(word), word)
-		obstacles = append(obstacles, hint.Add(err, "remove %s from the copy", word))
+		err := fmt.Errorf("%s: Docker in a drill does not support %s, because the hosts cannot limit CPUs or reach other servers", d.placeOf(word), word)
+		obstacles = append(obstacles, hint.Add(err, "remove %s from the copied file", word))
 	}
 	return errors.Join(obstacles...)
 }
@@ -24,11 +24,11 @@ func (d *inDocker) checkKeys() error {
 func (d *inDocker) checkDataDir() error {
 	n := d.node
 	if root, f := n.dockerRoot(); root != path.Dir(DockerVolumes) && strings.HasPrefix(n.DataDir, DockerVolumes) {
-		return hint.Add(fmt.Errorf("%s: etcd's named volume lies below %s, but in a drill below %s", n.cluster.place(f, f.lineOf("data-root")), root, DockerVolumes),
-			"remove data-root from the copy; the runbook must then reach the volume by its name or by `docker volume inspect`")
+		return hint.Add(fmt.Errorf("%s: etcd's named volume is under %s, but in a drill it is under %s", n.cluster.place(f, f.lineOf("data-root")), root, DockerVolumes),
+			"remove data-root from the copied file; the runbook must then find the volume by name or with `docker volume inspect`")
 	}
 	if n.Unit == "" && strings.HasPrefix(n.DataDir, "/root/") && !strings.HasPrefix(d.caller.Dir+"/", "/root/") && !n.sourcesHave("/root/") {
-		return hint.Add(fmt.Errorf("%s: etcd's data lie below ~ or $HOME, so their path depends on the user who creates the container", n.start), "write the absolute path in the copy")
+		return hint.Add(fmt.Errorf("%s: etcd's data is under ~ or $HOME, so its path depends on the user who creates the container", n.start), "use an absolute path in the copied file")
 	}
 	return nil
 }

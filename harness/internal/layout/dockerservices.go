@@ -18,7 +18,7 @@ func (d *inDocker) planServices() error {
 	for _, name := range d.Unset {
 		n.cluster.warn(Warning{
 			Problem: "Compose uses an empty string for the unset variable", Subject: name, Place: n.placeOf(name),
-			Hint: "if your shell sets it, add it to the project's .env in the copy",
+			Hint: "if your shell sets the variable, add it to the copied project's .env",
 		})
 	}
 
@@ -34,12 +34,12 @@ func (d *inDocker) planServices() error {
 			f, _ := n.file(s.File)
 			if n.Unit != "" || slices.Contains(d.DependsOn, s.Service) {
 				err := fmt.Errorf("%s: etcd does not start without the service %s, but %s", n.cluster.place(f, s.Line), s.Service, why)
-				obstacles = append(obstacles, hint.Add(err, "provide its image, or change or remove the service in the copy"))
+				obstacles = append(obstacles, hint.Add(err, "provide the service's image, or change or remove the service in the copied file"))
 				continue
 			}
 			n.cluster.warn(Warning{
 				Problem: "the drill does not start the service", Subject: s.Service + " (" + why + ")", Place: n.cluster.place(f, s.Line),
-				Hint: "a runbook that starts it cannot be judged: provide its image, or change or remove the service in the copy", Departs: true,
+				Hint: "a runbook that starts this service cannot be evaluated: provide its image, or change or remove the service in the copied file", Departs: true,
 			})
 			continue
 		}

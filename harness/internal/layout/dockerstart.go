@@ -127,7 +127,7 @@ func (n *node) adoptContainer() error {
 			}
 			names = append(names, name)
 		}
-		err := fmt.Errorf("%s: %s runs %d members (%s), and a host of a drill has only one", etcds[len(etcds)-1].place(), n.Hostname, len(etcds), strings.Join(names, ", "))
+		err := fmt.Errorf("%s: %s runs %d members (%s), but a drill supports only one member per host", etcds[len(etcds)-1].place(), n.Hostname, len(etcds), strings.Join(names, ", "))
 		err = hint.Add(err, "give each member its own node and publish its ports, as in `firedrill cluster new DIR --from docker`; `firedrill rehearse` tests your backups as they are")
 		return errors.Join(err, etcds[0].checkKeys())
 	}
@@ -146,8 +146,8 @@ func (s startCommand) read(n *node) error {
 	switch {
 	case n.created.mayHaveEtcd():
 	case err == nil || errors.Is(err, etcdstart.ErrNoEtcd):
-		return hint.Add(fmt.Errorf("%s: docker-start creates no container of etcd on %s, as far as the files tell", n.start, n.Hostname),
-			"the command must be `docker run`, `docker compose up`, or the absolute path of a shell script among the files that calls one of them; name the files of `include` by -f")
+		return hint.Add(fmt.Errorf("%s: docker-start does not appear to create an etcd container on %s", n.start, n.Hostname),
+			"use `docker run`, `docker compose up`, or the absolute path of a copied shell script that calls either; pass `include` files with -f")
 	default:
 		return fmt.Errorf("%s: %w", n.start, err)
 	}
@@ -155,7 +155,7 @@ func (s startCommand) read(n *node) error {
 		return err
 	}
 	if call := n.created.etcds[0].call; call.Verb != "create" && !call.Detached() {
-		return hint.Add(fmt.Errorf("%s: etcd's container runs in the foreground, so docker-start would never end", n.start), "add --detach")
+		return hint.Add(fmt.Errorf("%s: etcd's container runs in the foreground, so docker-start would never exit", n.start), "add --detach")
 	}
 	n.Container.Start = s.text
 	return nil
@@ -189,8 +189,8 @@ func (files composeFiles) read(n *node) error {
 		n.noteCreations(etcdconfig.Process{Args: []string{"docker-compose", "up"}, Env: rootEnv, Dir: path.Dir(f.Path)})
 	}
 	if !n.created.mayHaveEtcd() {
-		return hint.Add(fmt.Errorf("%s: no service runs etcd, as far as the files tell", n.start),
-			"a service needs the name, the image or the command etcd, and `include` is not followed; for profiles or other files, give Compose's command line as `docker-start:` in %s", settingsFile)
+		return hint.Add(fmt.Errorf("%s: no service appears to run etcd", n.start),
+			"a service's name, image or command must be etcd, and `include` is ignored; for profiles or other files, set `docker-start:` in %s to the Compose command", settingsFile)
 	}
 	if err := n.adoptContainer(); err != nil {
 		return err

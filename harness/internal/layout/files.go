@@ -115,9 +115,9 @@ func (n *node) whyLeftOut(f File) string {
 	case n.cluster.Kubernetes != nil && (isUnit || ofRealNode.MatchString(f.Path) || f.isPlaceholder()):
 		return "the drill's nodes have their own"
 	case (isUnit || isProgram) && n.Manifest != "":
-		return "the drill's hosts imitate the kubelet, containerd and crictl"
+		return "the drill's hosts simulate the kubelet, containerd and crictl"
 	case isUnit:
-		return "the host gets a unit of this name that does nothing"
+		return "the drill replaces this unit with a stub"
 	case isProgram:
 		return "the drill's hosts run no containers"
 	case enablement.MatchString(f.Path):
@@ -125,9 +125,9 @@ func (n *node) whyLeftOut(f File) string {
 	case n.config != nil && n.isData(f):
 		return "the drill's cluster has its own data"
 	case etcdTool.MatchString(f.Path) && bytes.HasPrefix(f.Content, []byte("\x7fELF")):
-		return "--etcd-version, --image or --etcd-bin chooses etcd's programs"
+		return "--etcd-version, --image or --etcd-bin selects the etcd binaries"
 	case f.hasCertificate() && !f.isScript():
-		return "it holds a certificate, and the drill issues its own"
+		return "it contains a certificate, and the drill issues its own"
 	}
 	return ""
 }

@@ -39,8 +39,8 @@ func (c *Cluster) takeImageDirs(given settings, files []File) ([]File, error) {
 		hasDockerfile := slices.ContainsFunc(files, func(f File) bool { return f.From == dir+"/Dockerfile" })
 		if !hasDockerfile || !strings.HasPrefix(dir, imagesDir+"/") {
 			place := c.place(given.file, lineIn(&given.top, "images", given.Images[image]))
-			errs = append(errs, hint.Add(fmt.Errorf("%s: %q is not a directory below %s/ with a Dockerfile", place, words.Clip(dir, maxQuoted), imagesDir),
-				"for images/tools/Dockerfile beside %s, write images: {example.org/tools: images/tools}", settingsFile))
+			errs = append(errs, hint.Add(fmt.Errorf("%s: %q is not a directory under %s/ with a Dockerfile", place, words.Clip(dir, maxQuoted), imagesDir),
+				"for images/tools/Dockerfile next to %s, set images: {example.org/tools: images/tools}", settingsFile))
 			continue
 		}
 		c.ImageDirs[image] = path.Join(c.Name, dir)

@@ -61,7 +61,7 @@ func (n *node) findEtcd(given settings) error {
 // noteImage notes that the tag of etcd's image has no effect.
 func (n *node) noteImage(owner string) {
 	if strings.ContainsAny(path.Base(n.Image), ":@") {
-		n.notes = append(n.notes, fmt.Sprintf("the %s names the image %s, but only --etcd-version, --image or --etcd-bin chooses the etcd that runs", owner, n.Image))
+		n.notes = append(n.notes, fmt.Sprintf("the %s specifies the image %s, but only --etcd-version, --image or --etcd-bin selects the drill's etcd", owner, n.Image))
 	}
 }
 
@@ -92,7 +92,7 @@ func (n *node) readPod(name string) error {
 func (n *node) use(name string) (File, error) {
 	f, ok := n.file(name)
 	if !ok {
-		return f, hint.Add(fmt.Errorf("%s is missing", path.Join(n.cluster.Name, n.Hostname, name)), "copy it from the node; a file with a private key is not read")
+		return f, hint.Add(fmt.Errorf("%s is missing", path.Join(n.cluster.Name, n.Hostname, name)), "copy the file from the node; files that contain a private key are ignored")
 	}
 	if !slices.Contains(n.Sources, f.From) {
 		n.sources = append(n.sources, f)
@@ -117,7 +117,7 @@ func (n *node) readConfig() (err error) {
 	case err == nil:
 		for _, flag := range n.config.Flags() {
 			if name, value, _ := strings.Cut(flag, "="); strings.Contains(value, unknownOutput) {
-				return n.errorf(name, "%s depends on the output of a program, which the files do not tell", name)
+				return n.errorf(name, "cannot determine %s, because it depends on a program's output", name)
 			}
 		}
 		return nil

@@ -25,7 +25,7 @@ func (c *Cluster) addOmittedSettings(files []File) ([]File, error) {
 	omitted := c.LeftOut[at]
 	name := path.Join(c.Name, omitted.Name)
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || !omitted.IsLink() {
-		return nil, hint.Add(fmt.Errorf("%s is not read: %s", name, omitted.Reason), "make it a file that you can read and that has no private key, or a link to one")
+		return nil, hint.Add(fmt.Errorf("cannot use %s: %s", name, omitted.Reason), "use a readable file without a private key, or a symlink to such a file")
 	}
 	file, err := os.Open(name)
 	if err != nil {
@@ -63,9 +63,9 @@ func (c *Cluster) describeLinks(files []File, given settings) string {
 		for _, link := range links[1:] {
 			others = append(others, link.Name)
 		}
-		text += "; nor is " + words.Few(others, 5, len(others))
+		text += "; also not copied: " + words.Few(others, 5, len(others))
 	}
-	return text + ". Put a copy in the place of each such link, as `cp -rL` does"
+	return text + ". Replace each symlink with a copy of its target, for example with `cp -rL`"
 }
 
 var (

@@ -43,10 +43,10 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 	}
 	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || (err == nil && !info.IsDir()) {
 		return nil, hint.Add(fmt.Errorf("the cluster %q is neither built in nor a directory", name),
-			"name %s, or a directory with the files of your nodes; `firedrill cluster import HOST…` or `firedrill cluster new DIR` writes one", strings.Join(Builtins, " or "))
+			"use %s, or a directory with your nodes' files; create one with `firedrill cluster import HOST…` or `firedrill cluster new DIR`", strings.Join(Builtins, " or "))
 	}
 	if len(etcdArgs) > 0 {
-		return nil, refusal.Of(hint.Add(fmt.Errorf("etcd flag %s cannot be given: etcd's settings come from the files in %s", etcdArgs[0], name), "set it in those files"), "etcd-arg")
+		return nil, refusal.Of(hint.Add(fmt.Errorf("cannot pass the etcd flag %s: etcd's settings come from the files in %s", etcdArgs[0], name), "set it in those files"), "etcd-arg")
 	}
 	c.Engine = v.Engine
 	files, err := c.list()
@@ -54,7 +54,7 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 		return nil, err
 	}
 	if c, err = c.read(files); err == nil && members != 0 && members != len(c.Members) {
-		return nil, refusal.Of(hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members), "give --members %d", len(c.Members)), "members")
+		return nil, refusal.Of(hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members), "pass --members %d", len(c.Members)), "members")
 	}
 	return c, err
 }
@@ -143,7 +143,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	for _, n := range nodes {
 		c.Supervisor = nodes[0].Supervisor()
 		if n.Supervisor() != c.Supervisor {
-			return nil, obstacles.endWith(n.errorf("", "%s runs etcd on %s, but %s does on %s", n.Supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname))
+			return nil, obstacles.endWith(n.errorf("", "all members must run etcd the same way, but found %s on %s and %s on %s", n.Supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname))
 		}
 		n.chooseFiles()
 		n.chooseServices(given)
@@ -203,20 +203,20 @@ func nodeDirs(files []File, given settings) []string {
 
 // nodes sorts the files by node.
 func (c *Cluster) nodes(files []File, given settings) (nodes []*node, err error) {
-	const form = "put each node's files below its host name, such as node-1/etc/systemd/system/etcd.service; `firedrill cluster new DIR` writes an example"
+	const form = "put each node's files under its host name, such as node-1/etc/systemd/system/etcd.service; `firedrill cluster new DIR` writes an example"
 	byDir := map[string]map[string]File{shared: {}}
 	for _, dir := range nodeDirs(files, given) {
 		byDir[dir] = map[string]File{}
 	}
 	for _, f := range files {
 		if strings.HasPrefix(f.From, "etc/") || strings.HasPrefix(f.From, "var/lib/") {
-			return nil, hint.Add(fmt.Errorf("%s belongs to no node", path.Join(c.Name, f.From)), form)
+			return nil, hint.Add(fmt.Errorf("%s is not in a node's directory", path.Join(c.Name, f.From)), form)
 		}
 		if dir, below, _ := strings.Cut(f.From, "/"); byDir[dir] != nil && below != "" {
 			f.Path = merged("/" + below)
 			byDir[dir][f.Path] = f
 		} else if f.From != given.file.From && f.From != "Dockerfile" {
-			c.LeftOut = append(c.LeftOut, userdir.Omitted{Name: f.From, Reason: "it belongs to no node"})
+			c.LeftOut = append(c.LeftOut, userdir.Omitted{Name: f.From, Reason: "it is not in a node's directory"})
 		}
 	}
 	for _, dir := range slices.Sorted(maps.Keys(byDir)) {
@@ -224,14 +224,14 @@ func (c *Cluster) nodes(files []File, given settings) (nodes []*node, err error)
 			continue
 		}
 		if !hostName.MatchString(dir) {
-			return nil, hint.Add(fmt.Errorf("%s: %q is not a valid host name", c.Name, dir), "name the directory as `hostname` on the node does")
+			return nil, hint.Add(fmt.Errorf("%s: %q is not a valid host name", c.Name, dir), "name the directory after the output of `hostname` on the node")
 		}
 		n := &node{cluster: c, Member: given.member(dir), files: maps.Clone(byDir[shared])}
 		maps.Copy(n.files, byDir[dir])
 		nodes = append(nodes, n)
 	}
 	if len(nodes) == 0 {
-		return nil, hint.Add(fmt.Errorf("%s has no directory of a node", c.Name), form)
+		return nil, hint.Add(fmt.Errorf("%s contains no node directories", c.Name), form)
 	}
 	return nodes, nil
 }

@@ -45,13 +45,13 @@ func (n *node) noteIgnoredSettings() {
 func (n *node) refusal(name, value string) string {
 	switch {
 	case slices.Contains([]string{"discovery", "discovery-srv", "discovery-endpoints"}, name) && value != "":
-		return "cannot be drilled: the members must be listed in initial-cluster"
+		return "is not supported in a drill: the members must be listed in initial-cluster"
 	case name == "force-new-cluster" && n.config.Bool(name):
-		return "cannot be drilled: the members would not form a cluster"
+		return "is not supported in a drill: the members would not form a cluster"
 	case name == "auto-tls" && n.config.Bool(name) && n.config.Get("cert-file") == "" && strings.Contains(n.config.Get("listen-client-urls"), "https:"):
-		return "cannot be drilled: clients cannot verify its certificates"
+		return "is not supported in a drill: clients cannot verify its certificates"
 	case name == "auth-token" && strings.Contains(value, "priv-key="):
-		return "cannot be drilled: its private key is not copied"
+		return "is not supported in a drill: its private key is not copied"
 	}
 	return ""
 }
@@ -78,7 +78,7 @@ func (n *node) readFlags() error {
 		}
 	}
 	if slices.Contains([]string{"/", "/etc", "/usr", "/var", "/run", "/tmp"}, n.DataDir) {
-		errs = append(errs, n.errorf("data-dir", "the data directory %s is a directory of the system", n.DataDir))
+		errs = append(errs, n.errorf("data-dir", "the data directory %s is a system directory", n.DataDir))
 	}
 	return errors.Join(errs...)
 }
@@ -109,10 +109,10 @@ func (n *node) readURLs(setting string) (string, error) {
 			continue
 		}
 		if err != nil || u.Port() == "" || (u.Scheme != "http" && u.Scheme != "https") {
-			return "", n.errorf(setting, "%s has %q, but a URL needs http or https, and a port", setting, text)
+			return "", n.errorf(setting, "%s contains %q, but each URL must have an http or https scheme and a port", setting, text)
 		}
 		if u.Port() == strconv.Itoa(int(n.cluster.SSHPort)) {
-			return "", n.errorf(setting, "%s has the port %s, which is that of ssh", setting, u.Port())
+			return "", n.errorf(setting, "%s uses port %s, which is the ssh port", setting, u.Port())
 		}
 		host := u.Hostname()
 		switch ip, err := netip.ParseAddr(host); {
@@ -130,16 +130,16 @@ func (n *node) readURLs(setting string) (string, error) {
 			}
 			continue
 		case !IsAddress(host):
-			return "", n.errorf(setting, "%q is not an IPv4 address that a host can have", host)
+			return "", n.errorf(setting, "%q is not a valid IPv4 host address", host)
 		case n.Address.IsValid() && ip != n.Address:
-			return "", n.errorf(setting, "%s has the addresses %s and %s, and a host of a drill has only one", n.Hostname, n.Address, ip)
+			return "", n.errorf(setting, "%s has the addresses %s and %s, but a drill supports only one address per host", n.Hostname, n.Address, ip)
 		default:
 			n.Address = ip
 		}
 		remote = cmp.Or(remote, text)
 	}
 	if ipv6 != "" && remote == "" && setting == "advertise-client-urls" {
-		return "", n.errorf(setting, "%q is not an IPv4 address, and a drill's clients need one beside it", ipv6)
+		return "", n.errorf(setting, "%q is not an IPv4 address; a drill's clients also require an IPv4 URL", ipv6)
 	}
 	return cmp.Or(remote, local), nil
 }

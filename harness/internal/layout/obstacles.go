@@ -47,7 +47,7 @@ func (o *Obstacles) Error() string {
 		return o.List[0].Error()
 	}
 	var text strings.Builder
-	fmt.Fprintf(&text, "the cluster has %d obstacles:", len(o.List))
+	fmt.Fprintf(&text, "the cluster has %d configuration problems:", len(o.List))
 	for _, err := range o.List[:min(len(o.List), maxListed)] {
 		text.WriteString("\n- " + strings.ReplaceAll(err.Error(), "\n", "\n  "))
 	}
@@ -55,7 +55,7 @@ func (o *Obstacles) Error() string {
 		fmt.Fprintf(&text, "\n- and %d more", more)
 	}
 	if o.ofSettings > 0 && o.ofSettings < len(o.List) {
-		text.WriteString("\nCorrect " + settingsFile + " first: its wrong keys were ignored, which may cause other obstacles.")
+		text.WriteString("\nFix " + settingsFile + " first: its invalid keys were ignored, which may cause other problems.")
 	}
 	return text.String()
 }

@@ -16,7 +16,7 @@ import (
 // maxOthers limits the hosts without etcd, because each is a container with its own systemd.
 const maxOthers = 9
 
-const declareWithoutEtcd = "if %s runs no etcd, give it `etcd: false` below `hosts` in " + settingsFile
+const declareWithoutEtcd = "if %s does not run etcd, set `etcd: false` for it under `hosts` in " + settingsFile
 
 // readNodes reads the nodes that have an etcd, and returns those without one apart. With an error it returns nodes only if the
 // settings of every member are known.
@@ -65,7 +65,7 @@ func readNodes(all []*node, given settings) (members, others []*node, err error)
 	case len(members) == 0:
 		return nil, nil, errors.New(path.Join(name, settingsFile) + ": every node has `etcd: false`")
 	case len(others) > maxOthers:
-		return nil, nil, hint.Add(fmt.Errorf("%s has %d nodes without etcd, and the limit is %d", name, len(others), maxOthers), "keep a few of each kind")
+		return nil, nil, hint.Add(fmt.Errorf("%s has %d nodes without etcd, but the limit is %d", name, len(others), maxOthers), "keep only a few nodes of each kind")
 	}
 	return members, others, errors.Join(errs...)
 }
@@ -120,6 +120,6 @@ func (c *Cluster) addOther(n *node, given settings) {
 	n.chooseServices(given)
 	c.Others = append(c.Others, n.Member)
 	if c.Kubernetes != nil {
-		c.Notes = append(c.Notes, n.Hostname+" does not join Kubernetes, and its kubelet is an imitation")
+		c.Notes = append(c.Notes, n.Hostname+" does not join Kubernetes, and its kubelet is simulated")
 	}
 }

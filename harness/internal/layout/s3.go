@@ -100,7 +100,7 @@ func (c *Cluster) readS3(given settings) error {
 	for _, name := range s3.ServerNames() {
 		isNode := func(m Member) bool { return slices.Contains(m.Names(), name) || m.Address.String() == name }
 		if name == "localhost" || slices.ContainsFunc(c.Hosts(), isNode) {
-			return fmt.Errorf("%s: the S3 server cannot be at %s, because that is a node", c.placeIn(given, "endpoints"), name)
+			return fmt.Errorf("%s: the S3 server cannot use %s, because a node has that name or address", c.placeIn(given, "endpoints"), name)
 		}
 	}
 	c.S3 = &s3

@@ -212,18 +212,18 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 	}
 	check("ssh-user", userName.MatchString, "a valid user name", s.SSHUser)
 	check("backup", isBackupFile, "the absolute path of a file", s.Backup)
-	check("buckets", bucketName.MatchString, "a valid name of a bucket", s.S3.Buckets...)
+	check("buckets", bucketName.MatchString, "a valid bucket name", s.S3.Buckets...)
 	check("region", regionName.MatchString, "a region, such as eu-central-1", s.S3.Region)
-	check("endpoints", isEndpoint, "the URL of a server by its name or IPv4 address, such as https://minio.example.org:9000", s.S3.Endpoints...)
-	check("profiles", hostName.MatchString, "a valid name of a profile", s.S3.Profiles...)
+	check("endpoints", isEndpoint, "a URL with a host name or IPv4 address, such as https://minio.example.org:9000", s.S3.Endpoints...)
+	check("profiles", hostName.MatchString, "a valid profile name", s.S3.Profiles...)
 	if s.Job != nil {
 		check("files", isLocation, "the absolute path of a directory, or s3://BUCKET/PREFIX", s.Job.Files...)
 		check("user", userName.MatchString, "a valid user name", cmp.Or(s.Job.User, "root"))
 	}
 	check("ssh-port", func(string) bool { return s.port() != 0 }, "a port", s.SSHPort)
 	check("etcd-version", version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
-	check("auth", isAuth, "a way to log in: write "+byPassword+" or "+byCertificate, s.Auth)
-	check("replacement", isReplacement, "a kind of replacement machine: write prepared or empty", s.Replacement)
+	check("auth", isAuth, "an authentication method: use "+byPassword+" or "+byCertificate, s.Auth)
+	check("replacement", isReplacement, "a type of replacement machine: use prepared or empty", s.Replacement)
 	check("units", isService, "the name of a service", s.Units...)
 	for user := range s.Passwords {
 		check("passwords", func(string) bool { return user != "" && s.Passwords[user] != "" }, "a user with a password", user)
@@ -239,7 +239,7 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 			check("ssh-host", hostName.MatchString, "a host name or an IPv4 address", host.SSHHost)
 		}
 		check("units", isService, "the name of a service", host.Units...)
-		check("address", IsAddress, "an IPv4 address that a host can have", strings.Fields(host.Address)...)
+		check("address", IsAddress, "a valid IPv4 host address", strings.Fields(host.Address)...)
 	}
 	return errs
 }

@@ -64,7 +64,7 @@ func (noSource) isAbsent(*node) bool { return true }
 
 func (noSource) read(n *node) error {
 	return hint.Add(fmt.Errorf("%s has neither etcd.service nor %s, nor a Compose file with etcd", path.Join(n.cluster.Name, n.Hostname), harness.ManifestPath),
-		"copy the files that `systemctl cat etcd` names on the node, with their paths; `unit:` or `manifest:` in %s names another, and `docker-start:` a script with `docker run`", settingsFile)
+		"copy the files listed by `systemctl cat etcd`, with their paths; or set `unit:`, `manifest:` or `docker-start:` (a `docker run` script) in %s", settingsFile)
 }
 
 type unitSource struct {
@@ -104,7 +104,7 @@ type inPod struct{ node *node }
 func (p inPod) onHost(inside string) (string, error) {
 	name, mount := p.node.pod.OnHost(inside)
 	if mount == nil {
-		return name, errors.New("which lies in no hostPath volume")
+		return name, errors.New("which is not in a hostPath volume")
 	}
 	return name, nil
 }

@@ -100,7 +100,7 @@ type restartPolicy struct {
 }
 
 func (restartPolicy) Supervisor() Supervisor { return Docker }
-func (restartPolicy) String() string         { return "a container of Docker" }
+func (restartPolicy) String() string         { return "a Docker container" }
 func (restartPolicy) Units() []string        { return []string{DockerUnit} }
 func (restartPolicy) Role() string           { return "docker" }
 func (restartPolicy) ManifestDir() string    { return "" }
@@ -122,5 +122,5 @@ func (restartPolicy) JournalCommand() string {
 type containerOfUnit struct{ systemdUnit }
 
 func (containerOfUnit) Supervisor() Supervisor { return Docker }
-func (c containerOfUnit) String() string       { return "a container of " + c.systemdUnit.String() }
+func (c containerOfUnit) String() string       { return "a container run by " + c.systemdUnit.String() }
 func (c containerOfUnit) Units() []string      { return append(c.systemdUnit.Units(), DockerUnit) }

@@ -65,8 +65,8 @@ func (s System) validate(check func(key string, valid func(string) bool, noun st
 	check("path", isSearchPath, searchPath, s.Path)
 	check("sudo-path", isSearchPath, searchPath, s.SudoPath)
 	check("cron-path", isSearchPath, searchPath, s.CronPath)
-	check("cron", oneOf(Cronie, DebianCron), "a kind of cron: write "+Cronie+" or "+DebianCron, s.Cron)
-	check("sh", oneOf("bash", "dash"), "a shell of the drill's hosts: write bash or dash", s.Sh)
+	check("cron", oneOf(Cronie, DebianCron), "a supported cron implementation: use "+Cronie+" or "+DebianCron, s.Cron)
+	check("sh", oneOf("bash", "dash"), "a supported shell: use bash or dash", s.Sh)
 }
 
 // or returns the facts of one node, and those of all nodes where it has none.

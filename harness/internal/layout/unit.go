@@ -110,7 +110,7 @@ func (n *node) readUnit(unit string) error {
 		return err
 	}
 	if count := len(s["ExecStart"]); count != 1 && (count == 0 || s.last("Type").value != "oneshot") {
-		return fmt.Errorf("%s: a unit of etcd needs one ExecStart=, and %s has %d", cmp.Or(s.last("ExecStart").place, n.cluster.place(n.sources[0], 1)), unit, count)
+		return fmt.Errorf("%s: an etcd unit requires exactly one ExecStart=, but %s has %d", cmp.Or(s.last("ExecStart").place, n.cluster.place(n.sources[0], 1)), unit, count)
 	}
 	return n.readStart(env)
 }
@@ -130,9 +130,9 @@ func (n *node) readStart(env map[string]string) error {
 	case err != nil && n.created.mayHaveEtcd():
 		return n.adoptContainer()
 	case errors.Is(err, etcdstart.ErrNoEtcd):
-		return hint.Add(fmt.Errorf("%s: %s starts no etcd, as far as the files tell", n.start, args[0]),
-			"the command must be etcd, `docker run`, `docker compose up`, `sh -c`, or a shell script among the files, also behind env, nice and the like; "+
-				"for sudo or su, write User= in the copy")
+		return hint.Add(fmt.Errorf("%s: %s does not appear to start etcd", n.start, args[0]),
+			"the command must be etcd, `docker run`, `docker compose up`, `sh -c`, or a copied shell script, optionally wrapped in env, nice or similar; "+
+				"instead of sudo or su, set User= in the copied unit")
 	case err != nil:
 		return fmt.Errorf("%s: %w", n.start, err)
 	}
@@ -211,7 +211,7 @@ func (n *node) specified(value string) (_ string, err error) {
 	}
 	value = specifier.ReplaceAllStringFunc(value, func(s string) string {
 		if _, ok := known[s]; !ok {
-			err = fmt.Errorf("the files do not tell the value of the specifier %s", s)
+			err = fmt.Errorf("cannot determine the value of the specifier %s from the files", s)
 		}
 		return known[s]
 	})

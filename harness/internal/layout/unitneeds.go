@@ -25,7 +25,7 @@ var privileged = lazyregexp.New(`^(AmbientCapabilities|Bind(ReadOnly)?Paths|(CPU
 // sandboxing matches the other settings of systemd.exec(5) that need namespaces.
 var sandboxing = lazyregexp.New(`^(Private\w+|Protect\w+|(ReadOnly|Inaccessible)(Paths|Directories))$`)
 
-const missing = "%s is not among the files, so etcd does not start unless the hosts' image has it"
+const missing = "%s is not among the copied files, so etcd does not start unless the host image provides it"
 
 // checkNeeds refuses a unit that cannot be enabled, and notes what its start needs beyond the files and Debian.
 func (n *node) checkNeeds() error {
@@ -56,7 +56,7 @@ func (n *node) checkNeeds() error {
 		}
 	}
 	for _, a := range s["[Unit]RequiresMountsFor"] {
-		note(a, "a drill's hosts mount nothing for %s, so etcd does not start if the files have a mount unit for it", a.value)
+		note(a, "a drill's hosts do not mount %s, so etcd does not start if the copied files include a mount unit for it", a.value)
 	}
 	for _, a := range slices.Concat(s["ExecStartPre"], s["ExecStartPost"]) {
 		program := a.program()
@@ -71,8 +71,8 @@ func (n *node) checkNeeds() error {
 		note(by, "only this line starts %s at boot, so its own unit must be enabled, for example by the Dockerfile", n.Unit)
 		return nil
 	}
-	return hint.Add(fmt.Errorf("%s: %s cannot be enabled, because it has no WantedBy= in a section [Install]", n.cluster.place(n.sources[0], n.sources[0].lineOf("[Install]")), n.Unit),
-		"a drill needs an etcd that starts at boot: add [Install] with WantedBy=multi-user.target, in the unit or in a drop-in")
+	return hint.Add(fmt.Errorf("%s: %s cannot be enabled, because it has no WantedBy= in an [Install] section", n.cluster.place(n.sources[0], n.sources[0].lineOf("[Install]")), n.Unit),
+		"a drill requires etcd to start at boot: add [Install] with WantedBy=multi-user.target, in the unit or in a drop-in")
 }
 
 // stoppingEngine returns the program by which a unit's command stops or removes a container, or "".
@@ -93,12 +93,12 @@ func (n *node) checkEngine() error {
 	for _, a := range n.service["ExecStop"] {
 		if engine := stoppingEngine(a); engine != "" {
 			return hint.Add(fmt.Errorf("%s: %s stops etcd with %s, so %s seems to start a container", a.place, n.Unit, engine, n.Program),
-				"if %s is a script, copy it from the node; to drill a plain etcd with the same settings, remove this line from the copy", n.Program)
+				"if %s is a script, copy it from the node; to test the same settings without a container, remove this line from the copied unit", n.Program)
 		}
 	}
 	for _, a := range slices.Concat(n.service["ExecStartPre"], n.service["ExecStopPost"]) {
 		if engine := stoppingEngine(a); engine != "" {
-			n.notes = append(n.notes, fmt.Sprintf("%s: the unit calls %s, but %s is a plain etcd on a drill's hosts", a.place, engine, n.Program))
+			n.notes = append(n.notes, fmt.Sprintf("%s: the unit calls %s, but %s is a plain etcd binary on a drill's hosts", a.place, engine, n.Program))
 		}
 	}
 	return nil
@@ -112,15 +112,15 @@ func (n *node) notePrefixes() {
 		class := wrapper.Value("-c", "--class")
 		switch program := wrapper.Name; {
 		case program == "chrt", program == "ionice" && (class == "1" || class == "realtime"):
-			why = "a drill's hosts cannot give real-time priority"
+			why = "a drill's hosts cannot set real-time priority"
 		case program == "taskset":
-			why = "a drill's hosts have the CPUs of this machine"
+			why = "a drill's hosts use this machine's CPUs"
 		case program == "numactl":
 			why = "a drill's hosts lack numactl, and cannot set a memory policy"
 		default:
 			continue
 		}
-		n.notes = append(n.notes, fmt.Sprintf("%s: `%s` may keep etcd from starting, because %s", n.placeOf(prefix[0]), strings.Join(prefix, " "), why))
+		n.notes = append(n.notes, fmt.Sprintf("%s: `%s` may prevent etcd from starting, because %s", n.placeOf(prefix[0]), strings.Join(prefix, " "), why))
 	}
 }
 

@@ -9,10 +9,10 @@ import (
 )
 
 // ErrNoImage means that neither the user's engine nor the cluster's directory has the image of a container.
-var ErrNoImage = errors.New("your engine has no such image")
+var ErrNoImage = errors.New("your container engine has no such image")
 
 // HowToAddImage is the remedy for ErrNoImage.
-const HowToAddImage = "bring it by docker pull, or name a Dockerfile for it under images in cluster.yaml"
+const HowToAddImage = "fetch the image with docker pull, or specify its Dockerfile under images in cluster.yaml"
 
 // ImageReader is a Runtime or an Inspector that can tell package layout about the images of the user's engine.
 type ImageReader interface {

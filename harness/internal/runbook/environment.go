@@ -20,13 +20,13 @@ var (
 
 // checkEnvironment returns an error for a wrong value of --env. The error quotes no variable's value, which may be a secret.
 func checkEnvironment(env []string) error {
-	const example = "write it as in --env CONFIRM=yes, or as in --env TOKEN to read the value from the environment"
+	const example = "use --env CONFIRM=yes to set a value, or --env TOKEN to read the value from the environment"
 	for i, pair := range env {
 		switch name, value, _ := strings.Cut(pair, "="); {
 		case !variableName.MatchString(name), mayBeSecret(pair):
 			return hint.Add(fmt.Errorf("--env: entry %d is neither NAME nor NAME=VALUE", i+1), example)
 		case ownVariable.MatchString(name):
-			return hint.Add(fmt.Errorf("--env: the drill sets %s itself", name), "use another name")
+			return hint.Add(fmt.Errorf("--env: %s is reserved, because the drill sets it", name), "use another name")
 		case strings.Contains(value, "\x00"):
 			return fmt.Errorf("--env: the value of %s has a NUL byte", name)
 		}
@@ -72,7 +72,7 @@ func (r *Runbook) inheritVariables() error {
 	}
 
 	if len(missing) > 0 {
-		err := fmt.Errorf("--env: firedrill's environment has no value for %s", words.And(missing))
+		err := fmt.Errorf("--env: no value is set for %s in firedrill's environment", words.And(missing))
 		return hint.Add(err, "export %s before you run firedrill; to pass an empty value, write --env %[1]s=", missing[0])
 	}
 	r.Options.Env = env

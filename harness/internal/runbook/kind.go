@@ -66,14 +66,14 @@ func (r *Runbook) start() calls.Start {
 	}
 }
 
-const useOn = "only the hosts have such programs: use ssh, or give --on HOST or --on each"
+const useOn = "these programs are installed only on the hosts: use ssh, or pass --on HOST or --on each"
 
 // refusePageOptions returns an error if a runbook that is no page has the options of one.
 func (r *Runbook) refusePageOptions() error {
 	if o := r.Options; len(o.Set) == 0 && o.Section == "" && !o.BareBlocks && !o.FollowText {
 		return nil
 	}
-	err := hint.Add(fmt.Errorf("--set, --section, --bare-blocks and --follow-text are for Markdown pages, and %s is a %s", r.Name, r.Kind), "--arg gives it an argument")
+	err := hint.Add(fmt.Errorf("--set, --section, --bare-blocks and --follow-text require a Markdown runbook, but %s is a %s", r.Name, r.Kind), "use --arg to pass an argument to the runbook")
 	return refusal.Of(err, "set", "section", "bare-blocks", "follow-text")
 }
 

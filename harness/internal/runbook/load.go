@@ -72,7 +72,7 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook
 	if info, err := os.Stat(file); err != nil {
 		return nil, fmt.Errorf("read the runbook: %w", err)
 	} else if !info.Mode().IsRegular() {
-		return nil, hint.Add(fmt.Errorf("the runbook %s is not a regular file", file), "name a script, a playbook or a page: its directory is copied with it")
+		return nil, hint.Add(fmt.Errorf("the runbook %s is not a regular file", file), "specify a script, playbook or Markdown file; its directory is copied with it")
 	}
 	if err = errors.Join(refusal.Of(checkEnvironment(o.Env), "env"), checkFilledIn(o), checkPlaceholders(o)); err != nil {
 		return nil, err
@@ -127,7 +127,7 @@ func checkFilledIn(o Options) error {
 		return nil
 	}
 	first, _, _ := strings.Cut(strings.TrimPrefix(open[0], "--"), " ")
-	return refusal.Of(hint.Add(fmt.Errorf("%s is still in %s", page.FillIn, words.And(open)), "replace it by your value, or leave the flag out"), first)
+	return refusal.Of(hint.Add(fmt.Errorf("the placeholder %s is still in %s", page.FillIn, words.And(open)), "replace the placeholder with your value, or omit the flag"), first)
 }
 
 // LineAt returns the source line at a place such as "restore.sh:12", with its continuation lines. It returns "" for an
@@ -163,7 +163,7 @@ func hostsOf(c *layout.Cluster, on string) (hosts []string, err error) {
 	for name := range strings.SplitSeq(on, ",") {
 		host := c.HostNamed(strings.TrimSpace(name))
 		if host == "" {
-			return nil, hint.Add(errors.New("the cluster has no host "+words.Quote(name)), "give %s, or one of %s", page.Each, strings.Join(all, ", "))
+			return nil, hint.Add(errors.New("the cluster has no host "+words.Quote(name)), "pass %s, or one of %s", page.Each, strings.Join(all, ", "))
 		}
 		hosts = append(hosts, host)
 	}

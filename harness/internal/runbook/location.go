@@ -35,7 +35,7 @@ func (r *Runbook) locate(c *layout.Cluster) (err error) {
 		isGiven := func(f userdir.File) bool { return f.Mode.IsDir() && f.Name == path.Clean(given) }
 		if r.Workdir != Dir && !slices.ContainsFunc(r.Files.Files, isGiven) {
 			err := fmt.Errorf("--workdir: %s is not a directory inside %s", words.Quote(given), r.Files.Dir)
-			return refusal.Of(hint.Add(err, "name a directory of your nodes by its absolute path, such as /opt/etcd"), "workdir")
+			return refusal.Of(hint.Add(err, "for a directory on your nodes, use an absolute path, such as /opt/etcd"), "workdir")
 		}
 	case r.Installed == "", slices.Contains(r.Hosts, ""): // the workstation's user needs a writable directory
 		r.Workdir = Dir

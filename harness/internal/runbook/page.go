@@ -95,8 +95,8 @@ func (p *Page) preview(*Runbook) Preview {
 	return Preview{
 		Runs: runs, Page: p.Parsed, Proposes: true, RunsOnce: "watch",
 
-		TerminalHint: "<!-- firedrill: line=N run: sed -i … --> before a block replaces its line N",
-		EndlessHint:  "the drill leaves out a line that only watches; <!-- firedrill: line=N skip --> leaves out any other",
+		TerminalHint: "to replace line N of a block, put <!-- firedrill: line=N run: sed -i … --> before the block",
+		EndlessHint:  "the drill skips lines that only watch output; to skip another line, use <!-- firedrill: line=N skip -->",
 		HostsHint:    useOn,
 	}
 }

@@ -28,9 +28,9 @@ func (r *Runbook) findProject(omit []string) error {
 		return nil
 	}
 	if name := r.Neighbour(); name != "" {
-		r.Files.Note = fmt.Sprintf("it runs from its own directory, because it names %s there; --project-root %s changes that", name, words.Quote(root))
+		r.Files.Note = fmt.Sprintf("the runbook runs from its own directory, because it refers to %s there; override this with --project-root %s", name, words.Quote(root))
 	} else if err := r.widen(root, omit); err != nil {
-		r.Files.Note = "only its own directory is copied: " + words.FirstLine(err.Error())
+		r.Files.Note = "only the runbook's own directory is copied: " + words.FirstLine(err.Error())
 	}
 	return nil
 }
@@ -43,7 +43,7 @@ func (r *Runbook) widen(root string, omit []string) error {
 	}
 	name, err := filepath.Rel(resolved, filepath.Join(r.Files.Dir, r.Name))
 	if err != nil || !filepath.IsLocal(name) || name == "." {
-		return hint.Add(fmt.Errorf("%s does not hold the runbook %s", root, r.Name), "name the directory from which you run it")
+		return hint.Add(fmt.Errorf("%s does not contain the runbook %s", root, r.Name), "specify the directory from which you run the runbook")
 	}
 	files, err := userdir.Holding(resolved, name, omit...)
 	if err == nil {

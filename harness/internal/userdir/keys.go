@@ -63,7 +63,7 @@ func HasPrivateKey(content []byte) bool {
 	return pkcs8 == nil || pkcs1 == nil || sec1 == nil
 }
 
-var errPrivateKey = errors.New("it holds a private key")
+var errPrivateKey = errors.New("it contains a private key")
 
 // A large file is searched in windows. They overlap by more than the beginning of a key with its headers.
 const (

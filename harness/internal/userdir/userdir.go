@@ -24,7 +24,7 @@ const (
 )
 
 // ErrTooWide says that a directory has more than one project's files.
-var ErrTooWide = errors.New("it is a home directory or a directory of the system")
+var ErrTooWide = errors.New("it is a home directory or a system directory")
 
 // Copy lists the files to copy, in the order of their names.
 type Copy struct {
@@ -48,9 +48,9 @@ type Omitted struct{ Name, Reason string }
 
 // The reasons to omit a link.
 const (
-	leadsNowhere = "a link that leads nowhere, or cannot be followed"
-	leadsOut     = "a link that leads out of the directory"
-	leadsToDir   = "a link to a directory"
+	leadsNowhere = "a broken or unreadable symlink"
+	leadsOut     = "a symlink that points outside the directory"
+	leadsToDir   = "a symlink to a directory"
 )
 
 // IsLink reports whether the file is omitted because its link is not followed.
@@ -65,7 +65,7 @@ func List(dir string) (Copy, error) {
 		return Copy{}, err
 	}
 	if tooWide(resolved) {
-		return Copy{}, hint.Add(fmt.Errorf("%s is not copied: %w", resolved, ErrTooWide), "put the files into a directory of their own")
+		return Copy{}, hint.Add(fmt.Errorf("%s is not copied: %w", resolved, ErrTooWide), "move the files to a dedicated directory")
 	}
 	return list(resolved, ".", nil, false)
 }
@@ -91,7 +91,7 @@ func Holding(dir, name string, omit ...string) (Copy, error) {
 	}
 	c, err := list(dir, start, omit, true)
 	if at := slices.IndexFunc(c.Omitted, func(o Omitted) bool { return within(o.Name, name) }); at >= 0 {
-		return Copy{}, hint.Add(fmt.Errorf("%s is not copied: %s", file, c.Omitted[at].Reason), "name the file itself, and keep keys out of it")
+		return Copy{}, hint.Add(fmt.Errorf("%s is not copied: %s", file, c.Omitted[at].Reason), "specify a regular file that contains no private keys")
 	}
 	c.Note = note
 	return c, err
@@ -162,7 +162,7 @@ func list(dir, start string, omit []string, links bool) (Copy, error) {
 	})
 	if c.Bytes > MaxBytes || len(c.Files)+len(c.Omitted) > MaxFiles {
 		err = hint.Add(fmt.Errorf("%s is too large to copy: it exceeds %s or %s", dir, words.Bytes(MaxBytes), words.Count(MaxFiles, "file")),
-			"put the files that the drill needs into a directory of their own")
+			"move the files that the drill needs to a dedicated directory")
 	}
 	if err != nil {
 		return Copy{}, err
@@ -197,13 +197,13 @@ func inspect(dir, name string, omit []string) (info fs.FileInfo, reason string) 
 	case !within(dir, target):
 		reason = leadsOut
 	case named(credentials...), strings.Contains(path.Base(target), ".tfstate"):
-		reason = "it usually holds credentials"
+		reason = "it usually contains credentials"
 	case named(".git", ".hg", ".svn"):
-		reason = "the history of a repository"
+		reason = "version control history"
 	case info.IsDir() && (named("firedrill-runs") || isEvidence(target)):
-		reason = "the evidence of drills"
+		reason = "drill evidence"
 	case slices.ContainsFunc(omit, func(omitted string) bool { return within(omitted, target) }):
-		reason = "it is excluded, or has the evidence of drills"
+		reason = "it is excluded, or contains drill evidence"
 	case !info.IsDir() && !info.Mode().IsRegular():
 		reason = "not a regular file"
 	case !readable(target):

@@ -45,7 +45,7 @@ func UntilOr(ctx context.Context, every time.Duration, what string, look func(co
 func Within(ctx context.Context, limit time.Duration, do func(context.Context) error) error {
 	if limit > 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, limit, fmt.Errorf("the time limit of %v passed: %w", limit, context.DeadlineExceeded))
+		ctx, cancel = context.WithTimeoutCause(ctx, limit, fmt.Errorf("the time limit of %v expired: %w", limit, context.DeadlineExceeded))
 		defer cancel()
 	}
 	return do(ctx)

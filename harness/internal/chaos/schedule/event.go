@@ -15,7 +15,7 @@ import (
 // maxPause limits the times of an event, because the clients' writes pile up meanwhile.
 const maxPause = 10 * time.Minute
 
-const syntax = "an event is [meanwhile] KIND HOST [for TIME] [after TIME], as in: power-off m2 for 2s"
+const syntax = "the event syntax is [meanwhile] KIND HOST [for TIME] [after TIME], as in: power-off m2 for 2s"
 
 // parseEvent is the inverse of harness.ScheduleEvent.String.
 func parseEvent(text string) (e harness.ScheduleEvent, err error) {
@@ -40,10 +40,10 @@ func parseEvent(text string) (e harness.ScheduleEvent, err error) {
 		key := next()
 		value := next()
 		if times[key] == nil {
-			return e, hint.Add(fmt.Errorf("%q does not belong here", key), syntax)
+			return e, hint.Add(fmt.Errorf("unexpected word %q", key), syntax)
 		}
 		if *times[key], err = time.ParseDuration(value); err != nil || (key == "for" && e.For == 0) {
-			return e, fmt.Errorf("%q needs a time such as 500ms or 2s, but got %q", key, value)
+			return e, fmt.Errorf("%q requires a duration such as 500ms or 2s, got %q", key, value)
 		}
 		delete(times, key)
 	}
@@ -57,17 +57,17 @@ func checkForm(e harness.ScheduleEvent) error {
 	}
 	switch k, isFault := faultNamed(e.Kind); {
 	case e.Host == "" && takesHost(e.Kind):
-		return hint.Add(errors.New("it needs a host"), syntax)
+		return hint.Add(errors.New("the event requires a host"), syntax)
 	case e.Host != "" && !takesHost(e.Kind):
-		return errors.New("it strikes all hosts, so it names none")
+		return errors.New("the event affects all hosts, so it does not accept a host name")
 	case min(e.For, e.After) < 0 || max(e.For, e.After) > maxPause:
-		return fmt.Errorf("times must be from 0 to %v", maxPause)
+		return fmt.Errorf("durations must be from 0 to %v", maxPause)
 	case e.For > 0 && (!isFault || !timed(k)):
-		return fmt.Errorf(`%s cannot be undone after a time, so it takes no "for"`, e.Kind)
+		return fmt.Errorf(`%s cannot be undone automatically, so it does not accept "for"`, e.Kind)
 	case e.Meanwhile && (!isFault || k.Repair == faultkind.Replace):
-		return errors.New("only a fault that keeps the data can strike meanwhile")
+		return errors.New(`"meanwhile" requires a fault that preserves the data`)
 	case e.Meanwhile && Lasts(e, k):
-		return hint.Add(errors.New("a fault that strikes meanwhile must end, so that the operation can finish"), "add a time, such as: for 1s")
+		return hint.Add(errors.New(`a fault with "meanwhile" requires a duration, so that the operation can finish`), "add a duration, such as: for 1s")
 	}
 	return nil
 }
@@ -79,7 +79,7 @@ func checkKind(kind string) error {
 		return nil
 	}
 	if isFault {
-		return hint.Add(fmt.Errorf("etcd does not promise to survive %s without a recovery", kind), "firedrill run and firedrill gameday test recoveries")
+		return hint.Add(fmt.Errorf("etcd is not guaranteed to survive %s without a recovery", kind), "to test a recovery, use firedrill run or firedrill gameday")
 	}
 	advice := "the events are " + strings.Join(Kinds(), ", ")
 	if near := nearest.Names(kind, Kinds()); len(near) > 0 {

@@ -50,14 +50,14 @@ func Read(file io.Reader, limits Limits) (harness.Schedule, error) {
 	case top == nil:
 		return s, withExample(errors.New("the file is empty"))
 	case top.Kind != yaml.MappingNode:
-		return s, withExample(fmt.Errorf("line %d: a schedule has the keys %s", top.Line, words.And(fileKeys)))
+		return s, withExample(fmt.Errorf("line %d: a schedule must be a mapping with the keys %s", top.Line, words.And(fileKeys)))
 	}
 	events := top
 	for i := 0; i < len(top.Content); i += 2 {
 		key := top.Content[i]
 		value := top.Content[i+1]
 		if !slices.Contains(fileKeys, key.Value) {
-			return s, fmt.Errorf("line %d: there is no key %q, only %s", key.Line, key.Value, words.And(fileKeys))
+			return s, fmt.Errorf("line %d: unknown key %q; valid keys are %s", key.Line, key.Value, words.And(fileKeys))
 		}
 		switch key.Value {
 		case "seed":
@@ -81,7 +81,7 @@ func Read(file io.Reader, limits Limits) (harness.Schedule, error) {
 }
 
 func withExample(err error) error {
-	return hint.Add(err, "firedrill chaos --dry-run prints a schedule")
+	return hint.Add(err, "firedrill chaos --dry-run prints an example schedule")
 }
 
 func readMembers(text string, limits Limits) (int, error) {
@@ -89,7 +89,7 @@ func readMembers(text string, limits Limits) (int, error) {
 	case err != nil || members < 1 || members > maxMembers:
 		return 0, fmt.Errorf("members must be from 1 to %d, got %q", maxMembers, text)
 	case limits.Members != 0 && members != limits.Members:
-		return 0, hint.Add(fmt.Errorf("members is %d, but the cluster has %d", members, limits.Members), "without this line the schedule runs on the cluster as it is")
+		return 0, hint.Add(fmt.Errorf("members is %d, but the cluster has %d", members, limits.Members), "remove this line to use the cluster's member count")
 	default:
 		return members, nil
 	}
@@ -100,11 +100,11 @@ func readEvents(list *yaml.Node, m Model, limits Limits) (events []harness.Sched
 		list = &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{list}}
 	}
 	if list.Kind != yaml.SequenceNode || len(list.Content) == 0 || len(list.Content) > maxEvents {
-		return nil, withExample(fmt.Errorf("line %d: a schedule needs the key events, with a list of 1 to %d", list.Line, maxEvents))
+		return nil, withExample(fmt.Errorf("line %d: a schedule requires the key events, with a list of 1 to %d events", list.Line, maxEvents))
 	}
 	for _, item := range list.Content {
 		if item.Kind != yaml.ScalarNode || item.Value == "" {
-			return nil, hint.Add(fmt.Errorf("line %d: an event is one line of words, without a colon", item.Line), syntax)
+			return nil, hint.Add(fmt.Errorf("line %d: an event must be a single line without a colon", item.Line), syntax)
 		}
 		e, err := readEvent(item.Value, m, limits)
 		if err != nil {
@@ -122,7 +122,7 @@ func readEvent(text string, m Model, limits Limits) (harness.ScheduleEvent, erro
 		return e, err
 	}
 	if reason := limits.WhyNot(e.Kind); reason != "" {
-		return e, errors.New("it cannot run here: " + reason)
+		return e, errors.New("the event cannot run here: " + reason)
 	}
 	return e, m.Check(e)
 }

@@ -25,15 +25,15 @@ func (l Limits) WhyNot(kind string) (reason string) {
 	k, _ := faultNamed(kind)
 	switch needs := harness.NeededBy(k.Fault); {
 	case slices.Contains(l.Without, kind):
-		return "left out by --without"
+		return "excluded by --without"
 	case k.Repair == faultkind.Replace && slices.Contains(l.Without, ReplaceMember), kind == ReplaceWithLearner && slices.Contains(l.Without, PromoteLearner):
-		return "the event that must follow is left out by --without"
+		return "its required follow-up event is excluded by --without"
 	case kind == loseHost && l.Applications:
-		return "it would lose the data of your applications too"
+		return "it would also destroy your applications' data"
 	case l.Members != 0 && l.Members < minMembers(kind):
 		return fmt.Sprintf("at least %d members are needed", minMembers(kind))
 	case kind == Upgrade && !l.TwoVersions:
-		return "it needs two versions, on processes: --etcd-bin OLD --etcd-bin NEW"
+		return "it requires the process runtime and two etcd versions: --etcd-bin OLD --etcd-bin NEW"
 	case kind == PromoteLearner:
 		return l.WhyNot(ReplaceWithLearner)
 	case needs.Network && l.NoNetwork != nil:
@@ -55,9 +55,9 @@ func (l Limits) Validate() error {
 	case l.Members < 0 || l.Members > maxMembers:
 		return fmt.Errorf("--members must be from 1 to %d, got %d", maxMembers, l.Members)
 	case slices.Contains(l.Without, Repair):
-		return errors.New("--without cannot leave out repair, because every fault must end")
+		return errors.New("--without cannot exclude repair, because every fault must be repaired")
 	case len(l.drawable()) == 0:
-		return errors.New("--without leaves no fault and no operation that can run here")
+		return errors.New("--without excludes every fault and operation that can run here")
 	}
 	return nil
 }

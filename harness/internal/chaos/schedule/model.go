@@ -92,10 +92,10 @@ func (m Model) Check(e harness.ScheduleEvent) error {
 		return err
 	}
 	if e.Host != "" && !slices.Contains(m.hosts, e.Host) {
-		return fmt.Errorf("there is no host %q, only %s", e.Host, words.And(m.hosts))
+		return fmt.Errorf("unknown host %q; the hosts are %s", e.Host, words.And(m.hosts))
 	}
 	if least := minMembers(e.Kind); len(m.hosts) < least {
-		return fmt.Errorf("it needs at least %d members", least)
+		return fmt.Errorf("the event requires at least %d members", least)
 	}
 	if k, isFault := m.Fault(e); isFault {
 		return m.checkFault(e, k)
@@ -106,9 +106,9 @@ func (m Model) Check(e harness.ScheduleEvent) error {
 func (m Model) checkFault(e harness.ScheduleEvent, k faultkind.Kind) error {
 	switch op, afterOperation := operationNamed(m.previous.Kind); {
 	case e.Meanwhile && !afterOperation:
-		return errors.New("meanwhile needs an operation on the line before")
+		return errors.New(`"meanwhile" requires an operation on the previous line`)
 	case e.Meanwhile && op.stopsEtcd && slices.Contains(k.Hosts, m.previous.Host):
-		return hint.Add(fmt.Errorf("%s stops and starts etcd on %s itself", op.name, m.previous.Host), "strike another host meanwhile")
+		return hint.Add(fmt.Errorf("%s stops and starts etcd on %s itself", op.name, m.previous.Host), "inject the concurrent fault on another host")
 	}
 	for _, host := range k.Hosts {
 		switch is := m.members[host]; {
@@ -130,7 +130,7 @@ func (m Model) checkOperation(e harness.ScheduleEvent) error {
 	case e.Kind == ReplaceMember, e.Kind == ReplaceWithLearner:
 		return m.checkOthersHealthy(e.Host)
 	case is.destroyed():
-		return hint.Add(fmt.Errorf("%s has lost its data by %s", e.Host, is.outage.Name), "%s %s brings it back", ReplaceMember, e.Host)
+		return hint.Add(fmt.Errorf("%s has lost its data because of %s", e.Host, is.outage.Name), "use %s %s to recover it", ReplaceMember, e.Host)
 	case e.Kind == Repair && len(m.Faults(e.Host)) == 0:
 		return fmt.Errorf("%s has no fault", e.Host)
 	case e.Kind == Repair, e.Kind == Restart && is.outage.Name == "":
@@ -142,7 +142,7 @@ func (m Model) checkOperation(e harness.ScheduleEvent) error {
 	case e.Kind == PromoteLearner && !is.learner:
 		return fmt.Errorf("%s is not a learner", e.Host)
 	case e.Kind == Upgrade && is.upgraded:
-		return fmt.Errorf("%s is upgraded already", e.Host)
+		return fmt.Errorf("%s is already upgraded", e.Host)
 	case is.learner && e.Kind != PromoteLearner && e.Kind != ChangePeerURL: // the voters do these two
 		return stillLearns(e.Host)
 	case e.Kind == PromoteLearner, e.Kind == Upgrade:
@@ -157,7 +157,7 @@ func (m Model) checkOnlyChange(host string) error {
 		switch is := m.members[other]; {
 		case other == host:
 		case is.destroyed():
-			return hint.Add(fmt.Errorf("%s has lost its data, and members change one at a time", other), "write %s %s before", ReplaceMember, other)
+			return hint.Add(fmt.Errorf("%s has lost its data, and only one member can be changed at a time", other), "add %s %s before this event", ReplaceMember, other)
 		case is.learner:
 			return stillLearns(other)
 		}
@@ -184,11 +184,11 @@ func stillHas(host, fault string) error {
 	if k, _ := faultNamed(fault); k.Repair == faultkind.Replace {
 		remedy = ReplaceMember
 	}
-	return hint.Add(fmt.Errorf("%s is still in force on %s", fault, host), "write %s %s before", remedy, host)
+	return hint.Add(fmt.Errorf("%s is still active on %s", fault, host), "add %s %s before this event", remedy, host)
 }
 
 func stillLearns(host string) error {
-	return hint.Add(fmt.Errorf("%s is still a learner", host), "write %s %s before", PromoteLearner, host)
+	return hint.Add(fmt.Errorf("%s is still a learner", host), "add %s %s before this event", PromoteLearner, host)
 }
 
 // After returns the cluster after an event that Check allows.

@@ -29,7 +29,7 @@ func newEvidence(out string, now time.Time) (e *evidence, err error) {
 		e.dir, err = os.MkdirTemp(out, now.Format("20060102-150405")+"-search-")
 	}
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("make the directory of the search: %w", err), "--out DIR puts evidence elsewhere")
+		return nil, hint.Add(fmt.Errorf("create the output directory: %w", err), "pass --out DIR to store the evidence elsewhere")
 	}
 	return e, nil
 }

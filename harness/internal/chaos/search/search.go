@@ -119,7 +119,7 @@ func (s *search) judge(ctx context.Context, next harness.Schedule) harness.Verdi
 		return harness.Inconclusive
 	}
 	if first := a; first.unjudged() {
-		s.say("seed %d: no verdict, so it runs again: %s", next.Seed, words.FirstLine(first.reason()))
+		s.say("seed %d: no verdict, retrying: %s", next.Seed, words.FirstLine(first.reason()))
 		a = s.run(ctx, next)
 		if a.unjudged() {
 			s.say("seed %d: no verdict again: %s", next.Seed, words.FirstLine(a.reason()))
@@ -207,7 +207,7 @@ func (s *search) run(ctx context.Context, next harness.Schedule) attempt {
 	return a
 }
 
-var errStopped = errors.New("the search has stopped the drill")
+var errStopped = errors.New("the chaos search stopped the drill")
 
 func (s *search) say(format string, args ...any) {
 	s.mu.Lock()

@@ -20,7 +20,7 @@ func (s *search) shrink(ctx context.Context, found attempt) reports.SearchViolat
 	v := reports.SearchViolation{Check: found.violated().Check, Seed: found.schedule.Seed, Original: len(found.schedule.Events)}
 	best := found
 	if s.ShrinkFor > 0 && ctx.Err() == nil {
-		s.say("shrinking it for up to %v; Ctrl-C keeps the smallest schedule so far", s.ShrinkFor)
+		s.say("shrinking the failing schedule for up to %v; Ctrl-C keeps the smallest schedule so far", s.ShrinkFor)
 		best = s.smallest(ctx, found, &v)
 		v.Replays, v.Reproduced = s.replay(ctx, best.schedule, v.Check)
 	}

@@ -57,7 +57,7 @@ func update(memberDir string, changes []change) error {
 	err = db.Update(func(tx *bolt.Tx) error {
 		meta := tx.Bucket(schema.Meta.Name())
 		if meta == nil || tx.Bucket(schema.Key.Name()) == nil {
-			return errors.New("it is not a database of etcd")
+			return errors.New("not an etcd database")
 		}
 		for _, apply := range changes {
 			if err := apply(tx, meta); err != nil {

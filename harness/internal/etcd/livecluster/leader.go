@@ -11,7 +11,7 @@ import (
 
 // AwaitLeader transfers leadership to the member on one of these hosts, until that member says that it leads.
 func (c Client) AwaitLeader(ctx context.Context, hosts []harness.Host, host string) error {
-	return wait.Until(ctx, wait.Often, "the member on "+host+" leads", func(ctx context.Context) (bool, string) {
+	return wait.Until(ctx, wait.Often, "the member on "+host+" is the leader", func(ctx context.Context) (bool, string) {
 		views := c.Look(ctx, hosts)
 		if leaderOf(views) == host {
 			return true, ""
@@ -28,7 +28,7 @@ func (c Client) moveLeader(ctx context.Context, hosts []harness.Host, views []ha
 	leader := leaderOf(views)
 	next := slices.IndexFunc(views, func(v harness.MemberView) bool { return v.Host == host && v.MemberID != 0 })
 	if leader == "" || next < 0 {
-		return fmt.Errorf("the leader or the member on %s did not answer", host)
+		return fmt.Errorf("the leader or the member on %s did not respond", host)
 	}
 	conn, err := c.dial(named(hosts, leader))
 	if err != nil {

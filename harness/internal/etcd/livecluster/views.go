@@ -35,7 +35,7 @@ func (c Client) Down(ctx context.Context, h harness.Host) string {
 // Silence explains why an etcd in this state does not answer.
 func Silence(state harness.EtcdState) string {
 	if state.Exits > 1 {
-		return fmt.Sprintf("etcd there has ended %d times, and last %s", state.Exits, state.LastExit)
+		return fmt.Sprintf("etcd there has exited %d times; most recently it %s", state.Exits, state.LastExit)
 	}
 	return "etcd there: " + state.String()
 }

@@ -105,9 +105,9 @@ func harm(name string, before, after set) string {
 	switch {
 	case same(was, is):
 	case after[name].value == "" && !c.optional:
-		return "it was dropped"
+		return "the setting was dropped"
 	case name == "auto-compaction-mode" && !same(before.value("auto-compaction-retention"), "0"):
-		return "the retention is counted in another unit"
+		return "the retention now uses a different unit"
 	case c.weaker != nil && c.weaker(was, is):
 		return c.harm
 	}
@@ -137,7 +137,7 @@ func (c *comparison) members(before, after map[string][]string) {
 		for _, name := range namesOf(was, is) {
 			why := harm(name, was, is)
 			if other := dissenter(name, is, after); why == "" && other != "" && dissenter(name, was, before) == "" {
-				why = "it must be the same on all members, and is not on " + other
+				why = "the setting must be the same on all members, but differs on " + other
 			}
 			if stayed || why != "" || (name != "name" && !strings.HasSuffix(name, "-urls")) {
 				c.add(name, []string{host}, was, is, why)

@@ -106,7 +106,7 @@ func (c *comparison) firewall(host string, before, after []string) {
 	}
 	for _, rule := range before {
 		if !slices.Contains(after, rule) {
-			record(harness.Change{Before: rule}, "this rule no longer protects the host", "the traffic of this rule may be blocked now")
+			record(harness.Change{Before: rule}, "this rule no longer protects the host", "traffic that this rule allowed may now be blocked")
 		}
 	}
 }

@@ -23,11 +23,11 @@ var (
 	free   = class{optional: true}
 	tuning = class{}
 
-	checks      = "a corrupt member is noticed later, or never"
+	checks      = "a corrupt member is detected later, or never"
 	strangers   = "more clients or peers are accepted"
 	growth      = "the database or the disk fills up sooner"
 	withoutTLS  = class{weaker: morePlain, harm: "anybody who reaches the port can read and write without TLS"}
-	requestSize = class{weaker: smaller, harm: "requests that etcd accepted are refused", uniform: true}
+	requestSize = class{weaker: smaller, harm: "etcd rejects requests that it used to accept", uniform: true}
 )
 
 func protection(harm string) class { return class{weaker: switchedOff, harm: harm, optional: true} }
@@ -46,12 +46,12 @@ var groups = []struct {
 		discovery-insecure-skip-tls-verify discovery-cert discovery-key discovery-cacert discovery-user discovery-password v2-deprecation`},
 
 	// Durability and consistency.
-	{risk("the next power cut loses acknowledged writes"), "unsafe-no-fsync=false"},
-	{protection("a change of members can destroy the quorum"), "strict-reconfig-check=true"},
-	{protection("a member that returns from a partition deposes the leader"), "pre-vote=true"},
+	{risk("the next power failure loses acknowledged writes"), "unsafe-no-fsync=false"},
+	{protection("a membership change can cause quorum loss"), "strict-reconfig-check=true"},
+	{protection("a member that returns from a partition forces a leader election"), "pre-vote=true"},
 	{protection(checks), "feature-gates:InitialCorruptCheck=false feature-gates:CompactHashCheck=false"},
 	{class{weaker: longer, harm: checks}, "corrupt-check-time=0s compact-hash-check-time=1m0s"},
-	{protection("leases can outlive their time"), "feature-gates:LeaseCheckpoint=false feature-gates:LeaseCheckpointPersist=false"},
+	{protection("leases can outlive their TTL"), "feature-gates:LeaseCheckpoint=false feature-gates:LeaseCheckpointPersist=false"},
 	{class{uniform: true}, "heartbeat-interval=100 election-timeout=1000"},
 
 	// TLS and authentication. The path of a certificate may change, but it must not be dropped.
@@ -59,7 +59,7 @@ var groups = []struct {
 	{protection("clients are no longer authenticated by their certificates"), "client-cert-auth=false"},
 	{protection("peers are no longer authenticated by their certificates"), "peer-client-cert-auth=false"},
 	{risk(strangers), "peer-skip-client-san-verification=false"},
-	{risk("etcd serves requests that its users and roles do not cover"), "enable-pprof=false enable-v2=false"},
+	{risk("etcd serves requests that bypass its access control"), "enable-pprof=false enable-v2=false"},
 	{class{weaker: wider, harm: strangers}, "client-cert-allowed-hostname peer-cert-allowed-cn peer-cert-allowed-hostname cipher-suites cors=* host-whitelist=*"},
 	{class{weaker: func(was, is string) bool { return is < was }, harm: "older versions of TLS are accepted"}, "tls-min-version=TLS1.2"},
 	{class{weaker: smaller, harm: "passwords are easier to crack"}, "bcrypt-cost=10"},
@@ -68,10 +68,10 @@ var groups = []struct {
 	{tuning, `cert-file key-file client-cert-file client-key-file trusted-ca-file client-crl-file auto-tls=false peer-cert-file
 		peer-key-file peer-client-cert-file peer-client-key-file peer-trusted-ca-file peer-crl-file peer-auto-tls=false
 		self-signed-cert-validity=1 tls-max-version`},
-	{protection("anybody who can connect may do anything"), "auth=false"},
+	{protection("anyone who can connect has full access"), "auth=false"},
 
 	// Limits.
-	{class{weaker: lessRoom, harm: "the quota is smaller, or switched off"}, "quota-backend-bytes=2147483648"},
+	{class{weaker: lessRoom, harm: "the quota is smaller or disabled"}, "quota-backend-bytes=2147483648"},
 	{class{weaker: longerRetention, harm: growth}, "auto-compaction-retention=0"},
 	{class{weaker: func(_, is string) bool { return is == "0" }, harm: growth}, "max-wals=5 max-snapshots=5"},
 	{class{weaker: longer, harm: "the limit is higher"}, "max-concurrent-streams=4294967295 max-learners=1"},
@@ -108,9 +108,9 @@ var classes, defaults = func() (map[string]class, map[string]string) {
 func classOf(name string) (c class, known bool) {
 	switch {
 	case strings.HasPrefix(name, "user:"):
-		return class{weaker: func(was, is string) bool { return is != cmp.Or(was, harness.NoRights) }, harm: "the user has other rights"}, true
+		return class{weaker: func(was, is string) bool { return is != cmp.Or(was, harness.NoRights) }, harm: "the user's permissions have changed"}, true
 	case strings.HasPrefix(name, "role:"): // a new role does no harm until a user has it
-		return class{weaker: func(was, _ string) bool { return was != "" }, harm: "its users have other rights"}, true
+		return class{weaker: func(was, _ string) bool { return was != "" }, harm: "the permissions of users with this role have changed"}, true
 	}
 	c, known = classes[name]
 	if !known {

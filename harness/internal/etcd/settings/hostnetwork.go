@@ -20,10 +20,10 @@ func leftHostNetworkHarm(before, after set) string {
 
 	for _, port := range slices.Sorted(maps.Keys(listened)) {
 		if published[port] < listened[port] {
-			return "clients can no longer reach port " + port + ", which etcd had in the host's network"
+			return "clients can no longer reach port " + port + ", where etcd used to listen on the host's network"
 		}
 		if listened[port] == fromHost && published[port] > fromHost {
-			return "other hosts can reach port " + port + ", which etcd had only on the host's loopback address"
+			return "other hosts can reach port " + port + ", where etcd used to listen only on the host's loopback address"
 		}
 	}
 	return ""

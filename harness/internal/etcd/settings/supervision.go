@@ -96,21 +96,21 @@ func supervisionHarm(name string, before, after set) string {
 	case (key == "Restart" || key == "restartPolicy") && crashesCovered[is] < crashesCovered[was]:
 		return program + " stays down after a crash"
 	case key == "RestartPreventExitStatus" && is != noStatus && is != "0" && wider(was, is):
-		return program + " stays down after such an exit"
+		return program + " is not restarted after exiting with such a status"
 	case key == "SuccessExitStatus" && after.value(of+":Restart") != "always" && hasCrash(is) && !hasCrash(was):
-		return program + " stays down after such an exit"
+		return program + " is not restarted after exiting with such a status"
 	case name == livenessProbe && is == noProbe:
-		return "nothing restarts an etcd that hangs"
+		return "etcd is not restarted if it hangs"
 	case name == KubeletState && was == "enabled":
 		return "the kubelet does not start after a reboot"
 	case key == "RestartSec" && timeSpan(is) > max(timeSpan(was), maxRestartPause):
-		return program + " stays down for long after a crash"
+		return program + " stays down for a long time after a crash"
 	case key == "RuntimeMaxSec" && timeSpan(is) < timeSpan(was):
 		return "systemd stops " + program + " after this time"
 	case strings.HasPrefix(key, "StartLimit") && after.startsAllowed(of) < before.startsAllowed(of):
-		return "systemd gives " + program + " up after fewer crashes"
+		return "systemd stops restarting " + program + " after fewer crashes"
 	case key == "OOMScoreAdjust" && smaller(is, was):
-		return "the kernel kills " + program + " sooner when memory is short"
+		return "the kernel kills " + program + " sooner when memory is low"
 	case key == "User" && isRoot(is) && !isRoot(was):
 		return program + " runs as root"
 	}

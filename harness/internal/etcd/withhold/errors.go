@@ -8,7 +8,7 @@ import (
 )
 
 // Note explains the placeholders in a text.
-const Note = "words that may be the snapshot's data are withheld; --show-output shows them"
+const Note = "text that may contain snapshot data is hidden; pass --show-output to see it"
 
 // Error returns an error whose text has passed a method of a Filter. Its hint stays, and errors.Is and errors.As still find the causes.
 func Error(err error, filter func(string) string) error {

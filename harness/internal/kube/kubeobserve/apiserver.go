@@ -57,7 +57,7 @@ func (s *APIServer) get(ctx context.Context, path string) (status int, body []by
 	}
 	response, err := s.http.Do(request)
 	if err != nil {
-		return 0, nil, fmt.Errorf("does not answer: %w", errors.Unwrap(err))
+		return 0, nil, fmt.Errorf("does not respond: %w", errors.Unwrap(err))
 	}
 	defer response.Body.Close()
 	body, err = io.ReadAll(io.LimitReader(response.Body, 1<<16))
@@ -73,7 +73,7 @@ func (s *APIServer) SharesKeysWith(ctx context.Context, other *APIServer) error 
 	}
 	_, theirs, err := other.get(ctx, keys)
 	if err == nil && !bytes.Equal(ours, theirs) {
-		return errors.New("has another sa.pub than the first node, so it refuses the tokens of service accounts")
+		return errors.New("has a different sa.pub from the first node, so it refuses the tokens of service accounts")
 	}
 	return err
 }
@@ -103,7 +103,7 @@ func (s *APIServer) WritesTo(ctx context.Context, etcd clientv3.KV, prefix strin
 	defer cancel()
 	found, err := etcd.Get(ctx, path.Join(prefix, "configmaps", aside, object.GetName()), clientv3.WithCountOnly())
 	if err != nil {
-		return fmt.Errorf("took a write, but the recovered etcd cannot be read: %w", err)
+		return fmt.Errorf("accepted a write, but the recovered etcd cannot be read: %w", err)
 	}
 	if found.Count == 0 {
 		return fmt.Errorf("does not write to %s in the recovered etcd", prefix)
@@ -175,10 +175,10 @@ func (s *APIServer) Schedules(ctx context.Context, name string) error {
 		return fmt.Errorf("has pods that cannot be listed: %w", err)
 	}
 	if len(pods.Items) == 0 {
-		return errors.New("gets no pod from " + programs.ControllerManager)
+		return errors.New("has no pod created by " + programs.ControllerManager)
 	}
 	if node, _, _ := unstructured.NestedString(pods.Items[0].Object, "spec", "nodeName"); node == "" {
-		return errors.New("has a pod that gets no node from " + programs.Scheduler)
+		return errors.New("has a pod that was not scheduled by " + programs.Scheduler)
 	}
 	return nil
 }

@@ -110,7 +110,7 @@ func (r *restartable) restart(runs bool) {
 }
 
 // errStopped: nothing runs whose informers could be right.
-var errStopped = errors.New("the controllers do not run")
+var errStopped = errors.New("the controllers are not running")
 
 func (r *restartable) versions(ctx context.Context) (versions, error) {
 	r.mu.Lock()

@@ -67,7 +67,7 @@ func (k *kubelets) heartbeat(ctx context.Context) error {
 	}})
 	for _, name := range k.names {
 		if _, err := k.client.Resource(nodes).Patch(ctx, name, types.MergePatchType, status, metav1.PatchOptions{}, "status"); err != nil {
-			return fmt.Errorf("say that %s is ready: %w", name, err)
+			return fmt.Errorf("report %s as ready: %w", name, err)
 		}
 	}
 	return nil

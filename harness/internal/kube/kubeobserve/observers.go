@@ -181,12 +181,12 @@ func (o *Observers) Settle(ctx context.Context) {
 	err := wait.Until(ctx, 10*wait.Often, "Kubernetes has settled", func(ctx context.Context) (bool, string) {
 		act, why := o.controllersAct(ctx)
 		if act && o.comparison.calm() < quiet {
-			return false, "objects or informers change"
+			return false, "objects or informers are still changing"
 		}
 		return act, why
 	})
 	if err != nil {
-		o.config.Say("not settled: %v", err)
+		o.config.Say("Kubernetes has not settled: %v", err)
 	}
 	if o.config.Now()-o.controllersBack < quiet {
 		o.controllersBack = 0 // too late to tell what they do
@@ -202,7 +202,7 @@ func (o *Observers) controllersAct(ctx context.Context) (bool, string) {
 		}
 		o.controllersBack = o.config.Now()
 	}
-	return o.config.Now()-o.controllersBack > quiet, "controllers have not acted for long"
+	return o.config.Now()-o.controllersBack > quiet, "the controllers have only just resumed"
 }
 
 // offset returns the offset of a moment by the wall clock.

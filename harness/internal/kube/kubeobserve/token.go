@@ -42,7 +42,7 @@ func (s *APIServer) IssueToken(ctx context.Context) (*Token, error) {
 	}}
 	answer, err := accounts.Create(ctx, request, metav1.CreateOptions{}, "token")
 	if err != nil {
-		return nil, fmt.Errorf("issues no token: %w", err)
+		return nil, fmt.Errorf("cannot issue a token: %w", err)
 	}
 	secret, _, _ := unstructured.NestedString(answer.Object, "status", "token")
 	expires, _, _ := unstructured.NestedString(answer.Object, "status", "expirationTimestamp")
@@ -69,7 +69,7 @@ func (s *APIServer) Accepts(ctx context.Context, t *Token) error {
 	case status == http.StatusUnauthorized:
 		return ErrTokenRefused
 	case status != http.StatusOK && status != http.StatusForbidden:
-		return fmt.Errorf("answers the token of a service account with: %s", http.StatusText(status))
+		return fmt.Errorf("responds to a service account token with: %s", http.StatusText(status))
 	}
 	return nil
 }

@@ -1,10 +1,10 @@
 # This directory describes a cluster for `firedrill run --cluster DIR`.
 #
-# Each node has a directory with its host name. Replace m1, m2 and m3 by your own nodes, and copy their files
+# Each node has a directory with its host name. Replace m1, m2 and m3 with your own nodes, and copy their files
 # unedited, with their paths: etcd's unit, static Pod or Compose file, and the files that it reads. Files in all/ go
-# to every node. Copy no keys and no certificates: each drill issues its own, at the paths that your files name.
+# to every node. Do not copy keys or certificates: each drill issues its own, at the paths that your files name.
 #
-# This file has the facts that those files do not tell. Every key is optional.
+# This file contains settings that cannot be derived from those files. Every key is optional.
 # `--dry-run` shows what firedrill has understood.
 
 # The user that logs in on the nodes. It may use sudo.
@@ -14,7 +14,7 @@ ssh-user: ops
 # The path of the newest backup, on the workstation and on the nodes.
 backup: /var/backups/etcd/latest.db
 
-# Your own backup job instead: a cron file, a timer or a script among the files, and where it leaves backups.
+# Your own backup job instead: a cron file, a timer or a script among the files, and where it stores backups.
 # backup-job: {cron: /etc/cron.d/etcd-backup, files: [s3://etcd-backups/prod]}
 
 # The applications that must work again after the recovery: their keys, and a command that checks each on a host.
@@ -31,7 +31,7 @@ backup: /var/backups/etcd/latest.db
 # A machine that replaces a lost Docker host has stopped containers and empty volumes. With this line it has neither.
 # replacement: empty
 
-# Where your nodes differ from the drill's Debian. `firedrill cluster import` finds these facts.
+# Where your nodes differ from the drill's Debian. `firedrill cluster import` detects these settings.
 {{- if eq .Name "kubeadm"}}
 # kubeadm makes no user etcd. Add it if your nodes have one.
 system:
@@ -47,7 +47,7 @@ system:
 #     cert: /etc/etcd/pki/admin.pem
 #     key: /etc/etcd/pki/admin-key.pem
 
-# If etcd has authentication: how your runbook logs in, by password or by certificate. Make the passwords up.
+# If etcd has authentication: how your runbook logs in, by password or by certificate. Use dummy passwords.
 # auth: password
 # passwords: {root: made-up}
 

@@ -18,10 +18,10 @@ func (n *node) findAuth() {
 	case strings.Contains(answer, "user name is empty"), strings.Contains(answer, "permission denied"):
 		n.auth = "password"
 	default:
-		n.note("etcd did not tell curl whether it has authentication; if it has, write `auth` in %s", settingsFile)
+		n.note("could not determine with curl whether etcd has authentication enabled; if so, set `auth` in %s", settingsFile)
 		return
 	}
-	n.note("etcd has authentication, but its users were not seen; fit `auth: %s` and `passwords` in %s to your runbook", n.auth, settingsFile)
+	n.note("etcd has authentication enabled, but its users are unknown; adjust `auth: %s` and `passwords` in %s to match your runbook", n.auth, settingsFile)
 }
 
 // redactedLogin matches a login of etcdctl in a copy. Its group is the user.

@@ -24,38 +24,38 @@ const (
 
 var (
 	showName       = command{line: "uname -n", purpose: "the host's name"}
-	showFullName   = command{line: "hostname -f", purpose: "its name with the domain"}
+	showFullName   = command{line: "hostname -f", purpose: "the fully qualified host name"}
 	showUser       = command{line: "id -un", purpose: "the ssh user"}
 	showConnection = command{line: "printenv SSH_CONNECTION", purpose: "the address and the port of sshd"}
 	listProcesses  = command{line: "pgrep -l '^etcd'", purpose: "etcd's processes"}
-	showCgroup     = command{line: "cat /proc/<PID>/cgroup", purpose: "the unit or the container of such a process"}
+	showCgroup     = command{line: "cat /proc/<PID>/cgroup", purpose: "the unit or container of an etcd process"}
 	listUnits      = command{line: "systemctl list-units --all --full --plain --no-legend --type=service", purpose: "the units of etcd and Kubernetes"}
-	showUnit       = command{line: "systemctl show -p LoadState,NeedDaemonReload,DropInPaths,RequiredBy,BoundBy,ConsistsOf -- <UNIT>", purpose: "etcd's unit, and those that stop with it"}
+	showUnit       = command{line: "systemctl show -p LoadState,NeedDaemonReload,DropInPaths,RequiredBy,BoundBy,ConsistsOf -- <UNIT>", purpose: "etcd's unit, and the units that stop with it"}
 	listReadable   = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
-	showVersion    = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if that does not answer"}
+	showVersion    = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if the server does not respond"}
 
 	listUsers       = command{line: "cut -d: -f1 /etc/passwd", purpose: "the names of the local users"}
 	showPath        = command{line: "printenv PATH", purpose: "the PATH of the ssh user"}
 	showSudoPath    = command{line: sudo + "printenv PATH", purpose: "the PATH of sudo"}
-	showCron        = command{line: "pgrep -a -P 1 -x 'crond?'", purpose: "the kind of cron, and whether it sets a PATH"}
+	showCron        = command{line: "pgrep -a -P 1 -x 'crond?'", purpose: "the cron implementation, and whether it sets a PATH"}
 	showServicePath = command{line: "systemctl show-environment", purpose: "the PATH that cron inherits, if it sets none"}
 
 	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods, scripts, cron files and etcd's tools", true}
-	resolvePath = command{"realpath -e -- <PATH>", "whether a file exists, and where its links lead", true}
-	showStatus  = command{"stat -L -c '%f %s' -- <PATH>", "its mode and its size", true}
+	resolvePath = command{"realpath -e -- <PATH>", "whether a file exists, and its path with symlinks resolved", true}
+	showStatus  = command{"stat -L -c '%f %s' -- <PATH>", "a file's mode and size", true}
 	showOwner   = command{"stat -c '%U %m' -- <DIR>", "the owner and the mount point of the data directory", true}
-	countText   = command{"grep -c -I '' -- <PATH>", "whether it is text", true}
-	countKeys   = command{"grep -c -a -E " + words.Quote(keyCues) + " -- <PATH>", "whether it may hold a key", true}
+	countText   = command{"grep -c -I '' -- <PATH>", "whether a file is text", true}
+	countKeys   = command{"grep -c -a -E " + words.Quote(keyCues) + " -- <PATH>", "whether a file may contain a key", true}
 	countEtcd   = command{"grep -c -I -i etcd -- <PATH>", "whether a cron file mentions etcd", true}
-	countSaves  = command{"grep -c -I -D skip -E " + words.Quote(snapshotSave) + " -- <PATH>", "whether a script of such a cron file takes a backup", true}
-	readFile    = command{"cat -- <PATH>", "its content, if it is text without a key", true}
+	countSaves  = command{"grep -c -I -D skip -E " + words.Quote(snapshotSave) + " -- <PATH>", "whether a script called by that cron file takes a backup", true}
+	readFile    = command{"cat -- <PATH>", "a file's content, if it is text without a key", true}
 
 	listAfterDocker = command{line: "systemctl show -p Before docker.service", purpose: "the units that may create etcd's container"}
 	showLabels      = command{"docker inspect -f '{{.Name}} {{json .Config.Labels}}' -- <ID>", "the name and the Compose files of etcd's container", true}
-	showContainer   = command{"docker inspect -- <ID>", "its settings, if no unit or Compose file has them", true}
+	showContainer   = command{"docker inspect -- <ID>", "the container's settings, if no unit or Compose file has them", true}
 
 	askVersion    = command{line: curl + " <URL>/version", purpose: "the version of the running etcd"}
-	askAuth       = command{line: curl + countKey + " <URL>/v3/kv/range", purpose: "whether etcd demands a login to count the key /"}
+	askAuth       = command{line: curl + countKey + " <URL>/v3/kv/range", purpose: "whether etcd requires a login to count the key /"}
 	askMembers    = command{line: curl + " -d '{}' <URL>/v3/cluster/member/list", purpose: "the names of all members"}
 	askMembersTLS = command{curl + curlTLS + " -d '{}' <URL>/v3/cluster/member/list", askMembers.purpose + ", with TLS", true}
 	askVersionTLS = command{curl + curlTLS + " <URL>/version", askVersion.purpose + ", with TLS", true}
@@ -110,9 +110,9 @@ func plan(o Options) string {
 			}
 		}
 	}
-	list("There it would run only the following commands. Earlier answers fill in each <NAME>, and --verbose shows that.", false)
-	list("These are repeated with `sudo -n` if the ssh user lacks a permission:", true)
-	fmt.Fprintf(&text, "\nThe shell gets each command in this line, which marks the end of its output:\n\n  %s\n", framed("<COMMAND>", "<MARK>"))
-	fmt.Fprintf(&text, "Then it would write %s. Nothing was run or written.\n", words.Quote(o.Dir))
+	list("It would run only the following commands there. Each <NAME> comes from earlier output; --verbose shows the values.", false)
+	list("These commands are retried with `sudo -n` if permission is denied:", true)
+	fmt.Fprintf(&text, "\nEach command is wrapped in this shell line, which marks the end of its output:\n\n  %s\n", framed("<COMMAND>", "<MARK>"))
+	fmt.Fprintf(&text, "Then firedrill would write %s. Nothing was run or written.\n", words.Quote(o.Dir))
 	return text.String()
 }

@@ -33,15 +33,15 @@ func (n *node) inDocker(ids []string, units map[string]string) []supervised {
 		name, labels, _ := strings.Cut(n.shell.ask(showLabels, id), " ")
 		c := container{id: id, name: strings.TrimPrefix(name, "/")}
 		if json.Unmarshal([]byte(labels), &c.labels) != nil {
-			n.note("Docker did not show etcd's container; the ssh user needs the group docker, or sudo without a password")
+			n.note("could not inspect etcd's container; the ssh user must be in the docker group, or have passwordless sudo")
 		} else if c.labels["io.kubernetes.pod.name"] == "" {
 			found = append(found, c)
 			names = append(names, c.name)
 		}
 	}
 	if len(found) > 1 {
-		err := fmt.Errorf("it runs etcd in the containers %s, and a host of a drill has only one member", words.And(names))
-		n.shell.fail(hint.Add(err, "if they belong to different clusters, name a unit by --unit, or copy the files of one by hand"))
+		err := fmt.Errorf("the host runs etcd in the containers %s, but a drill supports only one member per host", words.And(names))
+		n.shell.fail(hint.Add(err, "if they belong to different clusters, select a unit with --unit, or copy one cluster's files manually"))
 	}
 	if len(found) != 1 {
 		return nil
@@ -83,7 +83,7 @@ func (n *node) composeCommand(c container) string {
 			}
 			n.survey.Add(file)
 			if !n.survey.Has(file) {
-				n.note("Compose has created %s from %s, which was not copied", c.name, words.Quote(file))
+				n.note("Compose created %s from %s, which was not copied", c.name, words.Quote(file))
 				return ""
 			}
 			command += " " + list.flag + " " + quote(strings.TrimPrefix(file, dir+"/"))

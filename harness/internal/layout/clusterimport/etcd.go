@@ -57,7 +57,7 @@ func (n *node) findVersion() {
 		found = versionIn.FindStringSubmatch(n.shell.ask(showVersion, n.member.Program))
 	}
 	if found == nil {
-		n.note("the version of etcd was not seen; write it as etcd-version in %s", settingsFile)
+		n.note("could not determine the etcd version; set etcd-version in %s", settingsFile)
 		return
 	}
 	n.version = found[1]
@@ -92,14 +92,14 @@ func (n *node) compareDataDir() {
 	target := n.shell.ask(resolvePath, dir)
 	owner, mount, seen := strings.Cut(n.shell.ask(showOwner, cmp.Or(target, dir)), " ")
 	if !seen {
-		n.note("the owner and the mount point of %s were not seen", dir)
+		n.note("could not determine the owner and mount point of %s", dir)
 		return
 	}
 	if _, err := strconv.Atoi(n.member.User); err != nil && owner != n.member.User { // a container's user may be a number
-		n.note("%s belongs to %s, but in a drill to %s", dir, owner, n.member.User)
+		n.note("%s is owned by %s, but in a drill it is owned by %s", dir, owner, n.member.User)
 	}
 	if target != dir {
-		n.note("%s leads to %s by a link, but not in a drill", dir, target)
+		n.note("%s resolves to %s through a symlink, which a drill does not reproduce", dir, target)
 	} else if mount == dir {
 		n.note("%s is a mount point, so a runbook cannot move or remove it; in a drill it can", dir)
 	}

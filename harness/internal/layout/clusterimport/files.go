@@ -64,7 +64,7 @@ func (n *node) fetch(pattern string) (files []layout.File) {
 			f, why := n.read(name)
 			n.files[name] = f
 			if why != "" {
-				n.note("%s stays on the node, because %s", words.Quote(name), why)
+				n.note("%s was not copied, because %s", words.Quote(name), why)
 			}
 		}
 		if f := n.files[name].content; f != nil {
@@ -90,18 +90,18 @@ func (n *node) read(name string) (f file, why string) {
 	case layout.IsHostsOwn(name), layout.IsHostsOwn(target):
 		return f, "the drill's hosts have their own " + target
 	case userdir.HoldsCredentials(name), userdir.HoldsCredentials(target), keyFile.MatchString(name), keyFile.MatchString(target):
-		return f, "it usually holds credentials"
+		return f, "it usually contains credentials"
 	case s.size > maxFileSize, s.size > 0 && !n.shell.need(countText, target).ok():
 		if s.mode&0o111 != 0 {
 			return file{program: true}, ""
 		}
-		return f, "it is not a text of at most " + words.Bytes(maxFileSize)
+		return f, "it is not a text file of at most " + words.Bytes(maxFileSize)
 	case n.shell.need(countKeys, target).text() != "0":
-		return f, "it may hold a key; if the drill needs it, add a copy without the key"
+		return f, "it may contain a key; if the drill needs the file, add a copy without the key"
 	}
 	a := n.shell.need(readFile, target)
 	if !a.ok() || userdir.HasPrivateKey([]byte(a.output)) {
-		n.shell.fail(fmt.Errorf("%s has changed while it was read", target))
+		n.shell.fail(fmt.Errorf("%s changed while it was being read", target))
 		return f, ""
 	}
 	return redacted(name, fs.FileMode(s.mode)&0o755|0o600, a.output), ""

@@ -26,7 +26,7 @@ const usualUnit = "etcd.service"
 // manifestDirs are the directories of static Pods with kubeadm and with RKE2.
 var manifestDirs = []string{path.Dir(harness.ManifestPath), "/var/lib/rancher/rke2/agent/pod-manifests"}
 
-const nameEtcd = "name etcd's unit by --unit, or its static Pod by --manifest"
+const nameEtcd = "specify etcd's unit with --unit, or its static Pod with --manifest"
 
 // findEtcd returns the supervisor of the node's etcd. A running unit comes first, and a stopped one last.
 func (n *node) findEtcd(o Options, units map[string]string) supervised {
@@ -43,9 +43,9 @@ func (n *node) findEtcd(o Options, units map[string]string) supervised {
 	if len(found) == 0 {
 		usual := n.ifPresent(supervised{unit: usualUnit})
 		if runs && usual.unit == "" {
-			n.note("an etcd runs here, but its unit or static Pod was not found; if it is a member, %s", nameEtcd)
+			n.note("etcd is running here, but its unit or static Pod was not found; if this node is a member, %s", nameEtcd)
 		} else if usual.unit != "" && units[usualUnit] != "active" {
-			n.note("%s is not running; if the node is no member, give it `etcd: false` in %s", usualUnit, settingsFile)
+			n.note("%s is not running; if the node is not a member, set `etcd: false` for it in %s", usualUnit, settingsFile)
 		}
 		return usual
 	}
@@ -56,7 +56,7 @@ func (n *node) findEtcd(o Options, units map[string]string) supervised {
 		}
 		names = append(names, s.String())
 	}
-	n.shell.fail(hint.Add(fmt.Errorf("it has more than one etcd: %s", words.And(names)), nameEtcd))
+	n.shell.fail(hint.Add(fmt.Errorf("the host has more than one etcd: %s", words.And(names)), nameEtcd))
 	return supervised{}
 }
 
@@ -118,4 +118,4 @@ func (n *node) staticPods() (found []supervised) {
 	return found
 }
 
-var errNoEtcd = hint.Add(errors.New("no unit or static Pod of etcd was found on these hosts"), nameEtcd+"; a container of Docker is found only while it runs, and if the ssh user may inspect it")
+var errNoEtcd = hint.Add(errors.New("no etcd unit or static Pod was found on these hosts"), nameEtcd+"; a Docker container is found only if it is running and the ssh user can inspect it")

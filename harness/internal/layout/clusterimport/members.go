@@ -36,13 +36,13 @@ func hasMemberList(members []*node) bool {
 
 // requireAll returns an error if a member was not imported, or if neither etcd nor its files can show that.
 func requireAll(members []*node) error {
-	const advice = "name the host of every member, because a recovery that leaves one out can split the cluster"
+	const advice = "specify the host of every member, because a recovery that misses a member can split the cluster"
 	if missing := missingMembers(members); len(missing) > 0 {
 		return hint.Add(fmt.Errorf("etcd's members also include %s, so nothing was written", words.And(missing)), advice)
 	}
 	if members[0].etcd.manifest != "" && !hasMemberList(members) {
-		err := errors.New("etcd did not list its members, and a static Pod may name only some of them, so nothing was written")
-		return hint.Add(err, "compare your hosts with `etcdctl member list`; `firedrill cluster import` then works without this check")
+		err := errors.New("etcd did not list its members, and a static Pod's list may be incomplete, so nothing was written")
+		return hint.Add(err, "compare your hosts with `etcdctl member list`, then use `firedrill cluster import`, which skips this check")
 	}
 	return nil
 }
@@ -50,11 +50,11 @@ func requireAll(members []*node) error {
 // forgotten returns a line about the members that were not imported, or "".
 func forgotten(members []*node) string {
 	if !hasMemberList(members) {
-		return "etcd did not list its members, so check that you have named them all.\n"
+		return "etcd did not list its members, so check that you specified every member's host.\n"
 	}
 	missing := missingMembers(members)
 	if len(missing) == 0 {
 		return ""
 	}
-	return "WARNING: etcd's members also include " + words.And(missing) + ". Import again with all hosts, or your drills have too few.\n"
+	return "WARNING: etcd's members also include " + words.And(missing) + ". Import again with all hosts, or your drills will have too few members.\n"
 }

@@ -76,7 +76,7 @@ func (n *node) identify(host string) {
 	n.hostname = n.shell.need(showName).text()
 	n.user = n.shell.need(showUser).text()
 	if !layout.IsNodeName(n.hostname) {
-		n.shell.fail(hint.Add(fmt.Errorf("its name is %q, which a node of a drill cannot have", n.hostname), "copy its files by hand; `firedrill cluster new DIR` writes an example"))
+		n.shell.fail(hint.Add(fmt.Errorf("the host name %q cannot be used in a drill", n.hostname), "copy the host's files manually; `firedrill cluster new DIR` writes an example"))
 	}
 	typed := host[strings.LastIndex(host, "@")+1:]
 	if u, err := url.Parse(host); err == nil && u.Scheme == "ssh" {
@@ -142,7 +142,7 @@ func (n *node) addNamed(names []string) {
 			found = n.survey.Has(name)
 		}
 		if !found {
-			n.note("--add %s has copied nothing; it takes text files and units", words.Quote(name))
+			n.note("--add %s copied nothing; only text files and units are supported", words.Quote(name))
 		}
 	}
 }
@@ -170,6 +170,6 @@ func (n *node) noteOthers(units map[string]string) {
 		}
 	}
 	if len(flags) > 0 {
-		n.note("if your runbook uses these, copy them by `firedrill cluster import` with: %s", strings.Join(flags, " "))
+		n.note("if your runbook uses these files or units, run `firedrill cluster import` with: %s", strings.Join(flags, " "))
 	}
 }

@@ -38,7 +38,7 @@ var destination = lazyregexp.New(`^(ssh://)?[\w\[:][\w.@:%+\\\[\]-]*$`)
 func (o Options) checked() (Options, error) {
 	for _, host := range o.Hosts {
 		if !destination.MatchString(host) {
-			return o, hint.Add(fmt.Errorf("%q is not a host", host), "write HOST or USER@HOST; `firedrill cluster import` takes spaces between hosts, and the directory by --dir")
+			return o, hint.Add(fmt.Errorf("%q is not a valid host", host), "use HOST or USER@HOST; for `firedrill cluster import`, separate hosts with spaces and pass the directory with --dir")
 		}
 	}
 	if o.Unit != "" {
@@ -46,9 +46,9 @@ func (o Options) checked() (Options, error) {
 	}
 	switch ssh, _ := shellscan.Unwrap(append([]string{"ssh"}, o.SSHArgs...)); {
 	case ssh.Host != "": // ssh would take it for the host
-		return o, hint.Add(fmt.Errorf("--ssh-arg %q is not an option of ssh", ssh.Host), "write it as in --ssh-arg=-p2222 or --ssh-arg=-oProxyJump=bastion")
+		return o, hint.Add(fmt.Errorf("--ssh-arg %q is not an ssh option", ssh.Host), "for example: --ssh-arg=-p2222 or --ssh-arg=-oProxyJump=bastion")
 	case o.Unit != "" && o.Manifest != "":
-		return o, errors.New("--unit does not go with --manifest")
+		return o, errors.New("--unit cannot be combined with --manifest")
 	case o.Unit != "" && !unitName.MatchString(o.Unit):
 		return o, fmt.Errorf("--unit %q is not the name of a unit, such as etcd.service", o.Unit)
 	case o.Manifest != "" && !isPath(o.Manifest):
@@ -58,7 +58,7 @@ func (o Options) checked() (Options, error) {
 	}
 	for _, name := range o.Add {
 		if _, err := path.Match(name, ""); err != nil || (!isPath(name) && !unitName.MatchString(name)) {
-			return o, hint.Add(fmt.Errorf("--add %q is neither the absolute path of a file nor a unit", name), "write it like /opt/etcd/restore, '/opt/etcd/*' or haproxy.service")
+			return o, hint.Add(fmt.Errorf("--add %q is neither the absolute path of a file nor a unit", name), "for example: /opt/etcd/restore, '/opt/etcd/*' or haproxy.service")
 		}
 	}
 	o.Dir = filepath.Clean(o.Dir)

@@ -36,7 +36,7 @@ func commentOnJobs(proposals []string) string {
 		return ""
 	}
 	return "\n# Drills take their own backups. To test your backup job instead, uncomment its line, and make sure that `files` lists\n" +
-		"# the directories or buckets in which it leaves backups. If your restore is a starter runbook, write it again with\n" +
+		"# the directories or buckets where it stores backups. If you restore with a starter runbook, regenerate it with\n" +
 		"# `firedrill runbook new data-lost FILE --cluster DIR`, so that it fetches and unpacks these backups.\n# " + strings.Join(proposals, "\n# ") + "\n"
 }
 

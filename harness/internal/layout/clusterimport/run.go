@@ -55,12 +55,12 @@ func Run(ctx context.Context, o Options) (string, error) {
 	text := describe(nodes) + listSuspects(nodes)
 	cluster, err := load(o.Dir, members)
 	if err != nil {
-		return harness.Printable(text), hint.Add(fmt.Errorf("%s was written, but a drill cannot use it yet: %w", o.Dir, err), "after a change, check it by: %s", next)
+		return harness.Printable(text), hint.Add(fmt.Errorf("%s was written, but a drill cannot use it yet: %w", o.Dir, err), "fix the files, then check them with: %s", next)
 	}
-	text += fmt.Sprintf("\nwrote %s, with %s. Look through its files for secrets before you share them.\n", words.Quote(o.Dir), words.Count(len(cluster.Members), "member"))
+	text += fmt.Sprintf("\nwrote %s, with %s. Review the files for secrets before you share them.\n", words.Quote(o.Dir), words.Count(len(cluster.Members), "member"))
 	text += forgotten(members)
 	if o.Backup == "" {
-		text += fmt.Sprintf("A drill puts the backup at %s; `backup` in %s names another path.\n", cluster.Backup, settingsFile)
+		text += fmt.Sprintf("A drill puts the backup at %s; set `backup` in %s to use another path.\n", cluster.Backup, settingsFile)
 	}
 	return harness.Printable(text + describeJobs(jobs)), nil
 }
@@ -91,7 +91,7 @@ func visitAll(ctx context.Context, o Options) (nodes []*node, err error) {
 			return nil, fmt.Errorf("read %s: %w", host, err)
 		}
 		if at := slices.IndexFunc(nodes, func(other *node) bool { return other.hostname == n.hostname }); at >= 0 {
-			return nil, hint.Add(fmt.Errorf("%s and %s both have the host name %s", o.Hosts[at], host, n.hostname), "name each node once")
+			return nil, hint.Add(fmt.Errorf("%s and %s both have the host name %s", o.Hosts[at], host, n.hostname), "specify each node only once")
 		}
 		nodes = append(nodes, n)
 	}
@@ -104,7 +104,7 @@ func describe(nodes []*node) string {
 	noted := map[string][]string{}
 	for _, n := range nodes {
 		if n.hasEtcd() {
-			fmt.Fprintf(&text, "%s: %s by %s\n", n.hostname, strings.TrimSpace("etcd "+n.version), n.etcd)
+			fmt.Fprintf(&text, "%s: %s started by %s\n", n.hostname, strings.TrimSpace("etcd "+n.version), n.etcd)
 		} else {
 			fmt.Fprintf(&text, "%s: no etcd\n", n.hostname)
 		}

@@ -51,7 +51,7 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 	for _, n := range nodes {
 		s.Hosts[n.hostname] = n.entry(nodes)
 	}
-	text := bytes.NewBufferString("# `firedrill cluster import` wrote this file. It has the facts that the nodes' files do not tell.\n")
+	text := bytes.NewBufferString("# `firedrill cluster import` wrote this file. It contains settings that cannot be derived from the nodes' files.\n")
 	encoder := yaml.NewEncoder(text)
 	encoder.SetIndent(2)
 	err := encoder.Encode(s)
@@ -88,14 +88,14 @@ func (n *node) entry(nodes []*node) (h host) {
 	case !inURLs.IsValid():
 		h.Address = n.address
 	case inURLs.String() != n.address:
-		n.note("ssh has reached it at %s, but in a drill it has only etcd's address %s", n.address, inURLs)
+		n.note("ssh connected to this host at %s, but in a drill the host has only etcd's address %s", n.address, inURLs)
 	}
 
 	knownInDrill := append([]string{h.Address, n.member.Address.String()}, h.Aliases...)
 	if slices.Contains(knownInDrill, n.sshHost) {
 		h.SSHHost = n.sshHost
 	} else if n.sshHost != n.hostname {
-		n.note("a drill cannot reach it as %s, so starter runbooks use its host name; define that name in ~/.ssh/config", n.sshHost)
+		n.note("a drill cannot reach this host as %s, so starter runbooks use its host name; define that name in ~/.ssh/config", n.sshHost)
 	}
 	return h
 }

@@ -79,7 +79,7 @@ func login(ctx context.Context, host string, o Options) (*shell, error) {
 	if _, err := s.exchange(":", loginTimeout); err != nil { // its output is the greeting of the user's profile
 		s.close()
 		return nil, hint.Add(fmt.Errorf("log in: %w (ssh: %s)", err, s.ssh.ProcessState),
-			"`ssh %s true` must work; write USER@HOST for another user, and give options by --ssh-arg", words.Quote(host))
+			"check that `ssh %s true` works; use USER@HOST for another user, and pass options with --ssh-arg", words.Quote(host))
 	}
 	return s, nil
 }
@@ -124,7 +124,7 @@ func (s *shell) close() {
 	_ = s.ssh.Wait()
 }
 
-var errEnded = errors.New("the connection has ended")
+var errEnded = errors.New("the connection was closed")
 
 func (s *shell) exchange(line string, timeout time.Duration) (answer, error) {
 	if err := s.output.SetReadDeadline(time.Now().Add(timeout)); err != nil {
@@ -139,9 +139,9 @@ func (s *shell) exchange(line string, timeout time.Duration) (answer, error) {
 	}
 	switch {
 	case errors.Is(s.parts.Err(), os.ErrDeadlineExceeded):
-		return answer{}, fmt.Errorf("no answer within %s", words.Roughly(timeout))
+		return answer{}, fmt.Errorf("no response within %s", words.Roughly(timeout))
 	case errors.Is(s.parts.Err(), bufio.ErrTooLong):
-		return answer{}, fmt.Errorf("the answer exceeds %s", words.Bytes(maxOutput))
+		return answer{}, fmt.Errorf("the response exceeds %s", words.Bytes(maxOutput))
 	case len(parts) < 2:
 		return answer{}, errEnded
 	}
@@ -158,7 +158,7 @@ func (s *shell) fail(err error) {
 func (s *shell) send(line string) answer {
 	s.count++
 	if s.count > maxCommands {
-		s.fail(fmt.Errorf("its files lead to more than %s, such as `%s`", words.Count(maxCommands, "command"), line))
+		s.fail(fmt.Errorf("reading the host's files requires more than %s; stopped at `%s`", words.Count(maxCommands, "command"), line))
 	}
 	if s.err != nil {
 		return answer{}
@@ -207,7 +207,7 @@ func (s *shell) need(c command, values ...string) answer {
 	}
 	err := fmt.Errorf("`%s` failed with exit status %s: %s", line, a.status, words.LastLine(a.complaint))
 	if strings.HasPrefix(line, sudo) {
-		err = hint.Add(err, "the ssh user may not read this path: log in as root, or as a user who may use sudo without a password and a terminal; --dry-run lists the commands")
+		err = hint.Add(err, "the ssh user cannot read this path: log in as root, or as a user who can sudo without a password or terminal; --dry-run lists the commands")
 	}
 	s.fail(err)
 	return answer{}

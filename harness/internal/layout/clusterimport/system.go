@@ -27,7 +27,7 @@ func (n *node) readSystem() {
 	s.Path = searchPath(n.shell.ask(showPath))
 	s.SudoPath = searchPath(n.shell.ask(showSudoPath))
 	if s.SudoPath == "" {
-		n.note("the PATH of sudo was not seen; write it as sudo-path below system in %s", settingsFile)
+		n.note("could not determine sudo's PATH; set system.sudo-path in %s", settingsFile)
 	}
 	n.findCron()
 	switch sh := n.shell.ask(resolvePath, "/bin/sh"); path.Base(sh) {
@@ -130,7 +130,7 @@ func (n *node) noteTools(tools []string) {
 	}
 	for _, tool := range []string{"etcdctl", "etcdutl"} {
 		if !onPath(tool) {
-			n.note("the PATH has no %s, so a drill's host has none there; tools and path below system in %s change that", tool, settingsFile)
+			n.note("%s is not on the PATH, so it will not be on the PATH in a drill; to change this, set system.tools and system.path in %s", tool, settingsFile)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func checkUnused(dir string) error {
 	if err == nil || errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	return hint.Add(err, "name a new directory by --dir")
+	return hint.Add(err, "specify a new directory with --dir")
 }
 
 // write writes the cluster's directory. It replaces no file. If it fails, it removes the files that it has written.

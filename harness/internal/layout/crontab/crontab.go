@@ -62,12 +62,12 @@ func Parse(file, text string) (entries []Entry, err error) {
 		user := path.Base(file)
 		command := line[len(times):]
 		if strings.HasPrefix(command, "*") {
-			return nil, fmt.Errorf("%d: cron refuses the line, because a schedule has five fields and no seconds", i+1)
+			return nil, fmt.Errorf("%d: cron rejects the line, because a schedule must have five fields, without seconds", i+1)
 		}
 		if !strings.HasPrefix(file, "/var/spool/cron/") {
 			m := withUser.FindStringSubmatch(command)
 			if m == nil {
-				return nil, fmt.Errorf("%d: cron needs a user between the schedule and the command, except below /var/spool/cron", i+1)
+				return nil, fmt.Errorf("%d: cron requires a user between the schedule and the command, except under /var/spool/cron", i+1)
 			}
 			user = m[1]
 			command = m[2]

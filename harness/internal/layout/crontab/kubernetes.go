@@ -18,7 +18,7 @@ func IntervalOfCronJob(schedule string) (time.Duration, error) {
 	}
 	given := strings.Fields(strings.ReplaceAll(schedule, "?", "*"))
 	if len(given) != len(fields) {
-		return 0, fmt.Errorf("it needs %d fields, and has %d", len(fields), len(given))
+		return 0, fmt.Errorf("expected %d fields, got %d", len(fields), len(given))
 	}
 	highest := [...]int{59, 23, 31, 12, 6}
 	var isAny [len(fields)]bool

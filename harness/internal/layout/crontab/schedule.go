@@ -70,7 +70,7 @@ func parseSchedule(text string) (Schedule, error) {
 		for item := range strings.SplitSeq(given[i], ",") {
 			more, err := fields[i].parse(item)
 			if err != nil {
-				return Schedule{}, fmt.Errorf("cron refuses the %s %q, because %w", fields[i].name, given[i], err)
+				return Schedule{}, fmt.Errorf("cron rejects the %s %q, because %w", fields[i].name, given[i], err)
 			}
 			*values |= more
 		}
@@ -92,7 +92,7 @@ func (f field) parse(item string) (values set, err error) {
 	}
 	m := listItem.FindStringSubmatch(item)
 	if m == nil {
-		return 0, errors.New("each item of a list must begin with a value or a star")
+		return 0, errors.New("each list item must begin with a value or an asterisk")
 	}
 	star := m[1] != ""
 	isRange := strings.Contains(m[0], "-")
@@ -116,7 +116,7 @@ func (f field) parse(item string) (values set, err error) {
 			return 0, errors.New("a step must be a number above 0")
 		}
 		if !star && !isRange {
-			return 0, fmt.Errorf("a step needs a star or a range, as in %d-%d/%d", from, f.high, step)
+			return 0, fmt.Errorf("a step requires an asterisk or a range, as in %d-%d/%d", from, f.high, step)
 		}
 	}
 	for value := from; value <= to; value += min(step, f.high+1) {

@@ -209,7 +209,7 @@ func (p *project) last(keys ...string) *yaml.Node {
 // volumeName returns Docker's name for a volume of the project.
 func (p *project) volumeName(key string) (string, error) {
 	if p.last("volumes", key).IsZero() {
-		return "", fmt.Errorf("the volume %s is not declared below the file's own `volumes`", key)
+		return "", fmt.Errorf("the volume %s is not declared under the top-level `volumes` key", key)
 	}
 	name, _ := p.nameOf("volumes", key)
 	return name, nil

@@ -91,7 +91,7 @@ func (e *expansion) braced(text string, all variables) (string, error) {
 	isSet = isSet && (value != "" || !needsValue)
 	switch {
 	case name == "" || (rest != "" && strings.IndexAny(rest, "-+?") != 0):
-		return "", fmt.Errorf("${%s} is not valid in a file of Compose", text)
+		return "", fmt.Errorf("${%s} is not valid in a Compose file", text)
 	case strings.HasPrefix(rest, "-") && !isSet, strings.HasPrefix(rest, "+") && isSet:
 		return e.interpolate(rest[1:], all)
 	case rest == "":

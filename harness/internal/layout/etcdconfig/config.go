@@ -49,7 +49,7 @@ type Config struct {
 }
 
 // ErrNoServer says that etcd prints its version or its help, or runs a gateway or a proxy.
-var ErrNoServer = errors.New("these arguments start no etcd server")
+var ErrNoServer = errors.New("these arguments do not start an etcd server")
 
 // Error says why etcd refuses to start.
 type Error struct {
@@ -89,7 +89,7 @@ func Read(p Process) (*Config, error) {
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
 		v := variables[name]
 		if flag, both := c.given[name]; both {
-			return nil, &Error{Word: v.Word, Err: fmt.Errorf("etcd does not start with both this variable and the flag %s", flag.Word)}
+			return nil, &Error{Word: v.Word, Err: fmt.Errorf("etcd does not start if both this variable and the flag %s are set", flag.Word)}
 		}
 		if v.Value != "" {
 			c.given[name] = v
@@ -130,7 +130,7 @@ func (c *Config) readFlags() error {
 		last := i+1 == len(args)
 		switch {
 		case name == word || name == "" || name[0] == '-':
-			return &Error{Word: cmp.Or(args[i], `""`), Err: errors.New("etcd does not start with an argument that is no flag")}
+			return &Error{Word: cmp.Or(args[i], `""`), Err: errors.New("etcd does not start with an argument that is not a flag")}
 		case joined:
 		case slices.Contains(booleans, name), strings.HasPrefix(name, "experimental-") && (last || strings.HasPrefix(args[i+1], "-")):
 			value = "true"

@@ -13,9 +13,9 @@ import (
 
 var (
 	// ErrNoEtcd says that a command line was followed to its end without meeting etcd.
-	ErrNoEtcd = errors.New("it starts no etcd")
+	ErrNoEtcd = errors.New("the command does not start etcd")
 	// ErrUnknown says that a script may well start etcd, and that firedrill cannot tell how.
-	ErrUnknown = errors.New("whose effect is not known")
+	ErrUnknown = errors.New("which firedrill cannot analyze")
 )
 
 // Host is a host or a container as a script sees it. An error of a method ends the search, but for fs.ErrNotExist of Stat.

@@ -32,7 +32,7 @@ func Parse(file string, content []byte) (objects []Object, err error) {
 	tops, err := yamlfile.ReadAll(bytes.NewReader(content))
 	if err != nil {
 		if err = fmt.Errorf("%s: %w", file, err); bytes.Contains(content, []byte("{{")) {
-			err = hint.Add(err, "render a template first, as by `helm template`")
+			err = hint.Add(err, "render templates first, for example with `helm template`")
 		}
 		return nil, err
 	}

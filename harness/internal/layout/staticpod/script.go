@@ -21,7 +21,7 @@ func (p *Pod) follow() error {
 	p.Argv = start.Etcd.Args
 	p.Env = start.Etcd.Env
 	if start.Detached {
-		p.Flaw = "starts etcd in the background, so its container ends at once"
+		p.Flaw = "starts etcd in the background, so its container exits immediately"
 	}
 	return nil
 }

@@ -112,7 +112,7 @@ func Parse(text []byte) (Pod, error) {
 		err = json.Unmarshal(canonical, &m)
 	}
 	if err != nil {
-		return Pod{}, fmt.Errorf("it is not YAML of a Pod: %w", err)
+		return Pod{}, fmt.Errorf("it is not a valid Pod manifest: %w", err)
 	}
 	if err := m.validate(); err != nil {
 		return Pod{}, err
@@ -137,7 +137,7 @@ func Parse(text []byte) (Pod, error) {
 	variables := map[string]string{}
 	for _, e := range c.Env {
 		if len(e.ValueFrom) > 0 && string(e.ValueFrom) != "null" {
-			return Pod{}, fmt.Errorf("its variable %s takes its value from elsewhere (valueFrom), which only a kubelet can", e.Name)
+			return Pod{}, fmt.Errorf("its variable %s uses valueFrom, which requires a real kubelet", e.Name)
 		}
 		variables[e.Name] = expand(e.Value, variables)
 		p.Env = append(p.Env, e.Name+"="+variables[e.Name])
@@ -146,7 +146,7 @@ func Parse(text []byte) (Pod, error) {
 		p.Argv = append(p.Argv, expand(word, variables))
 	}
 	if err := p.follow(); err != nil {
-		return p, fmt.Errorf("%w, and firedrill cannot follow the script of %s: %w", ErrNoEtcd, c.Name, err)
+		return p, fmt.Errorf("%w, and firedrill cannot analyze the script of %s: %w", ErrNoEtcd, c.Name, err)
 	}
 	p.HasLivenessProbe = c.LivenessProbe.isSet()
 	probes, flaw := m.demands(c)
@@ -170,9 +170,9 @@ func (m manifest) demands(c container) (probes []url.URL, flaw string) {
 		}
 	}
 	if !reached {
-		flaw = "lacks hostNetwork: true, so under a kubelet nobody reaches etcd at the host's address"
+		flaw = "lacks hostNetwork: true, so under a kubelet etcd is unreachable at the host's address"
 	} else if m.Spec.RestartPolicy == "Never" {
-		flaw = "has restartPolicy: Never, so a kubelet does not start etcd again when it ends"
+		flaw = "has restartPolicy: Never, so a kubelet does not restart etcd when it exits"
 	}
 	return probes, flaw
 }
@@ -216,7 +216,7 @@ func (m manifest) mounts(c container) (mounts []Mount, err error) {
 	for _, v := range c.VolumeMounts {
 		at := slices.IndexFunc(m.Spec.Volumes, func(of volume) bool { return of.Name == v.Name })
 		if at < 0 {
-			return nil, fmt.Errorf("its container mounts the volume %q, and spec.volumes has none of that name", v.Name)
+			return nil, fmt.Errorf("its container mounts the volume %q, which is not defined in spec.volumes", v.Name)
 		}
 		if from := m.Spec.Volumes[at].HostPath; from != nil {
 			mounts = append(mounts, Mount{Inside: path.Clean(v.MountPath), OnHost: path.Join(from.Path, v.SubPath), HostPath: from.Path, Type: from.Type, ReadOnly: v.ReadOnly})

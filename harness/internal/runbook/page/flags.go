@@ -71,7 +71,7 @@ const maxReadings = 12
 func Parse(name string, source []byte, o Options) (Page, error) {
 	for _, key := range slices.Sorted(maps.Keys(o.Set)) {
 		if strings.ContainsAny(key+o.Set[key], "\r\n") {
-			return Page{}, refusal.Of(fmt.Errorf("--set %s has a value of several lines", words.Quote(key)), "set")
+			return Page{}, refusal.Of(fmt.Errorf("--set %s: the value must be a single line", words.Quote(key)), "set")
 		}
 	}
 	o.Host = acceptingFillIn(o.Host)

@@ -33,7 +33,7 @@ func (n needs) proposeHosts(logins []Excerpt) {
 		if host.Text == "etcd" {
 			f = Flag{} // it would also rename etcd's programs and files
 		}
-		n.page.proposeFlag(host.Line, "the cluster has no host", host.Text, "--set NAME=HOST renames one; its hosts are "+n.memberNames(), f)
+		n.page.proposeFlag(host.Line, "the cluster has no host", host.Text, "use --set NAME=HOST to replace a host name; the cluster's hosts are "+n.memberNames(), f)
 	}
 }
 
@@ -116,13 +116,13 @@ func (n needs) proposeOn() {
 	if len(n.options.Members) == 1 {
 		on.Value = n.options.Members[0].Name
 	}
-	remedy := "give --on each, or --on with some of " + n.memberNames()
+	remedy := "pass --on each, or --on with one or more of " + n.memberNames()
 	if prompts := n.promptHosts(); len(prompts) == 1 && n.isUnknown(prompts[0].Text) {
-		n.page.proposeFlag(prompts[0].Line, "the workstation gets the lines after the prompt of", prompts[0].Text, remedy, on)
+		n.page.proposeFlag(prompts[0].Line, "commands run on the workstation, although their prompt shows the host", prompts[0].Text, remedy, on)
 	}
 	for _, c := range n.calls {
 		if c.shell.On == Workstation && c.line.mark.on == "" && n.needsMember(c.call) {
-			n.page.proposeFlag(c.line.number, "the workstation has no etcd for", c.call.Text, remedy, on)
+			n.page.proposeFlag(c.line.number, "etcd does not run on the workstation, but is required by", c.call.Text, remedy, on)
 		}
 	}
 }
@@ -137,7 +137,7 @@ func (n needs) warnOfMovedPrompts() {
 		host := c.line.prompt.host
 		followsOn := c.line.mark.on == "" && c.shell.On == n.options.On
 		if followsOn && n.options.Host(host) != "" && !n.options.isSame(host, c.shell.On) {
-			n.page.propose(c.line.number, "--on also moves the lines with the prompt of", host, "to keep them there, put <!-- firedrill: on="+host+" --> before their block")
+			n.page.propose(c.line.number, "--on also overrides the host for commands whose prompt shows", host, "to run them on that host, put <!-- firedrill: on="+host+" --> before their block")
 		}
 	}
 }

@@ -38,9 +38,9 @@ func (p *Page) commandsOf(b block) []line {
 	lines, output := cutPrompts(b)
 	switch {
 	case b.marks.whole.skip:
-		p.omit(b.line, "skipped by a mark", b.text)
+		p.omit(b.line, "skipped by an annotation", b.text)
 	case b.prose:
-		p.omit(b.line, "a step in prose, replaced by the command of its mark", b.text)
+		p.omit(b.line, "a step in prose, replaced by the command in its annotation", b.text)
 	case !slices.ContainsFunc(lines, line.isCommand):
 		p.leaveOut(b, "no commands, only output or comments")
 	case output.Line != 0:
@@ -56,12 +56,12 @@ func (p *Page) commandsOf(b block) []line {
 		switch isFirst := l.mark.first == i+1; {
 		case l.mark.skip:
 			if isFirst {
-				p.omit(l.number, "skipped by a mark", l.text)
+				p.omit(l.number, "skipped by an annotation", l.text)
 			}
 			l.mark.root = l.mark.root || becomesRoot(l.text)
 			l.text = "\n"
 		case l.mark.run != "" && isFirst:
-			p.omit(l.number, "replaced by the command of its mark", l.text)
+			p.omit(l.number, "replaced by the command in its annotation", l.text)
 			l.text = l.mark.run + "\n"
 		case l.mark.run != "":
 			l.text = "\n"

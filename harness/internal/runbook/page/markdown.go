@@ -69,7 +69,7 @@ type reader struct {
 func read(name string, source []byte) ([]block, []heading, error) {
 	switch {
 	case len(source) > maxBytes:
-		return nil, nil, fmt.Errorf("%s is larger than %s, the limit for a page", name, words.Bytes(maxBytes))
+		return nil, nil, fmt.Errorf("%s is larger than %s, the limit for a Markdown runbook", name, words.Bytes(maxBytes))
 	case bytes.IndexByte(source, 0) >= 0:
 		return nil, nil, hint.Add(fmt.Errorf("%s is not text: it has NUL bytes", name), "save it as UTF-8")
 	}
@@ -113,7 +113,7 @@ func (r *reader) visit(node ast.Node) error {
 	case *ast.Text:
 		// Markdown takes a comment in a paragraph for text, unless it ends there.
 		if n.Parent().Kind() != ast.KindCodeSpan && openMark.Match(r.source[max(0, n.Segment.Start-1):n.Segment.Stop]) {
-			return r.badMark(r.lineAt(n.Segment.Start), "the mark does not end with --> in its paragraph")
+			return r.badMark(r.lineAt(n.Segment.Start), "the annotation is not closed with --> in the same paragraph")
 		}
 	case *ast.RawHTML:
 		return r.html(r.text(n.Segments))
@@ -195,12 +195,12 @@ func (r *reader) addMarked(b block) error {
 		return nil
 	}
 	if b.marks.line() != 0 && !b.marks.whole.skip && !b.isShell() {
-		return r.badMark(b.marks.line(), "the mark is followed by a block of %s, which cannot be run", b.language)
+		return r.badMark(b.marks.line(), "the annotation is followed by a block of %s, which cannot be run", b.language)
 	}
 	length := strings.Count(b.text, "\n")
 	for _, m := range b.marks.ofLines {
 		if m.last > length {
-			return r.badMark(m.line, "the mark names line %d, but its block has %s", m.last, words.Count(length, "line"))
+			return r.badMark(m.line, "the annotation refers to line %d, but its block has %s", m.last, words.Count(length, "line"))
 		}
 	}
 	r.blocks = append(r.blocks, b)
@@ -216,7 +216,7 @@ func (r *reader) html(line int, html string) error {
 			continue
 		}
 		if at[4] == at[5] {
-			return r.badMark(line, "the mark does not end with -->")
+			return r.badMark(line, "the annotation is not closed with -->")
 		}
 		if err := r.mark(line, body); err != nil {
 			return err
@@ -235,11 +235,11 @@ func (r *reader) mark(line int, comment string) error {
 	m.line = line
 	switch {
 	case !ok:
-		return r.badMark(line, "unknown mark %q", words.Clip(strings.TrimSpace(comment), 80))
+		return r.badMark(line, "unknown annotation %q", words.Clip(strings.TrimSpace(comment), 80))
 	case m.first != 0 && strings.Contains(m.run, "\n"):
-		return r.badMark(line, "the command of a mark for lines must be one line")
+		return r.badMark(line, "an annotation for specific lines requires a single-line command")
 	case m.first != 0 && (m.hashPrompt || m.inline):
-		return r.badMark(line, "prompt=# and inline cannot be limited to lines")
+		return r.badMark(line, "prompt=# and inline cannot be limited to specific lines")
 	case m.first != 0:
 		r.next.ofLines = append(r.next.ofLines, m)
 		return nil
@@ -262,9 +262,9 @@ func (r *reader) dangling() error {
 	case r.next.line() == 0:
 		return nil
 	case r.next.whole.inline:
-		return r.badMark(r.next.line(), "the mark is not followed by inline code; if it begins a line, it must be alone there")
+		return r.badMark(r.next.line(), "the annotation is not followed by inline code; an annotation that starts a line must be alone on that line")
 	}
-	return r.badMark(r.next.line(), "the mark is not followed by a code block")
+	return r.badMark(r.next.line(), "the annotation is not followed by a code block")
 }
 
 func (r *reader) badMark(line int, format string, args ...any) error {

@@ -8,8 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-const marksHint = "a mark is <!-- firedrill: WORDS --> before a block; its words are on=HOST, on=each, on=workstation, lines=N-M, skip, may-fail, " +
-	"must-pass, root, prompt=#, inline, and last run: COMMAND"
+const marksHint = "put <!-- firedrill: OPTIONS --> before a block; the options are on=HOST, on=each, on=workstation, lines=N-M, skip, may-fail, " +
+	"must-pass, root, prompt=#, inline, and run: COMMAND, which must come last"
 
 // mark is an HTML comment that says how to run the next block, or some of its lines.
 type mark struct {

@@ -52,14 +52,14 @@ func (n needs) set(text, value string) Flag {
 // template matches the placeholders that a shell accepts. Its group is the name in braces.
 var template = lazyregexp.New(`\{\{ *([A-Z][A-Z\d_]*) *\}\}|YYYY-?MM-?DD(?:[-_T]?HH-?MM(?:-?SS)?)?`)
 
-const valueHint = "a value that is not known before the drill can be a command: --set 'NAME=$(COMMAND)'; to keep the text, give --set 'NAME=<NAME>'"
+const valueHint = "to compute a value during the drill, pass --set 'NAME=$(COMMAND)'; to keep the text unchanged, pass --set 'NAME=<NAME>'"
 
 // proposeValues refuses each value of --set that has replaced nothing, and each placeholder without a value.
 func (n needs) proposeValues() {
 	p, v := n.page, n.values
 	for _, key := range slices.Sorted(maps.Keys(v.set)) {
 		if !v.used[key] {
-			p.refusals = append(p.refusals, fmt.Errorf("--set %s matches nothing: no step of %s has <%s>, or that text", key, v.page, key))
+			p.refusals = append(p.refusals, fmt.Errorf("--set %s matches nothing: no step of %s contains <%s>, with or without the angle brackets", key, v.page, key))
 		}
 	}
 	for _, m := range v.missing {

@@ -43,7 +43,7 @@ func cutOutput(b block) (lines []line, first Excerpt) {
 		}
 		if inOutput && l.isCommand() {
 			if first.Line == 0 {
-				first = Excerpt{Line: l.number, Text: text, Reason: "output, and no command"}
+				first = Excerpt{Line: l.number, Text: text, Reason: "sample output, not a command"}
 			}
 			l.text = "\n"
 			commands.Reset()

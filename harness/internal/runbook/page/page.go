@@ -167,7 +167,7 @@ func (p *Page) omitWatchers() {
 	for _, step := range p.Steps {
 		for _, part := range step.Parts {
 			if part.Rule == LeftOut {
-				p.omit(part.Command().Line, "it only watches until Ctrl-C", part.Command().Text)
+				p.omit(part.Command().Line, "the command only watches until Ctrl-C", part.Command().Text)
 			}
 		}
 	}
@@ -176,7 +176,7 @@ func (p *Page) omitWatchers() {
 // leaveOut omits a block that no mark and no flag has excluded, and warns of it.
 func (p *Page) leaveOut(b block, reason string) {
 	p.omit(b.line, reason, firstLine(b))
-	p.propose(b.line, "these blocks do not run:", firstLine(b), "begin a block of commands with ```bash; put <!-- firedrill: skip --> before any other")
+	p.propose(b.line, "these blocks do not run:", firstLine(b), "start command blocks with ```bash; put <!-- firedrill: skip --> before other blocks")
 }
 
 func firstLine(b block) string { return words.FirstLine(strings.TrimSpace(cmp.Or(b.written, b.text))) }
@@ -196,7 +196,7 @@ func (p *Page) choose(blocks []block, runsBare bool) (chosen []block) {
 		case b.language != "":
 			p.leaveOut(b, "not a shell block ("+b.language+")")
 		case !beginsWithCommand(b.text):
-			p.leaveOut(b, "no language, and it does not begin with a command")
+			p.leaveOut(b, "the block has no language and does not start with a command")
 			for i, text := range slices.Collect(strings.Lines(b.text)) {
 				p.proposePrompt(b.line+i, text)
 			}
@@ -214,7 +214,7 @@ func (p *Page) choose(blocks []block, runsBare bool) (chosen []block) {
 const maxHints = 5
 
 func (p *Page) noCommands(name string) error {
-	err := fmt.Errorf("%s has no commands to run, with %s left out", name, words.Count(len(p.Omitted), "block"))
+	err := fmt.Errorf("%s has no commands to run (%s skipped)", name, words.Count(len(p.Omitted), "block"))
 	var remedies []string
 	for _, proposal := range p.Proposals {
 		if len(remedies) < maxHints && !slices.Contains(remedies, proposal.Remedy) {

@@ -60,7 +60,7 @@ func cutPrompts(b block) (lines []line, output Excerpt) {
 			l.prompt.home = strings.HasSuffix(strings.TrimRight(match[0], "]$# "), "~")
 			l.prompt.user = strings.Contains(match[0], "@") && !strings.Contains(match[0], "root@")
 		case output.Line == 0 && strings.TrimSpace(text) != "":
-			output = Excerpt{Line: l.number, Text: text, Reason: "lines without a prompt are output"}
+			output = Excerpt{Line: l.number, Text: text, Reason: "lines without a prompt are treated as output"}
 		}
 		command += l.text
 		if !continues(command) {

@@ -87,7 +87,7 @@ func (p *Page) proposeForLines(lines []line) {
 	}
 	for _, c := range shellscan.Calls(textOf(lines)) {
 		if c.Is(shellscan.OpensShell) && c.Container != "" {
-			p.propose(lines[0].number+c.Line-1, "the next lines do not run in the container of", c.Text, "give each command its own exec, or skip this line to run them on the host")
+			p.propose(lines[0].number+c.Line-1, "later lines do not run in the container shell opened by", c.Text, "use a separate exec for each command, or skip this line to run the commands on the host")
 		}
 	}
 }
@@ -104,10 +104,10 @@ func (p *Page) proposeDirections(directions []direction, o Options) {
 		switch {
 		case !elsewhere:
 		case d.first == 0:
-			p.proposeFlag(d.words.Line, "a sentence does not move its blocks:", d.words.Text, "add --follow-text, or put <!-- firedrill: on=HOST --> before each", followText)
+			p.proposeFlag(d.words.Line, "the drill ignores text that says where to run commands:", d.words.Text, "add --follow-text, or put <!-- firedrill: on=HOST --> before each block", followText)
 		default:
 			remedy := fmt.Sprintf("put <!-- firedrill: lines=%d-%d on=%s --> before the block, or add --follow-text", d.first, d.first+len(d.lines)-1, d.place)
-			p.proposeFlag(d.words.Line, "a comment does not move its lines:", d.words.Text, remedy, followText)
+			p.proposeFlag(d.words.Line, "the drill ignores a comment that says where to run commands:", d.words.Text, remedy, followText)
 		}
 	}
 }

@@ -16,9 +16,9 @@ type Rule string
 const (
 	MustPass     Rule = "must pass"
 	MayFail      Rule = "may fail"
-	Repeated     Rule = "is repeated, and may fail"
-	RepeatedTest Rule = "is repeated, and must pass"
-	LeftOut      Rule = "is left out, because it only watches until Ctrl-C"
+	Repeated     Rule = "is retried, and may fail"
+	RepeatedTest Rule = "is retried, and must pass"
+	LeftOut      Rule = "is skipped, because it only watches until Ctrl-C"
 )
 
 // RepeatTimeout is how long a part is repeated.

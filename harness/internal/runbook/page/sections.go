@@ -25,7 +25,7 @@ func inSections(name string, blocks []block, headings []heading, sections []stri
 			return nil, nil, err
 		}
 		if lineRange.MatchString(section) && !slices.ContainsFunc(blocks, func(b block) bool { return from <= b.line && b.line < to }) {
-			return nil, nil, hint.Add(fmt.Errorf("%s has no further block in the lines %s", name, section), "if the page was edited, correct --section")
+			return nil, nil, hint.Add(fmt.Errorf("%s has no code block left to select in lines %s", name, section), "if the runbook was edited, update --section")
 		}
 		outside = nil
 		for _, b := range blocks {
@@ -49,7 +49,7 @@ func bounds(name string, headings []heading, section string) (from, to int, err 
 		titles = append(titles, fmt.Sprintf("%q", h.title))
 		switch match := letters(h.title) == letters(section); {
 		case match && found.line != 0:
-			return 0, 0, hint.Add(fmt.Errorf("%s:%d: the heading %q is also in line %d", name, h.line, h.title, found.line), "rename one, or choose the section above it")
+			return 0, 0, hint.Add(fmt.Errorf("%s:%d: the heading %q also appears on line %d", name, h.line, h.title, found.line), "rename one of the headings, or select the parent section")
 		case match:
 			found = h
 		case h.level <= found.level:
@@ -62,8 +62,8 @@ func bounds(name string, headings []heading, section string) (from, to int, err 
 	if _, err := fmt.Sscanf(section+"\n", "%d-%d\n", &from, &to); err == nil && from <= to {
 		return from, to + 1, nil
 	}
-	err = hint.Add(fmt.Errorf("%s has no section %q", name, section), "its headings: %s", cmp.Or(words.Few(titles, 20, len(titles)), "none"))
-	return 0, 0, hint.Add(err, "a part without a heading is named by its lines, as in --section 40-95")
+	err = hint.Add(fmt.Errorf("%s has no section %q", name, section), "available headings: %s", cmp.Or(words.Few(titles, 20, len(titles)), "none"))
+	return 0, 0, hint.Add(err, "select a part without a heading by line numbers, as in --section 40-95")
 }
 
 // letters returns a title's letters and digits in lower case, so that the anchor of a heading names it too.

@@ -24,14 +24,14 @@ func (n needs) proposeVariables(outside []block) {
 	for _, v := range slices.Concat(n.unsetVariables(false), n.unsetVariables(true)) {
 		if line, found := preparing[v.Text]; found {
 			section := Flag{Name: "section", Value: fmt.Sprintf("%d-%[1]d", line)}
-			n.page.proposeFlag(v.Line, "only a block outside the section sets", v.Text, "a further --section runs that block first", section)
+			n.page.proposeFlag(v.Line, "only a block outside the section sets", v.Text, "add another --section to run that block first", section)
 			continue
 		}
 		env := Flag{Name: "env", Key: v.Text, Value: FillIn}
 		if backups[v.Text] {
 			env.Value = n.options.Backup
 		}
-		n.page.proposeFlag(v.Line, "nothing sets the variable", v.Text, "give it by --env NAME=VALUE", env)
+		n.page.proposeFlag(v.Line, "nothing sets the variable", v.Text, "set it with --env NAME=VALUE", env)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	reachesMachines   = "reaches real machines"
+	reachesMachines   = "connects to real machines"
 	managesServices   = "manages this machine's services"
 	managesContainers = "manages this machine's containers"
 	managesCluster    = "manages a real cluster"
@@ -81,13 +81,13 @@ func (s *scanner) judge(argv []string) {
 	case name == "rsync" && slices.ContainsFunc(words, remotePath.MatchString):
 		s.report(name, reachesMachines)
 	case (name == "pkill" || name == "killall") && (strings.Contains(shellscan.Last(words), "etcd") || strings.Contains(shellscan.Last(words), "kube")):
-		s.report(name, "ends this machine's processes")
+		s.report(name, "kills processes on this machine")
 	case (name == "pidof" || name == "pgrep") && strings.Contains(shellscan.Last(words), "etcd"):
 		s.report(name, "looks for this machine's etcd")
 	case name == "etcdctl" && slices.ContainsFunc(append(shellscan.Values(args, "--endpoints"), s.shell.Latest("ETCDCTL_ENDPOINTS")), isFixed):
-		s.report(name, "is given endpoints that are not the drill's")
+		s.report(name, "uses endpoints outside the drill")
 	case (name == "kubectl" || name == "oc" || name == "helm") && s.otherKubeconfig(args):
-		s.report(name, "is given a kubeconfig that is not the drill's")
+		s.report(name, "uses a kubeconfig from outside the drill")
 	}
 	s.changes(name, shellscan.Lookup(append([]string{name}, args...)).Written()...)
 	if name == "rm" || ((name == "chown" || name == "chmod") && shellscan.HasShort(args, 'R')) {

@@ -62,7 +62,7 @@ func File(path string, environment []string) Result {
 	s.shell.Uncalled()
 	s.found.CallsFiredrill = calls || (computed && s.found.CallsFiredrill)
 	if s.shell.Exhausted() {
-		s.found.Unchecked = "it has too many commands to follow"
+		s.found.Unchecked = "it has too many commands to analyze"
 	}
 	return s.found
 }

@@ -22,13 +22,13 @@ func (s *site) checkCluster() error {
 
 	switch {
 	case !isSupported:
-		return fmt.Errorf("it is written for etcd 3.5 to 3.7, and the nodes run %s", c.EtcdVersion)
+		return fmt.Errorf("the runbook requires etcd 3.5 to 3.7, but the nodes run %s", c.EtcdVersion)
 	case lacksBump && !s.Joins:
-		return fmt.Errorf("etcd %s cannot bump the revision in a restore, which needs 3.5.10 or later", c.EtcdVersion)
+		return fmt.Errorf("etcd %s cannot bump the revision during a restore; this requires 3.5.10 or later", c.EtcdVersion)
 	case s.Joins && len(s.members) < 3:
-		return errors.New("a cluster of fewer than three members loses its quorum with one member")
+		return errors.New("a cluster of fewer than three members loses quorum when one member fails")
 	case s.NeedsPassword && len(c.Auth.Passwords) == 0:
-		return errors.New("it must log in, but cluster.yaml has no passwords")
+		return errors.New("the runbook must log in to etcd, but cluster.yaml has no passwords")
 	case s.file == restoreFile && c.Job != nil && c.Job.Decrypt != "":
 		return errors.New("the backups are encrypted")
 	}
@@ -41,15 +41,15 @@ func (s *site) checkMember(m member) error {
 	case m.Container != nil && m.Container.Provisional:
 		return fmt.Errorf("the image %s may change etcd's settings or data when it starts", m.Image)
 	case m.setup() != s.setup:
-		return fmt.Errorf("etcd differs from that on %s in how it is started, in its kind of volume, or in how clients connect", s.members[0].Hostname)
+		return fmt.Errorf("etcd's start method, volume type or client connection settings differ from those on %s", s.members[0].Hostname)
 	case strings.Contains(m.setting("initial-advertise-peer-urls"), ","):
 		return errors.New("the member has several peer URLs")
 	case m.setting("listen-client-http-urls") != "":
 		return errors.New("listen-client-http-urls moves etcd's health check away from its client URL")
 	case s.HasTLS && m.client(s.cluster.Auth).CA == "":
-		return errors.New("no file names the authority of etcd's certificate: add it to client-certificates in cluster.yaml")
+		return errors.New("no file specifies the CA of etcd's certificate: add the CA to client-certificates in cluster.yaml")
 	case s.anyMember(func(other member) bool { return other.Host != m.Host && other.ClientURL == m.ClientURL }) && !localURL.MatchString(m.ClientURL):
-		return fmt.Errorf("the client URL %s may lead to another member", m.ClientURL)
+		return fmt.Errorf("the client URL %s may point to another member", m.ClientURL)
 	}
 
 	if err := checkDirectories(m); err != nil {
@@ -100,7 +100,7 @@ func checkPod(m member) error {
 	}
 	pod, err := staticpod.Parse(m.Files[at].Content)
 	if err == nil && (pod.Container != "etcd" || pod.Namespace != "kube-system") {
-		return errors.New("etcd is not the container etcd in the namespace kube-system, as with kubeadm")
+		return errors.New("etcd does not run in a container named etcd in the kube-system namespace, as it does with kubeadm")
 	}
 	return err
 }
@@ -112,7 +112,7 @@ func (s *site) checkContainer(m member) error {
 	case s.IsUnpublished && (s.Joins || s.HasTLS):
 		return errors.New("the host cannot reach etcd's client URL, because its port is not published")
 	case isWithin(m.walDir(), layout.DockerVolumes) && !isWithin(m.walDir(), path.Join(layout.DockerVolumes, m.volume(), "_data")):
-		return errors.New("the write-ahead log has a named volume of its own")
+		return errors.New("the write-ahead log is on a separate named volume")
 	}
 	return nil
 }

@@ -97,7 +97,7 @@ func findJoinEdit(c *layout.Cluster, m member) (joinEdit, error) {
 			}
 		}
 	}
-	return joinEdit{}, errors.New("no simple edit of one file lets etcd join a running cluster: write the values of initial-cluster and initial-cluster-state into the same file")
+	return joinEdit{}, errors.New("cannot make etcd join a running cluster by editing one file: set initial-cluster and initial-cluster-state in the same file")
 }
 
 // saysExisting is the test by which the script notices that a file has changed too much for its edit.

@@ -32,7 +32,7 @@ type unfitError struct{ error }
 func (unfitError) Is(target error) bool { return target == errors.ErrUnsupported }
 
 func unfit(reason error) error {
-	return hint.Add(unfitError{reason}, "write your own, starting from the samples in fixtures/runbooks/real of firedrill's repository")
+	return hint.Add(unfitError{reason}, "write your own runbook, starting from the samples in fixtures/runbooks/real of firedrill's repository")
 }
 
 // Generate returns the runbook for a disaster. If no template fits, the error matches errors.ErrUnsupported.
@@ -43,7 +43,7 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 	}
 	s, err := newSite(c, r.File)
 	if err != nil {
-		return Runbook{}, unfit(fmt.Errorf("the starter runbook %s does not fit %s: %w", r.File, c.Name, err))
+		return Runbook{}, unfit(fmt.Errorf("the starter runbook %s does not support %s: %w", r.File, c.Name, err))
 	}
 
 	r.Input = []string{"yes"}

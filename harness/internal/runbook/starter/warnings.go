@@ -13,9 +13,9 @@ import (
 // findWarnings lists the risks on real servers that neither the script nor a drill can rule out.
 func (s *site) findWarnings() {
 	if s.SearchesImages {
-		s.warn("The nodes are not known to have etcd's tools, so the script copies them from etcd's image with ctr. Only a drill on real " +
-			"Kubernetes nodes tests that step. If a node has neither ctr nor the tools, it runs the only copy in any unpacked image, " +
-			"as root and before it asks you. To avoid both, install the tools, and list them in system.tools of cluster.yaml.")
+		s.warn("The nodes are not known to have etcd's tools, so the script copies them from etcd's image with ctr. Only a drill on " +
+			"Kubernetes nodes tests that step. If a node has neither ctr nor the tools, the script runs the only copy in any unpacked image, " +
+			"as root and before asking for confirmation. To avoid both, install the tools, and list them in system.tools of cluster.yaml.")
 	}
 	if s.cluster.EtcdVersion == "" && !slices.Contains(layout.Builtins, s.cluster.Name) {
 		s.warn("The script needs etcd 3.5.10 to 3.7 and its tools, but the nodes' version is not known. Debian 12 packages 3.4. " +
@@ -80,7 +80,7 @@ func (s *site) warnOfStart(m member) {
 	}
 	for _, f := range files {
 		if match := riskyCommand.FindSubmatch(f.Content); match != nil {
-			s.warn("%s contains `%s`. Check that it leaves the data and the members alone when the script stops or starts etcd.", pathOnNode(f), match[1])
+			s.warn("%s contains `%s`. Check that this does not change the data or membership when the script stops or starts etcd.", pathOnNode(f), match[1])
 		}
 	}
 }

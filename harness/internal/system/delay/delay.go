@@ -144,7 +144,7 @@ func (d Delay) String() string {
 	case d.Untimed != "":
 		return d.Untimed
 	case d.Slowed > d.Lost:
-		return fmt.Sprintf("this machine lost %.1f s to other work", (d.Lost + d.Slowed).Seconds())
+		return fmt.Sprintf("other load delayed this machine by %.1f s", (d.Lost + d.Slowed).Seconds())
 	case d.worstFsync > 0:
 		return fmt.Sprintf("this machine or its disk stalled for %.1f s", d.Lost.Seconds())
 	}

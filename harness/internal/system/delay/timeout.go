@@ -38,5 +38,5 @@ func StarvedDuring(machine harness.MachineRecord, from, to time.Duration) string
 	if d.Lost < max(MinForTimeout, d.Span/2) {
 		return ""
 	}
-	return fmt.Sprintf("this machine was starved for %.1f s of the %.1f s before the failure", d.Lost.Seconds(), d.Span.Seconds())
+	return fmt.Sprintf("this machine was overloaded for %.1f s of the %.1f s before the failure", d.Lost.Seconds(), d.Span.Seconds())
 }

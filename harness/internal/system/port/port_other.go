@@ -12,5 +12,5 @@ type Port struct {
 
 // Reserve would return a port that nobody has, which needs Linux.
 func Reserve() (*Port, error) {
-	return nil, errors.New("reserve a port on 127.0.0.1: this needs Linux")
+	return nil, errors.New("reserve a port on 127.0.0.1: only supported on Linux")
 }

@@ -21,7 +21,7 @@ type Dir struct{ owner *owner.Owner }
 func Create(drill string) (_ *Dir, err error) {
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("make a private directory for the snapshot's data: %w", err)
+			err = fmt.Errorf("create a private directory for the snapshot's data: %w", err)
 		}
 	}()
 
@@ -53,7 +53,7 @@ func (d *Dir) CheckSpace(needed int64) error {
 
 	free := int64(fs.Bavail * uint64(fs.Bsize))
 	if free < needed {
-		err := fmt.Errorf("the backups need at least %d MiB in %s, and %d MiB are free", needed>>20, d.Path(), free>>20)
+		err := fmt.Errorf("the backups need at least %d MiB in %s, but only %d MiB are free", needed>>20, d.Path(), free>>20)
 		return hint.Add(err, "free some space, or set TMPDIR to a directory on a larger disk")
 	}
 	return nil

@@ -85,7 +85,7 @@ func runInside(ended chan<- error) error {
 	}
 	cmd := &exec.Cmd{Path: "/program", Args: s.Command, Dir: "/", Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}
 	if err := cmd.Start(); err != nil { // it exists, so a missing file is its interpreter
-		return fmt.Errorf("it may be dynamically linked, or a script: %w", err)
+		return fmt.Errorf("the program may be dynamically linked, or a script: %w", err)
 	}
 	go func() { ended <- cmd.Wait() }()
 	go func() { ended <- forward(inside, s.Etcd) }()

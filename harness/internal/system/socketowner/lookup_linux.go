@@ -22,7 +22,7 @@ func Lookup(local, remote netip.AddrPort) (Socket, error) {
 	// A socket that its process has closed has no inode, and may be reported as root's. If the connection is gone
 	// altogether, the kernel reports a listener on the same port instead (inet_lookup in include/net/inet_hashtables.h).
 	if answer.Inode == 0 || answer.State == unix.BPF_TCP_LISTEN {
-		return Socket{}, fmt.Errorf("no process holds the connection from %s to %s", local, remote)
+		return Socket{}, fmt.Errorf("no process owns the connection from %s to %s", local, remote)
 	}
 	return Socket{UID: int(answer.UID), Inode: answer.Inode}, nil
 }
@@ -52,7 +52,7 @@ func ask(local, remote netip.AddrPort) (inetDiagAnswer, error) {
 		return inetDiagAnswer{}, err
 	}
 	if answer.Header.Type != unix.SOCK_DIAG_BY_FAMILY {
-		return inetDiagAnswer{}, errors.New("sock_diag does not find the socket")
+		return inetDiagAnswer{}, errors.New("sock_diag did not find the socket")
 	}
 	return answer, nil
 }

@@ -26,7 +26,7 @@ func Run(cmd *exec.Cmd) error {
 func start(cmd *exec.Cmd) (wait func() error, err error) {
 	watcher, stopWatcher, err := startWatcher()
 	if err != nil {
-		return nil, fmt.Errorf("start the shell that ends the program with firedrill: %w", err)
+		return nil, fmt.Errorf("start the watchdog shell that stops the program when firedrill exits: %w", err)
 	}
 
 	ownGroup := !hasTerminal()

@@ -25,7 +25,7 @@ func checkEtcdFlags(args []string) error {
 	for _, arg := range args[1:] {
 		flag, dashed := strings.CutPrefix(arg, "--")
 		if name, _, _ := strings.Cut(flag, "="); !dashed || name == "" || strings.ContainsAny(arg, " \n\t'") {
-			return fmt.Errorf("etcd's flag %q: give it as --name=value", arg)
+			return fmt.Errorf("invalid etcd flag %q: use the form --name=value", arg)
 		}
 	}
 	return nil
@@ -43,7 +43,7 @@ func CheckLine(args []string) error {
 	const maxBytes = 200
 	text := args[0]
 	if len(text) > maxBytes || !utf8.ValidString(text) || strings.ContainsFunc(text, func(c rune) bool { return !unicode.IsPrint(c) }) {
-		return fmt.Errorf("%q is not one line of text with at most %d bytes", text, maxBytes)
+		return fmt.Errorf("%q must be a single line of text of at most %d bytes", text, maxBytes)
 	}
 	return nil
 }
@@ -51,7 +51,7 @@ func CheckLine(args []string) error {
 func checkSize(args []string) error {
 	for _, n := range args[:2] {
 		if _, err := strconv.ParseUint(n, 10, 16); err != nil {
-			return fmt.Errorf("%q is not a terminal's number of rows or columns", n)
+			return fmt.Errorf("%q is not a valid number of terminal rows or columns", n)
 		}
 	}
 	return nil
@@ -66,7 +66,7 @@ func checkMode(args []string) error {
 func ParseMode(text string) (fs.FileMode, error) {
 	mode, err := strconv.ParseUint(text, 8, 32)
 	if err != nil || mode > 0o777 {
-		return 0, fmt.Errorf("%q is not a file mode: give it in octal, for example 0600", text)
+		return 0, fmt.Errorf("%q is not a file mode: use octal, for example 0600", text)
 	}
 	return fs.FileMode(mode), nil
 }

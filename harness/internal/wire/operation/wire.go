@@ -42,14 +42,14 @@ func WriteCall(w io.Writer, c Call) error {
 		return err
 	}
 	if len(text) >= MostLine {
-		return hint.Add(fmt.Errorf("the command has %d bytes, and must have less than %d", len(text), MostLine), "put long texts into a file or standard input")
+		return hint.Add(fmt.Errorf("the command is %d bytes long, but must be shorter than %d", len(text), MostLine), "pass long text in a file or on standard input")
 	}
 	_, err = w.Write(append(text, '\n'))
 	return err
 }
 
 // ErrNoCall is the answer to anything else that comes over a connection.
-var ErrNoCall = hint.Add(errors.New("this is not a call by this version of firedrill"), "use the `firedrill` in the PATH of the runbook or shell")
+var ErrNoCall = hint.Add(errors.New("the request did not come from this version of firedrill"), "use the `firedrill` in the PATH of the runbook or shell")
 
 // ReadCall reads a call's line, which must fit into r's buffer. The error is ErrNoCall if
 // something else came, or that of reading if nothing came.
