@@ -73,11 +73,11 @@ func (a *app) execute(ctx context.Context, args []string) int {
 		err = option.FitHint(config.CommandOf(c), a.hasPlan, refused)
 	})
 	if crash != nil {
-		err = fmt.Errorf("firedrill itself panicked: %w", crash)
+		err = fmt.Errorf("internal error: firedrill panicked: %w", crash)
 	}
 	if err = errors.Join(err, a.console.Lost()); err != nil {
 		if len(a.settings) > 0 {
-			err = hint.Add(err, "these flags were not typed: %s", strings.Join(a.settings, ", "))
+			err = hint.Add(err, "these flags were set outside the command line: %s", strings.Join(a.settings, ", "))
 		}
 		a.console.Complain(err)
 		return exitBroke
@@ -89,9 +89,9 @@ func (a *app) command() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "firedrill",
 		Short: "fire drills for etcd",
-		Long: "firedrill starts a real etcd cluster, breaks it, recovers it, and proves what came back.\n" +
+		Long: "firedrill starts an etcd cluster, breaks it, recovers it, and verifies the data.\n" +
 			"`firedrill help manual` lists the pages of the manual, and `firedrill help TOPIC` prints one.\n\n" +
-			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill failed or the command was wrong.\n\n" +
+			"Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 internal or usage error.\n\n" +
 			config.Help,
 		Example:           "  firedrill init       # write a plan and runbooks: an example, or yours with --from HOSTS\n" + planCommands,
 		Version:           version(),
@@ -160,5 +160,5 @@ func (a *app) quietFlag(c *cobra.Command) {
 
 // verboseFlag adds --verbose to a command that shows a drill.
 func (a *app) verboseFlag(c *cobra.Command) {
-	c.Flags().BoolVarP(&a.console.Verbose, "verbose", "v", false, "print every event and every finding; without this flag, a drill prints its phases and a short result")
+	c.Flags().BoolVarP(&a.console.Verbose, "verbose", "v", false, "print every event and check result (default: only the phases and a summary)")
 }

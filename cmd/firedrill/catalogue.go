@@ -16,12 +16,12 @@ var measuredOn = []string{"process", "container"}
 func (a *app) catalogueCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "catalogue LOCATION…",
-		Short: "print the scenarios as Markdown, with measured figures",
-		Long:  "Print the scenarios as Markdown: their documents, their promises, and the outage, loss and hazards in the given reports.",
-		Example: `  # Print the catalogue with the figures of all stored drills
+		Short: "print the scenarios as Markdown, with measurements",
+		Long:  "Print the scenarios as Markdown, with their sources and required checks, and the outage, data loss and hazards from\nthe given reports.",
+		Example: `  # Print the catalogue with measurements from all stored drills
   firedrill catalogue firedrill-runs
 
-  # Update a page from the reports in a bucket
+  # Update a Markdown file from the reports in a bucket
   firedrill catalogue s3://results/nightly --write scenarios.md`,
 	}
 	return a.tableCommand(c, a.measured, func(drills []reports.Report) (table, error) {
@@ -35,9 +35,9 @@ func (a *app) measured(report reports.Report) error {
 	all := names(a.scenarios())
 	switch {
 	case !slices.Contains(all, report.Scenario):
-		return usage.Unknown("scenario", report.Scenario, all, "firedrill list shows them all")
+		return usage.Unknown("scenario", report.Scenario, all, "firedrill list shows all scenarios")
 	case !slices.Contains(measuredOn, report.Runtime):
-		return usage.Unknown("runtime", report.Runtime, measuredOn, "a report's runtime is process or container")
+		return usage.Unknown("runtime", report.Runtime, measuredOn, "the runtime of a report must be process or container")
 	}
 	return wholeProcedure(report)
 }

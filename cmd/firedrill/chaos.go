@@ -41,10 +41,10 @@ func (a *app) chaosCommand(o *chaosOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "chaos [--for TIME | --replay FILE]",
 		Short: "search for faults and operations that etcd does not survive",
-		Long: "Run random schedules of faults and of operators' ordinary work, each as a drill on a new cluster. A schedule has only\n" +
-			"events that etcd promises to survive. The first violated schedule ends the search, and is shrunk to a few events.\n\n" +
-			"Exit codes: 0 every schedule held, 1 one was violated, 2 one had no verdict or the search was interrupted,\n" +
-			"3 firedrill failed or the command was wrong.",
+		Long: "Run random schedules of faults and routine operations, each as a drill on a new cluster. A schedule contains only events\n" +
+			"that etcd is designed to survive. The search stops at the first failing schedule, and shrinks it to a few events.\n\n" +
+			"Exit codes: 0 all schedules passed, 1 a schedule failed, 2 a schedule had no verdict or the search was interrupted,\n" +
+			"3 internal or usage error.",
 		Example: `  # Search for half an hour in a release of etcd
   firedrill chaos --for 30m --etcd-version 3.6.0
 
@@ -76,26 +76,27 @@ func (a *app) chaosCommand(o *chaosOptions) *cobra.Command {
 		},
 	}
 	f := flagGroup(c, "The search")
-	durationVar(f, &o.search.For, "for", 10*time.Minute, "begin new schedules for this `time`")
-	durationVar(f, &o.search.ShrinkFor, "shrink-for", 10*time.Minute, "shrink a violated schedule for at most this `time`, and then replay it four times; 0 reports it at once")
-	f.StringSliceVar(&o.search.Without, "without", nil, "leave out these `kinds` of event, such as defragment,cut-power")
-	f.Int64Var(&o.drill.Seed, "seed", 0, "begin with the schedule of seed `n`; the next has the next seed (default: random)")
-	f.IntVar(&o.search.Parallel, "parallel", 0, "run `n` drills at a time (default: one for each CPU, up to 8; 1 on real hosts, on pods and with --replay)")
+	durationVar(f, &o.search.For, "for", 10*time.Minute, "keep starting new schedules for this much `time`")
+	durationVar(f, &o.search.ShrinkFor, "shrink-for", 10*time.Minute, "maximum `time` for shrinking a failing schedule, "+
+		"which is then replayed four times; 0 reports it immediately")
+	f.StringSliceVar(&o.search.Without, "without", nil, "exclude these `kinds` of event, such as defragment,cut-power")
+	f.Int64Var(&o.drill.Seed, "seed", 0, "use seed `n` for the first schedule, and increment it for each later schedule (default: random)")
+	f.IntVar(&o.search.Parallel, "parallel", 0, "run `n` drills at a time (default: one per CPU, up to 8; 1 with --cluster, with --replay and in pods)")
 	f.Var(&o.shard, "shard", "split the seeds among N machines, and search part K here; the command \"report merge\" combines the results")
-	f.BoolVar(&o.dryRun, "dry-run", false, "print the first schedule, or check the one of --replay, but start no drill")
+	f.BoolVar(&o.dryRun, "dry-run", false, "print the first schedule, or validate the --replay file, without starting a drill")
 
-	flagGroup(c, "One schedule")
+	flagGroup(c, "Replaying a schedule")
 	f.StringVar(&o.replay, "replay", "", "run the schedule in this `file` instead of a search")
-	f.IntVar(&o.repeat, "repeat", 1, "replay it `n` times")
+	f.IntVar(&o.repeat, "repeat", 1, "replay the schedule `n` times")
 
 	o.addRealHosts(c)
-	addPlanFlag(c, &o.plan, "take the cluster, its etcd and the traffic from the plan in this `file`, such as firedrill.yaml")
+	addPlanFlag(c, &o.plan, "read the cluster, etcd and traffic settings from the plan in this `file`, such as firedrill.yaml")
 	o.addCluster(c)
-	f.Lookup("members").Usage = "start each cluster with `n` members (default: 1, 3 or 5; real hosts have their own number)"
+	f.Lookup("members").Usage = "start each cluster with `n` members (default: 1, 3 or 5, or set by --cluster)"
 	o.addTraffic(c)
 	o.hosts.add(c, true)
 	a.addOutputFlags(c, &o.drillFlags)
-	f.Lookup("out").Usage = "store evidence below this `directory`; a search keeps only that of failures"
+	f.Lookup("out").Usage = "store evidence under this `directory`; a search keeps only the evidence of failures"
 	a.quietFlag(c)
 	return c
 }
@@ -117,7 +118,7 @@ func (a *app) applyChaosPlan(c *cobra.Command, file string) error {
 func (o *chaosOptions) validate() error {
 	switch {
 	case o.search.For <= 0:
-		return hint.Add(fmt.Errorf("--for must be positive, got %s", o.search.For), "give a time such as 30m")
+		return hint.Add(fmt.Errorf("--for must be positive, got %s", o.search.For), "pass a duration such as 30m")
 	case o.search.ShrinkFor < 0:
 		return fmt.Errorf("--shrink-for cannot be negative, got %s", o.search.ShrinkFor)
 	case o.repeat < 1:
@@ -159,7 +160,7 @@ func (o *chaosOptions) jobOf(s harness.Schedule) batch.Job {
 func (a *app) replaySchedule(ctx context.Context, o *chaosOptions) error {
 	file, err := os.Open(o.replay)
 	if err != nil {
-		return hint.Add(fmt.Errorf("--replay: %w", err), "the evidence of each drill of chaos has a schedule.yaml")
+		return hint.Add(fmt.Errorf("--replay: %w", err), "pass the schedule.yaml from the evidence directory of a chaos drill")
 	}
 	defer file.Close()
 	o.search.Without = nil // a default for searches

@@ -19,13 +19,13 @@ func (a *app) checkCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "check DIR",
 		Short: "show the result of the last command or of one drill",
-		Long: "Judge stored evidence again, and print the result. No cluster is started. If DIR is the directory of all runs, such as\n" +
+		Long: "Re-evaluate stored evidence, and print the result. No cluster is started. If DIR is the directory of all runs, such as\n" +
 			"firedrill-runs, the result covers every drill of the last command. DIR can also be the directory of one drill.\n\n" +
-			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill failed or the command was wrong.",
+			"Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 internal or usage error.",
 		Example: `  # Show the result of the last command
   firedrill check firedrill-runs
 
-  # Show every finding of its last drill
+  # Show every check result of the last drill
   firedrill check firedrill-runs/latest --verbose`,
 		Args: usage.OneArg,
 		RunE: func(_ *cobra.Command, args []string) error {

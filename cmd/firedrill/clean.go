@@ -31,9 +31,9 @@ func (a *app) cleanCommand() *cobra.Command {
 			case where == "kubernetes":
 				onCluster, err = pods.Sweep(c.Context(), cluster)
 			case where != "":
-				return hint.Add(fmt.Errorf("--runtime must be kubernetes here, got %q", where), "hosts on this machine are always looked for")
+				return hint.Add(fmt.Errorf("clean supports only --runtime kubernetes, got %q", where), "omit --runtime; hosts on this machine are always cleaned up")
 			case c.Flags().NFlag() > 0:
-				return hint.Add(errors.New("--kubeconfig, --context and --namespace are for hosts that are pods"), "add --runtime kubernetes")
+				return hint.Add(errors.New("--kubeconfig, --context and --namespace apply only to hosts that run as pods"), "add --runtime kubernetes")
 			}
 			here, herr := a.clean(c.Context(), a.console.Err)
 			removed := slices.Concat(here, onCluster)

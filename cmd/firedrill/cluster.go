@@ -18,15 +18,16 @@ import (
 // builtInClusters are the values of --cluster that are not directories.
 var builtInClusters = []string{"systemd", "kubeadm", "docker"}
 
-const clusterExample = `  # Write a directory, replace its files by those of your nodes, and see what firedrill understands
+const clusterExample = `  # Write a directory, replace its files with your nodes' files, and check how firedrill interprets them
   firedrill cluster new our-cluster
   firedrill run quorum-lost --cluster ./our-cluster --runbook restore.sh --dry-run`
 
 func (a *app) clusterCommand() *cobra.Command {
 	return usage.Group(&cobra.Command{
-		Use:     "cluster",
-		Short:   "describe your own cluster, for --cluster",
-		Long:    "Describe your own cluster by a directory with files from its nodes. --cluster DIR makes real hosts that have these files.",
+		Use:   "cluster",
+		Short: "describe your own cluster, for --cluster",
+		Long: "Describe your cluster with a directory of files from its nodes. --cluster DIR starts system containers " +
+			"(Debian\ncontainers with systemd and ssh) that have these files.",
 		Example: importExample + "\n\n" + clusterExample,
 	}, a.importClusterCommand(), a.newClusterCommand())
 }
@@ -35,8 +36,8 @@ func (a *app) newClusterCommand() *cobra.Command {
 	var from string
 	c := &cobra.Command{
 		Use:     "new DIR",
-		Short:   "write a directory to start from",
-		Long:    "Write the files of a built-in cluster into DIR, which must be new or empty. Then replace them by those of your nodes.",
+		Short:   "create a cluster directory from a template",
+		Long:    "Write the files of a built-in cluster into DIR, which must be new or empty. Then replace them with your nodes' files.",
 		Example: clusterExample,
 		Args:    usage.OneArg,
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -44,7 +45,7 @@ func (a *app) newClusterCommand() *cobra.Command {
 			if err := drill.WriteCluster(dir, from); err != nil {
 				return err
 			}
-			a.console.Say("wrote %s; replace its files by those of your nodes, and then see what firedrill understands:\n"+
+			a.console.Say("wrote %s; replace its files with your nodes' files, and then check how firedrill interprets them:\n"+
 				"  firedrill run quorum-lost --cluster %[1]s --runbook FILE --dry-run", words.Quote(clusterPath(dir)))
 			return nil
 		},
@@ -65,7 +66,7 @@ func clusterPath(dir string) string {
 
 // needsCluster returns the error for something that works only on real hosts.
 func needsCluster(what string) error {
-	return hint.Add(errors.New(what+" is for real hosts, and --cluster is not given"), option.AddCluster)
+	return hint.Add(errors.New(what+" requires --cluster"), option.AddCluster)
 }
 
 // refuseCluster has a command say that it does not run on real hosts. It has no such flag, so that a default of
@@ -73,7 +74,8 @@ func needsCluster(what string) error {
 func refuseCluster(c *cobra.Command) {
 	c.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		if missing := (*pflag.NotExistError)(nil); errors.As(err, &missing) && missing.GetSpecifiedName() == "cluster" {
-			return hint.Add(fmt.Errorf("%s does not run on real hosts", c.Name()), "leave out --cluster, which is for %s", words.And(option.Named("cluster").Commands.Names()))
+			return hint.Add(fmt.Errorf("%s does not run in system containers", c.Name()), "omit --cluster, "+
+				"which applies only to %s", words.And(option.Named("cluster").Commands.Names()))
 		}
 		return usage.FlagError(c, err)
 	})

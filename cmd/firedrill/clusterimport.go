@@ -11,26 +11,26 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-const importExample = `  # See the commands, and then read three nodes
+const importExample = `  # Preview the commands, and then import three nodes
   firedrill cluster import db-1 db-2 db-3 --dry-run
   firedrill cluster import db-1 db-2 db-3 --dir our-cluster
 
   # Go through a jump host, and also copy a script that the runbook calls
   firedrill cluster import admin@db-1 admin@db-2 admin@db-3 --ssh-arg=-Jbastion --add /usr/local/sbin/restore-etcd`
 
-const sshArgUsage = "give this `argument` to ssh, such as -p2222 (repeatable)"
+const sshArgUsage = "pass this `argument` to ssh, such as -p2222; may be repeated"
 
 func (a *app) importClusterCommand() *cobra.Command {
 	var o drill.ImportOptions
 	c := &cobra.Command{
 		Use:   "import [USER@]HOST...",
-		Short: "make the directory from your running nodes, by ssh",
-		Long: "Copy etcd's unit or static Pod, and the files that it reads, from each node by your own ssh. Name every member, and\n" +
-			"the other nodes that your runbook logs in on. A backup job in cron or a timer is copied too.\n\n" +
-			"It only reads, with sudo -n where the user lacks a permission. Files with a private key stay on the nodes. Passwords\n" +
-			"and tokens are replaced in the copies, and each line that still looks secret is listed.",
+		Short: "create a cluster directory from your running nodes, over ssh",
+		Long: "Copy etcd's unit or static Pod, and the files that it reads, from each node with your ssh client. List every member, and\n" +
+			"any other nodes that your runbook logs in to. A backup job in cron or a systemd timer is copied too.\n\n" +
+			"The import is read-only, and uses sudo -n if permission is denied. Files with a private key are not copied. Passwords\n" +
+			"and tokens are replaced in the copies, and each line that may still contain a secret is listed.",
 		Example: importExample,
-		Args:    usage.Args(1, math.MaxInt, "takes at least one host"),
+		Args:    usage.Args(1, math.MaxInt, "requires at least one host"),
 		RunE: func(c *cobra.Command, hosts []string) error {
 			o.Hosts = hosts
 			if err := a.importCluster(c.Context(), o); err != nil || o.DryRun {
@@ -41,13 +41,13 @@ func (a *app) importClusterCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&o.Dir, "dir", "our-cluster", "write this `directory`, which must be new or empty")
+	f.StringVar(&o.Dir, "dir", "our-cluster", "write to this `directory`, which must be new or empty")
 	f.StringArrayVar(&o.SSHArgs, "ssh-arg", nil, sshArgUsage)
-	f.StringVar(&o.Unit, "unit", "", "the `name` of etcd's unit (default: search for it)")
-	f.StringVar(&o.Manifest, "manifest", "", "the `path` of etcd's static Pod (default: search for it)")
-	f.StringArrayVar(&o.Add, "add", nil, "also copy this `path`, pattern or NAME.service (repeatable)")
+	f.StringVar(&o.Unit, "unit", "", "`name` of etcd's systemd unit (default: detected)")
+	f.StringVar(&o.Manifest, "manifest", "", "`path` of etcd's static Pod manifest (default: detected)")
+	f.StringArrayVar(&o.Add, "add", nil, "also copy this `path`, pattern or NAME.service; may be repeated")
 	f.StringVar(&o.Backup, "backup-path", "", "the `path` at which your runbook expects the newest backup")
-	f.BoolVar(&o.DryRun, "dry-run", false, "print the commands, and connect to nothing")
+	f.BoolVar(&o.DryRun, "dry-run", false, "print the commands without connecting to any node")
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "print each command before it runs")
 	return c
 }

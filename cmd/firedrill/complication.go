@@ -26,15 +26,15 @@ func complicationNames() (names []string) {
 // complicationFlag adds --complication, which takes the names of the complications and these values.
 func complicationFlag(c *cobra.Command, to *string, more ...string) {
 	values := append(complicationNames(), more...)
-	c.Flags().StringVar(to, "complication", "", "add the complication of this `name` to the disaster: "+strings.Join(values, ", ")+
-		". The recovery must then succeed, or stop and leave the data that it began with")
+	c.Flags().StringVar(to, "complication", "", "add a second problem to the disaster, by `name`: "+strings.Join(values, ", ")+
+		". The recovery must then succeed, or stop and leave the original data intact")
 	usage.Complete(c, "complication", values...)
 }
 
 func parseComplication(name string) (harness.Complication, error) {
 	c := harness.Complication(name)
 	if err := c.Validate(); err != nil {
-		return "", hint.Add(fmt.Errorf("--complication: %w", err), "give one of %s", strings.Join(complicationNames(), ", "))
+		return "", hint.Add(fmt.Errorf("--complication: %w", err), "pass one of %s", strings.Join(complicationNames(), ", "))
 	}
 	return c, nil
 }

@@ -19,16 +19,16 @@ func (a *app) doctorCommand() *cobra.Command {
 	var release download.Release
 	c := &cobra.Command{
 		Use:   "doctor",
-		Short: "say which kinds of drill can run here, and the remedy for the others",
-		Long: "Make the checks that drills make before they start. Each kind of drill is ready, blocked or untried, and a hint says\n" +
-			"what to do. No host is started, and nothing is pulled or built. A Kubernetes cluster is contacted only if you type\n" +
-			"--runtime kubernetes.\n\n" +
-			"The exit code is for the hosts that `firedrill run` would use with the same flags: 0 ready, 1 blocked, 2 untried.\n" +
-			"3 means that firedrill failed or the command was wrong.",
+		Short: "check which kinds of drill can run here, and suggest fixes",
+		Long: "Run the preflight checks of drills. Each kind of drill is reported as ready, blocked or untried, and a hint says\n" +
+			"what to do. No host is started, and nothing is pulled or built. A Kubernetes cluster is contacted only if you pass\n" +
+			"--runtime kubernetes on the command line.\n\n" +
+			"The exit code describes the hosts that `firedrill run` would use with the same flags: 0 ready, 1 blocked, 2 untried.\n" +
+			"3 means an internal or usage error.",
 		Example: `  # Check this machine
   firedrill doctor
 
-  # Fail unless hosts can be containers
+  # Fail unless hosts can run as containers
   firedrill doctor --runtime container`,
 		Args: usage.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -54,7 +54,7 @@ func (a *app) doctorCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&hosts.BaseImage, "base-image", "", "`image` of Debian for real hosts (default: "+container.DefaultBaseImage+")")
+	f.StringVar(&hosts.BaseImage, "base-image", "", "Debian `image` for system containers (default: "+container.DefaultBaseImage+")")
 	f.StringVar(&kubernetesBin, "kubernetes-bin", "", "`directory` with the Kubernetes binaries (default: $"+programs.Variable+", or firedrill's own)")
 	f.StringVar(&release.Version, "kubernetes-version", "", "look for the downloaded binaries of this `version` of Kubernetes")
 	a.console.AddFormatFlags(c)

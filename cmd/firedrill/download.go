@@ -10,7 +10,7 @@ import (
 )
 
 func addReleaseFlags(f *pflag.FlagSet, r *download.Release) {
-	f.StringVar(&r.Version, "kubernetes-version", "", "download the official binaries of this `version` for --kubernetes, such as v1.34.1, and keep them")
+	f.StringVar(&r.Version, "kubernetes-version", "", "download and cache the official binaries of this `version` for --kubernetes, such as v1.34.1")
 	f.StringVar(&r.Mirror, "kubernetes-mirror", "", "download Kubernetes from this `URL` (default: "+download.KubernetesURL+")")
 }
 

@@ -43,20 +43,22 @@ const maxSeed = 1_000_000
 func (o *drillFlags) addCluster(c *cobra.Command) *pflag.FlagSet {
 	f := flagGroup(c, "The etcd cluster")
 	f.IntVar(&o.drill.Members, "members", 0, "start the cluster with `n` members (default: set by the scenario)")
-	f.BoolVar(&o.drill.Faultable.Disk, "faulty-disks", false, "give the hosts disks that can fail, and that lose unsynced writes in a power failure; needs FUSE")
+	f.BoolVar(&o.drill.Faultable.Disk, "faulty-disks", false, "give the hosts disks that can fail, "+
+		"and that lose unsynced writes in a power failure; requires FUSE")
 	o.hosts.addEtcdArg(f)
 	f.IntVar(&o.drill.PreloadKeys, "preload-keys", 0, "start the cluster with `n` keys")
 	return f
 }
 
 func (o *drillFlags) addShowOutput(f *pflag.FlagSet) {
-	f.BoolVar(&o.drill.ShowOutput, "show-output", false, "with --preload-from, store and show all that programs print, although it may contain the snapshot's data")
+	f.BoolVar(&o.drill.ShowOutput, "show-output", false, "with --preload-from, store and show all program output, even though it may contain the snapshot's data")
 }
 
 // addRealHosts adds the group of flags for real hosts.
 func (o *drillFlags) addRealHosts(c *cobra.Command) {
-	f := flagGroup(c, "Real hosts, with systemd, ssh and sudo")
-	f.StringVar(&o.hosts.Cluster, "cluster", "", "run on real hosts of this `kind`: systemd, kubeadm, docker, or a directory with the files of your nodes; needs a Docker engine")
+	f := flagGroup(c, "System containers, with systemd, ssh and sudo")
+	f.StringVar(&o.hosts.Cluster, "cluster", "", "run in system containers of this `kind`: systemd, kubeadm, docker, "+
+		"or a directory with your nodes' files; requires Docker")
 	usage.CompleteFunc(c, "cluster", cobra.FixedCompletions(builtInClusters, cobra.ShellCompDirectiveDefault))
 	o.hosts.addRealHosts(f)
 }
@@ -88,7 +90,7 @@ const outputGroup = "Output"
 
 func (a *app) addOutputFlags(c *cobra.Command, o *drillFlags) {
 	f := flagGroup(c, outputGroup)
-	f.StringVar(&o.drill.Out, "out", defaultRunsDir, "store each drill's evidence and report below this `directory`")
+	f.StringVar(&o.drill.Out, "out", defaultRunsDir, "store each drill's evidence and report under this `directory`")
 	addDrillFiles(f, &o.files)
 	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)
@@ -120,7 +122,7 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 		}
 		err := a.validate(j.Scenario, j.Options)
 		if errors.Is(err, drill.ErrUnsuited) && j.Scenario.Schedule == nil {
-			return hint.Default(err, "firedrill explain "+j.Scenario.Name+" shows what it needs")
+			return hint.Default(err, "firedrill explain "+j.Scenario.Name+" shows the scenario's requirements")
 		}
 		if err != nil {
 			return err
@@ -182,7 +184,7 @@ type drillFiles = outfile.Set[[]render.Outcome]
 func addDrillFiles(f *pflag.FlagSet, files *drillFiles) {
 	files.Add(f, "report", "write the reports as JSON to this `file`", writeReports)
 	files.Add(f, "junit", "write the results as JUnit XML to this `file`", render.JUnit)
-	files.Add(f, "html", "write the results as one HTML page to this `file`", render.HTML)
+	files.Add(f, "html", "write the results as an HTML report to this `file`", render.HTML)
 	files.AddText(f, "markdown", "write the results as Markdown to this `file`, for a pull request or a CI job's summary", render.Markdown)
 }
 

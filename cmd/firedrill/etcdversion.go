@@ -21,8 +21,8 @@ import (
 const ofNodes = "nodes"
 
 func (h *hostFlags) addEtcdVersion() {
-	h.flags.StringVar(&h.etcdVersion, "etcd-version", "", "run this `version` of etcd, such as 3.5.21, or nodes for the version in the directory of --cluster. "+
-		"The official release is downloaded once, unless firedrill contains that version")
+	h.flags.StringVar(&h.etcdVersion, "etcd-version", "", "run this `version` of etcd, such as 3.5.21; \"nodes\" selects the version in the --cluster directory. "+
+		"The official release is downloaded and cached, unless that version is built into firedrill")
 	h.flags.StringVar(&h.Etcd.Mirror, "etcd-mirror", "", "download etcd from this `URL` (default: "+download.EtcdURL+")")
 }
 
@@ -37,7 +37,8 @@ func (h *hostFlags) releaseToRun() (string, error) {
 	case h.ignoresEtcdVersion():
 		return "", nil
 	case h.Cluster == "":
-		return "", hint.Add(errors.New("--etcd-version nodes reads the directory of a cluster, and this command has none"), "give the version, such as --etcd-version 3.5.21")
+		return "", hint.Add(errors.New("--etcd-version nodes requires a cluster directory, but this command has none"),
+			"pass a version number, such as --etcd-version 3.5.21")
 	}
 	return releaseOfNodes(h.Cluster)
 }
@@ -57,11 +58,12 @@ func releaseOfNodes(cluster string) (string, error) {
 	release := download.Etcd{Version: releaseOfEtcd.FindString(version)}
 	switch {
 	case version == "":
-		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names no version of etcd", cluster),
-			"write it in the cluster.yaml of a directory, as in `etcd-version: 3.5.21`, or give it to --etcd-version")
+		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s does not specify an etcd version", cluster),
+			"set the version in cluster.yaml, as in `etcd-version: 3.5.21`, or pass it to --etcd-version")
 	case !release.IsRelease():
-		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names etcd %s, which is no release from 3.4.1 on", cluster, version),
-			"write all three numbers in its cluster.yaml, as in `etcd-version: 3.5.21`")
+		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s specifies etcd %s, which is not a supported release "+
+			"(3.4.1 or later)", cluster, version),
+			"set the full version in cluster.yaml, as in `etcd-version: 3.5.21`")
 	}
 	return release.Version, nil
 }

@@ -36,7 +36,7 @@ type expansion struct {
 }
 
 // errKeepsSeveral is returned by expand. Each command adds its own hint.
-var errKeepsSeveral = option.Refuse(errors.New("--keep is for one drill"), "keep")
+var errKeepsSeveral = option.Refuse(errors.New("--keep requires a single drill"), "keep")
 
 // expand returns the drills of the requests: for each choice of victims, for each complication and for each repeat, as far as
 // they are in the shard.
@@ -112,7 +112,7 @@ func (a *app) complicationJobs(j batch.Job, names []string, possible func(batch.
 		return batch.Complicated(j, possible, a.console.Say), nil
 	}
 	if slices.Contains(names, everyComplication) {
-		return nil, hint.Add(errors.New("the list has all, and further complications"), "write `complication: all`")
+		return nil, hint.Add(errors.New("\"all\" cannot be combined with other complications"), "write `complication: all`")
 	}
 
 	for _, name := range names {

@@ -20,10 +20,10 @@ func (a *app) explainCommand() *cobra.Command {
 	var skipped []string
 	c := &cobra.Command{
 		Use:   "explain NAME",
-		Short: "show a scenario's steps and promises, or the meaning of a finding",
-		Long: "Show a scenario's fault, its promises, and the document's steps beside the commands that a drill runs.\n\n" +
-			"NAME can also be a check of a drill or a rehearsal, a target of a policy, or the cause of a violated drill\n" +
-			"(cause.id in its report). Then show its meaning and its remedy.",
+		Short: "show a scenario's steps and checks, or the meaning of a finding",
+		Long: "Show a scenario's fault, its required checks, and the documented steps next to the commands that a drill runs.\n\n" +
+			"NAME can also be a check of a drill or a rehearsal, a target of a policy, or the cause of a failed drill\n" +
+			"(cause.id in its report). The output then explains what NAME means and how to fix the problem.",
 		Example: `  # Show how a snapshot is restored
   firedrill explain etcd-snapshot-restore
 
@@ -33,7 +33,7 @@ func (a *app) explainCommand() *cobra.Command {
   # Show what a finding means, and what to do
   firedrill explain cut-at-snapshot
 
-  # Show the mistake that a cause stands for
+  # Explain the cause of a failed drill
   firedrill explain restored-apart`,
 		Args:              usage.OneArg,
 		ValidArgsFunction: a.completeExplained,
@@ -45,11 +45,11 @@ func (a *app) explainCommand() *cobra.Command {
 			sc, err := a.named(args[0])
 			if err != nil {
 				known := slices.Concat(names(a.everyScenario()), slices.Sorted(maps.Keys(terms)))
-				return usage.Unknown("scenario, check or cause", args[0], known, "firedrill list shows the scenarios, firedrill help checks the checks, and firedrill help causes the causes")
+				return usage.Unknown("scenario, check or cause", args[0], known, "for the valid names, run firedrill list, firedrill help checks or firedrill help causes")
 			}
 			if members != 0 {
 				if err := a.validateSize(sc, members); err != nil {
-					return hint.Add(err, "firedrill explain %s shows it for %d", sc.Name, sc.Given.Members)
+					return hint.Add(err, "firedrill explain %s shows the scenario for a cluster of size %d", sc.Name, sc.Given.Members)
 				}
 			}
 			if sc, _, err = a.skip(sc, members, skipped); err != nil {
@@ -84,7 +84,7 @@ type term struct {
 func (a *app) explainTerm(c *cobra.Command, t term) error {
 	for _, flag := range []string{"members", "skip-step"} {
 		if c.Flags().Changed(flag) && !a.isDefault("--"+flag) {
-			return fmt.Errorf("--%s is for scenarios, and %s is %s", flag, t.name, t.kind)
+			return fmt.Errorf("--%s applies only to scenarios, but %s is %s", flag, t.name, t.kind)
 		}
 	}
 	text, err := t.text(a.console.Style, t.name)

@@ -53,28 +53,28 @@ func (a *app) gameDayCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "gameday [SCENARIO | --surprise] | --notice | --check | --done | --leave-it | --unpause | --stop REASON",
 		Short: "let your team recover a broken cluster by hand",
-		Long: "Hold a game day, on which your team recovers a broken cluster by hand.\n\n" +
-			"The cluster runs under traffic, and breaks at a random moment. Each person types `firedrill shell --name NAME` in their\n" +
-			"own terminal. One web page, the wall, is for everybody, and another is for the facilitator. Afterwards the cluster is\n" +
+		Long: "Run a game day: an exercise in which your team recovers a broken cluster by hand.\n\n" +
+			"The cluster serves traffic, and breaks at a random moment. Each player runs `firedrill shell --name NAME` in their\n" +
+			"own terminal. Everyone shares a web dashboard, and the facilitator has a separate page. Afterwards the cluster is\n" +
 			"checked as after any drill. Then the scenario runs again with its documented procedure or a starter runbook. The report is\n" +
 			"after-action.html, and after-action.md, in the run directory.\n\n" +
-			"With --invite, players join from their own machines with plain ssh, and you start the game day on your page. If a page\n" +
-			"is open or an invited player is connected at the end, the wall shows the debrief until you close the game day.\n\n" +
+			"With --invite, players join from their own machines over ssh, and you start the game day on the facilitator's page. If a\n" +
+			"browser or an invited player is connected at the end, the dashboard shows the debrief until you close the game day.\n\n" +
 			"With --plan, the cluster, its etcd and the limits come from your plan. The team finds the plan's runbooks on its\n" +
-			"workstation, and the one for this disaster runs as the comparison. Without SCENARIO and --surprise, the game day is a\n" +
-			"surprise from the disasters in firedrill.yaml.\n\n" +
+			"workstation, and the runbook for this disaster runs as the comparison. Without SCENARIO or --surprise, the disaster is\n" +
+			"chosen at random from firedrill.yaml.\n\n" +
 			a.leftOut() + "\n\n" +
-			"The game day continues if this terminal closes. Ctrl-C, or SIGTERM, does what --stop does, but skips the comparison.\n" +
-			"A second Ctrl-C tears the cluster down at once, without a report. A pause ends by itself after half an hour.\n\n" +
-			"Exit codes: 0 every promise held, 1 one was violated or the team did not finish, 2 inconclusive, 3 firedrill failed or was\n" +
-			"interrupted, or the command was wrong.",
-		Example: `  # Practise a random disaster of your plan
+			"The game day continues if this terminal closes. Ctrl-C and SIGTERM act like --stop, but skip the comparison.\n" +
+			"A second Ctrl-C tears the cluster down immediately, without a report. A paused game day resumes after 30 minutes.\n\n" +
+			"Exit codes: 0 held (passed), 1 violated (failed) or the team did not finish, 2 inconclusive, 3 firedrill was\n" +
+			"interrupted, or internal or usage error.",
+		Example: `  # Practise a random disaster from your plan
   firedrill gameday
 
   # Break the cluster in a way that nobody knows in advance
   firedrill gameday --surprise
 
-  # The same on hosts with the files of your nodes, where the team types ssh, systemctl and journalctl
+  # Do the same on hosts with your nodes' files, where the team uses ssh, systemctl and journalctl
   firedrill gameday --surprise --cluster ./our-cluster
 
   # Invite two remote players by their public keys
@@ -107,18 +107,20 @@ func (a *app) gameDayCommand() *cobra.Command {
 	}
 	f := flagGroup(c, "The exercise")
 	f.BoolVar(&o.surprise, "surprise", false, "choose the scenario at random, and show its name only at the end")
-	addPlanFlag(c, &o.planFile, "take the cluster, the runbooks and the limits from the plan in this `file` (default without SCENARIO and --surprise: firedrill.yaml)")
-	o.victimFlag(c, "; a surprise draws them, but with a plan only for its \"victim: each\"")
-	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the game day that had seed `n`, with the same surprise at the same moment (default: random)")
-	durationVar(f, &o.game.QuietLeast, "quiet-least", drill.QuietLeast, "wait at least this `time` before breaking the cluster")
-	durationVar(f, &o.game.QuietMost, "quiet-most", drill.QuietMost, "wait at most this `time` before breaking the cluster")
+	addPlanFlag(c, &o.planFile, "read the cluster, runbooks and limits from the plan in this `file` (default without SCENARIO or --surprise: firedrill.yaml)")
+	o.victimFlag(c, "; --surprise picks them at random, unless you use a plan without \"victim: each\"")
+	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the game day that had seed `n`, with the same disaster at the same moment (default: random)")
+	durationVar(f, &o.game.QuietLeast, "quiet-least", drill.QuietLeast, "minimum `time` to wait before breaking the cluster")
+	durationVar(f, &o.game.QuietMost, "quiet-most", drill.QuietMost, "maximum `time` to wait before breaking the cluster")
 	durationVar(f, &o.drill.Within, "within", 0, "give the team this much `time` after the fault, not counting pauses (default 30m)")
-	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "serve the web pages at this `address`. :8080 means loopback; on other addresses the wall needs a token too")
+	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "serve the web pages at this `address`. :8080 means loopback; "+
+		"on other addresses the dashboard also requires a token")
 	f.BoolVar(&o.noComparison, "no-comparison", false, "do not run the documented procedure or a runbook afterwards")
 	complicationFlag(c, &o.complication)
-	f.BoolVar(&o.dryRun, "dry-run", false, "list the team's drill and the comparison with their checks, but start nothing; it reveals the surprise of its seed")
+	f.BoolVar(&o.dryRun, "dry-run", false, "list the team's drill, the comparison and their checks without starting them; reveals the scenario for this seed")
 	remote := flagGroup(c, "Remote players")
-	remote.StringArrayVar(&o.invite, "invite", nil, "let a player log in to the workstation with the ssh public keys in this `file`: NAME.pub, or NAME=FILE (repeatable)")
+	remote.StringArrayVar(&o.invite, "invite", nil, "let a player log in to the workstation with the ssh public keys in this `file`: "+
+		"NAME.pub or NAME=FILE; may be repeated")
 	remote.StringVar(&o.sshListen, "ssh-listen", "", "accept the invited players at this `address`, such as 0.0.0.0:2222; :2222 means loopback")
 	o.runbook.expectations(flagGroup(c, "The expected result"), "the team")
 	o.addLimits(c)
@@ -144,8 +146,8 @@ func (a *app) leftOut() string {
 		}
 	}
 	return fmt.Sprintf("--surprise chooses a documented scenario, or with --cluster one of the disasters in `firedrill list`.\n"+
-		"Faults of the disk need --faulty-disks. It never chooses these:\n\n"+
-		"  %s, because the fault comes while the cluster is first created\n"+
+		"Disk faults require --faulty-disks. These scenarios are never chosen:\n\n"+
+		"  %s, because the fault occurs during cluster bootstrap\n"+
 		"  %s, because another scenario has the same fault", words.And(atBirth), words.And(verbatim))
 }
 
@@ -158,10 +160,11 @@ func (o *gameDayOptions) validate() (err error) {
 		return err
 	}
 	if o.variesVictims() {
-		return hint.Add(errors.New("--victim each runs several drills, and a game day is one"), "name a host, or let --surprise draw it")
+		return hint.Add(errors.New("--victim each runs several drills, but a game day is a single drill"), "specify a host, or let --surprise pick one")
 	}
 	if shortest, longest := o.game.QuietLeast, o.game.QuietMost; shortest < 0 || longest < shortest {
-		return hint.Add(fmt.Errorf("--quiet-least must be from 0 to --quiet-most (%v), got %v", longest, shortest), "the strike comes between the two")
+		return hint.Add(fmt.Errorf("--quiet-least must be between 0 and --quiet-most (%v), got %v", longest, shortest),
+			"the fault is injected between these two times")
 	}
 	return o.validateLimits()
 }
@@ -284,7 +287,7 @@ func mustFit(team, documented batch.Job) []batch.Job {
 func (a *app) gameDayScenario(o *gameDayOptions, args []string) (harness.Scenario, error) {
 	switch {
 	case o.surprise == (len(args) > 0) || len(args) > 1:
-		return harness.Scenario{}, hint.Add(errors.New("gameday takes either the name of one scenario, or --surprise"), "firedrill list shows the scenarios")
+		return harness.Scenario{}, hint.Add(errors.New("gameday requires either one scenario name or --surprise"), "firedrill list shows the scenarios")
 	case !o.surprise:
 		return a.named(args[0])
 	}
@@ -312,7 +315,8 @@ func (a *app) gameDayScenario(o *gameDayOptions, args []string) (harness.Scenari
 		})
 	})
 	if len(fit) == 0 {
-		return harness.Scenario{}, hint.Add(errors.Join(errors.New("no scenario fits these flags"), why), "firedrill gameday --help lists them")
+		return harness.Scenario{}, hint.Add(errors.Join(errors.New("no scenario is compatible with these flags"), why),
+			"firedrill gameday --help describes which scenarios can be chosen")
 	}
 	return fit[rand.New(rand.NewPCG(uint64(o.drill.Seed), 0x73757270)).IntN(len(fit))], nil
 }
@@ -358,7 +362,7 @@ func (o *gameDayOptions) jobs(sc harness.Scenario) (team, documented batch.Job, 
 	game.Book, _ = stepNames(sc.WithMembers(o.drill.Members)) // a team may recover without documented steps
 	// Validation needs an Open, and Conduct replaces it.
 	game.Open = func(context.Context, gameday.Exercise, string) error {
-		return errors.New("the game day is not conducted")
+		return errors.New("internal error: the game day was not set up")
 	}
 	team.Options.GameDay = &game
 	return team, documented, nil

@@ -159,7 +159,7 @@ func facilitatorSteps(own drill.TeamRunbook) ([]string, error) {
 	lines := strings.FieldsFunc(string(text), func(c rune) bool { return c == '\n' || c == '\r' })
 	steps = append(steps, bastion.Masked(lines[:min(len(lines), maxSteps)])...)
 	if len(lines) > maxSteps || len(text) == maxStepBytes {
-		steps = append(steps, "the rest is in "+own.Path)
+		steps = append(steps, "the remaining steps are in "+own.Path)
 	}
 	return steps, nil
 }

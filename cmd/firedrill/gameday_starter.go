@@ -27,7 +27,7 @@ func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func()) 
 		err = a.adoptStarter(dir, team, documented)
 	}
 	if err != nil { // only the facilitator's page says so, because the reason may reveal a surprise
-		team.Options.GameDay.Book = []string{"There is no starter runbook, and so no comparison: " + err.Error()}
+		team.Options.GameDay.Book = []string{"No comparison will run, because there is no starter runbook: " + err.Error()}
 	}
 	return func() { _ = os.RemoveAll(dir) }
 }

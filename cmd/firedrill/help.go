@@ -61,7 +61,7 @@ func printShortHelp(c *cobra.Command, width int) {
 		}
 	})
 	examples := strings.Split(c.Example, "\n\n")
-	fmt.Fprintf(c.OutOrStdout(), "%s.\n\nExamples:\n%s\n\nUsual flags:\n%s\nUsage:\n  %s\n\n%s --help shows all flags.\n",
+	fmt.Fprintf(c.OutOrStdout(), "%s.\n\nExamples:\n%s\n\nCommon flags:\n%s\nUsage:\n  %s\n\n%s --help shows all flags.\n",
 		words.Capital(c.Short), strings.Join(examples[:min(2, len(examples))], "\n\n"), usual.FlagUsagesWrapped(width), c.UseLine(), c.CommandPath())
 	printTopics(c)
 }
@@ -73,12 +73,13 @@ const (
 )
 
 const moreHelp = `Usage:
-  firedrill COMMAND --help       describe a command
-  firedrill list                 list the disasters and the documented scenarios
-  firedrill help commands        list all commands, such as doctor
-  firedrill help configuration   set flags by variables or a configuration file
-  firedrill help manual          list the pages of the manual
-Exit codes: 0 held, 1 violated, 2 inconclusive, 3 an error or a wrong command.
+  firedrill COMMAND --help         describe a command
+  firedrill list                   list the disasters and documented scenarios
+  firedrill help overview          learn how firedrill works
+  firedrill help troubleshooting   solve common problems
+  firedrill help commands          list all commands, such as doctor
+  firedrill help manual            list all manual pages, such as configuration
+Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 error.
 `
 
 // printRootHelp prints one screen, which begins with the plan. Inside a drill it lists the commands that work there instead.

@@ -37,12 +37,12 @@ func (h *hostFlags) add(c *cobra.Command, upgrades bool) {
 	h.flags = f
 	h.command = option.Command(c.Name())
 	config.AcceptFormerNames(c)
-	f.StringVar(&h.Runtime, "runtime", "auto", "`kind` of hosts: process, container, kubernetes (pods) or auto, which uses containers if a Docker engine answers")
+	f.StringVar(&h.Runtime, "runtime", "auto", "`kind` of hosts: process, container, kubernetes (pods) or auto, which uses containers if Docker is available")
 	usage.Complete(c, "runtime", runtimes.Names...)
-	f.StringVar(&h.Image, "image", "", "`image` of etcd for hosts that are containers, or of firedrill for hosts that are pods")
-	etcdBin := "`directory` with etcd, etcdctl and etcdutl for hosts that are processes; m2=DIR applies to m2 only"
+	f.StringVar(&h.Image, "image", "", "etcd `image` for the container runtime, or firedrill image for the kubernetes runtime")
+	etcdBin := "`directory` with etcd, etcdctl and etcdutl for the process runtime; m2=DIR applies to m2 only"
 	if upgrades {
-		etcdBin += ". Real hosts take one directory. An upgrade scenario takes the flag twice, the old version first"
+		etcdBin += ". With --cluster, pass one directory. For an upgrade scenario, pass the flag twice, the old version first"
 	}
 	f.Var(&h.EtcdBin, "etcd-bin", etcdBin)
 	if h.command != option.Doctor { // the version decides nothing that it examines
@@ -63,8 +63,10 @@ func (h *hostFlags) addEtcdArg(f *pflag.FlagSet) {
 }
 
 func (h *hostFlags) addRealHosts(f *pflag.FlagSet) {
-	f.StringVar(&h.BaseImage, "base-image", "", "build the hosts and the workstation from this `image` of Debian (default: "+container.DefaultBaseImage+", which is pulled once)")
-	f.BoolVar(&h.NoUserNamespace, "no-user-namespace", false, "give the hosts no user namespace; their root then cannot mount or use a firewall")
+	f.StringVar(&h.BaseImage, "base-image", "", "build the hosts and the workstation from this Debian "+
+		"`image` (default: "+container.DefaultBaseImage+", which is pulled once)")
+	f.BoolVar(&h.NoUserNamespace, "no-user-namespace", false, "run the hosts without a user namespace; "+
+		"root on a host then cannot mount file systems or use a firewall")
 }
 
 // realHostWords returns the flags of addRealHosts that are set, for a command that uses the same hosts again.
@@ -168,6 +170,6 @@ func (a *app) newRuntime(ctx context.Context, h *hostFlags) (harness.Runtime, er
 // sayDefaults names the flags that a variable or the configuration file has set.
 func (a *app) sayDefaults() {
 	if len(a.settings) > 0 && !a.console.Quiet {
-		a.console.Say("flags that were not typed: %s", strings.Join(a.settings, ", "))
+		a.console.Say("flags set outside the command line: %s", strings.Join(a.settings, ", "))
 	}
 }

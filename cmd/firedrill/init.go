@@ -40,7 +40,7 @@ func (a *app) initCommand() *cobra.Command {
 		Short: "write a plan and runbooks for your cluster, or an example",
 		Long: "Write firedrill.yaml with its schema, runbooks for four disasters, and a workflow for GitHub Actions, here or into DIR.\n" +
 			"In a Git repository, the workflow goes into .github at the repository's root. Nothing is overwritten.\n\n" +
-			"--from first copies the configuration of your nodes by ssh. Like `firedrill cluster import`, it only reads them.\n" +
+			"--from first copies the configuration of your nodes over ssh. Like `firedrill cluster import`, it is read-only.\n" +
 			"Without --from or --cluster, init writes an example with its own cluster and a backup.",
 		Example: `  # Write a plan for your nodes, and run its drills in containers
   firedrill init --from db-1,db-2,db-3
@@ -51,7 +51,7 @@ func (a *app) initCommand() *cobra.Command {
 
   # Write the example
   firedrill init`,
-		Args: usage.Args(0, 1, "takes at most one directory; separate the hosts of --from by commas"),
+		Args: usage.Args(0, 1, "accepts at most one directory (separate the hosts of --from with commas)"),
 		RunE: func(c *cobra.Command, args []string) error {
 			o.dir = cmp.Or(append(args, ".")...)
 			o.hosts = hostList(strings.Join(o.hosts, ","))
@@ -60,16 +60,16 @@ func (a *app) initCommand() *cobra.Command {
 			case imports && len(o.hosts) == 0:
 				return config.EmptyError("the value of --from")
 			case imports && o.cluster != "":
-				return hint.Add(errors.New("--from cannot be combined with --cluster"), "--from imports your nodes, and --cluster takes a directory that you already have")
+				return hint.Add(errors.New("--from cannot be combined with --cluster"), "use --from to import your nodes, or --cluster for an existing cluster directory")
 			case !imports && len(o.sshArgs) > 0:
-				return errors.New("--ssh-arg needs --from")
+				return errors.New("--ssh-arg requires --from")
 			}
 			return a.initPlan(c.Context(), o)
 		},
 	}
 
 	f := c.Flags()
-	f.StringArrayVar(&o.hosts, "from", nil, "import these `hosts` by ssh: every member as [USER@]HOST, separated by commas")
+	f.StringArrayVar(&o.hosts, "from", nil, "import these `hosts` over ssh: every member as [USER@]HOST, separated by commas")
 	f.StringArrayVar(&o.sshArgs, "ssh-arg", nil, sshArgUsage)
 	f.StringVar(&o.cluster, "cluster", "", "write the plan for this `cluster`: a directory, systemd, kubeadm or docker")
 	f.VisitAll(config.MarkTypedOnly) // FIREDRILL_FROM and FIREDRILL_CLUSTER are defaults for other commands
@@ -158,7 +158,7 @@ func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
 
 	advice := "read the runbooks, and test them in containers that cannot reach your nodes"
 	if len(draft.Runbooks) == 0 {
-		advice = "no runbook was written; name your own in " + planfile.Name + ", and test it"
+		advice = "no runbook was written; add your own to " + planfile.Name + ", and test it"
 	}
 	a.sayNext(o.dir, advice, testPlanCommand)
 	return nil
@@ -167,11 +167,11 @@ func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
 // listWritten lists the new files, and says what the workflow still needs.
 func (a *app) listWritten(dir *planfile.Directory, names []string) {
 	a.console.Say("wrote:\n  %s", strings.Join(names, "\n  "))
-	a.console.Say("the workflow builds firedrill, whose releases and repository are not published:\n" +
-		"  push a copy of its source to GitHub, and set the variable FIREDRILL_REPOSITORY, as the workflow's first lines say")
+	a.console.Say("the workflow builds firedrill from source, because there is no public release or repository:\n" +
+		"  push a copy of the source to GitHub, and set the variable FIREDRILL_REPOSITORY, as described at the top of the workflow")
 	if !dir.InRepository {
 		a.console.Say("GitHub reads .github only at the root of a repository:\n" +
-			"  if this directory becomes a subdirectory of one, move the workflow to the root, and set its working-directory")
+			"  if this directory ends up inside another repository, move the workflow to the root, and set its working-directory")
 	}
 }
 

@@ -19,7 +19,8 @@ func (o *drillFlags) addLimits(c *cobra.Command) {
 	f := c.Flags()
 	durationVar(f, &o.rto, "rto", 0, "recovery time objective: fail the drill if service is down for longer than this `time`, such as 2m")
 	f.BoolVar(&o.drill.Strict, "strict", false, "fail the drill if a hazard (a known weakness of the procedure) is present, unless it is accepted")
-	f.StringArrayVar(&o.drill.AcceptedHazards, planfile.AcceptHazard, nil, "let a strict drill hold although it has this `hazard`, such as lease-terms-kept; may be repeated")
+	f.StringArrayVar(&o.drill.AcceptedHazards, planfile.AcceptHazard, nil,
+		"let a strict drill pass despite this `hazard`, such as lease-terms-kept; may be repeated")
 	usage.Complete(c, planfile.AcceptHazard, hazardNames()...)
 }
 

@@ -16,8 +16,8 @@ func (a *app) listCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "list",
 		Short: "list the scenarios",
-		Long: "List the scenarios. The disasters come first, which your runbook or your team recovers. The others have a documented\n" +
-			"recovery, and name their document in brackets.",
+		Long: "List the scenarios. The first group is the disasters, for your runbook or your team to recover from. The other scenarios\n" +
+			"have a documented recovery, whose source is shown in brackets.",
 		Example: `  # List all scenarios
   firedrill list
 

@@ -77,7 +77,7 @@ func (a *app) manifestRehearseCommand() *cobra.Command {
 				return err
 			}
 			if len(names) > 0 {
-				return hint.Add(fmt.Errorf("%s is not a flag", names[0]), "the location of the backups is a value in the manifest")
+				return hint.Add(fmt.Errorf("%s is not a flag", names[0]), "set the location of the backups in the manifest's Secret")
 			}
 			job.Args = []string{"rehearse", "$(BACKUPS)", "--report=$(RESULTS)/$(JOB)/report.json", "--prometheus=$(RESULTS)/firedrill.prom"}
 			if err := a.addArguments(&job, &o.hosts, args); err != nil {
@@ -100,7 +100,7 @@ func (a *app) manifestRunCommand() *cobra.Command {
 			"Hosts are processes in the job's pod. With --runtime kubernetes they are pods too, and the job needs the account that\n" +
 			"`firedrill manifest service-account` prints.\n\n" +
 			"--pods splits the drills among the pods of an Indexed Job, and Kubernetes runs as many pods as its nodes have room for.\n" +
-			"With --runtime kubernetes it runs one at a time, or as many as --parallel says, because the hosts need room too.\n" +
+			"With --runtime kubernetes, one pod runs at a time unless you set --parallel, because the hosts also need capacity.\n" +
 			"`firedrill report merge s3://BUCKET/PATH/JOB` combines the results.",
 		Example: `  # Run one drill every week
   firedrill manifest run etcd-snapshot-restore >weekly.yaml
@@ -115,7 +115,7 @@ func (a *app) manifestRunCommand() *cobra.Command {
 				return err
 			}
 			if o.drill.Twice {
-				return hint.Add(errors.New("--twice needs real hosts, which a pod cannot have"), "run drills on real hosts in CI, or on a machine with Docker")
+				return hint.Add(errors.New("--twice requires system containers, which cannot run in a pod"), "run drills with --cluster in CI, or on a machine with Docker")
 			}
 			chosen, err := a.allNamed(names)
 			if err != nil {
@@ -123,7 +123,7 @@ func (a *app) manifestRunCommand() *cobra.Command {
 			}
 			o.hosts.Upgrade = slices.ContainsFunc(chosen, func(sc harness.Scenario) bool { return sc.TwoVersions })
 			if len(names) == 0 && !o.all && o.label == "" {
-				return hint.Add(errors.New("no drills were named"), "firedrill list shows the scenarios; -- --all takes all of them")
+				return hint.Add(errors.New("no scenarios were specified"), "firedrill list shows the scenarios; -- --all selects all of them")
 			}
 			return a.printShardedJob(c, job, &o.hosts, args)
 		},
@@ -154,7 +154,7 @@ func (a *app) manifestChaosCommand() *cobra.Command {
 				return err
 			}
 			if o.replay != "" || o.dryRun {
-				return hint.Add(errors.New("the job runs a search, so it takes neither --replay nor --dry-run"), "replay a schedule in CI, or on your machine")
+				return hint.Add(errors.New("the job runs a search, so it does not accept --replay or --dry-run"), "replay a schedule in CI, or on your machine")
 			}
 			o.search.Options = o.drill
 			if _, err := o.search.First(); err != nil {
@@ -220,10 +220,11 @@ func (j *cronJob) flags(c *cobra.Command) {
 func (a *app) addArguments(j *cronJob, hosts *hostFlags, args []string) error {
 	// Kubernetes adds 11 characters to the name of a CronJob for each Job.
 	if wrong := validation.IsDNS1123Label(j.Name); len(wrong) > 0 || len(j.Name) > validation.DNS1123LabelMaxLength-11 {
-		return hint.Add(fmt.Errorf("--name must be a name of Kubernetes with at most 52 characters, got %q", j.Name), "nightly-west is one")
+		return hint.Add(fmt.Errorf("--name must be a valid Kubernetes name of at most 52 characters, got %q", j.Name), "use a name such as nightly-west")
 	}
 	if hosts.Cluster != "" {
-		return hint.Add(errors.New("--cluster needs a Docker engine, which a pod does not have"), "run drills on real hosts in CI, or on a machine with Docker")
+		return hint.Add(errors.New("--cluster requires a Docker engine, which is not available in a pod"),
+			"run drills with --cluster in CI, or on a machine with Docker")
 	}
 	if !hosts.flags.Changed("runtime") {
 		hosts.Runtime = "process"
@@ -237,7 +238,8 @@ func (a *app) addArguments(j *cronJob, hosts *hostFlags, args []string) error {
 	}
 	switch hosts.Runtime {
 	case "container":
-		return hint.Add(errors.New("--runtime container needs a Docker engine, which a pod does not have"), "without --runtime hosts are processes in the pod")
+		return hint.Add(errors.New("--runtime container requires a Docker engine, which is not available in a pod"),
+			"omit --runtime to run the hosts as processes in the pod")
 	case "kubernetes":
 		j.Account = true
 		if j.Image != latestImage && hosts.Image == "" {
@@ -257,7 +259,7 @@ func parsed(c *cobra.Command, args []string) ([]string, error) {
 		return nil, usage.FlagError(c, err)
 	}
 	if c.Flags().Changed("plan") {
-		return nil, hint.Add(errors.New("the job's pod has no plan for --plan to read"), "pass the plan's keys as flags")
+		return nil, hint.Add(errors.New("--plan is not supported, because the plan file is not available in the job's pod"), "pass the plan's keys as flags")
 	}
 	return c.Flags().Args(), config.RefuseEmpty(c)
 }

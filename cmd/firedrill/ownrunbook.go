@@ -31,7 +31,8 @@ type ownRunbook struct {
 }
 
 func (r *ownRunbook) flags(f *pflag.FlagSet) {
-	f.StringVar(&r.path, "runbook", "", "recover with this `file` instead of the documented procedure: a program or, with --cluster, also an Ansible playbook or a Markdown page")
+	f.StringVar(&r.path, "runbook", "", "recover with this `file` instead of the documented procedure: a program or, with --cluster, "+
+		"also an Ansible playbook or a Markdown runbook")
 	f.BoolVar(&r.unsafe, allowUnsafe, false, "run a runbook that seems to act on real servers or on this machine (ssh, systemctl) instead of calling firedrill")
 	r.expectations(f, "the runbook")
 }
@@ -39,15 +40,18 @@ func (r *ownRunbook) flags(f *pflag.FlagSet) {
 // realHostFlags adds the flags that say how a runbook is run on real hosts.
 func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&r.run.Args, "arg", nil, "pass this `argument` to the runbook, such as {backup} for the newest backup; may be repeated")
-	f.StringArrayVar(&r.run.Input, "input", nil, "give the runbook this `line` on its standard input, as the answer to a question; may be repeated")
-	f.StringArrayVar(&r.run.Env, "env", nil, "give the runbook this variable, as `NAME[=VALUE]`; without a value it is read from the environment, and masked like a password; may be repeated")
+	f.StringArrayVar(&r.run.Input, "input", nil, "send this `line` to the runbook's standard input, to answer a prompt; may be repeated")
+	f.StringArrayVar(&r.run.Env, "env", nil, "set this variable for the runbook, as `NAME[=VALUE]`; "+
+		"without VALUE it is read from the environment and masked as a secret; may be repeated")
 	f.StringVar(&r.run.On, "on", "", "run the runbook as root on this `host`, or on \"each\" host at once (default: on the workstation)")
-	f.StringVar(&r.run.Workdir, "workdir", "", "start the runbook in this `directory` of its machine, such as your Compose project (default: where it is installed on a host, or else a copy of its project)")
-	f.StringArrayVar(&r.set, "set", nil, "replace the placeholder <NAME> of a page, or any other text, given as `NAME=VALUE`; may be repeated")
-	f.StringArrayVar(&r.sections, "section", nil, "run only the part of a page below this `heading`, or in lines N-M; may be repeated")
-	f.StringVar(&r.run.Root, "project-root", "", "copy this `directory`, and run the runbook from there (default: the nearest with ansible.cfg, roles or an inventory, or else its own)")
-	f.BoolVar(&r.run.BareBlocks, "bare-blocks", false, "also run the blocks of a page that have no language")
-	f.BoolVar(&r.run.FollowText, "follow-text", false, "obey a page's comments and sentences that name a host, or say to wait")
+	f.StringVar(&r.run.Workdir, "workdir", "", "working `directory` on the runbook's host, such as your Compose project (default: "+
+		"where the runbook is installed, or else a copy of its project)")
+	f.StringArrayVar(&r.set, "set", nil, "replace the placeholder <NAME>, or any other text, in a Markdown runbook: `NAME=VALUE`; may be repeated")
+	f.StringArrayVar(&r.sections, "section", nil, "run only the part of a Markdown runbook under this `heading`, or in lines N-M; may be repeated")
+	f.StringVar(&r.run.Root, "project-root", "", "copy this `directory`, and run the runbook from there (default: "+
+		"the nearest with ansible.cfg, roles or an inventory, or else the runbook's directory)")
+	f.BoolVar(&r.run.BareBlocks, "bare-blocks", false, "also run Markdown code blocks that have no language tag")
+	f.BoolVar(&r.run.FollowText, "follow-text", false, "follow comments and sentences in a Markdown runbook that name a host or say to wait")
 }
 
 // assignment matches a value of --set. In its name, \= stands for an equals sign.
@@ -68,7 +72,7 @@ func (r *ownRunbook) options() (drill.RunbookOptions, error) {
 		name := strings.ReplaceAll(parts[1], `\=`, "=")
 		value := parts[2]
 		if _, twice := o.Set[name]; twice {
-			return o, option.Refuse(hint.Add(fmt.Errorf("--set has two values for %q", name), "give one of them"), "set")
+			return o, option.Refuse(hint.Add(fmt.Errorf("--set has two values for %q", name), "pass only one value"), "set")
 		}
 		if o.Set == nil {
 			o.Set = map[string]string{}
@@ -84,7 +88,8 @@ func (r *ownRunbook) expectations(f *pflag.FlagSet, who string) {
 	f.StringVar(&r.members, "expect-members", "", "expect "+who+" to end with these `hosts` as members, such as \"m1 m4 m5\" (default: set by the scenario)")
 	f.StringVar(&r.expect.ClusterID, "expect-cluster-id", "", "whether "+who+" must keep the cluster ID: `kept|new` (default: set by the scenario)")
 	f.StringVar(&r.expect.Loss, "expect-loss", "", "which `writes` "+who+" may lose: none, snapshot (those after the newest snapshot) or survivor=HOST (those that HOST did not have)")
-	f.StringArrayVar(&r.expect.Settings, "expect-setting", nil, "allow "+who+" to change this `setting` of etcd, or this user:NAME, role:NAME, unit:KEY, mode:PATH or owner:PATH; NAME=VALUE allows only that value, and NAME= only to drop it; may be repeated")
+	f.StringArrayVar(&r.expect.Settings, "expect-setting", nil, "allow "+who+" to change this etcd `setting`, or this user:NAME, role:NAME, "+
+		"unit:KEY, mode:PATH or owner:PATH; NAME=VALUE allows only that value, and NAME= allows only removal; may be repeated")
 }
 
 // expects reports whether an expectation was given.
@@ -118,7 +123,8 @@ func (r *ownRunbook) expected(sc harness.Scenario) (_ harness.Scenario, err erro
 	expected := r.expect
 	expected.Members = hostList(r.members)
 	if r.members != "" && len(expected.Members) == 0 {
-		return sc, option.Refuse(hint.Add(fmt.Errorf("--expect-members %q names no host", r.members), "name hosts, as \"m1 m4 m5\""), "expect-members")
+		return sc, option.Refuse(hint.Add(fmt.Errorf("--expect-members %q contains no host name", r.members), "pass host names, such as \"m1 m4 m5\""),
+			"expect-members")
 	}
 	if err := validateExpectation(expected, sc.Promises); err != nil {
 		return sc, err
@@ -140,7 +146,7 @@ func validateExpectation(e check.Expectation, promises []harness.Check) error {
 	}
 	for _, name := range option.With(option.Expectation) {
 		if _, err := parts[name].Of(promises); err != nil {
-			return option.Refuse(hint.Add(err, "firedrill run --help shows what each flag takes"), name)
+			return option.Refuse(hint.Add(err, "firedrill run --help shows the valid values of each flag"), name)
 		}
 	}
 	_, err := e.Of(promises)
@@ -154,7 +160,7 @@ const allowUnsafe = "allow-unsafe-runbook"
 const maxRisksShown = 8
 
 // unchanged is the hint for a runbook that was written for real servers.
-const unchanged = "--cluster systemd, or --cluster kubeadm, runs it unchanged, in containers that have no way out; add --on each if it runs on the nodes"
+const unchanged = "--cluster systemd or --cluster kubeadm runs the runbook unchanged in isolated containers; add --on each if it runs on the nodes"
 
 // guard refuses a runbook that must not run on this machine, because it was written for real servers. A script that also
 // calls firedrill only gets a warning, because it may choose between a drill and production itself.
@@ -165,10 +171,11 @@ func (r *ownRunbook) guard(path string, warn func(string, ...any)) error {
 	}
 	risks := listRisks(found.Risks, filepath.Dir(path))
 	if risks != "" && !found.CallsFiredrill && !r.unsafe {
-		err := fmt.Errorf("%s is refused, because it would act on this machine or on real servers, and never calls firedrill:%s", r.path, risks)
+		err := fmt.Errorf("refusing to run %s, because it would act on this machine or on real servers, and never calls firedrill:%s", r.path, risks)
 		err = hint.Add(err, unchanged)
-		err = hint.Add(err, "without --cluster it runs here, with your files and keys, and must reach the drill's hosts by `firedrill host`; `firedrill runbook new SCENARIO` writes an example")
-		return hint.Add(err, "if these commands do no harm here, --%s runs it as it is", allowUnsafe)
+		err = hint.Add(err, "without --cluster the runbook runs locally, with your files and keys, "+
+			"and must use `firedrill host` to reach the drill's hosts; `firedrill runbook new SCENARIO` writes an example")
+		return hint.Add(err, "if these commands are safe on this machine, pass --%s to run the runbook anyway", allowUnsafe)
 	}
 	if err := operator.Check(r.path); err != nil {
 		return err

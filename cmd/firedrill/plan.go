@@ -19,8 +19,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-var errNoCluster = hint.Add(errors.New("the plan names no cluster, and its runbooks run only on real hosts"),
-	"write `cluster: systemd`, `cluster: kubeadm` or `cluster: DIR` at its top")
+var errNoCluster = hint.Add(errors.New("the plan does not specify a cluster, which its runbooks require"),
+	"add `cluster: systemd`, `cluster: kubeadm` or `cluster: DIR` at the top of the plan")
 
 // addPlanFlag adds --plan to a command that also works without a plan.
 func addPlanFlag(c *cobra.Command, file *string, description string) {
@@ -68,7 +68,7 @@ func (a *app) applyPlan(c *cobra.Command, settings planfile.Settings) error {
 		var limit policy.Duration
 		isZero := limit.UnmarshalText([]byte(settings.Value(key))) == nil && limit == 0
 		if isZero && option.Named(key).Is(option.Objective) {
-			return hint.Add(fmt.Errorf("%s: the limit is zero, so nothing would be checked", setting.Place), "write a positive duration, or remove the key")
+			return hint.Add(fmt.Errorf("%s: the limit is zero, so nothing would be checked", setting.Place), "set a positive duration, or remove the key")
 		}
 		a.settings = slices.DeleteFunc(a.settings, func(s string) bool { return strings.HasPrefix(s, "--"+key+" ") })
 	}

@@ -53,20 +53,20 @@ func (a *app) policyCommand() *cobra.Command {
 	o := policyOptions{plan: newPlanFlags()}
 	c := &cobra.Command{
 		Use:   "policy [FILE]",
-		Short: "measure how long a restore takes, and how much a snapshot policy loses",
-		Long: "Measure a snapshot policy with real drills: how long a restore takes, and how much is lost. In each drill clients write\n" +
+		Short: "measure the restore time and data loss of a backup policy",
+		Long: "Measure the restore time and data loss of a backup policy by running drills. In each drill, clients write\n" +
 			"while snapshots are taken at the policy's interval. The cluster breaks at a random moment, and the newest valid snapshot\n" +
-			"is restored. The loss is compared with the loss that the policy predicts. All these drills together are a sweep.\n\n" +
-			"Without FILE, --runbook and --procedures, it measures the restore in firedrill.yaml against that plan's rto and rpo. The\n" +
-			"cluster gives the number of members, and its backup job gives the interval. The plan's real backups are not read.\n\n" +
-			"FILE is YAML with the sections policy and sweep. Each of its keys is also a flag, and the flag wins.\n\n" +
-			"Exit codes: 0 every target held, 1 one was violated, 2 inconclusive, or too few runs, 3 firedrill broke in a run or was\n" +
-			"misused.",
+			"is restored. The data loss is compared with the loss that the policy predicts. This series of drills is called a sweep.\n\n" +
+			"Without FILE, --runbook or --procedures, the restore in firedrill.yaml is measured against that plan's rto and rpo. The\n" +
+			"cluster sets the number of members, and its backup job sets the interval. The plan's real backups are not read.\n\n" +
+			"FILE is YAML with the sections policy and sweep. Each key is also a flag, and flags take precedence.\n\n" +
+			"Exit codes: 0 all targets were met, 1 a target was missed, 2 inconclusive or too few runs, 3 internal error in a run,\n" +
+			"or usage error.",
 		Example: `  # Measure the runbook of your plan, with generated data or with your own snapshot
   firedrill policy --html policy.html
   firedrill policy --preload-from snapshot.db
 
-  # Show how a policy is read, and how long its sweep would take
+  # Show the parsed policy, and how long its sweep would take
   firedrill policy nightly.yaml --dry-run
 
   # Measure hourly snapshots of two databases, 360 times faster than real time
@@ -77,7 +77,7 @@ func (a *app) policyCommand() *cobra.Command {
 
   # Measure your own runbook, line by line
   firedrill policy --interval 1h --sizes 100MiB,1GiB --time-scale 20 --cluster systemd --runbook restore.sh`,
-		Args: usage.Args(0, 1, "takes one argument at most"),
+		Args: usage.Args(0, 1, "accepts at most one argument"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {
 				o.plan.file = args[0]
@@ -89,30 +89,30 @@ func (a *app) policyCommand() *cobra.Command {
 		},
 	}
 	o.plan.add(flagGroup(c, "The policy"), "policy.")
-	addPlanFlag(c, &o.planFile, "measure the restore of the plan in this `file` (default without FILE, --runbook and --procedures: firedrill.yaml)")
+	addPlanFlag(c, &o.planFile, "measure the restore runbook of the plan in this `file` (default without FILE, --runbook or --procedures: firedrill.yaml)")
 	o.plan.add(flagGroup(c, "The sweep"), "sweep.")
 	ofPage, others := o.plan.split(option.With(option.OfPage)...)
 	expected, others := others.split(option.With(option.Expectation)...)
 	kubernetes, others := others.split("kubernetes")
 	others.add(flagGroup(c, "Your runbook"), runbookKeys)
 	expected.add(flagGroup(c, "The expected result"), runbookKeys)
-	ofPage.add(flagGroup(c, "A page as your runbook"), runbookKeys)
-	o.hosts.addRealHosts(flagGroup(c, "Real hosts, with --cluster"))
+	ofPage.add(flagGroup(c, "Markdown runbooks"), runbookKeys)
+	o.hosts.addRealHosts(flagGroup(c, "System containers, with --cluster"))
 	kubernetes.add(c.Flags(), runbookKeys)
 	o.addKubernetesPrograms(c.Flags())
 	f := flagGroup(c, "Running the sweep")
-	f.StringVar(&o.resume, "resume", "", "continue the sweep in this `directory`, with the drills that are missing")
+	f.StringVar(&o.resume, "resume", "", "resume the sweep in this `directory`, and run its remaining drills")
 	f.BoolVar(&o.keep, "keep-backups", false, "leave the drills' backups in the policy's store instead of removing them")
 	o.hosts.addEtcdArg(f)
 	o.addShowOutput(f)
-	f.BoolVar(&o.dryRun, "dry-run", false, "print the policy as it was read, list the drills and estimate their duration, but start nothing")
+	f.BoolVar(&o.dryRun, "dry-run", false, "print the parsed policy, list the drills and estimate their duration, without starting them")
 	o.hosts.add(c, false)
 
 	flagGroup(c, "Output")
 	f.StringVar(&o.out, "out", "", "store the sweep in this `directory` (default: firedrill-runs/TIME-policy-NAME)")
 	o.results.Add(f, "report", "write the result as JSON to this `file`", func(w io.Writer, r policy.Result) error { return r.Encode(w) })
 	o.results.AddText(f, "markdown", "write the result as Markdown to this `file`", render.SweepMarkdown)
-	o.results.Add(f, "html", "write the result as one HTML page to this `file`", o.sweepPage)
+	o.results.Add(f, "html", "write the result as an HTML report to this `file`", o.sweepPage)
 	o.results.Add(f, "junit", "write the targets as JUnit XML to this `file`", render.SweepJUnit)
 	o.results.Add(f, "csv", "write every run as CSV to this `file`", render.SweepCSV)
 	o.results.Add(f, "prometheus", "write metrics to this `file`, for the textfile collector of Prometheus's node exporter", render.SweepPrometheus)
@@ -172,7 +172,8 @@ func (a *app) runPolicy(c *cobra.Command, o *policyOptions) error {
 		return a.runSweep(ctx, o, &s)
 	}
 	if lines := s.StoredPlan().Differences(policy.Plan{Policy: stored.Policy, Sweep: stored.Sweep}); len(lines) > 0 {
-		return hint.Add(fmt.Errorf("the sweep in %s is finished, with another plan:\n  %s", o.resume, strings.Join(lines, "\n  ")), "start another with --out DIR")
+		return hint.Add(fmt.Errorf("the sweep in %s has already finished, with different settings:\n  %s", o.resume, strings.Join(lines, "\n  ")),
+			"start a new sweep with --out DIR")
 	}
 	return a.showSweep(o, *stored)
 }

@@ -163,7 +163,7 @@ func (a *app) applySchedule(ctx context.Context, o *policyOptions, cluster drill
 		p.Interval = scheduled
 		a.sayProgress("%s", job)
 	case !p.AgreesWith(*schedule):
-		a.console.Say("warning: the interval is %s, but %s; the RPO is judged by the job's schedule\nhint: leave out the interval", p.Interval.Words(), job)
+		a.console.Say("warning: the interval is %s, but %s; the RPO is checked against the job's schedule\nhint: omit the interval", p.Interval.Words(), job)
 	}
 	return nil
 }
@@ -183,7 +183,7 @@ func (o *policyOptions) requireInterval(cluster drill.ClusterFacts, p policy.Pol
 	case cluster.Job == "":
 		return hint.Add(fmt.Errorf("%s, because the cluster %s has no backup job", unknown, o.hosts.Cluster), "%s, or add a backup-job to cluster.yaml", advice)
 	case o.dryRun && strings.HasSuffix(cluster.Job, ".timer"):
-		advice += "; a dry run can read a timer only after a drill has built the hosts' image"
+		advice += "; a dry run can read a systemd timer only after a drill has built the host image"
 	}
 	return hint.Add(fmt.Errorf("%s, because no schedule was found for the backup job %s", unknown, cluster.Job), "%s", advice)
 }

@@ -53,19 +53,20 @@ func newPlanFlags() planFlags {
 		{flag: "rpo", kind: "duration", usage: "recovery point objective: the longest time span whose acknowledged writes may be lost"},
 		{flag: "sizes", kind: "list", usage: "database sizes to measure, such as 256MiB,1GiB,4GiB (default with a plan: " + planSize.String() + ")"},
 		{flag: "value-sizes", kind: "list", usage: say("value-sizes", "value sizes to measure, in bytes")},
-		{flag: "members", kind: "list", usage: "numbers of members to measure, such as 1,3,5 (default: that of the cluster, or 3)"},
+		{flag: "members", kind: "list", usage: "cluster sizes to measure, such as 1,3,5 (default: set by the cluster, or 3)"},
 		{flag: "procedures", kind: "list", usage: "scenarios to measure; each must restore a snapshot"},
 		{flag: "repeat", kind: "n", usage: fmt.Sprintf("run n drills for each combination of size, value size, members and procedure (default: %d; with a plan, %d)", defaults.Sweep.Runs, planRuns)},
-		{flag: "seed", kind: "n", usage: say("seed", "give the first drill seed n, and each later drill the next seed")},
+		{flag: "seed", kind: "n", usage: say("seed", "use seed n for the first drill, and increment it for each later drill")},
 		{flag: "time-scale", kind: "factor", usage: "speed the drills up: divide the interval and the retention age by this factor (default: 1; automatic with a plan or without --interval)"},
 		{flag: "within", kind: "duration", usage: "give each recovery this much time (default: the scenario's deadline or the RTO, and more for large databases)"},
 		{flag: "writers", kind: "n", usage: "run n clients that write (default: set by the scenario)"},
 		{flag: "rate", kind: "n", usage: "send n writes per second in total (default: set by the scenario)"},
 		{flag: "preload-from", kind: "file", usage: "measure your own snapshot instead of generated data: this file, or the newest one in this directory"},
-		{flag: "runbook", kind: "file", usage: "measure this script, playbook or page, beside the procedures; it must restore the newest backup"},
-		{flag: "cluster", kind: "cluster", usage: "run it on real hosts of this cluster: systemd, kubeadm, docker or a directory"},
-		{flag: "disaster", kind: "name", usage: "let it recover from data-lost or quorum-lost (default: data-lost, or the one that the plan has)"},
-		{flag: "victim", kind: "stringArray", repeated: true, usage: "let the disaster strike these `hosts`; \"each\" measures only the first choice (default: set by the disaster)"},
+		{flag: "runbook", kind: "file", usage: "measure this script, playbook or Markdown runbook in addition to the procedures; it must restore the newest backup"},
+		{flag: "cluster", kind: "cluster", usage: "run the runbook in system containers for this cluster: systemd, kubeadm, docker or a directory"},
+		{flag: "disaster", kind: "name", usage: "disaster to recover from: data-lost or quorum-lost (default: data-lost, or set by the plan)"},
+		{flag: "victim", kind: "stringArray", repeated: true, usage: "inject the fault on these `hosts`; " +
+			"\"each\" measures only the first choice of hosts (default: set by the disaster)"},
 	}
 	run := (&app{scenarios: func() []harness.Scenario { return nil }}).flagsOfRun(&runOptions{}).Flags()
 	for _, o := range option.All() {
@@ -185,7 +186,7 @@ func (pf planFlags) read(p policy.Plan, stored *policy.Result, flags *pflag.Flag
 	case pf.file != "":
 		text, err := os.ReadFile(pf.file)
 		if err != nil {
-			return p, hint.Add(fmt.Errorf("read the policy: %w", err), "name a YAML file with the sections policy and sweep, or give flags alone")
+			return p, hint.Add(fmt.Errorf("read the policy: %w", err), "pass a YAML file with the sections policy and sweep, or use only flags")
 		}
 		if err := p.Read(text); err != nil {
 			return p, pf.explain(err)
@@ -218,10 +219,10 @@ func (pf planFlags) explain(err error) error {
 	from := cmp.Or(pf.file, pf.teamPlan, "the flags")
 	var problems policy.Problems
 	if !errors.As(err, &problems) {
-		return hint.Add(fmt.Errorf("%s: %w", from, err), "firedrill policy --help lists its keys")
+		return hint.Add(fmt.Errorf("%s: %w", from, err), "firedrill policy --help lists the valid keys")
 	}
 	if slices.ContainsFunc(problems, func(p policy.Problem) bool { return p.Key == "disasters" }) {
-		return hint.Add(fmt.Errorf("%s is a plan, and not a policy file", from), "firedrill policy --plan %s", words.Quote(from))
+		return hint.Add(fmt.Errorf("%s is a plan, not a policy file", from), "firedrill policy --plan %s", words.Quote(from))
 	}
 
 	text := from + ": the policy has errors:"
@@ -237,7 +238,7 @@ func (pf planFlags) explain(err error) error {
 			text += ": the keys are " + strings.Join(p.Known, ", ")
 		}
 	}
-	return hint.Add(errors.New(text), "firedrill policy --help shows what each of them takes")
+	return hint.Add(errors.New(text), "firedrill policy --help shows the valid values of each setting")
 }
 
 // nameOfKey returns a key as the user can set it.

@@ -27,7 +27,7 @@ func (a *app) applyPolicyPlan(c *cobra.Command, o *policyOptions, stored *policy
 		return nil
 	}
 	if o.plan.file != "" {
-		return hint.Add(fmt.Errorf("--plan cannot be combined with the policy file %s", o.plan.file), "leave out one of them")
+		return hint.Add(fmt.Errorf("--plan cannot be combined with the policy file %s", o.plan.file), "remove either --plan or the policy file")
 	}
 	plan, err := a.readPlan(o.planFile)
 	if err != nil {
@@ -89,7 +89,7 @@ func measuredDisaster(plan planfile.Plan, name string) (planfile.Disaster, error
 	}
 	if !found {
 		err := fmt.Errorf("%s has no runbook %s", plan.Path, wanted)
-		return d, hint.Add(err, "policy measures the runbook of data-lost, or that of quorum-lost with `expect-loss: snapshot`")
+		return d, hint.Add(err, "policy measures the data-lost runbook, or a quorum-lost runbook with `expect-loss: snapshot`")
 	}
 	return d, nil
 }

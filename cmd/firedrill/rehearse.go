@@ -77,20 +77,20 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "rehearse [SNAPSHOT]",
 		Short: "restore your own backup into a temporary cluster, and check it",
-		Long: "Restore your own backup into a temporary cluster, and prove what comes back. The backup is only read.\n\n" +
-			"Without SNAPSHOT, firedrill.yaml supplies the location (its key backups), the version of etcd and the number of members.\n" +
-			"Its rpo is then the default of --max-age, and its rto that of --max-restore-time.\n\n" +
+		Long: "Restore your own backup into a temporary cluster, and verify the restored data. The backup is not modified.\n\n" +
+			"Without SNAPSHOT, firedrill.yaml supplies the location (the backups key), the etcd version and the number of members.\n" +
+			"--max-age then defaults to the plan's rpo, and --max-restore-time to its rto.\n\n" +
 			"SNAPSHOT is a file, or - for standard input. It can also be a directory, s3://BUCKET/PREFIX, rclone:REMOTE:PATH, or a\n" +
-			"prefix of names such as 'PATH*'; then the newest backup there is used, and files that cannot be one are skipped. gzip,\n" +
-			"zstd, xz, bzip2, lz4, zlib, tar and zip are unpacked, also inside each other.\n\n" +
+			"name prefix such as 'PATH*'; then the newest backup there is used, and files that are not backups are skipped. gzip,\n" +
+			"zstd, xz, bzip2, lz4, zlib, tar and zip are extracted, even when nested.\n\n" +
 			"The snapshot's checksum and pages are verified, and etcdutl restores it on every host. Then all members must serve, hold\n" +
 			"the same data, list the same members and raise no alarm, and the cluster must accept writes. It must also survive a\n" +
-			"restart of each host, of all hosts at once, and the loss of the leader. These trials do not count as restore time.\n\n" +
-			"--max-age counts from the file's last change, and from the last renewal of a Kubernetes Lease in it. Without such Leases,\n" +
+			"restart of each host, of all hosts at once, and the loss of the leader. These tests do not count as restore time.\n\n" +
+			"--max-age checks the file's modification time, and the last renewal of a Kubernetes Lease in it. Without such Leases,\n" +
 			"a copy of an old backup looks new.\n\n" +
-			"Keys and values are never printed. Common key prefixes are printed with counts and sizes, unless you give --no-keys.\n\n" +
-			"Exit codes: 0 every check held, 1 the backup is damaged or missing, or fails a check, 2 inconclusive, 3 the backup could\n" +
-			"not be reached, or firedrill failed or the command was wrong.",
+			"Keys and values are never printed. Common key prefixes are printed with counts and sizes, unless you pass --no-keys.\n\n" +
+			"Exit codes: 0 all checks passed, 1 the backup is damaged, missing or fails a check, 2 inconclusive, 3 the backup could\n" +
+			"not be reached, or internal or usage error.",
 		Example: `  # Check the newest backup of your plan, or one snapshot
   firedrill rehearse
   firedrill rehearse snapshot.db
@@ -103,7 +103,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 
   # Write metrics for the node exporter
   firedrill rehearse /var/backups/etcd --prometheus firedrill.prom`,
-		Args: usage.Args(0, 1, "takes one argument at most"),
+		Args: usage.Args(0, 1, "accepts at most one argument"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := a.chooseBackups(c, o, args); err != nil {
 				return err
@@ -114,15 +114,15 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 		},
 	}
 	f := flagGroup(c, "The snapshot")
-	addPlanFlag(c, &o.plan, "take the backups, etcd and the limits from the plan in this `file` (default without SNAPSHOT: firedrill.yaml)")
+	addPlanFlag(c, &o.plan, "read the backup location, etcd settings and limits from the plan in this `file` (default without SNAPSHOT: firedrill.yaml)")
 	f.StringVar(&o.pick, "pick", "newest", "`which` of several snapshots to restore: newest or random")
-	f.BoolVar(&o.options.Strict, "strict", false, "end as inconclusive if a newer file was skipped that could not be identified")
+	f.BoolVar(&o.options.Strict, "strict", false, "report inconclusive if a newer file was skipped because it could not be identified")
 	config.MarkTypedOnly(f.Lookup("strict")) // FIREDRILL_STRICT and the file's key are for drills, and must not change a rehearsal's verdict
 	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
 	f.StringVar(&o.options.Member, "expect-member", "", "use only backups of the cluster with this member `name`; fail if no backup matches")
-	f.StringVar(&o.options.Unpacking.AgeIdentity, "age-identity", "", "decrypt a backup that age encrypted, with the keys in this `file`")
+	f.StringVar(&o.options.Unpacking.AgeIdentity, "age-identity", "", "decrypt an age-encrypted backup with the keys in this `file`")
 	f.StringVar(&o.options.Unpacking.DecryptCommand, "decrypt-command", "", "decrypt other backups with this shell `command`, from standard input to standard output, such as 'gpg --decrypt'")
-	f.StringVar(&o.maxUnpacked, "max-unpacked", policy.Size(snapshot.DefaultMaxBytes).String(), "refuse a backup that unpacks to more than this `size`")
+	f.StringVar(&o.maxUnpacked, "max-unpacked", policy.Size(snapshot.DefaultMaxBytes).String(), "reject a backup that extracts to more than this `size`")
 	f.BoolVar(&o.options.SkipHashCheck, "skip-hash-check", false, "accept a database without a checksum, such as member/snap/db from a data directory")
 	f.StringVar(&o.user, "user", "", "log in as this `user` if the snapshot has authentication, given as NAME or NAME:PASSWORD. The password may also be in "+
 		passwordVariable+"; without one, a certificate is used (default: root)")
@@ -150,11 +150,12 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	flagGroup(c, "Output")
 	f.StringVar(&o.report.Path, "report", "", "write the report as JSON to this `file`")
 	f.StringVar(&o.junit.Path, "junit", "", "write the result as JUnit XML to this `file`")
-	f.StringVar(&o.html.Path, "html", "", "write the result as one HTML page to this `file`")
+	f.StringVar(&o.html.Path, "html", "", "write the result as an HTML report to this `file`")
 	f.StringVar(&o.markdown.Path, "markdown", "", "write the result as Markdown to this `file`")
 	f.StringVar(&o.prometheus.Path, "prometheus", "", "write metrics to this `file`, for the textfile collector of Prometheus's node exporter")
-	f.BoolVar(&o.options.NoKeys, "no-keys", false, "leave key prefixes out of the report")
-	f.BoolVar(&o.options.ShowOutput, "show-output", false, "report etcd's whole reason for an exit, and the whole last line of a failed --verify, although they may contain the snapshot's data")
+	f.BoolVar(&o.options.NoKeys, "no-keys", false, "omit key prefixes from the report")
+	f.BoolVar(&o.options.ShowOutput, "show-output", false, "report etcd's full exit reason and the full last line of a failed --verify, "+
+		"even though they may contain the snapshot's data")
 	a.console.AddFormatFlags(c)
 	a.quietFlag(c)
 	return c
@@ -188,7 +189,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	}
 	o.options.Random = o.pick == "random"
 	if !o.options.Random && o.pick != "newest" {
-		return fmt.Errorf("--pick %s: it is newest or random", o.pick)
+		return fmt.Errorf("--pick must be newest or random, got %s", o.pick)
 	}
 	limit, err := policy.ParseSize(o.maxUnpacked)
 	if err != nil {

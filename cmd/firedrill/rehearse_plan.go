@@ -19,7 +19,7 @@ import (
 func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string) error {
 	o.options.Snapshot = cmp.Or(args...)
 	if !a.usesPlan(c, o.plan, len(args) == 0) {
-		return hint.Add(usage.OneArg(c, args), "name a snapshot, or write the location of your backups into %s, as `backups: DIR`", o.plan)
+		return hint.Add(usage.OneArg(c, args), "pass a snapshot, or add the location of your backups to %s, as `backups: DIR`", o.plan)
 	}
 	plan, err := a.readPlan(o.plan)
 	if err != nil {
@@ -30,7 +30,8 @@ func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string)
 	if len(args) == 0 {
 		o.options.Snapshot = plan.Top.Value(planfile.Backups)
 		if config.IsEmpty(o.options.Snapshot) {
-			return hint.Add(fmt.Errorf("%s does not say where your backups are", plan.Path), "add `backups: DIR` or `backups: s3://BUCKET/PREFIX` at its top, or name a snapshot")
+			return hint.Add(fmt.Errorf("%s does not specify the location of your backups", plan.Path),
+				"add `backups: DIR` or `backups: s3://BUCKET/PREFIX` at the top of the plan, or pass a snapshot")
 		}
 	}
 	if err := a.applyPlan(c, rehearsalSettings(plan)); err != nil {

@@ -23,10 +23,10 @@ import (
 
 // locationHelp describes the arguments of a command that reads stored results.
 const locationHelp = "A LOCATION is a JSON file that firedrill wrote or printed, or - for standard input. It can also be a directory, which is\n" +
-	"searched for results, or s3://BUCKET/PATH, which stands for all JSON files there."
+	"searched for results, or s3://BUCKET/PATH, which selects all JSON files under that path."
 
 // someResults accepts the arguments of a command that reads stored results.
-var someResults = usage.Args(1, math.MaxInt, "needs a file or a directory of reports")
+var someResults = usage.Args(1, math.MaxInt, "requires a report file or directory")
 
 func (a *app) reportCommand() *cobra.Command {
 	return usage.Group(&cobra.Command{
@@ -44,9 +44,9 @@ func (a *app) mergeCommand() *cobra.Command {
 		Use:   "merge LOCATION…",
 		Short: "combine the results of several shards",
 		Long: "Combine the results of several shards, as if one machine had run all drills. Each report records which drills its\n" +
-			"command asked for, so a missing drill or a missing shard is an error. It also combines the files of `chaos --report`.\n\n" +
+			"command planned, so a missing drill or a missing shard is an error. Files from `chaos --report` can be merged too.\n\n" +
 			locationHelp + "\n\n" +
-			"Exit codes are those of `firedrill run`. A missing result is 3.",
+			"Exit codes are the same as for `firedrill run`. If a result is missing, the exit code is 3.",
 		Example: `  # Combine two shards into one JUnit file
   firedrill report merge shard-1.json shard-2.json --junit junit.xml
 
@@ -98,7 +98,7 @@ func (a *app) showMerged(outcomes []render.Outcome) (err error) {
 		}
 	}
 	for _, why := range slices.Sorted(maps.Keys(missing)) {
-		a.console.Complain(hint.Add(fmt.Errorf("%s: %s", why, strings.Join(missing[why], ", ")), "the log of that job says more"))
+		a.console.Complain(hint.Add(fmt.Errorf("%s: %s", why, strings.Join(missing[why], ", ")), "see the log of the job that should have run these drills"))
 	}
 	return err
 }
@@ -107,10 +107,10 @@ func (a *app) recordCommand() *cobra.Command {
 	record := render.Record{Procedures: map[string]string{}}
 	c := &cobra.Command{
 		Use:   "record LOCATION…",
-		Short: "print one HTML page of many exercises, for auditors",
-		Long: "Print one HTML page for auditors, with rehearsals, drills, game days and measured policies. It shows who did what and\n" +
-			"when, which backup was fetched, how long it took, how much was lost, and which findings are open. A fact that a report\n" +
-			"lacks is shown as \"not recorded\". The page is designed for printing.\n\n" +
+		Short: "print one HTML report of many exercises, for auditors",
+		Long: "Print one HTML report for auditors, with rehearsals, drills, game days and measured policies. It shows who did what and\n" +
+			"when, which backup was fetched, how long it took, how much data was lost, and which findings are open. Missing\n" +
+			"information is shown as \"not recorded\". The report is designed for printing.\n\n" +
 			locationHelp,
 		Example: `  # Record all stored exercises
   firedrill report record firedrill-runs rehearsal.json --operator ann >record.html`,
@@ -137,17 +137,17 @@ func (a *app) trendCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "trend LOCATION LOCATION…",
 		Short: "show whether restoring takes longer than before",
-		Long: "Compare stored results, and show whether restoring takes longer at the last LOCATION than at the first. Of an unfinished\n" +
-			"sweep, the runs so far are used.\n\n" +
+		Long: "Compare stored results, and show whether restoring takes longer at the last LOCATION than at the first. For an\n" +
+			"unfinished sweep, the completed runs are used.\n\n" +
 			locationHelp + "\n\n" +
 			"Rehearsals are compared with rehearsals, and drills with drills, if their databases have about the same size (within a\n" +
 			"power of two). The result also shows differences in the machine, etcd, its flags, the store, verification and traffic.\n\n" +
-			"Times are compared by the Mann-Whitney U test. Runs that did not recover have no time, so their numbers are compared by\n" +
+			"Times are compared with the Mann-Whitney U test. The numbers of runs that did not recover are compared with\n" +
 			"Fisher's exact test. If more runs failed, the result is never \"unchanged\" or \"faster\".\n\n" +
 			"Exit codes: 0 unchanged or better, 1 slower, or fewer runs recover, 2 too few runs, 3 a result cannot be read.",
 		Example: `  # Compare two sweeps
   firedrill report trend sweeps/march sweeps/april`,
-		Args: usage.Args(2, math.MaxInt, "needs two files or more"),
+		Args: usage.Args(2, math.MaxInt, "requires at least two files"),
 		RunE: func(c *cobra.Command, args []string) error {
 			sources := make([]trend.Source, len(args))
 			for i, location := range args {
@@ -186,12 +186,12 @@ func (a *app) interruptionsCommand() *cobra.Command {
 		Short: "show where a recovery must not be interrupted",
 		Long: "Summarize the drills of `run --interrupt`. For each step, show the outcome if the recovery is interrupted there and then\n" +
 			"run again from the start. In Markdown, several procedures get one row each. The outcomes are:\n\n" +
-			"  converges         every promise holds\n" +
-			"  data still there  another recovery is needed, and the original data still exist\n" +
+			"  converges         all required checks pass\n" +
+			"  data still there  another recovery is needed, and the original data still exists\n" +
 			"  no data yet       another installation is needed, and there was no cluster that could lose data\n" +
-			"  WRITES LOST       the original data still exist, but the cluster serves without writes that it acknowledged\n" +
-			"  LOST              the original data are gone\n" +
-			"  not seen          the drill could not tell",
+			"  WRITES LOST       the original data still exists, but the running cluster is missing acknowledged writes\n" +
+			"  LOST              the original data is gone\n" +
+			"  not seen          the drill could not determine the outcome",
 		Example: `  # Interrupt every step, and summarize the drills
   firedrill run etcd-snapshot-restore --interrupt every-step --out interrupted
   firedrill report interruptions interrupted`,
@@ -200,7 +200,7 @@ func (a *app) interruptionsCommand() *cobra.Command {
 	return a.tableCommand(c, func(reports.Report) error { return nil }, func(drills []reports.Report) (table, error) {
 		all := reports.CountInterrupted(drills)
 		if len(all) == 0 {
-			return table{}, hint.Add(errors.New("no recovery was interrupted in these drills"), "firedrill run NAME --interrupt every-step does that")
+			return table{}, hint.Add(errors.New("no recovery was interrupted in these drills"), "run firedrill run NAME --interrupt every-step first")
 		}
 		return table{a.console.Style.Interruptions(all), render.InterruptionsMarkdown(all), all}, nil
 	})
@@ -209,7 +209,7 @@ func (a *app) interruptionsCommand() *cobra.Command {
 func (a *app) versionsCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "versions LOCATION…",
-		Short: "show which scenarios held on which version of etcd",
+		Short: "show which scenarios passed on which version of etcd",
 		Long: "Summarize drills on several versions of etcd. Each scenario has a row, and each version that a cluster started with has\n" +
 			"a column. Markdown shows only the totals and the exceptions.",
 		Example: `  # Run every scenario on another etcd, and compare it with the stored drills

@@ -40,24 +40,24 @@ const everyStep = "every-step"
 func (a *app) runCommand(o *runOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run NAME… | --all | --label LABEL",
-		Short: "break a cluster, recover it, and prove what came back",
-		Long: "Run drills. A drill starts a real etcd cluster, breaks it while clients write, recovers it, and checks which data and members came back.\n" +
+		Short: "break a cluster, recover it, and verify the data",
+		Long: "Run drills. A drill starts an etcd cluster, breaks it while clients write, recovers it, and checks its data and members.\n" +
 			"The recovery follows the scenario's documented procedure, or your own runbook. `firedrill list` shows the scenarios.\n\n" +
-			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill failed or the command was wrong.\n" +
+			"Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 internal or usage error.\n" +
 			"If several drills run, the exit code is the worst one. From worst to best: 3, 1, 2, 0.",
 		Example: `  # Run one drill
   firedrill run etcd-snapshot-restore
 
-  # Test your own script, unchanged: it logs in to the hosts by ssh, and asks a question
+  # Test your own script, unchanged: it logs in to the hosts over ssh, and prompts for confirmation
   firedrill run quorum-lost --cluster systemd --runbook restore.sh --arg /var/backups/etcd/latest.db --input yes
 
-  # Lose each host in turn, and tell the script which one it was
+  # Destroy each host in turn, and pass its name to the script
   firedrill run member-lost --cluster systemd --runbook replace.sh --victim each --arg '{victim}' --arg '{survivor}'
 
   # Test a script that runs on every node, on hosts with the files of your nodes
   firedrill run data-lost --cluster ./our-cluster --runbook node-restore.sh --on each
 
-  # Test a page of your wiki
+  # Test a Markdown runbook from your wiki
   firedrill run member-corrupt --cluster systemd --runbook replace-member.md --set BAD-SERVER=m3
 
   # Find out whether your script still works on the hosts that it has recovered before
@@ -85,17 +85,18 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.BoolVar(&o.all, "all", false, "run every scenario")
 	f.StringVar(&o.label, "label", "", "run the scenarios that have this `label`")
 	usage.Complete(c, "label", labels(a.scenarios())...)
-	o.victimFlag(c, ", or run a drill for \""+eachVictim+"\" choice. "+victimPlaceholder+" and "+survivorPlaceholder+" in the runbook's flags then name hosts", eachVictim)
+	o.victimFlag(c, "; \""+eachVictim+"\" runs one drill per choice of hosts. "+victimPlaceholder+" and "+survivorPlaceholder+" in the runbook's flags then expand to host names", eachVictim)
 	f.Int64Var(&o.drill.Seed, "seed", 0, "use seed `n`, to repeat an earlier drill; the timing may differ (default: random)")
 	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times, each time with the next seed")
-	f.BoolVar(&o.drill.Twice, "twice", false, "if a drill holds, run it a second time on the hosts that it has recovered; needs --cluster")
+	f.BoolVar(&o.drill.Twice, "twice", false, "if a drill passes, run it a second time on the recovered hosts; requires --cluster")
 	f.IntVar(&o.parallel, "parallel", 1, "run `n` drills at a time")
 	f.Var(&o.shard, "shard", "split the drills among N machines, and run part K here; the command \"report merge\" combines the results")
-	f.BoolVar(&o.dryRun, "dry-run", false, "list the drills and their checks, and warn of programs and flags that real hosts lack, but start no drill")
+	f.BoolVar(&o.dryRun, "dry-run", false, "list the drills and their checks, and warn about programs and flags that the hosts lack, without starting a drill")
 
 	flagGroup(c, "Recovery")
 	o.runbook.flags(f)
-	f.StringArrayVar(&o.drill.NotCopied, planfile.Exclude, nil, "do not copy this `path` or pattern to real hosts with the runbook; a plan's backups are always excluded; may be repeated")
+	f.StringArrayVar(&o.drill.NotCopied, planfile.Exclude, nil, "exclude this `path` or pattern from the files copied with the runbook; "+
+		"a plan's backups are always excluded; may be repeated")
 	a.skipStepFlag(c, &o.skip)
 	f.StringVar(&o.interrupt, "interrupt", "", "interrupt the recovery at this `step`, and run it again from the start. Examples: 7 (after step 7), "+
 		"7:600ms (600 ms into it), 7:power (with a power failure), "+everyStep+" (one drill for each possibility)")
@@ -107,13 +108,13 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	o.addLimits(c)
 
 	o.addRealHosts(c)
-	o.runbook.realHostFlags(flagGroup(c, "The runbook on real hosts"))
+	o.runbook.realHostFlags(flagGroup(c, "The runbook, with --cluster"))
 	usage.Complete(c, "on", "each", "m1", "m2", "m3")
 
 	o.addCluster(c)
 	f.StringVar(&o.drill.PreloadFrom, "preload-from", "", "start the cluster from this snapshot `file`, or from the newest one in this directory")
 	o.addShowOutput(f)
-	f.BoolVar(&o.drill.Keep, "keep", false, "leave the cluster running after a single drill, and print how to enter its hosts")
+	f.BoolVar(&o.drill.Keep, "keep", false, "leave the cluster running after a single drill, and print how to log in to its hosts")
 
 	flagGroup(c, "Backups")
 	f.StringVar(&o.drill.Store, "store", "", "keep the drill's backups at this `location`: a directory or s3://BUCKET/PREFIX (default: with the evidence)")
@@ -154,11 +155,11 @@ func (o *runOptions) validate() (err error) {
 		}
 	}
 	if _, err := os.Stat(o.drill.PreloadFrom); o.drill.PreloadFrom != "" && err != nil {
-		return option.Refuse(hint.Add(fmt.Errorf("--preload-from: %w", err), "name a file that `etcdctl snapshot save` wrote"), "preload-from")
+		return option.Refuse(hint.Add(fmt.Errorf("--preload-from: %w", err), "pass a file created by `etcdctl snapshot save`"), "preload-from")
 	}
 	if o.interrupt != "" && o.interrupt != everyStep {
 		if o.drill.Interrupt, err = harness.ParseInterruption(o.interrupt); err != nil {
-			return hint.Add(fmt.Errorf("--interrupt: %w", err), "give the number of a step, as in 7, 7:power, 7:600ms or 7:600ms:power, or every-step")
+			return hint.Add(fmt.Errorf("--interrupt: %w", err), "pass a step number, as in 7, 7:power, 7:600ms or 7:600ms:power, or every-step")
 		}
 	}
 	return nil
@@ -225,14 +226,14 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 	}
 	if len(o.skip) > 0 {
 		if len(chosen) != 1 {
-			return nil, hint.Add(errors.New("--skip-step is for the documented procedure of one scenario"), "name one scenario")
+			return nil, hint.Add(errors.New("--skip-step applies only to the documented procedure of a single scenario"), "specify one scenario")
 		}
 		if chosen[0], o.skip, err = a.skip(chosen[0], o.drill.Members, o.skip); err != nil {
 			return nil, err
 		}
 	}
 	if len(chosen) > 1 && o.runbook.path != "" {
-		return nil, hint.Add(fmt.Errorf("--runbook is for one scenario, but got %d", len(chosen)), "name the scenario that it is written for")
+		return nil, hint.Add(fmt.Errorf("--runbook requires a single scenario, but got %d", len(chosen)), "specify the scenario that the runbook is written for")
 	}
 
 	var requests []request
@@ -241,7 +242,7 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 	}
 	jobs, err := a.expand(ctx, requests, expansion{repeat: o.repeat, shard: o.shard, keep: o.drill.Keep})
 	if errors.Is(err, errKeepsSeveral) {
-		return nil, hint.Add(err, "name one scenario, without --repeat or --victim each")
+		return nil, hint.Add(err, "specify one scenario, without --repeat or --victim each")
 	}
 	return jobs, err
 }
@@ -250,7 +251,7 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 func (a *app) choose(ctx context.Context, o *runOptions, names []string) ([]harness.Scenario, error) {
 	ways := []bool{len(names) > 0, o.all, o.label != ""}
 	if len(slices.DeleteFunc(ways, func(used bool) bool { return !used })) != 1 {
-		return nil, hint.Add(errors.New("run takes either names of scenarios, or --all, or --label"), "firedrill list shows the scenarios")
+		return nil, hint.Add(errors.New("run requires exactly one of: scenario names, --all or --label"), "firedrill list shows the scenarios")
 	}
 	if len(names) > 0 {
 		return a.allNamed(names)
@@ -258,7 +259,7 @@ func (a *app) choose(ctx context.Context, o *runOptions, names []string) ([]harn
 	chosen, err := labelled(a.scenarios(), o.label)
 	chosen = a.ableToRun(ctx, chosen, o)
 	if err == nil && len(chosen) == 0 {
-		err = hint.Add(errors.New("none of these scenarios can run here"), "name one of them to see what it needs")
+		err = hint.Add(errors.New("none of these scenarios can run here"), "run one scenario by name to see its requirements")
 	}
 	return chosen, err
 }
@@ -268,12 +269,12 @@ func (a *app) ableToRun(ctx context.Context, chosen []harness.Scenario, o *runOp
 	return slices.DeleteFunc(chosen, func(sc harness.Scenario) bool {
 		why := ""
 		if o.drill.Kubernetes && sc.AtBirth {
-			why = "its cluster is struck while it is first created, before Kubernetes can run on it"
+			why = "the fault occurs during cluster bootstrap, before Kubernetes can start"
 		} else if err := o.hosts.Supports(ctx, harness.NeededBy(sc.Break...)); err != nil {
 			why = words.FirstLine(err.Error())
 		}
 		if why != "" {
-			a.console.Say("%s is left out: %s", sc.Name, why)
+			a.console.Say("%s is skipped: %s", sc.Name, why)
 		}
 		return why != ""
 	})

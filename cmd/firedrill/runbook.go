@@ -20,7 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/outline"
 )
 
-const runbookExample = `  # Write a runbook for your servers; the output has the command that tests it
+const runbookExample = `  # Write a runbook for your servers; the output shows the command that tests it
   firedrill runbook new member-lost replace.sh --cluster ./cluster
 
   # Write a documented procedure as a script for drills, and test it
@@ -30,7 +30,7 @@ const runbookExample = `  # Write a runbook for your servers; the output has the
 func (a *app) runbookCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "runbook",
-		Short:   "write a runbook to start from",
+		Short:   "write a starter runbook",
 		Long:    "Write a runbook for your cluster, or turn a documented procedure into a script for drills.",
 		Example: runbookExample,
 	}
@@ -43,12 +43,12 @@ func (a *app) newRunbookCommand() *cobra.Command {
 		Use:   "new DISASTER|SCENARIO [FILE]",
 		Short: "write a runbook for a disaster, or a documented scenario's steps",
 		Long: "Print a runbook, or write it to FILE and make it executable. An existing FILE is not changed.\n\n" +
-			"For " + words.And(starter.Disasters) + ", it is a bash script with the hosts, paths and\n" +
+			"For " + words.And(starter.Disasters) + ", the runbook is a bash script with the hosts, paths and\n" +
 			"certificates of --cluster. It uses ssh, and runs on your servers without firedrill.\n\n" +
-			"For a documented scenario, it is a script in POSIX sh whose steps name their places in the document. That script\n" +
-			"reaches the hosts by `firedrill host`, so it runs only in a drill.",
+			"For a documented scenario, the runbook is a POSIX sh script whose steps cite the source document. That script\n" +
+			"reaches the hosts with `firedrill host`, so it runs only in a drill.",
 		Example:           runbookExample,
-		Args:              usage.Args(1, 2, "takes a disaster or a scenario, and maybe a file"),
+		Args:              usage.Args(1, 2, "requires a disaster or scenario, and optionally a file"),
 		ValidArgsFunction: a.completeNames,
 		RunE: func(_ *cobra.Command, args []string) error {
 			sc, err := a.named(args[0])
@@ -64,8 +64,8 @@ func (a *app) newRunbookCommand() *cobra.Command {
 			}
 
 			if cluster != "" {
-				err := fmt.Errorf("--cluster is for disasters, and %s is a documented scenario", sc.Name)
-				return hint.Add(err, "leave out --cluster, or name one of %s", words.And(starter.Disasters))
+				err := fmt.Errorf("--cluster applies only to disasters, but %s is a documented scenario", sc.Name)
+				return hint.Add(err, "omit --cluster, or specify one of %s", words.And(starter.Disasters))
 			}
 			text, err := outline.Runbook(sc, sc.Given.Hosts())
 			if err != nil {
@@ -82,7 +82,7 @@ func (a *app) newRunbookCommand() *cobra.Command {
 // newStarterRunbook writes the starter runbook of a disaster, and prints the command that tests it.
 func (a *app) newStarterRunbook(disaster, cluster, file string) error {
 	if cluster == "" && slices.Contains(starter.Disasters, disaster) {
-		err := fmt.Errorf("a runbook for %s needs --cluster, because it names your hosts and paths", disaster)
+		err := fmt.Errorf("a runbook for %s requires --cluster, because the script contains your host names and paths", disaster)
 		return hint.Add(err, "add --cluster DIR, with a directory from `firedrill cluster import`; or try --cluster systemd")
 	}
 	draft, err := emptyDraft(cmp.Or(cluster, planfile.ExampleCluster)) // the other disasters are refused for any cluster
@@ -146,7 +146,7 @@ func (a *app) outputRunbook(file, text string) error {
 func writeRunbook(path, text string) error {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o755)
 	if errors.Is(err, os.ErrExist) {
-		return hint.Add(fmt.Errorf("write the runbook: %w", err), "give another name: this file is not overwritten")
+		return hint.Add(fmt.Errorf("write the runbook: %w", err), "choose another file name; existing files are not overwritten")
 	}
 	if err != nil {
 		return fmt.Errorf("write the runbook: %w", err)

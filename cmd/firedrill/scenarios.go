@@ -23,7 +23,7 @@ func (a *app) named(name string) (harness.Scenario, error) {
 	all := a.everyScenario()
 	i := slices.IndexFunc(all, func(sc harness.Scenario) bool { return sc.Name == name })
 	if i < 0 {
-		return harness.Scenario{}, usage.Unknown("scenario", name, names(all), "firedrill list shows them all")
+		return harness.Scenario{}, usage.Unknown("scenario", name, names(all), "firedrill list shows all scenarios")
 	}
 	return all[i], nil
 }
@@ -119,10 +119,10 @@ func (a *app) validateSize(sc harness.Scenario, members int) error {
 
 func stepNames(sc harness.Scenario) ([]string, error) {
 	if sc.NeedsRecovery {
-		return nil, errors.New(sc.Name + " has no steps: a runbook or a team recovers it")
+		return nil, errors.New(sc.Name + " has no documented steps: your runbook or your team performs the recovery")
 	}
 	if sc.Recover == nil {
-		return nil, errors.New(sc.Name + " has no steps: nobody does anything")
+		return nil, errors.New(sc.Name + " has no steps: it involves no operator action")
 	}
 	steps, err := sc.Recover.Steps(sc.Given.Hosts())
 	names := make([]string, len(steps))

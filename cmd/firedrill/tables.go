@@ -56,7 +56,8 @@ func replaceSection(page outfile.File, section string) error {
 	}
 	text, err := render.Splice(string(old), section)
 	if err != nil {
-		return hint.Add(fmt.Errorf("--write: %s: %w", page.Path, err), "the section stands between the lines %s and %s, once", render.CatalogueBegin, render.CatalogueEnd)
+		return hint.Add(fmt.Errorf("--write: %s: %w", page.Path, err), "the file must contain the marker lines %s and "+
+			"%s exactly once", render.CatalogueBegin, render.CatalogueEnd)
 	}
 	return page.WriteString(text)
 }
@@ -65,11 +66,14 @@ func replaceSection(page outfile.File, section string) error {
 func wholeProcedure(report reports.Report) error {
 	switch {
 	case len(report.Skipped) > 0:
-		return hint.Add(fmt.Errorf("%s ran without the step %q", report.Scenario, report.Skipped[0]), "the catalogue has figures of whole procedures")
+		return hint.Add(fmt.Errorf("%s ran without the step %q", report.Scenario, report.Skipped[0]),
+			"the catalogue accepts only drills that ran the complete procedure")
 	case report.Interruption != nil:
-		return hint.Add(fmt.Errorf("%s was interrupted at step %d", report.Scenario, report.Interruption.Step), "firedrill report interruptions is for such drills")
+		return hint.Add(fmt.Errorf("%s was interrupted at step %d", report.Scenario, report.Interruption.Step),
+			"use firedrill report interruptions for interrupted drills")
 	case report.Complication != nil:
-		return hint.Add(fmt.Errorf("%s had the complication %s", report.Scenario, report.Complication.Name), "firedrill report merge is for such drills")
+		return hint.Add(fmt.Errorf("%s had the complication %s", report.Scenario, report.Complication.Name),
+			"use firedrill report merge for drills with complications")
 	}
 	return nil
 }

@@ -32,8 +32,8 @@ func (a *app) testCommand() *cobra.Command {
 	o := &testOptions{}
 	c := &cobra.Command{
 		Use:   "test [DISASTER…]",
-		Short: "run all drills of your firedrill.yaml",
-		Long: `Run the drills of a plan on real hosts, and print one table of all disasters. Most of its keys are flags of run:
+		Short: "run all drills in your firedrill.yaml",
+		Long: `Run the drills of a plan in system containers, and print a summary table. Most keys of a plan are flags of run:
 
   cluster: ./cluster
   disasters:
@@ -42,7 +42,7 @@ func (a *app) testCommand() *cobra.Command {
       rto: 5m
       complication: [backup-damaged]
 
-A flag or a variable wins over the plan. The exit codes are those of run.`,
+Flags and environment variables override the plan. The exit codes are the same as for run.`,
 		Example: `  # Run all drills, or those of one disaster
   firedrill test
   firedrill test quorum-lost
@@ -67,7 +67,7 @@ A flag or a variable wins over the plan. The exit codes are those of run.`,
 		return err
 	})
 	shareFlags(c, a.flagsOfRun(&o.run))
-	f.Lookup("keep").Usage = "run only the first drill of one disaster, leave its cluster running, and print how to enter its hosts"
+	f.Lookup("keep").Usage = "run only the first drill of one disaster, leave its cluster running, and print how to log in to its hosts"
 	o.run.files = drillFiles{} // those of run are never set
 	a.addOutputFlags(c, &o.run.drillFlags)
 	a.quietFlag(c)
@@ -133,7 +133,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 		requests = append(requests, r)
 	}
 	if unknown := except(chosen, listed); len(unknown) > 0 {
-		return usage.Unknown("runbook for", unknown[0], listed, "add it below `disasters` in "+o.plan)
+		return usage.Unknown("runbook for", unknown[0], listed, "add it under `disasters` in "+o.plan)
 	}
 
 	jobs, err := a.expand(c.Context(), requests, expansion{
@@ -141,7 +141,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 		complicationsAddDrills: true, keepTakesFirst: true, alwaysBatch: true,
 	})
 	if errors.Is(err, errKeepsSeveral) {
-		return hint.Add(err, "name one disaster, without --repeat: firedrill test %s --keep", requests[0].scenario.Name)
+		return hint.Add(err, "specify one disaster, without --repeat: firedrill test %s --keep", requests[0].scenario.Name)
 	}
 	if err != nil {
 		return err
@@ -208,7 +208,7 @@ func (a *app) forecastPlan(ctx context.Context, file string, requests []request,
 		a.console.Print(words.Count(batch.Count(jobs), "drill") + " in total\n")
 	}
 	if left := jobs[0].Options.Batch.WithoutRunbook; len(left) > 0 {
-		a.console.Say("no runbook: %s", words.And(left))
+		a.console.Say("disasters with no runbook: %s", words.And(left))
 	}
 	if text := lines.String(); text != "" && !a.console.JSON() {
 		a.console.Print("proposed lines for " + harness.Printable(file+":\n"+text))

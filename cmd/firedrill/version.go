@@ -15,8 +15,8 @@ import (
 func (a *app) versionCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "version",
-		Short: "print the versions of firedrill and of its etcd",
-		Long:  "Print the versions of firedrill, of the etcd that it contains, and of Go.",
+		Short: "print the versions of firedrill and its built-in etcd",
+		Long:  "Print the versions of firedrill, its built-in etcd, and Go.",
 		Example: `  # Print them as JSON
   firedrill version -o json`,
 		Args: usage.NoArgs,

@@ -29,7 +29,7 @@ var asHosts = strings.NewReplacer("{victim-address}", victimPlaceholder, "{victi
 
 // victimFlag adds --victim. more continues its description.
 func (o *drillFlags) victimFlag(c *cobra.Command, more string, values ...string) {
-	c.Flags().StringArrayVar(&o.victims, "victim", nil, "let the disaster strike these `hosts`, such as m1"+more+" (default: set by the disaster)")
+	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m1"+more+" (default: set by the disaster)")
 	usage.Complete(c, "victim", append(values, "m1", "m2", "m3")...)
 }
 
@@ -57,11 +57,11 @@ func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
 	case o.victims == nil:
 		return []aim{{drill: o.drill, runbook: o.runbook}}, nil
 	case len(names) == 0:
-		return nil, option.Refuse(hint.Add(errors.New("--victim names no host"), "give %s, or a host such as m1", eachVictim), "victim")
+		return nil, option.Refuse(hint.Add(errors.New("--victim contains no host name"), "pass %s, or a host such as m1", eachVictim), "victim")
 	case !o.variesVictims():
 		options.Victims = names
 	case len(names) > 1:
-		return nil, option.Refuse(hint.Add(fmt.Errorf("--victim has %s, and further hosts", eachVictim), "give one or the other"), "victim")
+		return nil, option.Refuse(hint.Add(fmt.Errorf("--victim %s cannot be combined with host names", eachVictim), "pass one or the other"), "victim")
 	default:
 		options.EachVictim = true
 	}
@@ -84,7 +84,8 @@ func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
 func (r *ownRunbook) filledIn(v harness.Victims, victims []string, survivor string) (_ ownRunbook, err error) {
 	fill := func(text, victims, survivor string) string {
 		if survivor == "" && strings.Contains(text, survivorPlaceholder) {
-			err = hint.Add(fmt.Errorf("%s has no value, because the disaster strikes all hosts alike", survivorPlaceholder), "write the name of a host in its place")
+			err = hint.Add(fmt.Errorf("%s has no value, because the disaster affects all hosts equally", survivorPlaceholder),
+				"replace the placeholder with a host name")
 		}
 		return strings.NewReplacer(victimPlaceholder, victims, survivorPlaceholder, survivor).Replace(text)
 	}
@@ -114,7 +115,7 @@ func (o *drillFlags) warnOfPlaceholders(warn func(string, ...any)) {
 	for _, placeholder := range []string{victimPlaceholder, survivorPlaceholder} {
 		has := func(list *[]string) bool { return strings.Contains(strings.Join(*list, " "), placeholder) }
 		if o.victims == nil && slices.ContainsFunc(o.runbook.listsWithPlaceholders(), has) {
-			warn("warning: the runbook gets the text %s; only with --victim does it stand for a host", placeholder)
+			warn("warning: the runbook receives the literal text %s; pass --victim to expand it to a host name", placeholder)
 		}
 	}
 }

@@ -1,18 +1,18 @@
 # {{.Summary}}
 # Set the values of the Secret, and then: kubectl apply -f FILE
-# To start it at once: kubectl create job --from=cronjob/{{.Name}} NAME
+# To run the job now: kubectl create job --from=cronjob/{{.Name}} NAME
 apiVersion: v1
 kind: Secret
 metadata:
   name: {{yaml .Name}}
 stringData:
 {{- if eq .Command "rehearse"}}
-  BACKUPS: s3://BUCKET/PATH/ # the newest backup below is taken
+  BACKUPS: s3://BUCKET/PATH/ # the newest backup under this path is used
 {{- end}}
   RESULTS: s3://BUCKET/PATH # reports go here
   AWS_ACCESS_KEY_ID: ""
   AWS_SECRET_ACCESS_KEY: ""
-  # AWS_ENDPOINT_URL_S3: https://HOST # a server that is not Amazon's
+  # AWS_ENDPOINT_URL_S3: https://HOST # for S3-compatible servers
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -23,7 +23,7 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      # A pod that failed has a result: only those that lost their node run again.
+      # A failed pod is a test result, so it is not retried. Only disrupted pods, such as evicted ones, run again.
       completionMode: Indexed
       completions: {{.Pods}}
       parallelism: {{.Parallel}}
@@ -71,9 +71,9 @@ spec:
               resources:
                 requests:
 {{- if .Account}}
-                  cpu: 500m # the hosts have their own
+                  cpu: 500m # the host pods request their own CPU
 {{- else}}
-                  cpu: "1" # on a busy machine drills are inconclusive
+                  cpu: "1" # drills are inconclusive on an overloaded node
 {{- end}}
                   memory: 1Gi
               volumeMounts:

@@ -1,4 +1,4 @@
-# The account for drills whose hosts are pods. Its rights end with the namespace.
+# The service account for drills whose hosts run as pods. Its permissions are limited to the namespace.
 # kubectl apply -n NAMESPACE -f FILE
 apiVersion: v1
 kind: ServiceAccount

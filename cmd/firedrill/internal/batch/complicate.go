@@ -14,7 +14,7 @@ import (
 func (r Runner) ComplicateEach(ctx context.Context, jobs []Job, outcomes []render.Outcome, possible func(Job) error) ([]render.Outcome, int) {
 	var each []Job
 	for i, o := range outcomes {
-		if r.troubles(o, "gets no complication") {
+		if r.troubles(o, "is not tested with complications") {
 			each = append(each, Complicated(jobs[i], possible, r.Console.Say)...)
 		}
 	}
@@ -28,7 +28,7 @@ func Complicated(j Job, possible func(Job) error, say func(string, ...any)) (eac
 		j.Options.Complication = c
 		if err := possible(j); err != nil {
 			notTried[c] = words.FirstLine(drill.WhyUnsuited(err))
-			say("%s is not tried: %s", c, notTried[c])
+			say("%s is skipped: %s", c, notTried[c])
 			continue
 		}
 		each = append(each, j)

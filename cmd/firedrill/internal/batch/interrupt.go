@@ -20,7 +20,7 @@ const longStep = 100 * time.Millisecond
 func (r Runner) InterruptEach(ctx context.Context, jobs []Job, outcomes []render.Outcome, validate func(harness.Scenario, drill.Options) error) ([]render.Outcome, int) {
 	var each []Job
 	for i, o := range outcomes {
-		if !r.troubles(o, "is not interrupted") {
+		if !r.troubles(o, "is not tested with interruptions") {
 			continue
 		}
 		for _, at := range interruptions(o.Report) {
@@ -79,9 +79,9 @@ func cameTooLate(o render.Outcome) bool {
 func (r Runner) troubles(first render.Outcome, spared string) bool {
 	switch {
 	case first.Err != nil || first.Report.Verdict != harness.Held:
-		r.Console.Say("%s %s, because it does not hold without that", first.Scenario, spared)
+		r.Console.Say("%s %s, because the drill did not pass without them", first.Scenario, spared)
 	case first.Report.Procedure.Outcome == "refused":
-		r.Console.Say("%s %s, because its procedure refuses before it changes anything", first.Scenario, spared)
+		r.Console.Say("%s %s, because its procedure aborts before making any change", first.Scenario, spared)
 	default:
 		return true
 	}

@@ -183,12 +183,12 @@ func runsIn(dir string) (names []string) {
 func LastCommand(dir string, judge func(dir string) (reports.Report, error), say func(string, ...any)) (*Result, error) {
 	content, err := readJournal(dir)
 	if err != nil {
-		return nil, hint.Add(err, "name the directory of one drill, or show all stored results with `firedrill report merge %s`", words.Quote(dir))
+		return nil, hint.Add(err, "pass the directory of one drill, or show all stored results with `firedrill report merge %s`", words.Quote(dir))
 	}
 
-	say("the last command began at %s", content.Started.UTC().Format("2006-01-02 15:04 UTC"))
+	say("the last command started at %s", content.Started.UTC().Format("2006-01-02 15:04 UTC"))
 	if others := content.otherRuns(dir); others > 0 {
-		say("warning: %s has %s since then; `firedrill report merge` shows all", dir, words.Count(others, "other run"))
+		say("warning: %s also contains %s since then; `firedrill report merge` shows all results", dir, words.Count(others, "other run"))
 	}
 
 	if content.Result != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-var errNoReport = errors.New("there is no report, because the drill broke or was not run")
+var errNoReport = errors.New("there is no report, because firedrill failed or the drill was not run")
 
 // Merge returns the outcomes of all drills that the files' commands asked for. A drill without a report has an error.
 func Merge(files []results.File) ([]render.Outcome, error) {
@@ -28,7 +28,7 @@ func Merge(files []results.File) ([]render.Outcome, error) {
 		}
 	}
 	if len(full) == 0 {
-		return nil, hint.Add(results.ErrNone, "the logs of the runners say why")
+		return nil, hint.Add(results.ErrNone, "see the logs of the jobs that ran the drills")
 	}
 	drills, err := results.Drills(full, checkPosition)
 	if err != nil {
@@ -48,7 +48,7 @@ func checkPosition(r reports.Report) error {
 	if b == nil || (len(b.Scenarios) > 0 && b.Drill >= 1 && b.Drill <= b.Drills() && b.Shard <= b.Shards && (b.Shard > 0) == (b.Shards > 0)) {
 		return nil
 	}
-	return fmt.Errorf("it says that it is drill %d of %d, in shard %d of %d", b.Drill, b.Drills(), b.Shard, b.Shards)
+	return fmt.Errorf("invalid position in the report: drill %d of %d, in shard %d of %d", b.Drill, b.Drills(), b.Shard, b.Shards)
 }
 
 // merged sorts the reports by command, and completes each command. It refuses reports that do not belong together.
@@ -69,14 +69,15 @@ func merged(drills []reports.Report) ([]render.Outcome, error) {
 		}
 		if other, ok := commands[command][keyOf(r)]; ok {
 			return nil, hint.Add(fmt.Errorf("%s, drill %d of %d, was run twice: as %s and as %s", r.Scenario, r.Batch.Drill, r.Batch.Drills(), other.Drill, r.Drill),
-				"give the results of one attempt, and merge the shards of each command separately")
+				"pass the results of one attempt only, and merge the shards of each command separately")
 		}
 		commands[command][keyOf(r)] = r
 		if r.EtcdVersion == "" {
 			continue // it never served
 		}
 		if other := versions[command]; other != "" && other != r.EtcdVersion {
-			return nil, hint.Add(fmt.Errorf("%s ran with etcd %s, and others with %s", r.Scenario, r.EtcdVersion, other), "merge the shards of each command separately")
+			return nil, hint.Add(fmt.Errorf("%s ran with etcd %s, but other drills ran with %s", r.Scenario, r.EtcdVersion, other),
+				"merge the shards of each command separately")
 		}
 		versions[command] = r.EtcdVersion
 	}

@@ -46,7 +46,8 @@ func Deal(round []Job, repeat int, shard Shard) ([]Job, error) {
 		}
 	}
 	if shard.of > len(jobs) {
-		return nil, hint.Add(fmt.Errorf("--shard %s: %d drills cannot be split into %d shards", &shard, len(jobs), shard.of), "no shard may be empty")
+		return nil, hint.Add(fmt.Errorf("--shard %s: %d drills cannot be split into %d shards", &shard, len(jobs), shard.of),
+			"use fewer shards; each shard needs at least one drill")
 	}
 	return slices.DeleteFunc(numbered(jobs, repeat, shard), func(j Job) bool {
 		return shard.of > 0 && shardOf(j.Options.Batch.Drill, shard.of) != shard.number
@@ -113,7 +114,7 @@ func (s *Shard) Set(text string) error {
 	n, notNumber := strconv.Atoi(number)
 	all, notCount := strconv.Atoi(of)
 	if notNumber != nil || notCount != nil || n < 0 || n > all || all < 1 {
-		return errors.New("it must be K/N with K from 1 to N, such as 2/5 for the second of five")
+		return errors.New("must be K/N with K from 1 to N, such as 2/5 for the second of five shards")
 	}
 	if n == 0 { // Kubernetes counts the pods of a Job from 0
 		n = all

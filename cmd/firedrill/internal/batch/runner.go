@@ -182,12 +182,12 @@ func (r Runner) progress(j Job, d *display) func(harness.Event) {
 // hold says how to enter the hosts of a cluster that is kept. Hosts that are processes end with this one, so it waits for
 // Ctrl-C.
 func (r Runner) hold(ctx context.Context, enter []string) {
-	text := "\nthe cluster is kept; to get onto a host:\n  " + strings.Join(enter, "\n  ") + "\n"
+	text := "\nthe cluster is still running; to open a shell on a host:\n  " + strings.Join(enter, "\n  ") + "\n"
 	if r.Runtime.Name() != "process" {
-		r.Console.Progress(text + r.Clean + " removes it\n")
+		r.Console.Progress(text + r.Clean + " removes the cluster\n")
 		return
 	}
-	r.Console.Progress(text + "Ctrl-C ends it; firedrill clean then removes the disks\n")
+	r.Console.Progress(text + "press Ctrl-C to stop the cluster; firedrill clean then removes the disks\n")
 	<-ctx.Done()
 }
 

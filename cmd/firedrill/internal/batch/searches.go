@@ -35,8 +35,8 @@ func MergeSearches(files []results.File) (reports.Search, error) {
 	for _, s := range shards {
 		otherEtcd := s.EtcdVersion != all.EtcdVersion && s.EtcdVersion != "" && all.EtcdVersion != ""
 		if seen[s.Shard] || s.Shards != first.Shards || s.Runtime != first.Runtime || s.Cluster != first.Cluster || otherEtcd {
-			return reports.Search{}, hint.Add(fmt.Errorf("the searches from the seeds %d and %d are not different shards of one command", first.Seed, s.Seed),
-				"give the results of one attempt, and merge the shards of each command separately")
+			return reports.Search{}, hint.Add(fmt.Errorf("the searches with seeds %d and %d are not distinct shards of the same command", first.Seed, s.Seed),
+				"pass the results of one attempt only, and merge the shards of each command separately")
 		}
 		seen[s.Shard] = true
 		all.Add(s)
@@ -60,11 +60,12 @@ func decodeSearches(files []results.File) (all []reports.Search, _ error) {
 			case err != nil:
 				return nil, fmt.Errorf("%s: %w", f.Name, err)
 			case s.Schema == 0:
-				return nil, hint.Add(fmt.Errorf("%s: this result is not of a search, but another is", f.Name), "merge drills and searches separately")
+				return nil, hint.Add(fmt.Errorf("%s: not a chaos search result, so it cannot be merged with search results", f.Name),
+					"merge drills and searches separately")
 			case s.Schema != reports.SearchSchema:
-				return nil, fmt.Errorf("%s: this is a search of schema %d, and this firedrill reads schema %d", f.Name, s.Schema, reports.SearchSchema)
+				return nil, fmt.Errorf("%s: the search result has schema version %d, but this firedrill supports version %d", f.Name, s.Schema, reports.SearchSchema)
 			case s.Shard < min(s.Shards, 1) || s.Shard > s.Shards || s.Shards > maxShards:
-				return nil, fmt.Errorf("%s: it says that it is shard %d of %d", f.Name, s.Shard, s.Shards)
+				return nil, fmt.Errorf("%s: invalid shard number %d of %d", f.Name, s.Shard, s.Shards)
 			}
 			all = append(all, s)
 		}

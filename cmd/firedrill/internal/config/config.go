@@ -19,14 +19,14 @@ import (
 )
 
 // Help says where the defaults of flags come from.
-const Help = "A flag that is not typed is read from a variable, such as FIREDRILL_ETCD_BIN for --etcd-bin, or else from the\n" +
-	"configuration file. That is firedrill/config.yaml in XDG_CONFIG_HOME (~/.config), or the file that FIREDRILL_CONFIG\n" +
-	"names. Its keys are flags, and its sections are commands:\n\n" +
+const Help = "A flag that you omit is read from an environment variable, such as FIREDRILL_ETCD_BIN for --etcd-bin, or else from the\n" +
+	"configuration file: firedrill/config.yaml in XDG_CONFIG_HOME (~/.config), or the file that FIREDRILL_CONFIG\n" +
+	"points to. Its keys are flags, and its sections are commands:\n\n" +
 	"  runtime: process\n" +
 	"  policy:\n" +
 	"    repeat: 10\n\n" +
-	"Some flags must be typed, such as --dry-run and --keep: `firedrill help configuration` lists them.\n\n" +
-	"An empty flag, variable or key is an error if it would switch off a check or the runbook, or choose another etcd."
+	"Some flags work only on the command line, such as --dry-run and --keep: `firedrill help configuration` lists them.\n\n" +
+	"An empty flag, variable or key is an error if it would disable a check or the runbook, or select a different etcd."
 
 // FileVariable may name the configuration file.
 const FileVariable = "FIREDRILL_CONFIG"
@@ -64,7 +64,7 @@ func Apply(c *cobra.Command, warn func(format string, args ...any)) (applied []s
 		if s.isEmpty() {
 			empty = append(empty, f)
 		} else if err = s.apply(c, f); err == nil {
-			applied = append(applied, fmt.Sprintf("--%s by %s", f.Name, s.from))
+			applied = append(applied, fmt.Sprintf("--%s from %s", f.Name, s.from))
 		}
 	})
 	if err != nil {
@@ -116,14 +116,14 @@ func (s setting) apply(c *cobra.Command, f *pflag.Flag) error {
 	_, many := f.Value.(pflag.SliceValue)
 	many = many || f.Value.Type() == "list" || f.Value.Type() == "stringArray"
 	if len(s.values) != 1 && !many {
-		return fmt.Errorf("%s: --%s takes one value, but got %d", s.from, f.Name, len(s.values))
+		return fmt.Errorf("%s: --%s accepts one value, but got %d", s.from, f.Name, len(s.values))
 	}
 	for _, value := range s.values {
 		if f.Value.Type() == "bool" {
 			if is, ok := yamlfile.Bool(value); ok {
 				value = strconv.FormatBool(is)
 			} else if _, err := strconv.ParseBool(value); err != nil {
-				return hint.Add(fmt.Errorf("%s: %s cannot be %q", s.from, f.Name, value), "write true or false")
+				return hint.Add(fmt.Errorf("%s: %s cannot be %q", s.from, f.Name, value), "use true or false")
 			}
 		}
 		if err := c.Flags().Set(f.Name, value); err != nil {

@@ -42,7 +42,8 @@ func IsEmpty(value string) bool { return strings.TrimSpace(value) == "" }
 
 // EmptyError returns the error for a value that must not be empty, such as "the value of --runbook".
 func EmptyError(what string) error {
-	return hint.Add(fmt.Errorf("%s is empty", what), "give it a value, or leave it out; if a variable of your script gives the value, see whether that is set")
+	return hint.Add(fmt.Errorf("%s is empty", what), "provide a value, or omit the setting; if the value comes from a shell variable, "+
+		"check that the variable is set")
 }
 
 // RefuseEmpty returns an error if a flag that must not be empty has an empty value.

@@ -24,7 +24,7 @@ func (all settings) readFile(c *cobra.Command, warn func(string, ...any)) error 
 	path, named := os.LookupEnv(FileVariable)
 	if named && path == "" {
 		if slices.ContainsFunc(flagsOf(c), func(flag string) bool { return !mayBeEmpty(c, flag) }) {
-			warn("warning: %s is empty, so no configuration file is read; set it to %s if you mean that", FileVariable, os.DevNull)
+			warn("warning: %s is empty, so no configuration file is read; set it to %s if this is intended", FileVariable, os.DevNull)
 		}
 		return nil
 	}
@@ -34,12 +34,12 @@ func (all settings) readFile(c *cobra.Command, warn func(string, ...any)) error 
 	text, err := os.ReadFile(path)
 	if err != nil && !named {
 		if errors.Is(err, fs.ErrPermission) { // as with HOME=/root and another user
-			warn("warning: the defaults of flags were not read: %v", err)
+			warn("warning: the configuration file was not read: %v", err)
 		}
 		return nil
 	}
 	if err != nil {
-		return hint.Add(fmt.Errorf("read the defaults of flags: %w", err), "%s names the file", FileVariable)
+		return hint.Add(fmt.Errorf("read the configuration file: %w", err), "%s sets the path of this file", FileVariable)
 	}
 	top, err := yamlfile.Read(bytes.NewReader(text))
 	if err != nil {
@@ -52,7 +52,7 @@ func (all settings) readFile(c *cobra.Command, warn func(string, ...any)) error 
 func (all settings) readSections(c *cobra.Command, path string, section *yaml.Node) error {
 	for owner := c.Root(); section != nil; {
 		if section.Kind != yaml.MappingNode {
-			return fmt.Errorf("%s, line %d: names of flags with their values are wanted", path, section.Line)
+			return fmt.Errorf("%s, line %d: expected a mapping of flag names to values", path, section.Line)
 		}
 		var deeper *yaml.Node
 		var deeperOwner *cobra.Command
@@ -72,7 +72,7 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 					deeperOwner = sub
 				}
 			case option.Named(key).Is(option.TypedOnly):
-				return fmt.Errorf("%s: --%s must be typed", from, key)
+				return fmt.Errorf("%s: --%s can be set only on the command line", from, key)
 			case !slices.Contains(known, key):
 				return fmt.Errorf("%s: %w", from, usage.Unknown("flag", key, known, owner.CommandPath()+" --help lists the flags"))
 			default:

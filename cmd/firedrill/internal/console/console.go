@@ -62,7 +62,7 @@ func (c *Console) WarnOnce(text string) {
 // Complain writes an error and its hints to standard error.
 func (c *Console) Complain(err error) {
 	if crash := (*crew.Crash)(nil); errors.As(err, &crash) {
-		err = hint.Add(err, "this is an error in firedrill: please report it, with all of the above")
+		err = hint.Add(err, "this is a bug in firedrill: please report it, with all of the output above")
 	}
 	c.Say("firedrill: %s", harness.Printable(strings.TrimRight(err.Error(), "\n")))
 }

@@ -61,7 +61,7 @@ func (c *Console) AddFormatFlags(cmd *cobra.Command, more ...string) {
 			case err != nil || !wanted:
 				return err
 			case f.Changed("output") && c.Format != format:
-				return fmt.Errorf("the output is %s already", c.Format)
+				return fmt.Errorf("the output format is already set to %s", c.Format)
 			}
 			return f.Set("output", format)
 		})
@@ -81,7 +81,7 @@ func (*formatFlag) Type() string { return "format" }
 
 func (f *formatFlag) Set(format string) error {
 	if !slices.Contains(f.formats, format) {
-		return fmt.Errorf("it takes %s", strings.Join(f.formats, ", "))
+		return fmt.Errorf("must be one of %s", strings.Join(f.formats, ", "))
 	}
 	f.console.Format = format
 	f.console.Out = f.out

@@ -81,6 +81,6 @@ func (i *Interrupts) Handle(s os.Signal) {
 		i.end(ErrInterrupted)
 		fmt.Fprint(messages, "firedrill: interrupted, tearing down\n")
 	default:
-		fmt.Fprint(messages, "firedrill: still tearing down\nhint: after SIGKILL, `firedrill clean` removes what is left\n")
+		fmt.Fprint(messages, "firedrill: still tearing down\nhint: if you use SIGKILL, run `firedrill clean` afterwards to remove the leftovers\n")
 	}
 }

@@ -34,12 +34,12 @@ func Examine(ctx context.Context, o Options) Result {
 	return Result{Runtime: o.Hosts.Runtime, Reason: why, State: chosen.State, Kinds: []Kind{
 		{"processes", "hosts as processes", processes},
 		{"containers", "hosts as containers", containers},
-		{"real-hosts", "real hosts (--cluster)", realHosts},
+		{"real-hosts", "system containers (--cluster)", realHosts},
 		{"pods", "hosts as pods", pods},
 		{"network-faults", "network faults", o.checkFaults(ctx, harness.Faultable{Network: true}, "this runtime supports them").on(chosen)},
 		{"disk-faults", "disk faults", o.checkFaults(ctx, harness.Faultable{Disk: true}, "this machine has the FUSE device").on(chosen)},
 		{"run-kubernetes", "run --kubernetes", controlPlane.on(chosen)},
 		{"rehearse-kubernetes", "rehearse --kubernetes", apiServer.on(chosen)},
-		{"real-nodes", "real nodes (--cluster --kubernetes)", checkRealNodes(realHosts, nodePrograms, os.DirFS("/"))},
+		{"real-nodes", "Kubernetes nodes (--cluster --kubernetes)", checkRealNodes(realHosts, nodePrograms, os.DirFS("/"))},
 	}}
 }

@@ -26,7 +26,7 @@ func (o Options) checkProcesses() Finding {
 	if warning := runtimes.MemoryDiskWarning(); warning != nil {
 		return fromError(Ready, warning)
 	}
-	return ready("chroot works, and " + os.TempDir() + " has room")
+	return ready("chroot works, and " + os.TempDir() + " has enough free space")
 }
 
 func (o Options) checkEngine(ctx context.Context) (containers, realHosts Finding) {
@@ -44,12 +44,12 @@ func (o Options) checkContainers(ctx context.Context) Finding {
 		return fromError(Blocked, err)
 	}
 	if err != nil {
-		return untried("the engine answered once, and then not in time for --runtime auto", "--runtime container waits longer for a busy engine")
+		return untried("the Docker engine responded once, but then timed out for --runtime auto", "--runtime container waits longer for a busy engine")
 	}
 	if o.Hosts.Image != "" && o.Hosts.Runtime == "container" {
-		return untried(name+" answers, but the image "+o.Hosts.Image+" was not checked", tryDrill)
+		return untried(name+" is available, but the image "+o.Hosts.Image+" was not checked", tryDrill)
 	}
-	return ready(name + " answers")
+	return ready(name + " is available")
 }
 
 // checkRealHosts is never ready, because a drill finds out about cgroups and vxlan only while a host boots.
@@ -64,9 +64,9 @@ func (o Options) checkRealHosts(ctx context.Context, engine *container.Runtime) 
 	}
 	image := cmp.Or(o.Hosts.BaseImage, container.DefaultBaseImage)
 	if !has {
-		return untried("the first drill must pull "+image+" and build on it, which takes minutes", advice)
+		return untried("the first drill must pull "+image+" and build the host image, which takes minutes", advice)
 	}
-	return untried("the engine has "+image+", but only a boot shows whether cgroups and vxlan work", advice)
+	return untried("the Docker engine has "+image+", but cgroups and vxlan can be tested only by starting a host", advice)
 }
 
 func (o Options) checkPods(ctx context.Context) Finding {
@@ -74,12 +74,12 @@ func (o Options) checkPods(ctx context.Context) Finding {
 		return fromError(Blocked, err)
 	}
 	if !o.ContactCluster {
-		return untried("no Kubernetes cluster was contacted", "firedrill doctor --runtime kubernetes contacts yours")
+		return untried("no Kubernetes cluster was contacted", "run firedrill doctor --runtime kubernetes to check your cluster")
 	}
 	if _, err := o.Hosts.Kubernetes(ctx); err != nil {
 		return fromError(Blocked, err)
 	}
-	return untried("the cluster answers, but your rights, the image and the volumes were not checked", tryDrill)
+	return untried("the cluster is reachable, but your permissions, the image and the volumes were not checked", tryDrill)
 }
 
 func (o Options) checkFaults(ctx context.Context, parts harness.Faultable, detail string) Finding {

@@ -44,9 +44,10 @@ func (o Options) checkPrograms(ctx context.Context, find finder, names []string)
 	case err != nil:
 		return "", fromError(Blocked, err)
 	case dir == "":
-		return "", untried("the first drill must build Kubernetes' programs", "that needs Go and takes minutes; --kubernetes-version downloads them instead")
+		return "", untried("the first drill must build the Kubernetes binaries",
+			"the build requires Go and takes minutes; --kubernetes-version downloads the binaries instead")
 	}
-	return dir, ready("the programs are in " + dir)
+	return dir, ready("the binaries are in " + dir)
 }
 
 func (o Options) checkDownloaded(names ...string) (string, Finding) {
@@ -55,9 +56,9 @@ func (o Options) checkDownloaded(names ...string) (string, Finding) {
 	case err != nil:
 		return "", fromError(Blocked, err)
 	case len(missing) > 0:
-		return "", untried("the first drill must download Kubernetes "+o.Release.Version, "that needs the internet, or --kubernetes-mirror")
+		return "", untried("the first drill must download Kubernetes "+o.Release.Version, "the download requires internet access or --kubernetes-mirror")
 	}
-	return dir, ready("the programs are in " + dir)
+	return dir, ready("the binaries are in " + dir)
 }
 
 // FindBuilt calls find, but returns "" instead of building. It cancels find when that announces the build.

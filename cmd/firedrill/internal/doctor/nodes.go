@@ -22,7 +22,7 @@ func checkRealNodes(realHosts, programs Finding, root fs.FS) Finding {
 	case programs.State == Untried:
 		return programs
 	}
-	return untried(programs.Detail+", but only a boot shows whether user namespaces and macvlan work",
+	return untried(programs.Detail+", but user namespaces and macvlan can be tested only by starting a node",
 		"try your runbook with firedrill run quorum-lost --cluster kubeadm --kubernetes")
 }
 
@@ -30,10 +30,11 @@ func checkRealNodes(realHosts, programs Finding, root fs.FS) Finding {
 // ordinary users do not count, because the engine's root creates the namespace.
 func checkKernel(root fs.FS) error {
 	if sysctl(root, "user/max_user_namespaces") == "0" {
-		return hint.Add(errors.New("user namespaces are disabled: user.max_user_namespaces is 0"), "sudo sysctl user.max_user_namespaces=15000 allows them for all programs")
+		return hint.Add(errors.New("user namespaces are disabled: user.max_user_namespaces is 0"),
+			"sudo sysctl user.max_user_namespaces=15000 enables them system-wide")
 	}
 	if lacksModule(root, "macvlan") {
-		return hint.Add(errors.New("the kernel has no module macvlan"), "install your kernel's extra modules, and run sudo modprobe macvlan")
+		return hint.Add(errors.New("the macvlan kernel module is missing"), "install your kernel's extra modules, and run sudo modprobe macvlan")
 	}
 	return nil
 }

@@ -35,9 +35,9 @@ func (r Result) Text(width int) string {
 }
 
 var conclusions = map[State]string{
-	Ready:   "Its checks pass. No host was started.",
-	Blocked: "They cannot start: see the hints above.",
-	Untried: "It is not known whether they can start.",
+	Ready:   "The preflight checks passed. No host was started.",
+	Blocked: "Drills cannot start: see the hints above.",
+	Untried: "The checks could not determine whether drills can start.",
 }
 
 // hang returns a label, and a text whose lines begin at a column and are wrapped at width.

@@ -63,7 +63,7 @@ func fetch(ctx context.Context, r release, names []string, say func(format strin
 		return "", err
 	}
 	removeAbandoned(dir)
-	say("downloading %s into %s, once", r.title(), dir)
+	say("downloading %s into %s (first use only)", r.title(), dir)
 	for i, f := range files {
 		programs := words.And(f.programs)
 		progress := func(amount string) { say("  %s (%d of %d): %s", programs, i+1, len(files), amount) }

@@ -29,13 +29,13 @@ func (e Etcd) IsRelease() bool { return etcdVersion.MatchString(e.Version) }
 // Validate returns an error if the version or the mirror is malformed, or the release has no checksums.
 func (e Etcd) Validate() error {
 	if !e.IsRelease() {
-		return hint.Add(fmt.Errorf("--etcd-version must be nodes, or a release from 3.4.1 on such as 3.5.21, got %q", e.Version),
-			"etcd --version shows your cluster's; give all three numbers, and leave out a vendor's suffix, such as -0")
+		return hint.Add(fmt.Errorf("--etcd-version must be \"nodes\" or a release such as 3.5.21 (3.4.1 or later), got %q", e.Version),
+			"etcd --version shows your cluster's version; pass it as MAJOR.MINOR.PATCH, without a vendor suffix such as -0")
 	}
 	// etcd's scripts/release writes SHA256SUMS from 3.4.1 on. A mirror may have its own.
 	if strings.HasPrefix(e.Version, "3.4.0") && e.Mirror == "" {
 		return hint.Add(fmt.Errorf("etcd %s cannot be downloaded, because releases before 3.4.1 have no SHA256SUMS to verify it", e.Version),
-			"give --etcd-version 3.4.1 or later, or a directory with the programs by --etcd-bin")
+			"pass --etcd-version 3.4.1 or later, or --etcd-bin with a directory of etcd binaries")
 	}
 	_, err := e.sourceOf("etcd")
 	return err

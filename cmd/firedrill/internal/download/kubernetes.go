@@ -35,7 +35,7 @@ var versionPattern = lazyregexp.New(`^v?(\d+\.\d+)\.\d+(?:-(?:alpha|beta|rc)\.\d
 func (r Release) Validate() error {
 	if !versionPattern.MatchString(r.Version) {
 		return hint.Add(fmt.Errorf("--kubernetes-version must be a version such as v1.34.1, got %q", r.Version),
-			"kubectl version shows your cluster's; leave out a vendor's suffix, such as +k3s1")
+			"kubectl version shows your cluster's version; omit any vendor suffix, such as +k3s1")
 	}
 	for _, name := range []string{programs.APIServer, "crictl"} {
 		if _, err := r.sourceOf(name); err != nil {
@@ -43,7 +43,7 @@ func (r Release) Validate() error {
 		}
 	}
 	if runtime.GOOS != "linux" {
-		return hint.Add(fmt.Errorf("--kubernetes-version: Kubernetes publishes no servers for %s", runtime.GOOS), "name your own build by --kubernetes-bin")
+		return hint.Add(fmt.Errorf("--kubernetes-version: Kubernetes publishes no server binaries for %s", runtime.GOOS), "pass your own build with --kubernetes-bin")
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func (s source) at(server, file string) (source, error) {
 	base, err := url.Parse(server)
 	if err != nil || base.Host == "" || (base.Scheme != "https" && base.Scheme != "http") {
 		// The error omits the value, because a password in a malformed URL cannot be masked.
-		return s, hint.Add(fmt.Errorf("%s is not a URL with https:// or http://", s.flag), "give the URL of the directory that has %s", file)
+		return s, hint.Add(fmt.Errorf("%s must be an https:// or http:// URL", s.flag), "pass the URL of the directory that contains %s", file)
 	}
 	s.url = base.JoinPath(file)
 	return s, nil
@@ -59,7 +59,7 @@ func (s source) checksum(ctx context.Context) (sum string, err error) {
 		}
 		lines := checksumLine.FindAllStringSubmatch(strings.ToLower(string(text)), -1)
 		if len(lines) == 0 {
-			return fmt.Errorf("it is not a SHA-256 checksum: %q", words.Clip(string(text), 40))
+			return fmt.Errorf("invalid SHA-256 checksum: %q", words.Clip(string(text), 40))
 		}
 		for _, line := range lines {
 			if s.checksums == "" || path.Base(line[2]) == name {
@@ -67,7 +67,8 @@ func (s source) checksum(ctx context.Context) (sum string, err error) {
 				return nil
 			}
 		}
-		return hint.Add(fmt.Errorf("it has no checksum of %s", name), "check that this version is released for your architecture, or name another server by %s", s.flag)
+		return hint.Add(fmt.Errorf("no checksum is listed for %s", name), "check that this version is released for your architecture, "+
+			"or use another server with %s", s.flag)
 	})
 	return sum, err
 }
@@ -81,8 +82,8 @@ func (s source) copyVerified(ctx context.Context, w io.Writer, want string, prog
 			return err
 		}
 		if got := hex.EncodeToString(hash.Sum(nil)); got != want {
-			return hint.Add(fmt.Errorf("its SHA-256 checksum is %s, but the published one is %s", got, want),
-				"the file was discarded; try again, or name another server by %s", s.flag)
+			return hint.Add(fmt.Errorf("the file's SHA-256 checksum is %s, but the published checksum is %s", got, want),
+				"the file was discarded; try again, or use another server with %s", s.flag)
 		}
 		progress(words.Bytes(size) + ", checksum verified")
 		return nil
@@ -98,7 +99,7 @@ func (s source) get(ctx context.Context, progress func(string), read func(io.Rea
 	if failed, ok := errors.AsType[*url.Error](err); ok {
 		err = failed.Err // without a second URL
 	}
-	return hint.Default(fmt.Errorf("%s: %w", s.url.Redacted(), err), "check the network and HTTPS_PROXY, or name another server by "+s.flag)
+	return hint.Default(fmt.Errorf("%s: %w", s.url.Redacted(), err), "check the network and HTTPS_PROXY, or use another server with "+s.flag)
 }
 
 func (s source) request(ctx context.Context, progress func(string), read func(io.Reader) error) (err error) {
@@ -125,9 +126,9 @@ func (s source) request(ctx context.Context, progress func(string), read func(io
 	case http.StatusOK:
 		return read(&watchedBody{response: response, stall: stall, progress: progress, reported: time.Now()})
 	case http.StatusNotFound:
-		return hint.Add(errors.New(response.Status), "check that this version is released, or name another server by %s", s.flag)
+		return hint.Add(errors.New(response.Status), "check that this version is released, or use another server with %s", s.flag)
 	case http.StatusUnauthorized:
-		return hint.Add(errors.New(response.Status), "give %s as https://USER:PASSWORD@HOST/PATH", s.flag)
+		return hint.Add(errors.New(response.Status), "pass %s as https://USER:PASSWORD@HOST/PATH", s.flag)
 	}
 	return errors.New(response.Status)
 }

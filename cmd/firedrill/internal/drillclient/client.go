@@ -39,7 +39,7 @@ func (cl Client) finish(code int, err error) error {
 	case errors.As(err, &refusal):
 		cl.Console.Complain(err)
 	case errors.Is(err, bastion.ErrGone):
-		return hint.Add(err, "its result is in the terminal that started it, and in its run directory")
+		return hint.Add(err, "the result is in the terminal that started the drill, and in the run directory")
 	case err != nil:
 		return err
 	}
@@ -52,8 +52,8 @@ func drillSocket() (string, error) {
 	if socket := os.Getenv(bastion.SocketVariable); socket != "" {
 		return socket, nil
 	}
-	return "", hint.Add(errors.New("there is no drill here: these commands work inside a runbook or a shell of a game day"),
-		"use `firedrill run SCENARIO --runbook FILE` or, on a game day, `firedrill shell`; programs that they start find the drill by %s", bastion.SocketVariable)
+	return "", hint.Add(errors.New("no running drill was found: this command works only inside a runbook or a game day's shell"),
+		"use `firedrill run SCENARIO --runbook FILE` or, on a game day, `firedrill shell`; both set %s for the programs that they start", bastion.SocketVariable)
 }
 
 // resetSignals lets signals end this process, because a shell stops its script only if a signal ended the command. There

@@ -21,14 +21,14 @@ import (
 
 // footer ends the help of each command.
 const footer = "\n\nThis command works only in a runbook or a game day's shell. The exit code is 1 if the drill refuses the request,\n" +
-	"and 3 if there is no drill, firedrill failed, or the command was wrong."
+	"and 3 if no drill is running or after an internal or usage error."
 
 // Commands returns `firedrill host` and the other commands that work only in a runbook or a game day's shell.
 func (cl Client) Commands() []*cobra.Command {
 	host := usage.Group(&cobra.Command{
 		Use:     "host",
 		Short:   "inspect and change the drill's hosts",
-		Long:    "Inspect the hosts of this drill, run commands on them, copy files, start and stop etcd, and order new hosts." + footer,
+		Long:    "Inspect the hosts of this drill, run commands on them, copy files, start and stop etcd, and provision new hosts." + footer,
 		Example: indent("# See which hosts are up\nfiredrill host ls\n\n# Read the log of etcd on m1\nfiredrill host logs m1"),
 	}, cl.copyCommand())
 	commands := []*cobra.Command{host}
@@ -93,7 +93,7 @@ func (cl Client) adaptExec(c *cobra.Command) {
 	noInput := c.Flags().BoolP("no-input", "n", false, "give the command an empty standard input")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if args[1] != "--" && strings.HasPrefix(args[1], "-") { // a flag for firedrill would be run as the command
-			return hint.Add(fmt.Errorf("%s: %q stands where the command is expected", c.CommandPath(), args[1]), "flags come before the host's name: %s", c.UseLine())
+			return hint.Add(fmt.Errorf("%s: expected a command, got %q", c.CommandPath(), args[1]), "put flags before the host name: %s", c.UseLine())
 		}
 		in := cl.In
 		if *noInput {
@@ -120,7 +120,7 @@ func (Client) adaptStart(c *cobra.Command) {
 func (cl Client) adaptStartControllers(c *cobra.Command) {
 	c.Use = "start-controllers [--after TIME]"
 	c.Args = usage.NoArgs
-	after := c.Flags().Duration("after", harness.ControllersWait, "start the controllers when the API server has answered for this `time`")
+	after := c.Flags().Duration("after", harness.ControllersWait, "`time` for which the API server must be up before the controllers start")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		return cl.send(c.Context(), nil, cl.Console.Out, bastion.StartControllers, after.String())
 	}

@@ -22,16 +22,16 @@ func (cl Client) copyCommand() *cobra.Command {
 		Short: "copy files to or from a host, or fetch a backup",
 		Long: "Copy a file or a directory to or from a host. SRC and DST are NAME:PATH on a host, a local path, or - for the\n" +
 			"standard streams. SRC may also be a backup, \"$FIREDRILL_BACKUPS\"/FILE, even if the backups are in S3.\n" +
-			"`firedrill backups` lists them, and " + bastion.BundleName + " holds the certificates.\n\n" +
+			"`firedrill backups` lists them, and " + bastion.BundleName + " contains the certificates.\n\n" +
 			"If DST ends in /, or is a local directory, the copy goes into it under the name of SRC. A local directory is copied\n" +
-			"with its contents; for one on a host use -r or end it with /. With -r, - is a tar stream. Files of the same name are\n" +
-			"replaced, and others stay. Links that lead out of the copied directory are refused.\n\n" +
+			"recursively; for a directory on a host, use -r or a trailing /. With -r, - is a tar stream. Files of the same name are\n" +
+			"replaced, and other files are kept. Links that point outside the copied directory are rejected.\n\n" +
 			"A file appears only when it is complete. On a host it has the mode of the local file. A file that comes from a host,\n" +
 			"a stream or the backups can be read only by its owner." + footer,
 		Example: indent("# Put a backup on m1\nfiredrill host cp \"$FIREDRILL_BACKUPS\"/backup-001.db m1:/root/snapshot.db\n\n" +
 			"# Save the data directory of m1 on this machine\nfiredrill host cp -r m1:/var/lib/etcd m1-data"),
 		DisableFlagsInUseLine: true,
-		Args:                  usage.Args(2, 2, "takes two arguments"),
+		Args:                  usage.Args(2, 2, "requires two arguments"),
 		ValidArgsFunction:     completeCopy,
 		RunE: func(c *cobra.Command, args []string) error {
 			return cl.copy(c.Context(), args[0], args[1], tree)

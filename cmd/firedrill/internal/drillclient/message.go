@@ -31,9 +31,9 @@ type Message struct {
 // AddFlags adds the flags that set the message.
 func (m *Message) AddFlags(f *pflag.FlagSet) {
 	f.BoolVar(&m.notice, "notice", false, "tell the running game day that you have noticed a problem")
-	f.BoolVar(&m.check, "check", false, "ask the running game day which goals are met so far, without ending it; the exit code is 1 unless all are")
-	f.BoolVar(&m.done, "done", false, "tell the running game day that you have recovered the cluster; on a terminal, asks before it closes the shells of others")
-	f.BoolVar(&m.leave, "leave-it", false, "tell the running game day that you leave the cluster as it is: it needs no recovery, or must not be touched")
+	f.BoolVar(&m.check, "check", false, "show which goals are met so far, without ending the game day; the exit code is 1 unless all goals are met")
+	f.BoolVar(&m.done, "done", false, "tell the running game day that you have recovered the cluster; on a terminal, asks before closing other players' shells")
+	f.BoolVar(&m.leave, "leave-it", false, "tell the running game day that you will not change the cluster, because it needs no recovery or must not be touched")
 	f.BoolVar(&m.resume, "unpause", false, "continue the running game day after a pause")
 	f.StringVar(&m.stop, "stop", "", "end the running game day early, and record this `reason`")
 	f.StringVar(&m.by, "by", "", "`name` to record with a message to the running game day (default: the shell's name, or your user name)")
@@ -41,7 +41,8 @@ func (m *Message) AddFlags(f *pflag.FlagSet) {
 }
 
 func socketFlag(f *pflag.FlagSet, socket *string) {
-	f.StringVar(socket, "socket", "", "the `path` of the game day's socket (default: $"+bastion.SocketVariable+", or that of the only game day on this machine)")
+	f.StringVar(socket, "socket", "", "the `path` of the game day's socket (default: $"+bastion.SocketVariable+", or detected if only one game "+
+		"day is running on this machine)")
 }
 
 // Given reports whether a flag asks for a message.
@@ -60,7 +61,8 @@ func (m *Message) verbs() (verbs []string) {
 func (cl Client) Tell(c *cobra.Command, m Message, args []string) error {
 	verbs := m.verbs()
 	if len(verbs) != 1 || len(args) > 0 {
-		return hint.Add(errors.New("--notice, --check, --done, --leave-it, --unpause and --stop are for a running game day"), "give one of them, and no scenario")
+		return hint.Add(errors.New("--notice, --check, --done, --leave-it, --unpause and --stop apply to a running game day"),
+			"pass exactly one of these flags, without a scenario")
 	}
 	call := bastion.Call{By: cmp.Or(m.by, os.Getenv(bastion.ByVariable), userName()), Verb: verbs[0]}
 	if m.stop != "" {
@@ -76,7 +78,7 @@ func (cl Client) Tell(c *cobra.Command, m Message, args []string) error {
 	resetSignals()
 	if (m.done || m.leave) && isTerminal(cl.In) && isTerminal(cl.Console.Err) {
 		if others := otherShells(c.Context(), socket, call.By); len(others) > 0 && !cl.confirmEnd(others) {
-			cl.Console.Say("The game day goes on.")
+			cl.Console.Say("The game day continues.")
 			return cl.finish(bastion.CodeRefused, nil)
 		}
 	}
@@ -128,9 +130,10 @@ func runningGameDay(socket string) (string, error) {
 	}
 	switch len(found) {
 	case 0:
-		return "", hint.Add(errors.New("no game day is running"), "firedrill gameday --surprise starts one; if it runs with another TMPDIR, give the --socket that it printed")
+		return "", hint.Add(errors.New("no game day is running"), "start one with firedrill gameday --surprise; "+
+			"if a game day is running with a different TMPDIR, pass the --socket that it printed")
 	case 1:
 		return found[0], nil
 	}
-	return "", hint.Add(errors.New("several game days are running"), "choose one by --socket: %s", strings.Join(found, ", "))
+	return "", hint.Add(errors.New("several game days are running"), "select one with --socket: %s", strings.Join(found, ", "))
 }

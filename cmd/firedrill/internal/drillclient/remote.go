@@ -37,9 +37,9 @@ func RemoteShell(ctx context.Context, socket string, s *sshserver.Session) int {
 		return r.fail(joined.err)
 	}
 
-	s.Say("Welcome to the game day, %s. Your commands are recorded, and the team sees them on the wall.", s.Player)
+	s.Say("Welcome to the game day, %s. Your commands are recorded, and the team sees them on the dashboard.", s.Player)
 	s.Say("If your connection drops, run the same ssh command again. Work in tmux to keep your commands running.\n")
-	s.Say("  wall       %s\n%s", sshserver.WallURL, joined.kit.Greeting)
+	s.Say("  dashboard  %s\n%s", sshserver.WallURL, joined.kit.Greeting)
 	verdict := followNews(ctx, joined.kit.News, call, func(line string) {
 		columns, _ := s.Size()
 		printNews(s.Streams.Err, s.Term, columns, line)
@@ -106,7 +106,7 @@ func (r remoteShell) call(verb string, more ...string) bastion.Call {
 
 // debrief prints the verdict. It then keeps the session open, because the wall is reached through its connection.
 func (r remoteShell) debrief(ctx context.Context, verdict <-chan string) {
-	r.session.Say("The checks are running. Stay connected, because you cannot log in again, and open the wall: %s\n", sshserver.WallURL)
+	r.session.Say("The checks are running. Stay connected, because you cannot log in again. Open the dashboard: %s\n", sshserver.WallURL)
 	select {
 	case text := <-verdict:
 		r.session.Say("%s\n", cmp.Or(strings.TrimSpace(text), "There is no result. Ask the facilitator."))
@@ -114,7 +114,7 @@ func (r remoteShell) debrief(ctx context.Context, verdict <-chan string) {
 		return
 	}
 
-	r.session.Say("The wall has the debrief and the report until the game day is closed. Press Ctrl-C to leave.")
+	r.session.Say("The dashboard shows the debrief and the report until the game day is closed. Press Ctrl-C to leave.")
 	select {
 	case <-ctx.Done():
 		r.session.Say("The game day is closed.")

@@ -22,23 +22,23 @@ func (cl Client) ShellCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "shell [--name NAME]",
 		Short: "open a shell on a game day",
-		Long: "Open your shell ($SHELL) on a game day. It has what an on-call engineer has: PATH has firedrill, etcdctl and\n" +
+		Long: "Open your shell ($SHELL) on a game day, set up for an on-call engineer: PATH includes firedrill, etcdctl and\n" +
 			"etcdutl, the ETCDCTL_ variables point at the cluster, and the FIREDRILL_ variables name the hosts, their addresses\n" +
 			"and the backups. `eval \"$(firedrill env)\"` updates them. `firedrill host` reaches the hosts. Calls of these three\n" +
 			"programs are recorded under NAME; other commands are not.\n\n" +
 			"On a game day with --cluster, the shell is bash on the workstation. There `ssh m2` reaches a host, and each line that\n" +
 			"you type is recorded under NAME.\n\n" +
-			"The shell shows the alarm and the facilitator's hints. It ends when you leave it, or with the game day.\n" +
-			"On a terminal the verdict follows.\n\n" +
-			"Exit codes: the shell's own; 0 if the game day ended it; 1 if NAME is taken; 3 if there is no game day, it failed, or\n" +
-			"the command was wrong.",
+			"The shell shows the alert and the facilitator's hints. It closes when you exit, or when the game day ends.\n" +
+			"On a terminal, the verdict is printed afterwards.\n\n" +
+			"Exit codes: the shell's exit code; 0 if the game day closed the shell; 1 if NAME is in use; 3 if no game day is running,\n" +
+			"or after an internal or usage error.",
 		Example: indent("# Join the game day that runs on this machine\nfiredrill shell --name ann"),
 		Args:    usage.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return cl.shell(c.Context(), cmp.Or(name, userName(), "somebody"), socket)
 		},
 	}
-	c.Flags().StringVar(&name, "name", "", "`name` under which your commands are recorded; no other open shell may have it (default: your user name)")
+	c.Flags().StringVar(&name, "name", "", "`name` under which your commands are recorded; must be unique among open shells (default: your user name)")
 	socketFlag(c.Flags(), &socket)
 	return c
 }
@@ -52,7 +52,7 @@ func (cl Client) shell(ctx context.Context, name, socket string) error {
 	out, outIsFile := cl.Console.Out.(*os.File)
 	errs, errIsFile := cl.Console.Err.(*os.File)
 	if !isFile || !outIsFile || !errIsFile {
-		return errors.New("a shell needs standard streams that are files")
+		return errors.New("the shell requires file descriptors for its standard streams")
 	}
 	call := bastion.Call{By: name, Verb: bastion.Join, Args: []string{name}}
 	if err := call.Check(); err != nil {
@@ -68,9 +68,9 @@ func (cl Client) shell(ctx context.Context, name, socket string) error {
 	}
 
 	kit := joined.kit
-	cl.Console.Say("%s takes part in the game day; `exit` leaves it", name)
+	cl.Console.Say("%s joined the game day; type `exit` to leave", name)
 	if !kit.Workstation {
-		cl.Console.Say("once hosts are lost, `eval \"$(firedrill env)\"` updates this shell")
+		cl.Console.Say("after hosts are lost, run `eval \"$(firedrill env)\"` to update this shell's variables")
 	}
 	cl.Console.Say("\n%s", harness.Printable(kit.Greeting))
 	following, unfollow := context.WithCancel(ctx)
@@ -102,6 +102,6 @@ func (cl Client) awaitVerdict(why string, verdict <-chan string) {
 	if !isTerminal(cl.In) {
 		return
 	}
-	cl.Console.Say("The checks run now. Wait here for the verdict, or leave with Ctrl-C.\n")
-	cl.Console.Say("%s", cmp.Or(strings.TrimSpace(<-verdict), "No verdict has come. See the facilitator's terminal."))
+	cl.Console.Say("The checks are running. Wait here for the verdict, or press Ctrl-C to leave.\n")
+	cl.Console.Say("%s", cmp.Or(strings.TrimSpace(<-verdict), "No verdict was received. See the facilitator's terminal."))
 }

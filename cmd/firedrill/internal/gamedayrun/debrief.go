@@ -12,6 +12,6 @@ func (g *GameDay) holdDebrief(ctx context.Context) {
 	defer end()
 	g.endDebrief.Store(&end)
 	g.pages.Linger(ctx, func() {
-		g.Runner.Console.Progress("\nThe wall stays open for the debrief. Close the game day on your page, or press Ctrl-C.\n")
+		g.Runner.Console.Progress("\nThe dashboard stays open for the debrief. Close the game day on the facilitator's page, or press Ctrl-C.\n")
 	})
 }

@@ -77,7 +77,7 @@ func (g *GameDay) runDrills(ctx context.Context, team, documented batch.Job) (ou
 	team.Options.GameDay.Paper = earlyAfterAction
 	team.Shows = g.shows
 	team.Clock = g.clock
-	progress("preparing a cluster; what breaks, and when, is not shown here\n\n")
+	progress("preparing a cluster; the fault and its timing are not shown here\n\n")
 	outcomes = g.Runner.Run(ctx, team)
 	g.judged.Store(true)
 	switch {
@@ -87,9 +87,9 @@ func (g *GameDay) runDrills(ctx context.Context, team, documented batch.Job) (ou
 	case g.interrupted.Load():
 		progress("\nno comparison, because the game day was interrupted\n")
 	case len(outcomes[0].Report.Strikes) == 0:
-		progress("\nno comparison, because nothing was broken\n")
+		progress("\nno comparison, because no fault was injected\n")
 	default:
-		progress(fmt.Sprintf("\nfor comparison: %s, seed %d, by %s\n\n", documented.Scenario.Name, documented.Options.Seed, RecoveryOf(documented)))
+		progress(fmt.Sprintf("\nfor comparison: %s, seed %d, recovered by %s\n\n", documented.Scenario.Name, documented.Options.Seed, RecoveryOf(documented)))
 		g.Runner.Journal.ExpectUnlistedRun()
 		g.Runner.Journal = nil // only the team's drill decides the result
 		outcomes = append(outcomes, g.Runner.Run(ctx, documented)...)
@@ -158,28 +158,28 @@ func (g *GameDay) handle(s os.Signal) bool {
 	if e == nil || g.judged.Load() || !g.interrupted.CompareAndSwap(false, true) {
 		return false
 	}
-	text := "the game day is stopped, and the checks run"
+	text := "stopping the game day and running the checks"
 	if (*e).Stop(console.ErrInterrupted.Error()) != nil { // it is over already
-		text = "the checks are completed, without a comparison"
+		text = "finishing the checks and skipping the comparison"
 	}
-	g.Runner.Console.Say("firedrill: interrupted: %s\nhint: a second interrupt tears the cluster down at once, without a report", text)
+	g.Runner.Console.Say("firedrill: interrupted: %s\nhint: a second interrupt tears the cluster down immediately, without a report", text)
 	return true
 }
 
 // open serves the pages, and prints how to take part.
 func (g *GameDay) open(_ context.Context, e gameday.Exercise, socket string) (err error) {
 	text := "\nthe game day is open. In other terminals:\n\n" +
-		"  firedrill shell --name YOU      a shell that reaches the hosts\n" +
-		"  firedrill gameday --notice      you have seen that something is wrong\n" +
-		"  firedrill gameday --check       which goals are met so far?\n" +
-		"  firedrill gameday --done        you have recovered the cluster\n" +
-		"  firedrill gameday --leave-it    you leave it as it is\n\n" +
-		"They find this game day themselves or, with another TMPDIR, by --socket " + socket + "\n"
+		"  firedrill shell --name YOU      open a shell with access to the hosts\n" +
+		"  firedrill gameday --notice      report that you have noticed a problem\n" +
+		"  firedrill gameday --check       show which goals are met so far\n" +
+		"  firedrill gameday --done        report that you have recovered the cluster\n" +
+		"  firedrill gameday --leave-it    report that you will not change the cluster\n\n" +
+		"These commands find the game day automatically. With a different TMPDIR, add --socket " + socket + "\n"
 	// They are served until this command ends, also after the drill.
 	if g.pages, err = g.Serve(e); err != nil {
-		return fmt.Errorf("serve the pages: %w", err)
+		return fmt.Errorf("serve the web pages: %w", err)
 	}
-	text += fmt.Sprintf("\n  the wall, for all               %s\n  the facilitator's page          %s\n\n", g.pages.WallURL(), g.pages.FacilitatorURL())
+	text += fmt.Sprintf("\n  the dashboard, for everyone     %s\n  the facilitator's page          %s\n\n", g.pages.WallURL(), g.pages.FacilitatorURL())
 	if g.SSH != nil {
 		text += g.admitPlayers(e, socket)
 	}

@@ -27,9 +27,9 @@ func (g *GameDay) admitPlayers(e gameday.Exercise, socket string) string {
 		fmt.Fprintf(&text, "  %s: %s\n\n", player, g.SSH.Invitation(player))
 	}
 	if g.SSH.IsLocal() {
-		text.WriteString("--ssh-listen names a loopback address, so players on other machines need this one as a jump host (ssh -J).\n")
+		text.WriteString("--ssh-listen is a loopback address, so remote players must use this machine as a jump host (ssh -J).\n")
 	}
-	text.WriteString("When they have joined, press \"Start the game day\" on your page.\n\n")
+	text.WriteString("When the players have joined, press \"Start the game day\" on the facilitator's page.\n\n")
 	return text.String()
 }
 

@@ -91,10 +91,10 @@ func (r Rule) check(term string, values Values) error {
 	}
 
 	if r.Needs != "" && !values.has(r.Needs) {
-		return r.refuse(term, "needs", r.Needs, "add --"+r.Needs)
+		return r.refuse(term, "requires", r.Needs, "add --"+r.Needs)
 	}
 	if i := slices.IndexFunc(r.Excludes, values.has); i >= 0 {
-		return r.refuse(term, "cannot be combined with", r.Excludes[i], "leave out one of them")
+		return r.refuse(term, "cannot be combined with", r.Excludes[i], "remove one of the two options")
 	}
 	return nil
 }

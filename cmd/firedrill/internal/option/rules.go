@@ -47,15 +47,15 @@ func commandRules() []Rule {
 }
 
 func drillRules() []Rule {
-	const ownSeries = "it plans its own series of drills after a first one has held"
+	const ownSeries = "it generates its own series of drills after the first drill passes"
 	return []Rule{
 		{
 			Terms: []string{"interrupt every-step"}, Excludes: []string{"repeat", "shard", "keep", "victim each", "twice", "complication"},
-			Reason: ownSeries, Hint: "name one step, or run the command once with each option",
+			Reason: ownSeries, Hint: "specify one step, or run the command once with each option",
 		},
 		{
 			Terms: []string{"complication all"}, Excludes: []string{"repeat", "shard", "keep", "victim each", "twice", "interrupt"}, Only: Run,
-			Reason: ownSeries, Hint: "name one complication, or run the command once with each option",
+			Reason: ownSeries, Hint: "specify one complication, or run the command once with each option",
 		},
 		{
 			Terms: With(Message), Excludes: []string{"dry-run"},
@@ -63,15 +63,15 @@ func drillRules() []Rule {
 		},
 		{
 			Terms: []string{"sizes"}, Excludes: []string{"preload-from"}, Ignores: Variable,
-			Reason: "your snapshot has its own size",
+			Reason: "the snapshot determines the database size",
 		},
 		{
 			Terms: []string{"s3-endpoint"}, Needs: "store", Only: Run,
-			Reason: "it names the server of an S3 store", Hint: "add --store s3://BUCKET/PREFIX",
+			Reason: "it sets the server of an S3 store", Hint: "add --store s3://BUCKET/PREFIX",
 		},
 		{
 			Terms: With(OfSearch), Excludes: []string{"replay"}, Ignores: Variable,
-			Reason: "it is for a search", Hint: "edit the schedule instead; --repeat runs it several times",
+			Reason: "it applies only to a search", Hint: "edit the schedule instead; --repeat runs it several times",
 		},
 		{
 			Terms: []string{"repeat"}, Needs: "replay", Ignores: Variable,
@@ -79,7 +79,7 @@ func drillRules() []Rule {
 		},
 		{
 			Terms: []string{"resume"}, Excludes: []string{"out"}, Only: Policy,
-			Reason: "each of them names the sweep's directory",
+			Reason: "both options set the sweep's directory",
 		},
 	}
 }
@@ -88,55 +88,55 @@ func runbookRules() []Rule {
 	return []Rule{
 		{
 			Terms: With(OfRunbook), Needs: "cluster", Only: Run,
-			Reason: "it is for real hosts", Hint: AddCluster,
+			Reason: "it applies only to system containers", Hint: AddCluster,
 		},
 		{
 			Terms: append(With(OfRunbook|Expectation), "allow-unsafe-runbook"), Needs: "runbook", Only: Run,
-			Reason: "it is for your own runbook", Hint: "add --runbook FILE",
+			Reason: "it applies only to your own runbook", Hint: "add --runbook FILE",
 		},
 		{
 			Terms: []string{"skip-step"}, Excludes: []string{"runbook"},
-			Reason: "it is for the documented procedure",
+			Reason: "it applies only to the documented procedure",
 		},
 	}
 }
 
 func hostRules() []Rule {
-	const namesEtcd = "each of them names the etcd of the hosts"
+	const namesEtcd = "both options select which etcd the hosts run"
 	return []Rule{
 		{
 			Terms: []string{"base-image"}, Needs: "cluster", Only: drilling, Ignores: Variable,
-			Reason: "it is for real hosts", Hint: AddCluster,
+			Reason: "it applies only to system containers", Hint: AddCluster,
 		},
 		{
 			Terms: []string{"cluster"}, Excludes: []string{"runtime process", "runtime kubernetes"},
-			Reason: "real hosts are containers", Hint: "leave out --runtime",
+			Reason: "it runs the hosts as system containers", Hint: "omit --runtime",
 		},
 		{
 			Terms: []string{"etcd-mirror"}, Needs: "etcd-version", Ignores: Variable,
-			Reason: "no etcd is downloaded without a version",
+			Reason: "etcd is downloaded only if a version is specified",
 		},
 		{Terms: []string{"etcd-version", "image"}, Excludes: []string{"etcd-bin"}, Reason: namesEtcd},
 		{Terms: []string{"etcd-version"}, Excludes: []string{"image"}, Unless: "runtime kubernetes", Reason: namesEtcd},
 		{
 			Terms: []string{"image"}, Excludes: []string{"runtime process"},
-			Reason: "an image needs containers", Hint: "--etcd-bin gives the process runtime other binaries",
+			Reason: "an image requires containers", Hint: "use --etcd-bin to select other binaries for the process runtime",
 		},
 		{
 			Terms: []string{"etcd-bin"}, Excludes: []string{"runtime kubernetes"},
-			Reason: "hosts that are pods run the etcd in firedrill",
+			Reason: "pods always run the etcd that is built into firedrill",
 		},
 		{
 			Terms: []string{"etcd-bin"}, Excludes: []string{"runtime container"}, Unless: "cluster",
-			Reason: "it is for processes and real hosts", Hint: "--image gives the container runtime another etcd",
+			Reason: "it applies only to processes and system containers", Hint: "use --image to select another etcd for the container runtime",
 		},
 		{
 			Terms: []string{"etcd-bin"}, Excludes: []string{"procedures"}, If: "runbook",
-			Reason: "it would reach the runbook's hosts, but not the procedures' containers", Hint: "use --etcd-version or --image, or make two sweeps",
+			Reason: "it would apply to the runbook's hosts, but not to the procedures' containers", Hint: "use --etcd-version or --image, or run two sweeps",
 		},
 		{
 			Terms: With(OfPods), Needs: "runtime kubernetes", Ignores: File,
-			Reason: "it is for hosts that are pods",
+			Reason: "it applies only to hosts that run as pods",
 		},
 	}
 }
@@ -145,11 +145,11 @@ func invitationRules() []Rule {
 	return []Rule{
 		{
 			Terms: []string{"invite"}, Needs: "cluster",
-			Reason: "only real hosts keep the players away from your machine", Hint: AddCluster,
+			Reason: "only system containers isolate the players from your machine", Hint: AddCluster,
 		},
 		{
 			Terms: []string{"invite"}, Needs: "ssh-listen",
-			Reason: "firedrill opens a port for players only where you say", Hint: "add an address that the players can reach, such as --ssh-listen 0.0.0.0:2222",
+			Reason: "firedrill does not open a port for players by default", Hint: "add an address that the players can reach, such as --ssh-listen 0.0.0.0:2222",
 		},
 		{
 			Terms: []string{"ssh-listen"}, Needs: "invite", Ignores: Variable,
@@ -162,7 +162,7 @@ func kubernetesRules() []Rule {
 	return []Rule{
 		{
 			Terms: []string{"kubernetes-mirror", "crictl-mirror"}, Needs: "kubernetes-version", Ignores: Variable,
-			Reason: "no Kubernetes is downloaded without a version",
+			Reason: "Kubernetes is downloaded only if a version is specified",
 		},
 		{
 			Terms: []string{"kubernetes-version", "kubernetes-bin", "kube-controller-manager-arg"}, Needs: "kubernetes", Ignores: Variable,
@@ -170,7 +170,7 @@ func kubernetesRules() []Rule {
 		},
 		{
 			Terms: []string{"kubernetes-version"}, Excludes: []string{"kubernetes-bin"},
-			Reason: "each of them names the binaries of Kubernetes",
+			Reason: "both options select the Kubernetes binaries",
 		},
 	}
 }

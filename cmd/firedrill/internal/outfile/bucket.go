@@ -25,7 +25,7 @@ func withObject(url string, do func(ctx context.Context, s store.Store, name str
 	// A manifest's value may end in a slash, after which the path goes on with another.
 	dir, name := path.Split(strings.ReplaceAll(strings.TrimPrefix(url, bucketScheme), "//", "/"))
 	if dir == "" || name == "" {
-		return hint.Add(fmt.Errorf("%s names no object", url), "give s3://BUCKET/PATH/FILE")
+		return hint.Add(fmt.Errorf("%s has no object name", url), "pass s3://BUCKET/PATH/FILE")
 	}
 	s, err := store.Open(ctx, bucketScheme+dir, store.Options{})
 	if err != nil {

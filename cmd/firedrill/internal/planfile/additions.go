@@ -30,7 +30,7 @@ func (a *Additions) Add(d Disaster, f *pflag.Flag, value string) {
 		node.Kind = yaml.SequenceNode
 		node.Content = append(node.Content, text(value))
 		if setting, has := d.Settings[f.Name]; has && !setting.FromFlag {
-			key.LineComment = "before the entries that it has"
+			key.LineComment = "insert before the existing entries"
 		}
 	default:
 		*node = *text(value)

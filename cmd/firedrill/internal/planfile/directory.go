@@ -53,7 +53,7 @@ func (d *Directory) CheckAbsent(names ...string) error {
 		file := filepath.Join(d.path, name)
 		_, err := os.Lstat(file)
 		if err == nil {
-			return hint.Add(fmt.Errorf("%s exists already, so nothing was written", file), "name a new directory: firedrill init DIR")
+			return hint.Add(fmt.Errorf("%s already exists, so nothing was written", file), "pass a new directory: firedrill init DIR")
 		}
 		if !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -70,7 +70,7 @@ func (d *Directory) PathToCluster(cluster string) (string, error) {
 	}
 	if inside, err := filepath.Rel(realCluster, d.path); err == nil && filepath.IsLocal(inside) {
 		err := fmt.Errorf("the plan cannot be inside the cluster's directory %s, because each directory there is read as a node", cluster)
-		return "", hint.Add(err, "name a directory outside it: firedrill init DIR")
+		return "", hint.Add(err, "pass a directory outside the cluster directory: firedrill init DIR")
 	}
 
 	relative, err := filepath.Rel(d.path, realCluster)

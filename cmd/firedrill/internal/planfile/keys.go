@@ -26,10 +26,10 @@ const Exclude = "exclude"
 
 // levels has the command that reads the keys of each level, and the advice for a key that belongs there.
 var levels = []level{
-	{option.Top, option.Test, "is the same for all disasters", "move it to the top of the file"},
-	{option.Disaster, option.Test, "belongs to one disaster", "indent it below that disaster"},
-	{option.PolicySection, option.Policy, "is only for firedrill policy", "indent it below `policy:`"},
-	{option.RehearseSection, option.Rehearse, "is only for firedrill rehearse", "indent it below `rehearse:`"},
+	{option.Top, option.Test, "applies to all disasters", "move it to the top of the file"},
+	{option.Disaster, option.Test, "must be set per disaster", "indent it under a disaster"},
+	{option.PolicySection, option.Policy, "applies only to firedrill policy", "indent it under `policy:`"},
+	{option.RehearseSection, option.Rehearse, "applies only to firedrill rehearse", "indent it under `rehearse:`"},
 }
 
 type level struct {

@@ -32,7 +32,7 @@ type Reader struct {
 func (r Reader) Read() (Plan, error) {
 	f, err := os.Open(r.Path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return Plan{}, hint.Add(fmt.Errorf("there is no %s", r.Path), "firedrill init writes an example, and --plan names another file")
+		return Plan{}, hint.Add(fmt.Errorf("%s does not exist", r.Path), "run firedrill init to write an example, or pass another file with --plan")
 	} else if err != nil {
 		return Plan{}, err
 	}
@@ -44,7 +44,7 @@ func (r Reader) Read() (Plan, error) {
 	}
 	plan, err := r.readTop(top)
 	if err == nil && len(plan.Disasters) == 0 {
-		err = hint.Add(fmt.Errorf("%s has no disaster", r.Path), "add one, such as `disasters: {quorum-lost: {runbook: restore.sh}}`")
+		err = hint.Add(fmt.Errorf("%s lists no disasters", r.Path), "add one, such as `disasters: {quorum-lost: {runbook: restore.sh}}`")
 	}
 	return plan, err
 }
@@ -98,7 +98,7 @@ func (r Reader) readDisaster(e entry, shared Settings) (Disaster, error) {
 		return d, err
 	}
 	if _, ok := d.Settings["runbook"]; !ok {
-		return d, hint.Add(fmt.Errorf("%s: %s has no runbook", d.Place, d.Name), "add `runbook: FILE` below it, or remove it")
+		return d, hint.Add(fmt.Errorf("%s: %s has no runbook", d.Place, d.Name), "add `runbook: FILE` under the disaster, or remove the disaster")
 	}
 	return d, nil
 }
@@ -118,7 +118,7 @@ func checkLevel(e entry, at option.Level) error {
 	if at == option.Top {
 		known = slices.Concat(sectionKeys, known)
 	}
-	return fmt.Errorf("%s: %w", e.place, usage.Unknown("key", e.key, known, "the keys here are "+strings.Join(known, ", ")))
+	return fmt.Errorf("%s: %w", e.place, usage.Unknown("key", e.key, known, "the valid keys here are "+strings.Join(known, ", ")))
 }
 
 func (r Reader) readSettings(entries []entry, at option.Level, into Settings) error {
@@ -126,7 +126,7 @@ func (r Reader) readSettings(entries []entry, at option.Level, into Settings) er
 	for _, e := range entries {
 		name := option.CurrentName(firstLevel(at).command, e.key)
 		if other, isRepeated := spellings[name]; isRepeated {
-			return hint.Add(fmt.Errorf("%s: %s and %s are two names of one key", e.place, other, e.key), "keep only %s", name)
+			return hint.Add(fmt.Errorf("%s: %s and %s are aliases of the same key", e.place, other, e.key), "keep only %s", name)
 		}
 		spellings[name] = e.key
 		e.key = name
@@ -154,7 +154,8 @@ func (r Reader) readSettings(entries []entry, at option.Level, into Settings) er
 // values returns the value or the list of a key, as it is written.
 func (r Reader) values(e entry) (values []string, err error) {
 	if e.key == Backups && e.value.Kind != yaml.ScalarNode {
-		return nil, hint.Add(fmt.Errorf("%s: %s takes one location", e.place, e.key), "write a directory, s3://BUCKET/PREFIX or rclone:REMOTE:PATH; further options go below `rehearse:`")
+		return nil, hint.Add(fmt.Errorf("%s: %s must be a single location", e.place, e.key),
+			"use a directory, s3://BUCKET/PREFIX or rclone:REMOTE:PATH; other options go under `rehearse:`")
 	}
 	items := []*yaml.Node{e.value}
 	if e.value.Kind == yaml.SequenceNode {
@@ -164,7 +165,8 @@ func (r Reader) values(e entry) (values []string, err error) {
 	}
 	for _, item := range items {
 		if item.Kind != yaml.ScalarNode {
-			return nil, hint.Add(fmt.Errorf("%s: %s takes a value or a list of values", r.place(item), e.key), "write each as for --%s, and quote one that has a colon or a brace", e.key)
+			return nil, hint.Add(fmt.Errorf("%s: %s must be a value or a list of values", r.place(item), e.key),
+				"write each value as for --%s, and quote values that contain a colon or a brace", e.key)
 		}
 		if e.key == AcceptHazard {
 			if err := r.ValidateHazard(item.Value); err != nil {
@@ -206,7 +208,7 @@ func (r Reader) entries(n *yaml.Node) (entries []entry, err error) {
 		return nil, nil
 	}
 	if n.Kind != yaml.MappingNode {
-		return nil, hint.Add(fmt.Errorf("%s: keys with their values are wanted here", r.place(n)), "firedrill test --help shows an example")
+		return nil, hint.Add(fmt.Errorf("%s: expected a mapping of keys to values", r.place(n)), "firedrill test --help shows an example")
 	}
 	for pair := range slices.Chunk(n.Content, 2) {
 		entries = append(entries, entry{key: pair[0].Value, place: r.place(pair[0]), value: pair[1]})

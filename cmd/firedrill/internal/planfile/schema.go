@@ -22,8 +22,8 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 	top[rehearseKey] = object{"type": "object", "properties": properties(flags.Rehearse, option.RehearseSection), "additionalProperties": false}
 
 	disaster := properties(flags.Run, option.Disaster)
-	disaster[Complication] = oneOrList(object{"enum": complications}, "run a further drill with each of these complications")
-	accepted := oneOrList(object{"enum": hazards}, "let a strict drill hold although it has these hazards")
+	disaster[Complication] = oneOrList(object{"enum": complications}, "run an additional drill with each of these complications")
+	accepted := oneOrList(object{"enum": hazards}, "let a strict drill pass despite these hazards")
 	top[AcceptHazard] = accepted
 	disaster[AcceptHazard] = accepted
 

@@ -24,17 +24,17 @@ func Drills(files []File, accept func(reports.Report) error) (drills []reports.R
 		err := reports.DecodeAll(bytes.NewReader(f.Text), func(line int, r reports.Report) error {
 			refused = accept(r)
 			if refused == nil && r.Drill != "" && positions[r.Drill] != "" {
-				refused = hint.Add(fmt.Errorf("drill %s was read before, %s", r.Drill, positions[r.Drill]), "give each report once")
+				refused = hint.Add(fmt.Errorf("duplicate report: drill %s already appears %s", r.Drill, positions[r.Drill]), "pass each report only once")
 			}
 			positions[r.Drill] = fmt.Sprintf("on line %d of %s", line, f.Name)
 			drills = append(drills, r)
 			return refused
 		})
 		if err == nil && len(drills) == before {
-			err = errors.New("it has no reports")
+			err = errors.New("the file contains no reports")
 		}
 		if refused == nil {
-			err = hint.Add(err, "firedrill run --json prints reports, one a line")
+			err = hint.Add(err, "firedrill run --json prints reports, one per line")
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.Name, err)
@@ -58,7 +58,7 @@ func Documents(files []File) (all []document.Document, err error) {
 			return nil
 		})
 		if err != nil {
-			return nil, hint.Add(fmt.Errorf("%s: %w", f.Name, err), "give sweep.json, report.json, or the output of run --json or rehearse --json")
+			return nil, hint.Add(fmt.Errorf("%s: %w", f.Name, err), "pass sweep.json, report.json, or the output of run --json or rehearse --json")
 		}
 	}
 	if len(all) == 0 {

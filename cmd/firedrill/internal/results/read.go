@@ -94,7 +94,8 @@ func find(location string, names []string) (paths []string, err error) {
 		return nil
 	})
 	if err == nil && len(paths) == 0 {
-		err = hint.Add(fmt.Errorf("%s: there is no %s in this directory", location, strings.Join(names, " or ")), "give run directories, or files that --json printed")
+		err = hint.Add(fmt.Errorf("%s: there is no %s in this directory", location, strings.Join(names, " or ")),
+			"pass run directories, or files with the output of --json")
 	}
 	return paths, err
 }
@@ -146,7 +147,7 @@ func readBucket(ctx context.Context, location string) (files []File, err error) 
 		files = append(files, File{strings.TrimSuffix(location, "/") + "/" + o.Name, text.Bytes()})
 	}
 	if len(files) == 0 {
-		return nil, hint.Add(fmt.Errorf("%s: there is no report in this bucket", location), "run --report s3://BUCKET/PATH/FILE.json writes one")
+		return nil, hint.Add(fmt.Errorf("%s: there is no report in this bucket", location), "upload a report with firedrill run --report s3://BUCKET/PATH/FILE.json")
 	}
 	return files, nil
 }

@@ -42,11 +42,11 @@ func (b *EtcdBin) Set(value string) error {
 		seen[part.host]++
 		switch {
 		case part.dir == "":
-			return errors.New("a directory is missing: give DIR, or m2=DIR")
+			return errors.New("the directory is missing: pass DIR or m2=DIR")
 		case part.host != "" && seen[part.host] > 1:
-			return fmt.Errorf("there are two directories for %s", part.host)
+			return fmt.Errorf("two directories are specified for %s", part.host)
 		case seen[part.host] > 2:
-			return errors.New("there are three directories for all hosts: one is for etcd, and a second to upgrade to")
+			return errors.New("at most two directories can apply to all hosts: the initial etcd and the upgrade target")
 		}
 	}
 	*b = more
@@ -75,8 +75,8 @@ func (b EtcdBin) parts() (parts []hostDir) {
 // Single returns an error if there is a second directory for all hosts.
 func (b EtcdBin) Single() error {
 	if o := b.options(true); o.UpgradeTo != "" {
-		return hint.Add(fmt.Errorf("--etcd-bin names two directories for all hosts, %s and %s, but nothing upgrades etcd", o.EtcdBin, o.UpgradeTo),
-			"give one of them; --etcd-bin m2=DIR gives one host another etcd")
+		return hint.Add(fmt.Errorf("--etcd-bin specifies two directories for all hosts, %s and %s, but no drill upgrades etcd", o.EtcdBin, o.UpgradeTo),
+			"pass one directory; use --etcd-bin m2=DIR to run a different etcd on one host")
 	}
 	return nil
 }
@@ -84,7 +84,7 @@ func (b EtcdBin) Single() error {
 // same returns an error unless all hosts get the same etcd, as real hosts do.
 func (b EtcdBin) same() error {
 	if parts := b.parts(); len(parts) > 1 || parts[0].host != "" {
-		return hint.Add(fmt.Errorf("real hosts all run the same etcd, but --etcd-bin is %s", b), "give one directory")
+		return hint.Add(fmt.Errorf("with --cluster all hosts must run the same etcd, but --etcd-bin is %s", b), "pass one directory")
 	}
 	return nil
 }
@@ -115,9 +115,10 @@ func (b EtcdBin) Fits(sc harness.Scenario, upgrade bool) error {
 	case !sc.TwoVersions && o.UpgradeTo == "":
 		return nil
 	case !sc.TwoVersions:
-		return hint.Add(fmt.Errorf("%s does not upgrade etcd, but --etcd-bin names two directories for all hosts", sc.Name), "run the upgrades by a command of their own")
+		return hint.Add(fmt.Errorf("%s does not upgrade etcd, but --etcd-bin specifies two directories for all hosts", sc.Name),
+			"run the upgrade scenarios in a separate command")
 	case o.UpgradeTo == "":
-		return hint.Add(fmt.Errorf("%s needs two versions of etcd, the old one first", sc.Name),
+		return hint.Add(fmt.Errorf("%s requires two versions of etcd, the old version first", sc.Name),
 			"`make etcd VERSION=3.5.36` and `make etcd VERSION=3.6.17` build them; then: firedrill run %s --etcd-bin bin/etcd-3.5.36 --etcd-bin bin/etcd-3.6.17", sc.Name)
 	}
 	from, err := minorIn(o.EtcdBin)
@@ -126,7 +127,8 @@ func (b EtcdBin) Fits(sc harness.Scenario, upgrade bool) error {
 	}
 	to, err := minorIn(o.UpgradeTo)
 	if err == nil && to != from+1 {
-		err = hint.Add(fmt.Errorf("%s cannot go from etcd 3.%d to 3.%d", sc.Name, from, to), "etcd is upgraded by one minor version at a time: --etcd-bin OLD --etcd-bin NEW")
+		err = hint.Add(fmt.Errorf("%s cannot upgrade from etcd 3.%d to 3.%d", sc.Name, from, to),
+			"etcd is upgraded by one minor version at a time: --etcd-bin OLD --etcd-bin NEW")
 	}
 	return err
 }
@@ -141,11 +143,11 @@ func minorIn(dir string) (int, error) {
 	}
 	out, err := exec.CommandContext(context.Background(), path, "--version").Output()
 	if err != nil {
-		return 0, hint.Add(fmt.Errorf("ask %s for its version: %w", path, err), "`make etcd VERSION=3.6.17` builds bin/etcd-3.6.17")
+		return 0, hint.Add(fmt.Errorf("query the version of %s: %w", path, err), "`make etcd VERSION=3.6.17` builds bin/etcd-3.6.17")
 	}
 	m := minorVersion.FindSubmatch(out)
 	if m == nil {
-		return 0, fmt.Errorf("%s is not an etcd 3: it says %q", path, out)
+		return 0, fmt.Errorf("%s is not etcd 3: its version output is %q", path, out)
 	}
 	return strconv.Atoi(string(m[1]))
 }

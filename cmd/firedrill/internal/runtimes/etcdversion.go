@@ -24,11 +24,11 @@ func (o Options) validateEtcd() error {
 	case err != nil:
 		return err
 	case o.Runtime == "kubernetes" && o.downloadsEtcd():
-		return hint.Add(fmt.Errorf("hosts that are pods run the etcd %s in firedrill, but --etcd-version is %s", embedded.Version, o.Etcd.Version),
+		return hint.Add(fmt.Errorf("pods always run the built-in etcd %s, but --etcd-version is %s", embedded.Version, o.Etcd.Version),
 			"use --runtime process or --runtime container")
 	case o.Cluster == "" && !o.Etcd.HasEtcdutl():
 		return hint.Add(fmt.Errorf("etcd %s has no etcdutl, which the documented procedures and rehearsals need", o.Etcd.Version),
-			"give a version from 3.5.0 on, or test your own runbook with firedrill run --cluster")
+			"pass version 3.5.0 or later, or test your own runbook with firedrill run --cluster")
 	}
 	return nil
 }

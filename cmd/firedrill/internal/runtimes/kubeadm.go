@@ -23,16 +23,17 @@ func (o Options) FitsKubeadm(version string) error {
 	switch {
 	case kubeadm == 0:
 	case kubeadm < 31:
-		return hint.Add(fmt.Errorf("real nodes need Kubernetes 1.31 or later, got %s", version), "give a later version, or leave out --kubernetes")
+		return hint.Add(fmt.Errorf("Kubernetes nodes require Kubernetes 1.31 or later, got %s", version), "pass a later version, or omit --kubernetes")
 	case kubeadm >= 38 && o.BaseImage == "" && !o.hasDockerfile():
-		return hint.Add(fmt.Errorf("real nodes cannot run Kubernetes %s, because it needs containerd 2, and they have Debian's containerd 1", version),
-			"give Kubernetes 1.37 or earlier by --kubernetes-version, or an image with containerd 2 by --base-image")
+		return hint.Add(fmt.Errorf("the nodes cannot run Kubernetes %s, because it requires containerd 2, and Debian provides containerd 1", version),
+			"select Kubernetes 1.37 or earlier with --kubernetes-version, or an image that has containerd 2 with --base-image")
 	case kubeadm <= 33 && etcd >= 7:
-		return hint.Add(fmt.Errorf("real nodes cannot run Kubernetes %s with etcd 3.%d, because this kubeadm writes --experimental-* flags that etcd 3.7 has removed", version, etcd),
-			"give etcd 3.5 or 3.6 by --etcd-version, or Kubernetes 1.34 or later by --kubernetes-version")
+		return hint.Add(fmt.Errorf("the nodes cannot run Kubernetes %s with etcd 3.%d, "+
+			"because this kubeadm sets --experimental-* flags that etcd 3.7 removed", version, etcd),
+			"select etcd 3.5 or 3.6 with --etcd-version, or Kubernetes 1.34 or later with --kubernetes-version")
 	case kubeadm >= 36 && etcd > 0 && etcd < 6:
-		return hint.Add(fmt.Errorf("real nodes cannot run Kubernetes %s with etcd 3.%d, because this kubeadm writes flags that came with etcd 3.6", version, etcd),
-			"give Kubernetes 1.31 to 1.35 by --kubernetes-version, or etcd 3.6 or later by --etcd-version")
+		return hint.Add(fmt.Errorf("the nodes cannot run Kubernetes %s with etcd 3.%d, because this kubeadm sets flags that were added in etcd 3.6", version, etcd),
+			"select Kubernetes 1.31 to 1.35 with --kubernetes-version, or etcd 3.6 or later with --etcd-version")
 	}
 	return nil
 }

@@ -51,7 +51,7 @@ func (o Options) Validate(etcdArgs []string) error {
 	}
 	switch {
 	case !slices.Contains(Names, o.Runtime):
-		return usage.Unknown("runtime", o.Runtime, Names, "--runtime takes auto, process, container or kubernetes")
+		return usage.Unknown("runtime", o.Runtime, Names, "--runtime must be auto, process, container or kubernetes")
 	case o.Cluster != "" && o.EtcdBin != "":
 		return option.Refuse(o.EtcdBin.same(), "etcd-bin")
 	case o.EtcdBin != "", o.downloadsEtcd(), o.Image != "" && o.Runtime != "kubernetes":
@@ -69,10 +69,10 @@ func checkEtcdArgs(args []string) error {
 		if known.Lookup(name[2:]) == nil {
 			var names []string
 			known.VisitAll(func(f *flag.Flag) { names = append(names, "--"+f.Name) })
-			return usage.Unknown("flag of etcd "+embedded.Version, name, names, "--etcd-version, --image and --etcd-bin run another etcd")
+			return usage.Unknown("flag of etcd "+embedded.Version, name, names, "to run a different etcd, use --etcd-version, --image or --etcd-bin")
 		}
 		if err := known.Parse([]string{arg}); err != nil {
-			return hint.Add(fmt.Errorf("--etcd-arg: %w", err), "give it as --name=value")
+			return hint.Add(fmt.Errorf("--etcd-arg: %w", err), "pass the flag as --name=value")
 		}
 	}
 	return nil
@@ -95,9 +95,9 @@ func (o Options) Choose(ctx context.Context) (name, why string) {
 		return "process", "because " + words.FirstLine(err.Error())
 	}
 	if err != nil {
-		return "process", "because no Docker engine answers"
+		return "process", "because no Docker engine is available"
 	}
-	return "container", "because " + engine + " answers"
+	return "container", "because " + engine + " is available"
 }
 
 // CheckEngine returns an error if real hosts are asked for, and no Docker engine can run them.
@@ -109,7 +109,7 @@ func (o Options) CheckEngine(ctx context.Context) error {
 		return err
 	}
 	if _, err := o.Engine(ctx); err != nil {
-		return fmt.Errorf("real hosts need a Docker engine: %w", err)
+		return fmt.Errorf("system containers require a Docker engine: %w", err)
 	}
 	return nil
 }
@@ -139,7 +139,8 @@ func (o Options) Supports(ctx context.Context, parts harness.Faultable) error {
 	case "container":
 		return container.Supports(parts)
 	case "kubernetes":
-		return hint.Add(errors.New("hosts that are pods have no network and no disk that can fail, and keep their addresses"), "use --runtime process or --runtime container")
+		return hint.Add(errors.New("hosts that run as pods do not support network faults, disk faults or address changes"),
+			"use --runtime process or --runtime container")
 	}
 	return process.Supports(parts)
 }

@@ -31,7 +31,7 @@ func (p Players) Invite(argument string) error {
 		name = strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
 	}
 	if !validName.MatchString(name) || name == bastion.ByCompletion {
-		return hint.Add(fmt.Errorf("%q cannot be a player's name", name), "pass NAME=FILE, with a name of up to 32 letters, digits, dots, hyphens and underscores")
+		return hint.Add(fmt.Errorf("%q is not a valid player name", name), "pass NAME=FILE, with a name of up to 32 letters, digits, dots, hyphens and underscores")
 	}
 
 	keys, err := readKeys(path)

@@ -39,13 +39,13 @@ func (s *Sweep) makeDatasets(ctx context.Context) error {
 	for _, p := range s.points() {
 		if kind := (dataKind{p.Size, p.ValueSize}); s.datasets[kind].path == "" {
 			what := fmt.Sprintf("a database of %s with values of %d bytes", p.Size, p.ValueSize)
-			s.say("making " + what)
+			s.say("generating " + what)
 			if err := s.makeDataset(ctx, kind); err != nil {
-				return fmt.Errorf("make %s: %w", what, err)
+				return fmt.Errorf("generate %s: %w", what, err)
 			}
 		}
 	}
-	s.say(fmt.Sprintf("datasets made in %.1f s", time.Since(begun).Seconds()))
+	s.say(fmt.Sprintf("datasets generated in %.1f s", time.Since(begun).Seconds()))
 	return nil
 }
 
@@ -67,6 +67,6 @@ func (s *Sweep) makeDataset(ctx context.Context, kind dataKind) error {
 		return err
 	}
 	s.datasets[kind] = datasetFile{path, &info}
-	s.say(fmt.Sprintf("a database of %s: %d keys with values of %d bytes make %s", kind.size, keys, kind.valueSize, policy.Size(bytes)))
+	s.say(fmt.Sprintf("a database of %s: %d keys with values of %d bytes, actual size %s", kind.size, keys, kind.valueSize, policy.Size(bytes)))
 	return nil
 }

@@ -67,7 +67,7 @@ func (s *Sweep) diskNeeds(hostsDir string) disks {
 	disks.need(dataDir, datasets, "the datasets")
 	store := s.Plan.Policy.Store
 	if store != "" {
-		disks.need(dataDir, 2*int64(largest), "backups on their way")
+		disks.need(dataDir, 2*int64(largest), "backups in transit")
 	}
 	if !harness.InS3(store) {
 		disks.need(cmp.Or(strings.TrimPrefix(store, "file://"), dataDir), backups, "the backups of a drill")
@@ -113,8 +113,9 @@ func (all disks) short() error {
 	var errs []error
 	for _, d := range all {
 		if d.free < d.need {
-			errs = append(errs, fmt.Errorf("the disk of %s has %s left, and about %s are needed: %s", d.dir, policy.Size(d.free), policy.Size(d.need), strings.Join(d.uses, ", ")))
+			errs = append(errs, fmt.Errorf("the disk of %s has %s free, but about %s is required: %s", d.dir, policy.Size(d.free), policy.Size(d.need), strings.Join(d.uses,
+				", ")))
 		}
 	}
-	return hint.Add(errors.Join(errs...), "smaller --sizes, fewer --members or a smaller --retention-count; or other disks, by --out and TMPDIR")
+	return hint.Add(errors.Join(errs...), "reduce --sizes, --members or --retention-count, or use other disks with --out and TMPDIR")
 }

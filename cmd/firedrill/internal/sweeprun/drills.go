@@ -36,9 +36,10 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 		sc, restores := recoveries[name]
 		switch {
 		case !slices.ContainsFunc(all, func(sc harness.Scenario) bool { return sc.Name == name }):
-			return usage.Unknown("procedure", name, restoring, "these restore a backup: "+strings.Join(restoring, ", "))
+			return usage.Unknown("procedure", name, restoring, "these scenarios restore a backup: "+strings.Join(restoring, ", "))
 		case !restores:
-			return hint.Add(fmt.Errorf("scenario %s restores no backup, so it cannot test a policy", name), "these do: %s", strings.Join(restoring, ", "))
+			return hint.Add(fmt.Errorf("scenario %s does not restore a backup, so it cannot test a policy", name), "these scenarios restore a backup: %s", strings.Join(restoring,
+				", "))
 		}
 		for _, members := range s.Plan.Sweep.Members {
 			if u := (policy.Untried{Procedure: name, Members: members, Reason: s.whyUnsuited(sc, members)}); u.Reason != "" {
@@ -48,7 +49,8 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 		}
 	}
 	if len(s.points()) == 0 {
-		return hint.Add(errors.New("no procedure works with any of the numbers of members:"+reasons), "firedrill explain %s shows how many it needs", s.Plan.Sweep.Procedures[0])
+		return hint.Add(errors.New("no procedure supports any of the requested cluster sizes:"+reasons),
+			"firedrill explain %s shows the required number of members", s.Plan.Sweep.Procedures[0])
 	}
 
 	for _, disaster := range scenarios.Disasters() {
@@ -72,7 +74,7 @@ func (s *Sweep) planJobs(recoveries map[string]harness.Scenario) error {
 
 		err = s.Validate(j.Scenario, j.Options)
 		if !s.isRunbook(p.Procedure) {
-			err = hint.Add(err, "firedrill explain %s shows what it needs", p.Procedure)
+			err = hint.Add(err, "firedrill explain %s shows the scenario's requirements", p.Procedure)
 		}
 		if err != nil {
 			return err
@@ -92,7 +94,7 @@ func (s *Sweep) whyUnsuited(sc harness.Scenario, members int) string {
 		return drill.WhyUnsuited(err)
 	}
 	if !scenarios.Restores(sc.WithMembers(members)) {
-		return "its procedure then restores no backup"
+		return "the procedure does not restore a backup at this cluster size"
 	}
 	return ""
 }

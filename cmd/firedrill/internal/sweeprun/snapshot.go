@@ -24,7 +24,7 @@ type Snapshot struct {
 // ReadSnapshot verifies and describes a snapshot file, or the newest one in a directory.
 func ReadSnapshot(ctx context.Context, location string) (*Snapshot, error) {
 	if _, err := os.Stat(location); err != nil {
-		return nil, hint.Add(err, "name a file that `etcdctl snapshot save` wrote")
+		return nil, hint.Add(err, "pass a file created by `etcdctl snapshot save`")
 	}
 	source, err := snapshot.Locate(ctx, location, snapshot.Query{})
 	if err != nil {
@@ -37,7 +37,7 @@ func ReadSnapshot(ctx context.Context, location string) (*Snapshot, error) {
 		return nil, err
 	}
 	if !s.file.Mode().IsRegular() {
-		return nil, fmt.Errorf("%s is not a regular file, and each drill must read it again", s.Path)
+		return nil, fmt.Errorf("%s must be a regular file, because each drill reads it again", s.Path)
 	}
 	unpacked, err := source.Fetch(ctx, snapshot.Options{})
 	if err != nil {

@@ -77,16 +77,16 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 		return nil, err
 	}
 	if err := s.measureDisk(ctx, book, rt, hostsDir); err != nil {
-		return nil, hint.Add(err, "%s continues it", resume)
+		return nil, hint.Add(err, "%s resumes the sweep", resume)
 	}
 	if err := s.makeDatasets(ctx); err != nil {
-		return nil, hint.Add(err, "%s continues it", resume)
+		return nil, hint.Add(err, "%s resumes the sweep", resume)
 	}
 	result, err := book.Run(ctx, func(ctx context.Context, p policy.Point, _ int, seed int64) (reports.Report, error) {
 		return s.runDrill(ctx, rt, p, seed)
 	}, s.say)
 	s.replaceLine("")
-	return &result, hint.Add(err, "the results so far are kept: %s continues the sweep", resume)
+	return &result, hint.Add(err, "the results so far are saved: %s resumes the sweep", resume)
 }
 
 // StoredPlan returns the plan as sweep.json has it. A resumed sweep keeps its stored variables and input, which CheckResumed
@@ -110,7 +110,8 @@ func (s *Sweep) versions() string {
 	if slices.Contains(strings.Split(stored, ", "), s.Version) {
 		return stored
 	}
-	s.Console.Say("warning: firedrill %s began this sweep, and this is %s; the result has the runs of both", harness.Printable(stored), s.Version)
+	s.Console.Say("warning: this sweep was started by firedrill %s and resumed by %s; "+
+		"the result includes runs from both versions", harness.Printable(stored), s.Version)
 	return stored + ", " + s.Version
 }
 
@@ -142,7 +143,7 @@ func (s *Sweep) replaceLine(text string) {
 // stages are the first events of each stage of a drill, in order, and stageNames their names.
 var (
 	stages     = []harness.EventKind{harness.DrillEvent, harness.BackupEvent, harness.FaultEvent, harness.StepEvent, harness.TrialEvent}
-	stageNames = []string{"starting", "taking backups", "struck", "recovering", "checking"}
+	stageNames = []string{"starting", "taking backups", "fault injected", "recovering", "checking"}
 )
 
 // showStage returns a function that shows the stage of one drill in the last line of a terminal.

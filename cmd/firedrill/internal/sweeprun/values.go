@@ -96,20 +96,20 @@ func CheckResumed(given, stored policy.Runbook) error {
 	}
 	// The name of a new variable is not quoted, because it is not validated yet, and may be a secret.
 	if slices.ContainsFunc(given.Env, func(entry string) bool { return was[nameOf(entry)] == "" }) {
-		differences = append(differences, "--env has a variable that the sweep did not have")
+		differences = append(differences, "--env has a variable that the original sweep did not have")
 	}
 
 	if len(given.Input) != len(stored.Input) {
-		differences = append(differences, fmt.Sprintf("--input has %s, and had %d", words.Count(len(given.Input), "line"), len(stored.Input)))
+		differences = append(differences, fmt.Sprintf("--input has %s, but originally had %d", words.Count(len(given.Input), "line"), len(stored.Input)))
 	} else if !slices.EqualFunc(given.Input, stored.Input, func(is, was string) bool { return was == hidden || is == was }) {
-		differences = append(differences, "--input has other lines")
+		differences = append(differences, "--input has different lines")
 	}
 
 	if len(differences) == 0 {
 		return nil
 	}
-	err := errors.New("the sweep was begun with other values for its runbook:\n  " + strings.Join(differences, "\n  "))
-	return hint.Add(err, "resume it as it was begun, or begin another with --out DIR")
+	err := errors.New("the sweep was started with different values for its runbook:\n  " + strings.Join(differences, "\n  "))
+	return hint.Add(err, "resume with the original values, or start a new sweep with --out DIR")
 }
 
 // variablesOf returns the last entry of each variable, by its name.
@@ -134,7 +134,7 @@ func differenceOf(name string, is, was map[string]string) string {
 	case !isGiven:
 		return "--env " + name + " is missing"
 	case isKnown && now != before:
-		return "--env " + name + " has another value"
+		return "--env " + name + " has a different value"
 	}
 	return ""
 }
@@ -171,12 +171,12 @@ func CheckMissing(r policy.Runbook) error {
 		}
 	}
 	if len(missing) > 0 {
-		remedies = append(remedies, "give each variable as --env NAME=VALUE, or as --env NAME to read it from the environment")
+		remedies = append(remedies, "pass each variable as --env NAME=VALUE, or as --env NAME to read it from the environment")
 	}
 
 	if slices.Contains(r.Input, hidden) {
 		missing = append(missing, "--input ("+words.Count(len(r.Input), "line")+")")
-		remedies = append(remedies, "give all lines of --input again, in their order")
+		remedies = append(remedies, "pass all --input lines again, in the original order")
 	}
 
 	if len(missing) == 0 {

@@ -28,7 +28,7 @@ func FlagError(c *cobra.Command, err error) error {
 		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
 		return Unknown("flag", "--"+missing.GetSpecifiedName(), names, c.CommandPath()+" --help lists the flags")
 	}
-	return hint.Add(err, "%s --help shows what each flag takes", c.CommandPath())
+	return hint.Add(err, "%s --help shows the valid values of each flag", c.CommandPath())
 }
 
 // Args accepts from minArgs to maxArgs arguments. The error for another number includes wants, such as "takes one argument".
@@ -42,12 +42,12 @@ func Args(minArgs, maxArgs int, wants string) cobra.PositionalArgs {
 }
 
 // OneArg accepts exactly one argument.
-var OneArg = Args(1, 1, "takes one argument")
+var OneArg = Args(1, 1, "requires one argument")
 
 // NoArgs accepts no argument.
 func NoArgs(c *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return hint.Add(fmt.Errorf("%s takes no argument, but got %q", c.CommandPath(), args[0]), "%s --help", c.CommandPath())
+		return hint.Add(fmt.Errorf("%s accepts no arguments, but got %q", c.CommandPath(), args[0]), "%s --help", c.CommandPath())
 	}
 	return nil
 }
@@ -74,7 +74,7 @@ func Subcommand(c *cobra.Command, name string) (*cobra.Command, error) {
 		}
 		names = append(names, sub.Name())
 	}
-	return nil, Unknown("command", name, names, c.CommandPath()+" --help lists them")
+	return nil, Unknown("command", name, names, c.CommandPath()+" --help lists the commands")
 }
 
 // Complete lets the shell complete a flag with these values.

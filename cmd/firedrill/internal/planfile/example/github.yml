@@ -1,11 +1,11 @@
 # This workflow needs a copy of firedrill's source on GitHub, because neither a release nor the repository is published.
 # Push your checkout of firedrill to a repository. Then set these here, in Settings > Secrets and variables > Actions:
 #   the variable FIREDRILL_REPOSITORY   OWNER/NAME of the copy
-#   the variable FIREDRILL_REF          optional: a tag or a full commit hash to stay on
+#   the variable FIREDRILL_REF          optional: a tag or a full commit hash to pin
 #   the secret FIREDRILL_TOKEN          if the copy is private: a token that can read it
 # The runner needs Docker, and downloads Go, Go modules, Debian's image and Debian's packages.
 #
-# It builds firedrill, and runs the drills of firedrill.yaml for each pull request, and once a week.
+# The workflow builds firedrill, and runs the drills of firedrill.yaml for each pull request, and once a week.
 name: firedrill
 
 on:
@@ -40,10 +40,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26" # its newest patch release; go.mod names the oldest one that works
+          go-version: "1.26" # the latest patch release; go.mod specifies the minimum version
           check-latest: true
           cache-dependency-path: .firedrill/go.sum
-      # The source leaves the checkout, because a drill copies the directory of its runbook.
+      # Move firedrill's source out of the checkout, because a drill copies the directory of its runbook.
       - name: Build firedrill
         run: |
           mv .firedrill "$RUNNER_TEMP/firedrill"
@@ -57,8 +57,8 @@ jobs:
           mkdir "$RUNNER_TEMP/evidence" "$RUNNER_TEMP/results"
           exec firedrill test --out "$RUNNER_TEMP/evidence" --markdown "$GITHUB_STEP_SUMMARY" \
             --junit "$RUNNER_TEMP/results/firedrill.xml" --html "$RUNNER_TEMP/results/firedrill.html"
-      # upload-artifact refuses a file with a colon in its name, follows links, and expands sparse files. The evidence can have all three.
-      - name: Pack the evidence
+      # upload-artifact rejects a file with a colon in its name, follows links, and expands sparse files. The evidence can have all three.
+      - name: Archive the evidence
         if: always() && steps.drills.outcome != 'skipped'
         run: tar --create --sparse --gzip --file "$RUNNER_TEMP/results/evidence.tar.gz" --directory "$RUNNER_TEMP" evidence
       - uses: actions/upload-artifact@v7
