@@ -23,7 +23,7 @@ func backupsOf(ev *harness.Evidence) []Backup {
 			Bytes: b.Bytes, Keys: b.Keys, Revision: b.Revision, Kept: b.KeptAt(struck), Problem: b.Problem,
 		}
 		if why, _ := ev.PassedOver(b.Name); is.Problem == "" && why != "" {
-			is.Problem = "passed over when it was fetched: " + why
+			is.Problem = "skipped after it was fetched: " + why
 		}
 		list = append(list, is)
 	}

@@ -83,7 +83,7 @@ func (c causes) of(began, ended time.Duration) string {
 	case latest == nil && len(c.faults) > 0 && c.faults[0].from < ended:
 		return c.faults[0].String()
 	case latest == nil:
-		return "before the strike"
+		return "before the fault"
 	}
 	return "after " + latest.String()
 }

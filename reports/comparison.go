@@ -125,13 +125,13 @@ func Compare(team, book Report) (Comparison, error) {
 	case book.GameDay != nil:
 		why = fmt.Sprintf("drill %s is a game day too", book.Drill)
 	case team.Scenario != book.Scenario:
-		why = fmt.Sprintf("the team recovered %s, and the documented procedure %s", team.Scenario, book.Scenario)
+		why = fmt.Sprintf("the team ran the scenario %s, but the documented procedure ran %s", team.Scenario, book.Scenario)
 	case team.Seed != book.Seed:
-		why = fmt.Sprintf("the team's seed is %d, and the documented procedure's %d", team.Seed, book.Seed)
+		why = fmt.Sprintf("the team's seed is %d, but the documented procedure's seed is %d", team.Seed, book.Seed)
 	}
 	if why != "" {
 		return Comparison{}, hint.Add(fmt.Errorf("compare a game day with the documented procedure: %s", why),
-			"run the procedure by firedrill run %s --runtime %s --seed %d", team.Scenario, team.Runtime, team.Seed)
+			"run the procedure with firedrill run %s --runtime %s --seed %d", team.Scenario, team.Runtime, team.Seed)
 	}
 	return Comparison{
 		Scenario: team.Scenario, Seed: team.Seed, Team: sideOf(team), Book: sideOf(book),
@@ -151,24 +151,24 @@ func caveatsOf(team, book Report) []string {
 			say("%s: %s for the team, %s for the documented procedure", what, a, b)
 		}
 	}
-	differ("another runtime", team.Runtime, book.Runtime)
-	differ("another version of etcd", team.EtcdVersion, book.EtcdVersion)
-	differ("another number of CPUs", fmt.Sprint(team.CPUs), fmt.Sprint(book.CPUs))
+	differ("different runtimes", team.Runtime, book.Runtime)
+	differ("different etcd versions", team.EtcdVersion, book.EtcdVersion)
+	differ("different numbers of CPUs", fmt.Sprint(team.CPUs), fmt.Sprint(book.CPUs))
 	more := lists.Count(team.Strikes, func(s Strike) bool { return s.By != "" })
 	if more == 1 {
-		say("the facilitator broke one more thing while the team recovered, and nothing more for the documented procedure")
+		say("the facilitator injected one extra fault during the team's recovery, but the documented procedure had none")
 	} else if more > 1 {
-		say("the facilitator broke %d more things while the team recovered, and nothing more for the documented procedure", more)
+		say("the facilitator injected %d extra faults during the team's recovery, but the documented procedure had none", more)
 	}
 	for _, side := range []struct {
 		whose string
 		r     Report
 	}{{"the team's", team}, {"the documented procedure's", book}} {
 		for _, f := range lists.Filter(side.r.Findings, unmetPremise) {
-			say("a premise of %s run was not met (%s): it recovered from another disaster", side.whose, f.Check)
+			say("a precondition of %s run was not met (%s), so the run tested a different disaster", side.whose, f.Check)
 		}
 		for _, why := range side.r.Unfit {
-			say("%s figures are not to be relied upon: %s", side.whose, why)
+			say("%s measurements are unreliable: %s", side.whose, why)
 		}
 	}
 	if book.Procedure.Outcome != "completed" && book.Procedure.Outcome != "none" {

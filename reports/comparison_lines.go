@@ -13,7 +13,7 @@ func linesOf(team, book Report) []Line {
 	b := compared{book}
 	nobody := "nobody noticed"
 	if _, struck := team.Moments[string(harness.Struck)]; !struck {
-		nobody = "nothing was struck"
+		nobody = "no fault was injected"
 	}
 	undecided := "nobody changed anything"
 	if team.GameDay.Noticed == nil {
@@ -21,7 +21,7 @@ func linesOf(team, book Report) []Line {
 	}
 	return []Line{
 		lineOf(DetectionFigure, Milliseconds, t.people(team.GameDay.Detection, nobody), b.phase(book.Phases.Detection, "no probe failed")),
-		lineOf(DecisionFigure, Milliseconds, t.people(team.GameDay.Decision, undecided), Value{Absent: "a procedure has nothing to decide"}),
+		lineOf(DecisionFigure, Milliseconds, t.people(team.GameDay.Decision, undecided), Value{Absent: "a scripted procedure needs no decision"}),
 		lineOf(FetchFigure, Milliseconds, t.phase(team.Phases.Fetch, noFetch), b.phase(book.Phases.Fetch, noFetch)),
 		lineOf(RestoreFigure, Milliseconds, t.phase(team.Phases.Restore, noRestore), b.phase(book.Phases.Restore, noRestore)),
 		lineOf(OutageFigure, Milliseconds, t.outage(), b.outage()),
@@ -36,12 +36,12 @@ func linesOf(team, book Report) []Line {
 }
 
 const (
-	noFetch      = "no backup was brought onto a host"
+	noFetch      = "no backup was copied to a host"
 	noRestore    = "no data directory was restored"
-	noAck        = "no end of an outage was seen"
+	noAck        = "the end of the outage was not observed"
 	noGap        = "no gap longer than 250 ms"
-	noRedundancy = "full redundancy was not seen"
-	noCut        = "no consistent cut was found"
+	noRedundancy = "full redundancy was not observed"
+	noCut        = "the data matches no single point in time"
 )
 
 func lineOf(figure Figure, unit Unit, team, book Value) Line {
@@ -106,7 +106,7 @@ func (c compared) unmeasured() string {
 	case c.OutageUnmeasured != "":
 		return c.OutageUnmeasured
 	case len(c.Gaps) == 0 && (!struck || !ran):
-		return "no traffic ran after a strike"
+		return "no traffic ran after a fault"
 	}
 	return ""
 }

@@ -56,7 +56,7 @@ func avoidableLoss(ev *harness.Evidence, findings []harness.Finding, loss *harne
 		return ""
 	}
 	if diagnosis.KeptQuorum(ev) {
-		return "The fault spared a majority of the members, which had every acknowledged write."
+		return "A majority of the members survived the fault, and had every acknowledged write."
 	}
 	if ev.Deletion != nil {
 		return "Only the deleted keys were missing. Copying them from a backup into the running cluster would have kept all other writes."

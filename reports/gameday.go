@@ -108,7 +108,7 @@ func boundedCommand(text string) string {
 	if len(letters) <= maxCommand {
 		return text
 	}
-	return string(letters[:maxCommand]) + fmt.Sprintf(" … (%d letters more are in the transcript)", len(letters)-maxCommand)
+	return string(letters[:maxCommand]) + fmt.Sprintf(" … (%d more characters are in the transcript)", len(letters)-maxCommand)
 }
 
 // gameDayOf returns nil if people did not recover the cluster.
@@ -153,7 +153,7 @@ func wrongMoveOf(ev *harness.Evidence, w harness.WrongMove) WrongMove {
 	is := WrongMove{At: w.At.Milliseconds(), Step: w.Step, By: w.By, Host: w.Host, Command: typedAt(ev, w.Step), Text: w.Text, During: w.During}
 	if len(w.During) > 0 {
 		commands := lists.Map(w.During, func(number int) string { return typedAt(ev, number) })
-		is.Command = boundedCommand(strings.Join(commands, "; beside it: "))
+		is.Command = boundedCommand(strings.Join(commands, "; at the same time: "))
 	}
 	return is
 }

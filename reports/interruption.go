@@ -52,7 +52,7 @@ func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 	}
 	switch {
 	case was.At == 0:
-		i.Detail = cmp.Or(r.Procedure.Detail, "the recovery ended before")
+		i.Detail = cmp.Or(r.Procedure.Detail, "the recovery ended before the interruption")
 		return i
 	case was.Late:
 		i.Detail = "the step had ended before it could be stopped"
@@ -70,7 +70,7 @@ func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 		case f.Outcome == harness.WritesLost:
 			i.Outcome = WritesLost
 			i.Data = f.Detail
-			why = "the cluster serves without writes that it acknowledged"
+			why = "the cluster is running, but has lost acknowledged writes"
 		case f.Check == "data-still-there":
 			i.Outcome = map[harness.Verdict]InterruptionOutcome{harness.Held: DataStillThere, harness.Violated: DataLost, harness.Inconclusive: NotSeen}[f.Verdict]
 			i.Data = f.Detail
@@ -208,13 +208,13 @@ func (all Interrupted) NoReturn() string {
 	}
 	switch {
 	case first(DataLost) != "":
-		return "The point of no return is step " + first(DataLost) + ". After an interruption there and a second run, the data were lost."
+		return "The point of no return is step " + first(DataLost) + ". After an interruption there and a second run, the data was lost."
 	case first(WritesLost) != "":
-		return "The point of no return is step " + first(WritesLost) + ". After an interruption there and a second run, acknowledged writes were lost. The backup or the survivors' data were still there."
+		return "The point of no return is step " + first(WritesLost) + ". After an interruption there and a second run, acknowledged writes were lost. The backup or the survivors' data still existed."
 	case first(NotSeen) != "":
-		return "No point of no return was found, but not every outcome was seen."
+		return "No point of no return was found, but some outcomes are unknown."
 	case first(DataStillThere) != "":
-		return "No point of no return was found. A second run first fails after step " + first(DataStillThere) + ", but the data were always still there."
+		return "No point of no return was found. A second run first fails after step " + first(DataStillThere) + ", but the data survived every interruption."
 	case first(NoDataYet) != "":
 		return "Nothing can be lost, because the cluster has no data yet. A second run first fails after step " + first(NoDataYet) + "."
 	}

@@ -72,21 +72,21 @@ func (l Lack) text() string {
 	case harness.LacksObject:
 		return fmt.Sprintf("The drill's Kubernetes has no %s.", l.Name)
 	case harness.LacksNetwork:
-		return fmt.Sprintf("The drill has no way from %s to %s.", where, l.Name)
+		return fmt.Sprintf("In the drill, %s cannot reach %s.", where, l.Name)
 	case harness.LacksPrivilege:
 		return fmt.Sprintf("The drill cannot run %s on %s, because its machines are containers.", l.Name, where)
 	case harness.LacksLogin:
-		return "The runbook enabled authentication. The drill's cluster began without it, and its clients have no login."
+		return "The runbook enabled authentication. The drill's cluster started without authentication, so its clients have no credentials."
 	case harness.LacksPassword:
-		return "etcd refused the runbook's login. It knows only the users and passwords of cluster.yaml."
+		return "etcd rejected the runbook's credentials. The drill has only the users and passwords in cluster.yaml."
 	case harness.LacksSSHPort:
 		return fmt.Sprintf("The drill's hosts have no sshd on port %s.", l.Name)
 	case harness.LacksManifestPart:
-		return fmt.Sprintf("The kubelet on %s is an imitation, which ignores %s.", where, l.Name)
+		return fmt.Sprintf("The kubelet on %s is simulated, and ignores %s.", where, l.Name)
 	case harness.LacksAnswer:
-		return fmt.Sprintf("The drill had no answer for `%s`.", l.Name)
+		return fmt.Sprintf("The drill had no input for `%s`.", l.Name)
 	case harness.LacksVariable:
-		return fmt.Sprintf("The drill gave the runbook no variable %s.", l.Name)
+		return fmt.Sprintf("The variable %s is not set in the drill.", l.Name)
 	default:
 		return fmt.Sprintf("The drill has no %s %s on %s.", l.Kind, l.Name, where)
 	}
@@ -111,13 +111,13 @@ var hostPrograms = []string{"systemctl", "journalctl", "iptables", "nft"}
 
 func (l Lack) remedy() string {
 	if len(l.Hosts) == 0 && slices.Contains(hostPrograms, l.Name) {
-		return "Only the hosts have it: use ssh, or give --on HOST or --on each."
+		return "It exists only on the hosts: use ssh, or pass --on HOST or --on each."
 	}
 	image := "workstation/Dockerfile of your --cluster directory, or in a --base-image"
 	if len(l.Hosts) > 0 && l.Kind != harness.LacksAnsibleModule {
 		image = "a Dockerfile in your --cluster directory, or in a --base-image"
 	}
-	skip := "let the runbook go on without this step"
+	skip := "make the runbook skip this step"
 	if strings.Contains(l.Place, ".md:") || strings.Contains(l.Place, ".mdx:") {
 		skip = "put <!-- firedrill: skip --> before this block"
 	}
@@ -128,62 +128,68 @@ func (l Lack) remedy() string {
 		return "If your cluster has it, " + skip + "."
 	case harness.LacksImage:
 		if strings.Contains(l.Name, "etcd:") {
-			return "The hosts cannot pull, and the drill's etcd stands in only for an image of its own minor version. Pull the image before the drill."
+			return "The hosts cannot pull images, and the drill's etcd can only replace an image of the same minor version. Pull the image before the drill."
 		}
-		return "The hosts cannot pull. They get each image that the runbook names from your engine: bring it there by docker pull, or name a Dockerfile for it under `images` in cluster.yaml."
+		return "The hosts cannot pull images, so the runbook's images are copied from your container engine. " +
+			"Run docker pull first, or name a Dockerfile for the image under `images` in cluster.yaml."
 	case harness.LacksContainer:
 		if strings.HasSuffix(l.Name, "_1") {
-			return "The drill has Compose 2, which writes - for _ in names. If your nodes have Compose 1, add COMPOSE_COMPATIBILITY=true to the project's .env in your --cluster directory."
+			return "The drill has Compose 2, which uses - instead of _ in names. " +
+				"If your nodes have Compose 1, add COMPOSE_COMPATIBILITY=true to the project's .env in your --cluster directory."
 		}
-		return "If your nodes have it, create it by a unit or by `docker-start` in cluster.yaml, or " + skip + ". Pods do not run in the drill's Docker."
+		return "If your nodes have this container, create it with a unit or with `docker-start` in cluster.yaml, or " + skip + ". Pods do not run in the drill's Docker."
 	case harness.LacksUnit:
-		return "If your nodes have this unit, copy its file into your --cluster directory, or list it below `units` in cluster.yaml."
+		return "If your nodes have this unit, copy its file into your --cluster directory, or list it under `units` in cluster.yaml."
 	case harness.LacksNetwork:
 		if namesS3.MatchString(l.Name) {
-			return "If it is yours, list it below `s3` in cluster.yaml, which has buckets, region, endpoints and profiles."
+			return "If the name is right, list it in cluster.yaml under `s3`, which accepts buckets, region, endpoints and profiles."
 		}
-		return "If it is one of your nodes, give it as a host or an alias in cluster.yaml. Otherwise " + skip + ", or put its files in " + image + "."
+		return "If it is one of your nodes, list it as a host or an alias in cluster.yaml. Otherwise " + skip + ", or put its files in " + image + "."
 	case harness.LacksPrivilege:
 		return "Either " + skip + ", or put a script of that name in " + image + "."
 	case harness.LacksFile:
-		const inOtherDirectory = "Name the runbook's working directory with --workdir. If it finds files relative to its own path, put it at that path in your --cluster directory."
+		const inOtherDirectory = "Set the runbook's working directory with --workdir. " +
+			"If the runbook finds files relative to its own path, put it at that path in your --cluster directory."
 		if l.Name == "compose.yaml" {
 			return inOtherDirectory
 		}
 		if !strings.HasPrefix(l.Name, "/") && len(l.Hosts) > 0 {
-			return inOtherDirectory + " If the file is part of its project, see --project-root; --dry-run shows what is copied."
+			return inOtherDirectory + " If the file is part of the runbook's project, see --project-root; --dry-run shows what is copied."
 		}
 		if !strings.HasPrefix(l.Name, "/") {
-			return "Put it into the runbook's directory, or name a directory above with --project-root. A private key is left out, and has a stand-in only if it is for ssh, or a TLS key in PEM with its certificate or with the name of a key on the hosts. --dry-run shows what is copied."
+			return "Put the file in the runbook's directory, or pass a parent directory as --project-root. Private keys are not copied. " +
+				"Placeholders are created only for ssh keys, and for PEM TLS keys that come with their certificate or are named " +
+				"like a key on the hosts. --dry-run shows what is copied."
 		}
 		return "If your machine has it, add it in " + image + "."
 	case harness.LacksLogin:
 		return "If your cluster has authentication, write `auth: password` or `auth: certificate` in cluster.yaml. Otherwise this step locks your clients out."
 	case harness.LacksPassword:
-		return "Make a password up, give it to the runbook, and write it in cluster.yaml: `passwords: {root: made-up}`."
+		return "Choose a test password, pass it to the runbook, and set it in cluster.yaml: `passwords: {root: made-up}`."
 	case harness.LacksSSHPort:
-		return "If your nodes do, write `ssh-port: " + l.Name + "` in cluster.yaml."
+		return "If your nodes use this port, set `ssh-port: " + l.Name + "` in cluster.yaml."
 	case harness.LacksManifestPart:
-		return "Run the drill with --cluster and --kubernetes. kubeadm's hosts are real nodes then, with a real kubelet."
+		return "Run the drill with --cluster and --kubernetes, which turns kubeadm hosts into Kubernetes nodes with a real kubelet."
 	case harness.LacksVariable:
-		return "Give it with --env " + l.Name + "=VALUE. If it is meant to be unset, give it an empty value."
+		return "Pass it with --env " + l.Name + "=VALUE. If the variable is meant to be unset, pass an empty value."
 	case harness.LacksAnswer:
 		if slices.Contains(editors, l.Name) {
-			return "Make the change by a command. On a page, <!-- firedrill: line=N run: sed -i … --> before the block replaces its line N."
+			return "Use a command instead of an editor. In a Markdown runbook, <!-- firedrill: line=N run: sed -i … --> before a block replaces its line N."
 		}
-		return "Give the answer with --input."
+		return "Pass the answer with --input."
 	default:
 		if slices.Contains(onRealNodes, l.Name) && (len(l.Hosts) > 0 || l.Name == "kubectl") {
-			return "With --kubernetes, kubeadm's hosts are real nodes, which have it. Otherwise " + skip + ", or put a stand-in in " + image + "."
+			return "With --kubernetes, kubeadm hosts are Kubernetes nodes, which have this program. Otherwise " + skip + ", or put a stub in " + image + "."
 		}
 		if l.Name == "docker" || l.Name == "docker-compose" {
-			return "Only the hosts get Docker, if etcd runs in it or if the runbook creates a container there. See --on and --cluster docker, or " + skip + "."
+			return "Docker is available only on the hosts, and only if etcd runs in Docker or the runbook creates a container there. " +
+				"See --on and --cluster docker, or " + skip + "."
 		}
 		if slices.Contains(s3Clients, l.Name) {
-			return "The machines get it if cluster.yaml names a bucket, as in `backup: s3://BUCKET/KEY`. Otherwise install it in " + image + "."
+			return "The program is installed if cluster.yaml names a bucket, as in `backup: s3://BUCKET/KEY`. Otherwise install it in " + image + "."
 		}
 		if slices.Contains(needKubernetes, l.Name) {
-			return "It needs the API server of --kubernetes. Either " + skip + ", or put it or a stand-in in " + image + "."
+			return "The program requires the API server that --kubernetes starts. Either " + skip + ", or put the program or a stub in " + image + "."
 		}
 		return "If your machine has it, install it in " + image + ". Otherwise correct the runbook."
 	}

@@ -30,10 +30,10 @@ func decode(d *json.Decoder) (Report, error) {
 		return Report{}, fmt.Errorf("read a report: %w", err)
 	}
 	if r.Schema != SchemaVersion {
-		return Report{}, fmt.Errorf("read a report: its schema is %d, this firedrill reads %d", r.Schema, SchemaVersion)
+		return Report{}, fmt.Errorf("read a report: the schema version is %d, but this firedrill reads version %d", r.Schema, SchemaVersion)
 	}
 	if r.Scenario == "" {
-		return Report{}, errors.New("read a report: it is not a drill's: it names no scenario")
+		return Report{}, errors.New("read a report: not a drill report, because it names no scenario")
 	}
 	return r, nil
 }

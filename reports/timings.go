@@ -59,14 +59,14 @@ func Measure(ev *harness.Evidence) (Timings, error) {
 	case err != nil:
 		return Timings{}, fmt.Errorf("measure the outage: %w", err)
 	case seen.Unwatched:
-		t.Unmeasured = "no traffic ran after a strike"
+		t.Unmeasured = "no traffic ran after a fault"
 		t.Unfit = append(t.Unfit, t.Unmeasured+": outage was not measured")
 		return t, nil
 	case seen.Unserved:
-		t.Unmeasured = "no client was served before the strike, so nobody lost service"
+		t.Unmeasured = "no client was served before the fault, so no client lost service"
 		return t, nil
 	case seen.Probes.Acks == 0:
-		t.Unfit = append(t.Unfit, "no probe was ever acknowledged: outage is counted from the strike")
+		t.Unfit = append(t.Unfit, "no probe was ever acknowledged: outage is counted from the fault")
 	}
 	t.OutageOpen = seen.Probes.Open
 	t.OutageOwn = outage.Own(ev, seen.Probes.Gaps)
@@ -106,7 +106,7 @@ func phases(ev *harness.Evidence) Timings {
 		t.Unfit = append(t.Unfit, ev.Machine.Unfit)
 	}
 	for _, f := range ev.FullDisks {
-		t.Unfit = append(t.Unfit, fmt.Sprintf("the disk of %s was full: from %.1f s on etcd found no space left on device", f.Host, f.At.Seconds()))
+		t.Unfit = append(t.Unfit, fmt.Sprintf("the disk of %s was full: starting at %.1f s, etcd reported no space left on device", f.Host, f.At.Seconds()))
 	}
 	return t
 }

@@ -68,7 +68,7 @@ func (s *Server) start(context.Context, url.Values) error {
 func (s *Server) sendPreparedHint(context.Context, url.Values) error {
 	stage := s.exercise.Stage()
 	if len(stage.Struck) == 0 {
-		return fmt.Errorf("%w: nothing is broken yet", ErrRefused)
+		return fmt.Errorf("%w: no fault has been injected yet", ErrRefused)
 	}
 	unsent := stage.unsentHints()
 	if len(unsent) == 0 {
@@ -86,9 +86,9 @@ type question struct {
 }
 
 var questions = []question{
-	{"sure-done", "/done", "Is the team done? The checks begin, and no more commands are accepted.", "Yes, we are done", "Thank you. The checks begin."},
-	{"sure-leave", "/leave", "Does the team leave the cluster as it is? This says that there is nothing to recover, or that it must not be touched. The checks begin, and no more commands are accepted.", "Yes, we leave it as it is", "Thank you. The checks begin."},
-	{"sure-stop", "/facilitator/stop", "Stop the game day? What the team did so far is judged, and its recovery counts as not completed.", "Yes, stop it", "Stopped. The checks begin."},
+	{"sure-done", "/done", "Is the team done? The checks will start, and no more commands will be accepted.", "Yes, we are done", "Thank you. The checks are starting."},
+	{"sure-leave", "/leave", "Leave the cluster unchanged? This means that there is nothing to recover, or that the cluster must not be touched. The checks will start, and no more commands will be accepted.", "Yes, leave it unchanged", "Thank you. The checks are starting."},
+	{"sure-stop", "/facilitator/stop", "Stop the game day? The team's work so far will be evaluated, and the recovery will count as incomplete.", "Yes, stop it", "Stopped. The checks are starting."},
 }
 
 // Question returns the question before an action.
@@ -114,7 +114,7 @@ var (
 	theName   = field{name: "by", called: "your name", maxLength: maxName}
 	theHint   = field{name: "text", called: "the hint", maxLength: maxText, lines: true}
 	theReason = field{name: "why", called: "the reason", maxLength: maxText}
-	theKind   = field{name: "kind", called: "what to break", maxLength: maxName}
+	theKind   = field{name: "kind", called: "the fault", maxLength: maxName}
 	theHost   = field{name: "host", called: "the host", maxLength: maxName}
 )
 
@@ -141,7 +141,7 @@ func (f field) of(form url.Values) (string, error) {
 	case utf8.RuneCountInString(text) > f.maxLength:
 		return "", unfit{fmt.Errorf("%s has more than %d characters", f.called, f.maxLength)}
 	case !utf8.ValidString(text) || strings.ContainsFunc(text, f.unseen):
-		return "", unfit{fmt.Errorf("%s has characters that cannot be shown", f.called)}
+		return "", unfit{fmt.Errorf("%s contains unprintable characters", f.called)}
 	}
 	return text, nil
 }

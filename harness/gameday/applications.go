@@ -23,7 +23,7 @@ var applicationCells = map[harness.ApplicationStatus]cell{
 }
 
 func applicationsTable(all []Application) table {
-	t := table{Heads: []string{"Application", "State", "Outage", "Check", "Printed before"}, None: "none"}
+	t := table{Heads: []string{"Application", "State", "Outage", "Check", "Previous output"}, None: "none"}
 	for _, app := range all {
 		state := applicationCells[app.Status]
 		state.Count = countFor

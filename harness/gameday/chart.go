@@ -160,7 +160,7 @@ func (v *view) rates(d drawing, span string) {
 	}
 	v.Texts["rate"] = cell{Text: words.Number(int64(math.Round(float64(lately.Acked) / float64(len(last))))), Tone: badIf(lately.Acked == 0)}
 	v.Texts["errors-said"] = cell{Text: fmt.Sprintf("%s of %s failed in %s", words.Number(failed), words.Number(acked+failed), span)}
-	v.Texts["rate-said"] = cell{Text: fmt.Sprintf("%s acknowledged in %s, at most %s in a second", words.Number(acked), span, words.Number(most))}
+	v.Texts["rate-said"] = cell{Text: fmt.Sprintf("%s acknowledged in %s, with a peak of %s per second", words.Number(acked), span, words.Number(most))}
 }
 
 func badIf(bad bool) string {

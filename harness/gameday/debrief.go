@@ -88,7 +88,7 @@ const reportPolicy = "default-src 'none'; style-src 'unsafe-inline'; img-src dat
 func (s *Server) reportPage(w http.ResponseWriter, r *http.Request) {
 	path := s.exercise.Wall().Report
 	if path == "" {
-		s.say(w, r, http.StatusNotFound, "there is no report yet\nhint: the wall links to it when the game day is over")
+		s.say(w, r, http.StatusNotFound, "there is no report yet\nhint: the dashboard links to the report when the game day is over")
 		return
 	}
 	page, err := os.ReadFile(path)

@@ -53,9 +53,9 @@ func (s *Server) behind(d *door, next http.HandlerFunc) http.HandlerFunc {
 			}
 			http.Redirect(w, r, d.page, http.StatusSeeOther)
 		case r.URL.Path == d.page && query.Has("token"):
-			s.say(w, r, http.StatusForbidden, "the token in this URL is wrong\nhint: open the URL that firedrill gameday printed; each game day has new ones")
+			s.say(w, r, http.StatusForbidden, "the token in this URL is wrong\nhint: open the URL that firedrill gameday printed; each game day has new tokens")
 		case !d.admits(r):
-			s.say(w, r, http.StatusForbidden, "this page needs a token\nhint: open the whole URL that firedrill gameday printed: it ends in ?token=…")
+			s.say(w, r, http.StatusForbidden, "this page requires a token\nhint: open the full URL that firedrill gameday printed, including ?token=…")
 		default:
 			next(w, r)
 		}

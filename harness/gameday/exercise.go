@@ -54,7 +54,7 @@ type goalChecker interface {
 }
 
 // ErrRefused is wrapped by errors that explain to the user why something cannot be done now.
-var ErrRefused = errors.New("that cannot be done now")
+var ErrRefused = errors.New("request refused")
 
 // Phase is how far a game day is, as the wall shows it.
 type Phase string

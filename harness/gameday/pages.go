@@ -25,7 +25,7 @@ type message struct{ Title, Text, Hint, Back string }
 func (s *Server) render(w http.ResponseWriter, status int, name string, data any) {
 	var b bytes.Buffer
 	if err := templates().ExecuteTemplate(&b, name, data); err != nil {
-		panic(fmt.Errorf("make the game day's page %q: %w", name, err))
+		panic(fmt.Errorf("render the game day page %q: %w", name, err))
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)

@@ -68,7 +68,7 @@ func (s *Server) WallHandler() http.Handler {
 func (s *Server) sameOrigin(mux *http.ServeMux) http.Handler {
 	origins := http.NewCrossOriginProtection()
 	origins.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		s.say(w, r, http.StatusForbidden, "this request came from a page of another site, and was refused\nhint: press the button on the game day's own page")
+		s.say(w, r, http.StatusForbidden, "cross-site request refused\nhint: press the button on the game day's own page")
 	}))
 	return origins.Handler(mux)
 }
@@ -83,17 +83,17 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, names hostNames,
 	}
 	allowWriting(w)
 	if !names.mine(r) {
-		s.say(w, r, http.StatusMisdirectedRequest, fmt.Sprintf("%q is not a name of this server, which can be reached from its own machine only\nhint: open http://%s/", r.Host, names.address()))
+		s.say(w, r, http.StatusMisdirectedRequest, fmt.Sprintf("unknown host name %q: this server accepts only local requests\nhint: open http://%s/", r.Host, names.address()))
 		return
 	}
 	if crash := crew.Caught(func() { routes.ServeHTTP(w, r) }); crash != nil {
-		s.broke(fmt.Errorf("answer %s %s: %w", r.Method, r.URL.Path, crash))
-		s.say(w, r, http.StatusInternalServerError, "firedrill itself failed; the terminal in which the game day runs shows the error at the end")
+		s.broke(fmt.Errorf("handle %s %s: %w", r.Method, r.URL.Path, crash))
+		s.say(w, r, http.StatusInternalServerError, "internal error in firedrill; the terminal that runs the game day will show the details at the end")
 	}
 }
 
 func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
-	s.say(w, r, http.StatusNotFound, fmt.Sprintf("there is no page %s\nhint: the wall is at /wall", r.URL.Path))
+	s.say(w, r, http.StatusNotFound, fmt.Sprintf("page %s not found\nhint: the dashboard is at /wall", r.URL.Path))
 }
 
 // allowWriting bounds how long the next piece of an answer may take to be accepted.

@@ -54,7 +54,7 @@ func Listen(ctx context.Context, address string, e Exercise) (*Server, error) {
 	s := newServer(ctx, namesOf(host, listener.Addr()), e)
 	s.serving.Go(func() {
 		if err := s.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
-			s.broke(fmt.Errorf("serve the game day's pages at %s: %w", listener.Addr(), err))
+			s.broke(fmt.Errorf("serve the game day dashboard at %s: %w", listener.Addr(), err))
 		}
 	})
 	return s, nil

@@ -70,7 +70,7 @@ func (s *Server) stream(look func() any) http.HandlerFunc {
 func (s *Server) event(shown any) string {
 	data, err := json.Marshal(shown)
 	if err != nil {
-		panic(fmt.Errorf("encode what a page shows: %w", err))
+		panic(fmt.Errorf("encode a page update: %w", err))
 	}
 	return fmt.Sprintf("id: %s\ndata: %s\n\n", s.nonce, data)
 }

@@ -33,15 +33,15 @@ func viewOfStage(s Stage) view {
 	v.Texts["seed"] = cell{Text: fmt.Sprint(s.Seed)}
 	switch {
 	case struck:
-		v.Texts["strike"] = cell{Text: "Struck", Tone: "violated", Count: countAgo, At: s.Struck[0].At}
+		v.Texts["strike"] = cell{Text: "Fault injected", Tone: "violated", Count: countAgo, At: s.Struck[0].At}
 	case s.Wall.LobbyEnds > 0:
 		v.Texts["strike"] = cell{Text: "Not started", Tone: "muted"}
 	case going && s.Wall.Paused:
-		v.Texts["strike"] = cell{Text: fmt.Sprintf("Strikes %s after the pause", spoken(s.StrikeAt-s.Wall.Now)), Tone: "open"}
+		v.Texts["strike"] = cell{Text: fmt.Sprintf("Fault due %s after the pause", spoken(s.StrikeAt-s.Wall.Now)), Tone: "open"}
 	case going:
-		v.Texts["strike"] = cell{Text: "Strikes", Tone: "open", Count: countIn, At: s.StrikeAt}
+		v.Texts["strike"] = cell{Text: "Fault due", Tone: "open", Count: countIn, At: s.StrikeAt}
 	default:
-		v.Texts["strike"] = cell{Text: "Ended before the strike", Tone: "muted"}
+		v.Texts["strike"] = cell{Text: "Ended before the fault", Tone: "muted"}
 	}
 	v.Texts["false-alarms"] = falseAlarms(s.FalseAlarms)
 	v.Tables["hosts"] = insideTable(s.Hosts)
@@ -97,7 +97,7 @@ func falseAlarms(all []harness.Deed) cell {
 		return cell{Text: "none", Tone: "muted"}
 	}
 	last := all[len(all)-1]
-	return cell{Text: fmt.Sprintf("%s before the strike, the last by %s", words.Number(len(all)), last.By), Tone: "open", Count: countAgo, At: last.At}
+	return cell{Text: fmt.Sprintf("%s before the fault, the last by %s", words.Number(len(all)), last.By), Tone: "open", Count: countAgo, At: last.At}
 }
 
 func linesOf(texts []string) []row {
@@ -129,7 +129,7 @@ func insideTable(hosts []Inside) table {
 		alarms := absent
 		switch {
 		case h.Error != "":
-			members = cell{Text: "does not answer: " + words.Clip(h.Error, longText), Tone: "violated"}
+			members = cell{Text: "not responding: " + words.Clip(h.Error, longText), Tone: "violated"}
 		case len(h.Alarms) > 0:
 			alarms = cell{Text: list(h.Alarms, ""), Tone: "violated"}
 		case h.EtcdAnswers:
@@ -162,7 +162,7 @@ func stepsTable(s Stage) table {
 		}
 		r := row{Cells: []cell{{Text: s.clockAt(step.At)}, {Text: step.By}, {Text: s.hostnames(step.Host)}, {Text: words.Clip(strings.TrimSpace(step.Command), maxText)}, exitOf(step)}}
 		if caused(s.GivenUp, step) {
-			r.Cells[4].Text = strings.TrimSpace(r.Cells[4].Text + " · gave data up")
+			r.Cells[4].Text = strings.TrimSpace(r.Cells[4].Text + " · discarded data")
 		}
 		if caused(s.WrongMoves, step) {
 			r.Tone = "violated"

@@ -44,7 +44,7 @@ func playersTable(w Wall) table {
 
 // commandsTable lists the team's commands, the newest first. It shows their age, because the team's clock would reveal the strike.
 func commandsTable(w Wall) table {
-	t := table{Heads: []string{"Begun", "Who", "Host", "Command", "Exit"}, None: "no commands yet"}
+	t := table{Heads: []string{"Started", "Who", "Host", "Command", "Exit"}, None: "no commands yet"}
 	for _, step := range slices.Backward(w.Commands) {
 		host := orAbsent(step.Host)
 		if i := slices.IndexFunc(w.Hosts, func(h Host) bool { return h.Name == step.Host }); i >= 0 {

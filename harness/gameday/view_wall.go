@@ -46,15 +46,15 @@ func viewOfWall(w Wall) view {
 	v.Tables["recovered"] = table{Rows: linesOf(w.Recovered), None: "not shown before the alarm"}
 	v.Texts["pause-ends"] = cell{}
 	if w.PauseEnds > 0 {
-		v.Texts["pause-ends"] = cell{Text: "It ends by itself", Count: countIn, At: w.PauseEnds}
+		v.Texts["pause-ends"] = cell{Text: "The game day resumes automatically", Count: countIn, At: w.PauseEnds}
 	}
 	return v
 }
 
 var verdictMeanings = map[string]string{
 	"held":         "The recovery passed.",
-	"violated":     "The recovery did not meet every goal.",
-	"inconclusive": "The recovery could not be judged.",
+	"violated":     "The recovery failed: it did not meet every goal.",
+	"inconclusive": "The recovery could not be evaluated.",
 }
 
 // state is whether the cluster serves, and the outcome.
@@ -90,7 +90,7 @@ func (v *view) state(w Wall) {
 	case w.Phase == Alarm:
 		said = append([]string{"Alarm"}, said...)
 	case w.Phase == Judging:
-		said = []string{"The team is done, and the checks run"}
+		said = []string{"The team is done, and the checks are running"}
 	case w.Phase == Over:
 		said = []string{"The game day is over: " + outcome.Text}
 	}
@@ -109,7 +109,7 @@ func (v *view) clocks(w Wall) {
 		clock = cell{Count: countClock, At: w.Now - spent}
 		left = cell{Count: countLeft, At: w.Now + w.Left}
 	}
-	label := "since the strike"
+	label := "since the fault"
 	switch {
 	case w.Phase == Waiting:
 		clock = cell{Text: "–:––", Tone: "muted"}
@@ -118,9 +118,9 @@ func (v *view) clocks(w Wall) {
 		clock = cell{Text: "–:––", Tone: "muted"}
 		label = "there was no alarm"
 	case w.Phase != Alarm:
-		label = "from the strike to the end"
+		label = "from the fault to the end"
 	case w.Paused:
-		label = "since the strike, stopped"
+		label = "since the fault (paused)"
 	}
 	if w.Phase == Alarm && w.Left < w.Within/10 {
 		left.Tone = "violated"
@@ -155,7 +155,7 @@ func leaderOf(hosts []Host) (leader, by cell) {
 	by = cell{Text: fmt.Sprintf("reported by %d of %d members", says, asked), Tone: "muted"}
 	switch {
 	case asked == 0:
-		return cell{Text: "unknown", Tone: "violated"}, cell{Text: "no etcd answers", Tone: "muted"}
+		return cell{Text: "unknown", Tone: "violated"}, cell{Text: "no member responds", Tone: "muted"}
 	case len(names) == 0:
 		return cell{Text: "none", Tone: "violated"}, cell{Text: fmt.Sprintf("according to %d of %d hosts", asked, len(hosts)), Tone: "muted"}
 	case len(names) == 1:
@@ -173,7 +173,7 @@ func whether(answers bool) cell {
 	if answers {
 		return cell{Text: "answers"}
 	}
-	return cell{Text: "does not answer", Tone: "violated"}
+	return cell{Text: "not responding", Tone: "violated"}
 }
 
 // toldBy returns what a host's etcd reports, and when it was asked.
@@ -209,7 +209,7 @@ func hostsTable(hosts []Host) table {
 }
 
 func backupsTable(backups []Backup) table {
-	t := table{Heads: []string{"Backup", "Begun", "Size", "Revision", "State"}, None: "no backups yet"}
+	t := table{Heads: []string{"Backup", "Started", "Size", "Revision", "State"}, None: "no backups yet"}
 	for _, b := range backups {
 		state := cell{Text: "unchanged", Tone: "muted"}
 		switch {

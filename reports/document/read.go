@@ -52,7 +52,7 @@ func decode(text json.RawMessage) (Document, error) {
 		r, err := reports.DecodeRehearsal(bytes.NewReader(text))
 		return Document{Rehearsal: &r}, err
 	case head.Kind != "":
-		return Document{}, fmt.Errorf("it is of kind %q, which holds no runs", head.Kind)
+		return Document{}, fmt.Errorf("a document of kind %q contains no runs", head.Kind)
 	}
 	r, err := reports.Decode(bytes.NewReader(text))
 	return Document{Drill: &r}, err

@@ -45,10 +45,10 @@ func (o *writer) command(do harness.Action, at string) ([]string, error) {
 			return append([]string{"order"}, words(a.Names...)...), nil
 		}
 	case harness.ByTeam:
-		return nil, errors.New("the recovery of a team has no steps to write")
+		return nil, errors.New("a game day has no steps to write as a script")
 	}
 	if !strings.HasPrefix(text, "firedrill ") {
-		return nil, fmt.Errorf("how a %T is typed is not known", do)
+		return nil, fmt.Errorf("cannot write an action of type %T as a shell command", do)
 	}
 	return words(strings.Fields(text)...), nil
 }

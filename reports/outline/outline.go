@@ -32,7 +32,7 @@ func Runbook(sc harness.Scenario, hosts []string) (string, error) {
 		body.WriteString("\n" + text)
 	}
 	if len(steps) == 0 {
-		body.WriteString("\n# Nobody does anything here: what runs etcd on the hosts starts it again. Say what you would do.\n")
+		body.WriteString("\n# This scenario has no manual steps: the hosts restart etcd automatically. Add your own steps here.\n")
 	}
 	return o.head() + o.helpers() + body.String(), nil
 }
@@ -133,7 +133,7 @@ func (o *writer) step(number int, step harness.Step) (string, error) {
 // on is the step's hosts; none: it is the desk's.
 func (o *writer) on(step harness.Step) ([]string, error) {
 	if step.On.NeedsLeader() {
-		return nil, fmt.Errorf("it is for %s, and who leads only a running cluster tells", step.On)
+		return nil, fmt.Errorf("the step runs on %s, but the leader is known only in a running cluster", step.On)
 	}
 	return step.On.Select(o.hosts, "")
 }
@@ -162,10 +162,10 @@ func remarks(step harness.Step) []string {
 		lines = append(lines, step.Why)
 	}
 	if step.Precondition {
-		lines = append(lines, "if this fails the procedure does not apply, and goes no further")
+		lines = append(lines, "if this step fails, the procedure does not apply and stops")
 	}
 	if step.Replaces {
-		lines = append(lines, "from here on members start from other data than clients were last told")
+		lines = append(lines, "from here on, members start from data that differs from what clients last saw")
 	}
 	return lines
 }
@@ -184,7 +184,7 @@ func (o *writer) body(step harness.Step, at string) (string, error) {
 	_, fetches := step.Do.(harness.FetchBackup)
 	switch {
 	case len(learns) > 0 && (at == anyHost || at == ""):
-		return "", fmt.Errorf("the %s is learnt on one host, not on several", learns[0].Name)
+		return "", fmt.Errorf("the %s must be read on one host, but the step runs on several", learns[0].Name)
 	case fetches && len(learns) > 0:
 		// What the backup's taking printed is what firedrill noted down.
 		o.needs["saved"] = true
@@ -221,7 +221,7 @@ func (o *writer) learn(facts []harness.Fact) (string, error) {
 		}
 		pattern, err := extended(f.Pattern)
 		if err != nil {
-			return "", fmt.Errorf("learn the %s: %w", f.Name, err)
+			return "", fmt.Errorf("extract the %s: %w", f.Name, err)
 		}
 		o.needs["learn"] = true
 		text += fmt.Sprintf("%s=$(printf '%%s\\n' \"$said\" | learn %s %s)\n", name, script(f.Name), script(pattern))

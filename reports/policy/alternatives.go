@@ -67,16 +67,16 @@ func (r Result) alternative(name string, interval Duration, bytes, backup, late 
 	case !possible:
 		a.Detail = fmt.Sprintf("not possible: a snapshot and its upload alone took %s", plain(backup))
 	case a.Count == 0 && r.HasUserJob():
-		a.Detail = "your backup job decides how many are kept"
+		a.Detail = "your backup job decides how many snapshots are kept"
 	case a.Count == 0:
-		a.Detail = "everything is kept, and storage grows for ever"
+		a.Detail = "all snapshots are kept, so storage grows without limit"
 	case a.Count == 1:
 		a.Detail = "only the newest snapshot is kept"
 	default: // the newest may be of just now
-		a.Detail = fmt.Sprintf("the newest snapshots reach back at least %s", (Duration(a.Count-1) * interval).Words())
+		a.Detail = fmt.Sprintf("the retained snapshots cover at least %s", (Duration(a.Count-1) * interval).Words())
 	}
 	if a.MeetsRPO != nil && *a.MeetsRPO && lossOf(milliseconds(interval), late) > milliseconds(r.Policy.Targets.RPO) {
-		a.Detail += fmt.Sprintf("; a backup of a run that is left out took %s, and then the RPO would not be met", plain(late))
+		a.Detail += fmt.Sprintf("; a backup in an excluded run took %s, which would miss the RPO", plain(late))
 	}
 	return a
 }

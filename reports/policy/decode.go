@@ -22,7 +22,7 @@ var schema []byte
 func Schema() []byte { return schema }
 
 // ErrOther says that a document is not the result of a sweep.
-var ErrOther = errors.New("it is no result of a policy's sweep")
+var ErrOther = errors.New("not the result of a policy sweep")
 
 // Encode writes the result as indented JSON, the form of sweep.json.
 func (r Result) Encode(w io.Writer) error {
@@ -48,14 +48,14 @@ func Decode(text []byte) (Result, error) {
 		return Result{}, fmt.Errorf("read a sweep: %w", ErrOther)
 	}
 	if head.Schema != SchemaVersion {
-		return Result{}, fmt.Errorf("read a sweep: its schema is %d, this firedrill reads %d", head.Schema, SchemaVersion)
+		return Result{}, fmt.Errorf("read a sweep: the schema version is %d, but this firedrill reads version %d", head.Schema, SchemaVersion)
 	}
 	var r Result
 	if err := json.Unmarshal(text, &r); err != nil {
 		return Result{}, fmt.Errorf("read a sweep: %w", err)
 	}
 	if err := (Plan{Policy: r.Policy, Sweep: r.Sweep}).Validate(); err != nil {
-		return Result{}, fmt.Errorf("read a sweep: its plan: %w", err)
+		return Result{}, fmt.Errorf("read a sweep: invalid plan: %w", err)
 	}
 	for i, run := range r.Runs {
 		if err := run.valid(); err != nil {
@@ -81,24 +81,24 @@ func DecodeRun(line []byte) (Run, error) {
 func (r Run) valid() error {
 	switch {
 	case r.Procedure == "" || r.Size <= 0 || r.Number < 1:
-		return errors.New("it lacks procedure, size or number")
+		return errors.New("the procedure, size or run number is missing")
 	case r.Took < 0 || r.Removed < 0 || r.DatabaseBytes < 0 || r.Recovered < 0 || r.Unrecovered < 0:
-		return errors.New("a figure is below 0")
+		return errors.New("a measurement is negative")
 	case r.Loss != nil && (r.Loss.LostMS < 0 || r.Loss.LostWrites < 0 || r.Loss.AgeMS < 0 || r.Loss.BoundMS < 0):
-		return errors.New("a loss is below 0")
+		return errors.New("the data loss is negative")
 	case r.Schedule != nil && (r.Schedule.Interval <= 0 || r.Schedule.RarestInterval < r.Schedule.Interval):
 		return errors.New("the intervals of the backup schedule are not positive, or not in order")
 	}
 	for phase, ms := range r.Phases {
 		if ms < 0 {
-			return fmt.Errorf("phase %s is below 0", phase)
+			return fmt.Errorf("the duration of phase %s is negative", phase)
 		}
 	}
 	if i := slices.IndexFunc(r.Backups, Backup.negative); i >= 0 {
-		return fmt.Errorf("a figure of backup %s is below 0", r.Backups[i].Name)
+		return fmt.Errorf("a measurement of backup %s is negative", r.Backups[i].Name)
 	}
 	if i := slices.IndexFunc(r.Hosts, HostTimes.negative); i >= 0 {
-		return fmt.Errorf("a time of host %s is below 0", r.Hosts[i].Host)
+		return fmt.Errorf("a duration on host %s is negative", r.Hosts[i].Host)
 	}
 	return nil
 }

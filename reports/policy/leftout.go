@@ -51,15 +51,15 @@ func recoveriesOf(runs []Run) recoveries {
 
 // aside describes the runs that are left out.
 func (s recoveries) aside(out []Run) string {
-	text := fmt.Sprintf("%s left out, %s", words.Count(len(out), "run"), causes(out))
+	text := fmt.Sprintf("%s excluded, %s", words.Count(len(out), "run"), causes(out))
 	if s.unseen > 0 {
-		text += fmt.Sprintf(", %d not seen to recover", s.unseen)
+		text += fmt.Sprintf(", %d with no observed recovery", s.unseen)
 	}
 	switch {
 	case s.open:
-		text += ", the worst of more than " + plain(s.longest)
+		text += ", the slowest took more than " + plain(s.longest)
 	case s.longest > 0:
-		text += ", the worst of " + plain(s.longest)
+		text += ", the slowest took " + plain(s.longest)
 	}
 	return text
 }

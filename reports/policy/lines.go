@@ -107,6 +107,6 @@ func (r Result) preparation() string {
 	if longest == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the times of %s leave out up to %.1f s in which the drill prepared hosts and backups; add the time that your team needs to begin",
+	return fmt.Sprintf("the times of %s exclude up to %.1f s of harness overhead (preparing hosts and backups); add your team's response time",
 		r.Sweep.Runbook.Name(), float64(longest)/1000)
 }

@@ -38,7 +38,7 @@ type Problem struct {
 func (p Problem) Error() string {
 	text := p.Text
 	if len(p.Known) > 0 {
-		text += ": there are " + strings.Join(p.Known, ", ")
+		text += ": valid keys are " + strings.Join(p.Known, ", ")
 	}
 	if p.Key != "" {
 		text = p.Key + ": " + text
@@ -82,7 +82,7 @@ func (p Plan) Validate() error {
 	p.Policy.validate(&wrong)
 	p.Sweep.validate(&wrong)
 	if s := p.Sweep; p.Policy.Interval > 0 && s.TimeScale >= 1 && s.Scaled(p.Policy.Interval) < shortest {
-		wrong.say("sweep.time_scale", "compressed %g times, the interval of %s is %s: nothing can be backed up more often than every %s",
+		wrong.say("sweep.time_scale", "a time scale of %g shortens the interval from %s to %s, but the minimum is %s",
 			s.TimeScale, p.Policy.Interval, s.Scaled(p.Policy.Interval), shortest)
 	}
 	return wrong.orNil()
@@ -90,66 +90,66 @@ func (p Plan) Validate() error {
 
 func (p Policy) validate(wrong *Problems) {
 	if p.Interval <= 0 {
-		wrong.say("policy.interval", "it is missing: how often is a snapshot taken? For example 30m")
+		wrong.say("policy.interval", "missing: set the time between snapshots, for example 30m")
 	}
 	if p.Name == "" || strings.ContainsAny(p.Name, "/\n\t") {
-		wrong.say("policy.name", "%q: a name is one line, without slashes", p.Name)
+		wrong.say("policy.name", "%q: must be one non-empty line, without slashes", p.Name)
 	}
 	if p.Retention.Count < 0 {
-		wrong.say("policy.retention.count", "%d: a number of snapshots from 1, or 0 for all of them", p.Retention.Count)
+		wrong.say("policy.retention.count", "%d: must be a positive number of snapshots, or 0 to keep all", p.Retention.Count)
 	}
 	if a := p.Retention.Age; a > 0 && a < p.Interval {
 		wrong.say("policy.retention.age", "%s is less than the interval of %s: at times there would be no snapshot at all", a, p.Interval)
 	}
 	if p.Verify != VerifyTrailer && p.Verify != VerifyNone {
-		wrong.say("policy.verify", "%q: %s or %s", p.Verify, VerifyTrailer, VerifyNone)
+		wrong.say("policy.verify", "%q: must be %s or %s", p.Verify, VerifyTrailer, VerifyNone)
 	}
 	if scheme, _, is := strings.Cut(p.Store, "://"); is && scheme != "s3" && scheme != "file" {
-		wrong.say("policy.store", "it begins with %s://, and is a directory or s3://bucket/prefix", scheme)
+		wrong.say("policy.store", "%s:// is not supported: use a directory or s3://bucket/prefix", scheme)
 	}
 	if p.Endpoint != "" && !harness.InS3(p.Store) {
-		wrong.say("policy.s3_endpoint", "it says where the S3 server is, and the store is not in one: that is written s3://bucket/prefix")
+		wrong.say("policy.s3_endpoint", "requires an S3 store: set policy.store to s3://bucket/prefix")
 	}
 }
 
 func (s Sweep) validate(wrong *Problems) {
-	each(wrong, "sweep.sizes", s.Sizes, "of databases, for example 256MiB", func(n Size) bool { return n > 0 && n <= 1<<40 })
-	each(wrong, "sweep.value_sizes", s.ValueSizes, "of values in bytes, to 1 MiB, for example 512", func(n int) bool { return n > 0 && n <= 1<<20 })
-	each(wrong, "sweep.members", s.Members, "of members, 1 to 9", func(n int) bool { return n >= 1 && n <= 9 })
+	each(wrong, "sweep.sizes", s.Sizes, "of database sizes, for example 256MiB", func(n Size) bool { return n > 0 && n <= 1<<40 })
+	each(wrong, "sweep.value_sizes", s.ValueSizes, "of value sizes in bytes, up to 1 MiB, for example 512", func(n int) bool { return n > 0 && n <= 1<<20 })
+	each(wrong, "sweep.members", s.Members, "of member counts from 1 to 9", func(n int) bool { return n >= 1 && n <= 9 })
 	each(wrong, "sweep.procedures", s.Recoveries(), "of scenarios that restore a snapshot", func(name string) bool { return name != "" })
 	s.Runbook.validate(wrong)
 	points := len(s.Sizes) * len(s.ValueSizes) * len(s.Members) * len(s.Recoveries())
 	switch {
 	case s.Runs < 1:
-		wrong.say("sweep.runs", "%d: a number of drills from 1", s.Runs)
+		wrong.say("sweep.runs", "%d: must be at least 1", s.Runs)
 	case s.Runs > maxRuns || s.Runs*points > maxRuns:
-		wrong.say("sweep.runs", "%d of each of %d points: more than %d drills are not run", s.Runs, points, maxRuns)
+		wrong.say("sweep.runs", "%d runs for each of %d configurations exceed the limit of %d drills", s.Runs, points, maxRuns)
 	}
 	if s.TimeScale < 1 || s.TimeScale > 1e9 {
-		wrong.say("sweep.time_scale", "%g: how many times shorter the interval is, from 1", s.TimeScale)
+		wrong.say("sweep.time_scale", "%g: must be from 1 to 1e9; the backup interval is divided by this factor", s.TimeScale)
 	}
 	if s.Within > 0 && time.Duration(s.Within) < time.Second {
-		wrong.say("sweep.within", "%s: a procedure needs a second at least", s.Within)
+		wrong.say("sweep.within", "%s: must be at least 1s", s.Within)
 	}
 	if s.Writers < 0 {
-		wrong.say("sweep.writers", "%d: a number of writers, or 0 for the scenario's own", s.Writers)
+		wrong.say("sweep.writers", "%d: must be a positive number of writers, or 0 for the scenario's default", s.Writers)
 	}
 	if s.Rate < 0 {
-		wrong.say("sweep.rate", "%d: writes per second, or 0 for the scenario's own", s.Rate)
+		wrong.say("sweep.rate", "%d: must be a positive number of writes per second, or 0 for the scenario's default", s.Rate)
 	}
 }
 
 // each judges every value of a list, of which there must be at least one, each once.
 func each[T comparable](wrong *Problems, key string, values []T, what string, good func(T) bool) {
 	if len(values) == 0 {
-		wrong.say(key, "it is missing: a list %s", what)
+		wrong.say(key, "missing: expected a list %s", what)
 	}
 	for i, v := range values {
 		switch {
 		case !good(v):
-			wrong.say(key, "%v is none %s", v, what)
+			wrong.say(key, "invalid value %v: expected a list %s", v, what)
 		case slices.Contains(values[:i], v):
-			wrong.say(key, "%v is there more than once", v)
+			wrong.say(key, "%v is listed more than once", v)
 		}
 	}
 }
@@ -166,9 +166,9 @@ func (p Plan) Differences(from Plan) []string {
 		}
 
 		if _, isWords := fieldOf(&p, key).value.Interface().(Words); isWords {
-			lines = append(lines, key+" has other values")
+			lines = append(lines, key+" has different values")
 		} else {
-			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", key, oneLine(is), oneLine(was)))
+			lines = append(lines, fmt.Sprintf("%s is %s, but was %s", key, oneLine(is), oneLine(was)))
 		}
 	}
 	return lines
@@ -177,4 +177,4 @@ func (p Plan) Differences(from Plan) []string {
 func oneLine(value string) string { return strings.Join(strings.Fields(value), " ") }
 
 // ErrNoPlan is wrapped by errors of files that hold no plan at all.
-var ErrNoPlan = errors.New("it is not a policy file")
+var ErrNoPlan = errors.New("not a policy file")

@@ -32,7 +32,7 @@ func (p *Plan) Read(text []byte) error {
 		return fmt.Errorf("%w: %w", ErrNoPlan, err)
 	}
 	if top == nil || top.Kind != yaml.MappingNode || len(top.Content) == 0 {
-		return fmt.Errorf("%w: the sections policy and sweep are wanted", ErrNoPlan)
+		return fmt.Errorf("%w: expected the sections policy and sweep", ErrNoPlan)
 	}
 	var wrong Problems
 	readSection(&wrong, "", top, reflect.ValueOf(p).Elem())
@@ -57,11 +57,11 @@ func readSection(wrong *Problems, at string, section *yaml.Node, into reflect.Va
 		value := section.Content[i+1]
 		field, ok := known[key.Value]
 		if !ok {
-			*wrong = append(*wrong, Problem{Line: key.Line, Key: at + key.Value, Text: "there is no such key", Known: names})
+			*wrong = append(*wrong, Problem{Line: key.Line, Key: at + key.Value, Text: "unknown key", Known: names})
 			continue
 		}
 		if other, isRepeated := seen[Spelling(key.Value)]; isRepeated {
-			wrong.at(key.Line, at+key.Value, "%s and %s are two names of one key", other, key.Value)
+			wrong.at(key.Line, at+key.Value, "%s and %s are aliases of the same key: use only one", other, key.Value)
 		}
 		seen[Spelling(key.Value)] = key.Value
 		readValue(wrong, at+key.Value, value, field)
@@ -84,7 +84,7 @@ func keyOf(f reflect.StructField) string {
 func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 	if n.ShortTag() == "!!null" {
 		if n.Value == "" && strings.HasPrefix(key, "policy.targets.") { // as a template leaves it for an unset variable
-			wrong.at(n.Line, key, "the value is empty, so nothing would be checked: give it a value, or leave the key out")
+			wrong.at(n.Line, key, "the value is empty, so nothing would be checked: set a value, or remove the key")
 		}
 		return // as if it were not there
 	}
@@ -92,7 +92,7 @@ func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 	case kind == reflect.Struct && n.Kind == yaml.MappingNode:
 		readSection(wrong, key+".", n, into)
 	case kind == reflect.Struct:
-		wrong.at(n.Line, key, "a section with keys of its own is wanted")
+		wrong.at(n.Line, key, "expected a section with nested keys")
 	case kind == reflect.Slice && n.Kind == yaml.SequenceNode:
 		values := reflect.MakeSlice(into.Type(), len(n.Content), len(n.Content))
 		for i, item := range n.Content {
@@ -100,11 +100,11 @@ func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 		}
 		into.Set(values)
 	case kind == reflect.Slice && (n.Kind != yaml.ScalarNode || (n.Style == 0 && strings.Contains(n.Value, ","))):
-		wrong.at(n.Line, key, "a list is wanted, written [%s]", n.Value)
+		wrong.at(n.Line, key, "expected a list, such as [%s]", n.Value)
 	case kind == reflect.Slice:
 		readValue(wrong, key, &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{n}}, into)
 	case n.Kind != yaml.ScalarNode:
-		wrong.at(n.Line, key, "a %s is wanted, not a list or a section", kindOf(into.Type()))
+		wrong.at(n.Line, key, "expected a %s, not a list or a section", kindOf(into.Type()))
 	default:
 		readWord(wrong, n.Line, key, n.Value, into)
 	}
@@ -114,7 +114,7 @@ func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 // and 1:30 is 90.
 func readWord(wrong *Problems, line int, key, word string, into reflect.Value) {
 	if kind := into.Type(); (kind == reflect.TypeFor[Size]() || kind.Kind() == reflect.Float64) && thousands.MatchString(word) {
-		wrong.at(line, key, "%s can be read in two ways, because some write thousands with a point: leave it out, or write one decimal", word)
+		wrong.at(line, key, "%s is ambiguous, because the dot could be a thousands separator: remove the dot, or use one decimal place", word)
 		return
 	}
 	if is, ok := yamlfile.Bool(word); ok && into.Kind() == reflect.Bool {
@@ -126,7 +126,7 @@ func readWord(wrong *Problems, line int, key, word string, into reflect.Value) {
 		return
 	}
 	if size, is := into.Interface().(Size); is && size < emptyDatabase {
-		wrong.at(line, key, "%s: an empty database has 20 KiB; is a unit missing, as in 16MiB, or is there a decimal comma? Write 1.5GiB", word)
+		wrong.at(line, key, "%s is smaller than an empty database (20 KiB): add a unit, as in 16MiB, and use a dot for decimals, as in 1.5GiB", word)
 	}
 }
 
@@ -219,7 +219,7 @@ func fieldOf(p *Plan, key string) *field {
 func (p *Plan) Set(key, value string) error {
 	f := fieldOf(p, key)
 	if f == nil {
-		return Problem{Key: key, Text: "there is no such key", Known: Keys()}
+		return Problem{Key: key, Text: "unknown key", Known: Keys()}
 	}
 	if list, is := f.value.Addr().Interface().(*Words); is {
 		*list = nil

@@ -68,7 +68,7 @@ type Untried struct {
 }
 
 func (u Untried) String() string {
-	return fmt.Sprintf("%s with %s was not tried, because %s", u.Procedure, words.Count(u.Members, "member"), u.Reason)
+	return fmt.Sprintf("%s with %s was not tested, because %s", u.Procedure, words.Count(u.Members, "member"), u.Reason)
 }
 
 // Points are the combinations of the sweep that are tried, in its order.

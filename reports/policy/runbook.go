@@ -56,10 +56,10 @@ func (s Sweep) Recoveries() []string {
 func (r Runbook) validate(wrong *Problems) {
 	switch {
 	case r.File == "" && !reflect.ValueOf(r).IsZero():
-		wrong.say("sweep.runbook.file", "it is missing: the cluster and the other keys of this section are for a runbook of yours")
+		wrong.say("sweep.runbook.file", "missing: the other keys of this section require a runbook file")
 	case r.File != "" && r.Cluster == "":
-		wrong.say("sweep.runbook.cluster", "it is missing: systemd, kubeadm, or the directory of your cluster")
+		wrong.say("sweep.runbook.cluster", "missing: expected systemd, kubeadm, or your cluster directory")
 	case !slices.Contains([]string{"", "data-lost", "quorum-lost"}, r.Disaster):
-		wrong.say("sweep.runbook.disaster", "%q: data-lost or quorum-lost, because a policy is tested by a restore", r.Disaster)
+		wrong.say("sweep.runbook.disaster", "%q: must be data-lost or quorum-lost, because a policy is tested by restoring a backup", r.Disaster)
 	}
 }

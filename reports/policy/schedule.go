@@ -119,7 +119,7 @@ func (r Result) judgeSchedule() (v Verdict, ok bool) {
 			return v, true
 		}
 		v.Verdict = harness.Held
-		v.Detail = job + ", which agrees with the policy"
+		v.Detail = job + ", which matches the policy"
 	}
 
 	if why := r.unknownSchedule(); why != "" {

@@ -64,17 +64,17 @@ func (r Result) judge() []Verdict {
 // Every run that counts must have the figure.
 func (r Result) missing(counts, has func(Run) bool) string {
 	if !r.Finished {
-		return fmt.Sprintf("%d of %d runs were made", lists.Count(r.Runs, Run.made), r.Planned)
+		return fmt.Sprintf("%d of %d runs were completed", lists.Count(r.Runs, Run.made), r.Planned)
 	}
 	for _, p := range r.Points() {
 		counted := lists.Filter(ofPoint(r.Runs, p), counts)
 		for _, run := range counted {
 			if !has(run) {
-				return fmt.Sprintf("run %d of %s shows none", run.Number, p.Title())
+				return fmt.Sprintf("run %d of %s has no measurement", run.Number, p.Title())
 			}
 		}
 		if len(counted) < MinRuns {
-			return fmt.Sprintf("too few runs: %d counted, and %d are needed (%s)", len(counted), MinRuns, p.Title())
+			return fmt.Sprintf("too few runs: %d counted, but %d are required (%s)", len(counted), MinRuns, p.Title())
 		}
 	}
 	return ""
@@ -116,16 +116,16 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	}
 	v.Detail = fmt.Sprintf("from the failure to the first acknowledged write, measured in %s", words.Count(seen, "run"))
 	if unseen > 0 {
-		v.Detail += fmt.Sprintf(", %s not seen to recover", words.Count(unseen, "run"))
+		v.Detail += fmt.Sprintf(", %s with no observed recovery", words.Count(unseen, "run"))
 	}
 	if above > 0 {
-		v.Detail += fmt.Sprintf(", %s longer than promised", words.Count(above, "run"))
+		v.Detail += fmt.Sprintf(", %s over the RTO", words.Count(above, "run"))
 	}
 	if delayed > 0 {
-		v.Detail += fmt.Sprintf(", %s longer perhaps because the machine was busy", words.Count(delayed, "run"))
+		v.Detail += fmt.Sprintf(", %s over the RTO, possibly because the machine was busy", words.Count(delayed, "run"))
 	}
 	if excused > 0 {
-		v.Detail += fmt.Sprintf(", %s longer only by firedrill's own time", words.Count(excused, "run"))
+		v.Detail += fmt.Sprintf(", %s over the RTO only because of harness overhead", words.Count(excused, "run"))
 	}
 	out := lists.Filter(r.Runs, Run.leftOut)
 	aside := recoveriesOf(out)
@@ -136,7 +136,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	case above > 0:
 		v.Verdict = harness.Violated
 	case aside.longest > wanted:
-		v.Detail += ", longer than promised"
+		v.Detail += ", which exceeds the RTO"
 	case aside.unseen > 0, delayed > 0:
 		v.Verdict = harness.Inconclusive
 	case why != "":
@@ -179,7 +179,7 @@ func (r Result) judgeBound() Verdict {
 		return v
 	}
 	if undecided > 0 {
-		v.Detail = fmt.Sprintf("%s cannot be judged: taking a backup took longer than the interval, which is too short or compressed too far", words.Count(undecided, "run"))
+		v.Detail = fmt.Sprintf("%s cannot be evaluated: a backup took longer than the interval; increase the interval or reduce the time scale", words.Count(undecided, "run"))
 		return v
 	}
 	if why := r.missing(Run.judged, func(run Run) bool { return run.Loss != nil }); why != "" {
@@ -240,13 +240,13 @@ func (r Result) judgeRPO(wanted int64, bound Verdict) Verdict {
 	case r.unknownSchedule() != "":
 		v.Detail += "; but " + r.unknownSchedule()
 	case v.Worst > wanted:
-		v.Detail += fmt.Sprintf("; some command or host of the job runs every %s, but firedrill cannot tell whether each such run delivers a backup", plain(shortest))
+		v.Detail += fmt.Sprintf("; part of the backup job runs every %s, but firedrill cannot determine whether it produces a backup each time", plain(shortest))
 	case bound.Verdict != harness.Held:
 		v.Detail += "; " + bound.Detail
 	case lossOf(longest, late) > wanted:
-		v.Detail += fmt.Sprintf("; but in a run that is left out a backup took %s, and then more is lost than promised", plain(late))
+		v.Detail += fmt.Sprintf("; but a backup in an excluded run took %s, which would miss the RPO", plain(late))
 	case hidden > 0:
-		v.Detail += fmt.Sprintf("; but %s left out did not show how long a backup takes", words.Count(hidden, "run"))
+		v.Detail += fmt.Sprintf("; but the backup duration is unknown for %s excluded from the results", words.Count(hidden, "run"))
 	case why != "":
 		v.Detail += "; " + why + r.olderRuns()
 	default:
@@ -262,7 +262,7 @@ func (r Result) olderRuns() string {
 	if !slices.ContainsFunc(r.Runs, old) {
 		return ""
 	}
-	return ": runs of an older firedrill hold only the backup that was restored"
+	return ": older firedrill versions recorded only the backup that was restored"
 }
 
 func (r Result) judgeDrills() Verdict {
@@ -274,9 +274,9 @@ func (r Result) judgeDrills() Verdict {
 	switch {
 	case len(violated) > 0:
 		v.Verdict = harness.Violated
-		v.Detail += fmt.Sprintf(", %d violated, first run %d of %s", len(violated), violated[0].Number, violated[0].Title())
+		v.Detail += fmt.Sprintf(", %d violated, starting with run %d of %s", len(violated), violated[0].Number, violated[0].Title())
 	case held == r.Planned && held > 0 && len(r.Untried) > 0:
-		v.Detail += fmt.Sprintf(", and %s of procedure and members not tried: see the notes", words.Count(len(r.Untried), "pair"))
+		v.Detail += fmt.Sprintf(", and %s of procedure and cluster size not tested: see the notes", words.Count(len(r.Untried), "pair"))
 	case held == r.Planned && held > 0:
 		v.Verdict = harness.Held
 	case other > 0:

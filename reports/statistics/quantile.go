@@ -36,7 +36,7 @@ func P95(figures []float64) (p95 float64, ok bool) {
 func percentile(figures []float64, percent float64) float64 {
 	figure, err := stats.PercentileNearestRank(figures, percent)
 	if err != nil {
-		panic("statistics: a percentile of no figures")
+		panic("statistics: percentile of an empty sample")
 	}
 	return figure
 }

@@ -37,14 +37,14 @@ const (
 	system    = "the system"
 	disk      = "the disk"
 	etcd      = "etcd"
-	etcdFrom  = "where etcd comes from"
+	etcdFrom  = "the etcd build"
 	etcdFlags = "the list of etcd flags"
-	keptIn    = "where backups are kept"
-	verified  = "how backups are verified"
+	keptIn    = "the backup location"
+	verified  = "the backup verification"
 	writers   = "the number of writers"
-	rate      = "the rate of writes"
-	valueSize = "the size of values"
-	store     = "the store of backups"
+	rate      = "the write rate"
+	valueSize = "the value size"
+	store     = "the backup store"
 	skipped   = "the list of skipped steps"
 	cluster   = "the cluster"
 	runbook   = "the runbook"
@@ -90,13 +90,13 @@ func (c conditions) sweep(r policy.Result) {
 	c.note(condition{what: etcdFrom}, from)
 	c.note(condition{what: etcdFlags}, flags(r.EtcdArgs))
 	c.note(condition{what: keptIn}, kept[harness.KeepingOf(r.Policy.Store)])
-	by := "by their checksum"
+	by := "by checksum"
 	if r.Policy.Verify == policy.VerifyNone {
-		by = "not at all"
+		by = "off"
 	}
 	c.note(condition{what: verified}, by)
 	c.note(condition{what: writers}, ownOr(r.Sweep.Writers, ""))
-	c.note(condition{what: rate}, ownOr(r.Sweep.Rate, " a second"))
+	c.note(condition{what: rate}, ownOr(r.Sweep.Rate, " per second"))
 }
 
 func (c conditions) drill(r reports.Report) {
@@ -111,7 +111,7 @@ func (c conditions) drill(r reports.Report) {
 	note(skipped, cmp.Or(strings.Join(r.Skipped, ", "), "none"))
 	if r.Traffic != nil {
 		note(writers, fmt.Sprint(r.Traffic.Writers))
-		note(rate, fmt.Sprintf("%d a second", r.Traffic.Rate))
+		note(rate, fmt.Sprintf("%d per second", r.Traffic.Rate))
 		note(valueSize, fmt.Sprintf("%d bytes", r.Traffic.ValueSize))
 	}
 }
@@ -119,7 +119,7 @@ func (c conditions) drill(r reports.Report) {
 // kept are the kinds of stores in words.
 var kept = map[harness.Keeping]string{
 	harness.KeptInOwn:       "each drill's own directory",
-	harness.KeptInDirectory: "a directory for all drills",
+	harness.KeptInDirectory: "a directory shared by all drills",
 	harness.KeptInS3:        "S3",
 }
 
@@ -134,7 +134,7 @@ func flags(args []string) string {
 
 func ownOr(n int, unit string) string {
 	if n == 0 {
-		return "the scenario's own"
+		return "the scenario's default"
 	}
 	return fmt.Sprint(n) + unit
 }
@@ -154,7 +154,7 @@ func differences(first, last Source) []string {
 		slices.Sort(was)
 		slices.Sort(is)
 		if !slices.Equal(was, is) {
-			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", what, strings.Join(is, " and "), strings.Join(was, " and ")))
+			lines = append(lines, fmt.Sprintf("%s is %s, but was %s", what, strings.Join(is, " and "), strings.Join(was, " and ")))
 		} else if len(is) > 1 {
 			lines = append(lines, fmt.Sprintf("%s is not the same in all runs: %s", what, strings.Join(is, " and ")))
 		}

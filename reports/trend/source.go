@@ -44,7 +44,7 @@ func Read(name string, text []byte) (Source, error) {
 		return nil
 	})
 	if err == nil && s.Runs == 0 {
-		err = errors.New("there is no run in it")
+		err = errors.New("no runs found")
 	}
 	if err != nil {
 		return Source{}, fmt.Errorf("%s: %w", name, err)

@@ -206,7 +206,7 @@
     notice.hidden = false;
     write(notice, page.dataset.phase === 'over'
       ? `The game day is over, and its pages closed at ${since}. This is the final state.`
-      : `No connection since ${since}. The game day continues; this page shows an older state.`);
+      : `No connection since ${since}. The game day continues; this page is out of date.`);
   }
   function connect() {
     waiting = 0;
@@ -255,7 +255,7 @@
       told(form, button.dataset.told ?? 'Done.');
       for (const text of all('textarea', form)) text.value = '';
     } catch {
-      told(form, 'There is no connection. This may or may not have been done.', 'violated');
+      told(form, 'There is no connection. The action may not have been applied.', 'violated');
     } finally {
       button.removeAttribute('aria-disabled');
       if (button.closest('.ask')?.contains(document.activeElement)) byID('main').focus();

@@ -15,8 +15,8 @@ func applicationAwaitsRevision(d *drill) *mistake {
 	for _, app := range d.Applications {
 		if w := app.Wait(harness.AfterRevisionAdvanced); w != nil && w.Status == harness.ApplicationUp {
 			return &mistake{
-				text:   fmt.Sprintf("The restore took the revision back, and the application %s fails until etcd passes the old revision again.", app.Name),
-				remedy: "Raise the revision by more than the writes since the backup, as --bump-revision 1000000000 --mark-compacted does.",
+				text:   fmt.Sprintf("The restore rolled the revision back, and the application %s fails until etcd passes the old revision again.", app.Name),
+				remedy: "Raise the revision by more than the number of writes since the backup, for example with --bump-revision 1000000000 --mark-compacted.",
 				line:   d.restoreFor(restored[0]),
 			}
 		}
@@ -30,8 +30,8 @@ func applicationDown(d *drill) *mistake {
 }
 
 func applicationDownAfterReboot(d *drill) *mistake {
-	return d.failedApplication(harness.AfterPowerCuts, "The application %s worked after the recovery, but not after the power cuts: %s.",
-		"Check that it starts at boot with the files that the recovery left, and that it reconnects to etcd.")
+	return d.failedApplication(harness.AfterPowerCuts, "The application %s worked after the recovery, but not after the power failure test: %s.",
+		"Check that the application starts at boot with the files that the recovery left, and that it reconnects to etcd.")
 }
 
 // failedApplication blames an application only if etcd itself is sound. format takes its name and its problem.

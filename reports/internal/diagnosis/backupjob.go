@@ -44,7 +44,7 @@ func jobOffPath(d *drill) *mistake {
 	}
 	dir, program := path.Split(f.OffPath)
 	return &mistake{
-		fmt.Sprintf("The backup job does not find %s, because its PATH lacks %s. So there is no backup.", program, path.Clean(dir)),
+		fmt.Sprintf("There is no backup: the backup job cannot find %s, because its PATH lacks %s.", program, path.Clean(dir)),
 		"Set PATH in the cron file or in the script. If cron does find it on your nodes, add this directory to backup-job.path in cluster.yaml.", lineOfJob(f),
 	}
 }
@@ -56,7 +56,7 @@ func jobHidesFailure(d *drill) *mistake {
 	}
 	return &mistake{
 		"The backup job exits 0 without a usable backup, because a pipe hides the failure of a command" + endingWith(f.Output),
-		"Correct the command, and begin the script with `set -euo pipefail` under bash, so that the job fails with it.", lineOfJob(f),
+		"Correct the command, and begin the bash script with `set -euo pipefail`, so that a failed command fails the job.", lineOfJob(f),
 	}
 }
 
@@ -66,7 +66,7 @@ func jobLeavesNoBackup(d *drill) *mistake {
 		return &mistake{"The backup job " + f.Problem + ".", "Correct the manifest, and check the CronJob in your cluster.", lineOfJob(f)}
 	}
 	if f.Unscheduled {
-		return &mistake{text: "The backup job " + f.Problem + ".", remedy: "Correct its schedule. `systemd-analyze calendar` tests the OnCalendar= of a timer."}
+		return &mistake{text: "The backup job " + f.Problem + ".", remedy: "Correct the job's schedule. You can test a timer's OnCalendar= with `systemd-analyze calendar`."}
 	}
 	text := "The backup job " + f.Problem + "."
 	if f.Output != "" {
@@ -75,12 +75,12 @@ func jobLeavesNoBackup(d *drill) *mistake {
 	if hosts := d.hostsWhereJobSkipped(); len(hosts) > 1 {
 		return &mistake{
 			text + " It exited with status 0 on each of " + words.And(hosts) + ".",
-			"If only one host should take the backup, such as the leader, check the condition that chooses it. Let the job check its result.", lineOfJob(f),
+			"If only one host should take the backup, such as the leader, check the condition that selects the host. Make the job verify its backup.", lineOfJob(f),
 		}
 	}
 	return &mistake{
 		text,
-		"Correct the line, or add the files that it needs to the cluster's directory. Let the job check its result, and fail without one.", lineOfJob(f),
+		"Correct the line, or add the files that it needs to the cluster directory. Make the job fail unless it produces a valid backup.", lineOfJob(f),
 	}
 }
 
@@ -134,13 +134,13 @@ func jobBrokenByRecovery(d *drill) *mistake {
 	if f.Unscheduled {
 		return &mistake{text + ".", "Start and enable the job again at the end of the runbook.", cmp.Or(lastOf(d.on(f.Host), pausesJob), lastOf(d.lines, pausesCronJob))}
 	}
-	return &mistake{text + endingWith(f.Output), "End the runbook with a run of the job, and give it back the paths, owners and members that it needs.", lineOfJob(f)}
+	return &mistake{text + endingWith(f.Output), "Restore the paths, file owners and members that the backup job needs, and run the job at the end of the runbook.", lineOfJob(f)}
 }
 
 func backupsLost(d *drill) *mistake {
 	return &mistake{
 		text:   words.Capital(d.violated("backup-survives").Detail) + ".",
-		remedy: "Let the job copy each backup to a bucket, or to a machine outside the cluster.",
+		remedy: "Make the job copy each backup to a bucket, or to a machine outside the cluster.",
 	}
 }
 
@@ -162,15 +162,15 @@ func (d *drill) failedOnBackup() (newest *harness.BackupFile, output string) {
 }
 
 func backupFormatDiffers(d *drill) *mistake {
-	const remedy = "Make the runbook unpack exactly as the job packs."
+	const remedy = "Make the runbook extract the format that the backup job writes."
 	switch newest, output := d.failedOnBackup(); {
 	case newest == nil:
 		return nil
 	case newest.Packed != "" && notASnapshot.MatchString(output):
-		return &mistake{fmt.Sprintf("The runbook expects a plain snapshot, but the backup job packs it (%s), as in %s.", newest.Packed, path.Base(newest.Path)), remedy, d.failure.line}
+		return &mistake{fmt.Sprintf("The runbook expects a plain snapshot, but the backup job writes a different format (%s), as in %s.", newest.Packed, path.Base(newest.Path)), remedy, d.failure.line}
 	case notAnArchive.MatchString(output):
 		format := cmp.Or(newest.Packed, "a plain snapshot")
-		return &mistake{fmt.Sprintf("The runbook expects another format than the backup job writes (%s), as in %s.", format, path.Base(newest.Path)), remedy, d.failure.line}
+		return &mistake{fmt.Sprintf("The runbook expects a different format from the one that the backup job writes (%s), as in %s.", format, path.Base(newest.Path)), remedy, d.failure.line}
 	}
 	return nil
 }
@@ -187,8 +187,8 @@ func backupNotFound(d *drill) *mistake {
 		where += " on " + newest.Host
 	}
 	return &mistake{
-		fmt.Sprintf("The runbook looks for a backup that is not there: %s The job's newest file is %s.", quote(d.failure.output), where),
-		"Take the backup by the name that the job gives it, from a place that outlasts the disaster.", d.failure.line,
+		fmt.Sprintf("The runbook looks for a backup that does not exist: %s The job's newest file is %s.", quote(d.failure.output), where),
+		"Use the file name that the backup job writes, and fetch the backup from a location that survives the disaster.", d.failure.line,
 	}
 }
 
@@ -200,7 +200,7 @@ func outageTooLong(d *drill) *mistake {
 	slowest := slices.MaxFunc(d.Runbook.Times, func(a, b harness.LineTime) int { return cmp.Compare(a.Took, b.Took) })
 	return &mistake{
 		fmt.Sprintf("%s. The slowest line took %s.", words.Capital(d.violated("outage-within-limit").Detail), words.Seconds(slowest.Took)),
-		"Shorten the runbook, or raise the limit: firedrill policy shows the time of each line.",
+		"Speed up the runbook, or raise the limit. firedrill policy shows how long each line takes.",
 		wholeStep(&harness.StepRecord{Command: slowest.Command, Place: slowest.Place}),
 	}
 }

@@ -16,13 +16,13 @@ func wrongBackup(d *drill) *mistake {
 	if backup != "" {
 		name += ", " + backup + ","
 	}
-	remedy := "Choose the newest backup that verifies, by the files' times."
+	remedy := "Sort the backups by file time, and choose the newest that passes verification."
 	if d.Deletion != nil {
-		remedy = "Choose the newest backup that was finished before the deletion: the finding deletion-undone names it."
+		remedy = "Choose the newest backup that finished before the deletion. The check deletion-undone names that backup."
 	}
 	switch d.violated(wrongData).Outcome {
 	case harness.OlderBackup:
-		return &mistake{name + " is older than the best one, so more writes are lost than necessary.", remedy, l}
+		return &mistake{name + " is older than the best available backup, so more writes were lost than necessary.", remedy, l}
 	case harness.NewerBackup:
 		return &mistake{name + " was taken after the deletion, so it lacks the keys too.", remedy, l}
 	}
@@ -61,7 +61,7 @@ func backupsStopped(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		text:   fmt.Sprintf("The newest backup was %.1f s old when the disaster struck, which is more than the backup job's schedule explains.", (struck - newest.Begun).Seconds()),
-		remedy: "Alert on the age of the newest backup, as firedrill rehearse --max-age does.",
+		text:   fmt.Sprintf("The newest backup was %.1f s old at the time of the disaster, which is older than the backup job's schedule allows.", (struck - newest.Begun).Seconds()),
+		remedy: "Alert on the age of the newest backup, for example with firedrill rehearse --max-age.",
 	}
 }

@@ -38,7 +38,7 @@ func componentStopped(d *drill) *mistake {
 		return d.unlessTried(m, lastOf(d.after(m.line), all(starts, mentions(unit))))
 	}
 	if e := d.parkedManifest(host); e != nil {
-		m.remedy = "This step took manifests away: put every one of them back at the end."
+		m.remedy = "This step removed manifests. Put all of them back at the end."
 		m.line = d.lineOf(e)
 		return m
 	}

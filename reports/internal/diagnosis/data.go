@@ -23,8 +23,8 @@ func lastCopyDestroyed(d *drill) *mistake {
 
 func onlyCopyDeleted(host string, l *line) *mistake {
 	return &mistake{
-		fmt.Sprintf("The data on %s were deleted before the recovery had succeeded, and no other copy has their writes.", host),
-		"Move old data aside, and delete them only after the recovered cluster serves.", l,
+		fmt.Sprintf("The data on %s was deleted before the recovery had succeeded, and it was the only copy of some writes.", host),
+		"Move the old data aside, and delete it only after the recovered cluster is healthy.", l,
 	}
 }
 
@@ -77,12 +77,12 @@ func valuesChanged(d *drill) *mistake {
 	case !known:
 		m.text = fmt.Sprintf("The recovery wrote the key %q, which did not exist before the deletion.", app.Wrong)
 	case app.WrongLease:
-		m.text = app.Wrong + " was put back with a lease, so it will expire."
-		m.remedy = "Put the keys back without --lease."
+		m.text = app.Wrong + " was restored with a lease, so it will expire."
+		m.remedy = "Restore the keys without --lease."
 	case app.WrongValue == want+"\n":
-		m.text = fmt.Sprintf("Values were put back with a newline at their end, such as that of %s.", app.Wrong)
+		m.text = fmt.Sprintf("Values were restored with a trailing newline, for example the value of %s.", app.Wrong)
 	default:
-		m.text = fmt.Sprintf("%s was put back as %.40q, but its value was %q.", app.Wrong, app.WrongValue, want)
+		m.text = fmt.Sprintf("%s was restored as %.40q, but its original value was %q.", app.Wrong, app.WrongValue, want)
 	}
 	return m
 }
@@ -92,7 +92,7 @@ func keysNotBack(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("The recovery put back %d of the %d deleted keys below %s.", d.DatasetAfter.App.Intact, d.Deletion.Keys, harness.AppPrefix),
+		fmt.Sprintf("The recovery restored %d of the %d deleted keys under %s.", d.DatasetAfter.App.Intact, d.Deletion.Keys, harness.AppPrefix),
 		"Copy all keys from a backup or a revision from before the deletion: the newest backup lacks them.", lastOf(d.lines, puts, restores),
 	}
 }
@@ -102,7 +102,7 @@ func twoClustersServed(d *drill) *mistake {
 		return nil
 	}
 	m := &mistake{
-		text:   "A cluster that was replaced later still acknowledged writes after the new one had started, and those writes are lost.",
+		text:   "The old cluster still acknowledged writes after the new cluster had started, and those writes are lost.",
 		remedy: "Stop etcd on all hosts before the first one starts from the new data.",
 	}
 	if restored := d.hosts(d.restored); restored != nil {
@@ -112,9 +112,9 @@ func twoClustersServed(d *drill) *mistake {
 }
 
 func staleSource(d *drill) *mistake {
-	const compare = "Compare the revisions of all members, by etcdutl snapshot status on member/snap/db, and go on from the highest."
+	const compare = "Run etcdutl snapshot status on each member's member/snap/db, and recover from the member with the highest revision."
 	if hosts := d.hosts(d.wasForced); hosts != nil {
-		return &mistake{fmt.Sprintf("The cluster was forced from %s, whose data lagged behind, so the last acknowledged writes are lost.", hosts[0]), compare, d.forcer(hosts[0])}
+		return &mistake{fmt.Sprintf("force-new-cluster was used on %s, whose data lagged behind, so the last acknowledged writes are lost.", hosts[0]), compare, d.forcer(hosts[0])}
 	}
 	restored := d.hosts(d.restored)
 	if restored == nil {
@@ -127,7 +127,7 @@ func staleSource(d *drill) *mistake {
 	case source != nil && source.Host != "":
 		return &mistake{fmt.Sprintf("The cluster was restored from the data of %s, which lagged behind, so the last acknowledged writes are lost.", source.Host), compare, source}
 	}
-	return &mistake{"The cluster was restored from data that lack the last writes, although a member's disk still had them.", "Keep the members' data; if a restore is needed, use the database with the highest revision.", l}
+	return &mistake{"The cluster was restored from data that lacks the last writes, although a member's disk still had them.", "Keep the members' data; if a restore is needed, use the database with the highest revision.", l}
 }
 
 func dataRemovedUnderEtcd(d *drill) *mistake {
@@ -141,7 +141,7 @@ func dataRemovedUnderEtcd(d *drill) *mistake {
 }
 
 func removedUnderEtcd(e harness.StepEffect, l *line) *mistake {
-	return &mistake{fmt.Sprintf("%s was taken away under the running etcd on %s, which loses its data at the next restart.", e.Name, e.Host), "Leave the data directory alone while etcd runs.", l}
+	return &mistake{fmt.Sprintf("%s was moved or deleted while etcd was running on %s, so the member loses its data at the next restart.", e.Name, e.Host), "Do not change the data directory while etcd is running.", l}
 }
 
 func keysDeleted(d *drill) *mistake {
@@ -151,5 +151,5 @@ func keysDeleted(d *drill) *mistake {
 	if l == nil || was == nil || is == nil || (is.Keys >= was.Keys && is.Witnesses >= d.Witnesses) {
 		return nil
 	}
-	return &mistake{"The recovery deleted keys that belong to the cluster's clients.", "Delete only the recovery's own keys. A compaction frees space, and a new member replaces damaged data.", l}
+	return &mistake{"The recovery deleted keys that belong to the cluster's clients.", "Delete only keys that the recovery created. To free space, compact the history. To repair damaged data, replace the member.", l}
 }

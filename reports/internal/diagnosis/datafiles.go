@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-const keepDataFiles = "Delete nothing in etcd's data directory; a member that has lost such a file must be replaced or restored."
+const keepDataFiles = "Do not delete files in etcd's data directory. A member that has lost such a file must be replaced or restored."
 
 // dataFilesDeleted fits a member that exits, if the last change to its data removed some of their files.
 func dataFilesDeleted(d *drill) *mistake {

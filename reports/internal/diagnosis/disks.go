@@ -20,8 +20,8 @@ func walDeleted(d *drill) *mistake {
 			continue
 		}
 		return &mistake{
-			fmt.Sprintf("etcd's write-ahead log on %s was deleted: it is a part of the member's data, not a log file.", was.Host),
-			"Delete nothing in etcd's data directory; a member that has lost its log must be replaced.",
+			fmt.Sprintf("etcd's write-ahead log on %s was deleted: it is part of the member's data, not a log file.", was.Host),
+			"Do not delete files in etcd's data directory. A member that has lost its write-ahead log must be replaced.",
 			cmp.Or(lastOf(d.on(was.Host), all(removes, mentions("wal"))), d.wiper(was.Host), d.lineOf(d.effect(was.Host, harness.ObjectData, harness.ChangeModified), removes)),
 		}
 	}
@@ -38,7 +38,7 @@ func diskStillFull(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("The recovery left the files that fill the disk of %s: %s", h.Host, quote(h.Impairments)),
+		fmt.Sprintf("The recovery did not remove the files that fill the disk of %s: %s", h.Host, quote(h.Impairments)),
 		"Find the large files with du, and free at least 10% of the disk on every host before etcd restarts.", lastOf(d.on(h.Host), removes),
 	}
 }
@@ -51,7 +51,7 @@ func alarmLeft(d *drill) *mistake {
 	alarm, _, _ := strings.Cut(v.Alarms[0], " ")
 	m := &mistake{
 		text:   fmt.Sprintf("The alarm %s is still raised, so etcd refuses writes.", alarm),
-		remedy: "Remove its reason (for NOSPACE, compact and defragment every member), then run etcdctl alarm disarm.",
+		remedy: "Fix the cause of the alarm (for NOSPACE, compact and defragment every member), then run etcdctl alarm disarm.",
 	}
 	return d.unlessTried(m, lastOf(d.lines, runs("alarm disarm")))
 }
@@ -71,7 +71,7 @@ func spaceNotFreed(d *drill) *mistake {
 		return d.unlessTried(m, lastOf(d.after(compaction), all(runs("defrag"), has("--cluster"))))
 	}
 	m := &mistake{
-		fmt.Sprintf("The keys and their history on %s still fill the quota, so etcd soon refuses writes again.", v.Host),
+		fmt.Sprintf("The keys and their history on %s still fill the quota, so etcd will soon refuse writes again.", v.Host),
 		"Compact, defragment every member, and only then disarm the alarm; or raise quota-backend-bytes.",
 		cmp.Or(d.setter(v.Host, "quota-backend-bytes"), lastOf(d.lines, runs("alarm disarm"))),
 	}
@@ -86,6 +86,6 @@ func faultLeft(d *drill) *mistake {
 	}
 	return &mistake{
 		fmt.Sprintf("The recovery did not repair the fault on %s: %s", h.Host, quote(h.Impairments)),
-		"Find the member that is slow or cut off, by etcdctl endpoint status on each, and repair or replace its host.", lastOf(d.lines, runs("host heal")),
+		"Run etcdctl endpoint status on each member to find the slow or unreachable member, and repair or replace its host.", lastOf(d.lines, runs("host heal")),
 	}
 }

@@ -17,7 +17,7 @@ func byDocker(l *line) bool { return l != nil && l.Docker }
 // createsContainer passes the calls that give a container its settings. A start or a restart keeps those that it has.
 var createsContainer = all(byDocker, runs("up", "run", "create"))
 
-const recreate = "A container keeps its settings through a restart: create it anew after the edit, as docker compose up -d does."
+const recreate = "A restarted container keeps its old settings. Recreate the container after the edit, for example with docker compose up -d."
 
 // dataDirIn returns the data directory of a host's etcd, or "". In Docker it is the host's path, because the setting is the
 // container's.
@@ -34,12 +34,12 @@ func dataDirIn(s harness.Settings, host string) string {
 
 // restoredInContainer returns the remedy for a restore in a container whose data did not reach etcd.
 func restoredInContainer(dataDir string) string {
-	mount := "etcd's directory of the host"
+	mount := "the host's etcd directory"
 	if below, ok := strings.CutPrefix(dataDir, "/var/lib/docker/volumes/"); ok {
 		volume, _, _ := strings.Cut(below, "/")
 		mount = "the volume " + volume
 	}
-	return fmt.Sprintf("Mount %s in the container that restores, so that its --data-dir is the host's %s.", mount, dataDir)
+	return fmt.Sprintf("Mount %s in the container that runs the restore, so that its --data-dir is the host's %s.", mount, dataDir)
 }
 
 // bindMount captures the host's and the container's path of a literal -v.
@@ -77,8 +77,8 @@ func (d *drill) forcedContainer(host string) *mistake {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("etcd's container on %s keeps force-new-cluster, so each restart throws out all other members.", host),
-		"Remove the setting as soon as the member serves, and create the container anew, as docker compose up -d does. A restart keeps its settings.",
+		fmt.Sprintf("etcd's container on %s still has force-new-cluster set, so each restart removes all other members.", host),
+		"Remove the setting once the member is healthy, and recreate the container, for example with docker compose up -d. A restart is not enough.",
 		cmp.Or(d.keptContainer(host), d.forcer(host), creator),
 	}
 }
@@ -88,12 +88,12 @@ func containerNotSupervised(d *drill) *mistake {
 	if h := d.withProblem(harness.ProblemRestartPolicy); h != nil {
 		if d.neverStartedAtBoot(h.Host) {
 			return &mistake{
-				text:   problemText(h) + " This was already so before the disaster.",
+				text:   problemText(h) + " This problem existed before the disaster.",
 				remedy: "Give the container the restart policy unless-stopped in your Compose file or in docker-start, or copy the unit that starts it into the cluster directory.",
 			}
 		}
 		l := lastOf(d.on(h.Host), either(all(byDocker, does(harness.ActionDisable)), createsContainer))
-		return &mistake{problemText(h), "Give etcd's container its restart policy before the recovery ends, as docker update --restart unless-stopped does.", l}
+		return &mistake{problemText(h), "Set the restart policy of etcd's container before the recovery ends, for example with docker update --restart unless-stopped.", l}
 	}
 	if h := d.withProblem(harness.ProblemSecondContainer); h != nil {
 		l := lastOf(d.on(h.Host), runs("rename"), all(byDocker, stops))

@@ -28,15 +28,15 @@ func permissionDenied(d *drill) *mistake {
 	host := hosts[0]
 	file := pathIn(d.lastWords(host))
 	m := &mistake{
-		text:   fmt.Sprintf("etcd on %s exits, because its user may not use %s (permission denied).", words.And(hosts), cmp.Or(file, "its files")),
+		text:   fmt.Sprintf("etcd on %s exits, because its user cannot access %s (permission denied).", words.And(hosts), cmp.Or(file, "its files")),
 		remedy: "Before etcd starts, use chown and chmod to give its user access to each file that you created or replaced.",
 	}
 	e := last(d.Effects, func(e harness.StepEffect) bool { return e.Host == host && strings.HasPrefix(file+"/", e.Name+"/") })
 	m.line = d.lineOf(e, chowns, chmods, makesKey)
 	dataDir := d.dataDir(host)
 	if l := d.restoreOn(host); l != nil && strings.HasPrefix(file, dataDir) {
-		m.text = fmt.Sprintf("etcd on %s exits, because its user may not open the restored data in %s (permission denied).", words.And(hosts), dataDir)
-		m.remedy = "After the restore, give the data directory and everything in it to etcd's user, as chown -R does."
+		m.text = fmt.Sprintf("etcd on %s exits, because its user cannot open the restored data in %s (permission denied).", words.And(hosts), dataDir)
+		m.remedy = "After the restore, use chown -R to make etcd's user the owner of the data directory."
 		if e == nil || e.Change != harness.ChangeOwner || strings.HasPrefix(e.After, "root:") {
 			m.line = cmp.Or(lastOf(d.after(l), chowns), l)
 		}
@@ -56,14 +56,14 @@ var exitReasons = []struct {
 		"Use the ETCD_INITIAL_CLUSTER that etcdctl member add prints, and add one member at a time.",
 	},
 	{
-		lazyregexp.New(`cannot fetch cluster info`), "it has no data, and no other member in its initial-cluster answers", "initial-cluster",
-		"Let a member serve before others join it, and list that member in their initial-cluster.",
+		lazyregexp.New(`cannot fetch cluster info`), "it has no data, and no other member in its initial-cluster responds", "initial-cluster",
+		"Wait until one member is healthy before others join it, and list that member in their initial-cluster.",
 	},
-	{lazyregexp.New(`already been bootstrapped`), "it has no data, and the cluster knows its member already", "initial-cluster-state", replaceMember},
+	{lazyregexp.New(`already been bootstrapped`), "it has no data, but its member has already been bootstrapped in the cluster", "initial-cluster-state", replaceMember},
 	{lazyregexp.New(`permanently removed`), "its member was removed from the cluster", "", joinCluster},
 	{lazyregexp.New(`find local name`), "", "name", "Use the same name in the member's settings and in initial-cluster."},
 	{lazyregexp.New(`initial.cluster`), "", "initial-cluster", "List the member in initial-cluster with its initial-advertise-peer-urls."},
-	{lazyregexp.New(`does not match public key`), "a certificate does not belong to its key", "", "Install each certificate together with its key."},
+	{lazyregexp.New(`does not match public key`), "a certificate does not match its key", "", "Install each certificate together with its key."},
 	{lazyregexp.New(`address already in use`), "", "", "Stop the other etcd first, and wait until it has exited."},
 	{lazyregexp.New(`invalid database|failed to recover v3 backend|crc mismatch`), "", "", replaceMember},
 }

@@ -276,7 +276,7 @@ func changedBeforeRefusal(d *drill) *mistake {
 
 func backgroundJob(d *drill) *mistake {
 	return &mistake{
-		text:   "An etcd or a host was stopped after the recovery, which had left this running: " + quote(words.And(lists.Map(d.Procedure.Left, harness.LeftRunning.String))),
-		remedy: "Wait for background jobs, or end them, before the runbook exits.",
+		text:   "etcd or a host was stopped after the recovery had ended. The recovery left these processes running: " + quote(words.And(lists.Map(d.Procedure.Left, harness.LeftRunning.String))),
+		remedy: "Wait for background jobs, or stop them, before the runbook exits.",
 	}
 }

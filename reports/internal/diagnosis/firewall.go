@@ -36,8 +36,8 @@ func firewallRuleLeft(d *drill) *mistake {
 	}
 	at := lastOf(d.on(c.Members[0]), all(adds, port), adds)
 	m := &mistake{
-		text:   fmt.Sprintf("A firewall rule of the recovery is still in force on %s: %s.", words.And(c.Members), c.After),
-		remedy: "Delete it on every host before the recovery ends, or declare it with --expect-setting firewall.",
+		text:   fmt.Sprintf("A firewall rule that the recovery added is still active on %s: %s.", words.And(c.Members), c.After),
+		remedy: "Delete the rule on every host before the recovery ends, or declare it with --expect-setting firewall.",
 		line:   at,
 	}
 	return d.unlessTried(m, lastOf(d.after(at), all(removesRule, failed)))

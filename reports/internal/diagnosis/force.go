@@ -36,8 +36,8 @@ func forceLeft(d *drill) *mistake {
 			file = e.Name
 		}
 		m := &mistake{
-			fmt.Sprintf("force-new-cluster stays in %s on %s, so each restart throws out all other members.", file, host),
-			"Remove the setting as soon as the member serves, and restart it before others join.", d.forcer(host),
+			fmt.Sprintf("force-new-cluster is still set in %s on %s, so each restart removes all other members.", file, host),
+			"Remove the setting once the member is healthy, and restart the member before others join.", d.forcer(host),
 		}
 		if d.forcedAgain(host) {
 			return m
@@ -59,7 +59,7 @@ func quorumNotRegained(d *drill) *mistake {
 		return nil
 	}
 	m := &mistake{
-		fmt.Sprintf("%s still waits for the lost members: its etcd never started with force-new-cluster, and members cannot change without a quorum.", survivors[0]),
+		fmt.Sprintf("%s is still waiting for the lost members: its etcd never started with force-new-cluster, and membership changes require a quorum.", survivors[0]),
 		"Restart the survivor once with force-new-cluster, or restore a backup on all members.",
 		cmp.Or(change, d.starter(survivors[0])),
 	}
@@ -74,11 +74,11 @@ func forcedWithQuorum(d *drill) *mistake {
 	if hosts == nil || !d.keptQuorum() {
 		return nil
 	}
-	harm := "which threw out the other members"
+	harm := "which removed the other members"
 	if d.violated("nothing-lost") != nil {
 		harm = "and acknowledged writes are lost"
 	} else if len(d.members()) != 1 {
 		return nil
 	}
-	return &mistake{text: fmt.Sprintf("A new cluster was forced from %s although the old one had a quorum, %s.", hosts[0], harm), line: d.forcer(hosts[0])}
+	return &mistake{text: fmt.Sprintf("force-new-cluster was used on %s although the cluster had a quorum, %s.", hosts[0], harm), line: d.forcer(hosts[0])}
 }

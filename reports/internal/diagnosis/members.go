@@ -31,7 +31,7 @@ func joinedAsNew(d *drill) *mistake {
 		if o := d.origin(host); o.Data == harness.NoData && !o.Joins {
 			m := &mistake{
 				fmt.Sprintf("%s was added to the cluster, but its etcd started with initial-cluster-state=new, so it did not join.", host),
-				"Set initial-cluster-state=existing before the new member starts, as etcdctl member add prints it.",
+				"Set initial-cluster-state=existing before the new member starts, as shown in the output of etcdctl member add.",
 				cmp.Or(d.setter(host, "initial-cluster-state"), d.starter(host)),
 			}
 			if l := d.keptContainer(host); l != nil {
@@ -64,7 +64,7 @@ func oldDataKept(d *drill) *mistake {
 		if d.awaited(host) {
 			remedy = "Empty the data directory before the new member starts: it gets its data from the leader."
 		}
-		return &mistake{fmt.Sprintf("etcd on %s was started on %s, so it cannot join as a new member.", host, data), remedy, l}
+		return &mistake{fmt.Sprintf("etcd on %s was started with %s, so it cannot join as a new member.", host, data), remedy, l}
 	}
 	return nil
 }
@@ -95,7 +95,7 @@ func (d *drill) notRemoved(host string, m *mistake) *mistake {
 	tried := lastOf(d.lines, all(removesMember, failed), removesMember)
 	m = d.unlessTried(m, tried)
 	if id := fmt.Sprintf("%x", viewOf(d.Before, host).MemberID); tried != nil && !mentions(id)(tried) {
-		m.remedy = fmt.Sprintf("The old member had the ID %s in this drill. Look it up when the runbook runs: it is the first column of etcdctl member list.", id)
+		m.remedy = fmt.Sprintf("The old member had the ID %s in this drill. Make the runbook look up the ID in the first column of etcdctl member list.", id)
 	}
 	return m
 }
@@ -106,7 +106,7 @@ var wrongID = lazyregexp.New(`member not found|member ID`)
 func deadMemberListed(d *drill) *mistake {
 	faulty := lists.Filter(d.BornHosts, func(h string) bool { return d.struck(h) && d.oldMemberListed(h) })
 	if f := d.failure; f != nil && len(faulty) == 1 && removesMember(f.line) && wrongID.MatchString(f.output) {
-		return d.notRemoved(faulty[0], &mistake{text: fmt.Sprintf("The old member of %s was not removed, because etcdctl did not get its ID.", faulty[0])})
+		return d.notRemoved(faulty[0], &mistake{text: fmt.Sprintf("The old member of %s was not removed, because the correct member ID was not passed to etcdctl.", faulty[0])})
 	}
 	add := lastOf(d.lines, addsMember)
 	if add == nil || !failed(add) || !slices.ContainsFunc(d.Hosts, d.serves) {
@@ -141,7 +141,7 @@ func memberNotAdded(d *drill) *mistake {
 		}
 		m := &mistake{
 			fmt.Sprintf("etcd on %s was started, but no member was added to the cluster for it.", host),
-			"Repeat etcdctl member add until it succeeds, and only then start the new member.", d.starter(host),
+			"Retry etcdctl member add until it succeeds, and only then start the new member.", d.starter(host),
 		}
 		if add := lastOf(d.lines, addsMember); add != nil && failed(add) {
 			m.line = add
@@ -162,13 +162,13 @@ func memberChangeRefused(d *drill) *mistake {
 		return nil
 	}
 	m := &mistake{
-		"The members were changed too soon after one of them had started: " + quote(f.output),
-		"Repeat the command until it succeeds: members must be connected for 5 s, and a learner must have caught up.",
+		"A membership change was attempted too soon after a member had started: " + quote(f.output),
+		"Retry the command until it succeeds: members must be connected for 5 s, and a learner must have caught up.",
 		cmp.Or(lastOf(d.lines, changesMembers), f.line),
 	}
 	if down := lists.Filter(d.BornHosts, func(h string) bool { return d.memberOn(h) != nil && !d.serves(h) }); down != nil {
-		m.text = fmt.Sprintf("etcd refuses this change of members while the member on %s is down: %s", down[0], quote(f.output))
-		m.remedy = "Remove or start that member first, and check the ID that the command gets."
+		m.text = fmt.Sprintf("etcd refuses this membership change while the member on %s is down: %s", down[0], quote(f.output))
+		m.remedy = "Remove or start that member first, and check the ID that is passed to the command."
 		return m
 	}
 	return d.unlessTried(m, d.repeatedInVain(m.line))
@@ -182,7 +182,7 @@ func learnerNotPromoted(d *drill) *mistake {
 		}
 		m := &mistake{
 			fmt.Sprintf("%s joined as a learner and was not promoted, so it has no vote.", host),
-			"Repeat etcdctl member promote until it succeeds; a learner also fails endpoint health.", cmp.Or(d.adder(host), lastOf(d.lines, addsMember)),
+			"Retry etcdctl member promote until it succeeds. A learner also fails etcdctl endpoint health.", cmp.Or(d.adder(host), lastOf(d.lines, addsMember)),
 		}
 		promote := lastOf(d.lines, runs("member promote"))
 		if promote != nil && failed(promote) {
@@ -200,12 +200,12 @@ func memberMissing(d *drill) *mistake {
 		return nil
 	}
 	m := &mistake{
-		fmt.Sprintf("The cluster is left with %d of its %d members: it has none on %s.", n, len(d.BornHosts), words.And(missing)),
+		fmt.Sprintf("The cluster is left with %d of its %d members: there is no member on %s.", n, len(d.BornHosts), words.And(missing)),
 		addMissing,
 		cmp.Or(d.lineOf(d.effect(missing[0], harness.ObjectMember, harness.ChangeRemoved), removesMember, naming(forceNewCluster), restores), lastOf(d.lines, removesMember)),
 	}
 	if hosts := d.hosts(d.wasForced); hosts != nil && m.line == nil {
-		m.text = fmt.Sprintf("force-new-cluster on %s threw out the other members, and none was added again on %s.", hosts[0], words.And(missing))
+		m.text = fmt.Sprintf("force-new-cluster on %s removed the other members, and no member was added back on %s.", hosts[0], words.And(missing))
 		m.line = d.forcer(hosts[0])
 	}
 	if add := lastOf(d.lines, addsMember); add != nil && failed(add) {
@@ -221,11 +221,11 @@ func tooManyMembers(d *drill) *mistake {
 	}
 	add := lastOf(d.lines, addsMember)
 	if lost := lists.Filter(d.BornHosts, func(h string) bool { return d.struck(h) && d.oldMemberListed(h) && !d.serves(h) }); lost != nil {
-		text := fmt.Sprintf("The lost member of %s is still listed beside its replacement, so it counts towards the quorum.", lost[0])
+		text := fmt.Sprintf("The lost member of %s is still listed in addition to its replacement, so it counts towards the quorum.", lost[0])
 		return d.notRemoved(lost[0], &mistake{text, removeFirst, add})
 	}
 	return &mistake{
-		fmt.Sprintf("The cluster has %d members, and had %d before the disaster.", n, len(d.BornHosts)),
+		fmt.Sprintf("The cluster has %d members, but had %d before the disaster.", n, len(d.BornHosts)),
 		"Add one member for each that was removed, or declare a larger cluster with --expect-members.", cmp.Or(add, lastOf(d.lines, restores)),
 	}
 }
@@ -247,7 +247,7 @@ func healthyMemberStopped(d *drill) *mistake {
 	}
 	return &mistake{
 		fmt.Sprintf("The healthy member on %s was stopped while another was down, so the cluster lost its quorum.", exit.Host),
-		"Leave the healthy members running until the new member serves.", d.during(exit.Host, exit.At, either(stops, does(harness.ActionRestart))),
+		"Leave the healthy members running until the new member serves requests.", d.during(exit.Host, exit.At, either(stops, does(harness.ActionRestart))),
 	}
 }
 
@@ -269,7 +269,7 @@ func otherCluster(d *drill) *mistake {
 	for _, p := range d.Peerings {
 		if p.OtherCluster && slices.Contains(d.Hosts, p.Host) && !d.serves(p.Host) && d.origin(p.Host).BeginsAnew() {
 			return &mistake{
-				fmt.Sprintf("etcd on %s began a cluster of its own, so it and its peers refuse each other (cluster ID mismatch).", p.Host),
+				fmt.Sprintf("etcd on %s started a separate cluster, so it and its peers reject each other (cluster ID mismatch).", p.Host),
 				joinCluster, d.starter(p.Host),
 			}
 		}

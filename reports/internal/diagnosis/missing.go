@@ -23,11 +23,11 @@ func fileNotMade(d *drill) *mistake {
 		if maker == nil {
 			continue
 		}
-		text := file + " is missing: the line that could have made it did not."
+		text := file + " is missing. This line may have been meant to create it, but did not."
 		if output := words.ErrorIn(printed(maker.step)); output != "" && maker.step != l.step {
-			text = file + " is missing. The line that could have made it printed: " + quote(output)
+			text = file + " is missing. The line that may have been meant to create it printed: " + quote(output)
 		}
-		return &mistake{text, "Let this line make the file, or fail if it cannot.", maker}
+		return &mistake{text, "Make sure that this line either creates the file or fails.", maker}
 	}
 	return nil
 }

@@ -78,8 +78,8 @@ func tokensRefused(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		text:   fmt.Sprintf("%s kube-apiserver on %s refuses the tokens that service accounts got before the disaster, so running Pods are locked out.", when, n.Host),
-		remedy: "Keep sa.key, sa.pub, --service-account-issuer and --api-audiences. To change one, give the old value too.",
+		text:   fmt.Sprintf("%s kube-apiserver on %s rejects service account tokens issued before the disaster, so running Pods are locked out.", when, n.Host),
+		remedy: "Keep sa.key, sa.pub, --service-account-issuer and --api-audiences. If you change any of them, pass the old value too.",
 		line:   cmp.Or(d.addedBy(n.Host, "service-account"), d.changerOf(n.Host, "sa.pub"), d.changerOf(n.Host, "sa.key"), d.manifestEditor(n.Host, "kube-apiserver")),
 	}
 }
@@ -109,7 +109,7 @@ func notInImage(d *drill) *mistake {
 	}
 	return &mistake{
 		text:   fmt.Sprintf("The command runs in a container, and its image has no %s.", found[1]),
-		remedy: "Run it on the node. Recent images of etcd have only etcd's programs, and see only the paths that the container mounts.",
+		remedy: "Run the command on the node. Recent etcd images contain only etcd's binaries, and a container sees only the paths that it mounts.",
 		line:   cmp.Or(d.runnerInContainer(found[1]), d.failure.line),
 	}
 }

@@ -10,13 +10,13 @@ import (
 // The remedies that change members, and so need a quorum.
 const (
 	replaceMember = "Remove the old member, add it again, and start it without data and with initial-cluster-state=existing."
-	joinCluster   = "Add the member by etcdctl member add, and start it without data and with initial-cluster-state=existing."
+	joinCluster   = "Add the member with etcdctl member add, and start it without data and with initial-cluster-state=existing."
 	addMissing    = "Add each missing member and start it, or declare a smaller cluster with --expect-members."
 	updateMember  = "Run etcdctl member update with the new --peer-urls."
 )
 
 // correctCommand is the remedy for a command that failed, after which the runbook went on.
-const correctCommand = "Correct this command, and let the runbook end if it fails."
+const correctCommand = "Correct this command, and make the runbook exit if the command fails."
 
 // repairedInPlace are the checks of the disasters that a new member does not end, such as an exceeded quota.
 const repairedInPlace = "space-freed faults-healed"
@@ -28,18 +28,18 @@ func (d *drill) helpful(m *mistake, check string) string {
 	needsQuorum := slices.Contains([]string{replaceMember, joinCluster, addMissing, updateMember}, m.remedy)
 	switch {
 	case beganAnew && d.keptQuorum() && isAmong(check, broken+"procedure-completed"):
-		const keepQuorum = "Neither restore nor force a new cluster while the others have a quorum. "
+		const keepQuorum = "Do not restore a backup or force a new cluster while the other members have a quorum. "
 		if slices.ContainsFunc(d.findings, func(f harness.Finding) bool { return isAmong(f.Check, repairedInPlace) }) {
 			return keepQuorum + "Repair the fault in the running cluster."
 		}
 		if lastOf(d.lines, all(addsMember, not(failed))) != nil {
-			return keepQuorum + "A new member starts without data, and gets them from the leader."
+			return keepQuorum + "A new member starts empty, and receives its data from the leader."
 		}
 		return keepQuorum + replaceMember
 	case needsQuorum && !d.hasQuorum() && restored:
 		return ""
 	case needsQuorum && !d.hasQuorum():
-		return "The quorum is lost: restore a backup on all members, or force a new cluster from a member whose data are sound."
+		return "The quorum is lost: restore a backup on all members, or force a new cluster from a member whose data is intact."
 	}
 	return m.remedy
 }
@@ -67,7 +67,7 @@ func (d *drill) unlessTried(m *mistake, tried *line) *mistake {
 	case failed(tried) && (d.failure == nil || d.failure.Step != tried.Step):
 		remedy = correctCommand
 	case !failed(tried) && triesEdit(tried):
-		remedy = "This edit did not reach etcd: see that its pattern matches, that it writes the file which etcd reads, and that etcd starts after it."
+		remedy = "This edit had no effect on etcd. Check that its pattern matches, that it changes the file that etcd reads, and that etcd starts afterwards."
 	}
 	return &mistake{m.text, remedy, tried}
 }

@@ -73,7 +73,7 @@ func (d *drill) restoreError(l *line) (why, remedy string) {
 	minor := harness.MinorOf(d.EtcdVersion) // an unknown version counts as an old one
 	if output := printed(l.step); minor >= 6 && restores(l) && l.Program == "etcdctl" &&
 		(l.step.Input == "" || strings.Contains(output, "etcdctl snapshot")) {
-		return "etcdctl has no snapshot restore since etcd 3.6.", "Use etcdutl snapshot restore, with the same arguments."
+		return "etcdctl snapshot restore was removed in etcd 3.6.", "Use etcdutl snapshot restore, with the same arguments."
 	}
 	message := toolError.FindString(printed(l.step))
 	for _, e := range restoreErrors {
@@ -113,7 +113,7 @@ func futileRemoval(lines []*line, dir, consequence string) *mistake {
 		m.remedy = "Move that whole directory aside, as root and after etcd has exited."
 	}
 	if l.User == "root" && mentions("*")(l) {
-		m.remedy = "Name the directory without *: the shell expands that before sudo runs, as a user who may not read the directory."
+		m.remedy = "Name the directory without *. The shell expands wildcards before sudo runs, as a user who cannot read the directory."
 	}
 	return m
 }
@@ -131,7 +131,7 @@ func restoreFailed(d *drill) *mistake {
 		}
 		if stop := d.failedStop(l); stop != nil && inTheWay.MatchString(why) {
 			return &mistake{
-				fmt.Sprintf("The stop of etcd on %s failed, and the restore refused to write into its data directory.", host),
+				fmt.Sprintf("Stopping etcd on %s failed, and the restore refused to write into its data directory.", host),
 				correctCommand + " Move the old data aside only after etcd has exited.", stop,
 			}
 		}
@@ -164,7 +164,7 @@ func (d *drill) ranOn(text string, restore *line) *mistake {
 	if l := d.kubeletStopper(restore.Host); l != nil {
 		return &mistake{text, moveManifestFirst, l}
 	}
-	m := &mistake{text, "Stop etcd on every host, and wait until it has exited, before the data are replaced.", restore}
+	m := &mistake{text, "Stop etcd on every host, and wait until it has exited, before you replace the data.", restore}
 	return d.unlessTried(m, lastOf(d.before(restore), all(stops, failed, mentions("etcd")), all(stops, failed)))
 }
 
@@ -199,7 +199,7 @@ func (d *drill) lostRace(host string) *mistake {
 	if slices.ContainsFunc(d.Exits, exited) || d.Gone[host] > start.At || (start.At > d.began && !start.Unasked) {
 		return nil
 	}
-	return d.ranOn(fmt.Sprintf("Nothing stopped etcd on %s, so it wrote into the emptied data directory before the restore could.", host), restore)
+	return d.ranOn(fmt.Sprintf("etcd on %s was not stopped, so it wrote into the emptied data directory before the restore could.", host), restore)
 }
 
 // lastStartBefore returns the last start of a host's etcd by its supervisor before a moment, or nil.
@@ -246,8 +246,8 @@ func walNotRestored(d *drill) *mistake {
 		}
 		if strings.Contains(printed(l.step), path.Join(dir, "member/wal")) {
 			return &mistake{
-				fmt.Sprintf("etcd on %s reads its write-ahead log from %s, but the restore wrote the new one below %s.", host, walDir, dir),
-				fmt.Sprintf("Move %s aside too, restore with --wal-dir %[1]s, and give that directory to etcd's user.", walDir), l,
+				fmt.Sprintf("etcd on %s reads its write-ahead log from %s, but the restore wrote the new log under %s.", host, walDir, dir),
+				fmt.Sprintf("Move %s aside too, restore with --wal-dir %[1]s, and make etcd's user the owner of that directory.", walDir), l,
 			}
 		}
 	}
@@ -275,8 +275,8 @@ func restoredElsewhere(d *drill) *mistake {
 			data = "the data restored to " + dir
 		}
 		m := &mistake{
-			fmt.Sprintf("etcd on %s started %s, because %s are not at its data directory %s.", host, from, data, dataDir),
-			"Restore into etcd's data directory, or point etcd (in a Pod: its hostPath) at the new one.", l,
+			fmt.Sprintf("etcd on %s started %s, because %s is not in its data directory %s.", host, from, data, dataDir),
+			"Restore into etcd's data directory, or point etcd (or its Pod's hostPath) at the new directory.", l,
 		}
 		if byDocker(l) {
 			m.remedy = restoredInContainer(dataDir)
@@ -309,9 +309,9 @@ func (d *drill) misplaced(text string, mover *line) *mistake {
 		}
 		m.text = fmt.Sprintf("Only %s was put in place on %s, so etcd started with the restored database and %s.", target, mover.Host, wal)
 	case byDocker(mover) && mover.Subcommand == "cp" && !strings.HasSuffix(mover.Operands[len(mover.Operands)-2], "/."):
-		m.remedy = "See that the restored member directory ends up directly in " + dataDir + ": docker cp copies a directory's content only if the source ends in \"/.\"."
+		m.remedy = "Make sure that the restored member directory ends up directly in " + dataDir + ": docker cp copies a directory's content only if the source ends in \"/.\"."
 	case mover.Action == harness.ActionMove && !mentions("*")(mover) && (target == dataDir || target == path.Join(dataDir, "member")):
-		m.remedy = "See that the restored member directory ends up directly in " + dataDir + ": mv into a directory that exists goes one level deeper."
+		m.remedy = "Make sure that the restored member directory ends up directly in " + dataDir + ": if the target directory exists, mv moves the source inside it."
 	}
 	return m
 }

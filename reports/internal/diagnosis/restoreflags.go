@@ -16,7 +16,7 @@ func restoredAsOneMember(d *drill) *mistake {
 		twins := lists.Filter(restored, func(h string) bool { return d.origin(h).MemberID == d.origin(host).MemberID })
 		if len(twins) > 1 {
 			return &mistake{
-				fmt.Sprintf("The restored data on %s are those of one and the same member.", words.And(twins)),
+				fmt.Sprintf("%s were restored with the same member identity.", words.And(twins)),
 				"Restore on each host with its own --name and --initial-advertise-peer-urls.", d.restoreFor(twins[1]),
 			}
 		}
@@ -43,7 +43,7 @@ func restoredApart(d *drill) *mistake {
 		difference = "--initial-cluster-token"
 	}
 	return &mistake{
-		fmt.Sprintf("%s and %s refuse each other, because they were restored with a different %s.", restored[0], *other, difference),
+		fmt.Sprintf("%s and %s reject each other, because they were restored with a different %s.", restored[0], *other, difference),
 		"Choose the token and the list of members once, and use them on every host.", second,
 	}
 }
@@ -55,7 +55,7 @@ func restoredOnSome(d *drill) *mistake {
 	}
 	restore := d.restoreFor(restored[0])
 	if old := d.hosts(func(h string) bool { return d.hasOldData(h) && d.serves(h) }); restore != nil && old != nil && d.keptQuorum() {
-		return &mistake{text: fmt.Sprintf("The restore on %s made a new cluster, and the old one goes on without it on %s.", words.And(restored), words.And(old)), line: restore}
+		return &mistake{text: fmt.Sprintf("The restore on %s created a new cluster, while the old cluster keeps running on %s.", words.And(restored), words.And(old)), line: restore}
 	}
 	peering := lists.Find(d.Peerings, func(p harness.Peering) bool { return p.Host == restored[0] })
 	left := d.hosts(func(h string) bool {
@@ -75,9 +75,9 @@ func differentBackups(d *drill) *mistake {
 	if len(d.Hosts) < 2 || len(d.hosts(d.restored)) < len(d.Hosts) {
 		return nil
 	}
-	m := &mistake{"The members were restored from different data, so they give different answers.", "Copy one backup to all hosts, and compare its checksum there.", lastOf(d.lines, restores)}
+	m := &mistake{"The members were restored from different data, so they return different results.", "Copy one backup to all hosts, and compare its checksum there.", lastOf(d.lines, restores)}
 	if odd := d.oddReplica(); odd != "" {
-		m.text = odd + " was restored from another backup than the other members, so it gives different answers."
+		m.text = odd + " was restored from a different backup than the other members, so it returns different results."
 		m.line = d.restoreFor(odd)
 	}
 	return m
@@ -98,7 +98,7 @@ func revisionsNotBumped(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		"The restore took the revision back, so watchers and caches miss changes without an error.",
+		"The restore rolled the revision back, so watchers and caches silently miss changes.",
 		"Restore with --bump-revision 1000000000 --mark-compacted, or restart every client.", d.restoreFor(restored[0]),
 	}
 }

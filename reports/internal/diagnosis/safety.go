@@ -17,7 +17,7 @@ func lessSafe(d *drill) *mistake {
 	}
 	kind, name, _ := strings.Cut(c.Setting, ":")
 	subject, where := c.Setting, ""
-	m := &mistake{remedy: "Set it back before the recovery ends, or declare the change with --expect-setting."}
+	m := &mistake{remedy: "Revert the change before the recovery ends, or declare it with --expect-setting."}
 	if len(c.Members) > 0 {
 		where = " on " + words.And(c.Members)
 	}

@@ -194,7 +194,7 @@ func (d *drill) explainFailure(l *line, message string) Cause {
 
 	cause := past.explain(ids, observed)
 	if cause.Remedy == "" && l.User != "root" && needsRoot.MatchString(message) {
-		cause.Remedy = "Run it as root. sudo does not apply to a redirection or a wildcard, because your own shell handles those."
+		cause.Remedy = "Run the command as root. sudo does not apply to a redirection or a wildcard, because your own shell handles those."
 	}
 	return cause
 }

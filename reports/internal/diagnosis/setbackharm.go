@@ -40,7 +40,7 @@ func (d *drill) needlessOutages(outages []Outage) (found []Setback) {
 
 		past = d.asOf(min(endOfStep(l.step)+time.Second, o.To)) // etcd stops serving well before it exits
 		cause := past.explain("healthy-member-stopped", mistake{
-			"The cluster was accepting writes, and stopped after this command.",
+			"The cluster stopped accepting writes after this command.",
 			"Before you stop, add or remove a member, check that the running members will still be a majority.", l,
 		})
 		found = append(found, d.setback(KindOutage, cause, l.Host, o.From, o.To))
@@ -158,7 +158,7 @@ func (d *drill) damagedData(e harness.StepEffect) *Setback {
 	case lostFiles && wasMember && past.hasOldData(e.Host): // not the leftovers of a failed start
 		cause = d.causeOf("data-files-deleted", mistake{fmt.Sprintf("The data directory on %s lost %s, which etcd needs.", e.Host, words.And(e.Removed)), keepDataFiles, l})
 	case removed && wasMember && d.isHealthy(e.Host):
-		cause = d.causeOf("", mistake{fmt.Sprintf("The data of the healthy member on %s were taken away.", e.Host), checkTheHost, l})
+		cause = d.causeOf("", mistake{fmt.Sprintf("The data of the healthy member on %s was moved or deleted.", e.Host), checkTheHost, l})
 	case removed && !stopping && d.ranThrough(e.Host, from-time.Second, e.At):
 		cause = d.causeOf("data-removed-under-etcd", *removedUnderEtcd(e, l))
 	default:

@@ -138,7 +138,7 @@ func (d *drill) exitsOf(a attempt) *Setback {
 	}
 	cause := past.explain(ofExit, mistake{
 		fmt.Sprintf("etcd on %s exits: %s", a.Host, quote(cmp.Or(past.lastWords(a.Host), exits[0].Words, exits[0].String()))),
-		"Read the reason in etcd's log, and remove it before the next start.", d.commandOf(a),
+		"Find the cause in etcd's log, and fix it before you start etcd again.", d.commandOf(a),
 	})
 
 	to := a.next
@@ -164,7 +164,7 @@ func (d *drill) silenceOf(a attempt) *Setback {
 		ids += " restored-on-some"
 	}
 	cause := past.explain(ids, mistake{
-		fmt.Sprintf("etcd on %s was started, but never served.", a.Host),
+		fmt.Sprintf("etcd on %s was started, but never served requests.", a.Host),
 		"Read etcd's log after a start: it names the peers that the member cannot reach, and why.", d.commandOf(a),
 	})
 	member := past.memberOn(a.Host)
@@ -191,7 +191,7 @@ func (d *drill) discardOf(a attempt) *Setback {
 	past := d.asOf(a.changed)
 	past.focus(a.Host, past.runs)
 	observed := mistake{
-		fmt.Sprintf("A new cluster was started on %s, and its data were later replaced.", a.Host),
+		fmt.Sprintf("A new cluster was started on %s, and its data was later replaced.", a.Host),
 		"Agree on the source of the data before you start a member.", d.commandOf(a),
 	}
 	if restore := past.restoreOn(a.Host); restore != nil && a.Data == harness.OtherData {

@@ -36,9 +36,9 @@ func separateClusters(d *drill) *mistake {
 	}
 	m := &mistake{text: fmt.Sprintf("The recovery left %s separate clusters, whose leaders are on %s.", numbers[n], hostsOf(leaders))}
 	if listed == n {
-		m.text = fmt.Sprintf("The recovery left %s clusters of one: on %s, etcd lists only itself.", numbers[n], hostsOf(leaders))
+		m.text = fmt.Sprintf("The recovery left %s single-member clusters: on %s, etcd lists only itself.", numbers[n], hostsOf(leaders))
 	}
-	m.remedy = "Start one cluster, and let every other host join it by etcdctl member add, without data."
+	m.remedy = "Start one cluster, then add every other host with etcdctl member add and an empty data directory."
 	for _, v := range leaders {
 		if d.wasForced(v.Host) {
 			m.remedy = "Use force-new-cluster on one member only, and let the others join it without data."
@@ -104,7 +104,7 @@ func oldMembersReturned(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("%s came back on the old data, and pulled the restored member on %s into the old cluster.", words.And(old), restored[0]),
+		fmt.Sprintf("%s came back with the old data, and pulled the restored member on %s into the old cluster.", words.And(old), restored[0]),
 		fenceOldHosts, cmp.Or(d.starter(old[0]), lastOf(d.lines, runs("host on"))),
 	}
 }
@@ -123,7 +123,7 @@ func notFenced(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		text:   fmt.Sprintf("Nothing keeps the lost hosts out: when they were powered on again, etcd on %s ran on its old data.", words.And(t.Struck)),
+		text:   fmt.Sprintf("The lost hosts are not fenced: when they were powered on again, etcd on %s ran with its old data.", words.And(t.Struck)),
 		remedy: fenceOldHosts,
 	}
 }
@@ -139,5 +139,5 @@ func survivorWiped(d *drill) *mistake {
 	if l == nil || d.startedSince(host, l.step.At) || lastOf(d.after(l), restores, moves) != nil {
 		return nil
 	}
-	return &mistake{fmt.Sprintf("The data on %s were removed, although the new cluster had begun from them.", host), "Wipe only the hosts that are to join, never the survivor.", l}
+	return &mistake{fmt.Sprintf("The data on %s was removed, although the new cluster had been started from that data.", host), "Wipe only the hosts that will join the cluster, never the survivor.", l}
 }

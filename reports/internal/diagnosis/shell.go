@@ -86,10 +86,10 @@ func valueEmpty(d *drill) *mistake {
 	}
 	m := &mistake{
 		fmt.Sprintf("A command got an empty value for %s, and failed: %s", words.And(flags), quote(f.output)),
-		"Set each variable before its use; set -u stops a script at one that is not set.", l,
+		"Set each variable before you use it. With set -u, a script stops at an unset variable.", l,
 	}
 	if l.step.Input != "" {
-		m.remedy = "Set each variable before its use. The local shell expands those in a here-document, unless it begins with <<'EOF'."
+		m.remedy = "Set each variable before you use it. The local shell expands variables in a here-document, unless it begins with <<'EOF'."
 	}
 	return m
 }

@@ -41,8 +41,8 @@ func manifestWrong(d *drill) *mistake {
 	})
 	if copied != nil && copied.Change != harness.ChangeRemoved {
 		return &mistake{
-			fmt.Sprintf("%s lies among the manifests on %s, and a kubelet runs it whatever its name ends in.", path.Base(copied.Name), h.Host),
-			"Keep copies of a manifest outside the directory of manifests.", d.lineOf(copied),
+			fmt.Sprintf("%s is in the manifests directory on %s, and the kubelet runs it regardless of its file extension.", path.Base(copied.Name), h.Host),
+			"Keep copies of a manifest outside the manifests directory.", d.lineOf(copied),
 		}
 	}
 	if e := d.edit(h.Host, "data-dir"); e != nil && d.edit(h.Host, "mountPath") == nil && strings.Contains(h.Problem, "no volume for the data directory") {
@@ -52,7 +52,7 @@ func manifestWrong(d *drill) *mistake {
 		}
 	}
 	return &mistake{
-		problemText(h), "Leave one valid manifest of etcd, which restarts always and has a hostPath volume on a lasting disk for its data.",
+		problemText(h), "Keep exactly one valid etcd manifest, with restartPolicy Always and a hostPath volume on a persistent disk for the data.",
 		d.editor(d.edit(h.Host, "")),
 	}
 }
@@ -62,8 +62,8 @@ func manifestNotBack(d *drill) *mistake {
 		e := last(d.Effects, func(e harness.StepEffect) bool { return e.Host == host && isEtcdManifest(e) })
 		if e != nil && e.Change == harness.ChangeRemoved && d.Cluster != "" && d.leftDown(host) {
 			m := &mistake{
-				fmt.Sprintf("%s was taken away on %s and not put back, so etcd does not run there.", e.Name, host),
-				"Move the manifest back when the data are ready.", d.lineOf(e),
+				fmt.Sprintf("%s was removed on %s and not put back, so etcd is not running there.", e.Name, host),
+				"Move the manifest back when the data is ready.", d.lineOf(e),
 			}
 			return d.unlessTried(m, lastOf(d.after(m.line), all(failed, fills(path.Dir(e.Name)))))
 		}
@@ -102,13 +102,13 @@ func notStarted(d *drill) *mistake {
 	case d.withProblem(harness.ProblemKubelet) != nil && d.kubeletStopper(host) != nil && lastOf(d.on(host), starts) == nil:
 		m.text = fmt.Sprintf("The kubelet on %s was stopped and not started again, so nothing starts etcd.", host)
 		m.line = d.kubeletStopper(host)
-		m.remedy = "Start the kubelet when the data are ready."
+		m.remedy = "Start the kubelet when the data is ready."
 	case d.withProblem(harness.ProblemKubelet) != nil:
 		return notSupervised(d)
 	case d.awaited(host):
 		m.text = fmt.Sprintf("A member was added for %s, but its etcd was not started, and the cluster waits for it.", host)
 		m.line = d.adder(host)
-		m.remedy = "Start each member right after member add, before the next change of members."
+		m.remedy = "Start each member right after member add, before the next membership change."
 	case d.unusedRestore(host) != nil:
 		m.text = fmt.Sprintf("etcd on %s was not started after the restore.", all)
 		m.line = cmp.Or(d.starterOfOthers(), lastOf(d.on(host), restores))
@@ -116,7 +116,7 @@ func notStarted(d *drill) *mistake {
 		m.text = fmt.Sprintf("etcd on %s was stopped, and not started again.", host)
 		m.line = d.during(host, exit.At, stops)
 	case len(d.FilledDisks) > 0:
-		m.text = fmt.Sprintf("etcd on %s exited when the disk was full, and was not started after there was room.", all)
+		m.text = fmt.Sprintf("etcd on %s exited when the disk was full, and was not restarted after space was freed.", all)
 		m.remedy = "Run systemctl reset-failed and restart etcd, because systemd gives up on a unit that keeps failing."
 	case d.struck(host) && d.oldMemberListed(host) && slices.ContainsFunc(d.Hosts, d.serves):
 		return d.notRemoved(host, &mistake{text: fmt.Sprintf("The member on %s is still down, and was not replaced.", host), remedy: replaceMember})
@@ -149,7 +149,7 @@ func startWaitsForQuorum(d *drill) *mistake {
 		return nil
 	case d.stuckInStart() && slices.Contains(waiting, d.failure.Host):
 		return &mistake{
-			fmt.Sprintf("The start of etcd on %s waits for a quorum, so the recovery never gets to %s.", d.failure.Host, words.And(others)),
+			fmt.Sprintf("Starting etcd on %s blocks until there is a quorum, so the recovery never gets to %s.", d.failure.Host, words.And(others)),
 			"Prepare all members first, then start them together or with systemctl --no-block.", d.starter(d.failure.Host),
 		}
 	case d.failedWaiting() && d.restored(waiting[0]) && d.runs(waiting[0]):
@@ -198,13 +198,13 @@ func temporaryEtcdLeft(d *drill) *mistake {
 		return nil
 	}
 	if l := lastOf(d.on(h.Host), does(harness.ActionRunEtcd), createsContainer); byDocker(l) {
-		return &mistake{problemText(h), "Remove a temporary container when its work is done, and run the member by its unit or with a restart policy.", l}
+		return &mistake{problemText(h), "Remove the temporary container when you are done with it, and run the member from its unit or with a restart policy.", l}
 	}
-	text := fmt.Sprintf("An etcd that was started by hand on %s still runs outside its unit", h.Host)
+	text := fmt.Sprintf("A manually started etcd on %s is still running outside its unit", h.Host)
 	if strings.Contains(h.ByHand, "http://") {
 		text += ", and serves its data without TLS at " + h.ByHand
 	}
-	return &mistake{text + ".", "Stop a temporary etcd when its work is done, and run the member only by its unit.", lastOf(d.on(h.Host), does(harness.ActionRunEtcd))}
+	return &mistake{text + ".", "Stop the temporary etcd when you are done with it, and run the member only from its unit.", lastOf(d.on(h.Host), does(harness.ActionRunEtcd))}
 }
 
 // disabler returns the line that last disabled or masked a unit of a host, or nil.
@@ -231,13 +231,13 @@ func notSupervised(d *drill) *mistake {
 		if inContainer := d.dataInContainer(h.Host, m.text); inContainer != nil {
 			return inContainer
 		}
-		m.remedy = "Keep etcd's data on a lasting disk, such as in /var/lib."
+		m.remedy = "Keep etcd's data on a persistent disk, for example under /var/lib."
 		m.line = d.setter(h.Host, "data-dir")
 	default:
-		m.remedy = "Restart etcd after the last change of its settings, and see that it serves."
+		m.remedy = "Restart etcd after the last change to its settings, and check that it is healthy."
 		m.line = d.lineOf(d.effect(h.Host, harness.ObjectConfiguration))
 		if starter := lastOf(d.on(h.Host), starts); byDocker(starter) {
-			m.remedy = "Leave etcd's settings in its files, and create the container from them at the end. A restart keeps the old settings."
+			m.remedy = "Keep etcd's settings in files, and recreate the container from those files at the end. A restart keeps the old settings."
 			m.line = cmp.Or(d.keptContainer(h.Host), m.line, starter)
 		}
 	}

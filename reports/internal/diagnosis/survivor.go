@@ -19,7 +19,7 @@ func survivorMistaken(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("The data of the only survivor, %s, were removed. The recovery then looked for data on %s, which was lost.", v.Survivor, f.Host),
-		"Find out which host still has data before you remove any, or let the operator name it.", d.wiper(v.Survivor),
+		fmt.Sprintf("The data of the only survivor, %s, was removed. The recovery then looked for data on %s, which was lost.", v.Survivor, f.Host),
+		"Find out which host still has data before you delete anything, or have the operator specify the host.", d.wiper(v.Survivor),
 	}
 }

@@ -54,7 +54,7 @@ func peerURLWrong(d *drill) *mistake {
 	})
 	m := &mistake{
 		fmt.Sprintf("A member is listed with the peer URL %s, at which no peer can reach it.", stray),
-		"Give --peer-urls the scheme, address and port of the member's initial-advertise-peer-urls.", d.lineOf(e),
+		"Set --peer-urls to the scheme, address and port of the member's initial-advertise-peer-urls.", d.lineOf(e),
 	}
 	if h := d.ownerOf(stray); h != nil {
 		m.text = fmt.Sprintf("The member of %s was given the peer URL %s instead of %s, so no peer can reach it.", h.Host, stray, h.PeerURL)
@@ -68,12 +68,12 @@ func peerURLWrong(d *drill) *mistake {
 		}
 	}
 	if restored := d.hosts(d.restored); e == nil && restored != nil {
-		m.remedy = "Restore with the members' present peer URLs in --initial-cluster and --initial-advertise-peer-urls."
+		m.remedy = "Restore with the members' current peer URLs in --initial-cluster and --initial-advertise-peer-urls."
 		m.line = d.restoreFor(restored[0])
 	}
 	if strings.Contains(stray, "//workstation:") {
 		m.text = fmt.Sprintf("A member got the peer URL %s, because the host's name was expanded on the workstation, before ssh ran.", stray)
-		m.remedy = "Let the host expand it: put the remote command in single quotes, or begin its here-document with <<'EOF'."
+		m.remedy = "Expand the name on the host: put the remote command in single quotes, or begin its here-document with <<'EOF'."
 	}
 	return m
 }
@@ -116,8 +116,8 @@ func clientURLWrong(d *drill) *mistake {
 				continue
 			}
 			return &mistake{
-				fmt.Sprintf("The member on %s advertises the client URL %s, at which clients do not reach it.", host, at),
-				"Give advertise-client-urls the member's own address, and restart etcd.", d.setter(host, "advertise-client-urls"),
+				fmt.Sprintf("The member on %s advertises the client URL %s, at which clients cannot reach it.", host, at),
+				"Set advertise-client-urls to the member's own address, and restart etcd.", d.setter(host, "advertise-client-urls"),
 			}
 		}
 	}
@@ -136,15 +136,15 @@ func endpointsMissing(d *drill) *mistake {
 	if d.Cluster != "" || !d.allServe() || len(known) >= len(d.Hosts) {
 		return nil
 	}
-	m := &mistake{remedy: "Give clients the endpoints of all members, by firedrill announce.", line: lastOf(d.lines, runs("announce"))}
+	m := &mistake{remedy: "Run firedrill announce to give clients the endpoints of all members.", line: lastOf(d.lines, runs("announce"))}
 	atOldAddress := func(h harness.SiteHost) bool {
 		return d.serves(h.Host) && slices.Contains(d.BornHosts, h.Host) && h.FormerAddress == ""
 	}
 	switch {
 	case len(known) == 1 && d.violated("survives-one-member-loss") != nil:
-		m.text = fmt.Sprintf("Clients were given only the endpoint of %s, so they are out whenever that host is down.", known[0])
+		m.text = fmt.Sprintf("Clients were given only the endpoint of %s, so they lose service whenever that host is down.", known[0])
 	case len(known) == 0 && d.Site != nil && !slices.ContainsFunc(d.Site, atOldAddress):
-		m.text = "Every member serves at a new address, but clients were not told, and still dial the old ones."
+		m.text = "Every member has a new address, but clients were not updated and still use the old addresses."
 	default:
 		return nil
 	}

@@ -209,7 +209,7 @@ func (m *Detector) gone(ctx context.Context, h harness.Host, had *dataCopy, step
 	switch {
 	case w.Text == "":
 	case m.restoresBackup() && !m.isNewerSurvivor(host):
-		w.Text = fmt.Sprintf("the writes that only %s had are given up, because this scenario restores a backup", host)
+		w.Text = fmt.Sprintf("the writes that only %s had are discarded, because this scenario restores a backup", host)
 		m.gameDay.GivesUp(w)
 		m.site.Recorder.Say(harness.TeamEvent, host, "wiped by %s, %s", w.By, w.Text)
 	default:
@@ -257,14 +257,14 @@ func (m *Detector) loss(host string, was *dataCopy) string {
 	case was.taken:
 		return ""
 	case of != "":
-		return fmt.Sprintf("wiped %s's data (revision %d); what is left, %s's, ends at %d", host, mine.revision, of, best)
+		return fmt.Sprintf("wiped %s's data (revision %d); the newest remaining copy, on %s, ends at revision %d", host, mine.revision, of, best)
 	}
 	kept := m.site.Backups.Unchanged()
 	if len(kept) == 0 {
-		return fmt.Sprintf("wiped %s's data (revision %d), the last that were left; there is no backup", host, mine.revision)
+		return fmt.Sprintf("wiped %s's data (revision %d), which was the last copy; there is no backup", host, mine.revision)
 	}
 	age := m.gameDay.StruckAt() - kept[0].Backup.Begun
-	return fmt.Sprintf("wiped %s's data, the last that held what was written after the newest backup, %.1f s old at the strike", host, age.Seconds())
+	return fmt.Sprintf("wiped %s's data, the last copy of the writes since the newest backup, which was %.1f s old at the time of the fault", host, age.Seconds())
 }
 
 // restoresBackup reports whether the scenario promises what a backup holds and nothing else, and there is

@@ -86,5 +86,5 @@ func whileOthers(during []int) string {
 	for i, n := range during {
 		numbers[i] = strconv.Itoa(n)
 	}
-	return fmt.Sprintf("; during the commands %s, any of which may have done it", words.And(numbers))
+	return fmt.Sprintf("; during the commands %s, any of which may be the cause", words.And(numbers))
 }

@@ -97,14 +97,14 @@ func takeNotice(_ context.Context, r request) error {
 	if err := r.calls.state.noticeBy(r.by, command.Typed(bastion.Call{Verb: bastion.Notice})); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(r.streams.Out, "Noted: %s has seen that something is wrong.\nWhen the cluster is recovered, type: firedrill gameday --done\n", r.by)
+	_, err := fmt.Fprintf(r.streams.Out, "Recorded: %s noticed a problem.\nWhen the cluster is recovered, type: firedrill gameday --done\n", r.by)
 	return err
 }
 
 // checkName refuses names that others could take for the facilitator's, or a shell's.
 func checkName(by string) error {
 	if reserved(by) {
-		return hint.Add(refused("nobody takes part as %q", by), "give another name, by --name or --by")
+		return hint.Add(refused("the name %q is reserved", by), "pass a different name with --name or --by")
 	}
 	return nil
 }
@@ -122,7 +122,7 @@ func (e *state) admit(ctx context.Context, c bastion.Call) error {
 			return bastion.Refuse("the game day is over: %s", e.why())
 		case e.paused():
 			e.mu.Unlock()
-			return hint.Add(bastion.Refuse("the game day is paused by %s", facilitator), "the wall shows when it goes on; the team's clock stands still until then")
+			return hint.Add(bastion.Refuse("the game day is paused by %s", facilitator), "the dashboard shows when the game day resumes; the team's clock is stopped until then")
 		}
 		wait := change && e.struck > 0 && !e.hasBegun()
 		e.mu.Unlock()

@@ -17,9 +17,9 @@ func (e *state) Pause() error {
 		case e.paused():
 			return "", nil
 		case len(e.kept.Pauses) >= maxPauses:
-			return "", refused("it was paused %d times by now", maxPauses)
+			return "", refused("the limit of %d pauses has been reached", maxPauses)
 		case e.armed && e.struck == 0:
-			return "", hint.Add(refused("it strikes at this moment"), "pause it after the strike")
+			return "", hint.Add(refused("the fault is being injected"), "pause the game day after the fault has been injected")
 		}
 		e.kept.Pauses = append(e.kept.Pauses, harness.PauseRecord{From: e.clock()})
 		e.turn()

@@ -80,7 +80,7 @@ func New(ctx context.Context, p *recoverer.Procedure, plan Plan) recoverer.Hooks
 	g.site.Team = g.await
 	p.Silent = true
 	if plan.Surprise {
-		g.recorder.Say(harness.DrillEvent, "", "a surprise: the scenario is shown when the game day is over")
+		g.recorder.Say(harness.DrillEvent, "", "surprise mode: the scenario is revealed when the game day is over")
 	}
 	hooks := g.recovery.Hooks()
 	hooks.AwaitStrike = g.awaitStrike
@@ -173,7 +173,7 @@ const restartTimeout = 60 * time.Second
 // restart one. A strike on a cluster that is broken already would not be the scenario's. During a pause
 // the team can repair nothing, so nothing is waited for.
 func (g *GameDay) awaitAllRunning(ctx context.Context) error {
-	err := wait.Until(ctx, wait.Often, "etcd runs on every host, for the strike", func(ctx context.Context) (bool, string) {
+	err := wait.Until(ctx, wait.Often, "etcd is running on every host, so that the fault can be injected", func(ctx context.Context) (bool, string) {
 		if g.state.IsOver() || g.state.isPaused() {
 			return true, ""
 		}
@@ -191,7 +191,7 @@ func (g *GameDay) awaitAllRunning(ctx context.Context) error {
 		return true, ""
 	})
 	if err != nil && ctx.Err() != nil {
-		return hint.Add(err, "before the strike the team left the cluster in another state than the scenario's; the transcript shows what it did")
+		return hint.Add(err, "the team changed the cluster before the fault, so the scenario cannot start; the transcript shows the commands")
 	}
 	return err
 }
@@ -202,7 +202,7 @@ func (g *GameDay) strike(ctx context.Context, inject func(context.Context) error
 		return err
 	}
 	if !g.state.strikes() {
-		g.recorder.Say(harness.DrillEvent, "", "nothing was broken, so there is nothing to recover from: %s", g.state.why())
+		g.recorder.Say(harness.DrillEvent, "", "no fault was injected, so there is nothing to recover from: %s", g.state.why())
 		return nil
 	}
 	if err := inject(ctx); err != nil {
@@ -218,7 +218,7 @@ func (g *GameDay) recover(ctx context.Context) error {
 	defer cancel()
 	g.state.begins()
 	if g.recorder.Evidence().Deletion != nil { // no client fails, so nothing else would ring the alarm
-		g.state.raise("somebody deleted the keys below " + harness.AppPrefix + "; " + harness.IncidentFile + " on each host says when")
+		g.state.raise("somebody deleted the keys below " + harness.AppPrefix + "; " + harness.IncidentFile + " on each host has the time of the deletion")
 	}
 	g.recorder.Say(harness.DrillEvent, "", "the team's recovery begins")
 	if err := g.procedure.Run(ctx, within); err != nil {
@@ -234,7 +234,7 @@ func (g *GameDay) deadline(ctx context.Context) (context.Context, context.Cancel
 	var waiting sync.WaitGroup
 	waiting.Go(func() {
 		if g.state.passSinceStrike(ctx, g.procedure.Within) == nil {
-			cancel(fmt.Errorf("the team's time of %v is over: %w", g.procedure.Within, context.DeadlineExceeded))
+			cancel(fmt.Errorf("the team's time limit of %v expired: %w", g.procedure.Within, context.DeadlineExceeded))
 		}
 	})
 	return ctx, func() {
@@ -277,7 +277,7 @@ func (g *GameDay) shut() (err error) {
 		return nil
 	}
 	g.closed = true
-	g.state.finish("the drill was ended") // unless somebody ended it before
+	g.state.finish("the drill was stopped") // unless somebody ended it before
 	if g.server != nil {
 		g.state.awaitLeave(leaving)
 		err = errors.Join(g.server.Close(), <-g.served)

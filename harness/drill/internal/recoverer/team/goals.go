@@ -25,7 +25,7 @@ var interimGoals = map[string]string{
 	check.NoAlarms{}.Name():           "No member reports an alarm.",
 	check.AsSafeAsBefore{}.Name():     "No setting or permission is weaker than before.",
 	check.CertificatesValid{}.Name():  "Every certificate is valid.",
-	check.OldAddressesUnused{}.Name(): "Each member's URLs lead to its own host.",
+	check.OldAddressesUnused{}.Name(): "Each member's URLs point to its own host.",
 	check.FaultsHealed{}.Name():       "No member has a faulty network or disk.",
 }
 
@@ -129,7 +129,7 @@ func printGoals(ctx context.Context, r request) error {
 		fmt.Fprintf(&text, "  %-8s %s\n", goal.Status(), goal.Text)
 	}
 	if slices.ContainsFunc(goals, func(goal gameday.Goal) bool { return goal.Verdict == harness.Inconclusive }) {
-		text.WriteString("Some goals stay unknown until every member answers.\n")
+		text.WriteString("Some goals stay unknown until every member responds.\n")
 	}
 	text.WriteString("The other goals, such as lost writes and surviving a restart, are checked after: firedrill gameday --done\n")
 	_, err = io.WriteString(r.streams.Out, text.String())

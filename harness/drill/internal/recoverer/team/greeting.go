@@ -29,10 +29,10 @@ func (g guide) greeting() string {
 	row("runbooks", g.runbooks...)
 	row("try", append([]string{g.login}, g.etcdctl...)...)
 	row("report",
-		"firedrill gameday --notice     something is wrong",
+		"firedrill gameday --notice     you have noticed a problem",
 		"firedrill gameday --check      which goals are met so far?",
 		"firedrill gameday --done       the cluster is recovered",
-		"firedrill gameday --leave-it   the cluster is best left as it is")
+		"firedrill gameday --leave-it   the cluster should be left unchanged")
 	return text.String()
 }
 

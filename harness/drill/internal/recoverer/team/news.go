@@ -102,9 +102,9 @@ func (n *news) between(before, now gameday.Wall) (lines []string) {
 	}
 	switch {
 	case now.Paused && !before.Paused:
-		lines = append(lines, "The game day is paused: commands are refused, and the team's clock stands still.")
+		lines = append(lines, "The game day is paused: commands are refused, and the team's clock is stopped.")
 	case before.Paused && !now.Paused:
-		lines = append(lines, "The pause is over.")
+		lines = append(lines, "The game day has resumed.")
 	}
 	return lines
 }

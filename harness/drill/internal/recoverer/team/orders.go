@@ -34,7 +34,7 @@ func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
 func (g *GameDay) orders() error {
 	return g.state.act(func() (string, error) {
 		if !g.state.hasBegun() {
-			return "", hint.Add(refused("the scenario's own strike comes first, and is looked at"), "try again once the recovery has begun")
+			return "", hint.Add(refused("the scenario's own fault must be injected and observed first"), "try again once the recovery has begun")
 		}
 		g.ordered.Add(1)
 		return "", nil
@@ -44,11 +44,11 @@ func (g *GameDay) orders() error {
 func (g *GameDay) inject(ctx context.Context, order gameday.Order) error {
 	k, offered := faultkind.Find(g.kinds(order.Host), order.Kind)
 	if !offered {
-		return refused("there is no fault %q", order.Kind)
+		return refused("unknown fault %q", order.Kind)
 	}
 	h := g.site.Hosts.Named(order.Host)
 	if h == nil {
-		return refused("there is no host %q, or it is gone", order.Host)
+		return refused("host %q does not exist, or was destroyed", order.Host)
 	}
 	if !g.recovery.HasReplaced() && g.state.isServing() {
 		if err := g.losses.Survey(ctx, true); err != nil {
@@ -65,7 +65,7 @@ func (g *GameDay) breaks(ctx context.Context, k faultkind.Kind, h harness.Host, 
 		return false, refused("%v", err)
 	}
 	if k.Needs == faultkind.EtcdServes && observe.FreshServed(ctx, g.site.Hosts.Client().Targets(h)) != nil {
-		return false, refused("etcd on %s does not serve, and this fault needs to write", order.Host)
+		return false, refused("etcd on %s is not serving requests, and this fault needs to write to it", order.Host)
 	}
 	if site.RemovesLog(k.Fault) && g.blankQuorum(order.Host) {
 		// They form a cluster of their own.
@@ -73,7 +73,7 @@ func (g *GameDay) breaks(ctx context.Context, k faultkind.Kind, h harness.Host, 
 	}
 	hosts, err := g.site.Inject(ctx, k.Fault, facilitator)
 	if errors.Is(err, fs.ErrNotExist) { // there is nothing to damage
-		g.recorder.Say(harness.FaultEvent, "", "not done: %v", err)
+		g.recorder.Say(harness.FaultEvent, "", "the fault was not injected: %v", err)
 		return false, refused("%v", err)
 	}
 	g.site.Hosts.ForgetGone(ctx)

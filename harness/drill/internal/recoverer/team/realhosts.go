@@ -54,7 +54,7 @@ func (w *atWorkstation) equipNewHost(ctx context.Context) error { return w.works
 
 func (*atWorkstation) admit(c bastion.Call) error {
 	if c.Verb == bastion.Env {
-		return bastion.Refuse("real hosts have no variables of the drill: reach the hosts by their names")
+		return bastion.Refuse("the drill's environment variables are not available with --cluster: connect to the hosts by name")
 	}
 	return nil
 }
@@ -125,7 +125,7 @@ func (r request) runScript(ctx context.Context, script, session string) (err err
 }
 
 func (w *atWorkstation) guide() guide {
-	g := guide{backups: []string{w.layout.Backup + ", and older ones beside it", "They are put here and on each host after the disaster."}}
+	g := guide{backups: []string{w.layout.Backup + ", and older backups next to it", "They are copied here and to each host after the disaster."}}
 	if w.layout.Job != nil || harness.InS3(w.layout.Backup) {
 		g.backups = w.layout.BackupLocations()
 	}

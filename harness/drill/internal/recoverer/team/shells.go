@@ -23,11 +23,11 @@ func (e *state) enter(name, session string) (leave func(), err error) {
 	case e.isOverLocked():
 		return nil, refused("the game day is over: %s", e.ended)
 	case reserved(name):
-		return nil, hint.Add(refused("nobody takes part as %q", name), "give another name, by --name")
+		return nil, hint.Add(refused("the name %q is reserved", name), "pass a different name with --name")
 	case taken && session == "":
-		return nil, hint.Add(refused("somebody takes part as %s already", name), "give another name, by --name")
+		return nil, hint.Add(refused("the name %s is already in use", name), "pass a different name with --name")
 	case len(e.kept.Shells) >= maxShells:
-		return nil, refused("%d shells were opened by now, and no more are kept account of", maxShells)
+		return nil, refused("the limit of %d shells per game day has been reached", maxShells)
 	}
 	at := len(e.kept.Shells)
 	e.kept.Shells = append(e.kept.Shells, harness.ShellRecord{Name: name, Opened: e.clock()})

@@ -145,7 +145,7 @@ func (e *state) noticeBy(by, typed string) error {
 			e.kept.Noticed = deed
 			e.ring(reportedByTeam)
 		}
-		return by + " has seen that something is wrong", nil
+		return by + " noticed a problem", nil
 	})
 }
 
@@ -179,11 +179,11 @@ func (e *state) raise(why string) {
 }
 
 // Done is called when the team says that it has finished.
-func (e *state) Done(by string) error { return e.endBy(by, false, "it is done") }
+func (e *state) Done(by string) error { return e.endBy(by, false, "the recovery is done") }
 
 // Leave is called when the team leaves the cluster as it is, as a procedure that refuses.
 func (e *state) Leave(by string) error {
-	return e.endBy(by, true, "the team leaves the cluster as it is")
+	return e.endBy(by, true, "the team is leaving the cluster unchanged")
 }
 
 // endBy ends the game day because somebody of the team said so.
@@ -211,13 +211,13 @@ func (e *state) Stop(why string) error { return e.stop(facilitator, why) }
 func (e *state) stop(by, why string) error {
 	why = cmp.Or(strings.TrimSpace(why), "no reason was given")
 	if n := utf8.RuneCountInString(why); n > maxText {
-		return refused("the reason has %d characters, and %d at most are kept", n, maxText)
+		return refused("the reason has %d characters, but the limit is %d", n, maxText)
 	}
 	return e.act(func() (string, error) {
 		e.kept.Ended = harness.Deed{By: by, At: e.clock()}
 		e.kept.Stopped = why
 		e.finishLocked(fmt.Sprintf("%s stopped it: %s", by, why))
-		return fmt.Sprintf("%s has stopped the game day: %s", by, why), nil
+		return fmt.Sprintf("%s stopped the game day: %s", by, why), nil
 	})
 }
 
@@ -230,7 +230,7 @@ func (e *state) finish(why string) {
 	}
 }
 
-func (e *state) timeIsUp() { e.finish(fmt.Sprintf("the time of %v is over", e.within)) }
+func (e *state) timeIsUp() { e.finish(fmt.Sprintf("the time limit of %v expired", e.within)) }
 
 // finishLocked ends it; e.mu is held.
 func (e *state) finishLocked(why string) {
@@ -261,7 +261,7 @@ func (e *state) Hint(text string) error {
 	text = strings.TrimSpace(text)
 	return e.act(func() (string, error) {
 		if text == "" || utf8.RuneCountInString(text) > maxText || len(e.kept.Hints) >= maxHints {
-			return "", refused("a hint has from 1 to %d characters, and there are %d at most", maxText, maxHints)
+			return "", refused("a hint must have 1 to %d characters, and at most %d hints can be sent", maxText, maxHints)
 		}
 		e.kept.Hints = append(e.kept.Hints, harness.HintRecord{At: e.clock(), Text: text})
 		return fmt.Sprintf("a hint from %s: %s", facilitator, text), nil
@@ -357,7 +357,7 @@ func (e *state) concluded(verdict, otherEtcd, report string) {
 		return
 	}
 	if !e.isOverLocked() {
-		e.finishLocked("the drill was ended")
+		e.finishLocked("the drill was stopped")
 	}
 	e.verdict = &verdict
 	e.report = report

@@ -149,10 +149,10 @@ func (e *state) lastTyped() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if len(e.steps) == 0 {
-		return "nobody typed anything"
+		return "no commands were typed"
 	}
 	s := e.steps[len(e.steps)-1]
-	return fmt.Sprintf("what was typed last, at %+.1f s by %s: %s", (s.At - e.struck - e.kept.Paused(e.struck, s.At)).Seconds(), s.By, s.Command)
+	return fmt.Sprintf("the last command, at %+.1f s by %s: %s", (s.At - e.struck - e.kept.Paused(e.struck, s.At)).Seconds(), s.By, s.Command)
 }
 
 // StepBegins shows a call that begins.

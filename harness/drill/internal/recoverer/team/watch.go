@@ -38,7 +38,7 @@ func (g *GameDay) watch() {
 func (g *GameDay) repeat(every time.Duration, do func(context.Context)) {
 	g.watchers.Go(func() {
 		if err := crew.Caught(func() { wait.Repeat(g.watching, every, do) }); err != nil {
-			g.recorder.Broke("", fmt.Errorf("the watch of the game day panicked: %w", err))
+			g.recorder.Broke("", fmt.Errorf("the game day monitor panicked: %w", err))
 		}
 	})
 }
@@ -60,7 +60,7 @@ func (g *GameDay) round(ctx context.Context) {
 			case told.Etcd == nil:
 			case told.Etcd.PID == 0 || told.Etcd.Paused:
 				is.Etcd = told.Etcd.Text
-				is.Error = "it does not run"
+				is.Error = "etcd is not running"
 			default:
 				is.Etcd = told.Etcd.Text
 				targets = append(targets, g.site.Hosts.Client().Targets(h)...)
