@@ -26,7 +26,7 @@ func Complications() []Complication {
 // Validate returns an error if the name is unknown.
 func (c Complication) Validate() error {
 	if c != "" && !slices.Contains(Complications(), c) {
-		return fmt.Errorf("there is no complication %q", c)
+		return fmt.Errorf("unknown complication %q", c)
 	}
 	return nil
 }

@@ -72,7 +72,7 @@ func (a FetchBackupBefore) Do(ctx context.Context, site Site, on Host, text stri
 		}
 		dated, ok := site.(datedBackups)
 		if !ok {
-			return "", fmt.Errorf("%w: this site does not know when its backups were taken", ErrNoBackup)
+			return "", fmt.Errorf("%w: the times of the backups are unknown", ErrNoBackup)
 		}
 		return dated.FetchBefore(ctx, on, a.To, before, a.Back)
 	})

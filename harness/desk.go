@@ -39,7 +39,7 @@ func (d *Desk) Render(text, on string) (string, error) {
 	t, err := template.New("step").Option("missingkey=error").Funcs(template.FuncMap{
 		"name": func() (string, error) {
 			if on == "" && !d.Explain {
-				return "", fmt.Errorf("{{name}} at the desk, where there is no host")
+				return "", fmt.Errorf("{{name}} cannot be used in a step that has no host")
 			}
 			return on, nil
 		},
@@ -133,11 +133,11 @@ func (d *Desk) Learn(facts []Fact, stdout string) error {
 	for _, f := range facts {
 		re, err := regexp.Compile(f.Pattern)
 		if err != nil {
-			return fmt.Errorf("learn the %s: %w", f.Name, err)
+			return fmt.Errorf("determine the %s: %w", f.Name, err)
 		}
 		m := re.FindStringSubmatch(stdout)
 		if len(m) < 2 {
-			return fmt.Errorf("learn the %s: the step printed nothing that matches %s", f.Name, f.Pattern)
+			return fmt.Errorf("determine the %s: the step printed nothing that matches %s", f.Name, f.Pattern)
 		}
 		if d.Known == nil {
 			d.Known = map[string]string{}

@@ -231,10 +231,10 @@ func (e *Evidence) Trial(spec TrialSpec) (record TrialRecord, ok bool) {
 			return t, t.Ran
 		}
 	}
-	record = TrialRecord{Spec: spec, Reason: "it was not asked for when the drill ran"}
+	record = TrialRecord{Spec: spec, Reason: "it was not requested when the drill ran"}
 	switch {
 	case e.Machine.GaveUp != "":
-		record.Reason = "this machine was too busy, so the drill ended before this trial"
+		record.Reason = "this machine was too busy, so the drill ended before this test"
 	case e.Interruption != nil && !e.Procedure.Completed:
 		record.Reason = "the recovery did not complete after its interruption"
 	}

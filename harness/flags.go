@@ -66,7 +66,7 @@ func (c ClusterSpec) UserFlags(args []string) ([]string, error) {
 		flag := strings.TrimLeft(arg, "-")
 		name, _, _ := strings.Cut(flag, "=")
 		if name == "" || strings.ContainsAny(arg, " \n\t'") {
-			return nil, fmt.Errorf("etcd flag %q: give it as --name=value", arg)
+			return nil, fmt.Errorf("etcd flag %q: pass it as --name=value", arg)
 		}
 		for _, r := range refusedFlags {
 			if slices.Contains(r.names, name) && (!r.plain || c.TLS == TLSFiles{}) {
@@ -85,22 +85,22 @@ var refusedFlags = []struct {
 	names     []string
 }{
 	{
-		why: "is set by the drill itself and cannot be given", hint: "leave it out; --members changes the number of members",
+		why: "is set by firedrill and cannot be overridden", hint: "remove the flag; use --members to change the number of members",
 		names: []string{
 			"name", "data-dir", "listen-client-urls", "advertise-client-urls", "listen-peer-urls", "initial-advertise-peer-urls",
 			"initial-cluster", "initial-cluster-state", "initial-cluster-token", "discovery", "discovery-srv", "discovery-endpoints", "discovery-token",
 		},
 	},
 	{
-		why: "cannot be given: etcd would ignore all other flags", hint: "give each setting of the file as a flag",
+		why: "is not allowed: etcd would ignore all other flags", hint: "pass each setting in the file as a flag",
 		names: []string{"config-file"},
 	},
 	{
-		why: "cannot be given: members would not form a cluster", hint: "leave it out; a recovery sets it where its document says so",
+		why: "is not allowed: the members would not form a cluster", hint: "remove the flag; recovery procedures set it when they need it",
 		names: []string{"force-new-cluster"},
 	},
 	{
-		why: "cannot be given: firedrill makes the certificates of a cluster that uses TLS", hint: "leave it out",
+		why: "is not allowed: firedrill generates the certificates for TLS clusters", hint: "remove the flag",
 		names: []string{
 			"auto-tls", "cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "client-cert-file", "client-key-file", "client-crl-file",
 			"peer-auto-tls", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-auth", "peer-client-cert-file", "peer-client-key-file", "peer-crl-file",
@@ -108,7 +108,7 @@ var refusedFlags = []struct {
 		},
 	},
 	{
-		why: "has no effect here: it is only for scenarios with TLS", hint: "leave it out", plain: true,
+		why: "has no effect here: it applies only to scenarios with TLS", hint: "remove the flag", plain: true,
 		names: []string{
 			"tls-min-version", "tls-max-version", "cipher-suites",
 			"client-cert-allowed-hostname", "peer-cert-allowed-cn", "peer-cert-allowed-hostname", "peer-skip-client-san-verification",

@@ -26,11 +26,11 @@ const (
 var ErrHostOff = errors.New("the host is powered off")
 
 // ErrHostGone is returned by the methods of a Host that was destroyed.
-var ErrHostGone = errors.New("the host is gone, machine and disk")
+var ErrHostGone = errors.New("the host and its disk were destroyed")
 
 // ErrAgentLost is returned when the session to a host's agent ended although the host was not powered off: a fault of
 // the harness.
-var ErrAgentLost = errors.New("the session to the host's agent ended")
+var ErrAgentLost = errors.New("the connection to the host's agent was lost")
 
 // Machine is the power and the addresses of a host, which is all that a runtime provides.
 type Machine interface {
@@ -172,7 +172,7 @@ type EtcdExit struct {
 
 func (e EtcdExit) String() string {
 	if e.Signal != "" {
-		return "ended by signal: " + e.Signal
+		return "terminated by signal: " + e.Signal
 	}
 	text := fmt.Sprintf("exited with status %d", e.Code)
 	if e.Unknown {

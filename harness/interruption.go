@@ -20,7 +20,7 @@ type Interruption struct {
 func ParseInterruption(text string) (i Interruption, err error) {
 	step, more, _ := strings.Cut(text, ":")
 	if i.Step, err = strconv.Atoi(step); err != nil || i.Step < 1 {
-		return i, fmt.Errorf("%q does not begin with the number of a step", text)
+		return i, fmt.Errorf("%q does not begin with a step number", text)
 	}
 	if more == "power" || strings.HasSuffix(more, ":power") {
 		i.Power = true
@@ -28,11 +28,11 @@ func ParseInterruption(text string) (i Interruption, err error) {
 	}
 	if more != "" {
 		if i.After, err = time.ParseDuration(more); err != nil || i.After <= 0 {
-			return i, fmt.Errorf("%q is neither a time, such as 600ms, nor power", more)
+			return i, fmt.Errorf("%q must be a duration, such as 600ms, or \"power\"", more)
 		}
 	}
 	if i.String() != text && i.After == 0 {
-		return i, fmt.Errorf("%q is not an interruption, such as %s", text, i)
+		return i, fmt.Errorf("%q is not a valid interruption (example: %s)", text, i)
 	}
 	return i, nil
 }

@@ -36,11 +36,11 @@ func (k KeptBackup) HarmedSince(was KeptBackup) string {
 	case k.Missing:
 		return "is gone"
 	case k.Bytes != was.Bytes:
-		return fmt.Sprintf("has %d bytes, and had %d", k.Bytes, was.Bytes)
+		return fmt.Sprintf("has %d bytes instead of the original %d", k.Bytes, was.Bytes)
 	case k.SHA256 != was.SHA256:
-		return fmt.Sprintf("was replaced: its SHA-256 is %q, and was %q", k.SHA256, was.SHA256)
+		return fmt.Sprintf("was replaced: its SHA-256 is %q instead of %q", k.SHA256, was.SHA256)
 	case k.Damage != "":
-		return "was written again: " + k.Damage
+		return "was overwritten: " + k.Damage
 	}
 	return ""
 }

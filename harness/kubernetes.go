@@ -104,7 +104,7 @@ func (w ObjectWrong) Words() string {
 	case ObjectOld:
 		return "outdated"
 	case ObjectWentBack:
-		return "with a resourceVersion that went back"
+		return "with a resourceVersion that went backwards"
 	}
 	return string(w)
 }

@@ -120,7 +120,7 @@ type Site interface {
 var ErrNotExecutable = errors.New("it cannot be executed")
 
 // ErrNoBackup is returned by Site.Fetch if no backup was taken, or all are damaged.
-var ErrNoBackup = errors.New("no backup that verifies")
+var ErrNoBackup = errors.New("no valid backup")
 
 // Script is an Action: POSIX sh on a host, a template (see Desk).
 type Script string
@@ -174,7 +174,7 @@ func (PowerOn) String() string { return "firedrill host on {{name}}" }
 // Do powers the host on, unless it is on: a procedure may be started a second time.
 func (PowerOn) Do(ctx context.Context, _ Site, on Host, _ string) (Output, error) {
 	if _, err := on.Etcd(ctx); err == nil {
-		return Output{Stdout: on.Name() + " is on already\n"}, nil
+		return Output{Stdout: on.Name() + " is already on\n"}, nil
 	}
 	begun := time.Now()
 	err := on.PowerOn(ctx)
@@ -243,7 +243,7 @@ func (a FetchBundle) String() string {
 
 // Do fetches the bundle.
 func (a FetchBundle) Do(ctx context.Context, site Site, on Host, _ string) (Output, error) {
-	return asked("fetch the bundle of certificates", func() (string, error) { return site.FetchBundle(ctx, on, a.To) })
+	return asked("fetch the certificate bundle", func() (string, error) { return site.FetchBundle(ctx, on, a.To) })
 }
 
 // Certify is an Action on a host: issue new certificates with the authority in a bundle on the host.
@@ -253,7 +253,7 @@ func (a Certify) String() string { return "firedrill host certify {{name}} " + a
 
 // Do makes the certificates.
 func (a Certify) Do(ctx context.Context, site Site, on Host, _ string) (Output, error) {
-	return asked("make certificates", func() (string, error) { return site.Certify(ctx, on, a.Bundle) })
+	return asked("generate certificates", func() (string, error) { return site.Certify(ctx, on, a.Bundle) })
 }
 
 // Announce is an Action at the desk: point clients at these hosts.
@@ -300,7 +300,7 @@ func (StopControllers) Do(ctx context.Context, site Site, _ Host, _ string) (Out
 		if of, ok := site.(Controllers); ok {
 			return of.StopControllers(ctx)
 		}
-		return "this site has no Kubernetes: nothing to stop", nil
+		return "this drill has no Kubernetes: nothing to stop", nil
 	})
 }
 
@@ -324,7 +324,7 @@ func (a StartControllers) Do(ctx context.Context, site Site, _ Host, _ string) (
 		if of, ok := site.(Controllers); ok {
 			return of.StartControllers(ctx, a.After)
 		}
-		return "this site has no Kubernetes: nothing to start", nil
+		return "this drill has no Kubernetes: nothing to start", nil
 	})
 }
 

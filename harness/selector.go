@@ -120,7 +120,7 @@ func ParseSelector(text string) (Selector, error) {
 	if arg, ok := inner("followers"); ok {
 		n, err := strconv.Atoi(arg)
 		if err != nil || n < 1 {
-			return Selector{}, fmt.Errorf("selector %q: the number of followers must be a whole number from 1", text)
+			return Selector{}, fmt.Errorf("selector %q: the number of followers must be a positive integer", text)
 		}
 		return Followers(n), nil
 	}

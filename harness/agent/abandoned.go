@@ -32,7 +32,7 @@ func (a *Agent) stopIfAbandoned(stop func()) {
 // stopRealHost must never run.
 func checkStartedByBoot() error {
 	if os.Getppid() != 1 || os.Args[0] != realhost.Program {
-		return errors.New("only the boot of a drill's container can start this agent")
+		return errors.New("this agent can only be started by a drill's container at boot")
 	}
 	return nil
 }

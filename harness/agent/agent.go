@@ -171,7 +171,7 @@ func (a *Agent) Serve(ctx context.Context, session io.ReadWriteCloser) error {
 	defer context.AfterFunc(a.power, cancel)()
 	unblock := context.AfterFunc(ctx, func() { _ = session.Close() })
 	if _, err := io.WriteString(session, greeting+"\n"); err != nil {
-		return errors.Join(fmt.Errorf("greet on %s: %w", a.opt.Host, err), session.Close())
+		return errors.Join(fmt.Errorf("send the handshake on %s: %w", a.opt.Host, err), session.Close())
 	}
 	mux, err := yamux.Server(&wholeFrames{ReadWriteCloser: a.watchdog.Observe(session)}, muxConfig())
 	if err != nil {
@@ -255,7 +255,7 @@ func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code in
 		status, _ := a.history.Latest()
 		err = json.NewEncoder(s.Out).Encode(status)
 	default:
-		err = fmt.Errorf("the agent knows no request %q", req.Verb)
+		err = fmt.Errorf("unknown agent request %q", req.Verb)
 	}
 	errno, _ := errors.AsType[syscall.Errno](err)
 	return int(errno), err

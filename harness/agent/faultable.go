@@ -69,7 +69,7 @@ func newFaultable(parent *Parent) *faultable {
 		f.relay.Sender = askForSender(os.NewFile(3, "senders"))
 	default:
 		f.setUp.Do(func() { close(f.ready) })
-		f.problem = errors.New("the hosts of this runtime have no network and no disk that can fail")
+		f.problem = errors.New("this runtime does not support network or disk faults")
 	}
 	return f
 }
@@ -124,7 +124,7 @@ func (f *faultable) setUpNetwork() {
 	if f.newShapers != nil {
 		var err error
 		if f.shapers, err = f.newShapers(); err != nil {
-			fmt.Fprintln(os.Stderr, "firedrill agent: a relay takes etcd's ports:", err)
+			fmt.Fprintln(os.Stderr, "firedrill agent: traffic shaping is unavailable, using a proxy on etcd's ports:", err)
 		}
 	}
 	f.relayed = len(f.shapers) == 0
@@ -145,7 +145,7 @@ func (f *faultable) mountOwn() (*disk.Disk, error) {
 	}
 	go func() {
 		// The agent ends with its file system, so that the drill does not blame etcd for what follows.
-		fmt.Fprintln(os.Stderr, "firedrill agent: the file system has ended:", server.Wait())
+		fmt.Fprintln(os.Stderr, "firedrill agent: the FUSE server exited:", server.Wait())
 		os.Exit(1)
 	}()
 	return d, nil
@@ -163,7 +163,7 @@ func (f *faultable) sync() error {
 func (f *faultable) measure(out io.Writer) error {
 	d := f.disk.Load()
 	if d == nil {
-		return errors.New("it was not built for this fault")
+		return errors.New("the host was not built for this fault")
 	}
 	space, err := d.Space()
 	space.Mount = f.dir

@@ -103,7 +103,7 @@ func unpackInto(dir string, r io.Reader) error {
 	}
 	defer root.Close()
 	if err := files.Unpack(root, r, nil); err != nil {
-		return fmt.Errorf("unpack into %s: %w", dir, err)
+		return fmt.Errorf("extract into %s: %w", dir, err)
 	}
 	// The end of an archive comes before the end of its stream.
 	_, err = io.Copy(io.Discard, r)
@@ -130,7 +130,7 @@ func packFrom(ctx context.Context, dir string, w io.Writer) error {
 	defer root.Close()
 	archive := tar.NewWriter(ctxio.Writer(ctx, w))
 	if err := files.Pack(root, ".", archive, nil); err != nil {
-		return fmt.Errorf("pack %s: %w", dir, err)
+		return fmt.Errorf("archive %s: %w", dir, err)
 	}
 	return archive.Close()
 }

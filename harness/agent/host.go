@@ -20,7 +20,7 @@ import (
 )
 
 // errReleased is returned by the methods of a Host after Close.
-var errReleased = errors.New("the session to the host was released")
+var errReleased = errors.New("the connection to the host was closed")
 
 // Host is a machine for its whole life: power and place from a runtime, all
 // else through the machine's agent. It implements harness.Host; its methods may
@@ -180,7 +180,7 @@ func (h *Host) surely(do func()) {
 	}
 	h.mu.Lock()
 	if h.crash == nil {
-		h.crash = fmt.Errorf("the listener to %s panicked: %w", h.spec.Name, err)
+		h.crash = fmt.Errorf("the event listener for %s panicked: %w", h.spec.Name, err)
 	}
 	l := h.link
 	h.mu.Unlock()

@@ -15,7 +15,7 @@ import (
 )
 
 // errRackClosed is returned for hosts that are wanted after Close.
-var errRackClosed = errors.New("the rack is closed")
+var errRackClosed = errors.New("the drill's hosts have been shut down")
 
 // Hosts is the hosts of one rack, by name, each in a place P: the addresses
 // that a runtime gave it. A name keeps its place when its host is destroyed, so
@@ -51,7 +51,7 @@ func (r *Hosts[P]) Provision(ctx context.Context, spec harness.HostSpec, find fu
 
 func (r *Hosts[P]) provision(ctx context.Context, name string, find func(int) (P, error), build func(P) (*Host, error)) (*Host, error) {
 	if !harness.ValidHostName(name) {
-		return nil, errors.New("a host's name must be a DNS label in lower case")
+		return nil, errors.New("a host name must be a lowercase DNS label")
 	}
 	s, err := r.reserve(name, find)
 	if err != nil {
@@ -60,7 +60,7 @@ func (r *Hosts[P]) provision(ctx context.Context, name string, find func(int) (P
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.host != nil && !s.host.gone() {
-		return nil, errors.New("there is a host of this name, and it was not destroyed")
+		return nil, errors.New("a host with this name already exists")
 	}
 	if r.isClosed() { // while we waited for our turn
 		return nil, errRackClosed

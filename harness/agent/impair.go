@@ -40,7 +40,7 @@ func (h *Host) Faultable() harness.Faultable { return h.spec.Faultable }
 // Impair adds an impairment, and returns when it is in force on every host that is on.
 func (h *Host) Impair(ctx context.Context, i harness.Impairment) error {
 	if parts := h.spec.Faultable; h.rack == nil || (i.Link != nil && !parts.Network) || (i.Disk != nil && !parts.Disk) {
-		return h.wrap("impair", errors.New("it was not built for this fault"))
+		return h.wrap("impair", errors.New("the host was not built for this fault"))
 	}
 	if i.Disk != nil && (i.Disk.Error == harness.NoSpace || i.Disk.Capacity > 0) {
 		h.fullUntil.Store(math.MaxInt64)

@@ -114,7 +114,7 @@ func (l *link) open(req request) (*yamux.Stream, error) {
 func (l *link) blame(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil && l.cut.Load():
-		return fmt.Errorf("%w, and for %v more the agent took nothing in: %w", context.Cause(ctx), cutLimit, harness.ErrAgentLost)
+		return fmt.Errorf("%w, and the agent accepted no data for another %v: %w", context.Cause(ctx), cutLimit, harness.ErrAgentLost)
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case l.mux.IsClosed():

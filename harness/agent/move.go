@@ -26,7 +26,7 @@ func (r *Hosts[P]) move(name string, move func(P, int) (P, error)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.host == nil {
-		return errors.New("it never came up")
+		return errors.New("the host never started")
 	}
 	if _, down := s.host.session(); !errors.Is(down, harness.ErrHostOff) {
 		return errors.New("it is not off")

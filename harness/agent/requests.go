@@ -72,7 +72,7 @@ func (h *Host) Run(ctx context.Context, script string) (harness.Output, error) {
 // standard error.
 func (h *Host) Exec(ctx context.Context, argv []string, s harness.Streams) (code int, err error) {
 	if len(argv) == 0 {
-		return 0, h.wrap("run a command on", errors.New("none was given"))
+		return 0, h.wrap("run a command on", errors.New("no command specified"))
 	}
 	return h.ask(ctx, "run "+argv[0]+" on", request{Verb: verbExec, Argv: argv}, s)
 }
@@ -88,7 +88,7 @@ func (h *Host) Upload(ctx context.Context, path string, mode fs.FileMode, conten
 // dir (absolute, "..", through links), links that lead out of it, and whatever
 // is neither a file, a directory nor a symbolic link are refused.
 func (h *Host) UploadTree(ctx context.Context, dir string, tar io.Reader) error {
-	_, err := h.ask(ctx, "upload a tree into "+dir+" of", request{Verb: verbUploadTree, Path: dir}, harness.Streams{In: tar})
+	_, err := h.ask(ctx, "upload a directory into "+dir+" on", request{Verb: verbUploadTree, Path: dir}, harness.Streams{In: tar})
 	return err
 }
 
@@ -103,7 +103,7 @@ func (h *Host) Download(ctx context.Context, path string, w io.Writer) error {
 // what was written is not the whole tree. etcd may be at work in dir: files
 // that vanish meanwhile are left out, files that grow are cut.
 func (h *Host) DownloadTree(ctx context.Context, dir string, w io.Writer) error {
-	doing := "download the tree " + dir + " from"
+	doing := "download the directory " + dir + " from"
 	zipped, received := io.Pipe()
 	unzipped := make(chan error, 1)
 	go func() {
@@ -137,7 +137,7 @@ func (h *Host) Signal(ctx context.Context, sig syscall.Signal) error {
 
 // Etcd returns the state of etcd as the agent sees it now.
 func (h *Host) Etcd(ctx context.Context) (harness.EtcdState, error) {
-	const doing = "ask for the state of etcd on"
+	const doing = "get the state of etcd on"
 	var text bytes.Buffer
 	if _, err := h.ask(ctx, doing, request{Verb: verbEtcd}, harness.Streams{Out: &text}); err != nil {
 		return harness.EtcdState{}, err
@@ -185,7 +185,7 @@ func (h *Host) AwaitEtcd(ctx context.Context, what string, cond func(harness.Etc
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return state, fmt.Errorf("%s %s: %w; etcd there is last seen %s", doing, h.spec.Name, context.Cause(ctx), state)
+			return state, fmt.Errorf("%s %s: %w; last state of etcd: %s", doing, h.spec.Name, context.Cause(ctx), state)
 		}
 	}
 }

@@ -171,7 +171,7 @@ func relayStdio(conn *net.UnixConn) error {
 func dial(path string, limit time.Duration) (conn *net.UnixConn, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	err = wait.UntilOr(ctx, 5*time.Millisecond, "it listens", func(context.Context) (bool, string, error) {
+	err = wait.UntilOr(ctx, 5*time.Millisecond, "the agent is listening", func(context.Context) (bool, string, error) {
 		conn, err = net.DialUnix("unix", nil, &net.UnixAddr{Name: path, Net: "unix"})
 		if errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ECONNREFUSED) {
 			return false, err.Error(), nil

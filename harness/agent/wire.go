@@ -114,15 +114,16 @@ func readGreeting(r io.Reader) error {
 	case strings.HasPrefix(said, "firedrill agent"):
 		return otherBuild(said, greeting)
 	case said != "":
-		return fmt.Errorf("no agent answers there; what answers says: %s", said)
+		return fmt.Errorf("expected a firedrill agent, but got the response: %s", said)
 	case err != nil && !errors.Is(err, io.EOF):
 		return err
 	}
-	return errors.New("the agent ended before it said anything")
+	return errors.New("the agent exited before the handshake")
 }
 
 func otherBuild(theirs, ours string) error {
-	return hint.Add(fmt.Errorf("the agent is of another build: %q, not %q", theirs, ours), "remove the image or the injected agent, so that it is made again")
+	return hint.Add(fmt.Errorf("the agent is from a different firedrill build: %q, not %q", theirs, ours),
+		"remove the image or the injected agent, so that firedrill recreates it")
 }
 
 // oneByte reads a byte at a time, so that a buffered reader on top of it never

@@ -58,7 +58,7 @@ func restoreZeros(w io.Writer, runs io.Reader) error {
 		zeros := int(counts[0])
 		others := int(counts[1])
 		if others > len(buffer) {
-			return errors.New("a run of the tree is too long")
+			return errors.New("a chunk of the directory archive is too long")
 		}
 		for ; zeros > 0; zeros -= len(zeroBlock) {
 			if _, err := w.Write(zeroBlock[:min(zeros, len(zeroBlock))]); err != nil {

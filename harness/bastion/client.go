@@ -15,7 +15,7 @@ import (
 )
 
 // ErrGone means that the drill ended before the call, or during it.
-var ErrGone = errors.New("the drill is over, or was ended")
+var ErrGone = errors.New("the drill is over or was stopped")
 
 // Do sends one call to the bastion at the path socket and returns its exit code. A nil In is an
 // empty input.
@@ -43,7 +43,7 @@ func Do(ctx context.Context, socket string, c Call, s harness.Streams) (code int
 	case errors.As(err, &told) && code == CodeRefused:
 		return code, &Refusal{told}
 	case errors.Is(err, relay.ErrCut):
-		return CodeBroke, fmt.Errorf("%s was cut off: %w (%w)", c.Verb, ErrGone, err)
+		return CodeBroke, fmt.Errorf("%s was interrupted: %w (%w)", c.Verb, ErrGone, err)
 	}
 	return CodeBroke, err
 }
@@ -54,7 +54,7 @@ func unreachable(ctx context.Context, socket string, err error) error {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, syscall.EPIPE), errors.Is(err, syscall.ECONNRESET):
-		return fmt.Errorf("%w: no answer at %s", ErrGone, socket)
+		return fmt.Errorf("%w: no response at %s", ErrGone, socket)
 	}
-	return fmt.Errorf("call the drill at %s: %w", socket, err)
+	return fmt.Errorf("connect to the drill at %s: %w", socket, err)
 }

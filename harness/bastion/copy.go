@@ -93,7 +93,7 @@ func (c Copy) send(ctx context.Context, from, to operand) (int, error) {
 }
 
 // errEnoughTaken is the error of a pipe's writer after its reader's call has ended.
-var errEnoughTaken = errors.New("the receiving call has ended")
+var errEnoughTaken = errors.New("the receiver has stopped reading")
 
 // sendTree sends a directory as a tar stream, or a tar stream as it is.
 func (c Copy) sendTree(ctx context.Context, from operand, call Call) (int, error) {
@@ -186,7 +186,7 @@ func (c Copy) receiveTree(ctx context.Context, call Call, to operand) (int, erro
 	case err == nil && code != 0:
 		return code, nil
 	case unpacked != nil:
-		return CodeBroke, fmt.Errorf("unpack into %s: %w", to.path, unpacked)
+		return CodeBroke, fmt.Errorf("extract into %s: %w", to.path, unpacked)
 	}
 	return code, nil
 }

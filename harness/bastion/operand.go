@@ -41,15 +41,16 @@ func (c Copy) operands() (from, to operand, tree bool, err error) {
 	}
 	if to.kind == backup {
 		if harness.InS3(c.Backups) {
-			return from, to, false, hint.Add(errors.New("backups cannot be written to"), "copy it to a host, or to a local file")
+			return from, to, false, hint.Add(errors.New("backups are read-only"), "copy to a host or to a local file")
 		}
 		to = operand{kind: here, path: c.To, into: strings.HasSuffix(c.To, "/")}
 	}
 	switch {
 	case from.kind == onHost && to.kind == onHost:
-		return from, to, false, hint.Add(errors.New("both are on hosts"), "firedrill host cp NAME:PATH - | firedrill host cp - NAME:PATH")
+		return from, to, false, hint.Add(errors.New("the source and the destination are both on hosts"),
+			"firedrill host cp NAME:PATH - | firedrill host cp - NAME:PATH")
 	case from.kind != onHost && from.kind != backup && to.kind != onHost:
-		return from, to, false, hint.Add(errors.New("neither is on a host, and the first is not a backup"), "a path on a host is NAME:PATH")
+		return from, to, false, hint.Add(errors.New("neither path is on a host, and the source is not a backup"), "write a path on a host as NAME:PATH")
 	}
 	name, tree, err := c.source(&from)
 	if err != nil {
@@ -71,7 +72,7 @@ func (c Copy) source(from *operand) (name string, tree bool, err error) {
 	}
 	info, err := os.Stat(from.path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", false, hint.Add(err, "a backup is \"$%s\"/NAME, and `firedrill backups` lists them", BackupsVariable)
+		return "", false, hint.Add(err, "specify a backup as \"$%s\"/NAME; `firedrill backups` lists the names", BackupsVariable)
 	}
 	if err != nil {
 		return "", false, err
@@ -90,7 +91,7 @@ func (o *operand) lead(name string, tree bool) error {
 		return nil
 	}
 	if name == "" && !tree {
-		return hint.Add(errors.New("the standard input has no name for a file in a directory"), "name the file")
+		return hint.Add(errors.New("cannot copy standard input to a directory"), "add a file name to the destination")
 	}
 	if o.kind == here {
 		o.path = filepath.Join(o.path, name)
@@ -109,7 +110,7 @@ func (c Copy) parse(text string) (operand, error) {
 		return operand{kind: stream}, nil
 	}
 	if harness.InS3(text) {
-		return c.kept(text, hint.Add(fmt.Errorf("%s is not where this drill keeps its backups", text), "they are at \"$%s\"/NAME", BackupsVariable))
+		return c.kept(text, hint.Add(fmt.Errorf("%s is not where this drill keeps its backups", text), "the backups are at \"$%s\"/NAME", BackupsVariable))
 	}
 	host, rest, colon := strings.Cut(text, ":")
 	switch {
@@ -118,7 +119,7 @@ func (c Copy) parse(text string) (operand, error) {
 	case !harness.ValidHostName(host):
 		return operand{}, hint.Add(fmt.Errorf("%q is not a host name: use lower-case letters, digits and -", host), "write a local file with a colon in its name as ./%s", text)
 	case rest == "":
-		return operand{}, hint.Add(fmt.Errorf("the path on %s is empty", host), "a path on a host is NAME:PATH")
+		return operand{}, hint.Add(fmt.Errorf("the path on %s is empty", host), "write a path on a host as NAME:PATH")
 	}
 	return operand{kind: onHost, host: host, path: rest, into: strings.HasSuffix(rest, "/")}, nil
 }
@@ -131,7 +132,7 @@ func (c Copy) kept(text string, otherwise error) (operand, error) {
 	}
 	switch {
 	case ok && name == ".":
-		return operand{}, hint.Add(fmt.Errorf("%s holds every backup", text), "name one; `firedrill backups` lists them")
+		return operand{}, hint.Add(fmt.Errorf("%s is the whole backup store", text), "specify one backup; `firedrill backups` lists them")
 	case ok:
 		return operand{kind: backup, path: name}, nil
 	}

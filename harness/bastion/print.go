@@ -111,7 +111,7 @@ func PrintBackups(w io.Writer, backups []KeptBackup, asJSON bool) error {
 	for _, b := range backups {
 		var remarks []string
 		if b.Changed != "" {
-			remarks = append(remarks, "CHANGED since it was kept: "+b.Changed)
+			remarks = append(remarks, "CHANGED since it was stored: "+b.Changed)
 		}
 		if b.Unseen != "" {
 			remarks = append(remarks, "cannot be read now: "+b.Unseen)

@@ -59,7 +59,7 @@ const (
 )
 
 // errOver ends calls that are under way when the server is closed.
-var errOver = errors.New("the drill is over, so this command was ended")
+var errOver = errors.New("the drill is over, so this command was stopped")
 
 // Server takes calls. Serve is called once.
 type Server struct {
@@ -84,17 +84,18 @@ func listen(path string) (*Server, error) {
 	dir := filepath.Dir(path)
 	path, err := filepath.Abs(path)
 	if err != nil {
-		return nil, fmt.Errorf("open the bastion in %s: %w", dir, err)
+		return nil, fmt.Errorf("open the drill's control socket in %s: %w", dir, err)
 	}
 	if len(path) > MostPath {
-		return nil, hint.Add(fmt.Errorf("open the bastion at %s: the path of a Unix socket has at most %d bytes, and this one has %d", path, MostPath, len(path)), "set TMPDIR to a directory with a shorter path")
+		return nil, hint.Add(fmt.Errorf("open the drill's control socket at %s: Unix socket paths are limited to %d bytes, but this path has %d", path, MostPath, len(path)),
+			"set TMPDIR to a directory with a shorter path")
 	}
 	listener, err := net.ListenUnix("unix", &net.UnixAddr{Name: path, Net: "unix"})
 	if err != nil {
-		return nil, fmt.Errorf("open the bastion at %s: %w", path, err)
+		return nil, fmt.Errorf("open the drill's control socket at %s: %w", path, err)
 	}
 	if err := os.Chmod(path, 0o600); err != nil {
-		return nil, errors.Join(fmt.Errorf("open the bastion at %s: %w", path, err), listener.Close())
+		return nil, errors.Join(fmt.Errorf("open the drill's control socket at %s: %w", path, err), listener.Close())
 	}
 	s := &Server{listener: listener}
 	s.ctx, s.end = context.WithCancelCause(context.Background())
@@ -122,7 +123,7 @@ func (s *Server) Serve(e Estate) error {
 		if s.ctx.Err() != nil {
 			err = nil // closed
 		} else {
-			err = fmt.Errorf("take calls at %s: %w", s.Path(), err)
+			err = fmt.Errorf("accept connections at %s: %w", s.Path(), err)
 		}
 		s.end(errOver)
 		calls.Wait()

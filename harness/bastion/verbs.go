@@ -141,11 +141,11 @@ func (s Signature) String() string {
 func (c Call) Check() error {
 	s, ok := SignatureOf(c.Verb)
 	if !ok {
-		err := fmt.Errorf("there is no verb %q", c.Verb)
+		err := fmt.Errorf("unknown command %q", c.Verb)
 		if near := nearest.Names(c.Verb, Verbs()); len(near) > 0 {
 			return hint.Add(err, "did you mean %s?", strings.Join(near, " or "))
 		}
-		return hint.Add(err, "the verbs are %s", strings.Join(Verbs(), ", "))
+		return hint.Add(err, "the commands are %s", strings.Join(Verbs(), ", "))
 	}
 	if err := s.check(c); err != nil {
 		return hint.Add(fmt.Errorf("%s: %w", c.Verb, err), "usage: %s", s)
@@ -162,14 +162,14 @@ func (s Signature) check(c Call) error {
 		args = args[:len(args)-1]
 	}
 	if len(args) < s.Least || len(args) > s.Most {
-		return fmt.Errorf("it got %s", words.Count(len(c.Args), "argument"))
+		return fmt.Errorf("got %s", words.Count(len(c.Args), "argument"))
 	}
 	for i, arg := range args {
 		switch {
 		case i < s.Hosts && !harness.ValidHostName(arg):
 			return fmt.Errorf("%q is not a host name: use lower-case letters, digits and -", arg)
 		case strings.Contains(arg, "\x00"):
-			return fmt.Errorf("argument %q holds a NUL", arg)
+			return fmt.Errorf("argument %q contains a NUL character", arg)
 		case i == s.Hosts && arg == "":
 			return errors.New("an argument is empty")
 		}

@@ -32,5 +32,5 @@ func (r *Runtime) HasBaseImage(ctx context.Context) (bool, error) {
 }
 
 func baseImageError(ref string, err error) error {
-	return hint.Add(fmt.Errorf("use the base image %s: %w", ref, err), "--base-image names another image of Debian 12")
+	return hint.Add(fmt.Errorf("use the base image %s: %w", ref, err), "pass another Debian 12 image with --base-image")
 }

@@ -76,7 +76,7 @@ func (e *engine) derive(ctx context.Context, ref string) (string, error) {
 
 func expectPlatform(image client.ImageInspectResult) error {
 	if image.Os != runtime.GOOS || image.Architecture != runtime.GOARCH {
-		return hint.Add(fmt.Errorf("it is for %s/%s, and our agent for %s/%s", image.Os, image.Architecture, runtime.GOOS, runtime.GOARCH),
+		return hint.Add(fmt.Errorf("the image is for %s/%s, but firedrill was built for %s/%s", image.Os, image.Architecture, runtime.GOOS, runtime.GOARCH),
 			"docker pull --platform %s/%s, and try again", runtime.GOOS, runtime.GOARCH)
 	}
 	return nil
@@ -89,7 +89,8 @@ func (e *engine) find(ctx context.Context, ref string) (client.ImageInspectResul
 		return image, err
 	}
 	if err := e.pull(ctx, ref); err != nil {
-		return image, hint.Add(fmt.Errorf("it is not on this machine, and to pull it: %w", err), "is the name right? Bring it by docker pull, docker load or docker build")
+		return image, hint.Add(fmt.Errorf("the image is not on this machine, and the pull failed: %w", err),
+			"check the image name, or provide the image with docker pull, docker load or docker build")
 	}
 	return e.api.ImageInspect(ctx, ref)
 }
@@ -99,7 +100,7 @@ func (e *engine) pull(ctx context.Context, ref string) error {
 	defer cancel()
 	silent, quit := context.WithCancelCause(ctx)
 	defer quit(nil)
-	silence := time.AfterFunc(pullSilence, func() { quit(fmt.Errorf("the registry said nothing for %v", pullSilence)) })
+	silence := time.AfterFunc(pullSilence, func() { quit(fmt.Errorf("the registry did not respond for %v", pullSilence)) })
 	defer silence.Stop()
 	answer, err := e.api.ImagePull(silent, ref, client.ImagePullOptions{RegistryAuth: credentials(ref)})
 	if err != nil {
@@ -244,7 +245,7 @@ func (e *engine) putAgent(ctx context.Context, id string) error {
 	content, stop := stream(agentFiles)
 	defer stop()
 	if _, err := e.api.CopyToContainer(ctx, id, client.CopyToContainerOptions{DestinationPath: "/", Content: content, AllowOverwriteDirWithFile: true}); err != nil {
-		return fmt.Errorf("put the agent in place: %w", err)
+		return fmt.Errorf("install the agent: %w", err)
 	}
 	return nil
 }
@@ -258,8 +259,8 @@ func (e *engine) expectPrograms(ctx context.Context, id string, image client.Ima
 			return err
 		}
 		if at == "" {
-			return hint.Add(fmt.Errorf("it holds no %s in %s", program, strings.Join(dirs, ":")),
-				"is it an etcd image? Without --image the hosts run the etcd of our own binary")
+			return hint.Add(fmt.Errorf("the image has no %s in %s", program, strings.Join(dirs, ":")),
+				"pass an etcd image, or omit --image to use firedrill's built-in etcd")
 		}
 	}
 	return nil

@@ -41,7 +41,7 @@ func restoreDigests(ctx context.Context, h harness.Host, images []string) error 
 		" && systemctl restart docker"
 	out, err := h.Run(ctx, script)
 	if err == nil && out.ExitCode != 0 {
-		return fmt.Errorf("give Docker the digests of its images: %s", words.LastLine(out.Stderr))
+		return fmt.Errorf("register the image digests with Docker: %s", words.LastLine(out.Stderr))
 	}
 	return err
 }

@@ -52,8 +52,8 @@ func (r *Runtime) buildOurs(ctx context.Context, role, what, baseID string) (str
 	}
 	tag, err := r.build(ctx, role, what, baseID, content)
 	if err != nil {
-		return "", hint.Add(err, "the build needs Debian 12 as its base, and Debian's mirror for the packages that the base lacks: "+
-			"name another base with --base-image, or set \"proxies\" in ~/.docker/config.json if the mirror is behind a proxy")
+		return "", hint.Add(err, "the build requires a Debian 12 base image, and access to a Debian mirror for missing packages: "+
+			"pass another image with --base-image, or set \"proxies\" in ~/.docker/config.json if the mirror is behind a proxy")
 	}
 	return tag, nil
 }
@@ -84,7 +84,7 @@ func (r *Runtime) buildFiles(ctx context.Context, role, what, base string, files
 	tag, err := r.build(ctx, role, what, base, content.Bytes())
 	for _, file := range files.Omitted {
 		if err != nil && strings.Contains(err.Error(), file.Name) {
-			return "", hint.Add(err, "the build does not get %s: %s", file.Name, file.Reason)
+			return "", hint.Add(err, "%s is excluded from the build context: %s", file.Name, file.Reason)
 		}
 	}
 	return tag, err
@@ -126,7 +126,7 @@ func (r *Runtime) buildSection(ctx context.Context, role, what, base string, con
 	if used, err := r.engine.useAgain(ctx, tag); used || err != nil {
 		return tag, err
 	}
-	r.say("building %s, once", what)
+	r.say("building %s (first use only)", what)
 	log := &buildLog{progress: r.opt.Progress, shown: time.Now()}
 	log.masker.LearnVariables(section.Args)
 	args := proxyArgs(r.engine.host)

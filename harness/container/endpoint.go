@@ -79,7 +79,7 @@ func chosenEndpoint() (endpoint, error) {
 	e, err := readContext(name)
 	if err != nil {
 		return endpoint{}, hint.Add(fmt.Errorf("%w: %w (chosen by %s)", ErrChosen, err, choice),
-			"docker context ls lists the contexts; %s=%s is the engine of this machine", contextVariable, defaultContext)
+			"run docker context ls to list the contexts, or set %s=%s to use the local engine", contextVariable, defaultContext)
 	}
 	return e, nil
 }
@@ -158,5 +158,5 @@ func (e endpoint) validate() error {
 		here = "set " + contextVariable + "=" + defaultContext
 	}
 	return hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine", ErrChosen, e.host, e.choice),
-		"%s to use the engine of this machine, or run firedrill on that one; for Docker-in-Docker, see firedrill help run-in-ci", here)
+		"%s to use the local engine, or run firedrill on the remote machine; for Docker-in-Docker, see firedrill help run-in-ci", here)
 }

@@ -74,7 +74,7 @@ func (o Options) offerProcesses(err error) error {
 	if o.onlyRealHosts() {
 		return err
 	}
-	return hint.Add(err, "--runtime process needs no engine")
+	return hint.Add(err, "pass --runtime process to run without a container engine")
 }
 
 func (o Options) onlyRealHosts() bool {
@@ -110,7 +110,7 @@ func ask(ctx context.Context, at endpoint) (*engine, error) {
 		err = cmp.Or(dialErrno(ctx, api), err)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("ask the engine at %s for its version: %w", at.host, err), api.Close())
+		return nil, errors.Join(fmt.Errorf("get the version of the container engine at %s: %w", at.host, err), api.Close())
 	}
 	provider, err := newProvider(api)
 	if err != nil {
@@ -134,12 +134,12 @@ func dialErrno(ctx context.Context, api *client.Client) error {
 func hintFor(choice string, errs []error) string {
 	switch err := errors.Join(errs...); {
 	case errors.Is(err, fs.ErrPermission):
-		return "join the group docker (sudo usermod -aG docker $USER, then log in again), or use sudo"
+		return "join the docker group (sudo usermod -aG docker $USER, then log in again), or use sudo"
 	case choice != "":
-		return "is " + choice + " right, and does that engine run?"
+		return "check that " + choice + " is correct and that the engine is running"
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ECONNREFUSED):
 		return "install and start Docker, or set DOCKER_HOST to the socket of another engine"
 	default:
-		return "does docker version answer? Set DOCKER_HOST if the engine is elsewhere"
+		return "check that `docker version` works; set DOCKER_HOST if the engine uses another socket"
 	}
 }

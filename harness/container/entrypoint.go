@@ -116,7 +116,7 @@ func probeFiles(image *layout.ImageConfig, c dockerconfig.Container, mounted []l
 
 // awaitEtcdCall runs a container with probeScript, and returns the last call of etcd and its user.
 func (e *engine) awaitEtcdCall(ctx context.Context, id string, env []string) (call etcdconfig.Process, user string, err error) {
-	running, cancel := context.WithTimeoutCause(ctx, probeTimeout, fmt.Errorf("it still ran after %v", probeTimeout))
+	running, cancel := context.WithTimeoutCause(ctx, probeTimeout, fmt.Errorf("it was still running after %v", probeTimeout))
 	defer cancel()
 	var output outputTail
 	code, runErr := e.runAttached(running, id, &output)

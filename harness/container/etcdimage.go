@@ -26,7 +26,7 @@ func (e *engine) ensureImageWithEtcd(ctx context.Context, dir string) (string, e
 	}
 	return tag, e.withContainer(ctx, own, []string{agentPath}, func(id string) error {
 		if err := e.unpack(ctx, id, "/usr/local/bin", etcd.writeFiles); err != nil {
-			return fmt.Errorf("give the hosts the etcd of %s: %w", dir, err)
+			return fmt.Errorf("install etcd from %s on the hosts: %w", dir, err)
 		}
 		return e.commit(ctx, id, tag)
 	})

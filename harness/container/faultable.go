@@ -18,7 +18,7 @@ import (
 // Supports returns why hosts cannot have these parts on this machine, nil if they can.
 func Supports(parts harness.Faultable) error {
 	if _, err := os.Stat(disk.Device); parts.Disk && err != nil && !engineIsApart() {
-		return hint.Add(fmt.Errorf("disks that can fail need FUSE: %w", err), "modprobe fuse")
+		return hint.Add(fmt.Errorf("disk faults require FUSE: %w", err), "modprobe fuse")
 	}
 	return nil
 }

@@ -22,14 +22,14 @@ import (
 // ErrUnfit is wrapped by errors about an engine that answers and cannot run our hosts. Sweep can still use it.
 var ErrUnfit = errors.New("the Docker engine cannot run hosts")
 
-const portsHint = "run firedrill where the engine runs (docker run --network host); drills with --cluster work without that"
+const portsHint = "run firedrill on the engine's machine and network (docker run --network host); drills with --cluster do not require this"
 
 // fitEngine returns an engine that can run the hosts of these options. Real hosts need only the engine's API. Other hosts
 // publish their ports on the engine's 127.0.0.1, which must be ours.
 func (o Options) fitEngine(ctx context.Context, limit time.Duration) (*engine, error) {
 	needsPorts := !o.onlyRealHosts()
 	if host := remoteEngine(); needsPorts && host != "" {
-		return nil, hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine, where we cannot reach the ports of hosts",
+		return nil, hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine, so firedrill cannot reach the hosts' ports",
 			ErrChosen, host, client.EnvOverrideHost), portsHint)
 	}
 	e, err := connect(ctx, limit)
@@ -59,7 +59,7 @@ func (e *engine) checkPlatform() error {
 	if e.version.Os == runtime.GOOS && e.version.Arch == runtime.GOARCH {
 		return nil
 	}
-	return hint.Add(fmt.Errorf("%w: %s runs %s/%s, and our binary, which hosts run, is for %s/%s", ErrUnfit, e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH),
+	return hint.Add(fmt.Errorf("%w: %s runs %s/%s, but the firedrill binary, which also runs on the hosts, is for %s/%s", ErrUnfit, e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH),
 		"use a firedrill built for %s/%s", e.version.Os, e.version.Arch)
 }
 
@@ -69,9 +69,9 @@ func (e *engine) checkPorts(ctx context.Context) error {
 	case e.isHere(ctx):
 		return nil
 	case ctx.Err() != nil:
-		return fmt.Errorf("ask the engine at %s for its bridge: %w", e.host, context.Cause(ctx))
+		return fmt.Errorf("inspect the bridge network of the engine at %s: %w", e.host, context.Cause(ctx))
 	case !strings.HasPrefix(e.host, "unix:"):
-		return hint.Add(fmt.Errorf("%w: the networks of %s are not this machine's, so we cannot reach the ports of hosts", ErrUnfit, e.host), portsHint)
+		return hint.Add(fmt.Errorf("%w: the networks of %s are not on this machine, so firedrill cannot reach the hosts' ports", ErrUnfit, e.host), portsHint)
 	case runsInContainer():
 		return hint.Add(fmt.Errorf("%w: firedrill runs in a container, and cannot reach the ports that %s publishes", ErrUnfit, e.host), portsHint)
 	}

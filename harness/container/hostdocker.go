@@ -57,7 +57,7 @@ func (k *realRack) giveImages(ctx context.Context, h realhost.Host, m layout.Mem
 			err = errors.Join(loadImages(ctx, h, archive), archive.Close())
 		}
 		if err != nil && !errors.Is(err, realhost.ErrNoImage) {
-			return fmt.Errorf("give Docker the image %s: %w", name, err)
+			return fmt.Errorf("load the image %s into the host's Docker: %w", name, err)
 		}
 		if err != nil && slices.Contains(d.EtcdImages, name) {
 			missing = append(missing, name)
@@ -102,7 +102,7 @@ func (k *realRack) giveStandIns(ctx context.Context, h realhost.Host, m layout.M
 		if k.cluster.CanStandIn(name, version, isChosen) {
 			images = append(images, podimage.OfEtcdInDocker(name, loadableName(name)))
 		} else if m.Container != nil && name == m.Image {
-			return hint.Add(fmt.Errorf("your engine lacks the image %s, and etcd %s cannot stand in for another or an unknown minor version", name, version),
+			return hint.Add(fmt.Errorf("your Docker engine lacks the image %s, and etcd %s cannot replace a different or unknown minor version", name, version),
 				"pull the image, or pass --etcd-version nodes (or the full version, if the tag lacks it); "+
 					"to test another version on purpose, pass --etcd-version %s", version)
 		}
@@ -129,7 +129,7 @@ func (o Options) checkReplacedServer(of *layout.Cluster, m layout.Member, versio
 	}
 
 	reason := cmp.Or(image.Unportable, "another member's image needs the drill's etcd")
-	err := fmt.Errorf("the drill must replace the server in the image %s (%s), and etcd %s cannot stand in for another or an unknown minor version", m.Image, reason, version)
+	err := fmt.Errorf("the drill must replace the server in the image %s (%s), but etcd %s cannot replace a different or unknown minor version", m.Image, reason, version)
 	return hint.Add(err, "pass --etcd-version %s to run the image's version; to test another version on purpose, pass --etcd-version %s",
 		cmp.Or(image.EtcdVersion, "VERSION"), version)
 }

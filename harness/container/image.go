@@ -51,7 +51,7 @@ const ownExecutable = "/proc/self/exe"
 var describeOwnImage = sync.OnceValues(func() (imagearchive.Image, error) {
 	image, err := describeImage(ownExecutable)
 	if err != nil {
-		return imagearchive.Image{}, fmt.Errorf("read our own binary: %w", err)
+		return imagearchive.Image{}, fmt.Errorf("read the firedrill binary: %w", err)
 	}
 	return image, nil
 })
@@ -150,14 +150,14 @@ func (e *engine) ensureOwnImage(ctx context.Context) (string, error) {
 	defer stop()
 	answer, err := e.api.ImageLoad(ctx, content, client.ImageLoadWithQuiet(true))
 	if err != nil {
-		return "", fmt.Errorf("load the image of hosts: %w", err)
+		return "", fmt.Errorf("load the host image: %w", err)
 	}
 	if err := errors.Join(progressError(answer), answer.Close()); err != nil {
-		return "", fmt.Errorf("load the image of hosts: %w", err)
+		return "", fmt.Errorf("load the host image: %w", err)
 	}
 	used, err := e.useAgain(ctx, image.Tag)
 	if err == nil && !used {
-		err = fmt.Errorf("the engine took %s, and does not have it", image.Tag)
+		err = fmt.Errorf("the image %s is missing although the engine loaded it", image.Tag)
 	}
 	return image.Tag, err
 }
@@ -220,7 +220,7 @@ const builtAge = 30 * 24 * time.Hour
 func (e *engine) pruneImages(ctx context.Context, label string, age time.Duration) ([]string, error) {
 	images, err := e.api.ImageList(ctx, client.ImageListOptions{Filters: client.Filters{}.Add("label", label)})
 	if err != nil {
-		return nil, fmt.Errorf("list our images: %w", err)
+		return nil, fmt.Errorf("list firedrill's images: %w", err)
 	}
 	var removed []string
 	var errs []error

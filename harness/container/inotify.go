@@ -32,8 +32,8 @@ func reserveInotify(root fs.FS, nodes int) (release func(), err error) {
 	limit, unknown := strconv.Atoi(strings.TrimSpace(string(text)))
 	if needed := all*inotifyPerNode + inotifyForMachine; nodes > 0 && unknown == nil && needed > limit {
 		release()
-		return nil, hint.Add(fmt.Errorf("with %s this machine needs %d inotify instances, and it allows %d", words.Count(all, "real node"), needed, limit),
-			"run fewer at a time, or: sudo sysctl fs.inotify.max_user_instances=%d", 2*needed)
+		return nil, hint.Add(fmt.Errorf("running %s requires %d inotify instances, but this machine allows %d", words.Count(all, "Kubernetes node"), needed, limit),
+			"run fewer drills at a time, or raise the limit: sudo sysctl fs.inotify.max_user_instances=%d", 2*needed)
 	}
 	return release, nil
 }

@@ -98,7 +98,7 @@ func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) 
 
 // runIn runs a command in a container of its own, without a network, and returns both its outputs.
 func (e *engine) runIn(ctx context.Context, image string, c realhost.Command, rights ...func(*container.HostConfig)) (output string, code int, err error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, inspectTimeout, fmt.Errorf("it did not end within %v", inspectTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, inspectTimeout, fmt.Errorf("timed out after %v", inspectTimeout))
 	defer cancel()
 	var printed strings.Builder
 	err = e.withContainer(ctx, image, c.Argv, func(id string) error {

@@ -49,7 +49,7 @@ func (r *Runtime) inspectEtcd(ctx context.Context, host realhost.Image, of *layo
 	}
 	if of.BuildDir != "" && !host.Built {
 		if text, err := os.ReadFile(filepath.Join(of.BuildDir, "Dockerfile")); err != nil || installsEtcd.Match(text) {
-			return unavailable(errors.New("the Dockerfile may bring its own etcd, and is not built yet"))
+			return unavailable(errors.New("the Dockerfile may install its own etcd, and has not been built yet"))
 		}
 	}
 	if own := etcdOfHost(ctx, host, of); own != nil {

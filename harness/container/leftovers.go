@@ -44,10 +44,10 @@ func (r *Runtime) RemoveKilled(ctx context.Context) (lines []string) {
 	slices.Sort(removed)
 	slices.Sort(unsure)
 	if len(removed) > 0 {
-		lines = append(lines, "removing what killed drills left: "+strings.Join(removed, "; "))
+		lines = append(lines, "cleaning up after killed drills: "+strings.Join(removed, "; "))
 	}
 	if len(unsure) > 0 {
-		lines = append(lines, "the engine has "+strings.Join(unsure, "; ")+", which may be over: firedrill clean removes what can be removed")
+		lines = append(lines, "the container engine still has "+strings.Join(unsure, "; ")+", possibly no longer in use: run firedrill clean to remove leftovers")
 	}
 	return lines
 }

@@ -121,7 +121,7 @@ func (k *rack) create(ctx context.Context, host string, address netip.Addr, kind
 	made, err := k.runtime.engine.provider.CreateContainer(making, r)
 	if err != nil {
 		// There may be a container although there is an error.
-		return nil, errors.Join(fmt.Errorf("make the container %s: %w", name, err), k.runtime.engine.removeContainer(making, name))
+		return nil, errors.Join(fmt.Errorf("create the container %s: %w", name, err), k.runtime.engine.removeContainer(making, name))
 	}
 	return &machine{engine: k.runtime.engine, name: name, id: made.GetContainerID(), place: k.placeOf(host), attach: kind.attach, agentOnDisk: kind.agentOnDisk}, nil
 }
@@ -165,7 +165,7 @@ func (m *machine) boot(ctx context.Context) (io.ReadWriteCloser, error) {
 		err = errors.Join(m.place().port.Release(), m.start(ctx))
 	}
 	if isPortTaken(err) {
-		return nil, hint.Add(err, "another program listens on this host's port %d of 127.0.0.1: find it with ss -ltnp, and stop it", m.place().port.Number)
+		return nil, hint.Add(err, "another program is using this host's port, 127.0.0.1:%d: find the program with ss -ltnp, and stop it", m.place().port.Number)
 	}
 	if err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func (m *machine) boot(ctx context.Context) (io.ReadWriteCloser, error) {
 	s, err := m.callAgent(ctx, m.attach)
 	if err != nil {
 		if words := m.lastWords(ctx); words != "" {
-			err = fmt.Errorf("%w\nthe agent's last words:\n%s", err, words)
+			err = fmt.Errorf("%w\nthe agent's last output:\n%s", err, words)
 		}
 		off, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupLimit)
 		defer cancel()
@@ -235,7 +235,7 @@ func (m *machine) awaitEnd(ctx context.Context) error {
 	case <-wait.Result:
 		return nil
 	case err := <-wait.Error:
-		return fmt.Errorf("await the end of the container %s: %w", m.name, err)
+		return fmt.Errorf("wait for the container %s to exit: %w", m.name, err)
 	}
 }
 

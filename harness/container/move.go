@@ -30,7 +30,7 @@ func (k *rack) Move(ctx context.Context, host string) error {
 		api := k.runtime.engine.api
 		name := k.containerName(host)
 		if _, err := api.NetworkDisconnect(ctx, k.network, client.NetworkDisconnectOptions{Container: name}); err != nil {
-			return at, fmt.Errorf("take the container %s off its network: %w", name, err)
+			return at, fmt.Errorf("disconnect the container %s from its network: %w", name, err)
 		}
 		endpoint := &network.EndpointSettings{IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: at.address}}
 		if _, err := api.NetworkConnect(ctx, k.network, client.NetworkConnectOptions{Container: name, EndpointConfig: endpoint}); err != nil {

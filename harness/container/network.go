@@ -40,7 +40,7 @@ func (e *engine) createNetwork(ctx context.Context, name string, labels map[stri
 			break
 		}
 	}
-	return netip.Prefix{}, fmt.Errorf("make the network %s: %w", name, last)
+	return netip.Prefix{}, fmt.Errorf("create the network %s: %w", name, last)
 }
 
 // isTaken reports whether an engine refused a subnet because another network has it. Engines have no code for that,
@@ -62,7 +62,7 @@ const (
 func (e *engine) removeNetwork(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(ctx, leavingLimit)
 	defer cancel()
-	err := wait.UntilOr(ctx, leavingInterval, "all containers have left it", func(ctx context.Context) (bool, string, error) {
+	err := wait.UntilOr(ctx, leavingInterval, "all containers have disconnected", func(ctx context.Context) (bool, string, error) {
 		_, err := e.api.NetworkRemove(ctx, name, client.NetworkRemoveOptions{})
 		switch {
 		case err == nil, errdefs.IsNotFound(err):

@@ -13,7 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-var errSystem = hint.Add(errors.New("hosts run our own binary, which is for "+runtime.GOOS+" and not for Linux"), "run firedrill on Linux, for example in a virtual machine")
+var errSystem = hint.Add(errors.New("the hosts must run this firedrill binary, but it was built for "+runtime.GOOS+", not Linux"),
+	"run firedrill on Linux, for example in a virtual machine")
 
 // ErrChosen is for engines that the user chose, and none is used here.
 var ErrChosen = errors.New("the chosen Docker engine cannot be used")

@@ -61,7 +61,7 @@ func (k *rack) CheckNetworkIsClosed(ctx context.Context) error {
 	}
 	// Podman drops the options that it does not know (CreateNetwork in its pkg/api/handlers/compat/networks.go).
 	if found.Network.Options[inhibitIPv4] != "true" {
-		return hint.Add(errors.New("the container engine cannot hide a network from its own machine"), "use Docker 20.10 or later")
+		return hint.Add(errors.New("the container engine cannot isolate a network from the machine that it runs on"), "use Docker 20.10 or later")
 	}
 	return nil
 }
@@ -70,7 +70,7 @@ func (k *rack) CheckNetworkIsClosed(ctx context.Context) error {
 func (k *realRack) Exposure(ctx context.Context) error {
 	if k.WhyConfined() != "" {
 		reason := errors.New("the hosts have no user namespace, so a user with the same ID as one of their processes can read their files")
-		return hint.Add(reason, "leave out --no-user-namespace, and use an engine that allows user namespaces and an image without a VOLUME")
+		return hint.Add(reason, "omit --no-user-namespace, and use an engine that allows user namespaces and an image without a VOLUME")
 	}
 	return k.rack.Exposure(ctx)
 }

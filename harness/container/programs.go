@@ -97,11 +97,12 @@ func readPrograms(dir string) (programs, error) {
 		case errors.Is(err, fs.ErrNotExist) && !slices.Contains(neededPrograms, name):
 			continue
 		case errors.Is(err, fs.ErrNotExist), err == nil && !info.Mode().IsRegular():
-			return nil, hint.Add(fmt.Errorf("take etcd from %s: there is no file %s", dir, name), "--etcd-bin names a directory with etcd and etcdctl, and from etcd 3.5 on etcdutl")
+			return nil, hint.Add(fmt.Errorf("use etcd from %s: there is no file %s", dir, name),
+				"set --etcd-bin to a directory that contains etcd, etcdctl and (for etcd 3.5 or later) etcdutl")
 		}
 		content, err := os.ReadFile(at)
 		if err != nil {
-			return nil, fmt.Errorf("take etcd from %s: %w", dir, err)
+			return nil, fmt.Errorf("use etcd from %s: %w", dir, err)
 		}
 		found[name] = content
 	}
@@ -124,7 +125,8 @@ func (e *engine) copyPrograms(ctx context.Context, image string, dirs []string, 
 			case optional && name == "etcd":
 				return nil
 			case slices.Contains(neededPrograms, name):
-				return hint.Add(fmt.Errorf("it holds no %s in %s", name, strings.Join(dirs, ":")), "real hosts need both etcd and etcdctl. Debian's packages are etcd-server and etcd-client")
+				return hint.Add(fmt.Errorf("the image has no %s in %s", name, strings.Join(dirs, ":")),
+					"the hosts require both etcd and etcdctl; the Debian packages are etcd-server and etcd-client")
 			}
 		}
 		return nil

@@ -58,7 +58,7 @@ func (r *Runtime) ensurePrograms(ctx context.Context, host, workstation string, 
 		return r.engine.tryEtcd(ctx, v, workstation, host)
 	})
 	if err != nil {
-		return v, fmt.Errorf("give the hosts the etcd of %s: %w", source.name, r.opt.suggestOfficialEtcd(err, of))
+		return v, fmt.Errorf("install etcd from %s on the hosts: %w", source.name, r.opt.suggestOfficialEtcd(err, of))
 	}
 	return v, nil
 }
@@ -106,10 +106,10 @@ func (p programs) writeArchive(w io.Writer, dir string) error {
 func (e *engine) tryEtcd(ctx context.Context, v sharedVolume, images ...string) error {
 	for _, image := range images {
 		err := e.withContainer(ctx, image, []string{"/bin/sh", "-c", tryEtcdScript, "try-etcd.sh"}, func(id string) error {
-			ctx, cancel := context.WithTimeoutCause(ctx, makingLimit, fmt.Errorf("its programs did not print their versions within %v", makingLimit))
+			ctx, cancel := context.WithTimeoutCause(ctx, makingLimit, fmt.Errorf("the etcd binaries did not print their versions within %v", makingLimit))
 			defer cancel()
 			if err := e.runToEnd(ctx, id); err != nil {
-				return hint.Add(err, "use the programs of a release of etcd, which need no libraries, or name a base image that suits yours with --base-image")
+				return hint.Add(err, "use etcd's release binaries, which are statically linked, or pass a --base-image that has the libraries for your binaries")
 			}
 			return nil
 		}, v.mountReadOnly)

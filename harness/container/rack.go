@@ -104,7 +104,7 @@ func bringUp(ctx context.Context, spec harness.HostSpec, m agent.Power, finish f
 func furnish(ctx context.Context, host *agent.Host) error {
 	out, err := host.Run(ctx, "mkdir -p /etc/kubernetes/manifests /root /run /tmp /var/lib /var/log")
 	if err == nil && out.ExitCode != 0 {
-		err = fmt.Errorf("make its directories: status %d: %s", out.ExitCode, out.Stderr)
+		err = fmt.Errorf("create the host's directories: status %d: %s", out.ExitCode, out.Stderr)
 	}
 	return err
 }
@@ -121,7 +121,7 @@ func (k *rack) findPlace(taken int) (place, error) {
 
 func (k *rack) nextAddress(taken int) (netip.Addr, error) {
 	if taken == maxHosts {
-		return netip.Addr{}, fmt.Errorf("the rack has no address left in %s", k.subnet)
+		return netip.Addr{}, fmt.Errorf("no free address is left in %s", k.subnet)
 	}
 	return nth(k.subnet, 2+taken), nil
 }
@@ -134,7 +134,7 @@ func (k *rack) HowToEnter(host string) string {
 	}
 
 	name := k.containerName(host)
-	tools := fmt.Sprintf("run its tools by: docker exec %s etcdctl --endpoints=http(s)://%s:%d member list", name, at.address, harness.ClientPort)
+	tools := fmt.Sprintf("run etcdctl with: docker exec %s etcdctl --endpoints=http(s)://%s:%d member list", name, at.address, harness.ClientPort)
 	if k.private { // its forwarder ends with this process
 		return fmt.Sprintf("its container is %s; %s", name, tools)
 	}
@@ -188,5 +188,5 @@ func (k *rack) closeError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return hint.Add(fmt.Errorf("close the rack of drill %s: %w", k.drill, err), "firedrill clean removes what is left")
+	return hint.Add(fmt.Errorf("tear down the hosts of drill %s: %w", k.drill, err), "run firedrill clean to remove the leftovers")
 }

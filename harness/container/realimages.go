@@ -64,9 +64,11 @@ func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images real
 		images.template = template
 		return images, r.ensureTemplate(ctx, images, of)
 	case of.Kubernetes != nil:
-		return images, hint.Add(errors.New("the hosts cannot be real nodes, because "+images.whyConfined), "real nodes need user namespaces; without --kubernetes the kubelet is imitated")
+		return images, hint.Add(errors.New("the hosts cannot be Kubernetes nodes, because "+images.whyConfined),
+			"Kubernetes nodes require user namespaces; omit --kubernetes to use a simulated kubelet")
 	case of.Dockerd != nil:
-		return images, hint.Add(errors.New("the hosts cannot run Docker, because "+images.whyConfined), "Docker on a host needs a user namespace; `firedrill doctor` checks the machine")
+		return images, hint.Add(errors.New("the hosts cannot run Docker, because "+images.whyConfined),
+			"Docker on a host requires a user namespace; run `firedrill doctor` to check this machine")
 	}
 	return images, nil
 }
@@ -107,7 +109,7 @@ func (r *Runtime) buildWorkstation(ctx context.Context, baseID string, of *layou
 		case r.buildsNothing, ctx.Err() != nil:
 			return "", err
 		default:
-			r.say("warning: the workstation gets no collections of Ansible: %v", err)
+			r.say("warning: cannot install Ansible collections on the workstation: %v", err)
 		}
 	}
 	if of.Workstation.BuildDir == "" {

@@ -106,7 +106,7 @@ func (r realRuntime) buildRack(ctx context.Context, drill string) (_ *realRack, 
 	}
 	if err != nil {
 		k.releaseInotify()
-		return nil, fmt.Errorf("build a rack for drill %s: %w", drill, err)
+		return nil, fmt.Errorf("set up the hosts for drill %s: %w", drill, err)
 	}
 	hasIPv6 := slices.ContainsFunc(k.machines, func(m layout.Member) bool { return m.IPv6 != nil })
 	for i := range k.machines {
@@ -265,7 +265,7 @@ func diskOf(m layout.Member) (string, error) {
 	case above != "/":
 		return above, nil
 	}
-	return "", hint.Add(fmt.Errorf("a disk that can fail cannot hold the data directory %s", m.DataDir), "choose a scenario without faults of the disk")
+	return "", hint.Add(fmt.Errorf("disk faults are not supported for the data directory %s", m.DataDir), "choose a scenario without disk faults")
 }
 
 // bootLimit is how long sshd may take to listen.
@@ -300,5 +300,5 @@ func (k *realRack) HowToEnter(host string) string {
 	if _, ok := k.hosts.Place(host); !ok {
 		return "there is no host " + host
 	}
-	return fmt.Sprintf("its container is %s; get a shell by: docker exec -it %[1]s %s agent enter bash", k.containerName(host), realhost.Program)
+	return fmt.Sprintf("its container is %s; open a shell with: docker exec -it %[1]s %s agent enter bash", k.containerName(host), realhost.Program)
 }

@@ -96,11 +96,11 @@ func (r *Runtime) Build(ctx context.Context, drill string) (harness.Rack, error)
 
 func (r *Runtime) buildRack(ctx context.Context, drill string, closed bool) (*rack, error) {
 	if r.image == "" {
-		return nil, errors.New("a runtime with BaseImage or EtcdBin makes only real hosts, and the drill names no cluster")
+		return nil, errors.New("a runtime with BaseImage or EtcdBin creates only system containers, but the drill specifies no cluster")
 	}
 	k, err := newRack(ctx, r, drill, closed)
 	if err != nil {
-		return nil, fmt.Errorf("build a rack for drill %s: %w", drill, err)
+		return nil, fmt.Errorf("set up the hosts for drill %s: %w", drill, err)
 	}
 	return k, nil
 }

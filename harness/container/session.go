@@ -33,11 +33,11 @@ func attach(ctx context.Context, api *client.Client, container string, relay []s
 		Cmd: relay,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("attach to its agent: %w", err)
+		return nil, fmt.Errorf("attach to the host's agent: %w", err)
 	}
 	stream, err := api.ExecAttach(ctx, exec.ID, client.ExecAttachOptions{})
 	if err != nil {
-		return nil, fmt.Errorf("attach to its agent: %w", err)
+		return nil, fmt.Errorf("attach to the host's agent: %w", err)
 	}
 	return newSession(stream.HijackedResponse), nil
 }
@@ -58,7 +58,7 @@ func relay(to io.Writer, from io.Reader) error {
 	var complaint bounded
 	_, err := stdcopy.StdCopy(to, &complaint, from)
 	if text := strings.TrimSpace(complaint.String()); text != "" {
-		err = errors.Join(err, fmt.Errorf("the relay to the agent says: %s", text))
+		err = errors.Join(err, fmt.Errorf("the relay to the agent reported: %s", text))
 	}
 	return err
 }

@@ -64,7 +64,7 @@ func (e *engine) ensureFilled(ctx context.Context, v sharedVolume, fill func(con
 	if filled, err := e.isFilled(ctx, v); filled || err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, fillTimeout, fmt.Errorf("the volume %s was not filled within %v", v.name, fillTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, fillTimeout, fmt.Errorf("the volume %s was not populated within %v", v.name, fillTimeout))
 	defer cancel()
 	if err := e.createShared(ctx, v.name); err != nil {
 		return err
@@ -99,7 +99,7 @@ func (e *engine) runToEnd(ctx context.Context, id string) error {
 func (e *engine) pruneVolumes(ctx context.Context, label string, age time.Duration) ([]string, error) {
 	volumes, err := e.api.VolumeList(ctx, client.VolumeListOptions{Filters: client.Filters{}.Add("label", label)})
 	if err != nil {
-		return nil, fmt.Errorf("list our volumes: %w", err)
+		return nil, fmt.Errorf("list firedrill's volumes: %w", err)
 	}
 	var removed []string
 	var errs []error

@@ -56,7 +56,8 @@ func freeSubnets() ([]netip.Prefix, error) {
 		}
 	}
 	if len(free) == 0 {
-		return nil, hint.Add(fmt.Errorf("find a subnet: network interfaces of this machine cover %v", subnets), "ip address shows them; stop what made them, or use --runtime process")
+		return nil, hint.Add(fmt.Errorf("find a free subnet: this machine's network interfaces already use %v", subnets),
+			"list the interfaces with `ip address` and stop the program that created them, or use --runtime process")
 	}
 	return free, nil
 }

@@ -41,7 +41,7 @@ func Sweep(ctx context.Context) ([]string, error) {
 		lines = append(lines, fmt.Sprintf("volume %s: removed", name))
 	}
 	if err := errors.Join(err, ierr, verr, e.close()); err != nil {
-		return lines, fmt.Errorf("sweep: %w", err)
+		return lines, fmt.Errorf("clean up: %w", err)
 	}
 	return lines, nil
 }
@@ -135,7 +135,7 @@ func isOurs(name string, labels map[string]string) bool {
 
 func (e *engine) sweepDrill(ctx context.Context, c claim, r *remains) (line string, err error) {
 	alone := func(why string) (string, error) {
-		return fmt.Sprintf("left alone, %s (by hand: docker rm -fv $(docker ps -aq --filter label=%s=%s))", why, drillLabel, c.drill), nil
+		return fmt.Sprintf("not removed, because %s (to remove it manually: docker rm -fv $(docker ps -aq --filter label=%s=%s))", why, drillLabel, c.drill), nil
 	}
 	if c.machine != owner.Machine() {
 		return alone(fmt.Sprintf("it belongs to the machine %q", c.machine))
@@ -148,7 +148,7 @@ func (e *engine) sweepDrill(ctx context.Context, c claim, r *remains) (line stri
 		unswept = errors.Join(unswept, owner.RemoveTree(socketsDir(heir)))
 		defer func() { err = errors.Join(err, unswept, heir.Release(unswept != nil)) }()
 	case errors.Is(err, fs.ErrNotExist) && c.mounts != "" && c.mounts != theseMounts(): // the lock may be where we cannot see it
-		return alone("it was started in a container, or by a service with a /tmp of its own, and may still run")
+		return alone("it was started in a container or by a service with a private /tmp, and may still be running")
 	case errors.Is(err, fs.ErrNotExist) && !owner.Alive(c.base, c.drill): // the lock is gone as well
 	default:
 		return "", nil // alive, or we cannot tell

@@ -50,7 +50,8 @@ func disableReaper(provider *testcontainers.DockerProvider) error {
 		reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem().Set(reflect.ValueOf(settings))
 	}
 	if !provider.Config().Config.RyukDisabled {
-		return hint.Add(errors.New("turn off the reaper of testcontainers-go: this version keeps its settings elsewhere"), "build with the version in firedrill's go.mod")
+		return hint.Add(errors.New("disable the testcontainers-go reaper: this version of the library is not supported"),
+			"build with the version in firedrill's go.mod")
 	}
 	return nil
 }

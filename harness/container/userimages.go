@@ -52,7 +52,7 @@ func (r *Runtime) buildImageDir(ctx context.Context, dir string) (string, error)
 func (k *realRack) SaveImage(ctx context.Context, name string) (io.ReadCloser, error) {
 	archive, err := k.runtime.saveImage(ctx, k.cluster.ImageDirs, name, name)
 	if err != nil {
-		return nil, fmt.Errorf("take the image %s: %w", name, err)
+		return nil, fmt.Errorf("read the image %s: %w", name, err)
 	}
 	return archive, nil
 }

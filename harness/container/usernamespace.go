@@ -45,7 +45,7 @@ func (r *Runtime) whyConfined(ctx context.Context, images realImages, template s
 		return "", err
 	}
 	if image, ok := r.present(ctx, images.host); ok && image.Config != nil && len(image.Config.Volumes) > 0 {
-		return "their image declares a VOLUME, whose owners cannot be changed for a user namespace", nil
+		return "their image declares a VOLUME, whose file ownership cannot be remapped for a user namespace", nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, bootLimit)
 	defer cancel()
@@ -54,12 +54,12 @@ func (r *Runtime) whyConfined(ctx context.Context, images realImages, template s
 		code, err := r.engine.runAttached(ctx, id, &complaint)
 		if code != 0 {
 			said := strings.TrimPrefix(words.FirstLine(complaint.String()), "firedrill agent: ")
-			why = "this engine cannot give them a user namespace: " + cmp.Or(said, fmt.Sprint("exit status ", code))
+			why = "this container engine cannot run them in a user namespace: " + cmp.Or(said, fmt.Sprint("exit status ", code))
 		}
 		return err
 	}, allowBoot, images.programs.mountReadOnly)
 	if err != nil {
-		return "", fmt.Errorf("try a user namespace: %w", err)
+		return "", fmt.Errorf("test user namespace support: %w", err)
 	}
 	return why, nil
 }
@@ -88,7 +88,7 @@ func (r *Runtime) ensureTemplate(ctx context.Context, images realImages, of *lay
 		}, images.template.mountWritable)
 	})
 	if err != nil {
-		return hint.Add(fmt.Errorf("copy the host image for user namespaces: %w", err), "--no-user-namespace needs no such copy")
+		return hint.Add(fmt.Errorf("copy the host image for user namespaces: %w", err), "pass --no-user-namespace to skip this copy")
 	}
 	return nil
 }

@@ -123,7 +123,7 @@ func End(ctx context.Context, rule Rule) (ended int, err error) {
 			return ended, errors.Join(err, spared(now.others))
 		}
 		if len(now.found) == 0 && ctx.Err() != nil {
-			return ended, fmt.Errorf("see whether all processes have ended: others end all the time: %w", context.Cause(ctx))
+			return ended, fmt.Errorf("confirm that all processes have exited: the process list keeps changing: %w", context.Cause(ctx))
 		}
 		before = now.dead
 		for _, p := range now.found {
@@ -146,7 +146,8 @@ func spared(others []string) error {
 	if len(others) == 0 {
 		return nil
 	}
-	return hint.Add(fmt.Errorf("end process %s: they are another user's, and we may not", strings.Join(others, ", ")), "look at them and end them yourself: sudo kill -9 PID")
+	return hint.Add(fmt.Errorf("cannot stop process %s: owned by another user", strings.Join(others, ", ")),
+		"inspect the processes, and stop them with: sudo kill -9 PID")
 }
 
 // Signal sends the process a signal; 0 only checks whether we may.
@@ -175,10 +176,10 @@ func (p Process) Await(ctx context.Context) error {
 			return nil
 		}
 		if err != nil && !errors.Is(err, unix.EINTR) {
-			return fmt.Errorf("await the end of process %d: %w", p.PID, err)
+			return fmt.Errorf("wait for process %d to exit: %w", p.PID, err)
 		}
 		if ctx.Err() != nil {
-			return fmt.Errorf("await the end of process %d, killed but still there: %w", p.PID, context.Cause(ctx))
+			return fmt.Errorf("wait for killed process %d to exit: %w", p.PID, context.Cause(ctx))
 		}
 	}
 }

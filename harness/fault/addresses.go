@@ -19,7 +19,7 @@ type ChangeAddresses struct {
 	First string // the host that stops first; "": the cluster's first
 }
 
-func (ChangeAddresses) String() string { return "shut every host down, and boot it at a new address" }
+func (ChangeAddresses) String() string { return "shut down every host and boot it with a new address" }
 
 // Needs returns the part of a host that the fault changes.
 func (ChangeAddresses) Needs() harness.Faultable { return harness.Faultable{Address: true} }
@@ -29,7 +29,7 @@ func (f ChangeAddresses) Inject(ctx context.Context, s harness.Strike) ([]string
 	site, ok := s.(optional.Mover)
 	hosts, err := s.Select(ctx, harness.Everyone)
 	if !ok || err != nil || len(hosts) == 0 {
-		return nil, errors.Join(fmt.Errorf("%s: it needs the hosts of a drill", f), err)
+		return nil, errors.Join(fmt.Errorf("%s: this fault can only be injected in a drill", f), err)
 	}
 	if err := f.stop(ctx, s, hosts); err != nil {
 		return nil, err

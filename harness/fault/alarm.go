@@ -20,9 +20,9 @@ type RaiseAlarm struct {
 }
 
 func (f RaiseAlarm) String() string {
-	text := fmt.Sprintf("raise the alarm NOSPACE for %s", f.Who.Words())
+	text := fmt.Sprintf("raise the NOSPACE alarm for %s", f.Who.Words())
 	if f.BackedUp {
-		text += ", and let a backup be taken"
+		text += ", then wait for a backup"
 	}
 	return text
 }
@@ -63,7 +63,7 @@ func raise(ctx context.Context, h harness.Host) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("etcd answered, and raised no alarm for member %x: %+v", says.Header.Member, raised.Alarms)
+	return fmt.Errorf("etcd responded but raised no alarm for member %x: %+v", says.Header.Member, raised.Alarms)
 }
 
 // maxAnswer is how much of an answer is read, in bytes.
@@ -93,7 +93,7 @@ func gateway(ctx context.Context, h harness.Host, what, ask string, answer any) 
 		err = json.Unmarshal(text, answer)
 	}
 	if err != nil {
-		return fmt.Errorf("ask etcd's gateway for %s: %w", what, err)
+		return fmt.Errorf("query etcd's gateway for %s: %w", what, err)
 	}
 	return nil
 }

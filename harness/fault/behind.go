@@ -29,7 +29,7 @@ type LeaveBehind struct {
 }
 
 func (f LeaveBehind) String() string {
-	return fmt.Sprintf("leave etcd on %s %d revisions behind, and %s", f.Host, f.Revisions, f.Then)
+	return fmt.Sprintf("make etcd on %s fall %d revisions behind, then %s", f.Host, f.Revisions, f.Then)
 }
 
 // Inject makes the host's member the leader and pauses it. It waits until the others have another leader and enough new
@@ -52,7 +52,7 @@ func (f LeaveBehind) inject(ctx context.Context, s harness.Strike) ([]string, er
 		return nil, err
 	}
 	if len(others) == 0 {
-		return nil, errors.New("no other host is left to take writes")
+		return nil, errors.New("no other host is left to accept writes")
 	}
 	if err := lead(ctx, s, one[0]); err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func (f LeaveBehind) inject(ctx context.Context, s harness.Strike) ([]string, er
 // MoveLeader makes a host's member the leader, so that the next fault strikes the leader on a known host, or spares it.
 type MoveLeader struct{ To string }
 
-func (f MoveLeader) String() string { return "let " + f.To + " lead" }
+func (f MoveLeader) String() string { return "make " + f.To + " the leader" }
 
 // Inject waits until the member leads.
 func (f MoveLeader) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
@@ -82,7 +82,7 @@ func (f MoveLeader) Inject(ctx context.Context, s harness.Strike) ([]string, err
 
 // lead makes the host's member the leader.
 func lead(ctx context.Context, s harness.Strike, h harness.Host) error {
-	return wait.UntilOr(ctx, wait.Often, "etcd on "+h.Name()+" leads", func(ctx context.Context) (bool, string, error) {
+	return wait.UntilOr(ctx, wait.Often, "etcd on "+h.Name()+" is the leader", func(ctx context.Context) (bool, string, error) {
 		last, seen, err := statusOf(ctx, s, h)
 		if err != nil || seen != "" {
 			return false, seen, err
@@ -138,10 +138,10 @@ func statusOf(ctx context.Context, s harness.Strike, h harness.Host) (told statu
 	var list []struct{ Status status }
 	err = json.Unmarshal([]byte(out.Stdout), &list)
 	if err == nil && len(list) != 1 {
-		err = fmt.Errorf("%d members answered", len(list))
+		err = fmt.Errorf("%d members responded", len(list))
 	}
 	if err != nil {
-		return status{}, "", fmt.Errorf("ask etcd on %s for its status: %w in %q", h.Name(), err, out.Stdout)
+		return status{}, "", fmt.Errorf("get the status of etcd on %s: %w in %q", h.Name(), err, out.Stdout)
 	}
 	return list[0].Status, "", nil
 }

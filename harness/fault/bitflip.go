@@ -30,7 +30,7 @@ func (f FlipBitInSnapshot) Inject(ctx context.Context, s harness.Strike) ([]stri
 	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		file, err := newest(ctx, h, words.Quote(pathsOn(ctx, h).dir)+"/member/snap/*.snap")
 		if errors.Is(err, fs.ErrNotExist) {
-			return hint.Add(err, "etcd writes its first snapshot after as many entries as --snapshot-count says")
+			return hint.Add(err, "etcd writes its first snapshot only after --snapshot-count entries")
 		}
 		if err != nil {
 			return err

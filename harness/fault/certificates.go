@@ -15,7 +15,7 @@ import (
 type ExpireCertificates struct{ Who harness.Selector }
 
 func (f ExpireCertificates) String() string {
-	return fmt.Sprintf("let the certificates on %s expire, and restart etcd", f.Who.Words())
+	return fmt.Sprintf("expire the certificates on %s and restart etcd", f.Who.Words())
 }
 
 // Inject returns when a new etcd runs.

@@ -32,7 +32,9 @@ func (f WipeData) Inject(ctx context.Context, s harness.Strike) ([]string, error
 // RuinData makes the data directory unusable for etcd: the database and the write-ahead log contain a line of text.
 type RuinData struct{ Who harness.Selector }
 
-func (f RuinData) String() string { return fmt.Sprintf("ruin the data directory on %s", f.Who.Words()) }
+func (f RuinData) String() string {
+	return fmt.Sprintf("corrupt the data directory on %s", f.Who.Words())
+}
 
 // Inject ruins the files, kills etcd and waits until it failed to start from them.
 func (f RuinData) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
@@ -55,7 +57,7 @@ func beyondRepair(ctx context.Context, h harness.Host, damage func() error) erro
 	if err := supervisor.Revive(ctx, h); err != nil {
 		return err
 	}
-	_, err = h.AwaitEtcd(ctx, "etcd tried to start from the ruined data and ended", func(now harness.EtcdState) bool {
+	_, err = h.AwaitEtcd(ctx, "etcd has failed to start with the corrupt data", func(now harness.EtcdState) bool {
 		return now.Exits >= before.Exits+2
 	})
 	return err
@@ -66,7 +68,7 @@ func beyondRepair(ctx context.Context, h harness.Host, damage func() error) erro
 type SpoilDisk struct{ Who harness.Selector }
 
 func (f SpoilDisk) String() string {
-	return fmt.Sprintf("spoil the disk of %s: %s is not a directory", f.Who.Words(), path.Dir(harness.DataDir))
+	return fmt.Sprintf("make the disk of %s unusable: replace the directory %s with a file", f.Who.Words(), path.Dir(harness.DataDir))
 }
 
 // Inject moves the directory aside and creates the file.

@@ -31,7 +31,7 @@ func (f FailDisk) String() string {
 	case harness.ReadOnly:
 		return fmt.Sprintf("make the file system of %s read-only", f.Who.Words())
 	}
-	return fmt.Sprintf("let writes to the disk of %s fail with input/output errors", f.Who.Words())
+	return fmt.Sprintf("make disk writes on %s fail with I/O errors", f.Who.Words())
 }
 
 // Inject makes the disk fail, with input/output errors unless With says otherwise.
@@ -47,7 +47,7 @@ type SlowWrites struct {
 }
 
 func (f SlowWrites) String() string {
-	return fmt.Sprintf("slow each write to the disk of %s by %v", f.Who.Words(), f.By)
+	return fmt.Sprintf("delay each disk write on %s by %v", f.Who.Words(), f.By)
 }
 
 // Inject slows the disk.
@@ -63,7 +63,7 @@ type SlowSync struct {
 }
 
 func (f SlowSync) String() string {
-	return fmt.Sprintf("slow each fsync on %s by %v", f.Who.Words(), f.By)
+	return fmt.Sprintf("delay each fsync on %s by %v", f.Who.Words(), f.By)
 }
 
 // Inject slows the disk.
@@ -78,14 +78,15 @@ type CutPower struct {
 }
 
 func (f CutPower) String() string {
-	return fmt.Sprintf("cut the power of %s: unsynced writes are lost", f.Who.Words())
+	return fmt.Sprintf("simulate a power failure on %s: unsynced writes are lost", f.Who.Words())
 }
 
 // Inject powers the hosts off. It refuses a host with an ordinary disk, which would lose nothing.
 func (f CutPower) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		if host, ok := h.(harness.Impairable); !ok || !host.Faultable().Disk {
-			return hint.Add(errors.New("it was not built for this fault, and would keep unsynced writes"), "set HostSpec.Faultable.Disk, or use PowerOff")
+			return hint.Add(errors.New("the host was not built for this fault, so it would keep unsynced writes"),
+				"set HostSpec.Faultable.Disk, or use PowerOff")
 		}
 		return h.PowerOff(ctx)
 	})

@@ -39,7 +39,7 @@ const (
 func (f FillDisk) fill(ctx context.Context, h harness.Host) error {
 	host, ok := h.(optional.Fillable)
 	if !ok {
-		return errors.New("the hosts of this runtime have no disk that can fail")
+		return errors.New("this runtime does not support disk faults")
 	}
 	space, err := host.DiskSpace(ctx)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 // given the name.
 type LoseHost struct{ Who harness.Selector }
 
-func (f LoseHost) String() string { return fmt.Sprintf("lose %s, machine and disk", f.Who.Words()) }
+func (f LoseHost) String() string { return fmt.Sprintf("destroy %s (machine and disk)", f.Who.Words()) }
 
 // Inject destroys the hosts.
 func (f LoseHost) Inject(ctx context.Context, s harness.Strike) ([]string, error) {

@@ -25,9 +25,9 @@ type Partition struct {
 }
 
 func (f Partition) String() string {
-	text := fmt.Sprintf("cut %s off from the other hosts", f.Who.Words())
+	text := fmt.Sprintf("isolate %s from the other hosts", f.Who.Words())
 	if f.Apart {
-		text += ", each by itself"
+		text += " and from each other"
 	}
 	if f.Direction != harness.BothWays {
 		text += fmt.Sprintf(", %s only", f.Direction)
@@ -58,7 +58,7 @@ type CutClients struct {
 	Who harness.Selector
 }
 
-func (f CutClients) String() string { return fmt.Sprintf("cut %s off from the clients", f.Who.Words()) }
+func (f CutClients) String() string { return fmt.Sprintf("isolate %s from the clients", f.Who.Words()) }
 
 // Inject cuts the links.
 func (f CutClients) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
@@ -73,7 +73,7 @@ type DelayLinks struct {
 }
 
 func (f DelayLinks) String() string {
-	return fmt.Sprintf("delay the links of %s by %v each way", f.Who.Words(), f.By)
+	return fmt.Sprintf("delay the network traffic of %s by %v each way", f.Who.Words(), f.By)
 }
 
 // Inject delays the links.
@@ -89,7 +89,7 @@ type LosePackets struct {
 }
 
 func (f LosePackets) String() string {
-	return fmt.Sprintf("lose %d%% of the packets on the links of %s", f.Percent, f.Who.Words())
+	return fmt.Sprintf("drop %d%% of the network packets of %s", f.Percent, f.Who.Words())
 }
 
 // Inject makes the links lossy.
@@ -105,7 +105,7 @@ type FlapLinks struct {
 }
 
 func (f FlapLinks) String() string {
-	return fmt.Sprintf("let the links of %s flap: %v down, %[2]v up", f.Who.Words(), f.Every)
+	return fmt.Sprintf("make the network links of %s flap: %v down, %[2]v up", f.Who.Words(), f.Every)
 }
 
 // Inject begins the flapping.
@@ -119,6 +119,6 @@ func impair(ctx context.Context, s harness.Strike, f fmt.Stringer, who harness.S
 		if h, ok := h.(harness.Impairable); ok {
 			return h.Impair(ctx, i)
 		}
-		return errors.New("the hosts of this runtime have no network and no disk that can fail")
+		return errors.New("this runtime does not support network or disk faults")
 	})
 }

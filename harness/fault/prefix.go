@@ -18,7 +18,7 @@ import (
 type DeletePrefix struct{ Through harness.Selector }
 
 func (DeletePrefix) String() string {
-	return "delete the keys below " + harness.AppPrefix + ", and let a backup be taken"
+	return "delete the keys under " + harness.AppPrefix + ", then wait for a backup"
 }
 
 // Prepare writes the keys, in one transaction.

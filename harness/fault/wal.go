@@ -64,7 +64,7 @@ func damageWAL(ctx context.Context, h harness.Host, verb string) error {
 		return err
 	}
 	if len(offsets) == 0 {
-		return fmt.Errorf("%s has no record that lies within one sector", file)
+		return fmt.Errorf("%s has no record that fits within one sector", file)
 	}
 	return behindItsBack(ctx, h, damage(verb, file, offsets[len(offsets)/2]))
 }

@@ -63,11 +63,11 @@ func (r *Record) Intact() error {
 	found := sha256.New()
 	switch n, err := io.Copy(found, f); {
 	case err != nil:
-		return fmt.Errorf("hold %s against what was written to it: %w", r.Name(), err)
+		return fmt.Errorf("verify the content of %s: %w", r.Name(), err)
 	case n != r.size:
-		return fmt.Errorf("%s: %w: %d bytes were written, %d are there", r.Name(), ErrAltered, r.size, n)
+		return fmt.Errorf("%s: %w: %d bytes were written, but the file has %d", r.Name(), ErrAltered, r.size, n)
 	case !bytes.Equal(found.Sum(nil), r.sum.Sum(nil)):
-		return fmt.Errorf("%s: %w: it is as long as it was written, and says something else", r.Name(), ErrAltered)
+		return fmt.Errorf("%s: %w: the size is unchanged, but the content differs", r.Name(), ErrAltered)
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ func Unpack(root *os.Root, r io.Reader, named func(string)) error {
 		}
 		name := path.Clean(header.Name)
 		if !filepath.IsLocal(name) {
-			return fmt.Errorf("entry %q would land outside", header.Name)
+			return fmt.Errorf("entry %q points outside the target directory", header.Name)
 		}
 		if err := unpackEntry(root, name, header, archive, dirs); err != nil {
 			return fmt.Errorf("entry %q: %w", header.Name, err)
@@ -75,7 +75,7 @@ func unpackEntry(root *os.Root, name string, header *tar.Header, content io.Read
 	case tar.TypeSymlink:
 		target := header.Linkname
 		if path.IsAbs(target) || !filepath.IsLocal(path.Join(path.Dir(name), target)) {
-			return fmt.Errorf("it is a link to %q, which leads outside", target)
+			return fmt.Errorf("it is a link to %q, which is outside the target directory", target)
 		}
 		if err := makeWay(root, name); err != nil {
 			return err

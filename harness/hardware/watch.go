@@ -44,7 +44,7 @@ func Begin(dir string, now func() time.Duration, broke func(error)) *Watch {
 		defer close(w.done)
 		defer probe.close()
 		if err := crew.Caught(func() { w.measure(probe) }); err != nil {
-			broke(fmt.Errorf("the watch of the machine panicked: %w", err))
+			broke(fmt.Errorf("the load monitor panicked: %w", err))
 		}
 	}()
 	return w
@@ -129,7 +129,7 @@ func (w *Watch) Busy(dir string) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.isCrowded(w.queued, w.samples) {
-		return fmt.Sprintf("the machine was too busy: on average %d threads wanted its %d CPUs", w.queued/w.samples, w.record.CPUs)
+		return fmt.Sprintf("the machine was too busy: on average, %d threads competed for %d CPUs", w.queued/w.samples, w.record.CPUs)
 	}
 	return ""
 }
@@ -144,7 +144,7 @@ func (w *Watch) unfit(dir string) string {
 	defer w.mu.Unlock()
 	switch {
 	case w.record.StallWorst > StallLimit:
-		return fmt.Sprintf("the machine was too busy: a 10 ms timer was late by %v", w.record.StallWorst.Round(time.Millisecond))
+		return fmt.Sprintf("the machine was too busy: it stalled for %v", w.record.StallWorst.Round(time.Millisecond))
 	case w.record.FsyncWorst > FsyncLimit:
 		return fmt.Sprintf("the disk was too busy: a 4 KiB fsync took %v", w.record.FsyncWorst.Round(time.Millisecond))
 	}

@@ -114,7 +114,7 @@ func (c *component) open() (*os.File, error) {
 // note adds how a process ended to its log.
 func (c *component) note(why error) {
 	if log, err := c.open(); err == nil {
-		fmt.Fprintf(log, "firedrill: %s ended: %v\n", c.name, why)
+		fmt.Fprintf(log, "firedrill: %s exited: %v\n", c.name, why)
 		_ = log.Close()
 	}
 }

@@ -160,9 +160,9 @@ func (p *controlPlane) note(name string, started, asked bool) {
 	case asked:
 		p.Say("%s is stopped", name)
 	case failed:
-		p.Broke(fmt.Errorf("%s does not start: it ended %d times; %s", name, endsAllowed, p.lastLines(name)))
+		p.Broke(fmt.Errorf("%s failed to start: it exited %d times; %s", name, endsAllowed, p.lastLines(name)))
 	default:
-		p.Say("%s ended by itself", name)
+		p.Say("%s exited on its own", name)
 	}
 	if name == programs.ControllerManager && managerRuns != nil {
 		managerRuns(started)

@@ -30,7 +30,7 @@ type Kubernetes struct {
 func Start(ctx context.Context, c Config) (*Kubernetes, error) {
 	plane, err := newControlPlane(c)
 	if err != nil {
-		return nil, fmt.Errorf("prepare Kubernetes' control plane: %w", err)
+		return nil, fmt.Errorf("prepare the Kubernetes control plane: %w", err)
 	}
 	k := &Kubernetes{controlPlane: plane}
 	if err := crew.Surely(func() error { return k.begin(ctx) }); err != nil {
@@ -42,7 +42,7 @@ func Start(ctx context.Context, c Config) (*Kubernetes, error) {
 func (k *Kubernetes) begin(ctx context.Context) error {
 	version, err := exec.CommandContext(ctx, filepath.Join(k.Programs, programs.APIServer), "--version").Output()
 	if err != nil {
-		return fmt.Errorf("ask %s for its version: %w", programs.APIServer, err)
+		return fmt.Errorf("get the version of %s: %w", programs.APIServer, err)
 	}
 	k.version = strings.TrimPrefix(strings.TrimSpace(string(version)), "Kubernetes ")
 	if err := k.clients(); err != nil {
@@ -118,7 +118,7 @@ func (k *Kubernetes) SwitchAPIServer(ctx context.Context, on bool) error {
 		return nil
 	}
 	k.apiServer.start()
-	return wait.Until(ctx, wait.Often, "the API server answers", func(ctx context.Context) (bool, string) {
+	return wait.Until(ctx, wait.Often, "the API server responds", func(ctx context.Context) (bool, string) {
 		err := k.observers.Answers(ctx)
 		return err == nil, fmt.Sprint(err)
 	})
@@ -132,7 +132,7 @@ func (k *Kubernetes) StopControllers(context.Context) error {
 
 // StartControllers starts them once the API server has answered for that long.
 func (k *Kubernetes) StartControllers(ctx context.Context, answered time.Duration) error {
-	err := wait.Until(ctx, wait.Often, fmt.Sprintf("the API server has answered for %v", answered), func(context.Context) (bool, string) {
+	err := wait.Until(ctx, wait.Often, fmt.Sprintf("the API server has been responding for %v", answered), func(context.Context) (bool, string) {
 		has := k.observers.Answering()
 		return has >= answered && has > 0, fmt.Sprintf("for %v", has.Round(time.Millisecond))
 	})

@@ -39,7 +39,7 @@ type blockWriter struct {
 func createBlocks(path, kind string) (*blockWriter, error) {
 	f, err := files.Begin(path)
 	if err != nil {
-		return nil, fmt.Errorf("create the ledger: %w", err)
+		return nil, fmt.Errorf("create the operation log: %w", err)
 	}
 	w := &blockWriter{file: f, out: bufio.NewWriterSize(f, 4*blockSize), payload: make([]byte, 0, 2*blockSize)}
 	_, err = w.out.WriteString(kind)
@@ -109,7 +109,7 @@ var errDamaged = errors.New("the file is damaged")
 func openBlocks(path, kind string) (*blockReader, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("open the ledger: %w", err)
+		return nil, fmt.Errorf("open the operation log: %w", err)
 	}
 	r := &blockReader{path: path, file: f, in: bufio.NewReaderSize(f, 4*blockSize)}
 	head := make([]byte, len(kind))
@@ -134,7 +134,7 @@ func (r *blockReader) next() ([]byte, error) {
 	r.block++
 	var head [8]byte
 	if _, err := io.ReadFull(r.in, head[:]); err != nil {
-		return nil, r.damage("it ends without a seal: it was cut off")
+		return nil, r.damage("it is truncated: the end marker is missing")
 	}
 	length := binary.LittleEndian.Uint32(head[:])
 	sum := binary.LittleEndian.Uint32(head[4:])
@@ -143,14 +143,14 @@ func (r *blockReader) next() ([]byte, error) {
 		length = 8
 	}
 	if length == 0 || length > blockLimit {
-		return nil, r.damage("a block of %d bytes", length)
+		return nil, r.damage("invalid block size of %d bytes", length)
 	}
 	if cap(r.payload) < int(length) {
 		r.payload = make([]byte, length)
 	}
 	r.payload = r.payload[:length]
 	if _, err := io.ReadFull(r.in, r.payload); err != nil {
-		return nil, r.damage("it ends within a block: it was cut off")
+		return nil, r.damage("it is truncated in the middle of a block")
 	}
 	if crc32.Checksum(r.payload, castagnoli) != sum {
 		return nil, r.damage("the block's checksum is wrong")
@@ -159,10 +159,10 @@ func (r *blockReader) next() ([]byte, error) {
 		return r.payload, nil
 	}
 	if n := binary.LittleEndian.Uint64(r.payload); n != r.records {
-		return nil, r.damage("it is sealed for %d records and holds %d", n, r.records)
+		return nil, r.damage("the end marker specifies %d records, but the file has %d", n, r.records)
 	}
 	if _, err := r.in.ReadByte(); err != io.EOF {
-		return nil, r.damage("something follows the seal")
+		return nil, r.damage("unexpected data after the end marker")
 	}
 	return nil, io.EOF
 }

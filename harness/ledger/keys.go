@@ -120,7 +120,7 @@ func gather(sorted *run, d *decoder, h *harness.KeyHistory) error {
 		d.err = nil
 		rec := d.record(ledgerKind)
 		if d.err != nil {
-			return fmt.Errorf("read the sorted ledger back: %w", d.err)
+			return fmt.Errorf("read the sorted operation log: %w", d.err)
 		}
 		switch rec.kind {
 		case operationRecord:

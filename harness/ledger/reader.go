@@ -14,7 +14,7 @@ import (
 )
 
 // ErrNoFinal is returned by Keys if the cluster was not read at the end.
-var ErrNoFinal = errors.New("what the cluster held at the end was not read: there is no " + finalFile)
+var ErrNoFinal = errors.New("the cluster's final data was not recorded: there is no " + finalFile)
 
 // Reader reads a drill's ledger and its dump. It implements harness.Ledger.
 type Reader struct {

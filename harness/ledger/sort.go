@@ -74,7 +74,7 @@ func (s *sorter) spill() (err error) {
 	slices.SortFunc(s.held, func(a, b span) int { return s.entry(a).compare(s.entry(b)) })
 	f, err := os.CreateTemp(s.dir, "run-")
 	if err != nil {
-		return fmt.Errorf("sort the ledger: %w", err)
+		return fmt.Errorf("sort the operation log: %w", err)
 	}
 	s.runs = append(s.runs, f.Name())
 	out := bufio.NewWriterSize(f, 256<<10)
@@ -86,7 +86,7 @@ func (s *sorter) spill() (err error) {
 	s.arena = s.arena[:0]
 	s.held = s.held[:0]
 	if err = errors.Join(err, out.Flush(), f.Close()); err != nil {
-		return fmt.Errorf("sort the ledger: %w", err)
+		return fmt.Errorf("sort the operation log: %w", err)
 	}
 	return nil
 }
@@ -117,7 +117,7 @@ func (s *sorter) merge() (path string, err error) {
 	}
 	f, err := os.CreateTemp(s.dir, "sorted-")
 	if err != nil {
-		return "", fmt.Errorf("sort the ledger: %w", err)
+		return "", fmt.Errorf("sort the operation log: %w", err)
 	}
 	out := bufio.NewWriterSize(f, 256<<10)
 	open := slices.Clone(heads)
@@ -144,7 +144,7 @@ func writeEntry(out *bufio.Writer, e entry) error {
 	head = binary.AppendUvarint(head, uint64(len(e.body)))
 	for _, part := range [][]byte{head, e.key, e.body} {
 		if _, err := out.Write(part); err != nil {
-			return fmt.Errorf("sort the ledger: %w", err)
+			return fmt.Errorf("sort the operation log: %w", err)
 		}
 	}
 	return nil
@@ -161,7 +161,7 @@ type run struct {
 func openRun(path string) (*run, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("sort the ledger: %w", err)
+		return nil, fmt.Errorf("sort the operation log: %w", err)
 	}
 	r := &run{file: f, in: bufio.NewReaderSize(f, 64<<10)}
 	if _, err := r.next(); err != nil {
@@ -189,7 +189,7 @@ func (r *run) next() (more bool, err error) {
 		_, err = io.ReadFull(r.in, r.buf)
 	}
 	if err != nil {
-		return false, fmt.Errorf("read the sorted ledger back: %w", err)
+		return false, fmt.Errorf("read the sorted operation log: %w", err)
 	}
 	r.head = entry{key: r.buf[:keyLen], order: order, body: r.buf[keyLen:]}
 	return true, nil

@@ -17,7 +17,7 @@ const (
 	finalKind  = "firedrill final 1\n"
 )
 
-var errClosed = errors.New("the ledger is closed")
+var errClosed = errors.New("the operation log is closed")
 
 // Writer records what clients were told. It is safe for concurrent use.
 type Writer struct {

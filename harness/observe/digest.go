@@ -33,7 +33,7 @@ func NewDigest() *Digest {
 // Add adds one key. It is an error if it is not after the one before.
 func (d *Digest) Add(key, value []byte, modRevision int64) error {
 	if d.keys > 0 && bytes.Compare(d.last, key) >= 0 {
-		return fmt.Errorf("sum up a dataset: key %q came after %q", key, d.last)
+		return fmt.Errorf("compute the dataset digest: key %q is out of order after %q", key, d.last)
 	}
 	d.last = append(d.last[:0], key...)
 	d.number(int64(len(key)))

@@ -163,7 +163,7 @@ func readAll(ctx context.Context, c *clientv3.Client, t Target, revision int64, 
 func stream(ctx context.Context, c *clientv3.Client, revision int64, take func([]*mvccpb.KeyValue) error) (streamed bool, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	stalled := time.AfterFunc(stallTimeout, func() { cancel(fmt.Errorf("no key came for %s", stallTimeout)) })
+	stalled := time.AfterFunc(stallTimeout, func() { cancel(fmt.Errorf("no key was received for %s", stallTimeout)) })
 	defer stalled.Stop()
 	chunks, err := c.GetStream(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithRev(revision), clientv3.WithSerializable())
 	if err != nil {
@@ -197,7 +197,7 @@ func stream(ctx context.Context, c *clientv3.Client, revision int64, take func([
 		}
 	}
 	if taken != promised {
-		return true, fmt.Errorf("the stream ended after %d keys of %d", taken, promised)
+		return true, fmt.Errorf("the stream ended after %d of %d keys", taken, promised)
 	}
 	return true, nil
 }

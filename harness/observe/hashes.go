@@ -68,7 +68,7 @@ func hashesNow(ctx context.Context, targets []Target, revision int64, abreast in
 			defer cancel()
 			resp, err := c.HashKV(ctx, t.Endpoint, revision)
 			if err != nil {
-				return fmt.Errorf("ask etcd on %s for its hash at revision %d: %w", t.Host, revision, err)
+				return fmt.Errorf("get the hash from etcd on %s at revision %d: %w", t.Host, revision, err)
 			}
 			hash.Hash = resp.Hash
 			hash.CompactRevision = resp.CompactRevision
@@ -98,7 +98,7 @@ func awaitRevision(ctx context.Context, c *clientv3.Client, t Target, revision i
 		cancel()
 		switch {
 		case err != nil && (last || !timedOut(err) || (!answered && refuses(ctx, t))):
-			return 0, fmt.Errorf("ask etcd on %s how far it is: %w", t.Host, err)
+			return 0, fmt.Errorf("get the current revision from etcd on %s: %w", t.Host, err)
 		case err != nil:
 			// It is slow, or listens and is still starting: it is asked again.
 		case says.Header.Revision >= revision:
@@ -139,7 +139,7 @@ func Redundant(ctx context.Context, targets []Target, voters int) (ok bool, last
 			// One compacts a moment before the other: to be asked again.
 			return false, fmt.Sprintf("%s is compacted at %d, %s at %d", h.Host, h.CompactRevision, first.Host, first.CompactRevision)
 		case h.Hash != first.Hash:
-			return false, fmt.Sprintf("at revision %d the hash of %s is %08x, of %s %08x", revision, h.Host, h.Hash, first.Host, first.Hash)
+			return false, fmt.Sprintf("at revision %d, %s has the hash %08x, but %s has %08x", revision, h.Host, h.Hash, first.Host, first.Hash)
 		}
 	}
 	return true, ""
@@ -164,11 +164,11 @@ func unfit(v, first harness.MemberView, voters int) string {
 	case v.Error != "":
 		return v.Error
 	case !v.Serves:
-		return "it does not serve: " + v.ServeError
+		return "it is not serving requests: " + v.ServeError
 	case v.ClusterID != first.ClusterID:
-		return fmt.Sprintf("it is of cluster %x, %s of %x", v.ClusterID, first.Host, first.ClusterID)
+		return fmt.Sprintf("it belongs to cluster %x, but %s belongs to %x", v.ClusterID, first.Host, first.ClusterID)
 	case len(v.Members) != voters:
-		return fmt.Sprintf("it knows %d members of %d", len(v.Members), voters)
+		return fmt.Sprintf("it lists %d members instead of %d", len(v.Members), voters)
 	}
 	for _, m := range v.Members {
 		if m.Learner || m.Name == "" {

@@ -50,7 +50,7 @@ func DBSize(ctx context.Context, t Target) (bytes int64, err error) {
 	err = with([]Target{t}, func(c *clientv3.Client) error {
 		says, err := c.Status(ctx, t.Endpoint)
 		if err != nil {
-			return fmt.Errorf("ask etcd on %s for its status: %w", t.Host, err)
+			return fmt.Errorf("get the status of etcd on %s: %w", t.Host, err)
 		}
 		bytes = says.DbSize
 		return nil

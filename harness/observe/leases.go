@@ -29,7 +29,7 @@ func Leases(ctx context.Context, t Target, ids []int64, prefix string, now func(
 			asked := now()
 			view, err := lease(ctx, c, id)
 			if err != nil {
-				return fmt.Errorf("ask etcd on %s for lease %x: %w", t.Host, id, err)
+				return fmt.Errorf("query etcd on %s for lease %x: %w", t.Host, id, err)
 			}
 			view.Found = append([]string{}, found[id]...)
 			view.Asked = asked

@@ -97,7 +97,7 @@ func indexOf(token string) (uint64, error) {
 	_, index, ok := strings.Cut(token, ".")
 	n, err := strconv.ParseUint(index, 10, 64)
 	if !ok || err != nil {
-		return 0, fmt.Errorf("the token is not a simple one: %d characters", len(token))
+		return 0, fmt.Errorf("the auth token is not a simple token: it has %d characters", len(token))
 	}
 	return n, nil
 }

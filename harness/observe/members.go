@@ -92,11 +92,11 @@ func look(ctx context.Context, c *clientv3.Client, t Target, view *harness.Membe
 	defer cancel()
 	says, err := c.Status(asked, t.Endpoint)
 	if err != nil {
-		return nil, fmt.Errorf("ask etcd on %s for its status: %w", t.Host, err)
+		return nil, fmt.Errorf("get the status of etcd on %s: %w", t.Host, err)
 	}
 	list, err := c.MemberList(asked, clientv3.WithSerializable())
 	if err != nil {
-		return nil, fmt.Errorf("ask etcd on %s for its member list: %w", t.Host, err)
+		return nil, fmt.Errorf("get the member list from etcd on %s: %w", t.Host, err)
 	}
 	view.ClusterID = says.Header.ClusterId
 	view.MemberID = says.Header.MemberId
@@ -155,11 +155,11 @@ func Survivor(ctx context.Context, t Target) (read harness.SurvivorRead, err err
 	err = with([]Target{t}, func(c *clientv3.Client) error {
 		says, err := c.Status(ctx, t.Endpoint)
 		if err != nil {
-			return fmt.Errorf("ask etcd on %s whether it knows a leader: %w", t.Host, err)
+			return fmt.Errorf("check whether etcd on %s has a leader: %w", t.Host, err)
 		}
 		resp, err := c.Get(ctx, "\x00", clientv3.WithSerializable(), clientv3.WithCountOnly())
 		if err != nil {
-			return fmt.Errorf("read from etcd on %s serializably: %w", t.Host, err)
+			return fmt.Errorf("serializable read from etcd on %s: %w", t.Host, err)
 		}
 		read = harness.SurvivorRead{Host: t.Host, Revision: resp.Header.Revision, HasLeader: says.Leader != 0}
 		return nil

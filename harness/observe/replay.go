@@ -39,7 +39,7 @@ func Replay(ctx context.Context, t Target, prefix string, from, newest int64, ta
 func replay(ctx context.Context, c *clientv3.Client, prefix string, newest int64, rec *harness.ReplayRecord, take func(harness.WatchEvent) error) error {
 	ctx, cancel := context.WithCancelCause(clientv3.WithRequireLeader(ctx))
 	defer cancel(nil)
-	stalled := time.AfterFunc(stallTimeout, func() { cancel(fmt.Errorf("no change came for %s", stallTimeout)) })
+	stalled := time.AfterFunc(stallTimeout, func() { cancel(fmt.Errorf("no change was received for %s", stallTimeout)) })
 	defer stalled.Stop()
 	tick := time.NewTicker(progressEvery)
 	defer tick.Stop()

@@ -30,7 +30,7 @@ type Target struct {
 // Login is a name and a password. It never prints or encodes them.
 type Login struct{ Name, Password string }
 
-const redacted = "(a user of etcd's)"
+const redacted = "(etcd credentials)"
 
 // Format prints that this is a user, whatever the verb.
 func (Login) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redacted) }
@@ -41,7 +41,7 @@ func (Login) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 // with calls ask with a new client of these targets. The error names the first.
 func with(targets []Target, ask func(*clientv3.Client) error) error {
 	if len(targets) == 0 {
-		return errors.New("ask etcd: there is no host to ask")
+		return errors.New("query etcd: no host specified")
 	}
 	endpoints := make([]string, 0, len(targets))
 	for _, t := range targets {
@@ -49,7 +49,7 @@ func with(targets []Target, ask func(*clientv3.Client) error) error {
 	}
 	c, err := open(endpoints, targets[0])
 	if err != nil {
-		return fmt.Errorf("ask etcd on %s: %w", targets[0].Host, err)
+		return fmt.Errorf("query etcd on %s: %w", targets[0].Host, err)
 	}
 	defer c.Close()
 	return ask(c)
@@ -80,7 +80,7 @@ func fresh(ctx context.Context, targets []Target, ask func(context.Context, *cli
 	defer cancel()
 	return with(targets, func(c *clientv3.Client) error {
 		if err := ask(ctx, c); err != nil {
-			return fmt.Errorf("ask a fresh client of %s and %d others: %w", targets[0].Host, len(targets)-1, err)
+			return fmt.Errorf("query etcd on %s and %d other hosts with a new client: %w", targets[0].Host, len(targets)-1, err)
 		}
 		return nil
 	})

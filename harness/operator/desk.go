@@ -55,7 +55,8 @@ func CheckTemp(drill string) error {
 
 func checkLength(base, drill string) error {
 	if n := len(filepath.Join(base, drill, deskDir)) + len("/") + socketName; n > maxSocket {
-		return hint.Add(fmt.Errorf("the path %s is too long: a Unix socket below it would have one of %d bytes, and %d are possible", base, n, maxSocket), "set TMPDIR to a directory with a shorter path")
+		return hint.Add(fmt.Errorf("the path %s is too long: a Unix socket path under it would have %d bytes, and the limit is %d", base, n, maxSocket),
+			"set TMPDIR to a directory with a shorter path")
 	}
 	return nil
 }
@@ -75,7 +76,7 @@ type Desk struct {
 func OpenDesk(base, drill string) (_ *Desk, err error) {
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("open the desk of drill %s: %w", drill, err)
+			err = fmt.Errorf("create the workspace of drill %s: %w", drill, err)
 		}
 	}()
 	if base, err = owner.Base(base); err != nil {
@@ -171,7 +172,7 @@ func (d *Desk) Certify(ca, cert, key []byte) error {
 			_, err := to.Write(f.text)
 			return err
 		}); err != nil {
-			return fmt.Errorf("put certificates on the desk: %w", err)
+			return fmt.Errorf("copy certificates to the workspace: %w", err)
 		}
 	}
 	d.certs.Store(true)
@@ -197,7 +198,7 @@ func (d *Desk) Kubeconfig(text []byte) error {
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("put a kubeconfig on the desk: %w", err)
+		return fmt.Errorf("write a kubeconfig to the workspace: %w", err)
 	}
 	return nil
 }
@@ -209,16 +210,16 @@ const copyChunk = 64 << 20
 // program cannot change the original. It appears only when it is complete.
 func (d *Desk) Keep(ctx context.Context, name, from string) error {
 	if !filepath.IsLocal(name) {
-		return fmt.Errorf("put backup %q on the desk: that is not a valid name for a backup file", name)
+		return fmt.Errorf("copy backup %q to the workspace: not a valid name for a backup file", name)
 	}
 	in, err := os.Open(from)
 	if err != nil {
-		return fmt.Errorf("put backup %s on the desk: %w", name, err)
+		return fmt.Errorf("copy backup %s to the workspace: %w", name, err)
 	}
 	defer in.Close()
 	at := filepath.Join(backupsDir, name)
 	if err := os.MkdirAll(filepath.Dir(filepath.Join(d.dir, at)), 0o700); err != nil {
-		return fmt.Errorf("put backup %s on the desk: %w", name, err)
+		return fmt.Errorf("copy backup %s to the workspace: %w", name, err)
 	}
 	err = d.replace(at, func(to *os.File) error {
 		for {
@@ -233,7 +234,7 @@ func (d *Desk) Keep(ctx context.Context, name, from string) error {
 		}
 	})
 	if err != nil {
-		return fmt.Errorf("put backup %s on the desk: %w", name, err)
+		return fmt.Errorf("copy backup %s to the workspace: %w", name, err)
 	}
 	return nil
 }
@@ -262,7 +263,7 @@ const closeLimit = time.Minute
 // `firedrill clean` removes them. No Run may be under way.
 func (d *Desk) Close(keep bool) error {
 	if err := d.clear(keep); err != nil {
-		return fmt.Errorf("close the desk in %s: %w", d.dir, err)
+		return fmt.Errorf("close the workspace in %s: %w", d.dir, err)
 	}
 	return nil
 }
@@ -293,7 +294,7 @@ func Sweep(ctx context.Context, dir string) (ended int, err error) {
 		err = owner.RemoveTree(desk)
 	}
 	if err != nil {
-		return ended, fmt.Errorf("sweep the desk %s: %w", desk, err)
+		return ended, fmt.Errorf("clean up the workspace %s: %w", desk, err)
 	}
 	return ended, nil
 }

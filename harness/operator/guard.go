@@ -90,7 +90,7 @@ func guardMain(args []string) int {
 		mode, err = readPath(lifeline)
 	}
 	if err != nil || len(args) < 3 {
-		fmt.Fprintln(os.Stderr, "firedrill: only firedrill itself can start a guard\nhint: firedrill run --help shows how to run a program of yours")
+		fmt.Fprintln(os.Stderr, "firedrill: the guard process is for firedrill's internal use\nhint: see firedrill run --help to run your own program")
 		return exitMisused
 	}
 	g := guard{children: make(chan os.Signal, 1), ended: make(chan struct{}), reports: json.NewEncoder(told), lingers: mode == lingers}
@@ -169,7 +169,7 @@ type guard struct {
 func (g *guard) hidden(unseen string, m mark, dir string, argv []string) report {
 	if unseen != "" {
 		if err := hide(unseen); err != nil {
-			return report{Problem: fmt.Sprintf("keep the program from seeing %s: %v", unseen, err)}
+			return report{Problem: fmt.Sprintf("hide %s from the program: %v", unseen, err)}
 		}
 	}
 	if argv[0] == "" {
@@ -219,7 +219,7 @@ func (g *guard) watch(m mark, dir string, argv []string) report {
 		return report{Problem: err.Error()}
 	}
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
-		return report{Problem: fmt.Sprintf("adopt what the program leaves behind: %v", err)}
+		return report{Problem: fmt.Sprintf("adopt the program's orphaned processes: %v", err)}
 	}
 	// Not os.StartProcess: every child is reaped here, by its number.
 	pid, err := syscall.ForkExec(argv[0], argv, &syscall.ProcAttr{

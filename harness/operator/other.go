@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-var errSystem = hint.Add(errors.New("runbooks need Linux, where all their processes can be ended, and this is "+runtime.GOOS), "use a Linux machine or virtual machine")
+var errSystem = hint.Add(errors.New("runbooks require Linux, so that firedrill can stop all their processes, but this system is "+runtime.GOOS),
+	"use a Linux machine or virtual machine")
 
 func supported() error { return errSystem }
 

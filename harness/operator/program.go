@@ -41,7 +41,7 @@ var (
 	ErrUnfit = errors.New("it cannot be run")
 	// ErrUnguarded is wrapped by Run's error where the guard was killed under its
 	// program, which was ended therefore.
-	ErrUnguarded = errors.New("its guard was killed")
+	ErrUnguarded = errors.New("its supervising process was killed")
 )
 
 // unfitError is an ErrUnfit with a text of its own.
@@ -62,25 +62,25 @@ func Check(path string) error {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if to, err := os.Readlink(path); err == nil {
-			return unfit(fmt.Sprintf("%s is a link to %s, which is not there", path, to), "give the path of an executable file")
+			return unfit(fmt.Sprintf("%s is a link to %s, which does not exist", path, to), "pass the path of an executable file")
 		}
-		return unfit("there is no file "+path, "give the path of an executable file")
+		return unfit("there is no file "+path, "pass the path of an executable file")
 	}
 	if err != nil {
-		return unfit(err.Error(), "give the path of an executable file that you may read")
+		return unfit(err.Error(), "pass the path of an executable file that you can read")
 	}
 	switch {
 	case info.IsDir():
-		return unfit(path+" is a directory", "give the path of an executable file in it")
+		return unfit(path+" is a directory", "pass the path of an executable file in that directory")
 	case !info.Mode().IsRegular():
-		return unfit(path+" is not a file", "give the path of an executable file")
+		return unfit(path+" is not a file", "pass the path of an executable file")
 	case info.Mode()&0o111 == 0:
 		return unfit(path+" is not executable", "chmod +x "+path)
 	case info.Size() == 0:
-		return unfit(path+" is empty", "a script begins with #!/bin/sh")
+		return unfit(path+" is empty", "write a script that begins with #!/bin/sh")
 	}
 	if err := unix.Access(path, unix.X_OK); err != nil {
-		return unfit(fmt.Sprintf("%s may not be executed by us: %v", path, err), permissionHint(path))
+		return unfit(fmt.Sprintf("%s cannot be executed by this user: %v", path, err), permissionHint(path))
 	}
 	return checkContent(path)
 }
@@ -90,7 +90,7 @@ func permissionHint(path string) string {
 	var st unix.Statfs_t
 	const noexec = 0x8 // ST_NOEXEC on Linux
 	if err := unix.Statfs(path, &st); err == nil && uint64(st.Flags)&noexec != 0 {
-		return "its file system is mounted noexec: copy it to another one"
+		return "the file system is mounted noexec: copy the file to another file system"
 	}
 	return "chmod a+rx " + path
 }
@@ -109,7 +109,7 @@ func checkContent(path string) error {
 	head := make([]byte, headBytes)
 	n, err := io.ReadFull(file, head)
 	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
-		return unfit(fmt.Sprintf("%s cannot be read: %v", path, err), "look at the disk it is on")
+		return unfit(fmt.Sprintf("%s cannot be read: %v", path, err), "check the disk that contains the file")
 	}
 	head = head[:n]
 	switch {
@@ -119,7 +119,7 @@ func checkContent(path string) error {
 	case bytes.HasPrefix(head, []byte(elf.ELFMAG)):
 		return checkLoader(path, file)
 	case !bytes.Contains(head, []byte{0}): // a text
-		return unfit(path+" has no #! line that says what runs it", "make its first line #!/bin/sh, or that of another interpreter")
+		return unfit(path+" has no #! line", "begin the file with #!/bin/sh, or the #! line of another interpreter")
 	}
 	return nil
 }
@@ -127,14 +127,14 @@ func checkContent(path string) error {
 func checkInterpreter(path, line string) error {
 	words := strings.Fields(line)
 	if len(words) == 0 {
-		return unfit(path+" has a #! line that names nothing", "make its first line #!/bin/sh, or that of another interpreter")
+		return unfit(path+" has a #! line without an interpreter", "begin the file with #!/bin/sh, or the #! line of another interpreter")
 	}
 	if strings.HasSuffix(line, "\r") {
-		return unfit(path+" has lines that end in CR LF, so that its interpreter is not found", "convert it: sed -i 's/\\r$//' "+path)
+		return unfit(path+" has Windows (CR LF) line endings, so its interpreter cannot be found", "convert it: sed -i 's/\\r$//' "+path)
 	}
 	if info, err := os.Stat(words[0]); err != nil || info.IsDir() || info.Mode()&0o111 == 0 {
-		return unfit(fmt.Sprintf("%s is to be run by %s, which is not there, or not executable", path, words[0]),
-			"install it, or write its path on this machine into the first line")
+		return unfit(fmt.Sprintf("%s requires the interpreter %s, which is missing or not executable", path, words[0]),
+			"install the interpreter, or correct its path in the #! line")
 	}
 	return nil
 }
@@ -155,7 +155,7 @@ func checkLoader(path string, file io.ReaderAt) error {
 		}
 		loader := strings.TrimRight(string(name), "\x00")
 		if _, err := os.Stat(loader); err != nil {
-			return unfit(fmt.Sprintf("%s is dynamically linked by %s, which is not there", path, loader), "use one that was built for this system, or a static one")
+			return unfit(fmt.Sprintf("%s requires the dynamic loader %s, which does not exist", path, loader), "use a binary that was built for this system, or a static binary")
 		}
 	}
 	return nil
@@ -166,9 +166,9 @@ func refused(path string, errno syscall.Errno) error {
 	if err := Check(path); err != nil {
 		return err // it has changed meanwhile
 	}
-	advice := "run it by hand, and see"
+	advice := "run the program manually to see why it fails"
 	if errno == syscall.ENOEXEC {
-		advice = "it is not a program for this machine: file " + filepath.Clean(path)
+		advice = "the program was not built for this machine; check its format with: file " + filepath.Clean(path)
 	}
 	return unfit(fmt.Sprintf("%s: %v", path, errno), advice)
 }

@@ -163,7 +163,7 @@ func (w *watched) start(p Program, dir, mode string) (err error) {
 	// Ours must not hold the guard's ends open: its death has to end the report.
 	err = errors.Join(err, theirEnd.Close(), ourReport.Close())
 	if err != nil {
-		return errors.Join(fmt.Errorf("start its guard: %w", err), w.close())
+		return errors.Join(fmt.Errorf("start the supervising process: %w", err), w.close())
 	}
 	go feed()
 	return nil
@@ -261,7 +261,8 @@ func (w *watched) avenge(ctx context.Context) error {
 	}
 	if w.apart {
 		_ = w.guard.Process.Kill() // should its report be all that ended
-		return hint.Add(fmt.Errorf("%w (process %d); the kernel killed all its descendants", why, w.guard.Process.Pid), "the program crashed it, somebody killed it, or memory ran out (see dmesg)")
+		return hint.Add(fmt.Errorf("%w (process %d); the kernel killed all its descendants", why, w.guard.Process.Pid),
+			"the supervising process was killed by the program or a user, or memory ran out (see dmesg)")
 	}
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), endLimit)
 	defer cancel()

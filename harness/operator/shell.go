@@ -40,7 +40,7 @@ func (s Shell) Run(ctx context.Context) (code int, err error) {
 	}
 	process, err := os.StartProcess(s.Path, append([]string{s.Path}, s.Args...), &os.ProcAttr{Env: s.Env, Files: []*os.File{s.In, s.Out, s.Err}, Sys: attr})
 	if err != nil {
-		return -1, hint.Add(fmt.Errorf("start %s: %w", s.Path, err), "SHELL names the shell that is started")
+		return -1, hint.Add(fmt.Errorf("start %s: %w", s.Path, err), "set SHELL to the shell that you want to use")
 	}
 	// Taking the terminal back from the background would stop us. Only now, because a program
 	// inherits which signals are ignored.
@@ -88,7 +88,7 @@ func terminalOf(f *os.File) (*terminal, error) {
 		return nil, fmt.Errorf("inspect the terminal: %w", err)
 	}
 	if holder != unix.Getpgrp() {
-		return nil, hint.Add(errors.New("it needs the terminal, and this runs in the background"), "type it without &")
+		return nil, hint.Add(errors.New("the shell requires the terminal, but firedrill is running in the background"), "run the command without &")
 	}
 	return &terminal{fd: fd, group: holder, modes: modes}, nil
 }

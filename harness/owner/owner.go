@@ -15,7 +15,7 @@ import (
 )
 
 // ErrAlive means that the drill has a living owner.
-var ErrAlive = errors.New("the drill has a living owner")
+var ErrAlive = errors.New("the drill is in use by a running process")
 
 // LockFile is the lock's file name in a drill's directory. A directory without
 // it is no drill's.
@@ -45,7 +45,7 @@ const claimAttempts = 1000
 // dead claimed it before and was not swept yet, it is fs.ErrExist.
 func Claim(base, drill string) (o *Owner, err error) {
 	if !validDrill.MatchString(drill) {
-		return nil, fmt.Errorf("claim drill %q: an ID is letters, digits, '.', '_' and '-', at most 100", drill)
+		return nil, fmt.Errorf("claim drill %q: an ID must consist of at most 100 letters, digits, '.', '_' and '-'", drill)
 	}
 	for range claimAttempts {
 		if o, err = claim(base, drill); !errors.Is(err, errVanished) {
@@ -59,7 +59,7 @@ func Claim(base, drill string) (o *Owner, err error) {
 }
 
 // errVanished means that a directory was removed under claim.
-var errVanished = errors.New("its directory was removed meanwhile")
+var errVanished = errors.New("the drill's directory was removed in the meantime")
 
 func claim(base, drill string) (_ *Owner, err error) {
 	dir := filepath.Join(base, drill)
@@ -88,7 +88,7 @@ func claim(base, drill string) (_ *Owner, err error) {
 		if Alive(base, drill) {
 			return nil, ErrAlive
 		}
-		return nil, hint.Add(err, "a drill of this ID was run before; `firedrill clean` removes what it left")
+		return nil, hint.Add(err, "a drill with this ID was run before; run `firedrill clean` to remove its leftovers")
 	} else if err != nil {
 		return nil, vanished(err)
 	}
@@ -119,11 +119,11 @@ func Inherit(base, drill string) (_ *Owner, err error) {
 	path := filepath.Join(base, drill, LockFile)
 	lock, err := os.OpenFile(path, os.O_RDWR|syscall.O_NOFOLLOW, 0)
 	if err != nil {
-		return nil, fmt.Errorf("inherit drill %s: %w", drill, err)
+		return nil, fmt.Errorf("take over drill %s: %w", drill, err)
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(fmt.Errorf("inherit drill %s: %w", drill, err), lock.Close())
+			err = errors.Join(fmt.Errorf("take over drill %s: %w", drill, err), lock.Close())
 		}
 	}()
 	if err := flock(lock, syscall.LOCK_EX); err != nil {
@@ -192,7 +192,7 @@ func (o *Owner) Release(keep bool) error {
 		}
 	}
 	if err = errors.Join(err, o.lock.Close()); err != nil {
-		return fmt.Errorf("give up drill %s: %w", o.drill, err)
+		return fmt.Errorf("release drill %s: %w", o.drill, err)
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ func (c *cluster) awaitRunning(ctx context.Context, selector string) (*corev1.Po
 		return err == nil && seen == "", seen, err
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = hint.Add(err, "kubectl describe jobs,pods -n %s -l '%s' says more", c.namespace, selector)
+		err = hint.Add(err, "for details, run: kubectl describe jobs,pods -n %s -l '%s'", c.namespace, selector)
 	}
 	return running, err
 }
@@ -50,14 +50,15 @@ func look(pod *corev1.Pod) (seen string, err error) {
 		switch {
 		case c.Name != hostContainer && c.Name != drillContainer: // a sidecar
 		case c.State.Terminated != nil:
-			return "", hint.Add(fmt.Errorf("the first process of the pod %s ended: %s (status %d) %s", pod.Name, c.State.Terminated.Reason, c.State.Terminated.ExitCode, c.State.Terminated.Message),
-				"the image %s must have the same build of firedrill as this machine; --image names another", c.Image)
+			return "", hint.Add(fmt.Errorf("the main process of the pod %s exited: %s (status %d) %s", pod.Name, c.State.Terminated.Reason, c.State.Terminated.ExitCode, c.State.Terminated.Message),
+				"the image %s must have the same build of firedrill as this machine; choose another image with --image", c.Image)
 		case c.State.Waiting != nil:
 			why := c.State.Waiting
 			seen = why.Reason + ": " + why.Message
 			switch why.Reason {
 			case "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName":
-				return "", hint.Add(fmt.Errorf("the pod %s cannot pull the image %s: %s", pod.Name, c.Image, seen), "--image gives another, --image-pull-secret the login to a registry")
+				return "", hint.Add(fmt.Errorf("the pod %s cannot pull the image %s: %s", pod.Name, c.Image, seen),
+					"choose another image with --image, or pass registry credentials with --image-pull-secret")
 			case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
 				return "", fmt.Errorf("the pod %s cannot start: %s", pod.Name, seen)
 			}

@@ -70,9 +70,9 @@ func (c *cluster) remove(ctx context.Context, drill string) error {
 			deleted[p.Name] = true
 		}
 		if len(left.Items) > 0 {
-			return false, fmt.Sprintf("%s is left", left.Items[0].Name), nil
+			return false, fmt.Sprintf("%s still exists", left.Items[0].Name), nil
 		}
 		err := jobs.get(ctx, ourName(drill), &batchv1.Job{})
-		return apierrors.IsNotFound(err), "its Job is left", nil
+		return apierrors.IsNotFound(err), "the drill's Job still exists", nil
 	})
 }

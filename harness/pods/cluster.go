@@ -35,10 +35,12 @@ func connect(ctx context.Context, o Options) (*cluster, error) {
 	chosen := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides)
 	config, err := chosen.ClientConfig()
 	if clientcmd.IsEmptyConfig(err) {
-		return nil, hint.Add(errors.New("find a Kubernetes cluster: there is no kubeconfig, and this is not a pod"), "set KUBECONFIG, or give --kubeconfig")
+		return nil, hint.Add(errors.New("find a Kubernetes cluster: there is no kubeconfig, and firedrill is not running in a pod"),
+			"set KUBECONFIG, or pass --kubeconfig")
 	}
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("find a Kubernetes cluster: %w", err), "kubectl config get-contexts lists the contexts; --kubeconfig and --context choose one")
+		return nil, hint.Add(fmt.Errorf("find a Kubernetes cluster: %w", err),
+			"list the contexts with kubectl config get-contexts, and choose one with --kubeconfig and --context")
 	}
 	c := &cluster{config: config, inside: config.BearerTokenFile == serviceAccountToken}
 	if c.namespace, _, err = chosen.Namespace(); err != nil {
@@ -51,7 +53,8 @@ func connect(ctx context.Context, o Options) (*cluster, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
 	if err := c.api.core.Get().AbsPath("/version").Do(ctx).Error(); err != nil {
-		return nil, hint.Add(fmt.Errorf("reach the Kubernetes cluster at %s: %w", config.Host, err), "check that kubectl version works; --kubeconfig and --context choose another cluster")
+		return nil, hint.Add(fmt.Errorf("reach the Kubernetes cluster at %s: %w", config.Host, err),
+			"check that kubectl version works, or choose another cluster with --kubeconfig and --context")
 	}
 	return c, nil
 }
@@ -63,9 +66,9 @@ const serviceAccountToken = "/var/run/secrets/kubernetes.io/serviceaccount/token
 func (c *cluster) explain(err error) error {
 	switch {
 	case apierrors.IsForbidden(err):
-		return hint.Add(err, "firedrill manifest service-account prints the rights that drills need in the namespace %s", c.namespace)
+		return hint.Add(err, "run firedrill manifest service-account to print the permissions that drills require in the namespace %s", c.namespace)
 	case apierrors.IsNotFound(err):
-		return hint.Add(err, "is the namespace %s right? --namespace chooses another", c.namespace)
+		return hint.Add(err, "check that the namespace %s is correct, or choose another with --namespace", c.namespace)
 	}
 	return err
 }

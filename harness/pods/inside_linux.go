@@ -86,7 +86,7 @@ const socketPath = "/.firedrill/agent.sock"
 
 func powerOn(host string) error {
 	if err := furnish(); err != nil {
-		return fmt.Errorf("make the directories of a host: %w", err)
+		return fmt.Errorf("create the host's directories: %w", err)
 	}
 	log, err := os.OpenFile("/proc/1/fd/2", os.O_WRONLY, 0) // kubectl logs shows it
 	if err != nil {

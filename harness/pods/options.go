@@ -49,7 +49,8 @@ type shape struct {
 func (o Options) shape() (shape, error) {
 	s := shape{Options: o, requests: corev1.ResourceList{}}
 	if o.Image == "" {
-		return s, hint.Add(errors.New("hosts on Kubernetes need a container image of this build of firedrill"), "push the image that make release builds, and name it with --image; released versions need no --image")
+		return s, hint.Add(errors.New("hosts on Kubernetes need a container image of this build of firedrill"),
+			"push the image that `make release` builds, and pass it with --image; released versions do not require --image")
 	}
 	s.StorageSize = cmp.Or(s.StorageSize, DefaultStorageSize)
 	var err error
@@ -64,7 +65,7 @@ func (o Options) shape() (shape, error) {
 		}
 	}
 	for name, value := range s.Requests {
-		q, err := quantity("request of "+name, value)
+		q, err := quantity("resource request for "+name, value)
 		if err != nil {
 			return s, err
 		}
@@ -76,7 +77,7 @@ func (o Options) shape() (shape, error) {
 func quantity(what, text string) (resource.Quantity, error) {
 	q, err := resource.ParseQuantity(text)
 	if err != nil || q.Sign() <= 0 {
-		return q, hint.Add(fmt.Errorf("the %s must be a positive quantity of Kubernetes, got %q", what, text), "500m, 2 and 10Gi are quantities")
+		return q, hint.Add(fmt.Errorf("the %s must be a positive Kubernetes quantity, got %q", what, text), "use a value such as 500m, 2 or 10Gi")
 	}
 	return q, nil
 }

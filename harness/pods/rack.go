@@ -111,7 +111,7 @@ func (k *rack) HowToEnter(host string) string {
 	if !ok {
 		return "there is no host " + host
 	}
-	return fmt.Sprintf("its pod is %s; run its tools by: kubectl exec -n %s %[1]s -c %[5]s -- etcdctl --endpoints=http(s)://%[3]s:%[4]d member list",
+	return fmt.Sprintf("its pod is %s; run etcdctl with: kubectl exec -n %s %[1]s -c %[5]s -- etcdctl --endpoints=http(s)://%[3]s:%[4]d member list",
 		at.pod, k.cluster.namespace, at.address, harness.ClientPort, hostContainer)
 }
 
@@ -152,7 +152,8 @@ func (k *rack) Close(ctx context.Context, keep bool) error {
 		all = append(all, k.cluster.remove(ctx, k.drill))
 	}
 	if err := errors.Join(all...); err != nil {
-		return hint.Add(fmt.Errorf("close the rack of drill %s: %w", k.drill, err), "Kubernetes removes what is left as soon as it can: kubectl get pods -n %s -l %s=%s", k.cluster.namespace, drillLabel, k.drill)
+		return hint.Add(fmt.Errorf("tear down the hosts of drill %s: %w", k.drill, err),
+			"Kubernetes will remove the remaining pods; check with: kubectl get pods -n %s -l %s=%s", k.cluster.namespace, drillLabel, k.drill)
 	}
 	return nil
 }

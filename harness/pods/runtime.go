@@ -35,7 +35,7 @@ func (r *Runtime) Name() string { return "kubernetes" }
 func (r *Runtime) Build(ctx context.Context, drill string) (harness.Rack, error) {
 	k, err := newRack(ctx, r, drill)
 	if err != nil {
-		return nil, fmt.Errorf("build a rack for drill %s: %w", drill, err)
+		return nil, fmt.Errorf("set up the hosts for drill %s: %w", drill, err)
 	}
 	return k, nil
 }

@@ -49,9 +49,9 @@ func claimBlock(draw func() (prefix string)) (*block, error) {
 			break
 		}
 	}
-	advice := "is the loopback interface up? (ip addr show lo)"
+	advice := "check that the loopback interface is up: ip addr show lo"
 	if errors.Is(last, syscall.EADDRINUSE) {
-		advice = fmt.Sprintf("something listens on every address at port %d or %d (ss -ltnp): stop it, or use --runtime container",
+		advice = fmt.Sprintf("another program is listening on port %d or %d of all addresses (see ss -ltnp): stop it, or use --runtime container",
 			harness.ClientPort, harness.PeerPort)
 	}
 	return nil, hint.Add(fmt.Errorf("claim a block of loopback addresses: %w", last), "%s", advice)

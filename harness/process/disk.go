@@ -39,14 +39,14 @@ func stock(dir, etcdBin string) error {
 	agent := filepath.Join(dir, agentFile)
 	// Not os.Executable: its path may lead to another file by now.
 	if err := copyProgram("/proc/self/exe", agent); err != nil {
-		return fmt.Errorf("copy our own program: %w", err)
+		return fmt.Errorf("copy the firedrill binary: %w", err)
 	}
 	if etcdBin != "" {
 		return copyTools(etcdBin, dir)
 	}
 	for _, tool := range etcdTools {
 		if err := os.Link(agent, filepath.Join(dir, tool)); err != nil {
-			return fmt.Errorf("put %s on the rack: %w", tool, err)
+			return fmt.Errorf("install %s for the hosts: %w", tool, err)
 		}
 	}
 	return nil
@@ -59,7 +59,7 @@ func copyTools(from, to string) error {
 	}
 	for _, tool := range etcdTools {
 		if err := copyProgram(filepath.Join(from, tool), filepath.Join(to, tool)); err != nil {
-			return fmt.Errorf("put %s on the rack: %w", tool, err)
+			return fmt.Errorf("install %s for the hosts: %w", tool, err)
 		}
 	}
 	return nil

@@ -25,11 +25,11 @@ func Supports(parts harness.Faultable) error {
 		return nil
 	}
 	if (fence{pids: true}).try("/proc") != nil { // that takes CAP_SYS_ADMIN, as a mount does
-		return hint.Add(errors.New("disks that can fail need the right to mount a file system"), "run it with sudo, or use --runtime container")
+		return hint.Add(errors.New("disk faults require permission to mount a file system"), "run firedrill with sudo, or use --runtime container")
 	}
 	device, err := disk.OpenDevice()
 	if err != nil {
-		return hint.Add(fmt.Errorf("disks that can fail need FUSE: %w", err), "modprobe fuse")
+		return hint.Add(fmt.Errorf("disk faults require FUSE: %w", err), "modprobe fuse")
 	}
 	return device.Close()
 }

@@ -67,7 +67,7 @@ func bestFence(dir string) (fence, error) {
 		}
 		tried = append(tried, fmt.Errorf("%s: %w", f, err))
 	}
-	return fence{}, hint.Add(fmt.Errorf("chroot into %s: this system forbids it to us\n%w", dir, errors.Join(tried...)), "%s", fenceHint(os.Geteuid()))
+	return fence{}, hint.Add(fmt.Errorf("chroot into %s: not permitted on this system\n%w", dir, errors.Join(tried...)), "%s", fenceHint(os.Geteuid()))
 }
 
 // try starts a program that does not exist. ENOENT proves that the namespaces and chroot succeeded.
@@ -77,7 +77,7 @@ func (f fence) try(dir string) error {
 		return nil
 	}
 	if err == nil {
-		return errors.Join(fmt.Errorf("there is a program called /nothing"), p.Kill(), p.Release())
+		return errors.Join(fmt.Errorf("the chroot test unexpectedly found a program at /nothing"), p.Kill(), p.Release())
 	}
 	return err
 }
@@ -85,10 +85,10 @@ func (f fence) try(dir string) error {
 // fenceHint names the capability that root lacks, or for another user the switch that is off, where one can be seen.
 func fenceHint(user int) string {
 	if user == 0 {
-		return "add the capability SYS_CHROOT to this container: by securityContext.capabilities.add in a pod, by --cap-add for docker run"
+		return "add the SYS_CHROOT capability to this container: use securityContext.capabilities.add in a pod, or --cap-add with docker run"
 	}
 	if remedy := userns.Remedy(); remedy != "" {
-		return "run it with sudo, or " + remedy + ", or use --runtime container"
+		return "run firedrill with sudo, or " + remedy + ", or use --runtime container"
 	}
-	return "run it with sudo, or where user namespaces are allowed, or use --runtime container"
+	return "run firedrill with sudo or on a system that allows user namespaces, or use --runtime container"
 }

@@ -73,10 +73,10 @@ func (m *machine) PowerOn(context.Context) (io.ReadWriteCloser, error) {
 		return nil, harness.ErrHostGone
 	}
 	if m.on != nil && !m.on.isOver() {
-		return nil, errors.New("it is powered on already")
+		return nil, errors.New("the host is already powered on")
 	}
 	if err := flash(m.root(), m.programs); err != nil {
-		return nil, fmt.Errorf("put the agent in place: %w", err)
+		return nil, fmt.Errorf("install the agent: %w", err)
 	}
 	log, err := os.OpenFile(m.log(), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
@@ -124,7 +124,7 @@ func (m *machine) watch(r *running) {
 
 func (m *machine) reap(inmate *os.Process) error {
 	if _, err := inmate.Wait(); err != nil {
-		return fmt.Errorf("await the end of the agent: %w", err)
+		return fmt.Errorf("wait for the agent to exit: %w", err)
 	}
 	if m.fence.pids {
 		return nil // the kernel ended all others before it let the agent be reaped
@@ -173,7 +173,7 @@ func (m *machine) powerOff(ctx context.Context) error {
 	select {
 	case <-m.on.over:
 	case <-ctx.Done():
-		return fmt.Errorf("await the end of the agent (process %d), killed but still there: %w", m.on.agent.Pid, context.Cause(ctx))
+		return fmt.Errorf("wait for the killed agent (process %d) to exit: %w", m.on.agent.Pid, context.Cause(ctx))
 	}
 	err := m.on.err
 	m.on = nil

@@ -17,7 +17,7 @@ func (k *rack) Move(_ context.Context, host string) error {
 	return k.hosts.Move(host, func(old string, taken int) (string, error) {
 		holds, err := listenEtcdPorts(old)
 		if err != nil {
-			return "", fmt.Errorf("hold the old address: %w", err)
+			return "", fmt.Errorf("reserve the old address: %w", err)
 		}
 		k.block.holds = append(k.block.holds, holds...)
 		return k.findAddress(taken)

@@ -11,7 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-var errSystem = hint.Add(errors.New("the process runtime needs Linux, and this is "+goruntime.GOOS), "use a Linux machine or virtual machine")
+var errSystem = hint.Add(errors.New("the process runtime requires Linux, but this system is "+goruntime.GOOS),
+	"use a Linux machine or virtual machine")
 
 // Options are the settings of a runtime.
 type Options struct {

@@ -23,18 +23,19 @@ const enoughBytes = 1 << 30
 func checkFileSystem(base string) error {
 	var st unix.Statfs_t
 	if err := unix.Statfs(base, &st); err != nil {
-		return fmt.Errorf("look at the file system of %s: %w", base, err)
+		return fmt.Errorf("inspect the file system of %s: %w", base, err)
 	}
 	return judgeFileSystem(base, st)
 }
 
 func judgeFileSystem(base string, st unix.Statfs_t) error {
 	if st.Flags&unix.ST_NOEXEC != 0 {
-		return hint.Add(fmt.Errorf("use %s: its file system is mounted noexec, and hosts run programs from it", base), "set TMPDIR to a directory elsewhere")
+		return hint.Add(fmt.Errorf("use %s: its file system is mounted noexec, but the hosts must run programs from it", base),
+			"set TMPDIR to a directory on another file system")
 	}
 	if free := st.Bavail * uint64(st.Bsize); free < enoughBytes {
-		return hint.Add(fmt.Errorf("use %s: only %d MiB are free there, a drill needs %d", base, free>>20, enoughBytes>>20),
-			"free some, or set TMPDIR to a directory elsewhere")
+		return hint.Add(fmt.Errorf("use %s: only %d MiB is free, but a drill requires %d MiB", base, free>>20, enoughBytes>>20),
+			"free up disk space, or set TMPDIR to a directory on another file system")
 	}
 	return nil
 }
@@ -55,16 +56,17 @@ func checkPrograms(dir string) error {
 		path := filepath.Join(dir, tool)
 		info, err := os.Stat(path)
 		if errors.Is(err, fs.ErrNotExist) {
-			return hint.Add(fmt.Errorf("take etcd from %s: there is no %s", dir, path), "--etcd-bin names a directory that holds etcd, etcdctl and etcdutl, as in a release of etcd 3.5 or later")
+			return hint.Add(fmt.Errorf("use etcd from %s: there is no %s", dir, path),
+				"set --etcd-bin to a directory that contains etcd, etcdctl and etcdutl, such as a release of etcd 3.5 or later")
 		}
 		if err != nil {
-			return fmt.Errorf("take etcd from %s: %w", dir, err)
+			return fmt.Errorf("use etcd from %s: %w", dir, err)
 		}
 		if !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
-			return hint.Add(fmt.Errorf("take etcd from %s: %s is not an executable file", dir, path), "chmod +x %s", path)
+			return hint.Add(fmt.Errorf("use etcd from %s: %s is not an executable file", dir, path), "chmod +x %s", path)
 		}
 		if err := checkStatic(path); err != nil {
-			return fmt.Errorf("take etcd from %s: %w", dir, err)
+			return fmt.Errorf("use etcd from %s: %w", dir, err)
 		}
 	}
 	return nil
@@ -73,12 +75,13 @@ func checkPrograms(dir string) error {
 func checkStatic(path string) error {
 	program, err := elf.Open(path)
 	if err != nil {
-		return fmt.Errorf("%s is no Linux program: %w", path, err)
+		return fmt.Errorf("%s is not a Linux executable: %w", path, err)
 	}
 	defer program.Close()
 	for _, p := range program.Progs {
 		if p.Type == elf.PT_INTERP {
-			return hint.Add(fmt.Errorf("%s is dynamically linked, and a host has no libraries", path), "use a release binary, or build it with CGO_ENABLED=0")
+			return hint.Add(fmt.Errorf("%s is dynamically linked, but the hosts have no shared libraries", path),
+				"use a release binary, or build it with CGO_ENABLED=0")
 		}
 	}
 	return nil

@@ -98,12 +98,12 @@ func (k *rack) build(ctx context.Context, spec harness.HostSpec) (*agent.Host, e
 		tools = m.programs
 	}
 	if err := format(m.root(), tools, k.upgrade); err != nil {
-		return nil, errors.Join(fmt.Errorf("make its disk: %w", err), owner.RemoveTree(m.dir))
+		return nil, errors.Join(fmt.Errorf("create the host's disk: %w", err), owner.RemoveTree(m.dir))
 	}
 	host, err := agent.NewHost(ctx, spec, m)
 	if err != nil {
 		if words := m.lastWords(); words != "" {
-			err = fmt.Errorf("%w\nthe agent's last words:\n%s", err, words)
+			err = fmt.Errorf("%w\nthe agent's last output:\n%s", err, words)
 		}
 		return nil, errors.Join(err, m.Destroy(context.WithoutCancel(ctx)))
 	}
@@ -121,7 +121,7 @@ func (k *rack) findAddress(int) (string, error) {
 			return candidate, nil
 		}
 	}
-	return "", errors.Join(errors.New("the rack has no address left"), last)
+	return "", errors.Join(errors.New("no free address is left for a new host"), last)
 }
 
 // HowToEnter returns instructions to run a program on a host's disk, also while it is off.
@@ -135,7 +135,7 @@ func (k *rack) HowToEnter(host string) string {
 	if k.fence.user {
 		enter = "unshare --map-root-user chroot"
 	}
-	return fmt.Sprintf("its disk is %s; its etcd is at http(s)://%s:%d; run its tools by: %s %s /%s/etcdctl --endpoints=… member list",
+	return fmt.Sprintf("its disk is %s; its etcd is at http(s)://%s:%d; run etcdctl with: %s %s /%s/etcdctl --endpoints=… member list",
 		root, address, harness.ClientPort, enter, root, binDir)
 }
 
@@ -163,7 +163,7 @@ func (k *rack) Close(ctx context.Context, keep bool) error {
 		return nil
 	}
 	if err := errors.Join(err, k.dismantle(keep)); err != nil {
-		return fmt.Errorf("close the rack in %s: %w", k.dir, err)
+		return fmt.Errorf("tear down the hosts in %s: %w", k.dir, err)
 	}
 	return nil
 }

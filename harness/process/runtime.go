@@ -89,7 +89,7 @@ func (r *Runtime) Name() string { return "process" }
 func (r *Runtime) Build(_ context.Context, drill string) (harness.Rack, error) {
 	rack, err := newRack(r, drill)
 	if err != nil {
-		return nil, fmt.Errorf("build a rack for drill %s: %w", drill, err)
+		return nil, fmt.Errorf("set up the hosts for drill %s: %w", drill, err)
 	}
 	return rack, nil
 }

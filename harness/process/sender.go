@@ -17,7 +17,7 @@ import (
 // checkSenders returns an error if this kernel does not say who has a socket.
 func checkSenders() error {
 	if err := socketowner.Check(); err != nil {
-		return hint.Add(fmt.Errorf("a network that can fail needs sock_diag: %w", err), "modprobe tcp_diag, or use --runtime container")
+		return hint.Add(fmt.Errorf("network faults require sock_diag: %w", err), "modprobe tcp_diag, or use --runtime container")
 	}
 	return nil
 }

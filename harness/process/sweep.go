@@ -31,11 +31,11 @@ func Sweep(ctx context.Context, base string) ([]string, error) {
 		return nil, nil // no drill left anything
 	}
 	if err != nil {
-		return nil, fmt.Errorf("sweep: %w", err)
+		return nil, fmt.Errorf("clean up: %w", err)
 	}
 	entries, err := os.ReadDir(base)
 	if err != nil {
-		return nil, fmt.Errorf("sweep: %w", err)
+		return nil, fmt.Errorf("clean up: %w", err)
 	}
 	var lines []string
 	var errs []error
@@ -45,7 +45,7 @@ func Sweep(ctx context.Context, base string) ([]string, error) {
 		}
 		line, err := sweepDrill(ctx, base, e.Name())
 		if err != nil {
-			errs = append(errs, fmt.Errorf("sweep drill %s: %w", e.Name(), err))
+			errs = append(errs, fmt.Errorf("clean up drill %s: %w", e.Name(), err))
 		}
 		if line != "" {
 			lines = append(lines, line)
@@ -79,7 +79,7 @@ func RemoveKilled(ctx context.Context) (lines []string) {
 			_, _ = sweepDrill(ctx, base, drill) // what stays is found again by the next drill
 		}
 	}()
-	return []string{fmt.Sprintf("removing what killed drills left in %s: %s", base, strings.Join(killed, ", "))}
+	return []string{fmt.Sprintf("cleaning up after killed drills in %s: %s", base, strings.Join(killed, ", "))}
 }
 
 // hasFilesToRemove reports whether an owner's directory has a rack of this runtime, the private directory of a drill on any
@@ -114,7 +114,7 @@ func sweepDrill(ctx context.Context, base, drill string) (line string, err error
 	}
 	line = fmt.Sprintf("drill %s: removed %s", drill, heir.Dir())
 	if ended > 0 {
-		line += fmt.Sprintf(", ended %d processes", ended)
+		line += fmt.Sprintf(", stopped %d processes", ended)
 	}
 	return line, heir.Release(false)
 }

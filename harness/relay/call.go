@@ -92,11 +92,11 @@ func readServer(server *peer, output chan<- frame) (end ending, err error) {
 			err = server.taken()
 		case f.kind == kindEnd:
 			if err := json.Unmarshal(f.payload, &end); err != nil {
-				return ending{}, unread("the end of a command: %v", err)
+				return ending{}, unread("decode the command's exit status: %v", err)
 			}
 			return end, nil
 		default:
-			err = unread("a server sends no frame of kind %d", f.kind)
+			err = unread("unexpected frame of kind %d from the server", f.kind)
 		}
 		if err != nil {
 			return end, err

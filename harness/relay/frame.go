@@ -58,7 +58,7 @@ func (f frame) release() {
 }
 
 // errUnread means that the bytes on the connection are not those of a call.
-var errUnread = errors.New("what comes over the connection is not a command's")
+var errUnread = errors.New("protocol error")
 
 func unread(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", errUnread, fmt.Sprintf(format, args...))
@@ -72,7 +72,7 @@ func readFrame(r io.Reader) (frame, error) {
 	}
 	size := binary.BigEndian.Uint32(head[1:])
 	if size > maxPayload {
-		return frame{}, unread("a frame claims %d bytes, and at most %d are allowed", size, maxPayload)
+		return frame{}, unread("a frame declares %d bytes, but the limit is %d", size, maxPayload)
 	}
 	f := frame{kind: kind(head[0]), payload: newPayload(size)}
 	_, err := io.ReadFull(r, f.payload)
@@ -88,7 +88,7 @@ func put(waiting chan<- frame, f frame) error {
 	case waiting <- f:
 		return nil
 	default:
-		return unread("more was sent than there is room for")
+		return unread("the peer sent more data than the buffer can hold")
 	}
 }
 
@@ -181,6 +181,6 @@ func (p *peer) taken() error {
 	case p.room <- struct{}{}:
 		return nil
 	default:
-		return unread("more was taken out than was sent")
+		return unread("the peer acknowledged more data than was sent")
 	}
 }

@@ -24,10 +24,10 @@ type Conn interface {
 
 // ErrHungUp is the cause of a served command's context when the caller hung up or
 // closed the connection.
-var ErrHungUp = errors.New("the caller hung up")
+var ErrHungUp = errors.New("the client disconnected")
 
 // ErrCut means that the connection broke before it carried the command's end.
-var ErrCut = errors.New("the connection broke before the end of the command was told")
+var ErrCut = errors.New("the connection was lost before the command's exit status was received")
 
 // HangUpLimit is how long the other side may take, after a context has ended, to read
 // what is sent to it and to report the command's end.
@@ -104,7 +104,7 @@ func readCaller(caller *peer, input chan<- frame) error {
 		case f.kind == kindTaken:
 			err = caller.taken()
 		default:
-			err = unread("a caller sends no frame of kind %d", f.kind)
+			err = unread("unexpected frame of kind %d from the client", f.kind)
 		}
 		if err != nil {
 			return fmt.Errorf("%w: %w", ErrCut, err)

@@ -116,5 +116,5 @@ func hintOthers(asked string, n int) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; keys that begin with %s, and do not lie below it: %d, of which %[1]s* stands for the newest", asked, n)
+	return fmt.Sprintf("; keys that begin with %s but are outside that folder: %d (pass %[1]s* to use the newest)", asked, n)
 }

@@ -69,7 +69,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	if q.Random && newest.read(ctx) {
 		online := filter(c.files, func(b *backup) bool { return b.archived == "" })
 		if n := len(c.files) - len(online); n > 0 {
-			c.note("the random pick passed over %s", words.Count(n, "archived file"))
+			c.note("the random selection skipped %s", words.Count(n, "archived file"))
 		}
 		rand.Shuffle(len(online), func(i, j int) { online[i], online[j] = online[j], online[i] })
 		taken, _ = firstBackup(ctx, online)
@@ -77,7 +77,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 
 	others := c.otherClusters(ctx, newest)
 	if len(others) > 0 {
-		c.note("other clusters may have backups here, which are not tried: %s", Names(others))
+		c.note("these backups may belong to other clusters and are not tested: %s", Names(others))
 	}
 	if taken.isInaccessible() || ctx.Err() != nil {
 		return nil, hint.Default(fmt.Errorf("read %s in %s: %w", taken.name, place, cmp.Or(context.Cause(ctx), taken.problem)), hintUnreadable)
@@ -130,7 +130,7 @@ func (c *choice) skipRunningUploads(ctx context.Context) {
 	}
 }
 
-const hintUnreadable = "a backup there may be the newest: let this user read it, or name the backups by a prefix: 'PATH*'"
+const hintUnreadable = "the newest backup may be at that path: grant this user read permission, or select backups by prefix: 'PATH*'"
 
 // dataDirectory matches the files of a member's data directory, and captures its parent folder. Kubespray copies a data
 // directory next to each snapshot. If no snapshot was taken, the database in that copy may be the only backup.
@@ -148,7 +148,8 @@ func sortCandidates(all []candidate, u Unpacking) (files, deltas []*backup) {
 	for _, c := range all {
 		b := &backup{candidate: c, unpacking: u}
 		if c.archived != "" {
-			b.problem = hint.Add(fmt.Errorf("it is archived: %s", c.archived), "restore it from the archive, and keep the newest backup out of it")
+			b.problem = hint.Add(fmt.Errorf("it is archived: %s", c.archived),
+				"restore the object from archive storage, and exclude the newest backup from archiving")
 		}
 
 		in := dataDirectory.FindStringSubmatch(c.name)
@@ -202,12 +203,12 @@ func (c *choice) newest(ctx context.Context, last *backup) *backup {
 	}
 
 	if newest != last {
-		c.note("names, times and content disagree: %s was modified last, but %s is taken as newer", last.name, newest.name)
+		c.note("names, times and content disagree: %s was modified last, but %s is treated as newer", last.name, newest.name)
 	} else if latest != nil && !last.dated.IsZero() {
-		c.note("names, times and content disagree: %s has the latest date in its name, but %s is taken as newer", latest.name, newest.name)
+		c.note("names, times and content disagree: %s has the latest date in its name, but %s is treated as newer", latest.name, newest.name)
 	}
 	if late := newest.modified.Sub(cmp.Or(newest.dated, newest.modified)); late > day+maxZoneOffset || late < -maxZoneOffset {
-		c.note("the date in the name %s is not that of its last change, %s", newest.name, newest.modified.UTC().Format(time.DateOnly))
+		c.note("the date in the name %s differs from its modification date, %s", newest.name, newest.modified.UTC().Format(time.DateOnly))
 	}
 	return newest
 }
@@ -251,7 +252,7 @@ func (c *choice) compareWithPrevious(ctx context.Context, b *backup) {
 	case !sameLineage(b, previous):
 		c.note("the cluster has changed: %s has the members %s, and the earlier %s has %s", b.name, Names(b.facts.Members), previous.name, Names(previous.facts.Members))
 	case previous.facts.Revision > b.facts.Revision:
-		c.note("revisions and dates disagree: %s has revision %d, and the earlier %s has %d; the cluster was restored, or the job asked a stale member",
+		c.note("revisions and dates disagree: %s has revision %d, but the earlier %s has %d; the cluster was restored, or a stale member was backed up",
 			b.name, b.facts.Revision, previous.name, previous.facts.Revision)
 	}
 }
@@ -274,7 +275,7 @@ func noneIn(place string, passedOver []string) error {
 	if len(passedOver) > 0 {
 		what += "; files that are not snapshots: " + Names(passedOver)
 	}
-	return &None{hint.Add(errors.New(what), "see whether the backup job runs, and where it writes")}
+	return &None{hint.Add(errors.New(what), "check that the backup job is running, and where it writes its backups")}
 }
 
 // Names lists some of the names.

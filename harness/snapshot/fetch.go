@@ -198,7 +198,7 @@ func (in *intake) verify() error {
 	if in.SkipHashCheck && in.size%512 == 0 { // whole pages, without a checksum after them
 		return dataset.Sniff(in.head, in.size+sha256.Size)
 	}
-	sum := hint.Add(in.sum.Check(), "take an older backup, and check the disk or the network that this one passed through")
+	sum := hint.Add(in.sum.Check(), "use an older backup, and check the disks and network that this backup passed through")
 	if err := cmp.Or(dataset.Sniff(in.head, in.size), sum); err != nil {
 		return cmp.Or(dataset.Altered(in.head, in.sum.Tail, in.size), err)
 	}

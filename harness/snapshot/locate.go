@@ -116,7 +116,7 @@ func fileBelow(ctx context.Context, dir, prefix string, q Query) (*Source, error
 		}
 
 		if len(all) == maxFiles {
-			return hint.Add(fmt.Errorf("there are more than %d files", maxFiles), "name the directory that holds the backups")
+			return hint.Add(fmt.Errorf("there are more than %d files", maxFiles), "pass the directory that contains the backups")
 		}
 		all = append(all, candidate{
 			name: relative, modified: info.ModTime(), bytes: info.Size(),
@@ -141,16 +141,16 @@ func openFile(path string) (*Source, error) {
 		err = fmt.Errorf("%s is not a regular file", path) // opening it could block forever
 	}
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("find the snapshot: %w", err), "name a file that `etcdctl snapshot save` wrote, or a directory of them")
+		return nil, hint.Add(fmt.Errorf("find the snapshot: %w", err), "pass a file written by `etcdctl snapshot save`, or a directory of such files")
 	}
 
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("open the snapshot to read: %w", err), "this user needs only the right to read it")
+		return nil, hint.Add(fmt.Errorf("open the snapshot: %w", err), "grant this user permission to read the file")
 	}
 	info, err = f.Stat()
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("open the snapshot to read: %w", err), f.Close())
+		return nil, errors.Join(fmt.Errorf("open the snapshot: %w", err), f.Close())
 	}
 
 	return &Source{
@@ -161,7 +161,7 @@ func openFile(path string) (*Source, error) {
 }
 
 // ErrChanged is wrapped by the error for a file that is still being written.
-var ErrChanged = errors.New("somebody is writing to the file")
+var ErrChanged = errors.New("the file is still being written")
 
 // settleTime is how long after its last change a file may still be growing.
 const settleTime = 3 * time.Second
@@ -209,7 +209,7 @@ func copyAll(ctx context.Context, w io.Writer, from io.Reader) error {
 			return nil
 		}
 		if end != nil {
-			return hint.Add(fmt.Errorf("read the snapshot: %w", end), "its content is unknown: check its disk or file server")
+			return hint.Add(fmt.Errorf("read the snapshot: %w", end), "the snapshot could not be verified: check its disk or file server")
 		}
 	}
 }

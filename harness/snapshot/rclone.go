@@ -93,7 +93,7 @@ func (r remote) list(ctx context.Context, folder, prefix string) (all []candidat
 			}
 
 			if len(all) == maxFiles {
-				return hint.Add(fmt.Errorf("rclone lists more than %d files", maxFiles), "name the directory that holds the backups")
+				return hint.Add(fmt.Errorf("rclone lists more than %d files", maxFiles), "pass the directory that contains the backups")
 			}
 			all = append(all, candidateOf(f.Path, f.Tier, r.source(folder+f.Path, f)))
 		}
@@ -112,7 +112,8 @@ func (r remote) source(path string, f remoteFile) *Source {
 			return err
 		})
 		if err == nil && f.Size >= 0 && n != f.Size {
-			err = hint.Add(fmt.Errorf("rclone cat %q gave %d of %d bytes: %w", r.name+":"+path, n, f.Size, ErrChanged), "try again when the backup is complete")
+			err = hint.Add(fmt.Errorf("rclone cat %q returned %d of %d bytes: %w", r.name+":"+path, n, f.Size, ErrChanged),
+				"try again when the backup is complete")
 		}
 		return f.ModTime, err
 	}}

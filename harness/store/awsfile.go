@@ -48,7 +48,7 @@ func parseAWSFile(text string) (awsFile, error) {
 			nameIndent = indent
 			section[name] = valueOf(name, setting[2])
 		default:
-			return nil, fmt.Errorf("line %d is neither a section nor a setting in one", i+1)
+			return nil, fmt.Errorf("line %d is neither a section header nor a setting within a section", i+1)
 		}
 	}
 	return file, nil

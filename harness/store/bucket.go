@@ -73,7 +73,8 @@ func openBucket(ctx context.Context, where string, o Options) (Store, error) {
 
 // errNoLocation is the error of an invalid S3 location, which is not repeated, because a
 // password may stand before an @.
-var errNoLocation = hint.Add(errors.New("open store: an S3 location is s3://BUCKET or s3://BUCKET/PREFIX"), "credentials are taken from the environment or the AWS files, the server's address from the S3 endpoint")
+var errNoLocation = hint.Add(errors.New("open store: an S3 location must be s3://BUCKET or s3://BUCKET/PREFIX"),
+	"put credentials in the environment or the AWS configuration files, and the server's address in the S3 endpoint")
 
 // connect finds the server's address and the credentials, and sends no request to S3.
 func (b *bucket) connect(ctx context.Context, o Options) error {
@@ -132,7 +133,8 @@ func endpoint(given string) (host string, secure bool, err error) {
 	}
 	u, err := url.Parse(given)
 	if err != nil || u.Host == "" || u.User != nil || strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" || (u.Scheme != "http" && u.Scheme != "https") {
-		return "", false, hint.Add(errors.New("the S3 endpoint is not a URL of a host alone"), "give http://HOST:PORT or https://HOST:PORT, without credentials or path")
+		return "", false, hint.Add(errors.New("the S3 endpoint must be a URL with only a host and an optional port"),
+			"use http://HOST:PORT or https://HOST:PORT, without credentials or path")
 	}
 	return u.Host, u.Scheme == "https", nil
 }
@@ -195,7 +197,7 @@ func (b *bucket) get(ctx context.Context, a attempt, key string, take bool, w io
 }
 
 func (b *bucket) Look(ctx context.Context, name string) (Object, error) {
-	a, err := b.on("look at", name)
+	a, err := b.on("stat", name)
 	if err != nil {
 		return Object{}, err
 	}

@@ -74,7 +74,7 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 		k.Provider = &credentials.Static{Value: credentials.Value{AccessKeyID: given.AccessKey, SecretAccessKey: given.SecretKey, SignerType: credentials.SignatureV4}}
 		return nil
 	case given != Credentials{}:
-		return errors.New("the credentials lack one of their two parts")
+		return errors.New("the credentials lack the access key ID or the secret access key")
 	case id != "" && secret != "":
 		k.Provider = &credentials.EnvAWS{}
 		source = "Environment"
@@ -108,15 +108,17 @@ func (k *known) read(ctx context.Context, client *http.Client, p profile) error 
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case errors.As(err, new(credentials.ErrorResponse)), errors.As(err, new(*url.Error)), err != nil && ofTask:
-		return hint.Add(fmt.Errorf("get a role's or a task's credentials: %s", scrub(err.Error(), k.parts())), "check that the role allows it, and that its endpoint is reachable. A private CA needs AWS_CA_BUNDLE")
+		return hint.Add(fmt.Errorf("get the credentials of the IAM role or task: %s", scrub(err.Error(), k.parts())),
+			"check the role's permissions, and that its endpoint is reachable. For a private CA, set AWS_CA_BUNDLE")
 	case errors.Is(err, errProcess):
 		return hint.Add(err, "run the command yourself to see its output, or check the profile with `aws configure list`")
 	case missing && p.get("sso_role_name") != "":
-		return hint.Add(fmt.Errorf("the SSO session of the profile %q gives no credentials", p.name), "run `aws sso login`, or check the profile with `aws configure list`")
+		return hint.Add(fmt.Errorf("the SSO session of the profile %q returned no credentials", p.name),
+			"run `aws sso login`, or check the profile with `aws configure list`")
 	case missing && p.invalid != nil:
 		return p.invalid
 	case missing:
-		return hint.Add(fmt.Errorf("there are no credentials: none in the environment, and none that can be used in the profile %q of the AWS files", p.name), hintCredentials)
+		return hint.Add(fmt.Errorf("found no credentials in the environment, and no usable credentials in the AWS profile %q", p.name), hintCredentials)
 	}
 	return nil
 }
@@ -152,7 +154,7 @@ func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.
 	case source.name != "" && len(chain) < 10:
 		r.source, err = k.ofProfile(source, s3, chain)
 	case r.source == nil:
-		return nil, hint.Add(fmt.Errorf("the profile %q has a role, but its source_profile or credential_source leads to no credentials", p.name), hintCredentials)
+		return nil, hint.Add(fmt.Errorf("the profile %q has a role, but its source_profile or credential_source provides no credentials", p.name), hintCredentials)
 	}
 	return r, err
 }

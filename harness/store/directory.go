@@ -30,11 +30,11 @@ type directory struct {
 
 func openDirectory(where string) (Store, error) {
 	if err := os.Mkdir(where, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
-		return nil, notThere(fmt.Errorf("open store %s: %w", where, err), "give a directory whose parent exists")
+		return nil, notThere(fmt.Errorf("open store %s: %w", where, err), "specify a directory whose parent exists")
 	}
 	root, err := os.OpenRoot(where)
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("open store %s: %w", where, err), "give a directory that can be read and written")
+		return nil, hint.Add(fmt.Errorf("open store %s: %w", where, err), "specify a readable and writable directory")
 	}
 	return &directory{root: root, path: filepath.Clean(where)}, nil
 }
@@ -60,7 +60,7 @@ func (d *directory) Put(ctx context.Context, name string, size int64, content io
 		return Object{}, err
 	}
 	if size <= 0 {
-		return Object{}, hint.Add(a.damaged("it is empty: there is nothing to keep"), "take the backup again")
+		return Object{}, hint.Add(a.damaged("it is empty, so it was not stored"), "take the backup again")
 	}
 	parent := path.Dir(name)
 	if err := d.root.MkdirAll(parent, 0o700); err != nil {
@@ -173,7 +173,7 @@ func (d *directory) Get(ctx context.Context, name string, w io.Writer) (Object, 
 	case !hasSumFile:
 		return Object{}, a.unchecked()
 	case !o.Checked:
-		return Object{}, hint.Add(a.damaged("%s%s does not hold a SHA-256", name, sumSuffix), hintDamaged)
+		return Object{}, hint.Add(a.damaged("%s%s does not contain a SHA-256 checksum", name, sumSuffix), hintDamaged)
 	}
 	f, err := d.root.Open(name)
 	if err != nil {
@@ -193,7 +193,7 @@ func (d *directory) Get(ctx context.Context, name string, w io.Writer) (Object, 
 }
 
 func (d *directory) Look(ctx context.Context, name string) (Object, error) {
-	a, err := d.on("look at", name)
+	a, err := d.on("stat", name)
 	if err != nil {
 		return Object{}, err
 	}

@@ -41,7 +41,7 @@ func (b *bucket) failed(ctx context.Context, a attempt, err error) error {
 	switch end := ctx.Err(); {
 	case errors.Is(end, context.DeadlineExceeded):
 		kinds = []error{ErrUnavailable, end}
-		advice = "the server did not answer in time: check that it is reachable and not overloaded"
+		advice = "the server did not respond in time: check that it is reachable and not overloaded"
 	case end != nil:
 		kinds = []error{end}
 	case errors.As(err, &told):
@@ -50,12 +50,12 @@ func (b *bucket) failed(ctx context.Context, a attempt, err error) error {
 	case errors.As(err, new(x509.UnknownAuthorityError)):
 		advice = hintAuthority
 	case errors.As(err, new(x509.HostnameError)):
-		advice = "give the S3 endpoint a host name that the server's certificate has"
+		advice = "use a host name in the S3 endpoint that matches the server's certificate"
 	case errors.As(err, new(tls.RecordHeaderError)), errors.As(err, &address) && address.Err.Error() == "http: server gave HTTP response to HTTPS client":
-		advice = "the server does not speak TLS: give the S3 endpoint as http://HOST:PORT"
+		advice = "the server does not use TLS: specify the S3 endpoint as http://HOST:PORT"
 	case errors.As(err, new(net.Error)), address != nil, errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
 		kinds = []error{ErrUnavailable}
-		advice = "check that the server runs and is reachable, then try again"
+		advice = "check that the server is running and reachable, then try again"
 	}
 	for _, kind := range kinds {
 		text += " (" + kind.Error() + ")"
@@ -70,13 +70,13 @@ var (
 	needsCustomerKey = lazyregexp.New(`(?i)stored using a form of server.side.encryption|server.side.encryption.(with.)?customer`)
 )
 
-const hintCustomerKey = "firedrill cannot send that key, so download the object with `aws s3 cp --sse-c --sse-c-key KEY`, and name the file"
+const hintCustomerKey = "firedrill cannot send that key, so download the object with `aws s3 cp --sse-c --sse-c-key KEY`, and pass the file"
 
 // meaning returns the kind of error of an answer, and a hint.
 func meaning(told minio.ErrorResponse) (kinds []error, advice string) {
 	// These come first, because a server may give them a general code such as AccessDenied.
 	if refusesPathStyle.MatchString(told.Code + " " + told.Message) {
-		return nil, "the server wants the bucket in the host name: run `aws configure set s3.addressing_style virtual`, and name the server by its host name"
+		return nil, "the server requires the bucket in the host name: run `aws configure set s3.addressing_style virtual`, and use a DNS name as the endpoint"
 	}
 	if needsCustomerKey.MatchString(told.Message) {
 		return nil, "the object is encrypted with a customer-provided key (SSE-C): " + hintCustomerKey
@@ -84,19 +84,20 @@ func meaning(told minio.ErrorResponse) (kinds []error, advice string) {
 
 	switch told.Code {
 	case minio.NoSuchBucket:
-		return []error{ErrNotFound}, "create the bucket or name an existing one, and check that this is an S3 endpoint"
+		return []error{ErrNotFound}, "create the bucket or specify an existing bucket, and check that this is an S3 endpoint"
 	case minio.NoSuchKey:
 		return []error{ErrNotFound}, "list the store to see which backups it has"
 	case "BadDigest", "XAmzContentSHA256Mismatch", "InvalidDigest", "IncompleteBody":
-		return []error{ErrDamaged}, "it was altered on its way to the server, and not stored: put it again"
+		return []error{ErrDamaged}, "the object was corrupted in transit and was not stored: upload it again"
 	case "SignatureDoesNotMatch", "InvalidAccessKeyId", "InvalidTokenId", "ExpiredToken", "XAdminUserNotFound": // the last is versitygw's
-		return nil, "the server does not know these credentials: see AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or AWS_PROFILE"
+		return nil, "the server rejected the credentials: check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or AWS_PROFILE"
 	case "AccessDenied":
-		return []error{fs.ErrPermission}, "the server does not allow this: the credentials need list and get below the prefix, put to take backups, and delete to remove old ones. To rehearse, get is enough if you name the whole key of an existing object"
+		return []error{fs.ErrPermission}, "the credentials need list and get permissions under the prefix, put to take backups, " +
+			"and delete to remove old backups. To rehearse, get is enough if you specify the full key of an existing object"
 	case "InvalidObjectState":
-		return nil, "the object is archived: restore it with `aws s3api restore-object`, or name another"
+		return nil, "the object is archived: restore it with `aws s3api restore-object`, or specify another object"
 	case "RequestTimeTooSkewed":
-		return nil, "set the clock of this machine"
+		return nil, "correct this machine's clock"
 	case "AuthorizationHeaderMalformed", "InvalidRegion", "PermanentRedirect", "IllegalLocationConstraintException":
 		return nil, "set AWS_REGION to the bucket's region"
 	}

@@ -44,7 +44,7 @@ func (b *Bucket) Get(ctx context.Context, key string, w io.Writer) (Object, erro
 
 // Look describes the object with exactly this key. It needs only the right to get that object.
 func (b *Bucket) Look(ctx context.Context, key string) (Object, error) {
-	return b.bucket.look(ctx, attempt{"look at", b.At(key)}, key)
+	return b.bucket.look(ctx, attempt{"stat", b.At(key)}, key)
 }
 
 // At returns an object's location in a form that can be printed.
@@ -68,7 +68,7 @@ func (b *Bucket) Head(ctx context.Context, key string, n int64) ([]byte, error) 
 	if err := some.SetRange(0, n-1); err != nil {
 		return nil, err
 	}
-	a := attempt{"look into", b.At(key)}
+	a := attempt{"inspect", b.At(key)}
 	body, _, _, err := b.bucket.client.GetObject(ctx, b.bucket.name, key, some)
 	if err != nil {
 		return nil, b.bucket.failed(ctx, a, err)

@@ -58,7 +58,7 @@ func (p *credentialProcess) RetrieveWithCredContext(c *credentials.CredContext) 
 	}
 	if p.IsExpired() {
 		if p.value, err = p.run(ctx); err != nil {
-			err = fmt.Errorf("%w of the profile %q gives no credentials: %w", errProcess, p.profile, err)
+			err = fmt.Errorf("%w of the profile %q returned no credentials: %w", errProcess, p.profile, err)
 		}
 	}
 	return p.value, err
@@ -67,7 +67,7 @@ func (p *credentialProcess) RetrieveWithCredContext(c *credentials.CredContext) 
 func (p *credentialProcess) run(ctx context.Context) (value credentials.Value, err error) {
 	args, ok := splitWords(p.command)
 	if !ok || len(args) == 0 {
-		return value, errors.New("its command has an open quote")
+		return value, errors.New("its command has an unclosed quote")
 	}
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	cmd.WaitDelay = time.Second // it may leave an agent running that keeps its output open

@@ -83,7 +83,7 @@ var (
 	// ErrUnavailable: the server could not be reached, or its answer ended early.
 	ErrUnavailable = errors.New("unavailable")
 	// ErrUnchecked: the object has no SHA-256 of ours, because somebody else put it.
-	ErrUnchecked = errors.New("without a checksum")
+	ErrUnchecked = errors.New("missing checksum")
 )
 
 // Options complete a location.
@@ -108,23 +108,25 @@ func Open(ctx context.Context, location string, o Options) (Store, error) {
 	scheme, rest, ok := strings.Cut(location, "://")
 	switch {
 	case location == "":
-		return nil, hint.Add(errors.New("open store: no location given"), "give a directory, or s3://BUCKET/PREFIX")
+		return nil, hint.Add(errors.New("open store: no location given"), "specify a directory, or s3://BUCKET/PREFIX")
 	case !ok, scheme == "file":
 		if o.Endpoint != "" {
-			return nil, hint.Add(errors.New("open store: a directory has no S3 endpoint"), "give s3://BUCKET/PREFIX, or leave the endpoint out")
+			return nil, hint.Add(errors.New("open store: a directory cannot be combined with an S3 endpoint"),
+				"specify s3://BUCKET/PREFIX, or omit the endpoint")
 		}
 		if ok {
 			location = rest
 		}
 		if !filepath.IsAbs(location) && ok {
-			return nil, hint.Add(errors.New("open store: a file URL needs three slashes"), "give file:///PATH, or the directory's path alone")
+			return nil, hint.Add(errors.New("open store: a file URL needs three slashes"), "use file:///PATH, or only the directory's path")
 		}
 		return openDirectory(location)
 	case scheme == "s3":
 		return openBucket(ctx, rest, o)
 	}
 	// The location is not repeated, because it may hold a password.
-	return nil, hint.Add(errors.New("open store: the location is neither a directory nor an s3:// URL"), "give a directory, or s3://BUCKET/PREFIX and, where it is not Amazon's, an S3 endpoint")
+	return nil, hint.Add(errors.New("open store: the location is neither a directory nor an s3:// URL"),
+		"specify a directory or s3://BUCKET/PREFIX; servers other than Amazon S3 also require an S3 endpoint")
 }
 
 const (
@@ -142,11 +144,11 @@ func checkName(name string) error {
 	case len(name) > maxName:
 		return fmt.Errorf("the name is longer than %d bytes", maxName)
 	case !printable(name):
-		return errors.New("the name holds a control character, or is not UTF-8")
+		return errors.New("the name contains a control character, or is not UTF-8")
 	case path.IsAbs(name):
 		return errors.New("the name is an absolute path")
 	case strings.HasSuffix(name, sumSuffix):
-		return errors.New("the name ends in " + sumSuffix + ", as checksums do")
+		return errors.New("the name ends in " + sumSuffix + ", which is reserved for checksum files")
 	}
 	for word := range strings.SplitSeq(name, "/") {
 		if word == "" || word[0] == '.' || len(word) > maxWord {
@@ -183,24 +185,26 @@ func (a attempt) whole(o Object, bytes int64, sum string) error {
 	case bytes >= 0 && o.Bytes != bytes:
 		return hint.Add(a.damaged("it has %d of %d bytes", o.Bytes, bytes), hintDamaged)
 	case sum != "" && o.SHA256 != sum:
-		return hint.Add(a.damaged("its SHA-256 is %s, and was %s when it was put", o.SHA256, sum), hintDamaged)
+		return hint.Add(a.damaged("its SHA-256 is %s, but was %s when it was stored", o.SHA256, sum), hintDamaged)
 	}
 	return nil
 }
 
 // foreign is unchecked, of what is not to be removed.
 func (a attempt) foreign() error {
-	return hint.Add(fmt.Errorf("%s %s: %w: no SHA-256 was stored with it, so it is not ours and stays", a.doing, a.on, ErrUnchecked), "remove it with the tool that put it there")
+	return hint.Add(fmt.Errorf("%s %s: %w: no SHA-256 was stored with the object, so firedrill did not create it and will not remove it", a.doing, a.on, ErrUnchecked),
+		"remove the object with the tool that created it")
 }
 
 func (a attempt) unchecked() error {
-	return hint.Add(fmt.Errorf("%s %s: %w: no SHA-256 was stored with it, so nothing says whether it is whole", a.doing, a.on, ErrUnchecked), "store it with firedrill")
+	return hint.Add(fmt.Errorf("%s %s: %w: no SHA-256 was stored with the object, so its integrity cannot be verified", a.doing, a.on, ErrUnchecked),
+		"store it with firedrill")
 }
 
 // sumOf reads all of what is to be put.
 func (a attempt) sumOf(ctx context.Context, size int64, content io.ReaderAt) (string, error) {
 	if size <= 0 {
-		return "", hint.Add(a.damaged("it is empty: there is nothing to keep"), "take the backup again")
+		return "", hint.Add(a.damaged("it is empty, so it was not stored"), "take the backup again")
 	}
 	return a.copy(ctx, io.Discard, size, content)
 }

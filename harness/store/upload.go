@@ -106,7 +106,7 @@ func (b *bucket) putParts(ctx context.Context, a attempt, name string, size int6
 		parts = append(parts, minio.CompletePart{PartNumber: stored.PartNumber, ETag: stored.ETag})
 	}
 	if hex.EncodeToString(sent.Sum(nil)) != sum {
-		return a.damaged("its content changed while it was sent")
+		return a.damaged("its content changed during the upload")
 	}
 	_, err = b.client.CompleteMultipartUpload(ctx, b.name, key, id, parts, minio.PutObjectOptions{})
 	return err

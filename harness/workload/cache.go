@@ -194,13 +194,13 @@ func (t *Traffic) RestartCaches(ctx context.Context) error {
 	for i, c := range t.caches {
 		asked[i] = c.restart()
 	}
-	return t.await(ctx, "every restarted component has listed", func() (bool, string) {
+	return t.await(ctx, "every restarted component has reloaded its cache", func() (bool, string) {
 		for i, c := range t.caches {
 			c.mu.Lock()
 			met := c.met
 			c.mu.Unlock()
 			if met < asked[i] && t.hard.Err() == nil {
-				return false, c.name + " has not"
+				return false, c.name + " has not reloaded its cache"
 			}
 		}
 		return true, ""

@@ -39,16 +39,16 @@ func (c *cache) compareWith(ctx context.Context, client *clientv3.Client) error 
 	for {
 		there, revision, err := c.t.answered(ctx, client)
 		if err != nil {
-			return fmt.Errorf("what the cluster holds could not be read: %w", err)
+			return fmt.Errorf("the cluster's keys could not be read: %w", err)
 		}
 		if !c.watch.pursue(ctx, compareNudge, func() bool { return c.reached(revision) }) {
-			return fmt.Errorf("it did not come to the cluster's revision %d: %s", revision, c.progress())
+			return fmt.Errorf("the cache did not reach the cluster's revision %d: %s", revision, c.progress())
 		}
 		if c.settled(there, revision) {
 			return nil
 		}
 		if !next(ctx, pause) {
-			return errors.New("the cluster's keys changed whenever they were compared")
+			return errors.New("the cluster's keys changed during every comparison")
 		}
 	}
 }
@@ -81,11 +81,11 @@ func (c *cache) progress() string {
 	defer c.mu.Unlock()
 	switch {
 	case c.met < c.asked:
-		return fmt.Sprintf("it was to list (%s) and did not", c.why)
+		return fmt.Sprintf("it needed to reload (%s) but did not", c.why)
 	case c.complete == 0:
-		return fmt.Sprintf("it has no stream, and is at %d", c.last)
+		return fmt.Sprintf("it has no watch stream, and is at revision %d", c.last)
 	}
-	return fmt.Sprintf("it is at %d, and its stream is known to be complete up to %d", c.last, c.complete)
+	return fmt.Sprintf("it is at revision %d, and its watch stream is known to be complete up to %d", c.last, c.complete)
 }
 
 // settled compares, unless the cache has received changes since the cluster was read.

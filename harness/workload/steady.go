@@ -53,7 +53,7 @@ func (t *Traffic) AwaitWriters(ctx context.Context, more int) error {
 	for i, w := range t.writers {
 		from[i] = w.acked.Load()
 	}
-	return t.await(ctx, fmt.Sprintf("every writer is acknowledged %d times", more), func() (bool, string) {
+	return t.await(ctx, fmt.Sprintf("every writer has %d acknowledged writes", more), func() (bool, string) {
 		for i, w := range t.writers {
 			if n := w.acked.Load() - from[i]; n < int64(more) {
 				return false, fmt.Sprintf("%s has %d of %d acknowledgements", w.name, n, more)
@@ -72,23 +72,23 @@ func (t *Traffic) lacking(perWriter int) string {
 	}
 	for _, l := range t.leases {
 		if !l.ready.Load() {
-			return fmt.Sprintf("lease-%d (%x) is not granted with its keys", l.index, l.id)
+			return fmt.Sprintf("lease-%d (%x) and its keys have not been created", l.index, l.id)
 		}
 	}
 	for _, c := range t.caches {
 		if !c.watches() {
-			return fmt.Sprintf("%s has not listed, or does not watch", c.name)
+			return fmt.Sprintf("%s has not loaded its cache or started its watch", c.name)
 		}
 	}
 	switch watched := t.watcher.record(); {
 	case !t.Serving():
 		return "probes are not acknowledged"
 	case t.tally.of(harness.StockOp).Acked == 0:
-		return "the stock client is not acknowledged"
+		return "the client with default settings has no acknowledged writes"
 	case !watched.Opened:
 		return "the watcher is not open"
 	case watched.Events == 0:
-		return "the watcher saw nothing"
+		return "the watcher has received no events"
 	}
 	return ""
 }

@@ -61,11 +61,11 @@ func (c Config) validate() error {
 	}
 	say(c.Traffic.Writers < 1, "%d writers: at least one is needed", c.Traffic.Writers)
 	say(c.Traffic.Rate < 1, "%d writes per second: at least one is needed", c.Traffic.Rate)
-	say(c.Traffic.Leases < 0, "%d leases", c.Traffic.Leases)
-	say(c.Traffic.ValueSize < MinValueSize, "values of %d bytes: unique values need %d", c.Traffic.ValueSize, MinValueSize)
-	say(len(c.Prefix) < 2 || c.Prefix[len(c.Prefix)-1] != '/', "prefix %q: it must end in a slash and be more than one", c.Prefix)
+	say(c.Traffic.Leases < 0, "%d leases: the number cannot be negative", c.Traffic.Leases)
+	say(c.Traffic.ValueSize < MinValueSize, "values of %d bytes: unique values require at least %d bytes", c.Traffic.ValueSize, MinValueSize)
+	say(len(c.Prefix) < 2 || c.Prefix[len(c.Prefix)-1] != '/', "prefix %q: it must end in a slash and have at least two characters", c.Prefix)
 	say(len(c.Endpoints) == 0, "no endpoint")
-	say(c.Clock == nil || c.Ledger == nil, "a clock and a ledger are needed")
+	say(c.Clock == nil || c.Ledger == nil, "a clock and an operation log are required")
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("start traffic: %w", err)
 	}
@@ -251,7 +251,7 @@ func (t *Traffic) record(c call, op harness.Operation, a answer) harness.Operati
 		op.Error = a.err.Error()
 	}
 	if _, err := t.cfg.Ledger.Append(op); err != nil {
-		t.fail(fmt.Errorf("record what %s was told: %w", op.Client, err))
+		t.fail(fmt.Errorf("record the response to %s: %w", op.Client, err))
 	}
 	t.tally.count(op)
 	t.cfg.Ended(op)

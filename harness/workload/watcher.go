@@ -85,7 +85,7 @@ func (w *watcher) take(resp *pb.WatchResponse, from int64) (left, over bool) {
 		seen := observe.ChangeOf(ev)
 		seen.At = at
 		if err := w.t.cfg.Ledger.Saw(seen); err != nil {
-			w.t.fail(fmt.Errorf("record what the watcher saw: %w", err))
+			w.t.fail(fmt.Errorf("record the watcher's events: %w", err))
 		}
 		w.rec.Events++
 		w.rec.Last = max(w.rec.Last, seen.Revision)

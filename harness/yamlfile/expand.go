@@ -28,7 +28,7 @@ func (e *expansion) of(n *yaml.Node) (_ *yaml.Node, err error) {
 	}
 	e.values++
 	if e.values > maxValues {
-		return nil, fmt.Errorf("it has more than %s, with those of its aliases", words.Count(maxValues, "value"))
+		return nil, fmt.Errorf("the file has more than %s after expanding aliases", words.Count(maxValues, "value"))
 	}
 	if n.Kind == yaml.ScalarNode {
 		return n, checkScalar(n)
@@ -69,7 +69,7 @@ func merged(content []*yaml.Node) ([]*yaml.Node, error) {
 		key, value := pair[0], pair[1]
 		switch first, repeated := lines[key.Value]; {
 		case key.Kind != yaml.ScalarNode:
-			return nil, fmt.Errorf("line %d has braces or brackets in the place of a key: quote a value that begins with a brace", key.Line)
+			return nil, fmt.Errorf("line %d has braces or brackets where a key is expected: quote values that begin with a brace", key.Line)
 		case repeated:
 			return nil, fmt.Errorf("line %d repeats the key %q of line %d: keep one of them", key.Line, words.Clip(key.Value, 40), first)
 		case key.ShortTag() != "!!merge":
@@ -83,7 +83,7 @@ func merged(content []*yaml.Node) ([]*yaml.Node, error) {
 	}
 	for _, source := range sources {
 		if source.Kind != yaml.MappingNode {
-			return nil, fmt.Errorf("line %d merges a value that has no keys: write <<: *ANCHOR", lines["<<"])
+			return nil, fmt.Errorf("line %d merges a value that is not a mapping: write <<: *ANCHOR", lines["<<"])
 		}
 		for pair := range slices.Chunk(source.Content, 2) {
 			if _, has := lines[pair[0].Value]; !has {

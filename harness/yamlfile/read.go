@@ -28,7 +28,7 @@ func Read(file io.Reader) (top *yaml.Node, err error) {
 	case len(documents) == 0:
 		return nil, nil
 	case len(documents) > 1:
-		return nil, fmt.Errorf("line %d begins another document, and only one is read: remove the ---", documents[1].Line)
+		return nil, fmt.Errorf("line %d begins a second YAML document, but only one is allowed: remove the ---", documents[1].Line)
 	}
 	return new(expansion).of(documents[0].Content[0])
 }
@@ -39,7 +39,7 @@ func readDocuments(file io.Reader) ([]*yaml.Node, error) {
 		return nil, err
 	}
 	if len(text) > maxBytes {
-		return nil, fmt.Errorf("it is longer than %s", words.Bytes(maxBytes))
+		return nil, fmt.Errorf("the file is larger than %s", words.Bytes(maxBytes))
 	}
 	if text, err = plainText(text); err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func syntaxError(text []byte) error {
 	content := strings.TrimLeft(line, " \t")
 	switch {
 	case strings.Contains(strings.TrimSuffix(line, content), "\t") && !strings.Contains(problem, "expected ','"): // tabs may indent JSON
-		return fmt.Errorf("line %d is indented by a tab: YAML takes spaces alone", at+1)
+		return fmt.Errorf("line %d is indented with a tab: YAML allows only spaces", at+1)
 	case strings.HasPrefix(content, "```"):
 		return fmt.Errorf("line %d begins with ```, which is Markdown: remove such lines", at+1)
 	case strings.ContainsAny(line, invisibleSpaces):

@@ -22,7 +22,7 @@ func plainText(text []byte) ([]byte, error) {
 	}
 	text = bytes.TrimPrefix(text, []byte("\ufeff"))
 	if bytes.IndexByte(text, 0) >= 0 {
-		return nil, errors.New("it has NUL characters: was the file saved as UTF-16 or UTF-32? Save it as UTF-8")
+		return nil, errors.New("the file contains NUL characters, so it may be UTF-16 or UTF-32: save it as UTF-8")
 	}
 	text = bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 	number := 0
@@ -42,9 +42,9 @@ const (
 )
 
 func invisibleSpaceError(line int) error {
-	return fmt.Errorf("line %d has a non-breaking or invisible space: type the line again", line)
+	return fmt.Errorf("line %d has a non-breaking or invisible space: retype the line", line)
 }
 
 func curlyQuoteError(line int) error {
-	return fmt.Errorf(`line %d has the quotation marks of a word processor: type "`, line)
+	return fmt.Errorf(`line %d has curly quotation marks: replace them with "`, line)
 }

@@ -114,7 +114,7 @@ func (d *Disk) ask(r request, a *answer) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if err := errors.Join(d.requests.Encode(r), d.answers.Decode(a)); err != nil {
-		return fmt.Errorf("the file system has ended: %w", err)
+		return fmt.Errorf("the FUSE server exited: %w", err)
 	}
 	if a.Problem != "" {
 		return errors.New(a.Problem)

@@ -28,7 +28,7 @@ func (s set) build(ctx context.Context, source string, say func(format string, a
 	if len(s.missingFrom(dir)) == 0 {
 		return dir, nil
 	}
-	say("building Kubernetes' %s into %s: this takes ten minutes or more on two cores, once", s.title, dir)
+	say("building the Kubernetes %s in %s (first use only): this takes ten minutes or more on two cores", s.title, dir)
 	if err := ctx.Err(); err != nil {
 		return "", err
 	}
@@ -80,7 +80,7 @@ func install(staging, dir string) error {
 func builtAt(source string) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
-		return "", hint.Add(fmt.Errorf("find a directory for Kubernetes' programs: %w", err), "set HOME or XDG_CACHE_HOME")
+		return "", hint.Add(fmt.Errorf("find a directory for the Kubernetes binaries: %w", err), "set HOME or XDG_CACHE_HOME")
 	}
 	sum := crc32.NewIEEE()
 	for _, name := range []string{"go.mod", "ldflags", "main.go", "kubelet/main.go"} {
@@ -100,10 +100,11 @@ func compile(ctx context.Context, source string, args ...string) error {
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-mod=readonly", "GOWORK=off")
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, exec.ErrNotFound) {
-		return hint.Add(fmt.Errorf("build Kubernetes' programs: %w", err), "install Go, or name a directory with the programs by --kubernetes-bin")
+		return hint.Add(fmt.Errorf("build the Kubernetes binaries: %w", err),
+			"install Go, or pass a directory that contains the binaries with --kubernetes-bin")
 	}
 	if err != nil {
-		return fmt.Errorf("build Kubernetes' programs in %s: %w: %s", source, err, bytes.TrimSpace(out))
+		return fmt.Errorf("build the Kubernetes binaries in %s: %w: %s", source, err, bytes.TrimSpace(out))
 	}
 	return nil
 }

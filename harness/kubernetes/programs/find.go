@@ -67,16 +67,16 @@ func (s set) find(ctx context.Context, dir string, say func(format string, args 
 	}
 	source, err := checkout()
 	if err != nil {
-		return "", hint.Add(fmt.Errorf("there is no %s of Kubernetes: %s", s.title, strings.Join(append(passed, err.Error()), "; ")),
-			"download the programs by --kubernetes-version, or name their directory by --kubernetes-bin")
+		return "", hint.Add(fmt.Errorf("cannot find the Kubernetes %s: %s", s.title, strings.Join(append(passed, err.Error()), "; ")),
+			"download the binaries with --kubernetes-version, or pass their directory with --kubernetes-bin")
 	}
 	return s.build(ctx, source, say)
 }
 
 func (s set) given(dir string) (string, error) {
 	if missing := s.missingFrom(dir); len(missing) > 0 {
-		return "", hint.Add(fmt.Errorf("--kubernetes-bin %s: there is no %s that can be run", dir, strings.Join(missing, ", no ")),
-			"use --kubernetes-version instead, which downloads the programs")
+		return "", hint.Add(fmt.Errorf("--kubernetes-bin %s: found no executable %s", dir, strings.Join(missing, ", no ")),
+			"use --kubernetes-version instead, which downloads the binaries")
 	}
 	return filepath.Abs(dir)
 }
@@ -114,7 +114,7 @@ func checkout() (string, error) {
 			return source, nil
 		}
 		if dir == filepath.Dir(dir) {
-			return "", errors.New("this directory is not a checkout of firedrill, in which they could be built")
+			return "", errors.New("the binaries cannot be built here, because this directory is not a checkout of firedrill")
 		}
 		dir = filepath.Dir(dir)
 	}

@@ -127,11 +127,11 @@ func apply(setup *realhost.Setup) error {
 	}
 	for _, file := range setup.Files {
 		if err := write(file.Path, file.Content, file.Mode); err != nil {
-			return fmt.Errorf("set the machine up: %w", err)
+			return fmt.Errorf("set up the host: %w", err)
 		}
 	}
 	if err := runCommand(append([]string{"/bin/sh", "-c", setup.Script, "setup"}, setup.Args...)); err != nil {
-		return fmt.Errorf("set the machine up: %w", err)
+		return fmt.Errorf("set up the host: %w", err)
 	}
 	return write(realhost.FirstBootPath, nil, 0o644)
 }

@@ -82,7 +82,7 @@ func (c *Clients) port() uint16 {
 // NewShapers returns the shapers of the host and of the clients. It fails if the kernel cannot break their links.
 func (c *Clients) NewShapers() ([]*linkfault.Shaper, error) {
 	if etcd, err := net.ResolveTCPAddr("tcp4", c.boot.ClientAddress); err == nil && (etcd.IP.IsLoopback() || etcd.IP.IsUnspecified()) {
-		return nil, errors.New("etcd advertises no address of eth0, so its clients cross no link")
+		return nil, errors.New("etcd advertises no address on eth0, so client traffic does not use that interface")
 	}
 	ofHost, err := linkfault.NewShaper(c.boot.Address, c.port(), c.boot.SSHPort)
 	if err != nil {

@@ -30,7 +30,7 @@ func Confine() error {
 	steps = append(steps, unix.Prctl(unix.PR_SET_DUMPABLE, 0, 0, 0, 0))
 	_, _, errno := syscall.AllThreadsSyscall(unix.SYS_CAPSET, uintptr(unsafe.Pointer(&header)), uintptr(unsafe.Pointer(&sets[0])), 0)
 	if err := errors.Join(append(steps, errorOf(errno))...); err != nil {
-		return fmt.Errorf("give up capabilities: %w", err)
+		return fmt.Errorf("drop capabilities: %w", err)
 	}
 	return nil
 }

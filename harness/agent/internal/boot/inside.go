@@ -24,7 +24,7 @@ func RunInside(b realhost.Boot) error {
 	}
 	var o orders
 	if err := json.NewDecoder(os.Stdin).Decode(&o); err != nil {
-		return fmt.Errorf("read the orders for the boot: %w", err)
+		return fmt.Errorf("read the boot configuration: %w", err)
 	}
 	runtime.LockOSThread() // only this thread gets the cgroup namespace, and passes it on
 	if err := unix.Unshare(unix.CLONE_NEWCGROUP); err != nil {
@@ -94,7 +94,7 @@ func changeRoot() error {
 		}
 	}
 	if err := addDevices(root); err != nil {
-		return fmt.Errorf("fill /dev: %w", err)
+		return fmt.Errorf("populate /dev: %w", err)
 	}
 	if err := os.Chdir(root); err != nil {
 		return err

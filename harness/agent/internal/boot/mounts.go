@@ -33,7 +33,7 @@ func mount(b realhost.Boot) error {
 		return nil
 	}
 	if err := delegateCgroup(); err != nil {
-		return fmt.Errorf("give systemd a cgroup: %w; real hosts need Docker 20.10 or later, run by root, on a machine with cgroup v2 or the hybrid layout", err)
+		return fmt.Errorf("create a cgroup for systemd: %w; system containers require Docker 20.10 or later, running as root, and cgroup v2 or hybrid cgroups", err)
 	}
 	return nil
 }
@@ -66,7 +66,7 @@ func delegateCgroup() error {
 	defer cancel()
 	err := wait.UntilOr(ctx, 10*time.Millisecond, "the container has a cgroup of its own", func(context.Context) (bool, string, error) {
 		pids, err := os.ReadFile(cgroupDir + "/cgroup.procs")
-		return err == nil && !slices.Contains(strings.Fields(string(pids)), "0"), "other processes are in it", err
+		return err == nil && !slices.Contains(strings.Fields(string(pids)), "0"), "the cgroup contains other processes", err
 	})
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ import (
 // bridge or name server, and the engine's firewall never sees the cluster's own addresses.
 func isolate(b realhost.Boot) error {
 	if err := enterTunnel(b); err != nil {
-		return fmt.Errorf("isolate the network: %w; real hosts need the kernel's module vxlan", err)
+		return fmt.Errorf("isolate the network: %w; system containers require the vxlan kernel module", err)
 	}
 	if remount("/proc/sys", unix.MS_NOEXEC) != nil {
 		return nil // then only ping fails
@@ -112,7 +112,7 @@ func addBranch(parent netlink.Link, namespace any, id netip.Addr) error {
 		Name: branchName, ParentIndex: parent.Attrs().Index, Namespace: namespace, TxQLen: -1, HardwareAddr: hardwareAddress(id),
 	}})
 	if err != nil {
-		return fmt.Errorf("add a link of the kernel's module macvlan: %w", err)
+		return fmt.Errorf("add a network link (requires the macvlan kernel module): %w", err)
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ func prepareContainer() error {
 		}
 	}
 	if err := delegateCgroup(); err != nil {
-		return fmt.Errorf("give the host a cgroup: %w", err)
+		return fmt.Errorf("set up the host's cgroup: %w", err)
 	}
 	return handOverFUSE()
 }
@@ -58,7 +58,7 @@ func Probe() error {
 		return err
 	}
 	if err := makeHostDirs(realhost.HostRoot, hostVar); err != nil {
-		return fmt.Errorf("the engine's containers lack the user ID %d, as with a rootless engine: %w", realhost.FirstID, err)
+		return fmt.Errorf("user ID %d is not available in containers (the engine may be rootless): %w", realhost.FirstID, err)
 	}
 	unused := netip.MustParseAddr("192.0.2.1")
 	h, err := startHost(realhost.Boot{Address: unused, Endpoint: unused}, orders{Probe: true})
@@ -105,10 +105,10 @@ func startHost(b realhost.Boot, o orders) (*host, error) {
 	}
 	h := &host{first: first, wait: sync.OnceValue(first.Wait)}
 	if err := moveToNewCgroup(first.Process.Pid); err != nil {
-		return nil, fmt.Errorf("give the host a cgroup: %w", err)
+		return nil, fmt.Errorf("set up the host's cgroup: %w", err)
 	}
 	if h.tunnel, err = newTunnel(b); err != nil {
-		return nil, fmt.Errorf("add a link of the kernel's module vxlan: %w", err)
+		return nil, fmt.Errorf("add a network link (requires the vxlan kernel module): %w", err)
 	}
 	if err := h.tunnel.connect(first.Process.Pid, b.Endpoint); err != nil {
 		return nil, err

@@ -139,7 +139,7 @@ func ask(request string) (pid int, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), switchTimeout)
 	defer cancel()
 	var conn net.Conn
-	err = wait.Until(ctx, 5*time.Millisecond, "the host's power switch listens", func(context.Context) (bool, string) {
+	err = wait.Until(ctx, 5*time.Millisecond, "the host's power controller is listening", func(context.Context) (bool, string) {
 		var refusal error
 		conn, refusal = net.Dial("unix", powerSocket)
 		return refusal == nil, fmt.Sprint(refusal)
@@ -150,7 +150,7 @@ func ask(request string) (pid int, err error) {
 	defer conn.Close()
 	fmt.Fprintln(conn, request)
 	if _, err := fmt.Fscanln(conn, &pid); err != nil {
-		return 0, fmt.Errorf("ask the host's power switch for %q: %w", request, err)
+		return 0, fmt.Errorf("send %q to the host's power controller: %w", request, err)
 	}
 	return pid, nil
 }

@@ -50,7 +50,7 @@ func denyUserNamespaces() []unix.SockFilter {
 func filterCalls(rules ...[]unix.SockFilter) error {
 	arch, ok := map[string]uint32{"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64}[runtime.GOARCH]
 	if !ok {
-		return errors.New("real hosts need amd64 or arm64")
+		return errors.New("system containers require amd64 or arm64")
 	}
 	const x32 = 1 << 30
 	program := slices.Concat([]unix.SockFilter{

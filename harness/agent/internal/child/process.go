@@ -83,7 +83,7 @@ func (p *Process) Wait() (syscall.WaitStatus, error) {
 			break
 		}
 		if !errors.Is(err, unix.EINTR) {
-			return 0, fmt.Errorf("await process %d: %w", p.PID, err)
+			return 0, fmt.Errorf("wait for process %d: %w", p.PID, err)
 		}
 	}
 	p.mu.Lock()
@@ -94,7 +94,7 @@ func (p *Process) Wait() (syscall.WaitStatus, error) {
 	err := p.cmd.Wait()
 	reapGroup(p.PID)
 	if p.cmd.ProcessState == nil {
-		return 0, fmt.Errorf("await process %d: %w", p.PID, err)
+		return 0, fmt.Errorf("wait for process %d: %w", p.PID, err)
 	}
 	return p.cmd.ProcessState.Sys().(syscall.WaitStatus), nil
 }

@@ -40,7 +40,7 @@ func request(ctx context.Context, method, path string, query url.Values) (io.Rea
 	}
 	defer answer.Body.Close()
 	text, _ := io.ReadAll(answer.Body) // the status says enough
-	return nil, fmt.Errorf("dockerd answers %s: %s", answer.Status, strings.TrimSpace(string(text)))
+	return nil, fmt.Errorf("dockerd returned %s: %s", answer.Status, strings.TrimSpace(string(text)))
 }
 
 // do has dockerd start or stop the container.

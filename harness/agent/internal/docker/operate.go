@@ -51,7 +51,7 @@ func (w *Watcher) StartEtcd(ctx context.Context) error {
 func startError(c *layout.Container, err error, output string) error {
 	err = fmt.Errorf("start the containers of %s: %w: %s", c.Source, err, password.Mask(words.LastLine(output)))
 	if c.PartialStart != "" {
-		return hint.Add(err, "only Compose's `up` ran, because a service cannot start; --dry-run names it")
+		return hint.Add(err, "only Compose's `up` ran, because a service cannot start; pass --dry-run to see which service")
 	}
 	return hint.Add(err, "the command runs as written; if some of its steps need the network, remove them from the copy")
 }
@@ -63,13 +63,13 @@ func (w *Watcher) StopEtcd(ctx context.Context) error {
 			return err
 		}
 	}
-	return wait.Until(ctx, processPoll, "etcd has ended", func(ctx context.Context) (bool, string) {
+	return wait.Until(ctx, processPoll, "etcd has exited", func(ctx context.Context) (bool, string) {
 		if c, _ := w.current(ctx); c.State.Running {
 			if err := c.do(ctx, "stop"); err != nil {
 				return false, err.Error()
 			}
-			return false, c.String() + " runs"
+			return false, c.String() + " is running"
 		}
-		return w.Signal(ctx, syscall.SIGTERM) != nil, "it runs outside its container"
+		return w.Signal(ctx, syscall.SIGTERM) != nil, "etcd is running outside its container"
 	})
 }

@@ -145,7 +145,7 @@ func (s *situation) problem(p *process) (harness.ProblemKind, string) {
 	case !s.isSupervised(c):
 		return harness.ProblemByHand, fmt.Sprintf("etcd runs in %s, which neither a unit nor a restart policy starts after a reboot", c)
 	case inContainer(p.dataDir), inContainer(p.wal.Dir):
-		return harness.ProblemVolatile, fmt.Sprintf("etcd has data that go away with %s: its data directory %s or its log lies in no volume", c, p.settings.Path("data-dir"))
+		return harness.ProblemVolatile, fmt.Sprintf("etcd would lose data if %s were removed: the data directory %s or the write-ahead log is not in a volume", c, p.settings.Path("data-dir"))
 	case lifecycle.IsVolatile(p.dataDir), lifecycle.IsVolatile(p.wal.Dir):
 		return harness.ProblemVolatile, lifecycle.VolatileProblem(p.dataDir, p.wal.Dir)
 	}
@@ -167,7 +167,7 @@ func (s *situation) problem(p *process) (harness.ProblemKind, string) {
 func (s *situation) bootProblem(c container) (harness.ProblemKind, string) {
 	for _, other := range s.containers {
 		if other.ID != c.ID && s.isSupervised(other) && (other.returnsAtBoot() || (other.State.Running && other.startsAtBoot())) {
-			return harness.ProblemSecondContainer, fmt.Sprintf("%s has the restart policy %s, so the next boot starts a second etcd beside %s", other, other.RestartPolicy.Name, c)
+			return harness.ProblemSecondContainer, fmt.Sprintf("%s has the restart policy %s, so the next boot starts a second etcd in addition to %s", other, other.RestartPolicy.Name, c)
 		}
 	}
 	switch {
@@ -194,7 +194,7 @@ func (s *situation) drift(p *process) string {
 	case s.files.err != nil:
 		return fmt.Sprintf("%s cannot start etcd again: %s", source, strings.SplitN(s.files.err.Error(), "\n", 2)[0]) // without the hint
 	case s.files.dataDir != dataDir:
-		return fmt.Sprintf("%s would start etcd with the data in %s, but it runs with those in %s", source, s.files.dataDir, dataDir)
+		return fmt.Sprintf("%s would start etcd with the data in %s, but etcd currently uses %s", source, s.files.dataDir, dataDir)
 	}
 	if how := lifecycle.Drift(settings, s.files.settings); how != "" {
 		return source + " would start etcd " + how

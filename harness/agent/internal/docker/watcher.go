@@ -91,7 +91,7 @@ func (w *Watcher) boot(ctx context.Context) error {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	err := wait.Until(ctx, wait.Often, "systemd answers", func(ctx context.Context) (bool, string) {
+	err := wait.Until(ctx, wait.Often, "systemd responds", func(ctx context.Context) (bool, string) {
 		return w.look(ctx) == nil, ""
 	})
 	if w.files.err == nil {

@@ -37,7 +37,7 @@ type Host struct {
 // Inspect returns when ctx ends, even if a disk hangs. Further calls then fail at once, until the disk answers.
 func (h *Host) Inspect(ctx context.Context, q etcdfiles.Query) (etcdfiles.State, error) {
 	if h.stuck.Load() > 0 {
-		return etcdfiles.State{}, errors.New("the disk does not answer")
+		return etcdfiles.State{}, errors.New("the disk is not responding")
 	}
 	done := make(chan etcdfiles.State, 1)
 	go func() { done <- inspect(q) }()
@@ -233,7 +233,7 @@ func readSmall(path string) ([]byte, error) {
 		return nil, err
 	}
 	if !info.Mode().IsRegular() || info.Size() > maxText {
-		return nil, fmt.Errorf("%s is no regular file of at most %d bytes", path, maxText)
+		return nil, fmt.Errorf("%s is not a regular file of at most %d bytes", path, maxText)
 	}
 	return os.ReadFile(path)
 }

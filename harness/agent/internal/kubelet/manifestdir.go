@@ -123,10 +123,10 @@ func declaredBy(files []manifestFile) (d declared) {
 			d.unknown = errors.Is(err, etcdstart.ErrUnknown)
 		}
 	}
-	const every = "a kubelet reads every file in the directory of manifests whose name does not begin with a dot"
+	const every = "the kubelet reads every file in the manifest directory unless its name begins with a dot"
 	switch {
 	case len(running) > 1:
-		d.problem = fmt.Sprintf("%s run etcd, and which of them counts is undefined: %s", strings.Join(running, " and "), every)
+		d.problem = fmt.Sprintf("%s run etcd, and it is undefined which manifest takes effect: %s", strings.Join(running, " and "), every)
 	case len(running) == 1 && !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(running[0])):
 		d.problem = fmt.Sprintf("%s runs etcd: %s", running[0], every)
 	}
@@ -172,7 +172,7 @@ func flawOf(p staticpod.Pod) string {
 
 // probeFlaw says why a probe fails, "" if it does not. A kubelet has no client certificate (kubernetes pkg/probe/http).
 func probeFlaw(to url.URL, config *etcdconfig.Config) string {
-	const flaw = "has a probe for %s, where etcd %s, so a kubelet kills etcd again and again"
+	const flaw = "has a probe for %s, where etcd %s, so the kubelet would kill etcd repeatedly"
 	reaches := func(listening string) bool {
 		at, err := url.Parse(listening)
 		if err != nil || at.Scheme != to.Scheme || at.Port() != to.Port() {
@@ -196,13 +196,13 @@ func probeFlaw(to url.URL, config *etcdconfig.Config) string {
 func misplaced(p staticpod.Pod, noun, inside string, data bool) string {
 	switch onHost, mount := p.OnHost(inside); {
 	case mount == nil && data:
-		return fmt.Sprintf("has no volume for %s %s, which lies in the container: etcd begins there without data, and loses them when it is restarted", noun, inside)
+		return fmt.Sprintf("has no volume for %s %s, so etcd starts without data and loses new data when its container restarts", noun, inside)
 	case mount == nil && inside != "":
 		return fmt.Sprintf("has no volume for %s %s, so etcd cannot read it", noun, inside)
 	case data && mount.ReadOnly:
 		return fmt.Sprintf("mounts %s %s read-only, so etcd cannot start under a kubelet", noun, inside)
 	case data && lifecycle.IsVolatile(lifecycle.Resolve(onHost)):
-		return fmt.Sprintf("has %s %s in a place that a reboot empties: %s", noun, inside, lifecycle.Resolve(onHost))
+		return fmt.Sprintf("has %s %s in a directory that a reboot empties: %s", noun, inside, lifecycle.Resolve(onHost))
 	}
 	return ""
 }
@@ -240,7 +240,7 @@ func readManifest(path string) (text []byte, err error) {
 	case !info.Mode().IsRegular():
 		err = errors.New("it is not a file")
 	case info.Size() > maxManifest:
-		err = fmt.Errorf("it has %d bytes, and at most %d are read", info.Size(), maxManifest)
+		err = fmt.Errorf("the file has %d bytes; the limit is %d", info.Size(), maxManifest)
 	default:
 		text, err = os.ReadFile(path)
 	}

@@ -128,7 +128,7 @@ func (k *Kubelet) StartEtcd(ctx context.Context) error {
 	k.Settle(ctx)
 	return k.call(ctx, func() error {
 		if k.wanted == nil {
-			return fmt.Errorf("%s has no valid manifest of etcd %q", k.config.ManifestDir, k.declared.errors)
+			return fmt.Errorf("%s has no valid etcd manifest: %q", k.config.ManifestDir, k.declared.errors)
 		}
 		k.node.held = false
 		k.unasked = false

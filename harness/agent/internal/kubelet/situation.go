@@ -49,7 +49,7 @@ func (s situation) unitProblem() (problem string, off, gone bool) {
 		file, err := os.Stat(s.node.WantsDir + "/" + name + ".service")
 		switch disabled := err != nil || !file.Mode().IsRegular(); {
 		case !s.unitRuns(name):
-			return name + ".service is not running, so nothing starts etcd when it ends", true, disabled
+			return name + ".service is not running, so nothing restarts etcd if it exits", true, disabled
 		case disabled && problem == "":
 			problem = name + ".service is not enabled, so nothing starts etcd after a reboot"
 		}

@@ -234,7 +234,7 @@ func (w *Watcher) StartEtcd(context.Context) error {
 	w.hold = nil
 	w.look()
 	if w.declared.pod == nil {
-		return fmt.Errorf("%s has no valid manifest of etcd %q", w.config.ManifestDir, w.declared.errors)
+		return fmt.Errorf("%s has no valid etcd manifest: %q", w.config.ManifestDir, w.declared.errors)
 	}
 	return nil
 }
@@ -249,7 +249,7 @@ func (w *Watcher) StopEtcd(ctx context.Context) error {
 	w.beginHold()
 	w.mu.Unlock()
 	began := time.Now()
-	return wait.Until(ctx, wait.Often, "etcd has ended", func(context.Context) (bool, string) {
+	return wait.Until(ctx, wait.Often, "etcd has exited", func(context.Context) (bool, string) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.look()
@@ -261,7 +261,7 @@ func (w *Watcher) StopEtcd(ctx context.Context) error {
 				_ = syscall.Kill(c.pid, syscall.SIGKILL)
 			}
 		}
-		return len(w.running) == 0, "it runs"
+		return len(w.running) == 0, "etcd is running"
 	})
 }
 

@@ -25,7 +25,7 @@ func Drift(was, now *etcdconfig.Config) string {
 	case now.WALDir() != was.WALDir():
 		return differs("wal-dir", was.WALDir(), now.WALDir())
 	case now.Bool("force-new-cluster") && !was.Bool("force-new-cluster"):
-		return "with force-new-cluster, but it runs without"
+		return "with force-new-cluster, but it runs without that setting"
 	}
 	for _, name := range lasting {
 		if !slices.Equal(slices.Sorted(slices.Values(was.List(name))), slices.Sorted(slices.Values(now.List(name)))) {

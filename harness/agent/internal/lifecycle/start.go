@@ -45,7 +45,7 @@ func IsVolatile(name string) bool {
 
 // VolatileProblem returns the text of harness.ProblemVolatile.
 func VolatileProblem(dataDir, walDir string) string {
-	return fmt.Sprintf("etcd has data in a place that a reboot empties: its data directory is %s, with the log in %s", dataDir, walDir)
+	return fmt.Sprintf("etcd has data in a place that a reboot empties: its data directory is %s, and its write-ahead log is in %s", dataDir, walDir)
 }
 
 // Data tells a host's own data from other data. The zero value knows none.

@@ -122,7 +122,7 @@ func (h *History) AwaitSignal(ctx context.Context, pid int, sig syscall.Signal) 
 	for sig == syscall.SIGSTOP || sig == syscall.SIGCONT {
 		status, changed := h.Latest()
 		if status.State.PID != pid {
-			return fmt.Errorf("etcd ended meanwhile: %s", status.State)
+			return fmt.Errorf("etcd exited in the meantime: %s", status.State)
 		}
 		if status.State.Paused == (sig == syscall.SIGSTOP) {
 			break

@@ -66,7 +66,7 @@ func (f *filters) replace(rules []rule) error {
 		LinkIndex: f.index, Parent: netlink.HANDLE_CLSACT, Handle: netlink.MakeHandle(0xffff, 0),
 	}})
 	if err != nil && !errors.Is(err, unix.EEXIST) {
-		return fmt.Errorf("add a queue of the kernel's module sch_ingress: %w", err)
+		return fmt.Errorf("add an ingress qdisc (requires the sch_ingress kernel module): %w", err)
 	}
 	next := f.priority%2 + 1
 	for _, r := range rules {
@@ -76,7 +76,7 @@ func (f *filters) replace(rules []rule) error {
 			filter.Actions = []netlink.Action{netlink.NewMirredAction(loopback)}
 		}
 		if err := f.kernel.FilterAdd(filter); err != nil {
-			return fmt.Errorf("add a filter of the kernel's modules cls_u32 and act_mirred: %w", err)
+			return fmt.Errorf("add a traffic filter (requires the cls_u32 and act_mirred kernel modules): %w", err)
 		}
 	}
 	_ = f.kernel.FilterDel(f.filter(f.priority)) // there may be none

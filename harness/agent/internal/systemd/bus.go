@@ -38,7 +38,7 @@ func showUnit(ctx context.Context, name string) (unit, error) {
 		return nil, fmt.Errorf("log in to systemd: %w", err)
 	}
 	if err := requestProperties(conn, name); err != nil {
-		return nil, fmt.Errorf("ask systemd for %s: %w", name, err)
+		return nil, fmt.Errorf("query systemd for %s: %w", name, err)
 	}
 	return readProperties(answers)
 }
@@ -55,7 +55,7 @@ func logIn(conn io.Writer, answers *bufio.Reader) error {
 			return err
 		}
 		if !strings.HasPrefix(line, want) {
-			return fmt.Errorf("it answers %q, not %s", line, want)
+			return fmt.Errorf("got the response %q, want %s", line, want)
 		}
 	}
 	return nil
@@ -95,7 +95,7 @@ func readProperties(answers io.Reader) (unit, error) {
 		message, err := dbus.DecodeMessage(answers)
 		switch {
 		case err != nil:
-			return nil, fmt.Errorf("read systemd's answer: %w", err)
+			return nil, fmt.Errorf("read systemd's response: %w", err)
 		case message.Type == dbus.TypeSignal:
 			continue
 		case len(message.Body) == 1:
@@ -103,7 +103,7 @@ func readProperties(answers io.Reader) (unit, error) {
 				return unitOf(all), nil
 			}
 		}
-		return nil, fmt.Errorf("systemd answers %v", message.Body)
+		return nil, fmt.Errorf("systemd returned %v", message.Body)
 	}
 }
 

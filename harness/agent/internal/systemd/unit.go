@@ -71,7 +71,7 @@ func (u unit) problem() (harness.ProblemKind, string) {
 	case state != "enabled" && (state != "static" || !wanted):
 		return harness.ProblemNotEnabled, name + " is not enabled, so etcd does not start at the next boot"
 	case u["NeedDaemonReload"] == "yes":
-		return harness.ProblemNotReloaded, name + " was changed without systemctl daemon-reload, so etcd runs from the old one until the next boot"
+		return harness.ProblemNotReloaded, name + " was changed without systemctl daemon-reload, so etcd uses the old unit until the next boot"
 	}
 	return "", ""
 }

@@ -28,7 +28,7 @@ func FindUnobserved(ctx context.Context, history *lifecycle.History, known func(
 			}
 			sightings[p.PID]++
 			if sightings[p.PID] == 2 {
-				text := fmt.Sprintf("%s (pid %d) runs, and firedrill did not see it start", args[0], p.PID)
+				text := fmt.Sprintf("%s (pid %d) is running, but firedrill did not see it start", args[0], p.PID)
 				history.Record(nil, &harness.HostEvent{Kind: harness.EtcdUnobserved, Text: text})
 			}
 		}

@@ -112,7 +112,7 @@ func (w *Watcher) boot(ctx context.Context) error {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	err := wait.Until(ctx, wait.Often, "systemd answers", func(ctx context.Context) (bool, string) {
+	err := wait.Until(ctx, wait.Often, "systemd responds", func(ctx context.Context) (bool, string) {
 		return w.look(ctx) == nil, ""
 	})
 	if settings, err := w.unit.settings(); err == nil {
@@ -369,8 +369,8 @@ func (w *Watcher) StopEtcd(ctx context.Context) error {
 	if err := Stop(ctx, w.config.Unit); err != nil {
 		return err
 	}
-	return wait.Until(ctx, processPoll, "etcd has ended", func(ctx context.Context) (bool, string) {
-		return w.Signal(ctx, syscall.SIGTERM) != nil, "it runs outside " + w.config.Unit
+	return wait.Until(ctx, processPoll, "etcd has exited", func(ctx context.Context) (bool, string) {
+		return w.Signal(ctx, syscall.SIGTERM) != nil, "etcd is running outside " + w.config.Unit
 	})
 }
 

@@ -15,7 +15,7 @@ import (
 func New() (*os.File, error) {
 	f, err := nameless(os.TempDir())
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("make a file for a copy of the snapshot: %w", err), "set TMPDIR to another directory")
+		return nil, hint.Add(fmt.Errorf("create a temporary file for the snapshot: %w", err), "set TMPDIR to another directory")
 	}
 	return f, nil
 }
@@ -47,10 +47,11 @@ func unnamed(dir string) (*os.File, error) {
 func HasRoom(f *os.File, need int64) error {
 	var fs unix.Statfs_t
 	if err := unix.Fstatfs(int(f.Fd()), &fs); err != nil {
-		return fmt.Errorf("look for room for the snapshot: %w", err)
+		return fmt.Errorf("check disk space for the snapshot: %w", err)
 	}
 	if free := int64(fs.Bavail * uint64(fs.Bsize)); free < need {
-		return hint.Add(fmt.Errorf("look for room for the snapshot: about %d MiB are needed, and the disk has %d MiB left", need>>20, free>>20), "fewer --members, or TMPDIR on another disk")
+		return hint.Add(fmt.Errorf("not enough disk space for the snapshot: about %d MiB is required, but the disk has %d MiB left", need>>20, free>>20),
+			"reduce --members, or set TMPDIR to a directory on another disk")
 	}
 	return nil
 }

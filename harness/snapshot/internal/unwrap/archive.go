@@ -25,7 +25,8 @@ var namedAsBackup = lazyregexp.New(`(?i)(^|[/.])(db|snap|snapshot|wal)(\.(gz|zip
 func (l *layer) offer(in io.Reader, head []byte) error {
 	switch {
 	case l.taken != nil && l.inDataDirectory() == l.taken.inDataDirectory():
-		return hint.Add(fmt.Errorf("unpack the backup: the archive holds several snapshots: %q and %q", l.taken.entry, l.entry), "unpack it, and rehearse the folder or one of them")
+		return hint.Add(fmt.Errorf("unpack the backup: the archive contains several snapshots: %q and %q", l.taken.entry, l.entry),
+			"extract the archive, and rehearse the directory or one of the snapshots")
 	case l.taken != nil && l.inDataDirectory():
 		return nil
 	}
@@ -41,7 +42,7 @@ func (l *layer) inDataDirectory() bool { return strings.HasSuffix(l.entry, "snap
 // openArchive opens each file of an archive. next sets the reader and the name of a file; after the last, it sets
 // neither and returns io.EOF.
 func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Identity {
-	none := hint.Add(dataset.Damage("it is an archive of files, and none of them is an etcd snapshot"), "see what the backup job puts into it")
+	none := hint.Add(dataset.Damage("it is an archive that contains no etcd snapshot"), "check which files the backup job adds to the archive")
 	best := Identity{Kind: Bundle, Layers: l.names, Problem: none}
 	for {
 		file := *l
@@ -65,7 +66,7 @@ func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Iden
 		case id.Kind == Snapshot, unopened && named, unopened && pastLimit:
 			return id
 		case best.Kind == Bundle && (unopened || named): // it counts only if no snapshot follows
-			best = l.failed(fmt.Errorf("the archive has no snapshot but %q, and %w", file.entry, id.Problem))
+			best = l.failed(fmt.Errorf("the only possible snapshot in the archive is %q, but %w", file.entry, id.Problem))
 		}
 		if _, err := io.Copy(io.Discard, &file); err != nil {
 			return l.failed(err)
@@ -119,7 +120,7 @@ func (l *layer) openZip(in *bufio.Reader) Identity {
 		archive.File = archive.File[1:]
 		file.entry = f.Name
 		if file.r, err = f.Open(); errors.Is(err, zip.ErrAlgorithm) || f.Flags&1 != 0 {
-			err = hint.Add(fmt.Errorf("unpack the backup: %q in the zip archive has a password, or an unknown compression", f.Name), hintUnpack)
+			err = hint.Add(fmt.Errorf("unpack the backup: %q in the zip archive is password-protected or uses an unknown compression method", f.Name), hintUnpack)
 		}
 		return f.FileInfo().Size(), err
 	})

@@ -30,7 +30,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-const hintUnpack = "unpack it first, and rehearse what comes out"
+const hintUnpack = "extract the snapshot first, and rehearse the extracted file"
 
 // wrapping returns dataset.Format, or "command" if the user's command is to open the layer. Encoded text counts
 // as "encrypted". It records the size of opaque content.
@@ -64,8 +64,8 @@ func (l *layer) unpack(format string, in *bufio.Reader) Identity {
 		return l.openByCommand(in)
 	case "age":
 		if l.r, err = decrypt(in, l.keys); errors.As(err, new(*age.NoIdentityMatchError)) {
-			wrong := dataset.Damage("it is encrypted by age, and not for any of the given keys")
-			return Identity{Kind: Locked, Layers: l.names, Problem: hint.Add(wrong, "find the key that the backup job encrypts for: a real restore needs it, too")}
+			wrong := dataset.Damage("it is encrypted by age, and none of the given keys can decrypt it")
+			return Identity{Kind: Locked, Layers: l.names, Problem: hint.Add(wrong, "find the private key that matches the backup job's recipient: a real restore needs it, too")}
 		}
 	case "gzip":
 		l.r, err = gunzip(in)
@@ -100,8 +100,8 @@ func (l *layer) blame(err error) error {
 	case errors.Is(err, xz.ErrMemlimit), errors.Is(err, zstd.ErrWindowSizeExceeded), errors.Is(err, zstd.ErrDecoderSizeExceeded):
 		return hint.Add(fmt.Errorf("unpack the backup: it was compressed with a window of more than %d MiB", maxWindow>>20), hintUnpack)
 	}
-	what := fmt.Sprintf("it is damaged or truncated: its %s wrapping cannot be unpacked to its end (%v)", l.names[len(l.names)-1], err)
-	return hint.Add(dataset.Damage(what), "was it copied while it was still being written? take an older backup")
+	what := fmt.Sprintf("it is damaged or truncated: its %s layer cannot be fully decoded (%v)", l.names[len(l.names)-1], err)
+	return hint.Add(dataset.Damage(what), "use an older backup; this file may have been copied while it was being written")
 }
 
 type readerFunc func([]byte) (int, error)
@@ -123,7 +123,7 @@ func gunzip(in *bufio.Reader) (io.Reader, error) {
 			}
 		}
 		if errors.Join(in.UnreadByte(), z.Reset(in)) != nil {
-			return n, errors.New("something else follows it, such as a log line")
+			return n, errors.New("unexpected trailing data, such as a log line")
 		}
 		return n, nil
 	}), err
@@ -133,14 +133,14 @@ func readKeys(path string) ([]age.Identity, error) {
 	if path == "" {
 		return nil, nil
 	}
-	const advice = "name the file that age-keygen wrote; for SSH keys and plugins use --decrypt-command 'age -d -i FILE'"
+	const advice = "pass the file that age-keygen wrote; for SSH keys and plugins use --decrypt-command 'age -d -i FILE'"
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("read the keys of age: %w", err), advice)
+		return nil, hint.Add(fmt.Errorf("read the age identity file: %w", err), advice)
 	}
 	keys, err := age.ParseIdentities(bytes.NewReader(text))
 	if err != nil { // its text may quote a key
-		return nil, hint.Add(fmt.Errorf("read the keys of age: %s is not a file of secret keys", path), advice)
+		return nil, hint.Add(fmt.Errorf("read the age identity file: %s is not a file of secret keys", path), advice)
 	}
 	return keys, nil
 }
@@ -173,7 +173,8 @@ func (l *layer) openByCommand(in io.Reader) Identity {
 			return cmp.Or(l.outer.err, io.EOF)
 		}
 		err := fmt.Errorf("run --decrypt-command: %v; its last line: %q", cmd.ProcessState, words.Clip(words.LastLine(stderr.Tail), 300))
-		return hint.Add(cmp.Or(context.Cause(ctx), err), "try it by hand, with the backup as its standard input: the key may be wrong, or the backup damaged")
+		return hint.Add(cmp.Or(context.Cause(ctx), err),
+			"run the command manually with the backup as its standard input: the key may be wrong, or the backup damaged")
 	})
 	defer func() { cancel(); _ = wait() }()
 	l.r = readerFunc(func(p []byte) (int, error) {

@@ -130,7 +130,7 @@ func (l *layer) open() Identity {
 		return l.failed(l.err)
 	case format == "plain":
 	case len(l.names) == maxLayers:
-		return l.failed(hint.Add(fmt.Errorf("unpack the backup: it has more than %d wrappings", maxLayers), hintUnpack))
+		return l.failed(hint.Add(fmt.Errorf("unpack the backup: it has more than %d layers of compression, archiving or encryption", maxLayers), hintUnpack))
 	default:
 		inner := &layer{walk: l.walk, outer: l, names: append(slices.Clip(l.names), format), entry: l.entry}
 		id = inner.unpack(format, in)
@@ -176,5 +176,6 @@ func (l *layer) limit(size int64) error {
 	if size <= l.MaxBytes || l.outer == nil {
 		return nil
 	}
-	return hint.Add(fmt.Errorf("unpack the backup: it has %s or more, and the limit is %s", words.Bytes(size), words.Bytes(l.MaxBytes)), "raise --max-unpacked if that size is right")
+	return hint.Add(fmt.Errorf("unpack the backup: its unpacked size is at least %s, and the limit is %s", words.Bytes(size), words.Bytes(l.MaxBytes)),
+		"raise --max-unpacked if that size is expected")
 }
