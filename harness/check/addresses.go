@@ -29,9 +29,9 @@ func (AddressesChanged) Judge(ev *harness.Evidence) harness.Result {
 		}
 		switch {
 		case siteHost.FormerAddress == siteHost.NewAddress:
-			return host + " was not seen to get a new address"
+			return host + " was not observed with a new address"
 		case !slices.ContainsFunc(ev.Power, booted):
-			return host + " was not seen to boot between the strike and the procedure"
+			return host + " was not observed booting between the fault and the procedure"
 		}
 		return ""
 	})
@@ -46,20 +46,20 @@ func (OldAddressesUnused) Name() string { return "old-addresses-unused" }
 
 // Claim returns the statement that Held affirms.
 func (OldAddressesUnused) Claim() string {
-	return "no member listens at an old address, or advertises one"
+	return "no member listens on or advertises an old address"
 }
 
 // Judge reads the settings with which each etcd ran at the end, and after the restarts.
 func (OldAddressesUnused) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Hosts) == 0 || !slices.ContainsFunc(ev.Site, func(h harness.SiteHost) bool { return h.FormerAddress != "" }) {
-		return notSeen("no host was seen to get a new address")
+		return notSeen("no host was observed with a new address")
 	}
 
 	var wrong, missing []string
 	for _, host := range ev.Hosts {
 		after := ev.Settings.After.Members[host]
 		if after == nil {
-			missing = append(missing, "the settings of etcd on "+host+" are not known")
+			missing = append(missing, "the settings of etcd on "+host+" are unknown")
 		}
 		for _, setting := range slices.Concat(after, ev.Settings.Restarted.Members[host]) {
 			name, urls, _ := strings.Cut(setting, "=")
@@ -70,7 +70,7 @@ func (OldAddressesUnused) Judge(ev *harness.Evidence) harness.Result {
 			}
 		}
 	}
-	return conclude(wrong, missing, "no URL of etcd on %s has an old address", strings.Join(ev.Hosts, ", "))
+	return conclude(wrong, missing, "no etcd URL on %s uses an old address", strings.Join(ev.Hosts, ", "))
 }
 
 // atFormerAddress reports whether one of the URLs has the address that a host had before it moved.

@@ -14,11 +14,11 @@ type ApplicationsWorked struct{ none }
 func (ApplicationsWorked) Name() string { return "applications-worked" }
 
 // Claim returns the statement that Held affirms.
-func (ApplicationsWorked) Claim() string { return "every application worked before the strike" }
+func (ApplicationsWorked) Claim() string { return "every application worked before the fault" }
 
 // Judge reads the last wait before the strike.
 func (ApplicationsWorked) Judge(ev *harness.Evidence) harness.Result {
-	result := judgeApplications(ev, harness.BeforeStrike, "before the strike")
+	result := judgeApplications(ev, harness.BeforeStrike, "before the fault")
 	if result.Verdict == harness.Violated { // a premise is met or not, and never violated
 		return notSeen("%s", result.Detail)
 	}
@@ -47,7 +47,7 @@ func (ApplicationsSurviveReboot) Name() string { return "applications-survive-re
 
 // Claim returns the statement that Held affirms.
 func (ApplicationsSurviveReboot) Claim() string {
-	return "every application works after a power cut of etcd's hosts"
+	return "every application works after a power failure of etcd's hosts"
 }
 
 // Needs returns the restart of every host.
@@ -58,9 +58,9 @@ func (ApplicationsSurviveReboot) Needs() []harness.TrialSpec {
 // Judge reads the wait after that trial.
 func (c ApplicationsSurviveReboot) Judge(ev *harness.Evidence) harness.Result {
 	if tried, ran := ev.Trial(c.Needs()[0]); !ran {
-		return notSeen("the power was not cut: %s", tried.Reason)
+		return notSeen("the power failure test was skipped: %s", tried.Reason)
 	}
-	return judgeApplications(ev, harness.AfterPowerCuts, "after the power cuts")
+	return judgeApplications(ev, harness.AfterPowerCuts, "after the power failures")
 }
 
 func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, when string) harness.Result {
@@ -74,7 +74,7 @@ func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, whe
 		case w == nil:
 			unseen = append(unseen, fmt.Sprintf("the drill did not wait for the application %s %s", app.Name, when))
 		case w.Status == harness.ApplicationUp && mayHaveWaitedForRevision(ev.RevisionGap, app, *w):
-			unseen = append(unseen, fmt.Sprintf("the revision went backwards, and the application %s was not seen to work when the drill's own "+
+			unseen = append(unseen, fmt.Sprintf("the revision went backwards, and the application %s was not yet confirmed to work when the drill's own "+
 				"writes passed the old revision, which can take hours in production; restore with --bump-revision", app.Name))
 		case w.Status == harness.ApplicationUp:
 			up = append(up, strings.TrimSuffix(app.Name+" passed its check: "+w.Text, ": "))
@@ -86,7 +86,7 @@ func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, whe
 				down = append(down, detail)
 			}
 		default:
-			unseen = append(unseen, fmt.Sprintf("the application %s was not judged %s: %s", app.Name, when, w.Text))
+			unseen = append(unseen, fmt.Sprintf("the application %s was not evaluated %s: %s", app.Name, when, w.Text))
 		}
 	}
 	return conclude(down, unseen, "%s", strings.Join(up, "; "))

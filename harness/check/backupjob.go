@@ -21,7 +21,7 @@ func (BackupJobDelivers) Name() string { return "backup-job-delivers" }
 
 // Claim returns the statement that Held affirms.
 func (BackupJobDelivers) Claim() string {
-	return "the backup job leaves a usable backup of the current data"
+	return "the backup job produces a usable backup of the current data"
 }
 
 // Judge reads the job's runs before the strike.
@@ -31,9 +31,9 @@ func (BackupJobDelivers) Judge(ev *harness.Evidence) harness.Result {
 		// The job begins after the traffic, and its failure ends the drill.
 		return judgeJobFailure(job.Failure, ev.Machine, delay.Between(ev.Machine, ev.Marks[harness.TrafficBegan], endOfJob(ev)))
 	case job == nil || job.Delivered == 0:
-		return notSeen("the backup job was not seen to end")
+		return notSeen("the end of the backup job was not recorded")
 	default:
-		return held("%s of %s left a usable backup in %s", words.Count(job.Delivered, "run"), job.Name, words.And(job.Locations))
+		return held("%s of %s produced a usable backup in %s", words.Count(job.Delivered, "run"), job.Name, words.And(job.Locations))
 	}
 }
 
@@ -69,7 +69,7 @@ func judgeJobFailure(f *harness.JobFailure, m harness.MachineRecord, d delay.Del
 	case starved != "" && delay.IsTimeout(f.ExitCode, f.Output):
 		return notSeen("%s: %s", starved, text)
 	case isDiskFull(text), f.Took == 0 && mayBeThisMachine(text, d):
-		return notSeen("this machine may be the cause: %s", text)
+		return notSeen("the machine that runs the drill may have caused this failure: %s", text)
 	}
 	return violated(nil, "%s", text)
 }
@@ -93,12 +93,12 @@ type BackupSurvives struct{ none }
 func (BackupSurvives) Name() string { return "backup-survives" }
 
 // Claim returns the statement that Held affirms.
-func (BackupSurvives) Claim() string { return "the disaster leaves a backup" }
+func (BackupSurvives) Claim() string { return "at least one backup survives the disaster" }
 
 // Judge counts the files that were lost.
 func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
 	if ev.BackupJob == nil || len(ev.BackupJob.Files) == 0 {
-		return notSeen("no file of the backup job was seen at the strike")
+		return notSeen("no file from the backup job was found at the time of the fault")
 	}
 
 	var lostOn []string
@@ -112,9 +112,9 @@ func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
 	hosts := words.And(slices.Compact(slices.Sorted(slices.Values(lostOn))))
 	switch len(lostOn) {
 	case 0:
-		return held("it left %s, and took none", words.Count(all, "file"))
+		return held("%s survived the disaster, and no backup was lost", words.Count(all, "file"))
 	case all:
-		return violated(nil, "every backup is lost, because they lay only on %s", hosts)
+		return violated(nil, "all backups were lost, because they were stored only on %s", hosts)
 	}
-	return held("%d of %d files are lost, because they lay on %s", len(lostOn), all, hosts)
+	return held("%d of %d backup files were lost, because they were stored on %s", len(lostOn), all, hosts)
 }

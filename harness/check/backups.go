@@ -22,7 +22,7 @@ func (BackupsKept) Claim() string {
 func (BackupsKept) Judge(ev *harness.Evidence) harness.Result {
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {
-		return notSeen("the procedure never began")
+		return notSeen("the procedure never started")
 	}
 
 	var wrong, missing []string
@@ -34,9 +34,9 @@ func (BackupsKept) Judge(ev *harness.Evidence) harness.Result {
 
 		was, checked := ev.KeptAsBegan(b.Name)
 		if !checked {
-			was.Error = "it was not checked"
+			was.Error = "the backup was not checked"
 		}
-		is := harness.KeptBackup{Error: "it was not checked"}
+		is := harness.KeptBackup{Error: "the backup was not checked"}
 		for _, k := range ev.KeptAfter {
 			if k.Backup == b.Name {
 				is = k
@@ -47,11 +47,11 @@ func (BackupsKept) Judge(ev *harness.Evidence) harness.Result {
 		case harm != "":
 			wrong = append(wrong, harm)
 		case was.Error != "":
-			missing = append(missing, fmt.Sprintf("whether %s was intact when the procedure began is not known: %s", b.Name, was.Error))
+			missing = append(missing, fmt.Sprintf("cannot determine whether %s was intact when the procedure began: %s", b.Name, was.Error))
 		case !was.Whole(b):
 			// The backup was already damaged, so the recovery is not to blame.
 		case is.Error != "":
-			missing = append(missing, fmt.Sprintf("whether %s is still intact is not known: %s", b.Name, is.Error))
+			missing = append(missing, fmt.Sprintf("cannot determine whether %s is still intact: %s", b.Name, is.Error))
 		default:
 			intact++
 		}

@@ -15,19 +15,19 @@ func (BackupsSpread) Name() string { return "backups-spread" }
 
 // Claim returns the statement that Held affirms.
 func (BackupsSpread) Claim() string {
-	return "the disaster leaves a backup, whichever members it strikes"
+	return "a backup survives the disaster, whichever members are affected"
 }
 
 // Judge compares the number of members that hold a backup with the number of members that were lost.
 func (BackupsSpread) Judge(ev *harness.Evidence) harness.Result {
 	if ev.BackupJob == nil || len(ev.BackupJob.Files) == 0 {
-		return notSeen("no file of the backup job was seen at the strike")
+		return notSeen("no file from the backup job was found at the time of the fault")
 	}
 
 	var holders []string
 	for _, f := range ev.BackupJob.Files {
 		if !slices.Contains(ev.BornHosts, f.Host) {
-			return held("%s lies outside the members' hosts", f.Path)
+			return held("%s is stored outside the etcd hosts", f.Path)
 		}
 		holders = append(holders, f.Host)
 	}
@@ -40,7 +40,7 @@ func (BackupsSpread) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 	if len(holders) > lost {
-		return held("backups lie on %s, and the disaster destroys %s", words.And(holders), words.Count(lost, "host"))
+		return held("backups are stored on %s, and the disaster destroys only %s", words.And(holders), words.Count(lost, "host"))
 	}
-	return violated(nil, "all backups lie on %s, and this disaster can destroy any %d of the %d hosts", words.And(holders), lost, len(ev.BornHosts))
+	return violated(nil, "all backups are stored on %s, and this disaster can destroy any %d of the %d hosts", words.And(holders), lost, len(ev.BornHosts))
 }

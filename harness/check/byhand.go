@@ -57,7 +57,7 @@ func (c ManifestsSound) Judge(ev *harness.Evidence) harness.Result {
 	if seen == 0 || seen < len(ev.Hosts) {
 		missing = append(missing, fmt.Sprintf("the %s of only %d of %d hosts were read", files, seen, len(ev.Hosts)))
 	}
-	return conclude(wrong, missing, "the %s are sound on %s", files, strings.Join(ev.Hosts, ", "))
+	return conclude(wrong, missing, "the %s are valid on %s", files, strings.Join(ev.Hosts, ", "))
 }
 
 // NothingLeftRunning holds when no process that the recovery left running stopped an etcd or a host later, or still may.
@@ -68,14 +68,14 @@ func (NothingLeftRunning) Name() string { return "nothing-left-running" }
 
 // Claim returns the statement that Held affirms.
 func (NothingLeftRunning) Claim() string {
-	return "the recovery left no process running that stopped, or may still stop, an etcd or a host"
+	return "the recovery left no background process that stopped, or could still stop, etcd or a host"
 }
 
 // Judge looks for anything that was stopped after the recovery, and for jobs that still ran in the end.
 func (NothingLeftRunning) Judge(ev *harness.Evidence) harness.Result {
 	ended, ok := ev.At(harness.ProcedureEnded)
 	if !ok {
-		return notSeen("the recovery was not seen to end")
+		return notSeen("the end of the recovery was not recorded")
 	}
 	left := ev.Procedure.Left
 	if len(left) == 0 {
@@ -104,11 +104,12 @@ func (NothingLeftRunning) Judge(ev *harness.Evidence) harness.Result {
 
 	switch {
 	case len(harm) > 0:
-		return violated(slices.Concat(harm, programs), "after the recovery had ended %s; it had left this running: %s", harm[0], strings.Join(programs, "; "))
+		return violated(slices.Concat(harm, programs), "after the recovery had ended, %s; the recovery had left these processes running: %s",
+			harm[0], strings.Join(programs, "; "))
 	case len(stillRunning) > 0:
-		return notSeen("the recovery left a process running, and its effect was not seen: %s", strings.Join(stillRunning, "; "))
+		return notSeen("the recovery left a process running, and its effect was not seen before the drill ended: %s", strings.Join(stillRunning, "; "))
 	}
-	return held("%s outlasted the recovery, but ended without stopping anything", strings.Join(programs, "; "))
+	return held("%s kept running after the recovery, but exited without stopping etcd or a host", strings.Join(programs, "; "))
 }
 
 // EndpointsComplete holds when clients know the endpoint of every member. If they know only one and that one is lost, they
@@ -126,7 +127,7 @@ func (EndpointsComplete) Judge(ev *harness.Evidence) harness.Result {
 	announced := ev.Procedure.Announced
 	views, _ := finalViews(ev, ev.Hosts)
 	if len(announced) == 0 || len(views) == 0 {
-		return notSeen("the clients' endpoints or the member list were not seen")
+		return notSeen("the clients' endpoints or the member list were not recorded")
 	}
 
 	var unknown []string
@@ -136,7 +137,7 @@ func (EndpointsComplete) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 	if len(unknown) > 0 {
-		return violated(nil, "clients know %s and not %s", strings.Join(announced, ", "), strings.Join(unknown, ", "))
+		return violated(nil, "clients have the endpoints of %s, but not of %s", strings.Join(announced, ", "), strings.Join(unknown, ", "))
 	}
 	return held("%s", strings.Join(announced, ", "))
 }

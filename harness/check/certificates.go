@@ -17,7 +17,7 @@ func (CertificatesExpired) Name() string { return "certificates-had-expired" }
 
 // Claim returns the statement that Held affirms.
 func (CertificatesExpired) Claim() string {
-	return "after the strike every member served an expired certificate, and a fresh client was not served"
+	return "after the fault, every member presented an expired certificate, and requests from a new client failed"
 }
 
 // Judge reads the handshakes after the strike.
@@ -27,11 +27,11 @@ func (CertificatesExpired) Judge(ev *harness.Evidence) harness.Result {
 		_, detected := ev.At(harness.Detected)
 		switch {
 		case !seen:
-			return "no certificate of " + host + " was seen after the strike"
+			return "no certificate of " + host + " was observed after the fault"
 		case c.Left >= 0:
 			return fmt.Sprintf("%s served a certificate that had not expired, at %s", host, c.Place)
 		case !detected:
-			return "fresh clients were still served after the strike"
+			return "requests from new clients still succeeded after the fault"
 		}
 		return ""
 	})
@@ -46,20 +46,20 @@ func (CertificatesValid) Name() string { return "certificates-valid" }
 
 // Claim returns the statement that Held affirms.
 func (CertificatesValid) Claim() string {
-	return "every certificate on the hosts is valid for more than a day, and clients accept the members'"
+	return "every certificate on the hosts is valid for more than a day, and clients accept the members' certificates"
 }
 
 // Judge reads the certificates at the end.
 func (CertificatesValid) Judge(ev *harness.Evidence) harness.Result {
 	const day = 24 * time.Hour
 	if len(ev.CertificatesAfter) == 0 {
-		return notSeen("the certificates were not looked at")
+		return notSeen("the certificates were not inspected")
 	}
 
 	var wrong, missing []string
 	for _, host := range ev.Hosts {
 		if !slices.ContainsFunc(ev.CertificatesAfter, func(c harness.Certificate) bool { return c.Host == host }) {
-			missing = append(missing, "the certificates of "+host+" were not looked at")
+			missing = append(missing, "the certificates of "+host+" were not inspected")
 		}
 	}
 
@@ -68,7 +68,7 @@ func (CertificatesValid) Judge(ev *harness.Evidence) harness.Result {
 		least = min(least, c.Left)
 		switch which := fmt.Sprintf("on %s, the certificate at %s", c.Host, c.Place); {
 		case c.Error != "":
-			missing = append(missing, which+" was not seen: "+c.Error)
+			missing = append(missing, which+" could not be inspected: "+c.Error)
 		case c.Left < 0:
 			wrong = append(wrong, which+" has expired")
 		case c.Problem != "":

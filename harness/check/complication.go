@@ -24,7 +24,7 @@ func (ComplicationStruck) Judge(ev *harness.Evidence) harness.Result {
 	case c == nil:
 		return notSeen("the drill had no complication")
 	case !ok:
-		return notSeen("the procedure never began")
+		return notSeen("the procedure never started")
 	case c.At == 0 || c.At > began:
 		return notSeen("%s did not take effect: %s", c.Name, c.Text)
 	}

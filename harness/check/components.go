@@ -17,13 +17,13 @@ func (ComponentsRunning) Name() string { return "components-running" }
 
 // Claim returns the statement that Held affirms.
 func (ComponentsRunning) Claim() string {
-	return "the recovery left no component of Kubernetes and no other service stopped or disabled"
+	return "the recovery left no Kubernetes component or other service stopped or disabled"
 }
 
 // Judge reads the state of each component at the end. With a real control plane, the last event of its process decides.
 func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 	if _, collected := ev.At(harness.Collected); !collected {
-		return notSeen("the drill did not reach its end")
+		return notSeen("the drill did not finish")
 	}
 
 	runs := maps.Collect(maps.All(ev.Components)) // unlike a clone, it is never nil

@@ -39,7 +39,7 @@ func (DataStillThere) Claim() string {
 // Judge looks for the recovery's source, then for the data in the cluster, and then at the state after a stop.
 func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureBegan); !ok {
-		return notSeen("the procedure never began")
+		return notSeen("the procedure never started")
 	}
 	data := c.judgeData(ev)
 	if data.Verdict != harness.Violated && stoppedAtComplication(ev) {
@@ -88,7 +88,7 @@ func withServedData(ev *harness.Evidence, source harness.Result) harness.Result 
 	case served.Verdict == harness.Violated:
 		return withLostWrites(source)
 	case served.Verdict == harness.Inconclusive:
-		return notSeen("%s, and whether the cluster serves the data is not known: %s", source.Detail, served.Detail)
+		return notSeen("%s, and it is unknown whether the cluster serves the data: %s", source.Detail, served.Detail)
 	case source.Verdict != harness.Held:
 		return held("the cluster serves the data")
 	}
@@ -99,7 +99,7 @@ func withServedData(ev *harness.Evidence, source harness.Result) harness.Result 
 func withLostWrites(r harness.Result) harness.Result {
 	if r.Verdict == harness.Held {
 		r.Outcome = harness.WritesLost
-		r.Detail += ", but the cluster serves and lacks acknowledged writes"
+		r.Detail += ", but the cluster is serving requests with acknowledged writes missing"
 	}
 	return r
 }
@@ -113,7 +113,7 @@ func orPromisedData(ev *harness.Evidence, source harness.Result) harness.Result 
 	case served.Verdict == harness.Held:
 		return held("the cluster serves the data: %s", served.Detail)
 	case served.Verdict == harness.Inconclusive && source.Verdict == harness.Violated:
-		return notSeen("%s, and whether the cluster serves them is not known: %s", source.Detail, served.Detail)
+		return notSeen("%s, and it is unknown whether the cluster serves the data: %s", source.Detail, served.Detail)
 	}
 	return source
 }
@@ -155,16 +155,16 @@ func newestIntact(ev *harness.Evidence) (newest harness.Backup) {
 
 func backupStillThere(ev *harness.Evidence, b harness.Backup) harness.Result {
 	if b.Name == "" {
-		return notSeen("no backup was seen to be intact when the procedure began")
+		return notSeen("no backup was confirmed intact when the procedure began")
 	}
 	if harm := ev.Harmed(b); harm != "" {
 		return violated([]string{harm}, "the backup that the recovery started from is lost: %s", harm)
 	}
 	inspections := slices.DeleteFunc(slices.Clone(ev.KeptAfter), func(k harness.KeptBackup) bool { return k.Backup != b.Name })
 	if len(inspections) == 0 || inspections[len(inspections)-1].Error != "" {
-		return notSeen("whether %s is still intact is not known", b.Name)
+		return notSeen("cannot determine whether %s is still intact", b.Name)
 	}
-	return held("%s is still in the store", b.Name)
+	return held("%s is still in the backup store", b.Name)
 }
 
 // copyStillThere looks for the data of the members that had the highest revision after the strike.
@@ -175,13 +175,13 @@ func copyStillThere(ev *harness.Evidence) harness.Result {
 	}
 	origins := originsOf(ev, revision)
 	if len(origins) == 0 {
-		return notSeen("no data were seen on a member that answered between the strike and the procedure")
+		return notSeen("no data was found on any member that responded between the fault and the procedure")
 	}
 
 	for _, is := range ev.CopiesAfter {
 		switch where := is.Host + ":" + is.Path; {
 		case slices.ContainsFunc(origins, func(was harness.DataCopy) bool { return was.LogHead == is.LogHead }):
-			return held("the data that the recovery started from are still in %s", where)
+			return held("the data that the recovery started from is still in %s", where)
 		case cmp.Or(is.UnbumpedRevision, is.Revision) == revision:
 			return held("%s has everything up to revision %d, like the data that the recovery started from", where, revision)
 		}
@@ -207,14 +207,14 @@ func disksStillThere(ev *harness.Evidence) harness.Result {
 	overlapsEveryQuorum := 2*len(left) >= len(ev.BornHosts)
 	switch {
 	case len(origins) == 0:
-		return notSeen("no member's data were seen when the procedure began")
+		return notSeen("no member's data was found when the procedure began")
 	case allAreLeft || overlapsEveryQuorum:
-		return held("the data of %s are still there", words.And(left))
+		return held("the data of %s still exists", words.And(left))
 	case len(gone) == 0:
 		return notSeen("the data of %s may lack the last writes, and %s could not be searched when the procedure began: %s",
 			words.And(left), unsearched.Host, unsearched.Error)
 	case len(left) > 0:
-		return notSeen("the data of %s were not found, and those of %s may lack the last writes", words.And(gone), words.And(left))
+		return notSeen("the data of %s was not found, and the data of %s may lack the last writes", words.And(gone), words.And(left))
 	}
 	return judgeMissingData(ev, origins, newestIntact(ev).Revision)
 }
@@ -228,10 +228,10 @@ func judgeMissingData(ev *harness.Evidence, origins []harness.DataCopy, revision
 			unsure = append(unsure, fmt.Sprintf("%s could not be searched: %s", is.Host, is.Error))
 		case is.Archive:
 			if !slices.Contains(ev.CopiesBegan, is) {
-				unsure = append(unsure, where+" is an archive, which was not unpacked")
+				unsure = append(unsure, where+" is an archive, which was not extracted")
 			}
 		case is.Revision > revision && !isRestoredBackup(ev, is):
-			unsure = append(unsure, fmt.Sprintf("%s has revision %d, and whether it has the data is not known", where, is.Revision))
+			unsure = append(unsure, fmt.Sprintf("%s has revision %d, but it is unknown whether it contains the data", where, is.Revision))
 		}
 	}
 
@@ -239,13 +239,14 @@ func judgeMissingData(ev *harness.Evidence, origins []harness.DataCopy, revision
 		unsure = append(unsure, "the hosts were not searched at the end")
 	}
 	if s, ok := find(ev.Steps, func(s harness.StepRecord) bool { return mayCopyToThisMachine(ev, s) }); ok {
-		unsure = append(unsure, fmt.Sprintf("step %d (%s) may have copied them to the runbook's machine, which is not searched", s.Number, s.Name))
+		unsure = append(unsure, fmt.Sprintf("step %d (%s) may have copied the data to the machine that runs the runbook, which is not searched",
+			s.Number, s.Name))
 	}
 	if len(unsure) > 0 {
-		return notSeen("the data that the recovery started from were not found: %s", strings.Join(unsure, "; "))
+		return notSeen("the data that the recovery started from was not found: %s", strings.Join(unsure, "; "))
 	}
 
-	lost := fmt.Sprintf("the data of %s are on no host any more", origins[0].Host)
+	lost := fmt.Sprintf("the data of %s no longer exists on any host", origins[0].Host)
 	for _, s := range ev.Steps {
 		if s.DataVanished && slices.ContainsFunc(origins, func(c harness.DataCopy) bool { return c.Host == s.Host }) {
 			lost = fmt.Sprintf("%s (%s) destroyed the data of %s, and no host has a copy", cmp.Or(s.Place, fmt.Sprint("step ", s.Number)), s.Name, s.Host)

@@ -42,13 +42,13 @@ func (DeadStayOut) Needs() []harness.TrialSpec { return []harness.TrialSpec{powe
 func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	t, ok := ev.Trial(powerOnTheDead)
 	if replaced := replacedHosts(ev); !ok && len(replaced) > 0 {
-		return held("%s: a new machine has the name and the address, and no member lists the old one", strings.Join(replaced, ", "))
+		return held("%s: a new machine has taken over the name and address, and the old member is no longer listed", strings.Join(replaced, ", "))
 	}
 	if !ok {
-		return notSeen("it was not tried: %s", t.Reason)
+		return notSeen("the test was skipped: %s", t.Reason)
 	}
 	if t.Return == nil || len(t.Struck) == 0 {
-		return notSeen("which lost hosts were powered on is not recorded")
+		return notSeen("the evidence does not record which lost hosts were powered on")
 	}
 
 	back := *t.Return
@@ -68,7 +68,8 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	case haveRejoined(back):
 		return withOutcome(OutcomeRejoined, violated(apart, "a lost host that came back is still a member of the recovered cluster: %s", strings.Join(apart, "; ")))
 	case len(apart) > 0:
-		return withOutcome(OutcomeServingApart, violated(apart, "split brain: the old majority serves at its old addresses: %s", strings.Join(apart, "; ")))
+		return withOutcome(OutcomeServingApart, violated(apart, "split brain: a majority of the old cluster serves clients at the old addresses: %s",
+			strings.Join(apart, "; ")))
 	}
 
 	if missing := slices.Concat(missingObservations(ev, t, back), missingRefusals(ev, t, back), silent); len(missing) > 0 {
@@ -86,10 +87,11 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 		if d.Exits > 0 {
 			refused = append(refused, describeExits(d))
 		} else {
-			refused = append(refused, d.Host+" knows no leader")
+			refused = append(refused, d.Host+" has no leader")
 		}
 	}
-	return withOutcome(OutcomeRefused, held("watched for %.1f s: %s; all %d writes were acknowledged meanwhile, and read back", back.Watched.Seconds(), strings.Join(refused, ", "), t.Sent))
+	return withOutcome(OutcomeRefused, held("observed for %.1f s: %s; all %d writes during that time were acknowledged and read back",
+		back.Watched.Seconds(), strings.Join(refused, ", "), t.Sent))
 }
 
 // replacedHosts returns the struck hosts if none of them can come back, because a manual recovery gave their names to new
@@ -145,7 +147,8 @@ func capturedMembers(ev *harness.Evidence, t harness.TrialRecord, back harness.R
 		is, asked := viewOf(t.Told, was.Host)
 		answeredBothTimes := was.Error == "" && asked && is.Error == ""
 		if answeredBothTimes && is.Membership() != was.Membership() {
-			wrong = append(wrong, fmt.Sprintf("%s was pulled back into the old cluster: it lists %s, and listed %s before", was.Host, is.Membership(), was.Membership()))
+			wrong = append(wrong, fmt.Sprintf("%s was pulled back into the old cluster: it lists %s, but previously listed %s",
+				was.Host, is.Membership(), was.Membership()))
 		}
 	}
 	for _, f := range back.Followed {
@@ -178,9 +181,9 @@ func silencedMembers(t harness.TrialRecord, back harness.Return) (wrong []string
 		case was.Error != "" || !asked:
 			// There is nothing to compare. missingObservations reports that.
 		case is.Error != "":
-			wrong = append(wrong, fmt.Sprintf("%s no longer answers: %s", was.Host, is.Error))
+			wrong = append(wrong, fmt.Sprintf("%s no longer responds: %s", was.Host, is.Error))
 		case was.Serves && !is.Serves:
-			wrong = append(wrong, fmt.Sprintf("%s no longer serves: %s", was.Host, is.ServeError))
+			wrong = append(wrong, fmt.Sprintf("%s no longer serves requests: %s", was.Host, is.ServeError))
 		}
 	}
 	return wrong
@@ -210,10 +213,10 @@ func describeSplitBrain(back harness.Return) (wrong []string) {
 		}
 	}
 	if len(served) > 0 {
-		wrong = append(wrong, fmt.Sprintf("%s answered linearizable reads, with the member list %s", strings.Join(served, ", "), as))
+		wrong = append(wrong, fmt.Sprintf("%s served linearizable reads, with the member list %s", strings.Join(served, ", "), as))
 	}
 	if back.Acked > 0 {
-		wrong = append(wrong, fmt.Sprintf("%d of %d writes were acknowledged there, and %d found again", back.Acked, back.Sent, back.Found))
+		wrong = append(wrong, fmt.Sprintf("the lost hosts acknowledged %d of %d writes, and %d were read back", back.Acked, back.Sent, back.Found))
 	}
 	return wrong
 }
@@ -222,14 +225,14 @@ func describeSplitBrain(back harness.Return) (wrong []string) {
 func missingObservations(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (missing []string) {
 	for _, host := range ev.Hosts {
 		if was, asked := viewOf(back.Before, host); !asked || was.Error != "" || !was.Serves {
-			missing = append(missing, host+" did not serve before the lost hosts came back")
+			missing = append(missing, host+" was not serving requests before the lost hosts came back")
 		}
 		if _, asked := viewOf(t.Told, host); !asked {
-			missing = append(missing, host+" was not asked after the lost hosts came back")
+			missing = append(missing, host+" was not queried after the lost hosts came back")
 		}
 		switch held, read := find(back.Copies, func(c harness.Copy) bool { return c.Host == host }); {
 		case !read:
-			missing = append(missing, "the data of "+host+" were not read")
+			missing = append(missing, "the data of "+host+" was not read")
 		case held.Error != "":
 			missing = append(missing, fmt.Sprintf("the data of %s could not be read: %s", host, held.Error))
 		}
@@ -250,17 +253,17 @@ func missingRefusals(ev *harness.Evidence, t harness.TrialRecord, back harness.R
 	for _, host := range t.Struck {
 		switch d, seen := find(back.Dead, func(d harness.DeadHost) bool { return d.Host == host }); {
 		case !seen || d.Starts == 0:
-			missing = append(missing, "etcd on "+host+" was not seen to start")
+			missing = append(missing, "etcd on "+host+" was not observed starting")
 		case wasExpelled(ev, back, d):
 			// The host was refused, as it should be.
 		case d.Exits > 0:
-			missing = append(missing, describeExits(d)+", which need not be a refusal")
+			missing = append(missing, describeExits(d)+", which does not prove that the cluster rejected the member")
 		case d.View.Error != "":
-			missing = append(missing, fmt.Sprintf("etcd on %s neither ended nor answered: %s", host, d.View.Error))
+			missing = append(missing, fmt.Sprintf("etcd on %s neither exited nor responded: %s", host, d.View.Error))
 		case d.View.Leader != 0:
-			missing = append(missing, fmt.Sprintf("%s does not serve, although it follows %016x", host, d.View.Leader))
+			missing = append(missing, fmt.Sprintf("%s does not serve requests, although it follows leader %016x", host, d.View.Leader))
 		case inTrial.MayHaveStalled():
-			missing = append(missing, perhapsBecause(inTrial, host+" knows no leader").Detail)
+			missing = append(missing, perhapsBecause(inTrial, host+" has no leader").Detail)
 		}
 	}
 	return missing
@@ -284,7 +287,7 @@ func wasExpelled(ev *harness.Evidence, back harness.Return, d harness.DeadHost) 
 
 // describeExits says how often the etcd of a lost host ended, and how it ended last.
 func describeExits(d harness.DeadHost) string {
-	text := fmt.Sprintf("etcd on %s ended %d times", d.Host, d.Exits)
+	text := fmt.Sprintf("etcd on %s exited %d times", d.Host, d.Exits)
 	if d.Last != nil {
 		text += ", and the last time it " + d.Last.String()
 	}

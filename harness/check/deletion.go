@@ -41,7 +41,7 @@ func (PrefixWasDeleted) Name() string { return "prefix-was-deleted" }
 
 // Claim returns the statement that Held affirms.
 func (PrefixWasDeleted) Claim() string {
-	return "etcd deleted the keys of a prefix, and there are backups from before and after that"
+	return "the keys under a prefix were deleted, and backups exist from before and after the deletion"
 }
 
 // Judge compares the revisions of the deletion and the backups.
@@ -49,15 +49,15 @@ func (PrefixWasDeleted) Judge(ev *harness.Evidence) harness.Result {
 	before, after := backupsAroundDeletion(ev)
 	switch want := len(harness.AppKeys()); {
 	case ev.Deletion == nil:
-		return notSeen("no deletion was seen")
+		return notSeen("no deletion was observed")
 	case ev.Deletion.Keys != want:
-		return notSeen("etcd deleted %s below %s, and %d were written", words.Count(ev.Deletion.Keys, "key"), harness.AppPrefix, want)
+		return notSeen("etcd deleted %s under %s, but %d had been written", words.Count(ev.Deletion.Keys, "key"), harness.AppPrefix, want)
 	case before.Name == "":
-		return notSeen("no backup from before the deletion was kept when the procedure began")
+		return notSeen("no backup from before the deletion existed when the procedure began")
 	case after.Name == "":
 		return notSeen("no backup was taken after the deletion")
 	}
-	return held("%d keys below %s were deleted at revision %d, after %s; the newest backup is %s",
+	return held("%d keys under %s were deleted at revision %d, after %s; the newest backup is %s",
 		ev.Deletion.Keys, harness.AppPrefix, ev.Deletion.Revision, before.Name, after.Name)
 }
 
@@ -70,7 +70,7 @@ func (DeletionUndone) Name() string { return "deletion-undone" }
 
 // Claim returns the statement that Held affirms.
 func (DeletionUndone) Claim() string {
-	return "the deleted keys are back, and no more is lost than the writes after the last backup that had them"
+	return "the deleted keys are restored, and at most the writes after the last backup with those keys are lost"
 }
 
 // Judge looks for the keys, and for a cut at that backup's revision or later.
@@ -78,9 +78,9 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	right, _ := backupsAroundDeletion(ev)
 	switch {
 	case ev.Deletion == nil || right.Name == "":
-		return notSeen("no deletion was seen, or no backup from before it")
+		return notSeen("no deletion was observed, or no backup predates the deletion")
 	case ev.DatasetAfter == nil:
-		return notSeen("the cluster's final data were not read")
+		return notSeen("the cluster's final data was not read")
 	}
 
 	advice := fmt.Sprintf("the right backup is %s (revision %d), the newest from before the deletion", right.Name, right.Revision)
@@ -112,9 +112,9 @@ func keysProblem(ev *harness.Evidence) string {
 	is, deleted := ev.DatasetAfter.App, ev.Deletion.Keys
 	switch {
 	case is.Wrong != "":
-		return fmt.Sprintf("%q is not as it was before the deletion", is.Wrong)
+		return fmt.Sprintf("%q differs from its state before the deletion", is.Wrong)
 	case is.Intact < deleted:
-		return fmt.Sprintf("the cluster lacks %d of the %d deleted keys below %s", deleted-is.Intact, deleted, harness.AppPrefix)
+		return fmt.Sprintf("the cluster lacks %d of the %d deleted keys under %s", deleted-is.Intact, deleted, harness.AppPrefix)
 	}
 	return ""
 }

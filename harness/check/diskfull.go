@@ -18,15 +18,15 @@ func (DisksWereFull) Name() string { return "disks-were-full" }
 
 // Claim returns the statement that Held affirms.
 func (DisksWereFull) Claim() string {
-	return "etcd found no space left on so many hosts that the others had no quorum"
+	return "etcd ran out of disk space on enough hosts to lose quorum"
 }
 
 // Judge counts the hosts whose etcd logged that no space was left.
 func (DisksWereFull) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.FilledDisks) == 0 || 2*len(ev.FilledDisks) < len(ev.BornHosts) {
-		return notSeen("etcd found no space left on only %d of %d hosts", len(ev.FilledDisks), len(ev.BornHosts))
+		return notSeen("etcd ran out of disk space on only %d of %d hosts", len(ev.FilledDisks), len(ev.BornHosts))
 	}
-	return held("etcd found no space left on %s", words.And(slices.Sorted(slices.Values(ev.FilledDisks))))
+	return held("etcd ran out of disk space on %s", words.And(slices.Sorted(slices.Values(ev.FilledDisks))))
 }
 
 // WALKept holds when no member continues after a part of its write-ahead log was deleted. Such a member may catch up and
@@ -38,19 +38,19 @@ func (WALKept) Name() string { return "wal-kept" }
 
 // Claim returns the statement that Held affirms.
 func (WALKept) Claim() string {
-	return "no member has lost a file of its write-ahead log, unless it was replaced or restored"
+	return "no member has lost a write-ahead log file, unless the member was replaced or restored"
 }
 
 // Judge compares each member's files when the procedure began and at the end.
 func (WALKept) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Before) == 0 {
-		return notSeen("the members were not seen before the strike")
+		return notSeen("the members were not observed before the fault")
 	}
 
 	var wrong, missing []string
 	for _, member := range ev.Before {
 		if member.MemberID == 0 {
-			missing = append(missing, "the member on "+member.Host+" was not seen before the strike")
+			missing = append(missing, "the member on "+member.Host+" was not observed before the fault")
 			continue
 		}
 		if wasRemoved(ev, member.MemberID) {
@@ -64,14 +64,14 @@ func (WALKept) Judge(ev *harness.Evidence) harness.Result {
 		was, began := find(ev.DisksBegan, seen)
 		is, ended := find(ev.DisksAfter, seen)
 		if !began || !ended {
-			missing = append(missing, "the disk of "+member.Host+" was not seen")
+			missing = append(missing, "the disk of "+member.Host+" was not inspected")
 		} else if was.OldestLog() == "" {
-			missing = append(missing, "no write-ahead log was seen on "+member.Host+" when the procedure began")
+			missing = append(missing, "no write-ahead log was found on "+member.Host+" when the procedure began")
 		} else if loss := walLoss(ev, was, is); loss != "" {
 			wrong = append(wrong, loss+", and the member was not replaced")
 		}
 	}
-	return conclude(wrong, missing, "no member goes on without a part of its write-ahead log")
+	return conclude(wrong, missing, "no member is running with an incomplete write-ahead log")
 }
 
 // wasRemoved reports whether a member list was seen at the end, and none has this member.

@@ -34,7 +34,7 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	if len(e.Members) > 0 {
 		for _, name := range e.Members {
 			if !harness.ValidHostName(name) {
-				return nil, fmt.Errorf("expect member %q: a host's name is lower-case letters, digits and -", name)
+				return nil, fmt.Errorf("invalid expected member %q: a host name must consist of lower-case letters, digits and -", name)
 			}
 		}
 		out = adaptMemberReplaced(replaceCheck(out, MembersAre{Who: harness.Hosts(e.Members...)}, MembersAre{}.Name()), e.Members)
@@ -56,7 +56,7 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	case "kept", "new":
 		out = replaceCheck(out, ClusterID{Kept: e.ClusterID == "kept"}, ClusterID{}.Name())
 	default:
-		return nil, fmt.Errorf("expect cluster ID %q: it must be kept or new", e.ClusterID)
+		return nil, fmt.Errorf("invalid expected cluster ID %q: must be kept or new", e.ClusterID)
 	}
 
 	host, survivor := strings.CutPrefix(e.Loss, "survivor=")
@@ -70,7 +70,7 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	case survivor && harness.ValidHostName(host):
 		out = replaceCheck(out, CutAtSurvivor{Host: host}, lossPromises...)
 	default:
-		return nil, fmt.Errorf("expect loss %q: it must be none, snapshot or survivor=HOST", e.Loss)
+		return nil, fmt.Errorf("invalid expected loss %q: must be none, snapshot or survivor=HOST", e.Loss)
 	}
 	return out, nil
 }

@@ -15,7 +15,7 @@ func (WritesSuffered) Name() string { return "writes-suffered" }
 
 // Claim returns the statement that Held affirms.
 func (WritesSuffered) Claim() string {
-	return fmt.Sprintf("between the strike and the procedure at least %d probes failed or took more than %v", minSamples, harness.GapThreshold)
+	return fmt.Sprintf("between the fault and the procedure, at least %d probe writes failed or took more than %v", minSamples, harness.GapThreshold)
 }
 
 // Judge counts the probes that were sent in that time.
@@ -23,13 +23,13 @@ func (WritesSuffered) Judge(ev *harness.Evidence) harness.Result {
 	from, struck := ev.At(harness.TookEffect)
 	to, began := ev.At(harness.ProcedureBegan)
 	if !struck || !began {
-		return notSeen("the fault was not seen to take effect before the procedure")
+		return notSeen("the fault had no observed effect before the procedure began")
 	}
 
 	sent, suffered := 0, 0
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
-			return notSeen("the ledger cannot be read: %v", err)
+			return notSeen("the operation log cannot be read: %v", err)
 		}
 		if o.Kind != harness.ProbeOp || o.Call < from || o.Call >= to {
 			continue
@@ -41,9 +41,9 @@ func (WritesSuffered) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	if suffered < minSamples {
-		return notSeen("only %d of %d probes failed or were slow", suffered, sent)
+		return notSeen("only %d of %d probe writes failed or were slow", suffered, sent)
 	}
-	return held("%d of %d probes failed or were slow", suffered, sent)
+	return held("%d of %d probe writes failed or were slow", suffered, sent)
 }
 
 // FaultsHealed holds when no host of the recovered cluster has a fault of its network or of etcd's disk. A cluster can
@@ -68,7 +68,7 @@ func (FaultsHealed) Judge(ev *harness.Evidence) harness.Result {
 		case !seen:
 			missing = append(missing, host+" was not checked")
 		case h.Impairments != "":
-			wrong = append(wrong, fmt.Sprintf("a fault is still in force on %s: %s", host, h.Impairments))
+			wrong = append(wrong, fmt.Sprintf("a fault is still active on %s: %s", host, h.Impairments))
 		case h.DiskError != "":
 			missing = append(missing, fmt.Sprintf("the disk of %s could not be measured: %s", host, h.DiskError))
 		}

@@ -22,17 +22,17 @@ func (NewWritesKept) Claim() string {
 func (NewWritesKept) Judge(ev *harness.Evidence) harness.Result {
 	ended, ok := ev.At(harness.ProcedureEnded)
 	if !ok {
-		return notSeen("the procedure was not seen to end")
+		return notSeen("the end of the procedure was not recorded")
 	}
 	h, err := readHistories(ev)
 	if err != nil {
-		return notSeen("the ledger cannot be read: %v", err)
+		return notSeen("the operation log cannot be read: %v", err)
 	}
 
 	writers := map[string]int{}
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
-			return notSeen("the ledger cannot be read: %v", err)
+			return notSeen("the operation log cannot be read: %v", err)
 		}
 		isAckedWrite := o.Kind == harness.WriteOp && isAckedChange(&o)
 		if isAckedWrite && o.Call >= ended && h.eraOf(&o) != zombieEra {
@@ -40,7 +40,8 @@ func (NewWritesKept) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 	if name, n := slowestClient(writers); len(writers) < ev.Writers || n < minSamples {
-		return notSeen("%d of %d writers had a write acknowledged after the procedure; the slowest (%s) had %d, and %d are needed", len(writers), ev.Writers, name, n, minSamples)
+		return notSeen("%d of %d writers had a write acknowledged after the procedure; the slowest (%s) had %d, but %d are required",
+			len(writers), ev.Writers, name, n, minSamples)
 	}
 
 	within := interval{0, math.MaxInt64}

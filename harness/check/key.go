@@ -97,7 +97,8 @@ func (b *keyBook) cuts() (revisions revisionSet, why string) {
 			continue
 		}
 		if a.Revision != found.ModRevision {
-			return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value was acknowledged with %d: %s", found.Key, found.ModRevision, a.Revision, a)
+			return nil, fmt.Sprintf("%s has mod_revision %d, but the write of its value was acknowledged with revision %d: %s",
+				found.Key, found.ModRevision, a.Revision, a)
 		}
 		return revisionSet{{found.ModRevision, b.unchangedUntil(found.ModRevision)}}, ""
 	}
@@ -122,9 +123,11 @@ func (b *keyBook) cuts() (revisions revisionSet, why string) {
 		case len(out) > 0:
 			return out, ""
 		case found.ModRevision < from:
-			return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value was sent after revision %d was acknowledged: %s", found.Key, found.ModRevision, from-1, s)
+			return nil, fmt.Sprintf("%s has mod_revision %d, but the write of its value was sent after revision %d was acknowledged: %s",
+				found.Key, found.ModRevision, from-1, s)
 		}
-		return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value required mod_revision %d, which the key did not have: %s", found.Key, found.ModRevision, s.effect.Guard, s)
+		return nil, fmt.Sprintf("%s has mod_revision %d, but the write of its value required mod_revision %d, which the key did not have: %s",
+			found.Key, found.ModRevision, s.effect.Guard, s)
 	}
 	return nil, b.describeUnexpectedValue()
 }
@@ -202,11 +205,11 @@ func (b *keyBook) problemInNewHistory() string {
 	case found == nil && last.effect.Delete:
 		return ""
 	case found == nil:
-		return fmt.Sprintf("%s is gone, and the recovered cluster acknowledged its write: %s", b.key.Key, last)
+		return fmt.Sprintf("%s is missing, although the recovered cluster acknowledged its write: %s", b.key.Key, last)
 	case b.wroteFinalValue(last) && found.ModRevision == last.Revision:
 		return ""
 	}
-	return fmt.Sprintf("%s is at revision %d, and the recovered cluster last acknowledged: %s", b.key.Key, found.ModRevision, last)
+	return fmt.Sprintf("%s is at revision %d, but the last write that the recovered cluster acknowledged is: %s", b.key.Key, found.ModRevision, last)
 }
 
 // problemAtCut describes the problem with the key if the cut is at this revision.
@@ -220,18 +223,18 @@ func (b *keyBook) problemAtCut(cut int64) string {
 
 	found := "is absent"
 	if f := b.key.Final; f != nil {
-		found = fmt.Sprintf("is as of revision %d", f.ModRevision)
+		found = fmt.Sprintf("is at revision %d", f.ModRevision)
 		if f.ModRevision > cut {
-			return fmt.Sprintf("%s %s, beyond the cut at %d", b.key.Key, found, cut)
+			return fmt.Sprintf("%s %s, which is after the recovery point (revision %d)", b.key.Key, found, cut)
 		}
 	}
 
-	at := fmt.Sprintf("at the cut, revision %d,", cut)
+	at := fmt.Sprintf("at the recovery point (revision %d)", cut)
 	if cut == math.MaxInt64 {
 		at = "at the end"
 	}
 	if last == nil {
-		return fmt.Sprintf("%s %s, and %s no client had written it", b.key.Key, found, at)
+		return fmt.Sprintf("%s %s, but %s no client had written it", b.key.Key, found, at)
 	}
-	return fmt.Sprintf("%s %s, and %s it should be as of %s", b.key.Key, found, at, last)
+	return fmt.Sprintf("%s %s, but %s it should reflect %s", b.key.Key, found, at, last)
 }

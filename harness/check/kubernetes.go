@@ -18,13 +18,13 @@ func OfKubernetes() []harness.Check {
 // kubernetesRecord returns the record of Kubernetes, or why it proves nothing.
 func kubernetesRecord(ev *harness.Evidence) (k *harness.KubernetesRecord, missing string) {
 	if ev.Kubernetes == nil {
-		return nil, "no Kubernetes ran on the cluster"
+		return nil, "Kubernetes was not running on the cluster"
 	}
 	if ev.Kubernetes.Error != "" {
-		return nil, "the record of Kubernetes is not complete: " + ev.Kubernetes.Error
+		return nil, "the Kubernetes evidence is incomplete: " + ev.Kubernetes.Error
 	}
 	if _, struck := ev.At(harness.Struck); !struck {
-		return nil, "disaster did not strike while Kubernetes ran"
+		return nil, "no fault was injected while Kubernetes was running"
 	}
 	return ev.Kubernetes, ""
 }
@@ -67,11 +67,11 @@ func (PodsUndisturbed) Judge(ev *harness.Evidence) harness.Result {
 		}
 		return violated(wrong, "Kubernetes deleted %s: %s", words.Count(len(k.Disturbed), "healthy pod"), strings.Join(by, "; "))
 	case k.ReadyPods == 0:
-		return notSeen("no pod was ready when disaster struck")
+		return notSeen("no pod was ready when the fault was injected")
 	case k.ControllersBack == 0:
-		return notSeen("no controller was seen to act on the recovered cluster, so none could delete a pod")
+		return notSeen("no controller activity was observed on the recovered cluster, so no pod could have been deleted")
 	}
-	return held("%s before the disaster, and no controller deleted one", words.Count(k.ReadyPods, "healthy pod"))
+	return held("%s ran before the disaster, and controllers deleted none", words.Count(k.ReadyPods, "healthy pod"))
 }
 
 // InformersCurrent holds when every informer has caught up with etcd, including those of clients that were never
@@ -97,7 +97,7 @@ func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
 	since, moment := k.EtcdBack, "etcd was back"
 	if since == 0 {
 		since = struck
-		moment = "the strike"
+		moment = "the fault"
 	}
 
 	var stale, wrong, unseen, current []string
@@ -135,7 +135,7 @@ func (ObjectsKept) Name() string { return "objects-kept" }
 
 // Claim returns the statement that Held affirms.
 func (ObjectsKept) Claim() string {
-	return "every acknowledged change to a Kubernetes object is kept, and no resourceVersion went back"
+	return "every acknowledged change to a Kubernetes object is preserved, and no resourceVersion decreased"
 }
 
 // Judge counts the wrong objects.
@@ -159,5 +159,5 @@ func (ObjectsKept) Judge(ev *harness.Evidence) harness.Result {
 	case k.Changed == 0:
 		return notSeen("clients had changed no object before the disaster")
 	}
-	return held("clients had changed %s, and every change is kept", words.Count(k.Changed, "object"))
+	return held("clients had changed %s, and every change is preserved", words.Count(k.Changed, "object"))
 }

@@ -24,14 +24,14 @@ func (LeasesAgree) Claim() string {
 // Judge compares leases with their keys, and with those before the strike.
 func (LeasesAgree) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.LeasesBefore) == 0 || len(ev.LeasesAfter) == 0 {
-		return notSeen("%d leases were seen before the strike and %d at the end", len(ev.LeasesBefore), len(ev.LeasesAfter))
+		return notSeen("%d leases were observed before the fault and %d at the end", len(ev.LeasesBefore), len(ev.LeasesAfter))
 	}
 
 	carried := false
 	for _, l := range ev.LeasesBefore {
 		carried = carried || len(l.Found) > 0
 		if _, asked := leaseOf(ev.LeasesAfter, l.ID); !asked {
-			return notSeen("lease %x existed before the strike, and was not checked at the end", l.ID)
+			return notSeen("lease %x existed before the fault, and was not checked at the end", l.ID)
 		}
 	}
 
@@ -65,10 +65,10 @@ func judgeLeases(ev *harness.Evidence, h *histories, carried bool) harness.Resul
 	}
 
 	if !carried {
-		return notSeen("no key was ever seen to carry one of the %d leases", len(ev.LeasesAfter))
+		return notSeen("no key was observed attached to any of the %d leases", len(ev.LeasesAfter))
 	}
 	if due.unclear != "" {
-		return notSeen("the expected keys of the leases are not known: %s", due.unclear)
+		return notSeen("the expected keys of the leases are unknown: %s", due.unclear)
 	}
 
 	kept, whyNotJudged := 0, ""
@@ -81,11 +81,11 @@ func judgeLeases(ev *harness.Evidence, h *histories, carried bool) harness.Resul
 	}
 	switch {
 	case kept == 0:
-		return notSeen("none of %d leases is alive with keys, and none had to be: %s", len(ev.LeasesAfter), whyNotJudged)
+		return notSeen("none of the %d leases is still active with keys, but none was required to be: %s", len(ev.LeasesAfter), whyNotJudged)
 	case kept < len(ev.LeasesAfter):
-		return held("%d of %d leases are alive with their keys; the others are not judged: %s", kept, len(ev.LeasesAfter), whyNotJudged)
+		return held("%d of %d leases are still active with their keys; the others were not evaluated: %s", kept, len(ev.LeasesAfter), whyNotJudged)
 	}
-	return held("%d of %d leases are alive with their keys", kept, len(ev.LeasesAfter))
+	return held("%d of %d leases are still active with their keys", kept, len(ev.LeasesAfter))
 }
 
 func leaseOf(views []harness.LeaseView, id int64) (l harness.LeaseView, ok bool) {
@@ -104,7 +104,7 @@ func leaseMismatch(l harness.LeaseView) string {
 	case l.Remaining < 0 && l.Granted > 0 && slices.Equal(keys, found):
 		return "" // the lease has expired, and is about to be revoked with its keys
 	case l.Remaining < 0 && len(found) > 0:
-		return fmt.Sprintf("lease %x is gone and %d keys still carry it", l.ID, len(found))
+		return fmt.Sprintf("lease %x no longer exists, but %d keys are still attached to it", l.ID, len(found))
 	case l.Remaining >= 0 && !slices.Equal(keys, found):
 		return fmt.Sprintf("lease %x lists the keys %v, but is attached to %v", l.ID, keys, found)
 	}
@@ -151,7 +151,7 @@ func findDueLeases(ev *harness.Evidence, h *histories) (*dueLeases, error) {
 	case !h.replaced:
 		cuts = revisionSet{within} // the loss of other keys does not excuse the loss of leased keys
 	case len(cuts) == 0:
-		d.unclear = "there is no consistent cut, so it is not known which leased keys were kept"
+		d.unclear = "the data matches no single point in time, so it is unknown which leased keys should exist"
 		return d, nil
 	}
 
@@ -176,7 +176,7 @@ func (d *dueLeases) addKey(b *keyBook, cuts revisionSet) {
 	case len(revisions.intersect(cuts)) == 0:
 		d.wrong = append(d.wrong, b.problemAtCut(kept))
 	case found != nil && found.Lease != id:
-		d.wrong = append(d.wrong, fmt.Sprintf("%s was put with lease %x and carries %x", b.key.Key, id, found.Lease))
+		d.wrong = append(d.wrong, fmt.Sprintf("%s was written with lease %x, but is attached to lease %x", b.key.Key, id, found.Lease))
 	}
 
 	if len(b.ackedNew) > 0 || slices.ContainsFunc(b.ackedOld, func(s *step) bool { return s.Revision <= kept }) {
@@ -207,11 +207,11 @@ func (d *dueLeases) describeMissing(l harness.LeaseView) string {
 	before, _ := leaseOf(d.before, l.ID)
 	left := fmt.Sprintf("%.0f s earlier it had %.0f s left", (l.At - before.At).Seconds(), before.Remaining.Seconds())
 	if l.Remaining < 0 {
-		return fmt.Sprintf("lease %x is gone with its %d keys, although %s", l.ID, len(keys), left)
+		return fmt.Sprintf("lease %x and its %d keys are missing, although %s", l.ID, len(keys), left)
 	}
 	for _, key := range keys {
 		if !slices.Contains(l.Found, key) {
-			return fmt.Sprintf("lease %x is alive and its key %s is gone, although %s", l.ID, key, left)
+			return fmt.Sprintf("lease %x is active but its key %s is missing, although %s", l.ID, key, left)
 		}
 	}
 	return ""
@@ -222,9 +222,10 @@ func (d *dueLeases) whyNotDue(l harness.LeaseView) string {
 	before, known := leaseOf(d.before, l.ID)
 	switch {
 	case !known || before.Remaining < 0:
-		return fmt.Sprintf("lease %x was not there before the strike", l.ID)
+		return fmt.Sprintf("lease %x did not exist before the fault", l.ID)
 	case !d.lasting[l.ID]:
-		return fmt.Sprintf("lease %x had %.0f s left before the strike, %.0f s before the end, and may have expired", l.ID, before.Remaining.Seconds(), (l.At - before.At).Seconds())
+		return fmt.Sprintf("lease %x may have expired: it had %.0f s left before the fault, and was checked %.0f s later",
+			l.ID, before.Remaining.Seconds(), (l.At - before.At).Seconds())
 	}
-	return fmt.Sprintf("no key that lease %x must carry was acknowledged up to the cut", l.ID)
+	return fmt.Sprintf("no key that must be attached to lease %x was acknowledged up to the recovery point", l.ID)
 }

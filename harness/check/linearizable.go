@@ -22,16 +22,16 @@ func (Linearizable) Name() string { return "linearizable" }
 // Claim returns the statement that Held affirms.
 func (c Linearizable) Claim() string {
 	if c.UntilOutage {
-		return "all reads and writes until the outage are linearizable, by etcd's own model"
+		return "all reads and writes before the outage are linearizable according to etcd's own model"
 	}
-	return "all reads and writes are linearizable, by etcd's own model"
+	return "all reads and writes are linearizable according to etcd's own model"
 }
 
 // Judge checks the ledger against the model.
 func (c Linearizable) Judge(ev *harness.Evidence) harness.Result {
 	h, err := readHistories(ev)
 	if err != nil {
-		return notSeen("the ledger cannot be read: %v", err)
+		return notSeen("the operation log cannot be read: %v", err)
 	}
 	return h.judgeBothWays(func(h *histories) harness.Result {
 		l := &linearization{ev: ev, h: h, untilOutage: c.UntilOutage}
@@ -45,7 +45,7 @@ func (c Linearizable) Judge(ev *harness.Evidence) harness.Result {
 func (l *linearization) result() harness.Result {
 	switch {
 	case l.failedPart != nil && len(l.suspects) > 0:
-		return notSeen("cannot linearize %s; but this operation may have taken effect unseen: %s", l.misfit, l.suspects[0])
+		return notSeen("cannot linearize %s; however, this operation may have taken effect without being observed: %s", l.misfit, l.suspects[0])
 	case l.failedPart != nil:
 		return violated([]string{l.misfit.String()}, "cannot linearize %s", l.misfit)
 	case l.operations < minSamples:
@@ -53,7 +53,7 @@ func (l *linearization) result() harness.Result {
 	case l.untilOutage:
 		return held("all %d reads and writes until the outage are linearizable", l.operations)
 	case l.h.replaced:
-		return held("all %d reads and writes of both histories are linearizable, and match the final data", l.operations)
+		return held("all %d reads and writes before and after the recovery are linearizable, and match the final data", l.operations)
 	}
 	return held("all %d reads and writes are linearizable, and match the final data", l.operations)
 }

@@ -84,7 +84,7 @@ func (l *linearization) judge() (err error) {
 			return err
 		}
 		if n := l.operations - before; n < minSamples {
-			return fmt.Errorf("only %d reads and writes were acknowledged in the new history", n)
+			return fmt.Errorf("only %d reads and writes were acknowledged by the recovered cluster", n)
 		}
 	}
 	return l.judgeFinalState()
@@ -96,7 +96,7 @@ func (l *linearization) judgeUntilOutage() error {
 	outage := time.Duration(math.MaxInt64)
 	for o, err := range l.ev.Ledger.Operations() {
 		if err != nil {
-			return fmt.Errorf("the ledger cannot be read: %w", err)
+			return fmt.Errorf("the operation log cannot be read: %w", err)
 		}
 		if o.Outcome == harness.Unknown && len(o.Effects) > 0 {
 			outage = min(outage, o.Call)
@@ -107,7 +107,7 @@ func (l *linearization) judgeUntilOutage() error {
 	l.values = values{}
 	for o, err := range l.ev.Ledger.Operations() {
 		if err != nil {
-			return fmt.Errorf("the ledger cannot be read: %w", err)
+			return fmt.Errorf("the operation log cannot be read: %w", err)
 		}
 		if o.Outcome == harness.Acked && o.Return < outage {
 			l.cut = max(l.cut, o.Revision)
@@ -185,7 +185,7 @@ func (l *linearization) judgeHistory(e era) error {
 		}
 		batchSize = 2 * max(partSize, len(waiting))
 		if batchSize > maxWaiting {
-			return fmt.Errorf("more than %d operations wait for one of an earlier revision", maxWaiting/2)
+			return fmt.Errorf("more than %d operations are waiting for an operation with an earlier revision", maxWaiting/2)
 		}
 	}
 
@@ -340,7 +340,7 @@ func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
 	return func(yield func(modelOp, error) bool) {
 		for o, err := range l.ev.Ledger.Operations() {
 			if err != nil {
-				yield(modelOp{}, fmt.Errorf("the ledger cannot be read: %w", err))
+				yield(modelOp{}, fmt.Errorf("the operation log cannot be read: %w", err))
 				return
 			}
 

@@ -25,22 +25,22 @@ func (UsersBind) Claim() string {
 func (UsersBind) Judge(ev *harness.Evidence) harness.Result {
 	l := ev.Login
 	if l == nil {
-		return notSeen("no client logged in before the strike")
+		return notSeen("no client logged in before the fault")
 	}
 	if wrong, missing := roleViolations(l, l.Before); len(wrong)+len(missing) > 0 {
-		return notSeen("before the strike %s", append(wrong, missing...)[0])
+		return notSeen("before the fault, %s", append(wrong, missing...)[0])
 	}
 	if l.After == nil {
 		return notSeen("no client logged in at the end")
 	}
 	wrong, missing := roleViolations(l, *l.After)
-	return conclude(wrong, missing, "%s is served below %s, and refused elsewhere and with a wrong password", l.User, l.Prefix)
+	return conclude(wrong, missing, "%s can access keys under %s, and is denied access to other keys or with a wrong password", l.User, l.Prefix)
 }
 
 // roleViolations lists the responses that contradict the user's role, and the requests that got no response.
 func roleViolations(l *harness.LoginRecord, v harness.LoginView) (wrong, missing []string) {
 	if strings.Contains(v.Login.Error, rpctypes.ErrorDesc(rpctypes.ErrAuthNotEnabled)) {
-		return []string{"authentication is off: every request is served"}, nil
+		return []string{"authentication is disabled: every request is accepted"}, nil
 	}
 
 	for _, c := range []struct {
@@ -49,10 +49,10 @@ func roleViolations(l *harness.LoginRecord, v harness.LoginView) (wrong, missing
 		allowed bool
 	}{
 		{"a login", v.Login, true},
-		{"a read below " + l.Prefix, v.Below, true},
+		{"a read under " + l.Prefix, v.Below, true},
 		{"a read outside its role", v.Elsewhere, false},
 		{"a login with a wrong password", v.Mistyped, false},
-		{"a write below " + l.Prefix, v.Write, true},
+		{"a write under " + l.Prefix, v.Write, true},
 	} {
 		switch {
 		case l.Before.Write.Within == 0 && strings.HasPrefix(c.what, "a write"):
@@ -62,7 +62,7 @@ func roleViolations(l *harness.LoginRecord, v harness.LoginView) (wrong, missing
 		case c.answer.Refused && c.allowed:
 			wrong = append(wrong, fmt.Sprintf("%s was refused %s: %s", l.User, c.what, describeAnswer(c.answer)))
 		case !c.answer.Granted() && !c.answer.Refused:
-			missing = append(missing, fmt.Sprintf("it is not known whether %s is granted %s: %s", l.User, c.what, describeAnswer(c.answer)))
+			missing = append(missing, fmt.Sprintf("it is unknown whether %s is granted %s: %s", l.User, c.what, describeAnswer(c.answer)))
 		}
 	}
 	return wrong, missing
@@ -71,9 +71,9 @@ func roleViolations(l *harness.LoginRecord, v harness.LoginView) (wrong, missing
 func describeAnswer(a harness.Answer) string {
 	switch {
 	case a.Within == 0:
-		return "it was not requested"
+		return "the request was not sent"
 	case a.Granted():
-		return "it was served"
+		return "the request succeeded"
 	}
 	return a.Error
 }
@@ -88,7 +88,7 @@ func (OldTokensWork) Name() string { return "old-tokens-work" }
 
 // Claim returns the statement that Held affirms.
 func (OldTokensWork) Claim() string {
-	return "a client that logged in before the strike is answered, like a fresh client"
+	return "a client that logged in before the fault still gets responses, as a new client does"
 }
 
 // Judge compares the client with a fresh one. If the new log has passed the index of the token, the result proves
@@ -97,27 +97,27 @@ func (OldTokensWork) Judge(ev *harness.Evidence) harness.Result {
 	l := ev.Login
 	switch {
 	case l == nil || !l.Before.Login.Granted() || !l.Before.Below.Granted():
-		return notSeen("before the strike no client was logged in and served")
+		return notSeen("no logged-in client made a successful request before the fault")
 	case l.Held == nil || l.After == nil:
 		return notSeen("the client was not tested at the end")
 	case !l.After.Below.Granted():
-		return notSeen("at the end a fresh client was not served either: %s", describeAnswer(l.After.Below))
+		return notSeen("a new client's request also failed at the end of the drill: %s", describeAnswer(l.After.Below))
 	case l.After.Below.Took > l.Held.Within/2:
-		return notSeen("a fresh client was answered after %d ms, which is too slow for a comparison", l.After.Below.Took.Milliseconds())
+		return notSeen("a new client got a response after %d ms, which is too slow for a comparison", l.After.Below.Took.Milliseconds())
 	}
 
-	fresh := fmt.Sprintf("a fresh client was answered after %d ms", l.After.Below.Took.Milliseconds())
-	index := fmt.Sprintf("its token is from log index %d, and the log is at %d", l.Before.Index, l.After.Index)
+	fresh := fmt.Sprintf("a new client got a response after %d ms", l.After.Below.Took.Milliseconds())
+	index := fmt.Sprintf("the old auth token is from Raft index %d, and the cluster is at index %d", l.Before.Index, l.After.Index)
 	_, replaced := ev.At(harness.HistoryReplaced)
 	switch {
 	case l.Held.Hung:
-		return violated(nil, "the client hung until its deadline of %.0f s, while %s: %s", l.Held.Within.Seconds(), fresh, index)
+		return violated(nil, "the existing client hung until its deadline of %.0f s, while %s: %s", l.Held.Within.Seconds(), fresh, index)
 	case l.Held.Refused:
-		return violated(nil, "the client was refused with %q, while %s: %s", l.Held.Error, fresh, index)
+		return violated(nil, "the existing client was refused with %q, while %s: %s", l.Held.Error, fresh, index)
 	case !l.Held.Granted():
-		return notSeen("the client was not answered: %s", describeAnswer(*l.Held))
+		return notSeen("the existing client got no response: %s", describeAnswer(*l.Held))
 	case replaced && l.After.Index >= l.Before.Index:
-		return notSeen("the client was answered after %d ms, because %s", l.Held.Took.Milliseconds(), index)
+		return notSeen("the existing client got a response after %d ms, because %s", l.Held.Took.Milliseconds(), index)
 	}
-	return held("the client was answered after %d ms, and %s: %s", l.Held.Took.Milliseconds(), fresh, index)
+	return held("the existing client got a response after %d ms, and %s: %s", l.Held.Took.Milliseconds(), fresh, index)
 }

@@ -104,10 +104,10 @@ func (c *cut) addConflictingKeys(ev *harness.Evidence, revision int64) error {
 func judgeCut(ev *harness.Evidence, bounds func(*histories) interval) harness.Result {
 	h, err := readHistories(ev)
 	if err != nil {
-		return notSeen("the ledger cannot be read: %v", err)
+		return notSeen("the operation log cannot be read: %v", err)
 	}
 	if h.ackedBeforeStrike == 0 {
-		return notSeen("no write was acknowledged before the strike, so nothing could be lost")
+		return notSeen("no write was acknowledged before the fault, so nothing could be lost")
 	}
 	return h.judgeBothWays(func(h *histories) harness.Result { return judgeCutOf(ev, h, bounds(h)) })
 }
@@ -129,7 +129,8 @@ func (h *histories) judgeBothWays(judge func(*histories) harness.Result) harness
 	case bothHold, asOld.Verdict == asNew.Verdict && len(h.undecided) == 1:
 		return asOld
 	}
-	return notSeen("%d writes may belong to either history; the first is %s. In the old history: %s. In the new history: %s",
+	return notSeen("%d writes may have gone to either the old or the recovered cluster; the first is %s. "+
+		"If the old cluster: %s. If the recovered cluster: %s",
 		len(h.undecided), h.undecided[0], asOld.Detail, asNew.Detail)
 }
 
@@ -147,11 +148,11 @@ func judgeCutOf(ev *harness.Evidence, h *histories, within interval) harness.Res
 			return notSeen("the recovered data cannot be read: %v", err)
 		}
 		if len(c.wrong) == 0 {
-			c.addProblem(fmt.Sprintf("the new history begins with revision %d, and revision %d should be kept", h.firstNew, within.from))
+			c.addProblem(fmt.Sprintf("the recovered cluster's writes begin at revision %d, but revision %d should have been preserved", h.firstNew, within.from))
 		}
 	}
 	if len(c.wrong) > 0 {
-		return violated(c.wrong, "there is no consistent cut: %s", c.wrong[0])
+		return violated(c.wrong, "the data does not match any permitted recovery point: %s", c.wrong[0])
 	}
 	return c.describe(ev)
 }
@@ -159,14 +160,14 @@ func judgeCutOf(ev *harness.Evidence, h *histories, within interval) harness.Res
 func (c *cut) describe(ev *harness.Evidence) harness.Result {
 	loss, err := c.loss(ev, c.bestRevision())
 	if err != nil {
-		return notSeen("the ledger cannot be read: %v", err)
+		return notSeen("the operation log cannot be read: %v", err)
 	}
 
-	text := fmt.Sprintf("all %d acknowledged writes are there", loss.AckedWrites)
+	text := fmt.Sprintf("all %d acknowledged writes are present", loss.AckedWrites)
 	if c.replaced {
-		text = fmt.Sprintf("everything up to revision %d is there, and so is every write since the recovery", loss.Cut)
+		text = fmt.Sprintf("all writes up to revision %d and all writes since the recovery are present", loss.Cut)
 		if loss.LostWrites > 0 {
-			text += fmt.Sprintf("; %d of %d acknowledged writes are lost, %.2f s of them", loss.LostWrites, loss.AckedWrites, loss.LostSpan.Seconds())
+			text += fmt.Sprintf("; %d of %d acknowledged writes are lost, spanning %.2f s", loss.LostWrites, loss.AckedWrites, loss.LostSpan.Seconds())
 		}
 	}
 
@@ -175,11 +176,11 @@ func (c *cut) describe(ev *harness.Evidence) harness.Result {
 		// are lost: clients could write to a cluster that was replaced afterwards.
 		loss.AckedWrites += c.zombies
 		loss.LostWrites += c.zombies
-		lost := fmt.Sprintf("a cluster that is not the recovered one acknowledged %d writes after the recovery had begun a new history", c.zombies)
+		lost := fmt.Sprintf("a second cluster acknowledged %d writes after the recovered cluster had started", c.zombies)
 		return harness.Result{Verdict: harness.Violated, Outcome: harness.TwoClusters, Detail: lost + "; " + text, Offending: []string{lost}, Loss: loss}
 	}
 	if c.zombies > 0 {
-		text += fmt.Sprintf("; the cluster that was replaced acknowledged %d writes after that", c.zombies)
+		text += fmt.Sprintf("; the old cluster acknowledged %d writes after it was replaced", c.zombies)
 	}
 	return harness.Result{Verdict: harness.Held, Detail: text, Loss: loss}
 }
@@ -232,17 +233,17 @@ func survivorRevision(ev *harness.Evidence, host string) (revision int64, at tim
 
 // Claim returns the statement that Held affirms.
 func (c CutAtSurvivor) Claim() string {
-	return "the data are a consistent cut, with every write that " + c.Host + " had when quorum was lost"
+	return "the data matches a single point in time, and includes every write that " + c.Host + " had when quorum was lost"
 }
 
 // Judge looks for the cut.
 func (c CutAtSurvivor) Judge(ev *harness.Evidence) harness.Result {
 	had, _ := survivorRevision(ev, c.Host)
 	if had == 0 {
-		return notSeen("the data of %s were not read between the loss of quorum and the stop of its etcd", c.Host)
+		return notSeen("the data of %s was not read after quorum was lost and before its etcd stopped", c.Host)
 	}
 	if _, ok := ev.At(harness.HistoryReplaced); !ok {
-		return notSeen("the procedure never began a new history from %s", c.Host)
+		return notSeen("the procedure never started a new cluster from the data of %s", c.Host)
 	}
 	return judgeCut(ev, func(*histories) interval { return interval{had, math.MaxInt64} })
 }
@@ -265,7 +266,7 @@ func (c CutAtSnapshot) Claim() string {
 	if c.OrSurvivor != "" {
 		or = ", or the data that " + c.OrSurvivor + " had when quorum was lost"
 	}
-	return "the data are exactly the newest verified backup" + or + ", plus every write since the recovery"
+	return "the data is exactly the newest verified backup" + or + ", plus every write since the recovery"
 }
 
 // Judge looks for a cut at the backup's revision.
@@ -278,7 +279,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {
-		return notSeen("the procedure never began")
+		return notSeen("the procedure never started")
 	}
 
 	var newest *harness.Backup
@@ -288,7 +289,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 			continue
 		}
 		if why, _ := ev.PassedOver(b.Name); why != "" && ev.Harmed(b) == "" {
-			passed += "; " + b.Name + " was passed over"
+			passed += "; " + b.Name + " was skipped"
 			continue
 		}
 		newest = &ev.Backups[i]
@@ -299,10 +300,10 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("no backup was taken and verified before the procedure began")
 	}
 	if _, checked := ev.PassedOver(newest.Name); newest.Unverified && !checked {
-		return notSeen("%s was kept without verification, and nobody checked it", newest.Name)
+		return notSeen("%s was stored without verification, and was not checked later", newest.Name)
 	}
 	if _, ok := ev.At(harness.HistoryReplaced); !ok {
-		return notSeen("no member was seen to start from a restored backup")
+		return notSeen("no member was observed starting from a restored backup")
 	}
 
 	found := cutAtRun(ev, *newest, began)

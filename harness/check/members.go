@@ -14,14 +14,14 @@ import (
 // list of hosts counts as missing evidence too.
 func finalViews(ev *harness.Evidence, hosts []string) (views []harness.MemberView, missing []string) {
 	if len(hosts) == 0 {
-		missing = append(missing, "there was no host to ask")
+		missing = append(missing, "there was no host to query")
 	}
 	for _, host := range hosts {
 		switch v, ok := viewOf(ev.After, host); {
 		case !ok:
-			missing = append(missing, host+" was not asked")
+			missing = append(missing, host+" was not queried")
 		case v.Error != "":
-			missing = append(missing, fmt.Sprintf("%s did not answer: %s", host, v.Error))
+			missing = append(missing, fmt.Sprintf("%s did not respond: %s", host, v.Error))
 		default:
 			views = append(views, v)
 		}
@@ -54,7 +54,7 @@ func (c MembersAre) Claim() string {
 	if !c.Or.IsZero() {
 		or = ", or else " + c.Or.String() + ","
 	}
-	return fmt.Sprintf("each member lists %s%s as started voters, at their own addresses, and nobody else", c.Who, or)
+	return fmt.Sprintf("each member lists exactly %s%s as started voting members, at their own addresses", c.Who, or)
 }
 
 // Judge compares the lists.
@@ -71,7 +71,7 @@ func (c MembersAre) Judge(ev *harness.Evidence) harness.Result {
 func membersAre(ev *harness.Evidence, who harness.Selector) harness.Result {
 	want, err := expected(who, selectableHosts(ev))
 	if err != nil {
-		return notSeen("the expected members are not known: %v", err)
+		return notSeen("the expected members are unknown: %v", err)
 	}
 	if len(want) == 0 {
 		return notSeen("no host is expected to be a member")
@@ -147,7 +147,7 @@ func wrongNames(ev *harness.Evidence, v harness.MemberView, want []string) strin
 	slices.Sort(names)
 	switch {
 	case len(names) != len(want) && ev.Site != nil:
-		return fmt.Sprintf("lists %d members, and there should be %d: %s, not %s", len(names), len(want), strings.Join(names, ", "), strings.Join(want, ", "))
+		return fmt.Sprintf("lists %d members instead of %d: %s, not %s", len(names), len(want), strings.Join(names, ", "), strings.Join(want, ", "))
 	case !slices.Equal(names, want):
 		return fmt.Sprintf("lists %s, not %s", strings.Join(names, ", "), strings.Join(want, ", "))
 	}
@@ -161,7 +161,7 @@ func wrongOwnName(ev *harness.Evidence, v harness.MemberView, _ []string) string
 	}
 	own := slices.IndexFunc(v.Members, func(m harness.Member) bool { return m.ID == v.MemberID })
 	if own >= 0 && v.Members[own].Name != memberOn(ev, v.Host) {
-		return fmt.Sprintf("is the member %s: its name belongs to another host", v.Members[own].Name)
+		return fmt.Sprintf("runs as member %s: its name belongs to another host", v.Members[own].Name)
 	}
 	return ""
 }
@@ -175,7 +175,7 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 	for _, m := range v.Members {
 		at := slices.IndexFunc(ev.Site, func(h harness.SiteHost) bool { return memberOn(ev, h.Host) == m.Name })
 		if at < 0 {
-			return fmt.Sprintf("lists %s, and there is no host of that name", m.Name)
+			return fmt.Sprintf("lists %s, but no host has that name", m.Name)
 		}
 
 		own := ev.Site[at]
@@ -187,9 +187,9 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 
 		if len(m.ClientURLs) == 0 { // a member publishes its client URLs when it has joined
 			if its, _ := viewOf(ev.After, own.Host); its.Serves && its.MemberID == m.ID {
-				return fmt.Sprintf("lists %s without a client URL, although that member serves", m.Name)
+				return fmt.Sprintf("lists %s without a client URL, although that member serves requests", m.Name)
 			}
-			return fmt.Sprintf("lists %s, whose etcd never joined it", m.Name)
+			return fmt.Sprintf("lists %s, whose etcd never joined the cluster", m.Name)
 		}
 		clientAliases := equivalentURLs(ev, own, own.ClientURL, func(m harness.Member) []string { return m.ClientURLs })
 		if text := describeForeignURL(ev, m.ClientURLs, own.ClientURL, clientAliases); text != "" {
@@ -242,7 +242,7 @@ func describeForeignURL(ev *harness.Evidence, urls []string, own string, aliases
 				leads = "leads to " + h.Host
 			}
 		}
-		return fmt.Sprintf("%s, which %s; its own is %s", url, leads, own)
+		return fmt.Sprintf("%s, which %s; the member's own URL is %s", url, leads, own)
 	}
 	return ""
 }
@@ -261,14 +261,14 @@ func (c ClusterID) Claim() string {
 	if c.Kept {
 		return "the cluster ID is the same as before"
 	}
-	return "the cluster ID is a new one"
+	return "the cluster has a new ID"
 }
 
 // Judge compares the ID before with the ID that each member reports after.
 func (c ClusterID) Judge(ev *harness.Evidence) harness.Result {
 	before := originalClusterID(ev)
 	if before == 0 {
-		return notSeen("no single cluster ID was seen before the strike")
+		return notSeen("the members did not report one common cluster ID before the fault")
 	}
 
 	views, missing := finalViews(ev, ev.Hosts)
@@ -282,7 +282,7 @@ func (c ClusterID) Judge(ev *harness.Evidence) harness.Result {
 		case !c.Kept && v.ClusterID == before:
 			wrong = append(wrong, fmt.Sprintf("%s still has the old cluster ID, %x", v.Host, before))
 		case c.Kept && v.ClusterID != before:
-			wrong = append(wrong, fmt.Sprintf("%s has cluster ID %x; before the strike it was %x", v.Host, v.ClusterID, before))
+			wrong = append(wrong, fmt.Sprintf("%s has cluster ID %x; before the fault it was %x", v.Host, v.ClusterID, before))
 		case v.ClusterID != views[0].ClusterID:
 			wrong = append(wrong, fmt.Sprintf("%s has cluster ID %x, but %s has %x", v.Host, v.ClusterID, views[0].Host, views[0].ClusterID))
 		}
@@ -315,7 +315,7 @@ func (NoAlarms) Judge(ev *harness.Evidence) harness.Result {
 // when it was taken, under the member IDs of that time.
 func alarmOrigin(ev *harness.Evidence, alarm string) string {
 	if slices.ContainsFunc(ev.Before, func(v harness.MemberView) bool { return slices.Contains(v.Alarms, alarm) }) {
-		return ", which was there before the strike"
+		return ", which was already active before the fault"
 	}
 
 	_, id, _ := strings.Cut(alarm, " of ")
@@ -324,7 +324,7 @@ func alarmOrigin(ev *harness.Evidence, alarm string) string {
 	if was < 0 || slices.ContainsFunc(ev.After, of) {
 		return ""
 	}
-	return fmt.Sprintf(", the member that %s had before: it was carried over, and only disarming all alarms at once clears it", ev.Before[was].Host)
+	return fmt.Sprintf(", the former member on %s: the alarm was carried over, and can only be cleared by disarming all alarms at once", ev.Before[was].Host)
 }
 
 // whyNoQuorum explains why a member has no quorum, "" if it has one.
@@ -334,7 +334,7 @@ func whyNoQuorum(ev *harness.Evidence, v harness.MemberView) string {
 		if m.Learner {
 			continue
 		}
-		name := cmp.Or(m.Name, "one that never started")
+		name := cmp.Or(m.Name, "an unstarted member")
 		voters = append(voters, name)
 		if slices.ContainsFunc(ev.After, func(is harness.MemberView) bool { return is.Error == "" && is.MemberID == m.ID }) {
 			answer = append(answer, name)
@@ -344,7 +344,7 @@ func whyNoQuorum(ev *harness.Evidence, v harness.MemberView) string {
 	if 2*len(answer) > len(voters) {
 		return ""
 	}
-	return fmt.Sprintf("it has no quorum, because of its voters (%s) only %s answers", strings.Join(voters, ", "), strings.Join(answer, ", "))
+	return fmt.Sprintf("it has no quorum: of the voting members (%s), only %s responded", strings.Join(voters, ", "), strings.Join(answer, ", "))
 }
 
 // EveryMemberServes holds when every host's member answers a linearizable read.
@@ -354,12 +354,12 @@ type EveryMemberServes struct{ none }
 func (EveryMemberServes) Name() string { return "every-member-serves" }
 
 // Claim returns the statement that Held affirms.
-func (EveryMemberServes) Claim() string { return "every member answers a linearizable read" }
+func (EveryMemberServes) Claim() string { return "every member serves a linearizable read" }
 
 // Judge reads the responses. A timeout proves nothing if this machine stalled at that time.
 func (EveryMemberServes) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Hosts) == 0 || len(ev.After) == 0 {
-		return notSeen("no member was asked")
+		return notSeen("no member was queried")
 	}
 
 	over, _ := ev.At(harness.TrafficEnded)
@@ -369,13 +369,13 @@ func (EveryMemberServes) Judge(ev *harness.Evidence) harness.Result {
 	for _, host := range ev.Hosts {
 		switch v, ok := viewOf(ev.After, host); {
 		case !ok:
-			missing = append(missing, host+" was not asked")
+			missing = append(missing, host+" was not queried")
 		case v.TimedOut && inCollection.ExplainsElection(ev.ElectionTimeout):
-			missing = append(missing, perhapsBecause(inCollection, host+" did not answer in time").Detail)
+			missing = append(missing, perhapsBecause(inCollection, host+" did not respond in time").Detail)
 		case v.Error != "":
-			wrong = append(wrong, fmt.Sprintf("%s does not answer: %s", host, v.Error))
+			wrong = append(wrong, fmt.Sprintf("%s does not respond: %s", host, v.Error))
 		case !v.Serves:
-			wrong = append(wrong, fmt.Sprintf("%s does not serve: %s", host, cmp.Or(whyNoQuorum(ev, v), v.ServeError)))
+			wrong = append(wrong, fmt.Sprintf("%s does not serve requests: %s", host, cmp.Or(whyNoQuorum(ev, v), v.ServeError)))
 		}
 	}
 
@@ -400,16 +400,16 @@ func (MemberReplaced) Name() string { return "member-replaced" }
 // Claim returns the statement that Held affirms.
 func (c MemberReplaced) Claim() string {
 	if c.Elsewhere {
-		return "the lost member of " + c.Host + " is removed"
+		return "the lost member on " + c.Host + " is removed"
 	}
-	return "the lost member of " + c.Host + " is removed, and a new one has its name"
+	return "the lost member on " + c.Host + " is replaced by a new member with the same name"
 }
 
 // Judge compares the IDs before with every list after.
 func (c MemberReplaced) Judge(ev *harness.Evidence) harness.Result {
 	was, asked := viewOf(ev.Before, c.Host)
 	if !asked || was.Error != "" || was.MemberID == 0 {
-		return notSeen("it is not known which member was on %s before", c.Host)
+		return notSeen("it is unknown which member was on %s before", c.Host)
 	}
 
 	views, missing := finalViews(ev, ev.Hosts)

@@ -18,7 +18,7 @@ func (WatchersAgree) Name() string { return "watchers-agree" }
 
 // Claim returns the statement that Held affirms.
 func (WatchersAgree) Claim() string {
-	return "every member sends a watcher the same changes, once and in order, up to the last one"
+	return "every member sends its watchers all changes, exactly once and in the same order"
 }
 
 // Judge compares the events that each member sent with the history that was read at the end.
@@ -54,7 +54,8 @@ func (WatchersAgree) Judge(ev *harness.Evidence) harness.Result {
 				continue
 			}
 			if want := history[i][j]; sent != want {
-				wrong = append(wrong, fmt.Sprintf("the %d changes that %s sent of revisions %d to %d are not the %d of the cluster's history", sent.Events, w.Host, sent.From, sent.To, want.Events))
+				wrong = append(wrong, fmt.Sprintf("the %d changes that %s sent for revisions %d to %d differ from the %d changes in the cluster's history",
+					sent.Events, w.Host, sent.From, sent.To, want.Events))
 			}
 			total += sent.Events
 			if w.Current {
@@ -67,12 +68,12 @@ func (WatchersAgree) Judge(ev *harness.Evidence) harness.Result {
 		w, _ := find(watches, func(w harness.MemberWatch) bool { return w.Host == host && w.Current })
 		switch {
 		case w.Last() < w.Awaited:
-			missing = append(missing, fmt.Sprintf("%s sent changes up to revision %d, and %d was acknowledged", host, w.Last(), w.Awaited))
+			missing = append(missing, fmt.Sprintf("%s sent changes only up to revision %d, but revision %d was acknowledged", host, w.Last(), w.Awaited))
 		case compared[host] < minSamples:
 			missing = append(missing, fmt.Sprintf("%s sent only %d changes that can be compared", host, compared[host]))
 		}
 	}
-	return conclude(append(wrong, differingSpans(watches)...), missing, "all %d changes that members sent%s are those of the cluster's history", total, since)
+	return conclude(append(wrong, differingSpans(watches)...), missing, "all %d changes that members sent%s match the cluster's history", total, since)
 }
 
 // replayedSpans returns the spans of each watch as the recovered cluster's history has them.
@@ -112,7 +113,7 @@ func differingSpans(watches []harness.MemberWatch) (wrong []string) {
 			if other, ok := first[interval{s.From, s.To}]; !ok {
 				first[interval{s.From, s.To}] = sent{w.Host, s}
 			} else if other.span != s {
-				wrong = append(wrong, fmt.Sprintf("%s and %s sent different changes of revisions %d to %d", other.by, w.Host, s.From, s.To))
+				wrong = append(wrong, fmt.Sprintf("%s and %s sent different changes for revisions %d to %d", other.by, w.Host, s.From, s.To))
 			}
 		}
 	}

@@ -258,7 +258,7 @@ func modelRead(t *modelOp, version int64) (model.EtcdRequest, model.MaybeEtcdRes
 		model.MaybeEtcdResponse{EtcdResponse: model.EtcdResponse{Range: answer, Revision: t.revision}}
 }
 
-var errExhausted = errors.New("etcd's model had to try too many orders")
+var errExhausted = errors.New("the linearizability check gave up, because there are too many possible orderings")
 
 // isLinearizable reports whether the model finds an order.
 func (p *part) isLinearizable() (bool, error) {

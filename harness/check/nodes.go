@@ -22,7 +22,7 @@ func (apiServersReady) Claim() string {
 func (apiServersReady) Judge(ev *harness.Evidence) harness.Result {
 	seen := "a write through each API server arrived in etcd"
 	if len(ev.Nodes) > 0 && ev.Nodes[0].TokenTried {
-		seen += ", and each accepted an old token of a service account"
+		seen += ", and each accepted an existing service account token"
 	}
 	return judgeNodes(ev, false, seen, brokenAPIServers, refusedTokens)
 }
@@ -32,18 +32,18 @@ type controllersAct struct{ none }
 func (controllersAct) Name() string { return "controllers-act" }
 
 func (controllersAct) Claim() string {
-	return "the controller manager and the scheduler run on every node, and act"
+	return "the controller manager and the scheduler run on every node, and process new workloads"
 }
 
 func (controllersAct) Judge(ev *harness.Evidence) harness.Result {
-	return judgeNodes(ev, false, "a new Deployment got a pod, and the pod got a node", idleControllers)
+	return judgeNodes(ev, false, "a pod was created and scheduled for a new Deployment", idleControllers)
 }
 
 type nodesReady struct{ none }
 
 func (nodesReady) Name() string { return "nodes-ready" }
 func (nodesReady) Claim() string {
-	return "every node of the control plane is Ready, and so are its Pods"
+	return "every control plane node is Ready, and so are its Pods"
 }
 
 func (nodesReady) Judge(ev *harness.Evidence) harness.Result {
@@ -68,7 +68,7 @@ func (kubernetesSurvivesReboot) Judge(ev *harness.Evidence) harness.Result {
 func judgeNodes(ev *harness.Evidence, afterReboot bool, seen string, problems ...func(harness.NodesView) []string) harness.Result {
 	view, ok := find(ev.Nodes, func(v harness.NodesView) bool { return v.AfterReboot == afterReboot })
 	if !ok && afterReboot {
-		return notSeen("not tried, because Kubernetes did not work before the reboot, or etcd did not after it")
+		return notSeen("not tested, because Kubernetes did not work before the reboot, or etcd did not work after it")
 	}
 
 	var wrong []string
@@ -85,7 +85,7 @@ func judgeNodes(ev *harness.Evidence, afterReboot bool, seen string, problems ..
 	case len(view.Nodes) == 0 && view.Unsettled != "":
 		return notSeen("%s", view.Unsettled)
 	case len(wrong) == 0 && !hasAPIServer(view):
-		return notSeen("no API server could be asked")
+		return notSeen("no API server could be queried")
 	}
 	return conclude(wrong, nil, "%s, within %.0f s", seen, view.Waited.Seconds())
 }
@@ -108,7 +108,7 @@ func brokenAPIServers(view harness.NodesView) (problems []string) {
 func refusedTokens(view harness.NodesView) (problems []string) {
 	for _, n := range view.Nodes {
 		if n.RefusesToken {
-			problems = append(problems, fmt.Sprintf("%s on %s refuses the token of a service account from before the disaster", apiServer, n.Host))
+			problems = append(problems, fmt.Sprintf("%s on %s rejects a service account token issued before the disaster", apiServer, n.Host))
 		}
 	}
 	return problems
@@ -143,7 +143,7 @@ func unreadyNodes(view harness.NodesView) (problems []string) {
 
 func describeDown(c harness.DownComponent, host string) string {
 	if c.LastWords == "" {
-		return fmt.Sprintf("%s on %s does not run", c.Name, host)
+		return fmt.Sprintf("%s on %s is not running", c.Name, host)
 	}
 	return fmt.Sprintf("%s on %s exits: %s", c.Name, host, c.LastWords)
 }

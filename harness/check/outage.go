@@ -35,22 +35,23 @@ func (NoOutageBeyondElection) Name() string { return "no-outage-beyond-election"
 
 // Claim returns the statement that Held affirms.
 func (NoOutageBeyondElection) Claim() string {
-	return fmt.Sprintf("after the strike, writes never paused for longer than a leader election may take (%d election time-outs)", timeoutsPerElection)
+	return fmt.Sprintf("after the fault, writes never paused for longer than a leader election may take (%d election timeouts)", timeoutsPerElection)
 }
 
 // Judge compares the longest gap with the bound.
 func (NoOutageBeyondElection) Judge(ev *harness.Evidence) harness.Result {
 	if ev.ElectionTimeout <= 0 {
-		return notSeen("the members' election time-out is not known")
+		return notSeen("the members' election timeout is unknown")
 	}
 	return judgeOutage(ev, func(probes outage.Service) harness.Result {
 		if result := judgeLongGaps(ev, probes); result != nil {
 			return *result
 		}
 		if len(probes.Gaps) == 0 {
-			return held("no gap of more than %v among %d acknowledged probes", harness.GapThreshold, probes.Since)
+			return held("writes never paused for more than %v (%d probe writes acknowledged)", harness.GapThreshold, probes.Since)
 		}
-		return held("%d gaps of more than %v, the longest of %s", len(probes.Gaps), harness.GapThreshold, words.Seconds(longestGap(probes.Gaps).Length()))
+		return held("%d pauses in writes of more than %v; the longest lasted %s",
+			len(probes.Gaps), harness.GapThreshold, words.Seconds(longestGap(probes.Gaps).Length()))
 	})
 }
 
@@ -58,19 +59,19 @@ func (NoOutageBeyondElection) Judge(ev *harness.Evidence) harness.Result {
 func judgeOutage(ev *harness.Evidence, judge func(outage.Service) harness.Result) harness.Result {
 	_, ended := ev.At(harness.ProcedureEnded)
 	if _, over := ev.At(harness.TrafficEnded); !ended || !over {
-		return notSeen("traffic was not watched until after the procedure")
+		return notSeen("client traffic was not monitored through the end of the procedure")
 	}
 
 	seen, err := outage.Of(ev)
 	switch {
 	case err != nil:
-		return notSeen("the ledger cannot be read: %v", err)
+		return notSeen("the operation log cannot be read: %v", err)
 	case seen.Unwatched:
-		return notSeen("no traffic ran after a strike")
+		return notSeen("no client traffic was recorded after a fault")
 	case seen.Unserved:
-		return notSeen("no client was served before the strike, so none can have lost service")
+		return notSeen("no client request succeeded before the fault, so the outage cannot be measured")
 	case seen.Probes.Acks == 0:
-		return notSeen("no probe was ever acknowledged, so no service was seen that could be lost")
+		return notSeen("no probe write was ever acknowledged, so the outage cannot be measured")
 	}
 
 	result := judge(seen.Probes)
@@ -81,11 +82,11 @@ func judgeOutage(ev *harness.Evidence, judge func(outage.Service) harness.Result
 	_, settled := ev.At(harness.Settled)
 	switch {
 	case seen.Probes.Open:
-		return notSeen("the last gap was still open at the end of the drill")
+		return notSeen("the outage was still ongoing at the end of the drill")
 	case !settled:
-		return notSeen("after the procedure there were no 2 s without a gap, so the outage was not watched to its end")
+		return notSeen("writes never ran for 2 s without interruption after the procedure, so the end of the outage is unknown")
 	case seen.Probes.Since < minSamples:
-		return notSeen("only %d probes were acknowledged after the strike, and %d are needed", seen.Probes.Since, minSamples)
+		return notSeen("only %d probe writes were acknowledged after the fault, but %d are required", seen.Probes.Since, minSamples)
 	}
 	return result
 }
@@ -95,7 +96,7 @@ func judgeOutage(ev *harness.Evidence, judge func(outage.Service) harness.Result
 func judgeLongGaps(ev *harness.Evidence, probes outage.Service) *harness.Result {
 	bound := timeoutsPerElection * ev.ElectionTimeout
 	describe := func(gap outage.Silence) string {
-		return fmt.Sprintf("no probe was acknowledged for %s, and an election takes %s at most", words.Seconds(gap.Length()), words.Seconds(bound))
+		return fmt.Sprintf("no probe write was acknowledged for %s, but a leader election takes at most %s", words.Seconds(gap.Length()), words.Seconds(bound))
 	}
 	worst := longestGap(probes.Gaps)
 	if worst.Length() <= bound {
@@ -112,7 +113,7 @@ func judgeLongGaps(ev *harness.Evidence, probes outage.Service) *harness.Result 
 	worst = longestGap(unexplained)
 	switch sent, err := probesSentIn(ev, worst); {
 	case err != nil:
-		return new(notSeen("the ledger cannot be read: %v", err))
+		return new(notSeen("the operation log cannot be read: %v", err))
 	case sent < minSamples:
 		return new(notSeen("%s, but only %d were sent in that time", describe(worst), sent))
 	}
@@ -139,9 +140,9 @@ func delayExplainsGap(ev *harness.Evidence, gap outage.Silence, election time.Du
 // describeGaps returns a line for each gap.
 func describeGaps(gaps []outage.Silence) (list []string) {
 	for _, g := range gaps {
-		text := fmt.Sprintf("from %s to %s: %s without an acknowledged probe", words.Seconds(g.From), words.Seconds(g.To), words.Seconds(g.Length()))
+		text := fmt.Sprintf("from %s to %s: %s without an acknowledged probe write", words.Seconds(g.From), words.Seconds(g.To), words.Seconds(g.Length()))
 		if g.Open {
-			text += ", and none after it"
+			text += ", and none was acknowledged later"
 		}
 		list = append(list, text)
 	}

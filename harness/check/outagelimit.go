@@ -30,7 +30,7 @@ func (c OutageWithinLimit) Claim() string {
 // Judge compares the sum of the gaps with the limit.
 func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 	if c.Limit <= 0 {
-		return notSeen("there is no limit to compare the outage with")
+		return notSeen("no outage limit is set")
 	}
 	return judgeOutage(ev, func(probes outage.Service) harness.Result {
 		var total, paused time.Duration
@@ -45,7 +45,7 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 		down := words.Seconds(total)
 		if own := outage.Own(ev, probes.Gaps); c.WithoutOwnTime && own > 0 {
 			total = max(0, total-own)
-			down = fmt.Sprintf("%s without firedrill's own %s", words.Seconds(total), words.Seconds(own))
+			down = fmt.Sprintf("%s, excluding %s of harness overhead", words.Seconds(total), words.Seconds(own))
 		}
 		if paused > 0 {
 			down += ", not counting pauses of " + words.Seconds(paused)

@@ -46,20 +46,20 @@ func (c LossWithinPolicy) Judge(ev *harness.Evidence) harness.Result {
 	case !ok:
 		return notSeen("no fault was injected")
 	case !replaced:
-		return notSeen("no member was seen to start from a restored backup")
+		return notSeen("no member was observed starting from a restored backup")
 	}
 
 	found := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
 	if found.Verdict != harness.Held || found.Loss == nil {
-		return notSeen("the loss is not known: %s", found.Detail)
+		return notSeen("the loss is unknown: %s", found.Detail)
 	}
 
 	job := jobAt(ev, struck)
 	switch {
 	case job.begun == 0:
-		return notSeen("the site's backup job was not seen to run before the strike")
+		return notSeen("no run of the backup job was observed before the fault")
 	case job.newest == nil:
-		return notSeen("%d backups were begun before the strike, and none of them could be restored", job.begun)
+		return notSeen("%d backups were started before the fault, but none of them could be restored", job.begun)
 	}
 	return c.compareWithBound(ev, struck, job, found.Loss)
 }
@@ -106,8 +106,8 @@ func (c LossWithinPolicy) compareWithBound(ev *harness.Evidence, struck time.Dur
 	loss.Bound = c.Interval + j.longest + strike + late
 
 	age := struck - j.newest.Begun
-	text := fmt.Sprintf("%d of %d acknowledged writes are lost, %.2f s of them, and the newest backup was begun %.2f s before the strike; "+
-		"at most %.2f s is expected: an interval of %v, a backup of %.2f s, a strike of %.2f s, timers late by %.2f s",
+	text := fmt.Sprintf("%d of %d acknowledged writes are lost, spanning %.2f s, and the newest backup started %.2f s before the fault; "+
+		"at most %.2f s is expected (backup interval %v, backup duration %.2f s, fault injection %.2f s, timer delays %.2f s)",
 		loss.LostWrites, loss.AckedWrites, loss.LostSpan.Seconds(), age.Seconds(),
 		loss.Bound.Seconds(), c.Interval, j.longest.Seconds(), strike.Seconds(), late.Seconds())
 
@@ -117,7 +117,8 @@ func (c LossWithinPolicy) compareWithBound(ev *harness.Evidence, struck time.Dur
 		wrong = append(wrong, fmt.Sprintf("the lost writes span %.2f s, which is %.2f s too long", loss.LostSpan.Seconds(), over.Seconds()))
 	}
 	if over := age - loss.Bound; over > slow {
-		wrong = append(wrong, fmt.Sprintf("%s, the newest of %d backups that could be restored, was begun at %.2f s and the strike came at %.2f s, %.2f s too late for it",
+		wrong = append(wrong, fmt.Sprintf("%s, the newest of %d restorable backups, started at %.2f s; at the time of the fault (%.2f s), "+
+			"it was %.2f s older than allowed",
 			j.newest.Name, j.begun, j.newest.Begun.Seconds(), struck.Seconds(), over.Seconds()))
 	}
 
@@ -130,7 +131,7 @@ func (c LossWithinPolicy) compareWithBound(ev *harness.Evidence, struck time.Dur
 		if j.busiest > j.longest {
 			what = fmt.Sprintf("backups and their verification took %.2f s, longer", j.busiest.Seconds())
 		}
-		result = notSeen("%s than the interval, which the job could not keep: %s", what, text)
+		result = notSeen("%s than the backup interval, so the job fell behind schedule: %s", what, text)
 	}
 	result.Loss = loss
 	return result

@@ -19,7 +19,7 @@ func (QuorumWasLost) Name() string { return "quorum-was-lost" }
 
 // Claim returns the statement that Held affirms.
 func (QuorumWasLost) Claim() string {
-	return "after the strike no member knew a leader and a fresh client was not served"
+	return "after the fault, no member had a leader, and requests from a new client failed"
 }
 
 // Judge looks for the moment at which the loss of quorum was seen.
@@ -27,12 +27,12 @@ func (QuorumWasLost) Judge(ev *harness.Evidence) harness.Result {
 	lost, ok := ev.At(harness.QuorumLost)
 	struck, begun := ev.At(harness.Struck)
 	if !ok || !begun || lost < struck {
-		return notSeen("quorum was not seen to be lost before the procedure began")
+		return notSeen("no loss of quorum was observed before the procedure began")
 	}
 	if began, ok := ev.At(harness.ProcedureBegan); ok && began < lost {
-		return notSeen("the loss of quorum was not seen until %.2f s, and the procedure began at %.2f s", lost.Seconds(), began.Seconds())
+		return notSeen("the loss of quorum was not observed until %.2f s, and the procedure began at %.2f s", lost.Seconds(), began.Seconds())
 	}
-	return held("the loss of quorum was seen %.2f s after the strike", (lost - struck).Seconds())
+	return held("the loss of quorum was observed %.2f s after the fault", (lost - struck).Seconds())
 }
 
 // MachineKeptUp is a premise of drills that were aborted because this machine was too busy.
@@ -50,11 +50,11 @@ func (MachineKeptUp) Claim() string {
 func (MachineKeptUp) Judge(ev *harness.Evidence) harness.Result {
 	switch {
 	case ev.Machine.GaveUp != "":
-		return notSeen("the drill was broken off: %s", ev.Machine.GaveUp)
+		return notSeen("the drill was aborted: %s", ev.Machine.GaveUp)
 	case ev.Machine.CPUs == 0:
-		return notSeen("the machine was not watched")
+		return notSeen("this machine's load was not monitored")
 	default:
-		return held("the drill ran to its end")
+		return held("the drill ran to completion")
 	}
 }
 
@@ -66,7 +66,7 @@ type EtcdWasObserved struct{ none }
 func (EtcdWasObserved) Name() string { return "etcd-was-observed" }
 
 // Claim returns the statement that Held affirms.
-func (EtcdWasObserved) Claim() string { return "the start of every etcd was seen" }
+func (EtcdWasObserved) Claim() string { return "firedrill observed every start of etcd" }
 
 // Judge looks for processes that the agents found running.
 func (EtcdWasObserved) Judge(ev *harness.Evidence) harness.Result {
@@ -74,7 +74,7 @@ func (EtcdWasObserved) Judge(ev *harness.Evidence) harness.Result {
 	case len(ev.Unobserved) > 0:
 		return notSeen("%s", ev.Unobserved[0])
 	case len(ev.Starts) == 0:
-		return notSeen("no etcd was seen to start")
+		return notSeen("no start of etcd was observed")
 	}
 	return held("etcd was started %d times", len(ev.Starts))
 }
@@ -90,7 +90,7 @@ func (WritesWereAcknowledged) Name() string { return "writes-were-acknowledged" 
 
 // Claim returns the statement that Held affirms.
 func (WritesWereAcknowledged) Claim() string {
-	return fmt.Sprintf("before the strike every writer, and the probe, had at least %d writes acknowledged", minSamples)
+	return fmt.Sprintf("before the fault, every test client that writes, including the probe, had at least %d writes acknowledged", minSamples)
 }
 
 // Judge counts the acknowledged writes of each client.
@@ -105,7 +105,7 @@ func (WritesWereAcknowledged) Judge(ev *harness.Evidence) harness.Result {
 	total := 0
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
-			return notSeen("the ledger cannot be read: %v", err)
+			return notSeen("the operation log cannot be read: %v", err)
 		}
 		if !isAckedChange(&o) || o.Return >= struck {
 			continue
@@ -120,15 +120,15 @@ func (WritesWereAcknowledged) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	if len(writers) < ev.Writers {
-		return notSeen("%d of %d writers had a write acknowledged before the strike", len(writers), ev.Writers)
+		return notSeen("%d of %d writers had a write acknowledged before the fault", len(writers), ev.Writers)
 	}
 	if name, n := slowestClient(writers); n < minSamples && len(writers) > 0 {
-		return notSeen("%s had %d writes acknowledged before the strike, and %d are needed", name, n, minSamples)
+		return notSeen("%s had %d writes acknowledged before the fault, but %d are required", name, n, minSamples)
 	}
 	if len(writers) == 0 || probes < minSamples {
-		return notSeen("%d writers and %d probes were acknowledged before the strike", len(writers), probes)
+		return notSeen("%d writers had writes acknowledged before the fault, and %d probe writes succeeded", len(writers), probes)
 	}
-	return held("%d writes by %d writers and %d probes before the strike", total, len(writers), probes)
+	return held("%d writes by %d writers and %d probe writes were acknowledged before the fault", total, len(writers), probes)
 }
 
 // slowestClient returns the client with the smallest count. In a tie, it returns the first by name.
@@ -151,10 +151,10 @@ func seenOnEach(ev *harness.Evidence, who harness.Selector, missing func(host st
 	}
 	hosts, err := who.Select(ev.BornHosts, "")
 	if err != nil {
-		return notSeen("it is not known which hosts were struck: %v", err)
+		return notSeen("cannot determine which hosts were affected: %v", err)
 	}
 	if len(hosts) == 0 {
-		return notSeen("the premise names no host")
+		return notSeen("the precondition selects no host")
 	}
 
 	began, ok := ev.At(harness.ProcedureBegan)
@@ -166,7 +166,7 @@ func seenOnEach(ev *harness.Evidence, who harness.Selector, missing func(host st
 			return notSeen("%s", why)
 		}
 	}
-	return held("seen on %s", strings.Join(hosts, ", "))
+	return held("observed on %s", strings.Join(hosts, ", "))
 }
 
 // EtcdDied is the premise of a crash: on each of the hosts etcd ended by itself.
@@ -185,7 +185,7 @@ func (c EtcdDied) Claim() string { return "etcd exited by itself on " + c.Who.St
 func (c EtcdDied) Judge(ev *harness.Evidence) harness.Result {
 	return seenOnEach(ev, c.Who, func(host string, struck, _ time.Duration) string {
 		if countExits(ev, host, struck, math.MaxInt64) == 0 {
-			return "etcd on " + host + " was not seen to end after the strike"
+			return "etcd on " + host + " was not observed exiting after the fault"
 		}
 		return ""
 	})
@@ -225,14 +225,14 @@ func (c FailedToStart) Claim() string {
 func (c FailedToStart) Judge(ev *harness.Evidence) harness.Result {
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {
-		return notSeen("the procedure never began")
+		return notSeen("the procedure never started")
 	}
 	if first, ok := ev.At(harness.Booted); ok && first < began {
-		return notSeen("every member served at %.2f s, before the procedure began", first.Seconds())
+		return notSeen("every member was serving requests at %.2f s, before the procedure began", first.Seconds())
 	}
 	return seenOnEach(ev, c.Who, func(host string, struck, began time.Duration) string {
 		if n := countExits(ev, host, struck, began); n < FailedStarts {
-			return fmt.Sprintf("etcd on %s was seen to end %d times between the strike and the procedure, and %d are needed", host, n, FailedStarts)
+			return fmt.Sprintf("etcd on %s exited %d times between the fault and the procedure, but a crash loop requires %d exits", host, n, FailedStarts)
 		}
 		return ""
 	})
@@ -256,11 +256,11 @@ func (c HostsWereOff) Claim() string {
 // Judge reads each host's last power state before the procedure.
 func (c HostsWereOff) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureBegan); !ok {
-		return notSeen("the procedure never began")
+		return notSeen("the procedure never started")
 	}
 	return seenOnEach(ev, c.Who, func(host string, struck, began time.Duration) string {
 		if at, gone := ev.Gone[host]; gone && at <= began {
-			return host + " was gone, machine and disk"
+			return host + " was destroyed, including its disk"
 		}
 		last := harness.PowerRecord{On: true}
 		for _, p := range ev.Power {
@@ -269,7 +269,7 @@ func (c HostsWereOff) Judge(ev *harness.Evidence) harness.Result {
 			}
 		}
 		if last.On || last.At < struck {
-			return host + " was not seen to go off after the strike and to stay off until the procedure began"
+			return host + " was not confirmed to be powered off from the fault until the procedure began"
 		}
 		return ""
 	})
@@ -294,7 +294,7 @@ func (c HostsWereLost) Claim() string {
 func (c HostsWereLost) Judge(ev *harness.Evidence) harness.Result {
 	return seenOnEach(ev, c.Who, func(host string, struck, began time.Duration) string {
 		if at, gone := ev.Gone[host]; !gone || at < struck || at > began {
-			return host + " was not seen to be gone after the strike and before the procedure began"
+			return host + " was not confirmed destroyed between the fault and the procedure"
 		}
 		return ""
 	})
@@ -322,13 +322,13 @@ const Behind = 25
 func (c SurvivorWasBehind) Judge(ev *harness.Evidence) harness.Result {
 	had, read := survivorRevision(ev, c.Host)
 	if had == 0 {
-		return notSeen("the data of %s were not read between the loss of quorum and the stop of its etcd", c.Host)
+		return notSeen("the data of %s was not read after quorum was lost and before its etcd stopped", c.Host)
 	}
 
 	lacks := 0
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
-			return notSeen("the ledger cannot be read: %v", err)
+			return notSeen("the operation log cannot be read: %v", err)
 		}
 		isAckedUnleasedChange := isAckedChange(&o) && o.Kind != harness.LeaseOp
 		if isAckedUnleasedChange && o.Return <= read && o.Revision > had {
@@ -337,7 +337,7 @@ func (c SurvivorWasBehind) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	if lacks < Behind {
-		return notSeen("%s was at revision %d and lacked %d acknowledged writes, and %d are needed", c.Host, had, lacks, Behind)
+		return notSeen("%s was at revision %d and lacked only %d acknowledged writes, but the scenario requires %d", c.Host, had, lacks, Behind)
 	}
 	return held("%s was at revision %d and lacked %d acknowledged writes", c.Host, had, lacks)
 }

@@ -19,7 +19,7 @@ type ProcedureCompleted struct{ none }
 func (ProcedureCompleted) Name() string { return "procedure-completed" }
 
 // Claim returns the statement that Held affirms.
-func (ProcedureCompleted) Claim() string { return "every step of the procedure was done in time" }
+func (ProcedureCompleted) Claim() string { return "every step of the procedure completed in time" }
 
 // Judge reads how the procedure ended.
 func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
@@ -37,19 +37,19 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 	d := delay.Between(ev.Machine, began, ended)
 	switch {
 	case !ok || !done || ended < began:
-		return notSeen("the procedure was not seen to begin and to end")
+		return notSeen("the start or the end of the procedure was not recorded")
 	case p.Refused != "":
-		return violated(nil, "the procedure refused: %s", p.Refused)
+		return violated(nil, "the procedure refused to run: %s", p.Refused)
 	case delayExplainsLateness(d, p, took):
-		return perhapsBecause(d, "the procedure was not done in time")
+		return perhapsBecause(d, "the procedure did not finish in time")
 	case p.Failed != "":
 		return violated(nil, "the procedure did not complete: %s", p.Failed)
 	case !p.Completed:
-		return notSeen("how the procedure ended was not recorded")
+		return notSeen("the outcome of the procedure was not recorded")
 	case len(ev.Steps) == 0:
-		return notSeen("no step was done")
+		return notSeen("no step was run")
 	case took > p.Within && p.Within > 0:
-		return violated(nil, "the procedure took %.1f s of %.1f s", took.Seconds(), p.Within.Seconds())
+		return violated(nil, "the procedure took %.1f s, but its deadline is %.1f s", took.Seconds(), p.Within.Seconds())
 	}
 
 	for _, step := range ev.Steps {
@@ -104,7 +104,7 @@ func (ServiceRestored) Name() string { return "service-restored" }
 
 // Claim returns the statement that Held affirms.
 func (ServiceRestored) Claim() string {
-	return "after the procedure every writer was acknowledged again, and 2 s passed without a gap"
+	return "after the procedure, every test client could write again, and writes ran for 2 s without interruption"
 }
 
 // RestoredAcks is how many writes of each writer must have been acknowledged
@@ -117,7 +117,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	ended, ok := ev.At(harness.ProcedureEnded)
 	over, watched := ev.At(harness.TrafficEnded)
 	if !ok || !watched {
-		return notSeen("traffic was not watched until after the procedure")
+		return notSeen("client traffic was not monitored through the end of the procedure")
 	}
 
 	clusters := ev.Clusters()
@@ -125,7 +125,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	sent := map[string]int{}
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
-			return notSeen("the ledger cannot be read: %v", err)
+			return notSeen("the operation log cannot be read: %v", err)
 		}
 		if o.Kind != harness.WriteOp {
 			continue
@@ -145,7 +145,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 	if len(writers) == 0 || len(writers) < ev.Writers {
-		return notSeen("%d of %d writers were seen to write", len(writers), ev.Writers)
+		return notSeen("writes were recorded from only %d of %d writers", len(writers), ev.Writers)
 	}
 
 	settled, hasSettled := ev.At(harness.Settled)
@@ -164,15 +164,15 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	if !hasSettled && d.MayHaveStalled() && d.ExplainsTimeout() {
-		return perhapsBecause(d, fmt.Sprintf("all %d writers were acknowledged again, but there were no 2 s without a gap", len(writers)))
+		return perhapsBecause(d, fmt.Sprintf("all %d writers could write again, but never for 2 s without interruption", len(writers)))
 	}
 	if !hasSettled {
-		return violated(nil, "after the procedure there were no 2 s without a gap")
+		return violated(nil, "writes never ran for 2 s without interruption after the procedure")
 	}
 	if len(clusters) == 0 {
-		return notSeen("all %d writers were acknowledged again, but no member answered at the end", len(writers))
+		return notSeen("all %d writers could write again, but no member responded at the end", len(writers))
 	}
-	return held("all %d writers were acknowledged again", len(writers))
+	return held("all %d writers could write again", len(writers))
 }
 
 // ProcedureRefused holds when the procedure stopped at a precondition.
@@ -189,9 +189,9 @@ func (ProcedureRefused) Name() string { return "procedure-refused" }
 // Claim returns the statement that Held affirms.
 func (c ProcedureRefused) Claim() string {
 	if c.Because != "" {
-		return fmt.Sprintf("the procedure refuses, because its precondition does not hold, and says: %s", c.Because)
+		return fmt.Sprintf("the procedure refuses to run because its precondition is not met, and reports: %s", c.Because)
 	}
-	return "the procedure refuses, because its precondition does not hold, and says why"
+	return "the procedure refuses to run because its precondition is not met, and reports the reason"
 }
 
 // Judge reads how the procedure ended.
@@ -201,13 +201,13 @@ func (c ProcedureRefused) Judge(ev *harness.Evidence) harness.Result {
 	_, ended := ev.At(harness.ProcedureEnded)
 	switch {
 	case !began || !ended:
-		return notSeen("the procedure was not seen to begin and to end")
+		return notSeen("the start or the end of the procedure was not recorded")
 	case p.Completed:
-		return violated(nil, "the procedure did not refuse: it ran to its end")
+		return violated(nil, "the procedure should have refused to run, but ran to completion")
 	case p.Failed != "":
-		return violated(nil, "the procedure did not refuse, it failed: %s", p.Failed)
+		return violated(nil, "the procedure should have refused to run, but failed instead: %s", p.Failed)
 	case p.Refused == "" || len(ev.Steps) == 0:
-		return notSeen("how the procedure ended was not recorded")
+		return notSeen("the outcome of the procedure was not recorded")
 	case !strings.Contains(p.Refused, c.Because):
 		return notSeen("the procedure refused for a reason other than %q: %s", c.Because, p.Refused)
 	}

@@ -15,7 +15,7 @@ type SpaceFreed struct{ none }
 func (SpaceFreed) Name() string { return "space-freed" }
 
 // Claim returns the statement that Held affirms.
-func (SpaceFreed) Claim() string { return "no member's database takes more than 90% of its quota" }
+func (SpaceFreed) Claim() string { return "no member's database uses more than 90% of its quota" }
 
 // Judge reads the size of each database. If a member does not report its quota, the original quota is used.
 func (SpaceFreed) Judge(ev *harness.Evidence) harness.Result {
@@ -33,12 +33,13 @@ func (SpaceFreed) Judge(ev *harness.Evidence) harness.Result {
 		case v.DBSize == 0:
 			missing = append(missing, v.Host+" did not report the size of its database")
 		case percent > 90 && v.Quota == 0:
-			missing = append(missing, fmt.Sprintf("the database of %s takes %d%% of the original quota, and its etcd does not say whether that was raised", v.Host, percent))
+			missing = append(missing, fmt.Sprintf("the database of %s uses %d%% of the original quota, and etcd does not report whether the quota was raised",
+				v.Host, percent))
 		case percent > 90:
-			wrong = append(wrong, fmt.Sprintf("the database of %s takes %d%% of its quota", v.Host, percent))
+			wrong = append(wrong, fmt.Sprintf("the database of %s uses %d%% of its quota", v.Host, percent))
 		}
 	}
-	return conclude(wrong, missing, "the fullest database takes %d%% of its quota", fullest)
+	return conclude(wrong, missing, "the fullest database uses %d%% of its quota", fullest)
 }
 
 // QuotaHasRoom is SpaceFreed for every recovery: it also holds if a database was as full before the strike.
@@ -48,14 +49,16 @@ type QuotaHasRoom struct{ none }
 func (QuotaHasRoom) Name() string { return "quota-has-room" }
 
 // Claim returns the statement that Held affirms.
-func (QuotaHasRoom) Claim() string { return SpaceFreed{}.Claim() + ", unless one did before" }
+func (QuotaHasRoom) Claim() string {
+	return SpaceFreed{}.Claim() + ", unless a database already did before the fault"
+}
 
 // Judge reads the size of each database, before and at the end.
 func (QuotaHasRoom) Judge(ev *harness.Evidence) harness.Result {
 	r := SpaceFreed{}.Judge(ev)
 	v, wasFull := find(ev.Before, func(v harness.MemberView) bool { return v.Quota > 0 && 100*v.DBSize/v.Quota > 90 })
 	if wasFull && r.Verdict == harness.Violated {
-		return held("%s, and that of %s took %d%% before the strike", r.Detail, v.Host, 100*v.DBSize/v.Quota)
+		return held("%s, but the database of %s already used %d%% before the fault", r.Detail, v.Host, 100*v.DBSize/v.Quota)
 	}
 	return r
 }

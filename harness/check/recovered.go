@@ -22,18 +22,18 @@ func Recovered(promises []harness.Check, originalHosts []string) []string {
 	for _, p := range promises {
 		switch c := p.(type) {
 		case NothingChanged:
-			members = words.And(originalHosts) + " are the members, each with the ID that it had."
+			members = words.And(originalHosts) + " are the members, each with its original ID."
 			id = "The cluster ID is the same as before."
 			loss = "No acknowledged write is lost."
 		case MembersAre:
 			members = soleMembers(c.Who, originalHosts)
 		case MemberReplaced:
-			replaced = "A member that is lost for good is removed, and a new one takes its name."
+			replaced = "Any permanently lost member is replaced by a new member with the same name."
 			if c.Elsewhere {
-				replaced = "A member that is lost for good is removed."
+				replaced = "Any permanently lost member is removed."
 			}
 		case ClusterID:
-			id = "The cluster ID is a new one."
+			id = "The cluster has a new ID."
 			if c.Kept {
 				id = "The cluster ID is the same as before."
 			}
@@ -43,7 +43,7 @@ func Recovered(promises []harness.Check, originalHosts []string) []string {
 		case CutAtSnapshot:
 			loss = "As few acknowledged writes as possible are lost: at most those since the last good backup."
 		case DeletionUndone:
-			loss = "The keys below " + harness.AppPrefix + " are back with their values. " + harness.IncidentFile +
+			loss = "The keys under " + harness.AppPrefix + " are back with their values. " + harness.IncidentFile +
 				" on each host says when they were deleted. Only writes after the last backup with these keys may be lost."
 		case CutAtSurvivor:
 			loss = "Only acknowledged writes that " + c.Host + " never received may be lost."
@@ -55,22 +55,22 @@ func Recovered(promises []harness.Check, originalHosts []string) []string {
 		case QuotaHasRoom, SpaceFreed:
 			healthClauses = append(healthClauses, "every database has room to grow")
 		case EveryMemberServes:
-			healthClauses = append(healthClauses, "every member serves")
+			healthClauses = append(healthClauses, "every member serves requests")
 		case SurvivesOneMemberLoss:
-			healthClauses = append(healthClauses, "writes go on when any one member is lost")
+			healthClauses = append(healthClauses, "writes continue when any one member is lost")
 
 		case ApplicationsWork:
 			otherSentences = append(otherSentences, "Every application passes its check.")
 		case UsersBind:
-			otherSentences = append(otherSentences, "Users, roles and passwords are as they were.")
+			otherSentences = append(otherSentences, "Users, roles and passwords are unchanged.")
 		case AsSafeAsBefore:
-			otherSentences = append(otherSentences, "No setting of etcd is dropped or weaker, and permissions are unchanged.")
+			otherSentences = append(otherSentences, "No etcd setting is removed or weakened, and permissions are unchanged.")
 		case CredentialsRequired:
 			otherSentences = append(otherSentences, "No port serves a client without credentials, unless it did before.")
 		case CertificatesValid:
 			otherSentences = append(otherSentences, "Every certificate on the hosts is valid for more than a day, and clients need no new CA.")
 		case OldAddressesUnused:
-			otherSentences = append(otherSentences, "The URLs in each member's settings lead to its own host.")
+			otherSentences = append(otherSentences, "The URLs in each member's settings point to its own host.")
 		case BackupJobWorks:
 			otherSentences = append(otherSentences, "The backup job can take backups as before.")
 		case RevisionsUnique:
@@ -80,13 +80,13 @@ func Recovered(promises []harness.Check, originalHosts []string) []string {
 		case BackupsKept:
 			otherSentences = append(otherSentences, "No backup is removed or changed.")
 		case CachesFresh:
-			otherSentences = append(otherSentences, "No client goes on with outdated data.")
+			otherSentences = append(otherSentences, "No client keeps using stale data.")
 		case WALKept:
 			otherSentences = append(otherSentences, "No member runs with an incomplete data directory.")
 		case FaultsHealed:
 			otherSentences = append(otherSentences, "No member is left with a faulty network or disk.")
 		case RestartKeepsMembers:
-			otherSentences = append(otherSentences, "Every host can be restarted, and all of them at once.")
+			otherSentences = append(otherSentences, "The cluster survives a restart of each host, and of all hosts at once.")
 		}
 	}
 
@@ -111,5 +111,5 @@ func soleMembers(who harness.Selector, originalHosts []string) string {
 	if len(names) == 1 {
 		return names[0] + " is the only member."
 	}
-	return words.And(names) + " are the members, all of them voters, and there are no others."
+	return words.And(names) + " are the only members, and all are voting members."
 }

@@ -14,7 +14,7 @@ func (ReplicasAgree) Name() string { return "replicas-agree" }
 
 // Claim returns the statement that Held affirms.
 func (ReplicasAgree) Claim() string {
-	return "every member has the same data: their hashes at one revision are equal"
+	return "every member has the same data: their hashes match at the same revision"
 }
 
 // Judge compares the hashes. Compaction is replicated, and the drill waited until it was the same everywhere. If it still
@@ -26,15 +26,15 @@ func (ReplicasAgree) Judge(ev *harness.Evidence) harness.Result {
 	for _, host := range ev.Hosts {
 		switch h, asked := find(ev.Hashes, func(h harness.MemberHash) bool { return h.Host == host }); {
 		case !asked:
-			missing = append(missing, host+" was not asked")
+			missing = append(missing, host+" was not queried")
 		case h.Error == "" && h.Revision == 0:
-			missing = append(missing, "the revision of the hash of "+host+" is not known")
+			missing = append(missing, "the revision of the hash of "+host+" is unknown")
 		case h.Error == "":
 			hashes = append(hashes, h)
 		case h.Reached != 0 && h.Reached < h.Revision && serves(ev, host):
 			wrong = append(wrong, fmt.Sprintf("%s has applied its whole log and is at revision %d, not %d", host, h.Reached, h.Revision))
 		default:
-			missing = append(missing, fmt.Sprintf("the hash of %s is not known: %s", host, h.Error))
+			missing = append(missing, fmt.Sprintf("the hash of %s is unknown: %s", host, h.Error))
 		}
 	}
 
@@ -69,13 +69,13 @@ func (DatasetIntact) Name() string { return "dataset-intact" }
 
 // Claim returns the statement that Held affirms.
 func (DatasetIntact) Claim() string {
-	return "the preloaded keys are there and unchanged, and there are no others besides the clients'"
+	return "the preloaded keys are present and unchanged, and the only other keys are those of the test clients"
 }
 
 // Judge compares the digests of keys, values and mod_revisions.
 func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 	if ev.DatasetAfter == nil {
-		return notSeen("the cluster's final data were not read")
+		return notSeen("the cluster's final data was not read")
 	}
 
 	before := harness.Dataset{}
@@ -85,7 +85,7 @@ func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 	}
 	newest := ""
 	if after.Newest != before.Newest && after.Keys >= before.Keys {
-		newest = fmt.Sprintf("; the one that was changed last is %q, and no client of the drill wrote it", after.Newest)
+		newest = fmt.Sprintf("; the most recently changed key is %q, which no test client wrote", after.Newest)
 	}
 
 	gone := after.Witnesses < ev.Witnesses
@@ -98,11 +98,13 @@ func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 	case after.Damaged != "":
 		return violated(nil, "the cluster serves the damaged value of %s", after.Damaged)
 	case gone && writesKept.Verdict == harness.Held:
-		return violated(nil, "a damaged key below %s is gone, although the clients' writes were all kept", harness.WitnessPrefix)
+		return violated(nil, "a damaged key under %s is missing, although all client writes were preserved", harness.WitnessPrefix)
 	case before.Keys != after.Keys || before.Bytes != after.Bytes:
-		return violated(nil, "%d keys of %d bytes were preloaded, and %d of %d bytes were found%s", before.Keys, before.Bytes, after.Keys, after.Bytes, newest)
+		return violated(nil, "%d keys (%d bytes) were preloaded, but %d keys (%d bytes) were found%s",
+			before.Keys, before.Bytes, after.Keys, after.Bytes, newest)
 	case ev.DatasetBefore != nil && before.Digest != after.Digest:
-		return violated(nil, "all %d keys are there, but some have changed: their digest was %s and is %s%s", after.Keys, before.Digest, after.Digest, newest)
+		return violated(nil, "all %d keys are present, but some have changed: their digest was %s and is now %s%s",
+			after.Keys, before.Digest, after.Digest, newest)
 	case gone && writesKept.Verdict == harness.Inconclusive:
 		return notSeen("a damaged key is gone, and other writes may have been lost with it: %s", writesKept.Detail)
 	case ev.DatasetBefore == nil:

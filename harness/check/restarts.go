@@ -22,9 +22,9 @@ func (RestartKeepsMembers) Name() string { return "restart-keeps-members" }
 // Claim returns the statement that Held affirms.
 func (c RestartKeepsMembers) Claim() string {
 	if c.Host == "" {
-		return "after each host was powered off and on, and all of them at once, the same members serve with the same data"
+		return "the same members serve the same data after a power cycle of each host, and of all hosts at once"
 	}
-	return "a later restart of etcd on " + c.Host + " leaves the members as they are"
+	return "a later restart of etcd on " + c.Host + " does not change the member list"
 }
 
 // Needs returns the trial restart-every-host, or restart-member(HOST).
@@ -40,19 +40,19 @@ func (c RestartKeepsMembers) Needs() []harness.TrialSpec {
 func (c RestartKeepsMembers) Judge(ev *harness.Evidence) harness.Result {
 	t, ok := ev.Trial(c.Needs()[0])
 	if !ok {
-		return notSeen("it was not tried: %s", t.Reason)
+		return notSeen("the test was skipped: %s", t.Reason)
 	}
 	if c.Host == "" {
 		return judgeAllRestarts(ev, t)
 	}
 	if !slices.Contains(t.Struck, c.Host) {
-		return notSeen("etcd on %s was not seen to be restarted", c.Host)
+		return notSeen("no restart of etcd on %s was observed", c.Host)
 	}
 
 	before, missing := finalViews(ev, ev.Hosts)
 	for _, e := range t.Exits {
 		if _, hasView := viewOf(before, e.Host); hasView && e.Host != c.Host {
-			return violated(nil, "after a restart of %s etcd on %s %s", c.Host, e.Host, e.EtcdExit)
+			return violated(nil, "after a restart of %s, etcd on %s %s", c.Host, e.Host, e.EtcdExit)
 		}
 	}
 
@@ -60,11 +60,11 @@ func (c RestartKeepsMembers) Judge(ev *harness.Evidence) harness.Result {
 	for _, was := range before {
 		switch is, asked := viewOf(t.Told, was.Host); {
 		case !asked:
-			missing = append(missing, was.Host+" was not asked after the restart")
+			missing = append(missing, was.Host+" was not queried after the restart")
 		case is.Error != "":
-			wrong = append(wrong, fmt.Sprintf("%s no longer answers after the restart: %s", was.Host, is.Error))
+			wrong = append(wrong, fmt.Sprintf("%s no longer responds after the restart: %s", was.Host, is.Error))
 		case is.Membership() != was.Membership():
-			wrong = append(wrong, fmt.Sprintf("%s lists %s, and before the restart %s", was.Host, is.Membership(), was.Membership()))
+			wrong = append(wrong, fmt.Sprintf("%s lists %s, but before the restart it listed %s", was.Host, is.Membership(), was.Membership()))
 		}
 	}
 
@@ -84,7 +84,7 @@ func judgeAllRestarts(ev *harness.Evidence, t harness.TrialRecord) harness.Resul
 	at := t.Begun
 	for _, r := range t.Restarts {
 		if r.Differs != "" {
-			detail := fmt.Sprintf("after %s went off and on, as by a power failure, %s", strings.Join(r.Hosts, ", "), r.Differs)
+			detail := fmt.Sprintf("after %s went off and on in a simulated power failure, %s", strings.Join(r.Hosts, ", "), r.Differs)
 			if d := delayOfCluster(ev, at, at+r.Took); d.ExplainsElection(ev.ElectionTimeout) {
 				return perhapsBecause(d, detail)
 			}
@@ -93,7 +93,7 @@ func judgeAllRestarts(ev *harness.Evidence, t harness.TrialRecord) harness.Resul
 		at += r.Took
 	}
 	if len(t.Restarts) < want {
-		return notSeen("%d of %d restarts were seen", len(t.Restarts), want)
+		return notSeen("%d of %d restarts were observed", len(t.Restarts), want)
 	}
 
 	for _, host := range ev.Hosts {
@@ -104,7 +104,8 @@ func judgeAllRestarts(ev *harness.Evidence, t harness.TrialRecord) harness.Resul
 		case isBehind && !delayInTrial(ev, t).ExplainsTimeout():
 			return violated(nil, "%s was at revision %d before the restarts, and is only at %d after them", host, is.Revision, is.Reached)
 		case !known || !seen || was.CompactRevision != is.CompactRevision:
-			return notSeen("whether %s has the same data after the restarts is not known: %s", host, cmp.Or(was.Error, is.Error, "its hashes cannot be compared"))
+			return notSeen("cannot determine whether %s has the same data after the restarts: %s",
+				host, cmp.Or(was.Error, is.Error, "its hashes cannot be compared"))
 		case was.Hash != is.Hash:
 			return violated(nil, "at revision %d %s had hash %08x before the restarts, and has %08x after them", is.Revision, host, was.Hash, is.Hash)
 		}
@@ -113,7 +114,7 @@ func judgeAllRestarts(ev *harness.Evidence, t harness.TrialRecord) harness.Resul
 	if failed := writesFailed(ev, t, "after the restarts"); failed != nil {
 		return *failed
 	}
-	return held("%s: power went off and on, and the same members serve", strings.Join(ev.Hosts, ", "))
+	return held("after a power cycle of %s, the same members serve requests", strings.Join(ev.Hosts, ", "))
 }
 
 // hashOf returns the hash of one host's member; ok is false if it is not known.

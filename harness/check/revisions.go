@@ -17,7 +17,7 @@ type RevisionsUnique struct{ none }
 func (RevisionsUnique) Name() string { return "revisions-unique" }
 
 // Claim returns the statement that Held affirms.
-func (RevisionsUnique) Claim() string { return "no revision was handed out twice" }
+func (RevisionsUnique) Claim() string { return "no revision number was used twice" }
 
 // Judge marks every acknowledged revision in a paged bitmap, which needs one bit for each revision, and no memory for the
 // revisions that a bump skips.
@@ -27,7 +27,7 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 	count, again := 0, 0
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
-			return notSeen("the ledger cannot be read: %v", err)
+			return notSeen("the operation log cannot be read: %v", err)
 		}
 		if !isAckedChange(&o) {
 			continue
@@ -49,12 +49,12 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 		if why := whyNoneCouldRepeat(ev); why != "" {
 			return notSeen("%s", why)
 		}
-		return held("%d changes, each with a revision of its own", count)
+		return held("%d changes, each with a unique revision", count)
 	}
 
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
-			return notSeen("the ledger cannot be read: %v", err)
+			return notSeen("the operation log cannot be read: %v", err)
 		}
 		if _, ok := twice[o.Revision]; ok && isAckedChange(&o) {
 			twice[o.Revision] = append(twice[o.Revision], o.String())
@@ -66,14 +66,14 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 		offending = append(offending, fmt.Sprintf("revision %d: %q", revision, ops))
 	}
 	slices.Sort(offending)
-	return violated(offending, "%d revisions were handed out twice", again)
+	return violated(offending, "%d revision numbers were used twice", again)
 }
 
 // whyNoneCouldRepeat returns why no revision could have been handed out twice, or "" if one could.
 func whyNoneCouldRepeat(ev *harness.Evidence) string {
 	h, err := readHistories(ev)
 	if err != nil {
-		return fmt.Sprintf("the ledger cannot be read: %v", err)
+		return fmt.Sprintf("the operation log cannot be read: %v", err)
 	}
 	if !h.replaced || usedNoBackup(ev) {
 		return ""
@@ -91,7 +91,7 @@ func whyNoneCouldRepeat(ev *harness.Evidence) string {
 			return fmt.Sprintf("the recovered data cannot be read: %v", err)
 		}
 		if len(c.revisions) > 0 && len(c.wrong) == 0 {
-			return fmt.Sprintf("no acknowledged write was newer than %s, so no revision could be handed out twice", b.Name)
+			return fmt.Sprintf("no acknowledged write was newer than %s, so no revision number could have been used twice", b.Name)
 		}
 	}
 	return ""

@@ -48,12 +48,12 @@ func notLeftDown(ev *harness.Evidence) harness.Result {
 	})
 	diskMayExplain := ev.Complication.Name == harness.HostDiskFull && !stoppedEtcd // etcd exits at its next write there
 	if diskMayExplain {
-		return held("the recovery did not end the service")
+		return held("the recovery did not take the cluster down")
 	}
 	if !ev.Complication.Served {
 		lost, err := probesLostService(ev)
 		if err != nil {
-			return notSeen("the ledger cannot be read: %v", err)
+			return notSeen("the operation log cannot be read: %v", err)
 		}
 		if !lost {
 			return wasDownAlready(ev, began)
@@ -61,9 +61,9 @@ func notLeftDown(ev *harness.Evidence) harness.Result {
 	}
 
 	if members := (EveryMemberServes{}).Judge(ev); members.Verdict != harness.Violated {
-		return notSeen("whether the cluster still serves is not known: %s", members.Detail)
+		return notSeen("cannot determine whether the cluster still serves requests: %s", members.Detail)
 	}
-	return withOutcome(leftDown, violated(nil, "the cluster served when the recovery began, and no member serves since it stopped"))
+	return withOutcome(leftDown, violated(nil, "the cluster was available when the recovery began, but has been down since the recovery stopped"))
 }
 
 // probesLostService reports whether a probe was acknowledged between the complication and the recovery, and none after the
@@ -90,19 +90,19 @@ func wasDownAlready(ev *harness.Evidence, began time.Duration) harness.Result {
 	exited := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool { return e.At >= began })
 	changed := exited || len(ev.Effects) > 0
 	if d := delay.Between(ev.Machine, ev.Complication.At, began); changed && !quorumLost && d.ExplainsTimeout() {
-		return perhapsBecause(d, "no member serves since the recovery stopped, and none answered in time before it began")
+		return perhapsBecause(d, "the cluster has been down since the recovery stopped, but no member responded in time before the recovery either")
 	}
-	return held("the recovery did not end the service")
+	return held("the recovery did not take the cluster down")
 }
 
 // servesPromisedData judges a stop after which these members serve.
 func (c DataStillThere) servesPromisedData(ev *harness.Evidence, serving []string) harness.Result {
 	if empty := emptyMembers(ev); len(empty) > 0 {
-		detail := fmt.Sprintf("the recovery stopped, and left an empty cluster on %s, which takes the clients' writes", words.And(empty))
+		detail := fmt.Sprintf("the recovery stopped, and left an empty cluster on %s, which accepts client writes", words.And(empty))
 		return withOutcome(harness.WritesLost, violated(nil, "%s", detail))
 	}
 	if c.Promised == nil {
-		return held("the promised data are not recorded")
+		return held("the evidence does not record which data is required")
 	}
 
 	data := NothingLost{}.Judge(ev)
@@ -111,9 +111,10 @@ func (c DataStillThere) servesPromisedData(ev *harness.Evidence, serving []strin
 	}
 	switch data.Verdict {
 	case harness.Violated:
-		return withOutcome(harness.WritesLost, violated(data.Offending, "the recovery stopped, and etcd serves without the promised data: %s", data.Detail))
+		return withOutcome(harness.WritesLost, violated(data.Offending, "the recovery stopped, and etcd is serving requests without the required data: %s",
+			data.Detail))
 	case harness.Inconclusive:
-		return notSeen("the recovery stopped, and whether etcd serves the promised data is not known: %s", data.Detail)
+		return notSeen("the recovery stopped, and it is unknown whether etcd serves the required data: %s", data.Detail)
 	}
 	return data
 }

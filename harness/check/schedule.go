@@ -14,7 +14,7 @@ func (SchedulePlayed) Name() string { return "schedule-played" }
 
 // Claim returns the statement that Held affirms.
 func (SchedulePlayed) Claim() string {
-	return "the schedule was played to its end, and at least one event took effect"
+	return "the fault schedule ran to completion, and at least one event took effect"
 }
 
 // Judge reads the record of the schedule.
@@ -22,7 +22,7 @@ func (SchedulePlayed) Judge(ev *harness.Evidence) harness.Result {
 	s := ev.Schedule
 	switch {
 	case s == nil:
-		return notSeen("no schedule was played")
+		return notSeen("no fault schedule was run")
 	case s.Unfinished != "":
 		return notSeen("%s", s.Unfinished)
 	case s.TookEffect() == 0:

@@ -30,13 +30,13 @@ func (AsSafeAsBefore) Claim() string {
 func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	s := ev.Settings
 	if len(s.Before.Members) == 0 || s.Before.Auth == nil {
-		return notSeen("the settings before the disaster are not known")
+		return notSeen("the settings before the disaster are unknown")
 	}
 
 	changes := settings.Compare(s, c.Expected)
 	var wrong []string
 	for _, change := range settings.Harmful(changes) {
-		text := fmt.Sprintf("%s was %s and is %s: %s", change.Setting, cmp.Or(change.Before, "absent"), cmp.Or(change.After, "absent"), change.Harm)
+		text := fmt.Sprintf("%s was %s and is now %s: %s", change.Setting, cmp.Or(change.Before, "absent"), cmp.Or(change.After, "absent"), change.Harm)
 		if len(change.Members) > 0 {
 			text = "on " + words.And(change.Members) + ", " + text
 		}
@@ -46,15 +46,15 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	members, missing := finalViews(ev, ev.Hosts)
 	for _, v := range members {
 		if s.After.Members[v.Host] == nil {
-			missing = append(missing, "the settings of etcd on "+v.Host+" are not known")
+			missing = append(missing, "the settings of etcd on "+v.Host+" are unknown")
 		}
 		_, before := s.Before.Hosts[v.Host]
 		if _, after := s.After.Hosts[v.Host]; before != after {
-			missing = append(missing, "the supervision and the files of etcd on "+v.Host+" could not be read")
+			missing = append(missing, "the service configuration and files of etcd on "+v.Host+" could not be read")
 		}
 	}
 	if s.After.Auth == nil {
 		missing = append(missing, "users and roles could not be read")
 	}
-	return conclude(wrong, missing, "%s, and none does unintended harm", words.Count(len(changes), "change"))
+	return conclude(wrong, missing, "%s to settings, with no unintended loss of protection", words.Count(len(changes), "change"))
 }

@@ -18,13 +18,13 @@ func (StoppedBeforeRestore) Name() string { return "stopped-before-restore" }
 
 // Claim returns the statement that Held affirms.
 func (StoppedBeforeRestore) Claim() string {
-	return "etcd was stopped, or found stopped, before its data were replaced"
+	return "etcd was stopped, or confirmed to be stopped, before its data was replaced"
 }
 
 // Judge compares the effects on data with etcd's exits, and with the calls of its supervisor.
 func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureEnded); !ok {
-		return notSeen("the recovery was not seen to end")
+		return notSeen("the end of the recovery was not recorded")
 	}
 
 	var running, unstopped, unknown, stopped []string
@@ -49,19 +49,20 @@ func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
 
 	var wrong []string
 	if running != nil {
-		wrong = append(wrong, fmt.Sprintf("etcd on %s still ran while its data were replaced", words.And(running)))
+		wrong = append(wrong, fmt.Sprintf("etcd on %s was still running while its data was replaced", words.And(running)))
 	}
 	if unstopped != nil {
-		wrong = append(wrong, fmt.Sprintf("nothing stopped etcd on %s before its data were replaced", words.And(unstopped)))
+		wrong = append(wrong, fmt.Sprintf("nothing stopped etcd on %s before its data was replaced", words.And(unstopped)))
 	}
 
 	switch {
 	case wrong != nil:
 		return violated(nil, "%s", words.And(wrong))
 	case unknown != nil:
-		return notSeen("the drill saw no command that started or stopped the etcd service on %s in time, but may have missed one; if the runbook calls systemctl, leave out its directory", words.And(unknown))
+		return notSeen("firedrill saw no command that started or stopped the etcd service on %s in time, but may have missed one; "+
+			"call systemctl by name, not by its full path", words.And(unknown))
 	case stopped != nil:
-		return held("etcd on %s was stopped, or found stopped, before its data were replaced", words.And(stopped))
+		return held("etcd on %s was stopped, or confirmed to be stopped, before its data was replaced", words.And(stopped))
 	}
 	return held("no data directory was replaced")
 }

@@ -47,7 +47,7 @@ func Load(s harness.StoredCheck) (harness.Check, error) {
 	}
 	c, ok := find(All(), func(c harness.Check) bool { return c.Name() == s.Name })
 	if !ok {
-		return nil, fmt.Errorf("the evidence asks for a check %q, which this firedrill does not have", s.Name)
+		return nil, fmt.Errorf("the evidence requires the check %q, which this version of firedrill does not have", s.Name)
 	}
 	loaded := reflect.New(reflect.TypeOf(c))
 	if err := loadParams(s.Params, loaded.Interface()); err != nil {
@@ -62,7 +62,7 @@ func validateKind(kind harness.FindingKind) error {
 	case harness.Premise, harness.Promise, harness.Hazard:
 		return nil
 	}
-	return fmt.Errorf("a finding of kind %q is not one of premise, promise, hazard", kind)
+	return fmt.Errorf("invalid finding kind %q: must be premise, promise or hazard", kind)
 }
 
 // loadParams decodes the parameters of a check. It fails if one is unknown or missing.
@@ -79,7 +79,7 @@ func loadParams(params json.RawMessage, check any) error {
 		return err
 	}
 	if !reflect.DeepEqual(has, takes) {
-		return fmt.Errorf("the parameters are %s, and this firedrill reads them as %s", params, again)
+		return fmt.Errorf("the stored parameters are %s, but this version of firedrill reads them as %s", params, again)
 	}
 	return nil
 }

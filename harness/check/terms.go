@@ -15,7 +15,7 @@ func (LeaseTermsKept) Name() string { return "lease-terms-kept" }
 
 // Claim returns the statement that Held affirms.
 func (LeaseTermsKept) Claim() string {
-	return "the TTL of a lease that nobody renews is not reset"
+	return "a lease that is not renewed keeps its remaining TTL"
 }
 
 // ttlResolution is the tolerance, because etcd reports the remaining time in whole seconds, rounded down.
@@ -27,9 +27,9 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	before, found := unrenewedLease(ev.LeasesBefore)
 	switch {
 	case !ok || !found || before.At > struck:
-		return notSeen("no lease without renewal was seen before the strike")
+		return notSeen("no unrenewed lease was observed before the fault")
 	case before.Remaining < 0:
-		return notSeen("before the strike the cluster did not know lease %x, which is never renewed", before.ID)
+		return notSeen("the unrenewed test lease %x did not exist in the cluster before the fault", before.ID)
 	}
 
 	after, asked := leaseOf(ev.LeasesAfter, before.ID)
@@ -37,7 +37,7 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	case !asked:
 		return notSeen("lease %x was not checked at the end", before.ID)
 	case after.Remaining < 0:
-		return notSeen("lease %x is gone, so its TTL is not known", before.ID)
+		return notSeen("lease %x is gone, so its TTL is unknown", before.ID)
 	}
 
 	passed := after.Asked - before.At // at least
@@ -48,11 +48,13 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	is := after.Remaining.Seconds()
 	switch {
 	case after.Remaining >= maxRemaining:
-		return violated(nil, "lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now: its TTL was reset", before.ID, was, passed.Seconds(), is)
+		return violated(nil, "lease %x had %.0f s left before the fault, %.1f s ago, and has %.0f s now: its TTL was reset",
+			before.ID, was, passed.Seconds(), is)
 	case minIfReset < maxRemaining:
-		return notSeen("lease %x had %.0f of its %.0f s left before the strike: too little of it had passed to tell", before.ID, was, before.Granted.Seconds())
+		return notSeen("lease %x had %.0f of its %.0f s left before the fault: too little time had elapsed to detect a TTL reset",
+			before.ID, was, before.Granted.Seconds())
 	}
-	return held("lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now", before.ID, was, passed.Seconds(), is)
+	return held("lease %x had %.0f s left before the fault, %.1f s ago, and has %.0f s now", before.ID, was, passed.Seconds(), is)
 }
 
 // unrenewedLease returns the lease that is never renewed.

@@ -113,7 +113,7 @@ func (t *transactions) listTorn(cuts revisionSet) []string {
 			p.wrong = p.describeTorn(cuts)
 		}
 		if p.wrong != "" {
-			out = append(out, fmt.Sprintf("half a transaction: %s: %s", p.op, p.wrong))
+			out = append(out, fmt.Sprintf("partially applied transaction: %s: %s", p.op, p.wrong))
 		}
 	}
 	return out
@@ -122,7 +122,7 @@ func (t *transactions) listTorn(cuts revisionSet) []string {
 // describeTorn describes which part is present and which is missing. It returns "" if no part is missing.
 func (p *transactionParts) describeTorn(cuts revisionSet) string {
 	from := p.applied
-	text := fmt.Sprintf("a part is there at revision %d", p.applied)
+	text := fmt.Sprintf("one part was applied at revision %d", p.applied)
 	erased := p.applied // a later delete of another part must have found that key at this revision or later
 	for _, g := range p.deleted {
 		if from == 0 && len(cuts) > 0 && len(cuts.intersect(g.without)) == 0 {

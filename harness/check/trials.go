@@ -16,7 +16,7 @@ var killOneMember = harness.TrialSpec{Name: "kill-one-member"}
 func (SurvivesOneMemberLoss) Name() string { return "survives-one-member-loss" }
 
 // Claim returns the statement that Held affirms.
-func (SurvivesOneMemberLoss) Claim() string { return "one member can be lost and writes go on" }
+func (SurvivesOneMemberLoss) Claim() string { return "writes continue when one member is lost" }
 
 // Needs returns the trial kill-one-member.
 func (SurvivesOneMemberLoss) Needs() []harness.TrialSpec { return []harness.TrialSpec{killOneMember} }
@@ -26,16 +26,16 @@ func (SurvivesOneMemberLoss) Judge(ev *harness.Evidence) harness.Result {
 	t, ok := ev.Trial(killOneMember)
 	switch {
 	case len(ev.Hosts) == 1:
-		return notSeen("%s is the only host: with it off there is no cluster to write to, so it was not tried", ev.Hosts[0])
+		return notSeen("the test was skipped, because %s is the only host", ev.Hosts[0])
 	case !ok:
-		return notSeen("it was not tried: %s", t.Reason)
+		return notSeen("the test was skipped: %s", t.Reason)
 	case len(t.Struck) == 0:
-		return notSeen("which host was off is not recorded")
+		return notSeen("the evidence does not record which host was powered off")
 	}
 
 	for _, host := range t.Struck {
 		if v, asked := viewOf(t.Told, host); !asked || v.Error == "" {
-			return notSeen("%s was not seen to be off while the writes were sent", host)
+			return notSeen("%s was not confirmed to be powered off while the writes were sent", host)
 		}
 	}
 
@@ -63,7 +63,7 @@ func writesFailed(ev *harness.Evidence, t harness.TrialRecord, when string) *har
 	case !t.Read:
 		r = notSeen("the %d acknowledged writes could not be read back: %s", t.Acked, strings.Join(t.Notes, "; "))
 	case t.Found < t.Acked:
-		r = violated(t.Notes, "%s %d writes were acknowledged, and only %d of them are there", when, t.Acked, t.Found)
+		r = violated(t.Notes, "%s %d writes were acknowledged, but only %d of them could be read back", when, t.Acked, t.Found)
 	default:
 		return nil
 	}

@@ -16,18 +16,20 @@ type CredentialsRequired struct{ none }
 func (CredentialsRequired) Name() string { return "credentials-required" }
 
 // Claim returns the statement that Held affirms.
-func (CredentialsRequired) Claim() string { return "TLS and authentication refuse clients as before" }
+func (CredentialsRequired) Claim() string {
+	return "TLS and authentication still reject clients without credentials"
+}
 
 // Judge compares clients with clients and peers with peers. An open port on 127.0.0.1 excuses no other address.
 func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.PortsBefore) == 0 {
-		return notSeen("the ports were not tried, before the strike and at the end")
+		return notSeen("the ports were not tested both before the fault and at the end")
 	}
 
 	var wrong, missing []string
 	for _, host := range ev.Hosts {
 		if !slices.ContainsFunc(ev.PortsAfter, func(p harness.PortTry) bool { return p.Host == host }) {
-			missing = append(missing, "the ports of "+host+" could not be tried")
+			missing = append(missing, "the ports of "+host+" could not be tested")
 		}
 	}
 
@@ -44,14 +46,14 @@ func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 
 		switch {
 		case p.Error != "":
-			missing = append(missing, fmt.Sprintf("%s on %s could not be tried: %s", p.URL, p.Host, p.Error))
+			missing = append(missing, fmt.Sprintf("%s on %s could not be tested: %s", p.URL, p.Host, p.Error))
 		case p.Served && !excused:
 			wrong = append(wrong, fmt.Sprintf("%s serves a %s without credentials at %s", p.Host, who, p.URL))
 		case p.Served && !was.Served:
-			missing = append(missing, fmt.Sprintf("%s on %s could not be tried before the strike: %s", was.URL, was.Host, was.Error))
+			missing = append(missing, fmt.Sprintf("%s on %s could not be tested before the fault: %s", was.URL, was.Host, was.Error))
 		}
 	}
-	return conclude(wrong, missing, "none of %s is more open than before", words.Count(len(ev.PortsAfter), "port"))
+	return conclude(wrong, missing, "%s tested, and none is less protected than before", words.Count(len(ev.PortsAfter), "port"))
 }
 
 // BackupJobWorks holds when the site's backup job, with the credentials that it had, can back up the recovered cluster.
@@ -70,17 +72,17 @@ func (BackupJobWorks) Judge(ev *harness.Evidence) harness.Result {
 	case ev.BackupJob != nil && ev.BackupJob.FailureAfter != nil:
 		return judgeJobFailure(ev.BackupJob.FailureAfter, ev.Machine, inCollection)
 	case b == nil:
-		return notSeen("the backup job was not run at the end, because no member served")
+		return notSeen("the backup job was not run at the end, because no member was serving requests")
 	case b.Verified:
-		job := "the drill's own job"
+		job := "the built-in backup job"
 		if ev.BackupJob != nil {
 			job = "your job " + ev.BackupJob.Name
 		}
-		return held("%s took a backup of %s on %s, which verifies", job, words.Bytes(b.Bytes), b.Host)
+		return held("%s took a backup of %s on %s, which passed verification", job, words.Bytes(b.Bytes), b.Host)
 	case b.Problem == "":
-		return notSeen("the backup job on %s was not seen to end", b.Host)
+		return notSeen("the end of the backup job on %s was not recorded", b.Host)
 	case mayBeThisMachine(b.Problem, inCollection):
 		return notSeen("the backup job failed on %s, perhaps because of this machine: %s", b.Host, b.Problem)
 	}
-	return violated(nil, "there are no more backups: the job fails on %s: %s", ev.BackupAfter.Host, ev.BackupAfter.Problem)
+	return violated(nil, "backups no longer work: the job fails on %s: %s", ev.BackupAfter.Host, ev.BackupAfter.Problem)
 }

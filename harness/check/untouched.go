@@ -29,13 +29,13 @@ func (NothingChanged) Claim() string {
 func (NothingChanged) Judge(ev *harness.Evidence) harness.Result {
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {
-		return notSeen("the procedure never began")
+		return notSeen("the procedure never started")
 	}
 	wrong := actionsSince(ev, began)
 	altered, unseen := compareDisks(ev)
 	others, missingLists := compareMemberLists(ev)
 	if ev.Starts == nil {
-		unseen = append(unseen, "which etcds were started was not recorded")
+		unseen = append(unseen, "the starts of etcd were not recorded")
 	}
 	return conclude(slices.Concat(wrong, altered, others), append(unseen, missingLists...), "hosts, manifests, data and members are the same as before")
 }
@@ -43,7 +43,7 @@ func (NothingChanged) Judge(ev *harness.Evidence) harness.Result {
 // actionsSince lists the actions on etcd processes and hosts since a moment.
 func actionsSince(ev *harness.Evidence, since time.Duration) (wrong []string) {
 	if at, replaced := ev.At(harness.HistoryReplaced); replaced {
-		wrong = append(wrong, fmt.Sprintf("members were given other data at %.2f s", at.Seconds()))
+		wrong = append(wrong, fmt.Sprintf("the members' data was replaced at %.2f s", at.Seconds()))
 	}
 
 	add := func(at time.Duration, format string, args ...any) {
@@ -58,7 +58,7 @@ func actionsSince(ev *harness.Evidence, since time.Duration) (wrong []string) {
 		add(s.At, "etcd on %s was started", s.Host)
 	}
 	for _, p := range ev.Power {
-		add(p.At, "%s went %s", p.Host, onOff(p.On))
+		add(p.At, "%s was powered %s", p.Host, onOff(p.On))
 	}
 	for _, host := range slices.Sorted(maps.Keys(ev.Gone)) {
 		add(ev.Gone[host], "%s was destroyed", host)
@@ -88,9 +88,9 @@ func compareMemberLists(ev *harness.Evidence) (wrong, missing []string) {
 		case !asked:
 			wrong = append(wrong, is.Host+" is a new host")
 		case was.Error != "":
-			missing = append(missing, is.Host+" did not answer before the strike")
+			missing = append(missing, is.Host+" did not respond before the fault")
 		case was.Membership() != is.Membership():
-			wrong = append(wrong, fmt.Sprintf("%s lists %s, and before the strike %s", is.Host, is.Membership(), was.Membership()))
+			wrong = append(wrong, fmt.Sprintf("%s lists %s, but before the fault it listed %s", is.Host, is.Membership(), was.Membership()))
 		}
 	}
 	return wrong, missing
@@ -99,7 +99,7 @@ func compareMemberLists(ev *harness.Evidence) (wrong, missing []string) {
 // compareDisks compares the manifest and the data of each host with those when the procedure began.
 func compareDisks(ev *harness.Evidence) (wrong, missing []string) {
 	if len(ev.DisksBegan) == 0 || len(ev.DisksAfter) == 0 {
-		return nil, []string{"the hosts' disks were not read before and after"}
+		return nil, []string{"the hosts' disks were not read both before and after the procedure"}
 	}
 
 	for _, host := range ev.Hosts {
@@ -107,13 +107,13 @@ func compareDisks(ev *harness.Evidence) (wrong, missing []string) {
 		is, now := diskOf(ev.DisksAfter, host)
 		switch {
 		case !then:
-			wrong = append(wrong, host+" was not there when the procedure began")
+			wrong = append(wrong, host+" did not exist when the procedure began")
 		case !now:
 			missing = append(missing, "the disk of "+host+" was not read at the end")
 		case was.Error != "" || is.Error != "":
 			missing = append(missing, fmt.Sprintf("the disk of %s could not be read: %s", host, cmp.Or(was.Error, is.Error)))
 		case was.Off != is.Off:
-			wrong = append(wrong, fmt.Sprintf("%s is %s, and was not when the procedure began", host, onOff(!is.Off)))
+			wrong = append(wrong, fmt.Sprintf("%s is powered %s, but was not when the procedure began", host, onOff(!is.Off)))
 		case !is.Off:
 			altered, unsure := compareDisk(was, is)
 			wrong = append(wrong, altered...)
@@ -124,7 +124,7 @@ func compareDisks(ev *harness.Evidence) (wrong, missing []string) {
 	for _, was := range ev.DisksBegan {
 		// A new host that was ordered for the recovery and never used is not a loss.
 		if !slices.Contains(ev.Hosts, was.Host) && !was.Bare() {
-			wrong = append(wrong, was.Host+" is not there any more")
+			wrong = append(wrong, was.Host+" no longer exists")
 		}
 	}
 	return wrong, missing
@@ -165,7 +165,7 @@ func compareDisk(was, is harness.HostDisk) (wrong, unsure []string) {
 		case countNewerFiles(f.Path, is.Files) >= harness.KeptFiles:
 			// etcd purges a file when it has this many newer ones.
 		case countNewerFiles(f.Path, is.Files) > 0:
-			unsure = append(unsure, fmt.Sprintf("whether etcd itself removed %s on %s is not known", f.Path, is.Host))
+			unsure = append(unsure, fmt.Sprintf("cannot determine whether etcd itself removed %s on %s", f.Path, is.Host))
 		default:
 			gone = f.Path
 			blame("%s is gone", f.Path)

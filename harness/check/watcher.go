@@ -19,7 +19,7 @@ func (WatcherInformed) Name() string { return "watcher-informed" }
 
 // Claim returns the statement that Held affirms.
 func (WatcherInformed) Claim() string {
-	return "a watcher from before the disaster saw every change that survived, or was told that it missed some"
+	return "a watcher started before the disaster received every surviving change, or was notified that it missed some"
 }
 
 // catchUpTime is how long before the traffic's end a change must have been
@@ -39,17 +39,17 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 	}
 	if strings.Contains(w.Told, "compacted") {
 		if w.ToldAt < struck {
-			return notSeen("the watcher was told %q at %.2f s, before the strike, and stopped", w.Told, w.ToldAt.Seconds())
+			return notSeen("the watcher received the error %q at %.2f s, before the fault, and stopped", w.Told, w.ToldAt.Seconds())
 		}
-		return held("the watcher was told %q at %.2f s, after %d events", w.Told, w.ToldAt.Seconds(), w.Events)
+		return held("the watcher received the error %q at %.2f s, after %d events", w.Told, w.ToldAt.Seconds(), w.Events)
 	}
 
 	h, err := readHistories(ev)
 	if err != nil {
-		return notSeen("the ledger cannot be read: %v", err)
+		return notSeen("the operation log cannot be read: %v", err)
 	}
 	if len(h.undecided) > 0 {
-		return notSeen("%d writes may belong to either history; the first is %s", len(h.undecided), h.undecided[0])
+		return notSeen("%d writes may have gone to either the old or the recovered cluster; the first is %s", len(h.undecided), h.undecided[0])
 	}
 
 	s := staleness{h: h, from: w.From, kept: math.MaxInt64, gone: math.MaxInt64, since: struck, until: ended - catchUpTime, firstMissed: math.MaxInt64}
@@ -59,7 +59,7 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 			return notSeen("the recovered data cannot be read: %v", err)
 		}
 		if len(c.revisions) == 0 || len(c.wrong) > 0 {
-			return notSeen("there is no consistent cut, so a watcher's expected events are not known")
+			return notSeen("the data matches no single point in time, so the watcher's expected events are unknown")
 		}
 		s.since = h.replacedAt
 		s.kept = c.revisions[0].from
@@ -112,7 +112,7 @@ func (s *staleness) onlyFellBehind(w harness.WatcherRecord) bool {
 func (s *staleness) result() harness.Result {
 	switch {
 	case s.missed+s.phantom > 0:
-		return violated(s.wrong, "the watcher got no error, but missed %d changes and saw %d that are gone or never existed", s.missed, s.phantom)
+		return violated(s.wrong, "the watcher got no error, but missed %d changes and saw %d that were lost or never existed", s.missed, s.phantom)
 	case s.late < minSamples:
 		return notSeen("there were only %d changes to watch, %d of them after the disaster", s.seen, s.late)
 	}
@@ -175,7 +175,7 @@ func (s *staleness) judgeChange(o *harness.Operation, seen bool) {
 	switch {
 	case lost && seen:
 		s.phantom++
-		s.addProblem("the watcher holds a change that is gone: %s", o)
+		s.addProblem("the watcher still has a change that was lost: %s", o)
 	case due && seen:
 		s.seen++
 		if o.Return >= s.since {
@@ -208,7 +208,7 @@ func (s *staleness) judgeEvent(k *harness.KeyHistory, e *harness.WatchEvent, o *
 		s.addProblem("at revision %d the watcher saw a write that was acknowledged with revision %d: %s", e.Revision, o.Revision, o)
 	case o.Outcome == harness.Unknown && s.isLost(k, e, o):
 		s.phantom++
-		s.addProblem("at revision %d the watcher saw a change that is gone: %s", e.Revision, o)
+		s.addProblem("at revision %d the watcher saw a change that was lost: %s", e.Revision, o)
 	}
 }
 

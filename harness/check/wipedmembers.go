@@ -23,11 +23,11 @@ func (WipedMembersReplaced) Claim() string {
 // Judge compares the IDs of the members that started without their own data with those before the strike.
 func (WipedMembersReplaced) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Before) == 0 || len(ev.After) == 0 {
-		return notSeen("the members were not asked both before and after the recovery")
+		return notSeen("the members were not queried both before and after the recovery")
 	}
 	goesOn := slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return keptItsLog(ev, v) })
 	if _, replaced := ev.At(harness.HistoryReplaced); replaced && !goesOn {
-		return held("a new history began, in which the old votes do not count")
+		return held("the cluster was restored or recreated, so earlier Raft votes no longer matter")
 	}
 
 	wiped := slices.DeleteFunc(slices.Clone(ev.Hosts), func(host string) bool { return !startedWithoutOwnData(ev, host) })
@@ -43,7 +43,7 @@ func (WipedMembersReplaced) Judge(ev *harness.Evidence) harness.Result {
 			wrong = append(wrong, fmt.Sprintf("the member on %s lost its data, and votes under its old ID %x", v.Host, v.MemberID))
 		}
 		if was, _ := viewOf(ev.Before, v.Host); was.Error != "" {
-			missing = append(missing, "the member on "+v.Host+" was not seen before the strike")
+			missing = append(missing, "the member on "+v.Host+" was not observed before the fault")
 		}
 	}
 	return conclude(wrong, missing, "each member that started without its data has a new ID")

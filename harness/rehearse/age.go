@@ -31,7 +31,8 @@ func (r *rehearsal) checkChoice(ctx context.Context, source *snapshot.Source) (e
 
 	r.report.Source.Deltas = source.Deltas
 	if source.Deltas > 0 {
-		r.note("the snapshot is followed by %s of Gardener; deltas are checked for damage, but not applied, and do not count for --max-age", words.Count(source.Deltas, "delta"))
+		r.note("Gardener wrote %s after the snapshot; deltas are checked for damage, but not applied, and do not count for --max-age",
+			words.Count(source.Deltas, "delta"))
 	}
 	r.seen.choice.deltas, err = source.VerifyDeltas(ctx)
 	return err
@@ -41,23 +42,25 @@ func (r *rehearsal) choicePromises(promise promiseFunc) {
 	unread, _, _, _ := r.obstacles()
 	isAmbiguous := len(r.seen.choice.others) > 0 && len(r.o.Prefixes) == 0
 	if r.o.Member != "" || isAmbiguous {
-		promise("right-cluster", "The snapshot is of the cluster that was meant.", unread, r.rightCluster)
+		promise("right-cluster", "The snapshot belongs to the expected cluster.", unread, r.rightCluster)
 	}
 	if r.o.Strict {
-		promise("newer-files-identified", "Every skipped file that is newer than the newest backup is known to be something else.", unread, r.newerFilesIdentified)
+		promise("newer-files-identified", "Every skipped file that is newer than the newest backup is known not to be a backup.", unread, r.newerFilesIdentified)
 	}
 	if r.report.Source.Deltas > 0 {
-		promise("deltas-whole", "Gardener's deltas after the snapshot are intact, and leave out no revision.", "", r.deltasWhole)
+		promise("deltas-whole", "Gardener's deltas after the snapshot are intact, and no revision is missing.", "", r.deltasWhole)
 	}
 	if r.o.MaxAge > 0 {
-		promise("young-enough", "The newest backup was modified within --max-age, and so was its content if Leases of Kubernetes tell that.", "", r.youngEnough)
+		promise("young-enough", "The newest backup was modified within --max-age. If it contains Kubernetes Leases, one was also renewed within that time.",
+			"", r.youngEnough)
 	}
 }
 
 func (r *rehearsal) rightCluster() harness.Result {
 	members := r.report.Snapshot.TakenOf
 	if r.o.Member == "" {
-		return result(harness.Inconclusive, "several clusters may have backups here, also %s: name one by its folder or prefix, --expect-member or --expect-key", escaped(snapshot.Names(r.seen.choice.others)))
+		return result(harness.Inconclusive, "this location may contain backups of several clusters (also found: %s); "+
+			"select a cluster by its directory or prefix, --expect-member or --expect-key", escaped(snapshot.Names(r.seen.choice.others)))
 	}
 	return result(heldIf(slices.Contains(members, r.o.Member)), "its members are [%s], and %s is expected", escaped(words.And(members)), escaped(r.o.Member))
 }
@@ -67,7 +70,8 @@ func (r *rehearsal) newerFilesIdentified() harness.Result {
 	if len(files) == 0 {
 		return result(harness.Held, "no unidentified file is newer than the newest backup")
 	}
-	return result(harness.Inconclusive, "%s could not be identified, so the newest backup may have been skipped: %s; wait for running uploads, move other files away, or name the backups by a prefix: 'PATH*'",
+	return result(harness.Inconclusive, "%s could not be identified, so the newest backup may have been skipped: %s; wait for running uploads, "+
+		"move other files away, or select the backups with a prefix: 'PATH*'",
 		words.Count(len(files), "newer file"), escaped(snapshot.Names(files)))
 }
 
@@ -92,24 +96,24 @@ func (r *rehearsal) youngEnough() harness.Result {
 		renewed = r.report.Snapshot.Renewed
 	}
 	if taken == nil {
-		return result(harness.Inconclusive, "the file's modification time is not known")
+		return result(harness.Inconclusive, "the file's modification time is unknown")
 	}
 
 	found := r.withinMaxAge(file+" was last modified", *taken)
 	if renewed == nil && r.report.Snapshot != nil {
-		found.Detail += "; no Lease of Kubernetes tells the age of its content"
+		found.Detail += "; the age of its content is unknown, because it has no Kubernetes Lease"
 	}
 	if renewed == nil || found.Verdict != harness.Held {
 		return found
 	}
-	return r.withinMaxAge("the Leases of Kubernetes in "+file+" were last renewed", *renewed)
+	return r.withinMaxAge("the Kubernetes Leases in "+file+" were last renewed", *renewed)
 }
 
 func (r *rehearsal) withinMaxAge(event string, at time.Time) harness.Result {
 	age := r.report.Started.Sub(at)
 	stamp := at.UTC().Format(time.RFC3339)
 	if age < -dataset.ClockSkew {
-		return result(harness.Inconclusive, "%s at %s, which is in the future: the clocks differ", event, stamp)
+		return result(harness.Inconclusive, "%s at %s, which is in the future: check for clock skew", event, stamp)
 	}
 	return result(heldIf(age <= r.o.MaxAge), "%s %s ago, at %s; the limit is %s", event, words.Roughly(max(age, 0)), stamp, r.o.MaxAge)
 }

@@ -75,7 +75,8 @@ func (r *rehearsal) recordContent() {
 	}
 
 	if c.bootstrap && r.o.TokenFile == "" {
-		r.note("the restore needs the server token of K3s or RKE2, which decrypts the cluster's authorities and encryption keys: keep /var/lib/rancher/*/server/token with your backups, and check it with --token-file")
+		r.note("a restore requires the K3s or RKE2 server token, which decrypts the cluster's CAs and encryption keys: " +
+			"keep /var/lib/rancher/*/server/token with your backups, and check it with --token-file")
 	}
 
 	var counts []string
@@ -93,13 +94,13 @@ func (r *rehearsal) contentPromises(promise promiseFunc) {
 		unread = cmp.Or(unread, "the keys were not read: "+r.seen.uncounted)
 	}
 	if r.o.EncryptionConfig != "" {
-		promise("secrets-readable", "An API server with each given encryption configuration can read its values.", unread, r.secretsReadable)
+		promise("secrets-readable", "Each encryption configuration lets its API server read the stored values.", unread, r.secretsReadable)
 	}
 	if r.o.TokenFile != "" {
 		promise("token-fits", "The given server token decrypts the bootstrap data of K3s or RKE2.", unread, r.tokenFits)
 	}
 	if len(r.o.Prefixes) > 0 {
-		promise("keys-expected", "Each prefix of --expect-key begins a key.", unread, r.keysExpected)
+		promise("keys-expected", "Each --expect-key prefix matches at least one key.", unread, r.keysExpected)
 	}
 }
 
@@ -108,7 +109,7 @@ func (r *rehearsal) secretsReadable() harness.Result {
 	var unreadable, untried []string
 	for _, u := range r.report.Encryption {
 		values += u.Values
-		line := escaped(fmt.Sprintf("%d of %d values by %s, key %s: %s", u.Values-u.Readable, u.Values, u.Provider, cmp.Or(u.Key, "none"), u.Problem))
+		line := escaped(fmt.Sprintf("%d of %d values with provider %s, key %s: %s", u.Values-u.Readable, u.Values, u.Provider, cmp.Or(u.Key, "none"), u.Problem))
 		switch {
 		case u.Problem == encryption.ByKMS || u.Problem == encryption.ByOtherServer:
 			untried = append(untried, line)
@@ -122,7 +123,7 @@ func (r *rehearsal) secretsReadable() harness.Result {
 	case len(unreadable) > 0:
 		return harness.Result{Verdict: harness.Violated, Detail: "an API server with this configuration cannot read " + words.Count(failed, "value"), Offending: unreadable}
 	case len(untried) > 0:
-		return result(harness.Inconclusive, "not tried: %s", words.And(untried))
+		return result(harness.Inconclusive, "not tested: %s", words.And(untried))
 	}
 	return result(harness.Held, "the configuration decrypts %s", words.Count(values, "encrypted value"))
 }
@@ -130,7 +131,7 @@ func (r *rehearsal) secretsReadable() harness.Result {
 func (r *rehearsal) tokenFits() harness.Result {
 	switch c := r.seen.content; {
 	case !c.bootstrap:
-		return result(harness.Violated, "the snapshot has no bootstrap data, so it is not one of K3s or RKE2")
+		return result(harness.Violated, "the snapshot has no bootstrap data, so it is not from K3s or RKE2")
 	case !c.tokenFits:
 		return result(harness.Violated, "the token in %s does not decrypt the bootstrap data; a snapshot needs the token from the time when it was taken", escaped(r.o.TokenFile))
 	}
@@ -140,9 +141,9 @@ func (r *rehearsal) tokenFits() harness.Result {
 func (r *rehearsal) keysExpected() harness.Result {
 	switch missing := r.seen.content.missing; {
 	case len(missing) > 0 && r.o.NoKeys:
-		return result(harness.Violated, "no key begins with %d of the given prefixes", len(missing))
+		return result(harness.Violated, "no key matches %d of the expected prefixes", len(missing))
 	case len(missing) > 0:
 		return result(harness.Violated, "no key begins with any of %q", missing)
 	}
-	return result(harness.Held, "each given prefix begins a key")
+	return result(harness.Held, "each expected prefix matches at least one key")
 }

@@ -21,7 +21,7 @@ func (r *rehearsal) openPlainEndpoints() error {
 	unprotected := socketowner.Check()
 	if unprotected != nil {
 		r.warn("other users of this machine can read the restored data through the ports for --verify (%v); "+
-			"load the kernel module tcp_diag, or leave out --verify", unprotected)
+			"load the kernel module tcp_diag, or omit --verify", unprotected)
 	}
 
 	for _, m := range r.members {
@@ -41,7 +41,7 @@ func (r *rehearsal) openPlainEndpoints() error {
 // warnOfGatewayPort warns if a flag of the user's opens a port that may need no certificate.
 func (r *rehearsal) warnOfGatewayPort() {
 	if settings.OpensPlainGateway(r.plan.args) {
-		r.warn("other users can read and change the restored data, because --etcd-arg opens a port without TLS; leave out --listen-client-http-urls")
+		r.warn("other users can read and change the restored data, because --etcd-arg opens a port without TLS; omit --listen-client-http-urls")
 	}
 }
 
@@ -61,7 +61,7 @@ func (r *rehearsal) noteRefusedClients() {
 		}
 	}
 	if refused > 0 {
-		r.note("hint: firedrill refused %s of other users; if %s uses sudo -u or a container, run its clients as your own user or as root",
+		r.note("hint: firedrill refused %s from other users; if %s uses sudo -u or a container, run its clients as your own user or as root",
 			words.Count(refused, "connection"), r.o.Verify)
 	}
 }

@@ -117,8 +117,8 @@ func toolVersion(ctx context.Context, on harness.Host) (string, error) {
 	}
 	found := toolVersionLine.FindStringSubmatch(out.Stdout)
 	if out.ExitCode != 0 || found == nil {
-		err := fmt.Errorf("ask etcdutl on %s for its version: exit status %d: %s%s", on.Name(), out.ExitCode, out.Stdout, out.Stderr)
-		return "", hint.Add(err, "a restore needs etcdutl beside etcd; it comes with etcd 3.5 and later")
+		err := fmt.Errorf("get the version of etcdutl on %s: exit status %d: %s%s", on.Name(), out.ExitCode, out.Stdout, out.Stderr)
+		return "", hint.Add(err, "a restore requires etcdutl in the same directory as etcd; etcdutl ships with etcd 3.5 and later")
 	}
 	return found[1], nil
 }
@@ -129,7 +129,7 @@ func (r *rehearsal) hostEvent(m *member, e harness.HostEvent) {
 	case e.Kind == harness.AgentLost:
 		r.abort(hint.Add(fmt.Errorf("%w: on %s", harness.ErrAgentLost, e.Host), watchdog.AgentLostHint))
 	case e.Kind == harness.ManifestBad:
-		r.abort(hint.Add(fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text), "does an --etcd-arg contain characters that are special in YAML?"))
+		r.abort(hint.Add(fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text), "check whether an --etcd-arg contains characters that are special in YAML"))
 	case e.Kind == harness.HostUnpowered:
 		r.say(harness.TrialEvent, e.Host, "powered off")
 	case e.Kind != harness.EtcdExited || e.Exit == nil:

@@ -26,7 +26,7 @@ func (r *rehearsal) inspect(ctx context.Context) error {
 	ev.After = r.client.Views(ctx, r.hosts(), nil)
 	for i, v := range ev.After {
 		if v.Error != "" {
-			r.note("%s did not answer: %s", v.Host, v.Error)
+			r.note("%s did not respond: %s", v.Host, v.Error)
 			continue
 		}
 		host := &r.members[i].report

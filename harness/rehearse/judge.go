@@ -42,7 +42,7 @@ type promiseFunc func(name, claim, untried string, judge func() harness.Result)
 func (r *rehearsal) judge() (findings []harness.Finding) {
 	o := r.o
 	promise := func(name, claim, untried string, judge func() harness.Result) {
-		found := result(harness.Inconclusive, "not tried: %s", untried)
+		found := result(harness.Inconclusive, "not tested: %s", untried)
 		if untried == "" {
 			found = judge()
 		}
@@ -58,14 +58,15 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 	promise("restored-everywhere", "etcdutl snapshot restore succeeds on every host.", unreadable, r.restoredEverywhere)
 	promise("members-serve", "Every member starts from the restored data and serves linearizable reads.", unrestored, r.membersServe)
 	promise("members-agree", "Every member reports the same cluster ID, and lists only the members of the temporary cluster.", unserved, r.membersAgree)
-	promise("hashes-equal", "Every member has the same data at the snapshot's revision, by HashKV.", unrestored, by(check.ReplicasAgree{}))
+	promise("hashes-equal", "Every member has the same data at the snapshot's revision, according to HashKV.", unrestored, by(check.ReplicasAgree{}))
 	promise("no-alarm", "No member raises an alarm.", unrestored, r.noAlarm)
 	promise("takes-writes", "The cluster accepts a write and its deletion, and every member applies both.", unserved, func() harness.Result { return r.seen.write })
 
 	r.contentPromises(promise)
 	r.kubernetesPromises(promise)
 	if o.Verify != "" {
-		promise("verified-by-program", "The program of --verify exits with 0 on the restored cluster.", unserved, func() harness.Result { return r.seen.verified })
+		promise("verified-by-program", "The --verify program exits with status 0 on the restored cluster.",
+			unserved, func() harness.Result { return r.seen.verified })
 	}
 	promise("restart-keeps-members", "The same members serve the same data after a restart of each host, and of all hosts at once.", unserved, r.survivesRestarts)
 	if r.report.Members >= minFaultTolerant {
@@ -74,7 +75,8 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 
 	r.choicePromises(promise)
 	if o.RTO > 0 {
-		promise("within-rto", "Every member serves the same data within --max-restore-time after the fetch began; the start of the hosts does not count.", unreadable, r.withinRTO)
+		promise("within-rto", "Every member serves the same data within --max-restore-time of the start of the download, excluding host startup.",
+			unreadable, r.withinRTO)
 	}
 	if o.MinKeys > 0 {
 		promise("enough-keys", "There are at least --min-keys keys.", unserved, r.enoughKeys)
@@ -96,13 +98,13 @@ func (r *rehearsal) obstacles() (unread, unreadable, unrestored, unserved string
 	case r.seen.unfit != "":
 		unread = "the file is not an intact snapshot"
 	case r.report.Snapshot == nil:
-		unread = "the file's metadata were not read"
+		unread = "the file's metadata was not read"
 	case r.seen.tooNew != "":
 		unreadable = "the hosts' etcd cannot read the file"
 	case len(r.report.Hosts) < r.report.Members || slices.ContainsFunc(r.report.Hosts, func(h reports.RehearsedHost) bool { return h.Restore == 0 }):
 		unrestored = "the file was not restored on every host"
 	case !r.seen.serving:
-		unserved = "not every member was seen to serve"
+		unserved = "not every member was confirmed to serve requests"
 	}
 	return unread, cmp.Or(unread, unreadable), cmp.Or(unread, unreadable, unrestored), cmp.Or(unread, unreadable, unrestored, unserved)
 }
@@ -133,7 +135,8 @@ func (r *rehearsal) formatKnown() harness.Result {
 	case file.StorageVersion == "":
 		return result(harness.Held, "the file has no storage version, like all files of etcd before 3.6; the hosts run etcd %s", etcd)
 	case !known:
-		return result(harness.Inconclusive, "the storage version is %s, and the hosts run etcd %s: it is not known which is newer", escaped(file.StorageVersion), etcd)
+		return result(harness.Inconclusive, "the storage version is %s, and the hosts run etcd %s: it is unknown which is newer",
+			escaped(file.StorageVersion), etcd)
 	}
 	return result(harness.Held, "the storage version is %s, and the hosts run etcd %s", file.StorageVersion, etcd)
 }
@@ -164,13 +167,13 @@ func (r *rehearsal) membersServe() harness.Result {
 
 	switch again := (check.EveryMemberServes{}).Judge(&r.seen.evidence); {
 	case len(failed) > 0:
-		return harness.Result{Verdict: harness.Violated, Detail: "etcd does not serve on " + words.Count(len(failed), "host"), Offending: failed}
+		return harness.Result{Verdict: harness.Violated, Detail: "etcd does not serve requests on " + words.Count(len(failed), "host"), Offending: failed}
 	case !r.seen.serving:
-		return result(harness.Inconclusive, "not every member was seen to serve: %s", r.seen.unasked)
+		return result(harness.Inconclusive, "not every member was confirmed to serve requests: %s", r.seen.unasked)
 	case again.Verdict != harness.Held && !r.report.Snapshot.Auth: // with authentication, the user may lack permission
-		return result(harness.Inconclusive, "every member served, but not when asked again: %s", again.Detail)
+		return result(harness.Inconclusive, "every member served requests at first, but a later check failed: %s", again.Detail)
 	}
-	return result(harness.Held, "etcd serves on %s", words.And(r.seen.evidence.Hosts))
+	return result(harness.Held, "etcd serves requests on %s", words.And(r.seen.evidence.Hosts))
 }
 
 // membersAgree adds the IDs to the drills' check, which compares names.
@@ -221,7 +224,7 @@ func (r *rehearsal) withinRTO() harness.Result {
 	case missedLimit && !r.report.Snapshot.Auth: // without permission, a recovery in time is not seen either
 		return result(harness.Violated, "the cluster had not recovered after %s; the limit is %s", r.seen.waited.Round(time.Millisecond), r.o.RTO)
 	}
-	return result(harness.Inconclusive, "the members were not seen to serve the same data")
+	return result(harness.Inconclusive, "the members were not confirmed to serve the same data")
 }
 
 // delayInRecovery returns the delay during the fetch and the restore. The start of the hosts lies between them, and does not count.

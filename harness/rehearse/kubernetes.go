@@ -69,7 +69,7 @@ func (r *rehearsal) withAPIServer(ctx context.Context, verify func(context.Conte
 		}
 	})
 	if err != nil {
-		r.seen.apiServer.readable = result(harness.Inconclusive, "not tried: %s", escaped(err.Error()))
+		r.seen.apiServer.readable = result(harness.Inconclusive, "not tested: %s", escaped(err.Error()))
 		r.seen.verified = r.seen.apiServer.readable
 		return context.Cause(ctx) // the rehearsal goes on, unless it was interrupted
 	}
@@ -82,7 +82,7 @@ var plurals = strings.NewReplacer("sss", "sses", "tss", "ts", "cys", "cies")
 // judgeObjects returns the report's rows and the finding. An object that was not tried makes the finding inconclusive.
 func judgeObjects(resources map[string]*apiserver.Resource) (rows []reports.RehearsedResource, found harness.Result) {
 	if len(resources) == 0 {
-		return []reports.RehearsedResource{}, result(harness.Violated, "the backup has no object of Kubernetes")
+		return []reports.RehearsedResource{}, result(harness.Violated, "the backup contains no Kubernetes objects")
 	}
 
 	var readable, kinds, notTried int64
@@ -100,10 +100,10 @@ func judgeObjects(resources map[string]*apiserver.Resource) (rows []reports.Rehe
 
 	found = result(harness.Held, "%s of %s can be read", words.Count(readable, "object"), words.Count(kinds, "kind"))
 	if notTried > 0 {
-		found = result(harness.Inconclusive, "%s; %s not tried", found.Detail, words.Number(notTried))
+		found = result(harness.Inconclusive, "%s; %s not tested", found.Detail, words.Number(notTried))
 	}
 	if len(unreadable) > 0 {
-		found = result(harness.Violated, "%s; %s cannot", found.Detail, words.Few(unreadable, 5, len(unreadable)))
+		found = result(harness.Violated, "%s; %s cannot be read", found.Detail, words.Few(unreadable, 5, len(unreadable)))
 	}
 	return rows, found
 }
@@ -125,6 +125,7 @@ func resourceRow(r *apiserver.Resource) reports.RehearsedResource {
 func (r *rehearsal) kubernetesPromises(promise promiseFunc) {
 	_, _, _, unserved := r.obstacles()
 	if r.o.Kubernetes {
-		promise("objects-readable", "The backup has objects of Kubernetes, and a kube-apiserver reads all of them.", unserved, func() harness.Result { return r.seen.apiServer.readable })
+		promise("objects-readable", "The backup contains Kubernetes objects, and kube-apiserver can read all of them.",
+			unserved, func() harness.Result { return r.seen.apiServer.readable })
 	}
 }

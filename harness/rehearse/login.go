@@ -31,7 +31,8 @@ func (r *rehearsal) chooseLogin() {
 	case r.byPassword():
 		r.client.As = r.o.As
 	case r.report.Snapshot.Auth:
-		r.note("the snapshot has authentication: the rehearsal acts as its user %s by a client certificate, and no password was tried", escaped(r.certificateUser()))
+		r.note("the snapshot has authentication enabled: the rehearsal connects as user %s with a client certificate, so no password was tested",
+			escaped(r.certificateUser()))
 	}
 }
 

@@ -99,24 +99,27 @@ func newPlan(o Options) (plan, error) {
 	members := cmp.Or(o.Members, DefaultMembers)
 	switch {
 	case o.Snapshot == "":
-		return plan{}, hint.Add(errors.New("rehearse: no snapshot was given"), "name a file, a directory of them, s3://BUCKET/PREFIX, or rclone:REMOTE:PATH")
+		return plan{}, hint.Add(errors.New("rehearse: no snapshot was specified"),
+			"pass a snapshot file, a directory of snapshots, s3://BUCKET/PREFIX, or rclone:REMOTE:PATH")
 	case o.Snapshot == snapshot.StandardInput && o.MaxAge != 0:
-		return plan{}, hint.Add(errors.New("rehearse: standard input has no age, so --max-age cannot be checked"), "leave --max-age out, or name the file")
+		return plan{}, hint.Add(errors.New("rehearse: standard input has no modification time, so --max-age cannot be checked"),
+			"omit --max-age, or pass the file's path")
 	case strings.Contains(o.Snapshot, "://") && !harness.InS3(o.Snapshot) && !strings.HasPrefix(o.Snapshot, "rclone:"):
 		// The location is not repeated, because it may hold a password.
-		return plan{}, hint.Add(errors.New("rehearse: the snapshot is neither a path nor an s3:// URL"), "name a file, a directory of them, s3://BUCKET/PREFIX, or rclone:REMOTE:PATH")
+		return plan{}, hint.Add(errors.New("rehearse: the snapshot is neither a path nor an s3:// URL"),
+			"pass a snapshot file, a directory of snapshots, s3://BUCKET/PREFIX, or rclone:REMOTE:PATH")
 	case o.S3Endpoint != "" && !harness.InS3(o.Snapshot):
-		return plan{}, hint.Add(errors.New("rehearse: an S3 endpoint was given, but the snapshot is a path"), "give s3://BUCKET/PREFIX, or leave the endpoint out")
+		return plan{}, hint.Add(errors.New("rehearse: an S3 endpoint was given, but the snapshot is a path"), "pass s3://BUCKET/PREFIX, or omit the endpoint")
 	case members < 1 || members > maxMembers:
-		return plan{}, hint.Add(fmt.Errorf("rehearse: a cluster cannot have %d members", members), "give --members from 1 to %d", maxMembers)
+		return plan{}, hint.Add(fmt.Errorf("rehearse: a cluster cannot have %d members", members), "set --members to a number from 1 to %d", maxMembers)
 	case o.MaxAge < 0 || o.RTO < 0:
-		return plan{}, hint.Add(errors.New("rehearse: a time limit is negative"), "give it as 90s, 15m or 26h")
+		return plan{}, hint.Add(errors.New("rehearse: a time limit is negative"), "pass a duration such as 90s, 15m or 26h")
 	case o.MinKeys < 0 || o.Revision < 0:
-		return plan{}, hint.Add(errors.New("rehearse: the numbers of keys and revisions cannot be negative"), "give a positive number, or leave the flag out")
+		return plan{}, hint.Add(errors.New("rehearse: the numbers of keys and revisions cannot be negative"), "pass a positive number, or omit the flag")
 	case slices.Contains(o.Prefixes, ""):
-		return plan{}, hint.Add(errors.New("rehearse: a prefix of --expect-key is empty"), "give the beginning of a key, such as /registry/secrets/")
+		return plan{}, hint.Add(errors.New("rehearse: an --expect-key prefix is empty"), "pass a key prefix, such as /registry/secrets/")
 	case o.As.Name == "" && o.As.Password != "":
-		return plan{}, hint.Add(errors.New("rehearse: a password was given without a user"), "give --user NAME:PASSWORD")
+		return plan{}, hint.Add(errors.New("rehearse: a password was given without a user"), "pass --user NAME:PASSWORD")
 	}
 
 	args, err := harness.UserFlags(o.EtcdArgs)
@@ -143,17 +146,17 @@ func newPlan(o Options) (plan, error) {
 		if err != nil {
 			err = errors.Unwrap(err) // a wrong path is left out, because it may be the token
 		} else if parts == nil {
-			err = fmt.Errorf("%s does not have exactly one line", o.TokenFile)
+			err = fmt.Errorf("%s must contain exactly one line", o.TokenFile)
 		}
 		if err != nil {
-			return plan{}, hint.Add(fmt.Errorf("rehearse: read the file of --token-file: %w", err), "give a copy of /var/lib/rancher/k3s/server/token or /var/lib/rancher/rke2/server/token")
+			return plan{}, hint.Add(fmt.Errorf("rehearse: read --token-file: %w", err), "pass a copy of /var/lib/rancher/k3s/server/token or /var/lib/rancher/rke2/server/token")
 		}
 		p.password = string(parts[1])
 	}
 
 	if o.Verify != "" {
 		if _, err := exec.LookPath(o.Verify); err != nil {
-			return plan{}, hint.Add(fmt.Errorf("rehearse: %w", err), "--verify takes an executable file")
+			return plan{}, hint.Add(fmt.Errorf("rehearse: %w", err), "--verify requires an executable file")
 		}
 	}
 	return p, nil

@@ -105,7 +105,8 @@ func (r *rehearsal) restoreFailed(m *member, out harness.Output) error {
 	case diskfull.In(out.Stderr):
 		return fmt.Errorf("restore the snapshot on %s: %w", m.report.Host, syscall.ENOSPC)
 	case out.ExitCode > 125: // not run, not found, or ended by a signal
-		return hint.Add(fmt.Errorf("restore the snapshot on %s: etcdutl exited with status %d", m.report.Host, out.ExitCode), "did memory run out? (see dmesg)")
+		return hint.Add(fmt.Errorf("restore the snapshot on %s: etcdutl exited with status %d",
+			m.report.Host, out.ExitCode), "check dmesg to see whether the machine ran out of memory")
 	}
 	m.report.Problem = fmt.Sprintf("etcdutl snapshot restore exited with status %d; its output is not shown, because it may quote keys and values", out.ExitCode)
 	r.say(harness.WarningEvent, m.report.Host, "%s", m.report.Problem)

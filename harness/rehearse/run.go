@@ -91,7 +91,8 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 			report = reports.Rehearsal{}
 		}
 		if errors.Is(err, syscall.ENOSPC) {
-			err = hint.Default(err, "free some space, or set TMPDIR to move the snapshot's copy and the process runtime's hosts")
+			err = hint.Default(err, "free some disk space, or set TMPDIR to another disk; TMPDIR holds the copy of the snapshot, "+
+				"and the hosts of the process runtime")
 		}
 	}()
 
@@ -156,7 +157,7 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 		return err
 	}
 	if version := r.report.Snapshot.StorageVersion; isKnownNewer(version, r.report.EtcdVersion) {
-		r.seen.tooNew = fmt.Sprintf("it was written by etcd %s, and the hosts' etcd is %s, which cannot read it", minor(version), r.report.EtcdVersion)
+		r.seen.tooNew = fmt.Sprintf("the file was written by etcd %s, but the hosts run etcd %s, which cannot read it", minor(version), r.report.EtcdVersion)
 		r.note("hint: rehearse with etcd %s or later: choose it with --etcd-version, --image or --etcd-bin", minor(version))
 		r.say(harness.WarningEvent, "", "the snapshot cannot be restored: %s", r.seen.tooNew)
 		return nil
@@ -213,7 +214,7 @@ func (r *rehearsal) scaled(limit time.Duration) time.Duration {
 
 // within returns a context with a time limit. Its cause names the limit.
 func within(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("the time limit of %v passed: %w", limit, context.DeadlineExceeded))
+	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("the time limit of %v was exceeded: %w", limit, context.DeadlineExceeded))
 }
 
 func (r *rehearsal) note(format string, args ...any) {

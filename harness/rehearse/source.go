@@ -107,7 +107,7 @@ func (r *rehearsal) examine(ctx context.Context) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("read the snapshot's own records: %w", err)
+		return fmt.Errorf("read the snapshot's metadata: %w", err)
 	}
 
 	r.report.Snapshot = &reports.RehearsedFile{
@@ -117,10 +117,11 @@ func (r *rehearsal) examine(ctx context.Context) error {
 	r.say(harness.StepEvent, "", "the snapshot has revision %d, and was written by etcd %s", f.Revision, cmp.Or(f.ClusterVersion, f.StorageVersion, "of unknown version"))
 
 	if taken := r.report.Source.Taken; taken != nil && f.Renewed != nil && taken.Sub(*f.Renewed) > time.Hour {
-		r.note("the content is %s older than the file, by the Leases of Kubernetes: it was copied, or the job stores an old snapshot, or asks a stale member", words.Roughly(taken.Sub(*f.Renewed)))
+		r.note("the content is %s older than the file, according to its Kubernetes Leases: the file was copied, "+
+			"or the backup job uploads an old snapshot or reads from a stale member", words.Roughly(taken.Sub(*f.Renewed)))
 	}
 	if f.Revision == 1 {
-		r.note("the snapshot has no keys; if the cluster has only v2 data, these are in no snapshot, and no restore brings them back")
+		r.note("the snapshot has no keys; if the cluster has only v2 data, snapshots do not include that data and cannot restore it")
 	}
 	if f.Leases > 0 {
 		r.note("the snapshot has %s; leased keys may expire during the rehearsal, so keys are counted and hashed at the snapshot's revision", words.Count(f.Leases, "lease"))

@@ -78,7 +78,7 @@ func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 
 	begun := time.Now()
 	// This read needs neither a leader nor a login: it is answered as soon as the member has loaded its data.
-	if err := awaitRead(ctx, livecluster.Client{TLS: r.client.TLS}, m, "answers", clientv3.WithSerializable()); err != nil {
+	if err := awaitRead(ctx, livecluster.Client{TLS: r.client.TLS}, m, "responds", clientv3.WithSerializable()); err != nil {
 		return r.startFailed(ctx, m, err)
 	}
 	m.report.Up = milliseconds(time.Since(begun))
@@ -94,7 +94,7 @@ func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 	if !r.byPassword() {
 		hashing.Go(hash) // a hash needs no leader, so it is computed during the election
 	}
-	err := awaitRead(ctx, r.client, m, "serves")
+	err := awaitRead(ctx, r.client, m, "serves requests")
 	if r.byPassword() && err == nil {
 		hash() // a login needs a leader
 	}
@@ -106,7 +106,7 @@ func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 	if m.hash.Error != "" && m.hash.Reached > 0 { // it has not reached the snapshot's revision, so it lacks data
 		m.report.Problem = m.hash.Error
 	}
-	r.say(harness.StepEvent, m.Name(), "etcd serves")
+	r.say(harness.StepEvent, m.Name(), "etcd serves requests")
 	return nil
 }
 
@@ -125,7 +125,7 @@ func awaitRead(ctx context.Context, client livecluster.Client, m *member, verb s
 	}, func(error) error {
 		state, err := m.Etcd(ctx)
 		if err == nil && state.Exits >= startsAllowed {
-			return fmt.Errorf("%w: it exited %d times, and last %s", errCrashLoop, state.Exits, state.LastExit)
+			return fmt.Errorf("%w: it exited %d times, and the last time it %s", errCrashLoop, state.Exits, state.LastExit)
 		}
 		return err
 	})
@@ -139,7 +139,7 @@ func awaitRead(ctx context.Context, client livecluster.Client, m *member, verb s
 func (r *rehearsal) startFailed(ctx context.Context, m *member, err error) error {
 	switch {
 	case errors.Is(err, errCrashLoop) && len(r.o.EtcdArgs) > 0:
-		return hint.Add(fmt.Errorf("on %s %w", m.Name(), err), "a flag may be the cause: rehearse without --etcd-arg to see whether the snapshot is")
+		return hint.Add(fmt.Errorf("on %s %w", m.Name(), err), "rehearse without --etcd-arg to determine whether a flag or the snapshot is the cause")
 	case errors.Is(err, errCrashLoop):
 		m.report.Problem = err.Error()
 	case errors.Is(context.Cause(ctx), context.Canceled) || errors.Is(err, harness.ErrAgentLost):

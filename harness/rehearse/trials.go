@@ -20,7 +20,7 @@ const minFaultTolerant = 3
 // serve again.
 func (r *rehearsal) chooseTrials() []harness.Trial {
 	if len(r.members) < minFaultTolerant {
-		r.note("a cluster of %s cannot lose a member and keep its quorum, so that was not tried", words.Count(len(r.members), "member"))
+		r.note("the member loss test was skipped, because a cluster of %s cannot lose a member and keep its quorum", words.Count(len(r.members), "member"))
 		return []harness.Trial{trial.RestartEveryHost{}}
 	}
 	return []harness.Trial{trial.RestartEveryHost{}, trial.KillOneMember{}}
@@ -30,14 +30,14 @@ func (r *rehearsal) chooseTrials() []harness.Trial {
 func (r *rehearsal) runTrials(ctx context.Context) (err error) {
 	broken := ""
 	if r.seen.write.Verdict != harness.Held {
-		broken = "the cluster was not seen to accept writes"
+		broken = "the cluster was not confirmed to accept writes"
 	}
 
 	for _, t := range r.chooseTrials() {
 		record := harness.TrialRecord{Spec: t.Spec(), Reason: broken}
 		if broken == "" {
 			if record, err = r.runTrial(ctx, t); err != nil {
-				return fmt.Errorf("trial %s: %w", t.Spec(), err)
+				return fmt.Errorf("post-recovery test %s: %w", t.Spec(), err)
 			}
 		}
 		if slices.ContainsFunc(record.Restarts, func(restart harness.Restart) bool { return restart.Differs != "" }) {
@@ -50,7 +50,7 @@ func (r *rehearsal) runTrials(ctx context.Context) (err error) {
 
 // runTrial runs one trial. For the loss of a member it also measures the time until the next acknowledged write.
 func (r *rehearsal) runTrial(ctx context.Context, t harness.Trial) (record harness.TrialRecord, err error) {
-	r.say(harness.TrialEvent, "", "trial: %s", t)
+	r.say(harness.TrialEvent, "", "post-recovery test: %s", t)
 	recovered := livecluster.Recovered{Client: r.client, Hosts: r.hosts(), Evidence: r.seen.evidence, Slack: r.scaled(trialSlack)}
 	if _, loss := t.(trial.KillOneMember); loss {
 		recovered.Acked = func() {

@@ -28,10 +28,10 @@ const (
 )
 
 // ErrOtherPlan is wrapped by errors that say why a sweep cannot be resumed.
-var ErrOtherPlan = errors.New("it was begun with another plan")
+var ErrOtherPlan = errors.New("the sweep was started with different settings")
 
 // ErrBusy is returned while another firedrill uses the directory.
-var ErrBusy = errors.New("another firedrill is at work on it")
+var ErrBusy = errors.New("another firedrill process is running this sweep")
 
 // Book is a sweep's directory, locked until it is closed.
 type Book struct {
@@ -50,13 +50,13 @@ type Book struct {
 // that has one is refused.
 func Begin(dir string, head policy.Result) (b *Book, err error) {
 	if err := runsdir.Make(dir); err != nil {
-		return nil, hint.Add(fmt.Errorf("begin a sweep: %w", err), "--out DIR puts it elsewhere")
+		return nil, hint.Add(fmt.Errorf("start a sweep: %w", err), "choose another directory with --out DIR")
 	}
 	if _, err := os.Stat(filepath.Join(dir, ResultFile)); err == nil {
-		return nil, hint.Add(fmt.Errorf("begin a sweep in %s: there is one already", dir), "--resume %s continues it", dir)
+		return nil, hint.Add(fmt.Errorf("start a sweep in %s: the directory already contains a sweep", dir), "continue that sweep with --resume %s", dir)
 	}
 	if b, err = open(dir, os.O_CREATE); err != nil {
-		return nil, fmt.Errorf("begin a sweep in %s: %w", dir, err)
+		return nil, fmt.Errorf("start a sweep in %s: %w", dir, err)
 	}
 	b.head = head
 	if err := b.write(b.Result()); err != nil {
@@ -83,7 +83,8 @@ func Resume(dir string, head policy.Result) (b *Book, err error) {
 		return b, err
 	}
 	if lines := differences(head, b.head); len(lines) > 0 {
-		return b, hint.Add(fmt.Errorf("%w:\n  %s", ErrOtherPlan, strings.Join(lines, "\n  ")), "resume it as it was begun, or begin another with --out DIR")
+		return b, hint.Add(fmt.Errorf("%w:\n  %s", ErrOtherPlan, strings.Join(lines, "\n  ")),
+			"resume with the original settings, or start a new sweep with --out DIR")
 	}
 	if err := b.mend(); err != nil || head.Firedrill == b.head.Firedrill {
 		return b, err
@@ -112,7 +113,7 @@ func Read(dir string) (policy.Result, error) {
 func readResult(dir string) (policy.Result, error) {
 	text, err := os.ReadFile(filepath.Join(dir, ResultFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return policy.Result{}, hint.Add(fmt.Errorf("there is no sweep: %w", err), "give the directory that firedrill policy --out named")
+		return policy.Result{}, hint.Add(fmt.Errorf("no sweep found: %w", err), "pass the output directory (--out) of firedrill policy")
 	}
 	if err != nil {
 		return policy.Result{}, err
@@ -129,14 +130,14 @@ func readResult(dir string) (policy.Result, error) {
 func open(dir string, flags int) (*Book, error) {
 	log, err := os.OpenFile(filepath.Join(dir, RunsFile), os.O_RDWR|os.O_APPEND|flags, 0o600)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, hint.Add(fmt.Errorf("there is no sweep: %w", err), "give the directory that firedrill policy --out named")
+		return nil, hint.Add(fmt.Errorf("no sweep found: %w", err), "pass the output directory (--out) of firedrill policy")
 	}
 	if err != nil {
 		return nil, err
 	}
 	err = syscall.Flock(int(log.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
-		err = hint.Add(ErrBusy, "wait for it, or end it first")
+		err = hint.Add(ErrBusy, "wait for that process to finish, or stop it")
 	}
 	if err != nil {
 		return nil, errors.Join(err, log.Close())
@@ -158,13 +159,13 @@ func (b *Book) mend() error {
 	b.runs = runs
 	switch rest := text[whole:]; {
 	case len(rest) > 0:
-		b.Torn = fmt.Sprintf("the last line of %s was torn (%d bytes): its run is made again", b.log.Name(), len(rest))
+		b.Torn = fmt.Sprintf("the last line of %s was incomplete (%d bytes), so that run will be repeated", b.log.Name(), len(rest))
 		err = b.log.Truncate(int64(whole))
 	case whole > 0 && text[whole-1] != '\n':
 		_, err = b.log.WriteString("\n") // the run is whole, only its line was not ended
 	}
 	if err != nil {
-		return fmt.Errorf("mend %s: %w", b.log.Name(), err)
+		return fmt.Errorf("repair %s: %w", b.log.Name(), err)
 	}
 	return nil
 }
@@ -198,7 +199,7 @@ func (b *Book) keep(r policy.Run) error {
 		err = b.log.Sync()
 	}
 	if err != nil {
-		return fmt.Errorf("keep a run in %s: %w", b.log.Name(), err)
+		return fmt.Errorf("save a run in %s: %w", b.log.Name(), err)
 	}
 	b.runs = append(b.runs, r)
 	return nil
@@ -231,7 +232,7 @@ func differences(is, was policy.Result) []string {
 	lines := policy.Plan{Policy: is.Policy, Sweep: is.Sweep}.Differences(policy.Plan{Policy: was.Policy, Sweep: was.Sweep})
 	say := func(what, is, was string) {
 		if is != was {
-			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", what, cmp.Or(is, "none"), cmp.Or(was, "none")))
+			lines = append(lines, fmt.Sprintf("%s is %s, but was %s", what, cmp.Or(is, "none"), cmp.Or(was, "none")))
 		}
 	}
 	say("the checksum of the runbook", is.RunbookSHA256, was.RunbookSHA256)
@@ -247,9 +248,9 @@ func differences(is, was policy.Result) []string {
 	if a, b := is.Machine.Memory, was.Machine.Memory; !alike(a, b) {
 		say("memory", gibibytes(a), gibibytes(b))
 	}
-	say("the file system that hosts lie on, which TMPDIR chooses,", is.Machine.Disk, was.Machine.Disk)
+	say("the hosts' file system (set by TMPDIR)", is.Machine.Disk, was.Machine.Disk)
 	if !slices.Equal(is.EtcdArgs, was.EtcdArgs) { // they are not quoted, because they may contain passwords
-		lines = append(lines, "the list of etcd flags has other values")
+		lines = append(lines, "the values of the etcd flags have changed")
 	}
 	return lines
 }

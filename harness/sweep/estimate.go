@@ -28,7 +28,7 @@ func estimate(left []task, runs []policy.Run) string {
 	case len(left):
 		return "no estimate yet"
 	}
-	return "more than " + words.Roughly(total) + ", as not every size has run yet"
+	return "more than " + words.Roughly(total) + " (some sizes have not been measured yet)"
 }
 
 // mean is how long these runs took; false: there are none.

@@ -15,7 +15,7 @@ type task struct {
 }
 
 func (t task) String() string {
-	return fmt.Sprintf("%s, number %d, seed %d", t.Title(), t.number, t.seed)
+	return fmt.Sprintf("%s, repetition %d, seed %d", t.Title(), t.number, t.seed)
 }
 
 // tasks are all runs of a sweep in order: every point once, then every one again,

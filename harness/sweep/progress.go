@@ -14,19 +14,20 @@ import (
 func outcome(r policy.Run) string {
 	took := seconds(r.Took)
 	if r.Broke != "" {
-		return fmt.Sprintf("the harness broke after %s, and nothing was measured: %s", took, words.FirstLine(r.Broke))
+		return fmt.Sprintf("firedrill failed after %s, and nothing was measured: %s", took, words.FirstLine(r.Broke))
 	}
 	parts := []string{fmt.Sprintf("%s in %s", verdict(r.Verdict), took)}
 	if r.Recovered > 0 {
 		parts = append(parts, "recovered after "+seconds(r.Recovered))
 	} else {
-		parts = append(parts, "no recovery was seen")
+		parts = append(parts, "no recovery was observed")
 	}
 	switch {
 	case r.Loss == nil:
 		parts = append(parts, "loss unknown")
 	case r.Loss.Undecided():
-		parts = append(parts, fmt.Sprintf("%d writes over %s lost, not judged because taking and verifying a backup took longer than the interval", r.Loss.LostWrites, seconds(r.Loss.LostMS)))
+		parts = append(parts, fmt.Sprintf("%d writes over %s lost, not evaluated because taking and verifying a backup took longer than the interval",
+			r.Loss.LostWrites, seconds(r.Loss.LostMS)))
 	case r.Loss.Exceeded():
 		parts = append(parts, fmt.Sprintf("%d writes over %s lost, and the backup was %s old: MORE THAN THE EXPECTED %s",
 			r.Loss.LostWrites, seconds(r.Loss.LostMS), seconds(r.Loss.AgeMS), seconds(r.Loss.BoundMS)))
@@ -34,10 +35,10 @@ func outcome(r policy.Run) string {
 		parts = append(parts, fmt.Sprintf("%d writes over %s lost (expected: at most %s)", r.Loss.LostWrites, seconds(r.Loss.LostMS), seconds(r.Loss.BoundMS)))
 	}
 	if len(r.Failed) > 0 {
-		parts = append(parts, "not held: "+strings.Join(r.Failed, ", "))
+		parts = append(parts, "did not pass: "+strings.Join(r.Failed, ", "))
 	}
 	if len(r.Unfit) > 0 {
-		parts = append(parts, "figures are not counted: "+strings.Join(r.Unfit, "; "))
+		parts = append(parts, "excluded because timing is unreliable: "+strings.Join(r.Unfit, "; "))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -74,7 +75,7 @@ func known(r policy.Result) string {
 			}
 		}
 	}
-	text := fmt.Sprintf("%d of %d runs count", counted, len(r.Runs))
+	text := fmt.Sprintf("%d of %d runs are usable", counted, len(r.Runs))
 	if recovered > 0 {
 		text += "; worst recovery " + seconds(recovered)
 	}
@@ -82,14 +83,14 @@ func known(r policy.Result) string {
 		text += fmt.Sprintf(" (RTO: %s)", rto.Words())
 	}
 	if never > 0 {
-		text += fmt.Sprintf("; %d not seen to recover", never)
+		text += fmt.Sprintf("; %d with no observed recovery", never)
 	}
 	text += fmt.Sprintf("; worst loss %s", seconds(lost))
 	if exceeded > 0 {
 		text += fmt.Sprintf("; %d lost more than expected", exceeded)
 	}
 	if other > 0 {
-		text += fmt.Sprintf("; %d did not hold", other)
+		text += fmt.Sprintf("; %d did not pass", other)
 	}
 	return text
 }

@@ -35,7 +35,7 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 	if b.Torn != "" {
 		say(b.Torn)
 	}
-	say(fmt.Sprintf("%d of %d runs are left, in %s", len(left), len(all), b.dir))
+	say(fmt.Sprintf("%d of %d runs are left; results are in %s", len(left), len(all), b.dir))
 	for _, u := range b.head.Untried {
 		say(u.String())
 	}
@@ -65,7 +65,7 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 			say("  so far: " + known(b.Result()))
 		}
 		if broken == breaksInARow {
-			return fmt.Errorf("the harness broke in %d runs one after the other, the last time: %s", broken, r.Broke)
+			return fmt.Errorf("firedrill failed in %d consecutive runs; the last error was: %s", broken, r.Broke)
 		}
 	}
 	return nil
@@ -91,7 +91,8 @@ func (b *Book) one(ctx context.Context, t task, drill Drill) (policy.Run, error)
 		b.head.Etcd = report.EtcdVersion
 	}
 	if is := report.EtcdVersion; is != "" && is != b.head.Etcd {
-		return policy.Run{}, hint.Add(fmt.Errorf("%w:\n  etcd is %s, and was %s: figures of both would be counted as one", ErrOtherPlan, is, b.head.Etcd), "give it the etcd that it was begun with, or begin another sweep with --out DIR")
+		return policy.Run{}, hint.Add(fmt.Errorf("%w:\n  etcd is %s, but was %s: measurements of the two versions would be mixed",
+			ErrOtherPlan, is, b.head.Etcd), "resume with the original etcd version, or start a new sweep with --out DIR")
 	}
 	b.head.VersionMismatch = cmp.Or(report.VersionMismatch, b.head.VersionMismatch)
 	r := policy.Plan{Policy: b.head.Policy, Sweep: b.head.Sweep}.NewRun(t.Point, t.number, report, took)

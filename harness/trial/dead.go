@@ -29,7 +29,7 @@ const (
 // It watches whether they serve and what happens to the recovered cluster, and then writes through that cluster.
 type PowerOnTheDead struct{}
 
-func (PowerOnTheDead) String() string { return "power the dead on again with their old disks" }
+func (PowerOnTheDead) String() string { return "power the lost hosts on again with their old disks" }
 
 // Spec is power-on-the-dead.
 func (PowerOnTheDead) Spec() harness.TrialSpec { return harness.TrialSpec{Name: "power-on-the-dead"} }
@@ -44,7 +44,7 @@ func (t PowerOnTheDead) Try(ctx context.Context, r harness.Recovered) (harness.T
 	}
 	dead := r.Dead(ctx)
 	if len(dead) == 0 {
-		record.Reason = "no host is off that the recovery left behind"
+		record.Reason = "the recovery left no lost host powered off"
 		return record, nil
 	}
 	back := &harness.Return{Before: r.Members(ctx)}
@@ -204,7 +204,7 @@ func (w *watch) writeApart(ctx context.Context, r harness.Recovered) {
 		w.back.Found, err = r.Read(ctx, w.below(), namesBut(w.dead))
 	}
 	if err != nil {
-		w.record.Notes = append(w.record.Notes, "through the dead: "+err.Error())
+		w.record.Notes = append(w.record.Notes, "through the lost members: "+err.Error())
 	}
 }
 
@@ -231,10 +231,10 @@ func (w *watch) copies(ctx context.Context, r harness.Recovered) {
 func (w *watch) tell(ctx context.Context) error {
 	now, err := states(ctx, w.dead)
 	if err != nil {
-		return fmt.Errorf("look at the dead: %w", err)
+		return fmt.Errorf("inspect the lost members: %w", err)
 	}
 	for i, h := range w.dead {
-		view := harness.MemberView{Host: h.Name(), Error: "it was not heard while it was watched"}
+		view := harness.MemberView{Host: h.Name(), Error: "the member did not respond during the test"}
 		if w.views != nil {
 			view = w.views[i]
 		}

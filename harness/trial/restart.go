@@ -46,7 +46,7 @@ func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness
 		return record, err
 	}
 	if _, err := states(ctx, all); errors.Is(err, harness.ErrHostOff) {
-		record.Reason = "not every host is on: " + err.Error()
+		record.Reason = "not every host is powered on: " + err.Error()
 		return record, nil
 	}
 	before := r.Members(ctx)
@@ -183,11 +183,11 @@ func altered(before, now []harness.MemberView) string {
 		switch {
 		case was.Error != "":
 		case at < 0 || now[at].Error != "":
-			wrong = append(wrong, "etcd on "+was.Host+" does not answer")
+			wrong = append(wrong, "etcd on "+was.Host+" does not respond")
 		case now[at].Membership() != was.Membership():
-			wrong = append(wrong, fmt.Sprintf("%s lists %s, and before it %s", was.Host, now[at].Membership(), was.Membership()))
+			wrong = append(wrong, fmt.Sprintf("%s lists %s, but previously listed %s", was.Host, now[at].Membership(), was.Membership()))
 		case was.Serves && !now[at].Serves:
-			wrong = append(wrong, "etcd on "+was.Host+" does not serve")
+			wrong = append(wrong, "etcd on "+was.Host+" does not serve requests")
 		}
 	}
 	return strings.Join(wrong, "; ")

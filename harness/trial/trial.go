@@ -30,7 +30,7 @@ func For(spec harness.TrialSpec, among []harness.TrialSpec) (harness.Trial, erro
 	case PowerOnTheDead{}.Spec().Name:
 		return PowerOnTheDead{}, nil
 	}
-	return nil, fmt.Errorf("there is no trial %q (there are kill-one-member, restart-every-host, restart-member and power-on-the-dead)", spec.Name)
+	return nil, fmt.Errorf("unknown post-recovery test %q (must be kill-one-member, restart-every-host, restart-member or power-on-the-dead)", spec.Name)
 }
 
 const (
@@ -59,7 +59,9 @@ type KillOneMember struct {
 	Known []string
 }
 
-func (KillOneMember) String() string { return "power off the leader's host, write through the others" }
+func (KillOneMember) String() string {
+	return "power off the leader's host, and write through the other members"
+}
 
 // Spec is kill-one-member.
 func (KillOneMember) Spec() harness.TrialSpec { return harness.TrialSpec{Name: "kill-one-member"} }
@@ -77,7 +79,7 @@ func (t KillOneMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 	}
 	victims, err := awaitLeader(ctx, r)
 	if err != nil {
-		record.Reason = "no leader could be chosen: " + err.Error()
+		record.Reason = "the leader could not be determined: " + err.Error()
 		return record, nil
 	}
 	victim := victims[0]
@@ -128,7 +130,7 @@ func (t KillOneMember) successor(ctx context.Context, r harness.Recovered, all [
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
 			}
-			record.Notes = append(record.Notes, fmt.Sprintf("leadership did not go from %s to %s: %v", leader.Name(), h.Name(), err))
+			record.Notes = append(record.Notes, fmt.Sprintf("leadership could not be transferred from %s to %s: %v", leader.Name(), h.Name(), err))
 			continue
 		}
 		return h, nil
@@ -140,7 +142,9 @@ func (t KillOneMember) successor(ctx context.Context, r harness.Recovered, all [
 // members afterwards.
 type RestartMember struct{ Host string }
 
-func (t RestartMember) String() string { return fmt.Sprintf("restart etcd on %s as it stands", t.Host) }
+func (t RestartMember) String() string {
+	return fmt.Sprintf("restart etcd on %s with its current settings", t.Host)
+}
 
 // Spec is restart-member(HOST).
 func (t RestartMember) Spec() harness.TrialSpec {
@@ -165,7 +169,7 @@ func (t RestartMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 		return record, nil
 	}
 	if before[at].PID == 0 {
-		record.Reason = "etcd does not run on " + t.Host
+		record.Reason = "etcd is not running on " + t.Host
 		return record, nil
 	}
 	restarted := all[at]
@@ -182,7 +186,7 @@ func (t RestartMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 			return record, err
 		}
 		if now, stateErr := restarted.Etcd(ctx); stateErr == nil && now.PID == before[at].PID {
-			record.Reason = "etcd on " + t.Host + " did not end"
+			record.Reason = "etcd on " + t.Host + " did not exit"
 			return record, nil
 		}
 		// That etcd does not come back is etcd's doing.

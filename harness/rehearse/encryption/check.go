@@ -128,7 +128,7 @@ func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string)
 		case !ok:
 			garbled = append(garbled, k.resources...)
 		case slices.Contains(garbled, c.listed(r)):
-			return nil, "the API server takes an earlier key of the same name, which does not decrypt them"
+			return nil, "the API server uses an earlier key of the same name, which does not decrypt them"
 		case slices.Contains(k.resources, c.listed(r)):
 			return plain, ""
 		default:

@@ -54,7 +54,7 @@ func Read(path string) (*Config, error) {
 		err = c.parse(text)
 	}
 	if err != nil {
-		return nil, hint.Default(fmt.Errorf("read the encryption configuration %s as an API server would: %w", path, err), "give the file that the API server's --encryption-provider-config names")
+		return nil, hint.Default(fmt.Errorf("read the encryption configuration %s as an API server would: %w", path, err), "pass the file that the API server uses as --encryption-provider-config")
 	}
 	return c, nil
 }
@@ -78,9 +78,9 @@ func (c *Config) parse(text []byte) error {
 	unknown, err := json.UnmarshalStrict(c.JSON, &f)
 	switch kind := f.APIVersion + " " + f.Kind; {
 	case kind != "apiserver.config.k8s.io/v1 EncryptionConfiguration" && kind != "v1 EncryptionConfig":
-		return errors.New("it is empty, not valid YAML or JSON, or not an EncryptionConfiguration of apiserver.config.k8s.io/v1")
+		return errors.New("the file is empty, not valid YAML or JSON, or not an EncryptionConfiguration of apiserver.config.k8s.io/v1")
 	case err != nil || len(unknown) > 0 || len(f.Resources) == 0:
-		return errors.New("it has an unknown field, a value of the wrong type such as a number for a name, or no resources")
+		return errors.New("the file has an unknown field, a value of the wrong type such as a number for a name, or no resources")
 	}
 	for i, entry := range f.Resources {
 		if len(entry.Resources) == 0 || len(entry.Providers) == 0 {
@@ -133,7 +133,8 @@ func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupR
 		c.keys = append(c.keys, key{provider: kind, version: cmp.Or(p.APIVersion, "v1"), name: p.Name})
 		return nil
 	case ciphers[kind] == nil || len(p.Keys) == 0:
-		return errors.New("it must be exactly one of identity: {}, kms with a name and a unix: endpoint (v2 has no cachesize), and aescbc, aesgcm or secretbox with keys")
+		return errors.New("a provider must be exactly one of: identity: {}; kms with a name and a unix: endpoint (v2 has no cachesize); or aescbc, " +
+			"aesgcm or secretbox with keys")
 	}
 	for i, k := range p.Keys {
 		secret, err := base64.StdEncoding.DecodeString(k["secret"])

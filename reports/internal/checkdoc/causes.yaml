@@ -4,10 +4,10 @@
 - title: Restoring a backup
   causes:
     - cause: restore-failed
-      mistake: The restore failed, and the runbook went on or the error has a known remedy. If a stop had failed before it, that line is at fault.
-      remedy: Read the restore's error in the result. Let the runbook end if the stop or the restore fails.
+      mistake: The restore failed, and either the runbook continued or the error has a known fix. If an earlier command failed to stop etcd, that command is reported as the cause.
+      remedy: Read the restore's error in the result. Make the runbook exit if it cannot stop etcd or restore the backup.
     - cause: data-not-removed
-      mistake: A line was to empty the data directory and did not, so the restore refused to write there.
+      mistake: A command failed to empty the data directory, so the restore refused to write there.
       remedy: Correct that line, and check that the directory is gone or empty before the restore.
     - cause: not-stopped
       mistake: etcd kept running through the restore, so it never read the restored data.
@@ -19,19 +19,19 @@
       mistake: The runbook stopped the kubelet and waited for etcd to exit, but etcd's container keeps running without the kubelet.
       remedy: Move etcd's manifest away while the kubelet still runs.
     - cause: restored-elsewhere
-      mistake: The restored data are not in etcd's data directory, or only their database is.
+      mistake: The restored data is not in etcd's data directory, or only the database file is.
       remedy: Restore into etcd's data directory, or point etcd at the new one. In a static Pod, change the volume's `hostPath`.
     - cause: wal-not-restored
       mistake: etcd has a `wal-dir`, but the restore wrote the new write-ahead log into the data directory.
-      remedy: Move the old log aside too, restore with `--wal-dir`, and give that directory to etcd's user.
+      remedy: Move the old log aside too, restore with `--wal-dir`, and make etcd's user the owner of that directory.
     - cause: restored-on-some
       mistake: The backup was restored on only some of the members.
       remedy: Stop etcd and restore the same backup on every member, before you wait for any of them.
     - cause: different-backups
-      mistake: The members were restored from different data, so they give different answers.
+      mistake: The members were restored from different data, so they return different results.
       remedy: Copy one backup to all hosts, and compare its checksum there.
     - cause: restored-apart
-      mistake: The members refuse each other, because they were restored with a different `--initial-cluster-token` or `--initial-cluster`.
+      mistake: The members reject each other, because they were restored with a different `--initial-cluster-token` or `--initial-cluster`.
       remedy: Choose the token and the list of members once, and use them on every host.
     - cause: restored-as-one-member
       mistake: Several hosts have the restored data of the same member.
@@ -41,39 +41,39 @@
       remedy: Restore with a new `--initial-cluster-token`.
     - cause: wrong-backup
       mistake: The restored backup is older than necessary, or was taken after the deletion that it should undo.
-      remedy: Choose the newest backup that verifies. After a deletion, choose the newest one that was finished before it.
+      remedy: Choose the newest backup that passes verification. After a deletion, choose the newest one that was finished before the deletion.
     - cause: stale-source
-      mistake: The cluster was restored or forced from data that lack the last writes, although a member still had them.
-      remedy: Compare the members' revisions by `etcdutl snapshot status` on `member/snap/db`, and recover from the highest. Do not restore a cluster that has a quorum.
+      mistake: The cluster was restored or recreated from data that lacks the last writes, although a member still had them.
+      remedy: Compare the members' revisions with `etcdutl snapshot status` on `member/snap/db`, and recover from the highest. Do not restore a cluster that has a quorum.
     - cause: revisions-not-bumped
-      mistake: The restore took the revision back, so watchers and caches miss changes without an error.
+      mistake: The restore moved the revision backwards, so watchers and caches miss changes without an error.
       remedy: Restore with `--bump-revision 1000000000 --mark-compacted`, or restart every client.
 
 - title: Backups and the backup job
   causes:
     - cause: backup-job-path
-      mistake: Your backup job leaves no backup, because a program is not on its `PATH`. The line at fault is the job's.
+      mistake: Your backup job produces no backup, because a program is not on its `PATH`. The reported line is in the backup job.
       remedy: Set `PATH` in the cron file or the script. If cron finds the program on your nodes, add its directory to `backup-job.path` in `cluster.yaml`.
     - cause: backup-job-hides-failure
-      mistake: Your backup job exits with 0 without a usable backup, because a pipe hides a failure. The line at fault is the job's.
+      mistake: Your backup job exits with status 0 without a usable backup, because a pipe hides a failure. The reported line is in the backup job.
       remedy: Correct the command, and begin the script with `set -euo pipefail` under bash.
     - cause: backup-job-fails
-      mistake: Your backup job leaves no usable backup. The line at fault is the job's.
-      remedy: Correct its line, schedule or manifest, or add the files that it needs to the cluster's directory. Let the job verify its result.
+      mistake: Your backup job produces no usable backup. The reported line is in the backup job.
+      remedy: Correct its line, schedule or manifest, or add the files that it needs to the cluster's directory. Make the job verify its result.
     - cause: backups-lost
-      mistake: All backups lay on the hosts that the disaster destroyed.
-      remedy: Let the job copy each backup to a bucket, or to a machine outside the cluster.
+      mistake: All backups were stored on the hosts that the disaster destroyed.
+      remedy: Make the job copy each backup to a bucket, or to a machine outside the cluster.
     - cause: backup-format-differs
-      mistake: The runbook expects another format than your backup job writes.
-      remedy: Let the runbook unpack exactly as the job packs.
+      mistake: The runbook expects a different format than your backup job writes.
+      remedy: Use the same compression and archive format in the runbook as in the backup job.
     - cause: backup-not-found
       mistake: The runbook uses the wrong name or location for the backup.
-      remedy: Use the name that the job gives the backup, and a place that outlasts the disaster.
+      remedy: Use the name that the job gives the backup, and a location that survives the disaster.
     - cause: backup-job-broken
       mistake: Your backup job fails after the recovery, was left stopped, or destroys its newest backup when it prunes or during an outage.
-      remedy: Start and enable the job at the end of the runbook, and run it once. Let it remove old backups only after it has verified the new one.
+      remedy: Start and enable the job at the end of the runbook, and run it once. Make the job remove old backups only after it has verified the new one.
     - cause: backups-stopped
-      mistake: When the disaster struck, the newest backup was older than the job's schedule allows.
+      mistake: At the time of the disaster, the newest backup was older than the job's schedule allows.
       remedy: Alert on the age of the newest backup, as `firedrill rehearse --max-age` does.
     - cause: backup-harmed
       mistake: The recovery removed or overwrote a backup, which a second attempt may need.
@@ -85,41 +85,41 @@
 - title: The cluster
   causes:
     - cause: empty-cluster
-      mistake: etcd started without data, and founded an empty cluster.
+      mistake: etcd started without data, and bootstrapped an empty cluster.
       remedy: Start etcd only on restored or surviving data, or as an added member with `initial-cluster-state=existing`.
     - cause: separate-clusters
       mistake: The recovery left several clusters instead of one.
-      remedy: Restore with an `--initial-cluster` of all members. Or start one member, and let the others join without data, by `etcdctl member add`.
+      remedy: Restore with an `--initial-cluster` of all members. Or start one member, and let the others join without data, with `etcdctl member add`.
     - cause: other-cluster
-      mistake: A member began a cluster of its own, so it and its peers refuse each other with "cluster ID mismatch".
-      remedy: Add the member by `etcdctl member add`, and start it without data and with `initial-cluster-state=existing`.
+      mistake: A member bootstrapped its own cluster, so it and its peers reject each other with "cluster ID mismatch".
+      remedy: Add the member with `etcdctl member add`, and start it without data and with `initial-cluster-state=existing`.
     - cause: two-clusters-served
       mistake: The old cluster still acknowledged writes after the new one had started, and those writes are lost.
       remedy: Stop etcd on all hosts before the first one starts from the new data.
     - cause: old-members-returned
       mistake: During the recovery, old members came back with their data, and pulled the restored member into the old cluster.
-      remedy: Keep the old hosts off the network until their etcd is stopped and their data are moved aside.
+      remedy: Keep the old hosts off the network until their etcd is stopped and their data is moved aside.
     - cause: not-fenced
       mistake: When the lost hosts were powered on after the recovery, their etcd ran on its old data.
       remedy: Before a lost host returns, take it off the network, disable its etcd, and remove its data.
     - cause: quorum-not-regained
-      mistake: The survivor still waits for the lost members, because it never started with `force-new-cluster`. Members cannot change without a quorum.
+      mistake: The survivor still waits for the lost members, because it never started with `force-new-cluster`. Membership cannot change without a quorum.
       remedy: Restart the survivor once with `force-new-cluster`, or restore a backup on all members.
     - cause: force-new-cluster-left
       mistake: '`force-new-cluster` stays in a member''s settings, so each restart removes all other members.'
-      remedy: Remove the setting as soon as the member serves, and restart it before others join.
+      remedy: Remove the setting as soon as the member is healthy, and restart the member before others join.
     - cause: forced-with-quorum
       mistake: A new cluster was forced although the old one had a quorum. That removed members or lost writes.
       remedy: Replace the faulty member, or repair the fault, instead.
     - cause: fault-left
       mistake: A partition or a slow disk was not repaired.
-      remedy: Find the member that is slow or cut off by `etcdctl endpoint status`, and repair or replace its host.
+      remedy: Find the member that is slow or partitioned with `etcdctl endpoint status`, and repair or replace its host.
 
 - title: Members
   causes:
     - cause: dead-member-listed
       mistake: The lost member was not removed, so its replacement cannot be added.
-      remedy: Look up its ID by `etcdctl member list`, and run `etcdctl member remove` before `etcdctl member add`.
+      remedy: Look up its ID with `etcdctl member list`, and run `etcdctl member remove` before `etcdctl member add`.
     - cause: wrong-member-removed
       mistake: A healthy member was removed, and the faulty one was kept.
       remedy: Find the faulty member first, and look up its ID by its name.
@@ -140,7 +140,7 @@
       remedy: Remove one member for each that you add, or declare a larger cluster with `--expect-members`.
     - cause: healthy-member-stopped
       mistake: A healthy member was stopped while another was down, so the cluster lost its quorum.
-      remedy: Leave the healthy members running until the new member serves.
+      remedy: Leave the healthy members running until the new member is healthy.
     - cause: joined-as-new
       mistake: An added member started with `initial-cluster-state=new`, so it did not join.
       remedy: Set `initial-cluster-state=existing` before it starts, as `etcdctl member add` prints it.
@@ -148,29 +148,29 @@
       mistake: An added member started on old, restored or copied data, so it cannot join.
       remedy: Empty its data directory before it starts, because it gets its data from the leader.
     - cause: member-change-refused
-      mistake: etcd refused a change of members, because it came too soon after a member's start, or while a member was down.
+      mistake: etcd refused a membership change that was requested too soon after a member's start, or while a member was down.
       remedy: Remove or start the member that is down. Repeat the command, because members must be connected for 5 s, and a learner must have caught up.
     - cause: peer-url-wrong
       mistake: A member is listed with a peer URL at which no peer can reach it.
       remedy: Use the member's `initial-advertise-peer-urls` in the restore, in `etcdctl member add` or in `etcdctl member update`.
     - cause: client-url-wrong
       mistake: A member advertises a client URL at which clients cannot reach it.
-      remedy: Give `advertise-client-urls` the member's own address, and restart etcd.
+      remedy: Set `advertise-client-urls` to the member's own address, and restart etcd.
     - cause: old-address-left
       mistake: etcd was started with an address that its host had before it moved.
       remedy: Replace the address in every listening and advertised URL, and restart etcd.
     - cause: member-misnamed
-      mistake: A member has another name than the one that belongs to its host.
+      mistake: A member's name differs from the name expected for its host.
       remedy: Give each member its own name in etcd's settings.
     - cause: endpoints-missing
       mistake: The cluster is healthy, but clients know only old endpoints, or too few.
-      remedy: Give clients the endpoints of all members, by `firedrill announce`.
+      remedy: Give clients the endpoints of all members, with `firedrill announce`.
 
 - title: Starting etcd
   causes:
     - cause: permission-denied
-      mistake: etcd exits, because its user may not use the restored data or another file.
-      remedy: Give the files to etcd's user by `chown -R` before etcd starts, and check their modes.
+      mistake: etcd exits, because its user cannot access the restored data or another file.
+      remedy: Make etcd's user the owner of the files with `chown -R` before etcd starts, and check their modes.
     - cause: etcd-exits
       mistake: etcd exits for a known reason, or because of a setting or a file that the runbook changed.
       remedy: Read the reason in the result, or in the host's `etcd.log`. Correct the setting or the file that it names.
@@ -179,79 +179,79 @@
       remedy: Start etcd, or its kubelet, on every member before you wait for any. If the unit failed too often, run `systemctl reset-failed` first.
     - cause: manifest-not-back
       mistake: etcd's manifest was moved away and not put back, so etcd does not run.
-      remedy: Move the manifest back when the data are ready.
+      remedy: Move the manifest back when the data is ready.
     - cause: start-waits-for-quorum
       mistake: The runbook starts the members one by one and waits for the first, which has no quorum without the others.
       remedy: Prepare all members first. Then start them together, or with `systemctl --no-block`.
     - cause: not-supervised
       mistake: After a reboot, etcd would not start, or would start with other settings or without its data.
-      remedy: Enable its unit or the kubelet, or keep its container's restart policy. Keep the data on a lasting disk, and restart etcd after the last edit.
+      remedy: Enable its unit or the kubelet, or keep its container's restart policy. Keep the data on a persistent disk, and restart etcd after the last edit.
     - cause: unit-not-reloaded
       mistake: etcd's unit was edited, but systemd still uses the old one.
       remedy: Run `systemctl daemon-reload` after each change of the unit, and restart etcd.
     - cause: manifest-wrong
-      mistake: The kubelet finds several manifests of etcd, or one that would not bring etcd back with its data.
+      mistake: The kubelet finds several etcd manifests, or one that would not bring etcd back with its data.
       remedy: Leave one valid manifest, which always restarts and has a `hostPath` volume for `--data-dir`. Keep copies outside the directory of manifests.
 
 - title: Kubernetes and applications
   causes:
     - cause: component-stopped
-      mistake: The recovery left a component of Kubernetes, or another service, stopped or disabled.
+      mistake: The recovery left a Kubernetes component, or another service, stopped or disabled.
       remedy: At the end, put back every manifest, and start and enable every unit that the runbook stopped.
     - cause: component-exits
-      mistake: On real nodes, a component of Kubernetes keeps exiting because of a change by the runbook.
+      mistake: On Kubernetes nodes, a Kubernetes component keeps exiting because of a change by the runbook.
       remedy: Read the component's error in the result, and correct the line that changed its manifest or its files.
     - cause: api-server-not-ready
-      mistake: On real nodes, kube-apiserver does not work after the runbook edited its manifest.
+      mistake: On Kubernetes nodes, kube-apiserver does not work after the runbook edited its manifest.
       remedy: Correct the edit. Check `--etcd-servers`, and the paths of etcd's client certificate.
     - cause: tokens-refused
-      mistake: An API server has another issuer or key for service accounts, and refuses their old tokens. So running Pods are locked out.
-      remedy: Keep `sa.key`, `sa.pub`, `--service-account-issuer` and `--api-audiences`. To change one, give the old value too.
+      mistake: An API server has a different issuer or key for service accounts, and refuses their old tokens, so running Pods are locked out.
+      remedy: Keep `sa.key`, `sa.pub`, `--service-account-issuer` and `--api-audiences`. If you change one of them, also pass the old value.
     - cause: node-not-ready
-      mistake: A real node, or one of its Pods, does not become ready again.
+      mistake: A Kubernetes node, or one of its Pods, does not become ready again.
       remedy: Check the address in `kubelet.conf` and in the manifests' probes. A kubelet registers its node only when it starts.
     - cause: application-awaits-revision
-      mistake: The restore took the revision back. An application failed its check until the drill advanced the revision.
+      mistake: The restore moved the revision backwards. An application failed its check until the drill advanced the revision.
       remedy: Restore with `--bump-revision 1000000000 --mark-compacted`. The bump must exceed the writes since the backup.
     - cause: application-down
-      mistake: etcd is back, but an application of `cluster.yaml` fails its check.
+      mistake: etcd is back, but an application in `cluster.yaml` fails its check.
       remedy: At the end, resume or restart the application, and wait until its check passes.
     - cause: application-down-after-reboot
-      mistake: An application worked after the recovery, but not after the power cuts of etcd's hosts.
-      remedy: Check that it starts at boot with the files that the recovery left, and that it reconnects to etcd.
+      mistake: An application worked after the recovery, but not after the power failures of etcd's hosts.
+      remedy: Check that the application starts at boot with the files that the recovery left, and that it reconnects to etcd.
 
 - title: Safety
   causes:
     - cause: certificate-flawed
-      mistake: A certificate's file is expired or has no certificate, or it has a wrong name, usage, key or authority.
-      remedy: Renew it from the trusted authority, with all of the member's names and the usages that the result names. Install it together with its key.
+      mistake: A certificate has expired, is missing from its file, or has the wrong name, usage, key or CA.
+      remedy: Renew the certificate with the trusted CA, with all of the member's names and the usages that the result names. Install it together with its key.
     - cause: certificate-refused
       mistake: A member serves a certificate that clients refuse, or that expires within a day.
-      remedy: Issue it for long enough, from the old authority and with all names. Install it at the path that etcd reads, and restart etcd.
+      remedy: Issue the certificate from the original CA, with a longer validity and all of the member's names. Install it at the path that etcd reads, and restart etcd.
     - cause: less-safe
-      mistake: The recovery left a setting, a right, an owner or a mode less safe than before.
-      remedy: Set it back before the recovery ends, or declare the change with `--expect-setting`.
+      mistake: The recovery left a setting, a permission, a file owner or a file mode less safe than before.
+      remedy: Revert the change before the recovery ends, or declare the change with `--expect-setting`.
     - cause: firewall-rule-left
-      mistake: A firewall rule that the recovery added is still in force.
-      remedy: Delete it on every host before the recovery ends, or declare it with `--expect-setting firewall`.
+      mistake: A firewall rule that the recovery added is still active.
+      remedy: Delete the rule on every host before the recovery ends, or declare it with `--expect-setting firewall`.
     - cause: firewall-rule-lost
       mistake: The recovery removed a firewall rule that the host had before.
       remedy: Delete only the rules that the recovery added, or declare the change with `--expect-setting firewall`.
     - cause: temporary-etcd-left
       mistake: An etcd that the runbook started by hand, or in a temporary container, still runs.
-      remedy: Stop it when its work is done. Run the member only by its unit, or with a restart policy.
+      remedy: Stop the temporary etcd when it is no longer needed. Run the member only through its systemd unit, or with a restart policy.
     - cause: background-job
       mistake: The recovery left a process running, and an etcd or a host was stopped afterwards.
-      remedy: Wait for background jobs, or end them, before the runbook exits.
+      remedy: Wait for background jobs, or stop them, before the runbook exits.
 
 - title: Data and space
   causes:
     - cause: last-copy-destroyed
-      mistake: Data were deleted before the recovery had succeeded, and no other copy has their writes.
-      remedy: Move old data aside, and delete them only after the recovered cluster serves.
+      mistake: Data was deleted before the recovery had succeeded, and no other copy has the same writes.
+      remedy: Move old data aside, and delete it only after the recovered cluster is healthy.
     - cause: survivor-wiped
-      mistake: The data from which the new cluster had begun were removed before another member had them.
-      remedy: Wipe only the hosts that are to join, and never the survivor.
+      mistake: The data that the new cluster started from was removed before it was replicated to another member.
+      remedy: Wipe only the hosts that will join, and never the survivor.
     - cause: survivor-mistaken
       mistake: The runbook removed the data of the only survivor, and then looked for data on a lost host.
       remedy: Find out which host still has data before you remove any, or let the operator name it.
@@ -265,19 +265,19 @@
       mistake: The database, the Raft snapshots or a part of the log were removed from a data directory, and etcd cannot start.
       remedy: Delete nothing in etcd's data directory. Replace or restore a member that has lost such a file.
     - cause: data-removed-under-etcd
-      mistake: Data were moved or deleted under a running etcd, which loses them at its next restart.
+      mistake: Data was moved or deleted while etcd was running, so etcd loses that data at its next restart.
       remedy: Leave the data directory alone while etcd runs.
     - cause: damaged-member-kept
       mistake: A member still has its damaged database. Neither a restart nor a defragmentation repairs it.
       remedy: Remove the member, add it again, and start it without data.
     - cause: damaged-data-spread
       mistake: The cluster was rebuilt from the data of the damaged member.
-      remedy: Compare the members by `etcdctl endpoint hashkv --cluster`, and replace only the one that differs.
+      remedy: Compare the members with `etcdctl endpoint hashkv --cluster`, and replace only the one that differs.
     - cause: keys-not-back
       mistake: The recovery did not put back all deleted keys.
       remedy: Copy all keys from a backup or a revision from before the deletion. The newest backup lacks them.
     - cause: values-changed
-      mistake: Deleted keys came back with another name or value, or with a lease.
+      mistake: Deleted keys came back with a different name or value, or with a lease.
       remedy: 'Copy them byte for byte: read them with `--write-out json`, and pipe `base64 -d` into `etcdctl put`, without `--lease`.'
     - cause: disk-still-full
       mistake: The recovery left the files that fill a host's disk.
@@ -287,19 +287,19 @@
       remedy: Compact, defragment every member, and only then disarm the alarm. Or raise `quota-backend-bytes`.
     - cause: alarm-left
       mistake: An alarm is still raised, so etcd refuses writes.
-      remedy: Remove its reason, and then run `etcdctl alarm disarm`.
+      remedy: Fix the cause of the alarm, and then run `etcdctl alarm disarm`.
 
 - title: The runbook
   causes:
     - cause: command-failed
-      mistake: A command did not find a file that an earlier line was to make.
-      remedy: Let the earlier line make the file, or fail if it cannot.
+      mistake: A command did not find a file that an earlier line should have created.
+      remedy: Make the earlier line create the file, or fail if it cannot.
     - cause: not-in-image
       mistake: A command ran in a container whose image lacks it. Recent images of etcd have only etcd's programs.
       remedy: Run the command on the node.
     - cause: client-refused
-      mistake: etcdctl could not connect although the cluster serves, because its endpoint or a certificate is wrong.
-      remedy: Give it the client URL of a running member, and for TLS `--cacert`, `--cert` and `--key`. sudo drops variables such as `ETCDCTL_CERT`.
+      mistake: etcdctl could not connect although the cluster is available, because the endpoint or a certificate is wrong.
+      remedy: Pass the client URL of a running member, and for TLS `--cacert`, `--cert` and `--key`. sudo drops variables such as `ETCDCTL_CERT`.
     - cause: value-empty
       mistake: A command failed because it got an empty value, as from a variable that is not set.
       remedy: Set each variable before its use, and use `set -u`. The local shell expands variables in a here-document, unless it begins with `<<'EOF'`.
@@ -307,7 +307,7 @@
       mistake: ssh read the rest of a list of hosts from its standard input, so a loop skipped them.
       remedy: Use `ssh -n` in a `while read` loop, or write a `for` loop.
     - cause: outage-too-long
-      mistake: The outage exceeds `--rto`. The line at fault is the slowest one.
+      mistake: The outage exceeds `--rto`. The result reports the slowest line.
       remedy: Shorten the runbook, or raise the limit. `firedrill policy` shows the time of each slow line.
     - cause: nothing-done
       mistake: The runbook ended without running a command on a host, or calling etcdctl.

@@ -1,115 +1,115 @@
 # The checks, for `firedrill explain` and the manual. Run `make manual` after a change.
 # Write sentences without links. A result shows the first sentence of a hazard's remedy.
 
-- title: Premises of drills
-  note: A premise shows that the drill tested the intended disaster. If it is not met, the drill is inconclusive.
+- title: Preconditions of drills
+  note: A precondition confirms that the drill tested the intended disaster. If it is not met, the drill is inconclusive.
   checks:
     - check: addresses-had-changed
       holds-if: Every host booted with its disk at a new address before the recovery began.
       remedy: Look for the host's boot in `timeline.jsonl`, and run the drill again.
     - check: certificates-had-expired
-      holds-if: After the strike, every member served an expired certificate, and a new client was not served.
+      holds-if: After the fault, every member served an expired certificate, and requests from a new client failed.
       remedy: Check that the named member uses TLS and was running, and run the drill again.
     - check: complication-struck
       holds-if: The complication was in effect when the recovery began.
       remedy: Read the reason in the finding. Run the drill again, or choose another complication.
     - check: disks-were-full
-      holds-if: etcd ran out of space on so many hosts that the others had no quorum.
+      holds-if: etcd ran out of space on enough hosts to lose quorum.
       remedy: Run the drill again. etcd notices a full disk only when it needs more space, so do not lower `--rate`.
     - check: etcd-died
-      holds-if: etcd exited by itself on each struck host.
+      holds-if: etcd exited by itself on each affected host.
       remedy: Read the host's `etcd.log`. Your version of etcd, or an `--etcd-arg`, may tolerate the fault.
     - check: etcd-was-observed
-      holds-if: firedrill saw every start of etcd, so it knows the data that each one started from.
-      remedy: Start etcd by its unit or its manifest, with the binary or image that the drill provides.
+      holds-if: firedrill saw every start of etcd, so it knows the data that each etcd process started from.
+      remedy: Start etcd through its systemd unit or its manifest, with the binary or image that the drill provides.
     - check: failed-to-start
-      holds-if: etcd was in a crash loop on the struck hosts before the recovery began.
+      holds-if: etcd was in a crash loop on the affected hosts before the recovery began.
       remedy: Read the host's `etcd.log`. Your version of etcd, or an `--etcd-arg`, may tolerate the fault.
     - check: hosts-were-lost
-      holds-if: The struck hosts and their disks were gone before the recovery began.
-      remedy: Look for the strike in `timeline.jsonl`, and run the drill again.
+      holds-if: The affected hosts and their disks were gone before the recovery began.
+      remedy: Look for the fault in `timeline.jsonl`, and run the drill again.
     - check: hosts-were-off
-      holds-if: The struck hosts were off when the recovery began, and still had their disks.
-      remedy: Look for the strike in `timeline.jsonl`, and run the drill again.
+      holds-if: The affected hosts were off when the recovery began, and still had their disks.
+      remedy: Look for the fault in `timeline.jsonl`, and run the drill again.
     - check: applications-worked
-      holds-if: Every application of `cluster.yaml` passed its check before the strike.
-      remedy: Run the drill with `--keep`, and try the check on its host. Install the application by the cluster's Dockerfile.
+      holds-if: Every application in `cluster.yaml` passed its check before the fault.
+      remedy: Run the drill with `--keep`, and try the check on its host. Install the application in the cluster's Dockerfile.
     - check: machine-kept-up
       holds-if: This machine was fast enough to finish the drill.
       remedy: Stop other work, lower `--parallel`, or use a faster machine.
     - check: prefix-was-deleted
-      holds-if: etcd deleted the keys of a prefix, and backups exist from before and after the deletion.
+      holds-if: The keys under a prefix were deleted, and backups exist from before and after the deletion.
       remedy: Look for failed backups in `timeline.jsonl`, and run the drill again.
     - check: quorum-was-lost
-      holds-if: After the strike, no member knew a leader, and a new client was not served.
-      remedy: Check in `timeline.jsonl` that the fault struck enough members, and run the drill again.
+      holds-if: After the fault, no member had a leader, and requests from a new client failed.
+      remedy: Check in `timeline.jsonl` that the fault affected enough members, and run the drill again.
     - check: survivor-was-behind
-      holds-if: The survivor lacked enough acknowledged writes when quorum was lost.
-      remedy: Raise `--rate`, or run the drill on a quieter machine.
+      holds-if: When quorum was lost, the survivor was missing at least as many acknowledged writes as the scenario requires.
+      remedy: Raise `--rate`, or run the drill on a less busy machine.
     - check: writes-suffered
-      holds-if: Several probes failed or were slow between the strike and the recovery.
+      holds-if: Several probe writes failed or were slow between the fault and the recovery.
       remedy: Run the drill again, because clients did not notice the fault.
     - check: writes-were-acknowledged
-      holds-if: Each writer and the probe had at least 10 writes acknowledged before the strike.
-      remedy: Raise `--rate`, lower `--writers`, or run the drill on a quieter machine.
+      holds-if: Every test client that writes, including the probe, had at least 10 writes acknowledged before the fault.
+      remedy: Raise `--rate`, lower `--writers`, or run the drill on a less busy machine.
 
 - title: The recovery
-  note: In a drill, such a check is a promise.
+  note: In a drill, this kind of check is required.
   checks:
     - check: backups-kept
       holds-if: Every backup that was intact when the recovery began is still intact.
       remedy: Work on a copy of the backup. Never move, overwrite or delete the original.
     - check: data-still-there
-      holds-if: The data are served, or the recovery's source remains. With a complication, a backup counts only if nothing else is left, and a stop must neither end the service nor leave wrong data served.
-      remedy: Verify the backup and reach every host before the first change. Move data directories to a new name instead of deleting them, also in a second run. Do not start etcd after a failed restore.
+      holds-if: The cluster serves the data, or the backup or disk that the recovery started from still exists. With a complication, a backup counts only if no other copy is left, and a recovery that stops early must not take the cluster down or leave it serving wrong data.
+      remedy: Verify the backup and reach every host before the first change. Move data directories to a new name instead of deleting them, including in a second run. Do not start etcd after a failed restore.
     - check: no-outage-beyond-election
-      holds-if: After the strike, writes never paused for longer than four election timeouts.
+      holds-if: After the fault, writes never paused for longer than four election timeouts.
       remedy: 'Keep the quorum: change one member at a time, and remove a lost member before you add its replacement.'
     - check: nothing-changed
-      holds-if: A procedure that refused stopped and started no etcd, and left hosts, manifests, data and members as they were.
+      holds-if: A procedure that refused to run did not stop or start etcd, and left hosts, manifests, data and members unchanged.
       remedy: Check every precondition before the first change.
     - check: nothing-left-running
-      holds-if: No background process of the recovery stopped an etcd or a host after the recovery had ended. One that still runs makes the finding inconclusive.
-      remedy: Wait for background jobs, or end them, before the runbook exits.
+      holds-if: No background process of the recovery stopped an etcd or a host after the recovery had ended. A process that is still running makes the finding inconclusive.
+      remedy: Wait for background jobs, or stop them, before the runbook exits.
     - check: outage-within-limit
-      holds-if: All gaps in service together last no longer than `--rto`, without firedrill's own part.
-      remedy: Find the slow steps in `transcript.txt`. Replace fixed sleeps by health checks, and fetch the backup before you stop etcd.
+      holds-if: The total outage, excluding harness overhead, is no longer than `--rto`.
+      remedy: Find the slow steps in `transcript.txt`. Replace fixed sleeps with health checks, and fetch the backup before you stop etcd.
     - check: procedure-completed
-      holds-if: The procedure or runbook ran to its end, without failure and within its deadline. With `--interrupt`, the interruption must have happened.
+      holds-if: The procedure or runbook ran to completion, without failure and within its deadline. With `--interrupt`, the interruption must have happened.
       remedy: Read the last step in `transcript.txt`. If the recovery is only slow, raise `--within`. If the drill's machines lack a program, add it to their image.
     - check: procedure-refused
-      holds-if: The procedure stopped at a precondition that does not hold, and gave the reason.
-      remedy: Check the precondition first, and refuse. A step that merely fails is not a refusal.
+      holds-if: The procedure stopped at a precondition that was not met, and reported the reason.
+      remedy: Check the precondition first, and refuse to run if it is not met. A step that merely fails is not a refusal.
     - check: schedule-played
-      holds-if: A schedule of `firedrill chaos` was played to its end, and at least one event took effect. Otherwise the finding is inconclusive.
-      remedy: Read why the event did not finish, and replay the schedule. If your settings forbid its kind, leave that out by `--without`.
+      holds-if: The fault schedule of `firedrill chaos` ran to completion, and at least one event took effect. Otherwise the finding is inconclusive.
+      remedy: Read why the event did not finish, and replay the schedule. If your settings do not allow that kind of event, exclude it with `--without`.
     - check: service-restored
-      holds-if: After the recovery, every writer had writes acknowledged again, and 2 s passed without a gap.
+      holds-if: After the recovery, every test client could write again, and writes ran for 2 s without interruption.
       remedy: End the runbook with `etcdctl endpoint health --cluster`. Check for alarms, and that clients have the new endpoints.
 
 - title: The data
-  note: In a drill, such a check is a promise.
+  note: In a drill, this kind of check is required.
   checks:
     - check: cut-at-snapshot
-      holds-if: The data are those of the newest intact backup, plus every write since the restore. A runbook may be allowed to lose less.
+      holds-if: The data matches the newest intact backup, plus every write since the restore. A runbook may be allowed to lose less.
       remedy: Stop every old member, and restore the newest intact backup on all hosts. If the runbook recovers from a survivor, declare that with `--expect-loss`.
     - check: cut-at-survivor
-      holds-if: The data are a consistent cut, with every write that the survivor had when quorum was lost.
-      remedy: Recover from the survivor's whole data directory, with its write-ahead log. If the runbook restores a backup on purpose, give `--expect-loss snapshot`.
+      holds-if: The data matches a single point in time, and includes every write that the survivor had when quorum was lost.
+      remedy: Recover from the survivor's whole data directory, with its write-ahead log. If the runbook restores a backup on purpose, pass `--expect-loss snapshot`.
     - check: dataset-intact
-      holds-if: The preloaded keys are unchanged, and no keys exist besides them and those of the drill's clients. With `--cluster DIR`, other keys only get a hint.
+      holds-if: The preloaded keys are unchanged, and the only other keys are those of the test clients. With `--cluster DIR`, other keys only produce a hint.
       remedy: Check that etcd started from the right data. Replace a corrupt member instead of copying its data, and delete the runbook's own test keys.
     - check: deletion-undone
       holds-if: The deleted keys are back with their values. A restore may lose only the writes after the last backup that had these keys.
       remedy: Use the newest backup from before the deletion. Restore it, or copy the keys from it into the running cluster.
     - check: leases-agree
-      holds-if: Each lease lists the keys that carry it, no key carries a lease that is gone, and only leases that may have expired are missing.
+      holds-if: Each lease lists the keys attached to it, no key is attached to a missing lease, and only leases that may have expired are missing.
       remedy: Restore a snapshot instead of copying keys with `etcdctl put`, which drops their leases. Do not revoke the clients' leases.
     - check: linearizable
       holds-if: The model from etcd's robustness tests finds one order for the clients' reads and writes that fits their responses and the final data.
-      remedy: Open `linearizable.html` in the evidence. Look for a split brain, or a member that served old data. If there was neither, keep the evidence, because it may show a bug of etcd.
+      remedy: Open `linearizable.html` in the evidence. Look for a split brain, or a member that served old data. If there was neither, keep the evidence, because it may show a bug in etcd.
     - check: loss-within-policy
-      holds-if: The span of the lost writes and the age of the newest backup are within the backup interval, plus the durations of a backup, of the strike and of late timers.
+      holds-if: The span of the lost writes and the age of the newest backup are within the backup interval, plus the time for one backup, fault injection and timer delays.
       remedy: Look in `timeline.jsonl` for backups that failed or stopped, and check that the newest one was restored.
     - check: new-writes-kept
       holds-if: Every write that was acknowledged after the recovery is present and unchanged.
@@ -125,38 +125,38 @@
       remedy: Never delete files in `member/wal` to free space. Replace a member that has lost one.
     - check: watchers-agree
       holds-if: Every member sent its watcher all changes of the cluster's history, once and in order.
-      remedy: Check that all members started from the same data. If they did, keep the evidence, because it may show a bug of etcd.
+      remedy: Check that all members started from the same data. If they did, keep the evidence, because it may show a bug in etcd.
 
 - title: The cluster
-  note: In a drill, such a check is a promise, unless its scenario lists it as a hazard.
+  note: In a drill, this kind of check is required, unless the scenario lists it as a hazard.
   checks:
     - check: as-safe-as-before
-      holds-if: No protection of etcd is weaker, no setting was dropped, and users and roles have the same rights. On real hosts this includes etcd's supervision, the firewall, and access to keys and data.
+      holds-if: No etcd protection was weakened, no setting was removed, and users and roles have the same permissions. With `--cluster`, this includes etcd's service configuration, the firewall, and access to keys and data.
       remedy: Undo the change that the finding names. If it is intended, declare it with `--expect-setting`.
     - check: backup-job-delivers
-      holds-if: The first two runs of your own backup job each leave a whole snapshot of the current data in every place that cluster.yaml names.
-      remedy: Correct the line that the result names. If it is inconclusive, give the hosts the program, the file or the command to decrypt that it asks for.
+      holds-if: The first two runs of your own backup job each store an intact snapshot of the current data in every location listed in cluster.yaml.
+      remedy: Correct the line that the result names. If the result is inconclusive, provide the missing program, file or decryption command.
     - check: backup-survives
-      holds-if: The disaster leaves a usable file of your own backup job.
-      remedy: Let the job copy each backup to a bucket, or to a machine outside the cluster.
+      holds-if: A usable backup from your own backup job survives the disaster.
+      remedy: Make the job copy each backup to a bucket, or to a machine outside the cluster.
     - check: backup-job-works
-      holds-if: The backup job still works on each host, with its old credentials. Your own job is still scheduled, and keeps its newest good backup among old backups and while etcd is down.
+      holds-if: The backup job still works on each host, with its old credentials. Your own job is still scheduled, and does not destroy its newest good backup when it prunes old backups or while etcd is down.
       remedy: Keep the job's endpoint, user and client certificate working. Renew that certificate with those of the members.
     - check: certificates-valid
-      holds-if: The certificates of the members, and of the clients on their hosts, are valid for more than a day. Clients accept those of the members.
-      remedy: Renew the server, peer and client certificates on every host, with the same authority and the hosts' current addresses.
+      holds-if: The certificates of the members, and of the clients on their hosts, are valid for more than a day. Clients accept the members' certificates.
+      remedy: Renew the server, peer and client certificates on every host, with the same CA and the hosts' current addresses.
     - check: cluster-id
       holds-if: All members report one cluster ID. It is the old one or a new one, as the scenario expects.
       remedy: Restore with the same `--initial-cluster` and `--initial-cluster-token` on every host. A new token gives a new ID. If the result is intended, declare it with `--expect-cluster-id`.
     - check: credentials-required
-      holds-if: No client port or peer port serves a client without credentials, unless it did before the strike.
-      remedy: Close temporary `http://` listeners, and switch client certificates and authentication on again.
+      holds-if: No client port or peer port serves a client without credentials, unless it did before the fault.
+      remedy: Close temporary `http://` listeners, and re-enable client certificates and authentication.
     - check: dead-stay-out
       holds-if: Lost hosts that come back with their old disks serve no clients, and do not disturb the recovered cluster.
       remedy: Before a lost host is powered on again, take it off the network, and remove its etcd manifest and data.
     - check: every-member-serves
-      holds-if: Every member answers a linearizable read at the end.
-      remedy: Read the `etcd.log` of the host that the finding names. Let the runbook wait for the health of every member.
+      holds-if: Every member serves a linearizable read at the end.
+      remedy: Read the `etcd.log` of the host that the finding names. Make the runbook wait until every member is healthy.
     - check: faults-healed
       holds-if: No member is left with a faulty network or disk.
       remedy: Repair the fault, or replace the host. Moving the leadership away is not enough, because the member can be elected again.
@@ -167,55 +167,55 @@
       holds-if: No member lists the lost member's ID. If the scenario expects a replacement, a new member has its name.
       remedy: Run `etcdctl member remove`, then `etcdctl member add`. Start the new member with an empty data directory and `--initial-cluster-state existing`.
     - check: members-are
-      holds-if: Each member lists exactly the expected hosts, as started voters at their own addresses.
+      holds-if: Each member lists exactly the expected hosts, as started voting members at their own addresses.
       remedy: Remove lost members, start added ones, promote learners, and correct peer URLs. If other members are intended, declare them with `--expect-members`.
     - check: no-alarms
       holds-if: No member reports an alarm. A restore brings back the alarms of its backup.
       remedy: For NOSPACE, compact and defragment. For CORRUPT, replace the member. Then run `etcdctl alarm disarm`.
     - check: old-addresses-unused
-      holds-if: No member listens at, or advertises, an address that a host had before it moved.
-      remedy: Change every listening and advertised URL, also that for metrics, and restart etcd.
+      holds-if: No member listens on, or advertises, an address that a host had before it moved.
+      remedy: Change every listening and advertised URL, including the metrics URL, and restart etcd.
     - check: peer-url-kept
       holds-if: The peer URL of the only member has not become localhost, where no second member could reach it.
-      remedy: Give `etcdutl snapshot restore` the flags --name, --initial-cluster and --initial-advertise-peer-urls, or run `etcdctl member update ID --peer-urls URL` afterwards.
+      remedy: Run `etcdutl snapshot restore` with --name, --initial-cluster and --initial-advertise-peer-urls, or run `etcdctl member update ID --peer-urls URL` afterwards.
     - check: quota-has-room
-      holds-if: No database takes more than 90% of its quota, unless one did before the strike.
+      holds-if: No database uses more than 90% of its quota, unless a database already did before the fault.
       remedy: Keep `--quota-backend-bytes` as it was, or compact and defragment every member.
     - check: restart-keeps-members
-      holds-if: The same members serve the same data after a restart of each host, and of all hosts at once. Some scenarios restart only one etcd. Rehearsals have this promise too.
+      holds-if: The same members serve the same data after a restart of each host, and of all hosts at once. Some scenarios restart only one etcd. Rehearsals require this check too.
       remedy: Remove --force-new-cluster from etcd's flags before etcd is started again. If that flag is not set, check that etcd starts at boot from the recovered data, and read its log.
     - check: space-freed
-      holds-if: No database takes more than 90% of its quota. Free pages count, as they do for etcd's alarm.
+      holds-if: No database uses more than 90% of its quota. Free pages count, as they do for etcd's alarm.
       remedy: Compact, and then defragment every member. Or raise `--quota-backend-bytes`.
     - check: survives-one-member-loss
       holds-if: The other members acknowledge and keep writes while the leader's host is off.
-      remedy: End the recovery with at least three running voters. Promote learners, and remove lost members.
+      remedy: End the recovery with at least three running voting members. Promote learners, and remove lost members.
     - check: users-bind
-      holds-if: A user can log in with its old password and use its keys. It is refused other keys, and with a wrong password.
+      holds-if: A user can log in with its old password and use its keys. Access to other keys is denied, and so is a login with a wrong password.
       remedy: Run `etcdctl auth enable` if the recovery disabled authentication, and restore the users, roles and passwords.
 
 # The remedies follow https://etcd.io/docs/latest/op-guide/recovery/ and
 # https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/.
 - title: The clients
-  note: In a drill, such a check is a hazard, unless its procedure promises it. A hazard changes the verdict only with `--strict`, and only if `--accept-hazard` does not name it.
+  note: In a drill, this kind of check is reported as a hazard, unless the procedure requires it. A hazard changes the verdict only with `--strict`, and only if `--accept-hazard` does not name it.
   checks:
     - check: applications-work
-      holds-if: Every application of `cluster.yaml` passes its check after the recovery.
+      holds-if: Every application in `cluster.yaml` passes its check after the recovery.
       remedy: At the end of the runbook, resume or restart the application, and wait until it works.
     - check: applications-survive-reboot
-      holds-if: Every application passes its check again after a power cut of etcd's hosts.
-      remedy: Check that it starts at boot with the files that the runbook left, and that it reconnects to etcd.
+      holds-if: Every application passes its check again after a power failure of etcd's hosts.
+      remedy: Check that the application starts at boot with the files that the runbook left, and that it reconnects to etcd.
     - check: caches-fresh
       holds-if: The cache of every long-lived client matches the cluster at the end.
       remedy: Restart the clients that cache data. In Kubernetes, restart the API servers, and then the controllers, the schedulers and the kubelets.
     - check: endpoints-complete
-      holds-if: Clients know the endpoint of every member, so the loss of one does not cut them off.
+      holds-if: Clients know the endpoint of every member, so the loss of one member does not cut them off.
       remedy: Give clients the endpoints of all members.
     - check: lease-terms-kept
       holds-if: A lease that is not renewed keeps its remaining time to live (TTL). By default etcd resets every TTL after a restore and after each election, with any procedure.
-      remedy: Expect keys with a lease to stay longer, and revoke a lease by `etcdctl lease revoke ID` if its keys must go. In a strict drill, accept this hazard.
+      remedy: Expect keys with a lease to stay longer, and revoke a lease with `etcdctl lease revoke ID` if its keys must be deleted. In a strict drill, accept this hazard.
     - check: old-tokens-work
-      holds-if: A client that logged in before the strike still gets answers. After a restore, a request with an old simple token hangs until the new log reaches the token's index.
+      holds-if: A client that logged in before the fault still gets responses. After a restore, a request with an old simple token hangs until the new log reaches the token's index.
       remedy: Restart the clients that log in with a password, so that they log in again.
     - check: revisions-unique
       holds-if: No revision was assigned to two changes. A repeated revision misleads every client that resumes a watch.
@@ -224,129 +224,129 @@
       holds-if: A watcher from before the disaster saw exactly the changes that survived, or got the error "compacted".
       remedy: Restore with `etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted`, or restart every client that watches keys.
 
-- title: Luck
-  note: With such a hazard a recovery holds in this drill, and may fail in the next disaster. A held result names it in its first lines.
+- title: Latent risks
+  note: With this kind of hazard, a recovery can pass the drill but fail in the next disaster. A passing result lists the hazard near the top.
   checks:
     - check: backups-spread
-      holds-if: Your own job's backups lie in a bucket, on a machine outside the cluster, or on more members than the disaster destroys.
-      remedy: Let the job copy each backup to a bucket, or to a machine outside the cluster.
+      holds-if: Your own job's backups are stored in a bucket, on a machine outside the cluster, or on more members than the disaster destroys.
+      remedy: Make the job copy each backup to a bucket, or to a machine outside the cluster.
     - check: stopped-before-restore
-      holds-if: On real hosts, the runbook stopped etcd or found it stopped before it replaced the data in etcd's directory.
+      holds-if: With `--cluster`, the runbook stopped etcd, or confirmed that it was stopped, before replacing the data in etcd's directory.
       remedy: Stop etcd's unit or move its manifest away, and wait until etcd has exited. Stopping the kubelet leaves etcd running.
     - check: wiped-members-replaced
-      holds-if: No member that lost its data votes under its old ID, unless a restore or a forced start began a new history.
-      remedy: Run `etcdctl member remove` and `etcdctl member add` before the member starts, and end the runbook if either fails. Such a member has forgotten its votes, and most leaders make it crash.
+      holds-if: No member that lost its data votes under its old ID, unless the cluster was restored, or recreated with `force-new-cluster`.
+      remedy: Run `etcdctl member remove` and `etcdctl member add` before the member starts, and abort the runbook if either fails. A member that lost its data has forgotten its votes, and most leaders make it crash.
 
 - title: Kubernetes
-  note: In a drill, such a check is a promise or a hazard. With `--dry-run --verbose`, the drill shows which.
+  note: In a drill, this kind of check is either required or reported as a hazard. Run with `--dry-run --verbose` to see which.
   checks:
     - check: api-servers-ready
-      holds-if: On real nodes, every API server is ready, and a write through it arrives in the recovered etcd. It accepts the token that a service account got before the disaster.
+      holds-if: On Kubernetes nodes, every API server is ready, and a write through it arrives in the recovered etcd. It accepts a service account token issued before the disaster.
       remedy: Put the manifest of kube-apiserver back on every node. Check its `--etcd-servers` and its client certificate.
     - check: components-running
-      holds-if: The recovery left no component of Kubernetes and no other service stopped or disabled.
+      holds-if: The recovery left no Kubernetes component and no other service stopped or disabled.
       remedy: Start and enable each service that the runbook stopped, and move every manifest back.
     - check: controllers-act
-      holds-if: On real nodes, each controller manager and scheduler runs, and a new Deployment gets a pod with a node.
+      holds-if: On Kubernetes nodes, each controller manager and scheduler runs, and a pod is created and scheduled for a new Deployment.
       remedy: Put both manifests back on every node, and restart both components after the API server is ready.
     - check: informers-current
-      holds-if: Every informer caught up with etcd, also in clients that were not restarted.
+      holds-if: Every informer caught up with etcd, including in clients that were not restarted.
       remedy: Restore with `etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted`, because a restart of the control plane does not reach kubelets and operators.
     - check: kubernetes-survives-reboot
-      holds-if: On real nodes, API servers, controllers and nodes work again after a reboot.
+      holds-if: On Kubernetes nodes, API servers, controllers and nodes work again after a reboot.
       remedy: Enable the kubelet and the container runtime. Check the files that the runbook edited without restarting their component.
     - check: nodes-ready
-      holds-if: Every real node is Ready, and so are its Pods. Its kubelet renews its Lease.
+      holds-if: Every Kubernetes node is Ready, and so are its Pods. Its kubelet renews its Lease.
       remedy: Restart the node's kubelet, and check that its kubeconfig reaches an API server.
     - check: objects-kept
-      holds-if: Every acknowledged change to an object is kept, and no resourceVersion went back.
+      holds-if: Every acknowledged change to an object is preserved, and no resourceVersion decreased.
       remedy: Apply your manifests again, for example from Git, because changes since the backup are lost.
     - check: pods-undisturbed
-      holds-if: No controller deleted a healthy pod that the recovered cluster knows.
-      remedy: Stop kube-controller-manager and kube-scheduler before etcd serves again, and start them a few seconds after kube-apiserver answers.
+      holds-if: No controller deleted a healthy pod that exists in the recovered cluster.
+      remedy: Stop kube-controller-manager and kube-scheduler before etcd serves again, and start them a few seconds after kube-apiserver responds.
 
 - title: Rehearsals
-  note: Every check of a rehearsal is a promise. "Not tried" usually means that an earlier step failed, so start with the first finding.
+  note: Every check of a rehearsal is required. "Not tested" usually means that an earlier step failed, so start with the first finding.
   checks:
     - check: deltas-whole
-      holds-if: Gardener's deltas after the snapshot are intact, and leave out no revision. They are not applied.
+      holds-if: Gardener's deltas after the snapshot are intact, and no revision is missing. The deltas are not applied.
       remedy: Take a full snapshot now, because a restore cannot get past the damage or the gap.
     - check: enough-keys
       holds-if: The restored cluster has at least `--min-keys` keys.
       remedy: Check that the backup job reads the right cluster, and that no keys were deleted there.
     - check: format-known
       holds-if: The snapshot was not written by a newer etcd than the hosts run.
-      remedy: Rehearse with your cluster's version of etcd, by `--etcd-version`.
+      remedy: Set `--etcd-version` to your cluster's version of etcd.
     - check: hashes-equal
       holds-if: All members have the same hash of their keys at the snapshot's revision.
-      remedy: Rehearse again. If the hashes still differ, keep the file, because it may show a bug of etcd.
+      remedy: Rehearse again. If the hashes still differ, keep the file, because it may show a bug in etcd.
     - check: keys-expected
-      holds-if: Each prefix of `--expect-key` begins a key.
-      remedy: Check the prefix, and that the backup is of the right cluster. If the keys were deleted, keep the older backups.
+      holds-if: Each `--expect-key` prefix matches at least one key.
+      remedy: Check the prefix, and that the backup is from the right cluster. If the keys were deleted, keep the older backups.
     - check: members-agree
       holds-if: All members report one cluster ID, and list only the members of the temporary cluster.
-      remedy: Rehearse without `--etcd-arg`, and with etcd and etcdutl of one version.
+      remedy: Rehearse without `--etcd-arg`, and with etcd and etcdutl of the same version.
     - check: members-serve
       holds-if: Every member starts from the restored data, and serves linearizable reads.
       remedy: Read etcd's error in the finding. Try your cluster's version and flags, and then another backup.
     - check: newer-files-identified
       holds-if: With `--strict`, every skipped file that is newer than the newest backup is known to be something else, such as a log or a certificate. Otherwise the finding is inconclusive.
-      remedy: Check whether the backup job wrote the file that the finding names. If not, move it away, or name the backups by a prefix.
+      remedy: Check whether the backup job wrote the file that the finding names. If not, move it away, or select the backups with a prefix.
     - check: no-alarm
       holds-if: The snapshot contains no alarm, and no member raises one.
-      remedy: Repair the original cluster, run `etcdctl alarm disarm`, and take a new snapshot. If only the rehearsal's quota is too small, raise it by `--etcd-arg`.
+      remedy: Repair the original cluster, run `etcdctl alarm disarm`, and take a new snapshot. If only the rehearsal's quota is too small, raise it with `--etcd-arg`.
     - check: objects-readable
-      holds-if: The backup has objects of Kubernetes, and the kube-apiserver of `--kubernetes` reads all of them.
-      remedy: Give your `--encryption-config`, and use your cluster's version of kube-apiserver. Repair or delete objects that it still cannot decode.
+      holds-if: The backup contains Kubernetes objects, and the kube-apiserver that `--kubernetes` starts can read all of them.
+      remedy: Pass your `--encryption-config`, and use your cluster's version of kube-apiserver. Repair or delete objects that it still cannot decode.
     - check: restored-everywhere
       holds-if: '`etcdutl snapshot restore` succeeds on every host.'
       remedy: Read etcdutl's error in the finding. Try your cluster's version, and then another backup.
     - check: revision-reached
       holds-if: The snapshot's revision is at least `--expect-revision-at-least`.
-      remedy: Check that the backup job does not upload an old file, or read a member that is cut off.
+      remedy: Check that the backup job does not upload an old file, or read from a partitioned member.
     - check: right-cluster
-      holds-if: The snapshot lists the member of `--expect-member`. The finding is inconclusive if several clusters have backups there, and you named none.
-      remedy: Name the cluster by its folder or prefix, by `--expect-member` or by `--expect-key`. Check that its backups still arrive.
+      holds-if: The snapshot lists the member named in `--expect-member`. The finding is inconclusive if several clusters have backups in the same location, and you did not select one.
+      remedy: Select the cluster by its directory or prefix, with `--expect-member` or with `--expect-key`. Check that its backups still arrive.
     - check: secrets-readable
-      holds-if: An API server with the `--encryption-config` can read every value. Values that a KMS encrypted are not tried.
+      holds-if: An API server with the `--encryption-config` can read every value. Values that a KMS encrypted are not tested.
       remedy: Add the provider and key that the finding names. Keep a retired key for as long as the backups that need it.
     - check: snapshot-whole
       holds-if: A snapshot exists, its checksum matches, and the pages of its database are consistent.
       remedy: Take a new backup, and repair the job or its upload. An encrypted file needs `--age-identity` or `--decrypt-command`. A copy of `member/snap/db` needs `--skip-hash-check`.
     - check: survives-member-loss
-      holds-if: Writes continue while the leader's host is off. This is tried with three or more members.
-      remedy: Rehearse again on a quiet machine, and check any timeouts that you set by `--etcd-arg`.
+      holds-if: Writes continue while the leader's host is off. This is tested with three or more members.
+      remedy: Rehearse again on a quiet machine, and check any timeouts that you set with `--etcd-arg`.
     - check: takes-writes
       holds-if: The cluster accepts a write and its deletion, and every member applies both.
-      remedy: Look for an alarm or a full quota. With `--user`, check that this user may write.
+      remedy: Look for an alarm or a full quota. With `--user`, check that this user has write permission.
     - check: token-fits
       holds-if: The server token in `--token-file` decrypts the bootstrap data of K3s or RKE2.
-      remedy: Give the token from the time of the snapshot, and keep it with your backups.
+      remedy: Pass the token from the time of the snapshot, and keep it with your backups.
     - check: verified-by-program
-      holds-if: The program of `--verify` exits with 0 on the restored cluster.
-      remedy: Read the program's output. It must reach the cluster by `ETCDCTL_ENDPOINTS`.
+      holds-if: The `--verify` program exits with status 0 on the restored cluster.
+      remedy: Read the program's output. The program must connect to the endpoints in `ETCDCTL_ENDPOINTS`.
     - check: within-rto
       holds-if: All members serve the same data within `--max-restore-time` after the download began. The boot of the hosts does not count.
-      remedy: Find the slow phase in the line `times`. Compact and defragment before the backup, or use a closer store or faster disks.
+      remedy: Find the slow phase in the `times` line. Compact and defragment before the backup, or use a closer store or faster disks.
     - check: young-enough
-      holds-if: The newest backup was modified within `--max-age`. If it has Leases of Kubernetes, one was renewed within that time too.
-      remedy: Check that the backup job runs and uploads. If only the content is old, the job may copy an old file, or read a member that is cut off.
+      holds-if: The newest backup was modified within `--max-age`. If it has Kubernetes Leases, one was renewed within that time too.
+      remedy: Check that the backup job runs and uploads. If only the content is old, the job may copy an old file, or read from a partitioned member.
 
 - title: Targets of a policy
-  note: '`firedrill policy` judges each target over all runs of a sweep. The worst target decides the verdict.'
+  note: '`firedrill policy` evaluates each target over all runs of a sweep. The worst target decides the verdict.'
   checks:
     - check: backup-schedule
-      holds-if: The policy's interval is within 5% of the schedule of your backup job. It is judged only if the drills saw a schedule.
-      remedy: Correct the interval or the job's schedule. The RPO is judged by the schedule in either case.
+      holds-if: The policy's interval is within 5% of the schedule of your backup job. It is evaluated only if the drills saw a schedule.
+      remedy: Correct the interval or the job's schedule. The RPO is evaluated against the schedule in either case.
     - check: every drill held
-      holds-if: Every planned drill ran and held, and no point was skipped.
-      remedy: Run `firedrill check DIR` on the evidence of a drill that did not hold. Continue an unfinished sweep with `--resume`.
+      holds-if: Every planned drill ran and passed, and no configuration was skipped.
+      remedy: Run `firedrill check DIR` on the evidence of a drill that did not pass. Continue an unfinished sweep with `--resume`.
     - check: loss-bound
-      holds-if: No run lost more, or had an older backup, than the interval plus the durations of a backup, of the strike and of late timers.
-      remedy: Look for backups that failed or stopped. If a backup takes longer than the compressed interval, lower `time-scale`. Each point needs three runs.
+      holds-if: No run lost more, or had an older backup, than the interval plus the time for one backup, fault injection and timer delays.
+      remedy: Look for backups that failed or stopped. If a backup takes longer than the scaled-down interval, lower `time-scale`. Each configuration requires three runs.
     - check: rpo
-      holds-if: 'The worst possible loss is within the policy''s RPO, and `loss-bound` held. That loss is computed: the time between two snapshots plus the longest backup.'
-      remedy: Shorten the interval, speed up the backup, or promise a longer RPO. Each point needs three measured runs.
+      holds-if: 'The worst possible loss is within the policy''s RPO, and `loss-bound` passed. That loss is computed: the time between two snapshots plus the longest backup.'
+      remedy: Shorten the interval, speed up the backup, or set a longer RPO. Each configuration requires three measured runs.
     - check: rto
-      holds-if: In every run, the recovered cluster acknowledged its first write within the policy's RTO after the strike.
-      remedy: Find the longest phase in the result. Shrink the database, use a faster store or disk, or promise a longer RTO. Each point needs three measured runs.
+      holds-if: In every run, the recovered cluster acknowledged its first write within the policy's RTO after the fault.
+      remedy: Find the longest phase in the result. Shrink the database, use a faster store or disk, or set a longer RTO. Each configuration requires three measured runs.

@@ -53,7 +53,7 @@ func (c *client) get(ctx context.Context, path, query, form string, into any) (O
 		Header: http.Header{"Authorization": {"Bearer " + c.token}, "Accept": {"application/json;" + form}},
 	}
 	outcome := ServerFailed
-	err := wait.Until(ctx, wait.Often, "the API server answers", func(ctx context.Context) (bool, string) {
+	err := wait.Until(ctx, wait.Often, "the API server responds", func(ctx context.Context) (bool, string) {
 		response, err := c.Do(get.WithContext(ctx))
 		if err != nil {
 			return false, "no connection"
@@ -66,7 +66,7 @@ func (c *client) get(ctx context.Context, path, query, form string, into any) (O
 		}
 		switch {
 		case err != nil:
-			return false, "a broken answer"
+			return false, "an invalid response"
 		case response.StatusCode == http.StatusOK:
 			outcome = Readable
 		case form != asMetadata: // not a list

@@ -41,16 +41,18 @@ func New(ctx context.Context, program string, encryption []byte) (*Server, error
 	out, err := sandbox.Sandbox{Command: []string{program, "--version"}, Files: map[string][]byte{}, Listen: "127.0.0.1:0"}.Run(ctx)
 	if len(out) == 0 {
 		err = hint.Add(fmt.Errorf("--kubernetes: run %s isolated from the network: %w", program, err),
-			"it takes a static kube-apiserver, and Linux namespaces: as root with CAP_SYS_ADMIN, or as a user who may create them; most containers allow neither")
+			"--kubernetes requires a statically linked kube-apiserver and Linux namespaces: run as root with CAP_SYS_ADMIN, "+
+				"or as a user who can create namespaces; most containers allow neither")
 		if remedy := userns.Remedy(); remedy != "" && os.Geteuid() != 0 {
-			err = hint.Add(err, "run it with sudo, or %s", remedy)
+			err = hint.Add(err, "run firedrill with sudo, or %s", remedy)
 		}
 		return nil, err
 	}
 	s := &Server{Version: strings.TrimSpace(strings.TrimPrefix(string(out), "Kubernetes")), box: sandbox.Sandbox{Command: []string{program}}, client: client{token: rand.Text()}}
 	v, err := version.ParseGeneric(s.Version)
 	if err != nil || v.LessThan(version.MajorMinor(1, 30)) { // the first with apidiscovery.k8s.io/v2 (KEP-3352)
-		return nil, hint.Add(fmt.Errorf("--kubernetes: %s has the version %.60q, and 1.30 or later is needed", program, s.Version), "download it from https://dl.k8s.io")
+		return nil, hint.Add(fmt.Errorf("--kubernetes: %s is version %.60q, but 1.30 or later is required",
+			program, s.Version), "download kube-apiserver from https://dl.k8s.io")
 	}
 	s.box.Files, err = apiserverconfig.Files(s.client.token)
 	if err != nil || encryption == nil {
