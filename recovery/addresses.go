@@ -13,7 +13,7 @@ var MajorityFailure = reconfiguration("restart cluster from majority failure")
 // NewAddresses brings back a cluster whose hosts all have new addresses. It forces one member to be the only one, updates
 // its peer URL, and adds the others with empty disks.
 type NewAddresses struct {
-	// Newest is the host whose data the cluster goes on from. "": the last one.
+	// Newest is the host from whose data the cluster is rebuilt. The default is the last host.
 	Newest string
 }
 
@@ -23,13 +23,13 @@ var newURLs = []string{
 	"listen-client-urls={{client name}}", "advertise-client-urls={{client name}}",
 }
 
-// Steps generalises to any number of members.
+// Steps returns the steps for any number of members.
 func (p NewAddresses) Steps(hosts []string) ([]harness.Step, error) {
 	if p.Newest == "" && len(hosts) > 0 {
 		p.Newest = hosts[len(hosts)-1]
 	}
 	if !slices.Contains(hosts, p.Newest) {
-		return nil, errors.New("the host with the newest data is not one of the hosts")
+		return nil, errors.New("the host with the newest data is not in the cluster")
 	}
 	var aside []harness.Step
 	if len(hosts) > 1 {
@@ -38,10 +38,10 @@ func (p NewAddresses) Steps(hosts []string) ([]harness.Step, error) {
 	}
 	return slices.Concat([]harness.Step{
 		{Name: "fetch the bundle of certificates to every host", On: harness.Everyone, AtOnce: true, Do: harness.FetchBundle{To: bundlePath},
-			Why: "it has the key of the cluster's CA"},
+			Why: "the bundle contains the cluster's CA key"},
 	}, stop(harness.Everyone, "every host", MajorityFailure), p.compareRevisions(), []harness.Step{
 		{Name: "make certificates for the new addresses", On: harness.Everyone, AtOnce: true, Do: harness.Certify{Bundle: bundlePath},
-			Why: "peers and clients refuse a certificate that lacks the member's address"},
+			Why: "peers and clients reject a certificate that lacks the member's address"},
 	}, p.force(), aside, growFrom(p.Newest, hosts, reconfiguration("add a new member"), newURLs...), []harness.Step{
 		allHealthy(hosts, MajorityFailure),
 		{Name: "point clients at the new addresses", Do: harness.Announce{Hosts: hosts}, Why: "clients know only the old addresses"},
@@ -58,7 +58,7 @@ func (p NewAddresses) compareRevisions() []harness.Step {
 		{Name: "verify that no host has a newer revision", On: harness.Everyone, AtOnce: true,
 			Do: harness.Script(`status=$(` + status + `) && echo "$status" && revision=${status#*'"revision":'} &&
 if test "${revision%%,*}" -gt {{known "newest revision"}}; then echo "this host has newer data"; exit 1; fi`),
-			Why: "the guide does not say which member to force; writes that it lacks would be lost"},
+			Why: "the guide does not say which member to rebuild from, and using a stale member would lose writes"},
 	}
 }
 

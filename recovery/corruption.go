@@ -6,13 +6,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// CorruptMember is where etcd's guide describes how to replace a member whose data are damaged.
+// CorruptMember is the section of etcd's guide on replacing a member with corrupt data.
 var CorruptMember = harness.Source{Document: "etcd operations guide: data corruption", Section: "replace member"}
 
-// ReplaceCorrupt finds the member whose data differ from those of all others, and replaces it on the same host.
+// ReplaceCorrupt finds the member whose data differs from all others, and replaces it on the same host.
 type ReplaceCorrupt struct{ Host string }
 
-// Steps refuse unless this member alone differs: otherwise nobody knows whose data are right.
+// Steps returns steps that stop unless only this member differs, because the correct data cannot be determined otherwise.
 func (p ReplaceCorrupt) Steps(hosts []string) ([]harness.Step, error) {
 	others, err := majorityWithout(hosts, p.Host)
 	if err != nil {
@@ -31,7 +31,7 @@ good=$(digest {{etcdctl name}}) && suspect=$(digest {{etcdctl "` + p.Host + `"}}
 	return append([]harness.Step{
 		currentRevision(on, detection),
 		{Name: "find the member whose hash differs", From: detection, On: on, Precondition: true, Do: harness.Script(compare),
-			Why: "the leader compares the same hashes if its periodic check is enabled, which it is not by default"},
+			Why: "the leader's periodic corruption check compares the same hashes, but is disabled by default"},
 	}, replaceInPlace(p.Host, others, hosts)...), nil
 }
 

@@ -7,13 +7,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// DcosRestore re-creates the cluster of a DC/OS Kubernetes package from its
-// previous backup: it is fetched, to new hosts too, which take the places of those
-// that are gone; whatever still runs is stopped and wiped, and each member is restored from the one
-// backup with the peer URLs and the token that it always had. So the cluster ID
-// stays, and revisions are handed out again; both are as in the package's time.
+// DcosRestore re-creates the cluster of a DC/OS Kubernetes package from its previous backup. It replaces the lost hosts, fetches
+// the backup, stops and wipes the survivors, and restores each member with its original peer URLs and token. As with the original
+// package, the cluster ID is unchanged and revisions are reused.
 type DcosRestore struct {
-	Survivors []string // hosts that are still there
+	Survivors []string // hosts that were not lost
 	// From is the scenario of the document that asks for the restore.
 	From harness.Source
 }
@@ -27,7 +25,7 @@ func DcosScenario(section string) harness.Source {
 
 const uninstalling = "uninstalling the package"
 
-// Steps generalises to any number of members of which one is lost at least.
+// Steps returns the steps for any number of members. At least one member must be lost.
 func (p DcosRestore) Steps(hosts []string) ([]harness.Step, error) {
 	for _, h := range p.Survivors {
 		if !slices.Contains(hosts, h) {
@@ -36,14 +34,14 @@ func (p DcosRestore) Steps(hosts []string) ([]harness.Step, error) {
 	}
 	lost := without(hosts, p.Survivors...)
 	if len(lost) == 0 {
-		return nil, fmt.Errorf("all of the hosts %v survive, and there is nothing to restore", hosts)
+		return nil, fmt.Errorf("all of the hosts %v survive, so there is nothing to restore", hosts)
 	}
 	steps := []harness.Step{
 		{Name: "order new hosts", From: p.From, Do: harness.NewHosts{Names: lost},
-			Why: "stands in for the scheduler, which finds other agents for the tasks"},
+			Why: "simulates the scheduler, which finds other agents for the tasks"},
 		{Name: "fetch the backup to every host", From: p.From, On: harness.Everyone, AtOnce: true,
 			Do: harness.FetchBackup{To: snapshotPath}, Completes: harness.Fetch,
-			Why: "stands in for Ark, which reads backups for the package's restore command; done before anything is wiped, in case no backup is intact"},
+			Why: "simulates Ark, which reads backups for the package's restore command; done before anything is wiped, in case no backup is intact"},
 	}
 	steps = append(steps, clearAway(harness.Everyone, p.From, uninstalling)...)
 	initial := clusterOf(hosts)
@@ -55,9 +53,9 @@ func (p DcosRestore) Steps(hosts []string) ([]harness.Step, error) {
 			Do: startWith("", "initial-cluster="+initial, "initial-cluster-state=new")},
 		harness.Step{Name: "wait until every member is healthy", On: harness.Hosts(hosts[0]), Await: true,
 			Do:  healthy(hosts...),
-			Why: "stands in for the package's plan, which is complete when its tasks are ready"},
+			Why: "simulates the package's deployment plan, which is complete when its tasks are ready"},
 		harness.Step{Name: "point clients at the cluster", Do: harness.Announce{Hosts: hosts},
-			Why: "the members serve at the addresses of the old ones; clients reconnect"},
+			Why: "the new members use the old addresses, so clients reconnect"},
 	), nil
 }
 
@@ -68,36 +66,36 @@ type DcosScaleUp struct {
 	To int // members afterwards
 }
 
-// Steps is for a cluster of one that is to have more members.
+// Steps returns the steps for scaling up a single-member cluster.
 func (p DcosScaleUp) Steps(hosts []string) ([]harness.Step, error) {
 	if len(hosts) != 1 || p.To < 2 {
-		return nil, fmt.Errorf("the document is about going from one member to several, not from %d to %d", len(hosts), p.To)
+		return nil, fmt.Errorf("the procedure scales from one member to several, not from %d to %d", len(hosts), p.To)
 	}
 	first := hosts[0]
 	from := DcosScenario("Scenario 2, perform a backup of the existing installation")
 	on := harness.Hosts(first)
 	fetch := harness.Step{Name: "fetch the backup", From: from, On: on, Do: harness.FetchBackup{To: snapshotPath}, Completes: harness.Fetch,
-		Why: "stands in for Ark, which reads backups for the package's restore command; done before anything is wiped, in case no backup is intact"}
+		Why: "simulates Ark, which reads backups for the package's restore command; done before anything is wiped, in case no backup is intact"}
 	steps := append(append([]harness.Step{fetch}, clearAway(harness.Everyone, from, uninstalling)...),
 		harness.Step{Name: "restore the backup to a new cluster", From: from, On: on, Replaces: true, Completes: harness.Restore, Do: restoreSnapshot(snapshotPath, onlyMember, "{{token}}")},
 		harness.Step{Name: "start etcd on " + first, From: from, On: on, Do: startWith(first, "initial-cluster="+onlyMember, "initial-cluster-state=new")},
 		harness.Step{Name: "wait until " + first + " is healthy", On: on, Await: true, Do: healthy(first),
-			Why: "stands in for the package's plan, which is complete when its tasks are ready"},
+			Why: "simulates the package's deployment plan, which is complete when its tasks are ready"},
 		harness.Step{Name: "point clients at " + first, Do: harness.Announce{Hosts: []string{first}},
-			Why: "the new cluster serves at the address of the old one; clients reconnect"})
+			Why: "the new cluster uses the old address, so clients reconnect"})
 	all := []string{first}
 	for len(all) < p.To {
 		h := harness.HostName(len(all) + 1)
 		all = append(all, h)
 		again := DcosScenario("Scenario 2, retry the scale-up")
 		steps = append(steps, harness.Step{Name: "order host " + h, From: again, Do: harness.NewHosts{Names: []string{h}},
-			Why: "stands in for the scheduler, which finds an agent for the task"})
+			Why: "simulates the scheduler, which finds an agent for the task"})
 		steps = append(steps, join{host: h, through: first, members: slices.Clone(all), from: again}.steps()...)
 	}
 	return append(steps,
 		harness.Step{Name: "wait until every member is healthy", On: on, Await: true, Do: healthy(all...),
-			Why: "stands in for the package's plan, which is complete when its tasks are ready"},
+			Why: "simulates the package's deployment plan, which is complete when its tasks are ready"},
 		harness.Step{Name: "point clients at all members", Do: harness.Announce{Hosts: all},
-			Why: "stands in for the service's name, which resolves to every task"},
+			Why: "simulates the service name, which resolves to every task"},
 	), nil
 }

@@ -8,7 +8,7 @@ func OpenShiftDiskSpace(section string) harness.Source {
 	return harness.Source{Document: "OpenShift runbook: NodeFilesystemSpaceFillingUp", Section: section}
 }
 
-// DeleteOldLogs makes room on every host. It leaves etcd to its kubelet, which starts it again.
+// DeleteOldLogs frees disk space on every host, and relies on the kubelet to restart etcd.
 type DeleteOldLogs struct{}
 
 // Steps find the logs, and delete them.
@@ -20,6 +20,6 @@ func (DeleteOldLogs) Steps(hosts []string) ([]harness.Step, error) {
 		{Name: "look for large logs", From: OpenShiftDiskSpace("diagnosis, step 5"), On: harness.Everyone, Do: harness.Script(eachLog + `ls -l {} ';'`)},
 		{Name: "delete the logs", From: OpenShiftDiskSpace("mitigation, step 2"), On: harness.Everyone, Do: harness.Script(eachLog + `rm {} ';'`)},
 		{Name: "wait until every member is healthy", On: harness.Hosts(hosts[0]), Await: true, Do: healthy(hosts...),
-			Why: "the runbook names the crash of etcd as an impact, and does not check that it is back"},
+			Why: "the runbook warns that etcd can crash, but does not check that etcd has recovered"},
 	}, nil
 }

@@ -2,5 +2,5 @@
 // documents them. A procedure lists its steps and runs nothing: each step is a command
 // that an operator could type, with the place in the document that asks for it.
 //
-// A procedure cannot reach the ledger, the traffic or a runtime: it knows only as much as an on-call engineer.
+// A procedure cannot access the operation log, the traffic or a runtime: it knows only as much as an on-call engineer.
 package recovery

@@ -9,19 +9,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// EtcdSnapshotRestore is the procedure of etcd's own documentation: one
-// snapshot, restored on every member into a new logical cluster. Once every host
-// has it, the one that survives is stopped and its data moved aside, so that
-// nothing of the old cluster serves beside the new one.
+// EtcdSnapshotRestore is etcd's documented procedure: it restores one snapshot on every member of a new logical cluster. Once
+// every host has the snapshot, the survivor is stopped and its data is moved aside, so that clients cannot reach the old cluster.
 type EtcdSnapshotRestore struct {
-	// Survivor is the host that is still there; the others are ordered anew under
-	// their old names. "": none is.
+	// Survivor is the remaining host, or empty if there is none. The other hosts are re-created with their old names.
 	Survivor string
-	// TLS: the cluster has certificates, and the site a bundle that new hosts' are
-	// made with.
+	// TLS issues certificates for the new hosts from the site's CA bundle.
 	TLS bool
-	// NoBump restores without --bump-revision and --mark-compacted, so that revisions
-	// are handed out again.
+	// NoBump restores without --bump-revision and --mark-compacted, so revisions are reused.
 	NoBump bool
 	// StopControllers stops Kubernetes' controllers before anything else, and starts
 	// them when the API server has answered for a few seconds.
@@ -40,23 +35,23 @@ func etcdGuide(section string) harness.Source {
 	return harness.Source{Document: etcdRecovery, Section: section}
 }
 
-// Steps generalises to any number of members of which one is lost at least.
+// Steps returns the steps for any number of members. At least one member must be lost.
 func (p EtcdSnapshotRestore) Steps(hosts []string) ([]harness.Step, error) {
 	if p.Survivor != "" && !slices.Contains(hosts, p.Survivor) {
 		return nil, fmt.Errorf("the survivor %s is not one of the hosts %v", p.Survivor, hosts)
 	}
 	lost := without(hosts, p.Survivor)
 	if len(lost) == 0 {
-		return nil, fmt.Errorf("with %s as the only host nothing is lost and nothing is to be restored", p.Survivor)
+		return nil, fmt.Errorf("the survivor %s is the only host, so there is nothing to restore", p.Survivor)
 	}
-	gone := "machine and disk of the others are gone; new ones take their names"
+	gone := "the other hosts and their disks were destroyed; the new hosts reuse their names"
 	if p.Survivor == "" {
-		gone = "machines and disks are gone; new ones take their names"
+		gone = "all hosts and their disks were destroyed; the new hosts reuse their names"
 	}
 	var stop, start []harness.Step
 	if p.StopControllers {
 		stop = []harness.Step{{Name: "stop the controllers", Do: harness.StopControllers{},
-			Why: "with stale caches they would delete healthy pods after the restore"}}
+			Why: "controllers with stale caches would delete healthy pods after the restore"}}
 		start = []harness.Step{{Name: "start the controllers", Do: harness.StartControllers{After: harness.ControllersWait},
 			Why: "by then the API server lists the restored objects, and other clients have been notified"}}
 	}
@@ -64,7 +59,7 @@ func (p EtcdSnapshotRestore) Steps(hosts []string) ([]harness.Step, error) {
 		from := harness.Source{Document: "Operating etcd clusters for Kubernetes", Section: "restoring an etcd cluster"}
 		stop = []harness.Step{{Name: "stop the API servers", From: from, Do: apiServers("stop")}}
 		start = []harness.Step{{Name: "start the API servers", From: from, Do: apiServers("start")},
-			{Name: "stop the controllers", From: from, Do: harness.StopControllers{}, Why: "they are restarted, because their caches are stale"},
+			{Name: "stop the controllers", From: from, Do: harness.StopControllers{}, Why: "the controllers are restarted because their caches are stale"},
 			{Name: "start the controllers", From: from, Do: harness.StartControllers{}}}
 	}
 	return slices.Concat(stop, []harness.Step{
@@ -76,11 +71,11 @@ func (p EtcdSnapshotRestore) Steps(hosts []string) ([]harness.Step, error) {
 		{Name: "wait until every member is healthy", From: etcdGuide("restoring a cluster"), On: harness.Hosts(hosts[0]), Await: true,
 			Do: healthy(hosts...)},
 		{Name: "point clients at the new cluster", Do: harness.Announce{Hosts: hosts},
-			Why: "the new members serve at the addresses of the old ones; clients reconnect"},
+			Why: "the new members use the old addresses, so clients reconnect"},
 	}, start), nil
 }
 
-// apiServers is an Action at the desk: "stop" or "start" kube-apiserver.
+// apiServers is an Action that stops or starts kube-apiserver. Its value is "stop" or "start".
 type apiServers string
 
 func (a apiServers) String() string { return "firedrill " + string(a) + "-api-servers" }
@@ -99,7 +94,7 @@ func (a apiServers) Do(ctx context.Context, site harness.Site, _ harness.Host, _
 	return harness.Output{Stdout: said + "\n"}, err
 }
 
-// setAside ends what is left of the old cluster, and keeps its data.
+// setAside stops the survivor and moves its data aside.
 func (p EtcdSnapshotRestore) setAside() []harness.Step {
 	if p.Survivor == "" {
 		return nil
@@ -107,15 +102,15 @@ func (p EtcdSnapshotRestore) setAside() []harness.Step {
 	survivor := harness.Hosts(p.Survivor)
 	return []harness.Step{
 		{Name: "stop etcd on " + p.Survivor, On: survivor, Do: stopEtcd,
-			Why: "an old member takes no part in the restore, and clients could still reach it"},
+			Why: "the old member is not part of the restored cluster, but clients could still reach it"},
 		{Name: "wait until etcd has stopped on " + p.Survivor, On: survivor, Await: true, Do: etcdIsStopped,
-			Why: "its data directory is moved next"},
+			Why: "the data directory is moved next"},
 		{Name: "move the old data of " + p.Survivor + " aside", On: survivor, Do: moveDataAside,
-			Why: "kept, not removed: until the restore is proven it is the last copy of the writes after the snapshot"},
+			Why: "the old data is kept until the restore is verified, because it is the only copy of the writes made after the snapshot"},
 	}
 }
 
-// certify gives new hosts certificates of the cluster's authority.
+// certify issues certificates for new hosts from the cluster's CA.
 func (p EtcdSnapshotRestore) certify(hosts []string) []harness.Step {
 	if !p.TLS {
 		return nil
@@ -123,10 +118,10 @@ func (p EtcdSnapshotRestore) certify(hosts []string) []harness.Step {
 	return []harness.Step{
 		{Name: "fetch the bundle of certificates to the new hosts", On: harness.Hosts(hosts...), AtOnce: true,
 			Do:  harness.FetchBundle{To: bundlePath},
-			Why: "the members accept only certificates from their CA, which is kept beside the backups"},
+			Why: "the members accept only certificates from their CA, which is stored with the backups"},
 		{Name: "make the new hosts' certificates", On: harness.Hosts(hosts...), AtOnce: true,
 			Do:  harness.Certify{Bundle: bundlePath},
-			Why: "for etcd, and for an operator's etcdctl, whose certificate is that of the user root"},
+			Why: "etcd needs certificates, and etcdctl needs a client certificate for the root user"},
 	}
 }
 

@@ -14,13 +14,13 @@ func FailureModes(section string) harness.Source {
 
 // ClearPartition repairs the network and leaves etcd alone: members that were cut off catch up by themselves.
 type ClearPartition struct {
-	Minority []string // hosts that are cut off from a majority; none: no side has one
+	Minority []string // hosts partitioned from the majority; empty if no side has a majority
 }
 
 // Steps find out which members have no leader, and repair their network.
 func (p ClearPartition) Steps(hosts []string) ([]harness.Step, error) {
 	if len(hosts) < 3 {
-		return nil, fmt.Errorf("a partition into a majority and a minority needs at least 3 members, not %d", len(hosts))
+		return nil, fmt.Errorf("a partition into a majority and a minority requires at least 3 members, not %d", len(hosts))
 	}
 	from := FailureModes("majority failure")
 	cut := harness.Everyone
@@ -48,7 +48,7 @@ func majorityServes(hosts []string, from harness.Source) harness.Step {
 	return harness.Step{Name: "wait until " + strings.Join(hosts, ", ") + " serve", From: from, On: harness.Hosts(hosts[0]), Await: true, Do: healthy(hosts...)}
 }
 
-// AfterPowerCut powers all hosts on, and replaces the member whose write-ahead log does not open.
+// AfterPowerCut powers all hosts on, and replaces the member whose write-ahead log is corrupt.
 type AfterPowerCut struct{ Damaged string }
 
 // Steps touch the damaged member only when the others serve without it.

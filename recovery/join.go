@@ -6,15 +6,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// join is how an empty host becomes a member of a cluster that serves.
+// join adds an empty host to a running cluster.
 type join struct {
 	host    string
-	through string   // host whose etcd is asked
-	members []string // hosts of the cluster's members, this one among them
+	through string   // host that receives the etcdctl requests
+	members []string // hosts of all members, including the new member
 	// learner: it joins as a learner and is promoted when it has caught up.
 	learner bool
 	from    harness.Source
-	flags   []string // more changes of its flags
+	flags   []string // additional flag overrides
 }
 
 // steps add the member, start it, and wait until it is listed as started.
@@ -30,7 +30,7 @@ func (j join) steps() []harness.Step {
 		{Name: "add " + j.host + " to the members", From: j.from, On: on, Await: true,
 			Do:     harness.Script(tool + `member add ` + j.host + learner + ` --peer-urls={{peer "` + j.host + `"}}`),
 			Learns: []harness.Fact{{Name: id, Pattern: `Member +([0-9a-f]+) added`}},
-			Why:    "repeated while etcd refuses because a member has not been connected for its 5 s health interval"},
+			Why:    "retried, because etcd rejects the change until all members have been connected for 5 s"},
 		{Name: "start etcd on " + j.host, From: j.from, On: harness.Hosts(j.host),
 			Do: startWith(j.host, append([]string{"initial-cluster=" + clusterOf(j.members), "initial-cluster-state=existing"}, j.flags...)...)},
 		{Name: "verify that " + j.host + " has joined", From: j.from, On: on, Await: true, Do: listed(j.through, j.host)},
@@ -56,8 +56,7 @@ func healthy(hosts ...string) harness.Script {
 	return harness.Script(`{{etcdctl ` + quoted(hosts) + `}} endpoint health`)
 }
 
-// onlyMember is the --initial-cluster of a cluster of one, for the host the step
-// runs on.
+// onlyMember is the --initial-cluster value for a single-member cluster on the step's host.
 const onlyMember = "{{name}}={{peer name}}"
 
 // restoreSnapshot restores a snapshot on the host it runs on, as a member of this initial cluster.
@@ -71,10 +70,10 @@ func restoreSnapshot(snapshot, initial, token string, more ...string) harness.Sc
 func clearAway(who harness.Selector, from harness.Source, as string) []harness.Step {
 	return []harness.Step{
 		{Name: "stop etcd on the remaining hosts", From: from, On: who, AtOnce: true, Do: stopEtcd,
-			Why: "stands in for " + as + ", which stops the running members"},
+			Why: "simulates " + as + ", which stops the running members"},
 		{Name: "wait until etcd has stopped", On: who, Await: true, Do: etcdIsStopped,
-			Why: "its data directory is wiped next"},
+			Why: "the data directory is wiped next"},
 		{Name: "wipe the old cluster's data", From: from, On: who, AtOnce: true, Do: wipeData,
-			Why: "stands in for " + as + ", which frees the disk"},
+			Why: "simulates " + as + ", which frees the disk"},
 	}
 }

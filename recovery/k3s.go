@@ -20,26 +20,26 @@ type K3sClusterReset struct{}
 // Steps follow the document's numbers.
 func (K3sClusterReset) Steps(hosts []string) ([]harness.Step, error) {
 	if len(hosts) < 3 {
-		return nil, fmt.Errorf("the steps for multiple servers need at least 3, not %d", len(hosts))
+		return nil, fmt.Errorf("the procedure requires at least 3 servers, not %d", len(hosts))
 	}
-	const snapshot, inK3s = "/root/snapshot.db", "the control plane is part of the k3s process, and ends and starts with it"
+	const snapshot, inK3s = "/root/snapshot.db", "the control plane stops and starts with the k3s process, in which it is embedded"
 	first := hosts[0]
 	reset := K3sRestore("step 2")
 	on := harness.Hosts(first)
-	// On the process runtime all hosts share 127.0.0.1 with the user's machine, so port 23790 stands in for it.
+	// On the process runtime all hosts share 127.0.0.1 with the user's machine, so port 23790 simulates loopback.
 	const private = "{{client name}}0"
 	return slices.Concat([]harness.Step{
 		{Name: "fetch the snapshot to " + first, On: on, Do: harness.FetchBackup{To: snapshot}, Completes: harness.Fetch,
-			Why: "the document begins with the snapshot on the first server"},
+			Why: "the document assumes that the snapshot is on the first server"},
 		{Name: "stop the controllers", From: K3sRestore("step 1"), Do: harness.StopControllers{}, Why: inK3s},
 		{Name: "stop the API servers", From: K3sRestore("step 1"), Do: apiServers("stop"), Why: inK3s},
 	}, stop(harness.Everyone, "all servers", K3sRestore("step 1")), []harness.Step{
 		{Name: "move the data of " + first + " aside", From: reset, On: on, Do: moveDataAside},
 		{Name: "restore the snapshot on " + first, From: reset, On: on, Do: restoreSnapshot(snapshot, onlyMember, "''"), Completes: harness.Restore,
-			Why: "K3s gives etcd no cluster token, so the cluster gets a new ID"},
+			Why: "K3s passes no cluster token to etcd, so the cluster gets a new ID"},
 		{Name: "reset the members to " + first, From: reset, On: on, Replaces: true,
 			Do:  startWith(first, "force-new-cluster=true", "listen-client-urls="+private),
-			Why: "during the reset K3s listens on loopback alone; a port that no client knows stands in for that"},
+			Why: "K3s listens only on loopback during the reset; the drill simulates this with a port that clients do not use"},
 		{Name: "wait until the members are reset", From: reset, On: on, Await: true, Do: harness.Script("etcdctl --endpoints=" + private + " endpoint health")},
 	}, stop(on, first, reset), []harness.Step{
 		{Name: "start etcd on " + first + " without the flag", From: K3sRestore("step 3"), On: on, Do: startWith(first)},

@@ -15,13 +15,11 @@ import (
 // survivor's manifest; see Verbatim.
 type KubeadmForceNewCluster struct {
 	Survivor string // host whose data the new cluster starts from
-	// Verbatim ends where the document ends. Otherwise steps follow that
-	// take the flag out again, because a restart of the survivor with the flag
-	// would throw the other members out.
+	// Verbatim stops where the document ends. Otherwise extra steps remove the flag, because restarting the survivor with it would
+	// remove the other members.
 	Verbatim bool
-	// Learners adds the others back as learners and promotes them when they have
-	// caught up, which etcd could not do when the document was written: adding a
-	// voter to a cluster of one stops it until the voter has come.
+	// Learners adds the other members as learners, and promotes them when they have caught up. The document predates learners. Adding
+	// a voter makes a single-member cluster unavailable until the voter has joined.
 	Learners bool
 }
 
@@ -31,7 +29,7 @@ func kubeadm(section string) harness.Source {
 	return harness.Source{Document: kubeadmDocument, Section: section}
 }
 
-// Where the document keeps a manifest that must not run.
+// The document moves the manifest to this path to stop etcd.
 const parkedManifest = "/root/etcd.yaml"
 
 const (
@@ -48,7 +46,7 @@ func (p KubeadmForceNewCluster) Steps(hosts []string) ([]harness.Step, error) {
 		return nil, fmt.Errorf("the survivor %s is not one of the hosts %v", p.Survivor, hosts)
 	}
 	if len(hosts) < 3 {
-		return nil, fmt.Errorf("the document is about losing a majority for good: it needs at least 3 masters, not %d", len(hosts))
+		return nil, fmt.Errorf("the procedure recovers from the loss of a majority, and requires at least 3 masters, not %d", len(hosts))
 	}
 	steps := p.forceSurvivor()
 	joined := []string{p.Survivor}
@@ -65,7 +63,7 @@ func (p KubeadmForceNewCluster) Steps(hosts []string) ([]harness.Step, error) {
 	})
 	steps = append(steps, harness.Step{
 		Name: "point clients at all masters", Do: harness.Announce{Hosts: hosts},
-		Why: "stands in for the API servers, each of which uses the etcd of its own master",
+		Why: "simulates the API servers, each of which uses its local etcd member",
 	})
 	if !p.Verbatim {
 		steps = append(steps, p.removeFlag()...)
@@ -78,15 +76,15 @@ func (p KubeadmForceNewCluster) forceSurvivor() []harness.Step {
 	return []harness.Step{
 		{Name: "stop etcd on all masters", From: kubeadm("step 2"), On: harness.Everyone, AtOnce: true, Do: parkEtcd},
 		{Name: "wait until etcd has stopped on all masters", On: harness.Everyone, AtOnce: true, Await: true, Do: etcdIsStopped,
-			Why: "a clean stop matters, because the flag discards entries that were not yet persisted as committed"},
+			Why: "a clean stop matters, because --force-new-cluster discards entries that were not yet persisted as committed"},
 		{Name: "add --force-new-cluster to the manifest of " + p.Survivor, From: kubeadm("step 3"), On: on,
 			Do: writeManifest(parkedManifest, p.Survivor, "force-new-cluster=true")},
 		{Name: "start etcd on " + p.Survivor, From: kubeadm("step 4"), On: on, Do: startEtcd, Replaces: true},
 		{Name: "verify that etcd on " + p.Survivor + " is OK", From: kubeadm("step 5"), On: on, Await: true,
 			Do:  healthy(p.Survivor),
-			Why: "stands in for looking at docker container ls and docker logs"},
+			Why: "replaces checking docker container ls and docker logs"},
 		{Name: "point clients at " + p.Survivor, Do: harness.Announce{Hosts: []string{p.Survivor}},
-			Why: "stands in for the API server on " + p.Survivor + ", which uses the etcd of its own master"},
+			Why: "simulates the API server on " + p.Survivor + ", which uses its local etcd member"},
 		{Name: "check that " + p.Survivor + " is the only member", From: kubeadm("step 6.2"), On: on, Await: true,
 			Do: harness.Script(`list=$({{etcdctl "` + p.Survivor + `"}} member list) && echo "$list" &&
 case "$list" in *"
@@ -112,7 +110,7 @@ func (p KubeadmForceNewCluster) addBack(h string, joined []string) []harness.Ste
 		{Name: "add " + h + " to the members", From: add, On: survivor, Await: true,
 			Do:     harness.Script(`{{etcdctl "` + p.Survivor + `"}} member add ` + h + adding + ` --peer-urls={{peer "` + h + `"}}`),
 			Learns: []harness.Fact{{Name: id, Pattern: `Member +([0-9a-f]+) added`}},
-			Why:    "repeated while etcd refuses because the member before has not been connected for its 5 s health interval"},
+			Why:    "retried, because etcd rejects the change until the previous member has been connected for 5 s"},
 		{Name: "remove the old data of " + h, From: start("1"), On: on, Do: wipeData},
 		{Name: "write the manifest of " + h, From: start("2"), On: on,
 			Do: writeManifest(parkedManifest, h, "initial-cluster="+clusterOf(joined), "initial-cluster-state=existing")},
@@ -129,11 +127,11 @@ func (p KubeadmForceNewCluster) removeFlag() []harness.Step {
 	on := harness.Hosts(p.Survivor)
 	return []harness.Step{
 		{Name: "stop etcd on " + p.Survivor + " again", On: on, Do: parkEtcd,
-			Why: "the document leaves --force-new-cluster in the manifest: the next restart of " + p.Survivor + " would expel every other member"},
+			Why: "the document leaves --force-new-cluster in the manifest: the next restart of " + p.Survivor + " would remove every other member"},
 		{Name: "wait until etcd has stopped on " + p.Survivor + " again", On: on, Await: true, Do: etcdIsStopped,
-			Why: "so that the next steps verify the etcd without the flag; the others serve meanwhile"},
+			Why: "the next steps must verify etcd without --force-new-cluster; the other members keep serving"},
 		{Name: "start etcd on " + p.Survivor + " without the flag", On: on, Do: startWith(p.Survivor),
-			Why: "this restores its manifest from before the disaster"},
+			Why: "this restores the manifest from before the disaster"},
 		{Name: "verify that " + p.Survivor + " serves again", On: on, Await: true,
 			Why: "the procedure ends with all masters serving",
 			Do:  healthy(p.Survivor)},

@@ -25,8 +25,7 @@ func writeManifest(path, host string, changes ...string) harness.Script {
 	return harness.Script("cat > " + path + " <<'EOF'\n" + call + "}}EOF")
 }
 
-// startWith writes a host's manifest beside its place and moves it in whole: a
-// half-written file is one that a kubelet may read.
+// startWith writes a host's manifest to a temporary file and renames it, so that the kubelet never reads a partial file.
 func startWith(host string, changes ...string) harness.Script {
 	return writeManifest(parkedManifest, host, changes...) + "\n" + startEtcd
 }

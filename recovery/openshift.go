@@ -16,10 +16,10 @@ func OpenShiftQuorum(section string) harness.Source {
 // runs etcd with --force-new-cluster (bindata/etcd in openshift/cluster-etcd-operator).
 type OpenShiftQuorumRestore struct{ Survivor string }
 
-// Steps follow the document's numbers, and do by hand what the operator of etcd does meanwhile.
+// Steps follows the document's numbering, and performs the etcd Operator's actions manually.
 func (p OpenShiftQuorumRestore) Steps(hosts []string) ([]harness.Step, error) {
 	if len(hosts) < 3 || !slices.Contains(hosts, p.Survivor) {
-		return nil, fmt.Errorf("it needs at least 3 hosts with the recovery host %s among them, and there are %v", p.Survivor, hosts)
+		return nil, fmt.Errorf("the procedure requires at least 3 hosts, including the recovery host %s, but the hosts are %v", p.Survivor, hosts)
 	}
 	on := harness.Hosts(p.Survivor)
 	script := OpenShiftQuorum("step 4")
@@ -33,7 +33,7 @@ func (p OpenShiftQuorumRestore) Steps(hosts []string) ([]harness.Step, error) {
 		{Name: "create the offline machines again", From: machines, Do: harness.NewHosts{Names: without(hosts, p.Survivor)}},
 	}, growFrom(p.Survivor, hosts, machines), stop(on, p.Survivor+" again", machines), []harness.Step{
 		{Name: "roll out the usual pod on " + p.Survivor, From: machines, On: on, Do: startWith(p.Survivor),
-			Why: "the operator's new revision replaces the restore pod, which would expel the others at its next start"},
+			Why: "the etcd Operator's new revision replaces the restore pod, which would remove the other members at its next start"},
 		allHealthy(hosts, OpenShiftQuorum("step 8")),
 	}), nil
 }

@@ -29,7 +29,7 @@ func (OpenShiftManualRestore) Steps(hosts []string) ([]harness.Step, error) {
 	return slices.Concat([]harness.Step{
 		{Name: "read when the keys were deleted", On: harness.Hosts(hosts[0]), Do: harness.Script("cat " + harness.IncidentFile),
 			Learns: []harness.Fact{{Name: "time of the deletion", Pattern: `(?m)^time: ([0-9TZ:-]+)`}},
-			Why:    "the document leaves the choice of the backup to the reader, and the newest one lacks the keys too"},
+			Why:    "the document does not say which backup to use, and the newest backup lacks the deleted keys"},
 		{Name: "copy the backup to every host", From: OpenShiftManual("step 2"), On: harness.Everyone, AtOnce: true,
 			Do: harness.FetchBackupBefore{To: snapshotPath, Time: `{{known "time of the deletion"}}`}, Completes: harness.Fetch},
 		{Name: "stop the API servers", From: stopping, Do: apiServers("stop")},

@@ -2,14 +2,12 @@ package recovery
 
 import "github.com/etcd-firedrill/firedrill/harness"
 
-// hasQuorum asks an etcd for a linearizable read, which takes a quorum and nothing
-// else: endpoint health fails where an alarm is raised too, and a cluster that is
-// out of space is not a disaster. etcdctl's own 5 s are longer than an election is.
+// hasQuorum is a linearizable read, which requires only a quorum. `endpoint health` is unsuitable, because it also fails on an
+// alarm such as NOSPACE. etcdctl's default timeout of 5 s is longer than a leader election.
 const hasQuorum = "get quorum --keys-only"
 
-// refuseQuorum ends a procedure with the words refusal while there is a quorum, and
-// goes on with the words lost where there is none. etcdctl is the command without
-// arguments, as a template. After any other answer it refuses, and shows the answer.
+// refuseQuorum returns a script that prints refusal and fails if there is a quorum, or prints lost and succeeds if there is none.
+// It prints any other response and fails. etcdctl is a template for the command without arguments.
 func refuseQuorum(etcdctl, refusal, lost string) harness.Script {
 	return harness.Script(`if answer=$(` + etcdctl + ` ` + hasQuorum + ` 2>&1)
 then echo "` + refusal + `"; exit 1
@@ -20,5 +18,5 @@ case "$answer" in
 esac`)
 }
 
-// wantQuorum ends a procedure while there is no quorum.
+// wantQuorum returns a script that fails if there is no quorum.
 func wantQuorum(etcdctl string) harness.Script { return harness.Script(etcdctl + " " + hasQuorum) }

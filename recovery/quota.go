@@ -5,10 +5,10 @@ import "github.com/etcd-firedrill/firedrill/harness"
 // FreeSpace brings a cluster back within its space quota: compact, defragment, disarm.
 type FreeSpace struct{}
 
-// SpaceQuota is where etcd's guide describes it.
+// SpaceQuota is the section of etcd's guide on the space quota.
 var SpaceQuota = harness.Source{Document: "etcd operations guide: maintenance", Section: "space quota"}
 
-// Steps are the guide's commands. It shows one member, and each has a database of its own to defragment.
+// Steps returns the guide's commands. The guide shows one member, but every member must be defragmented.
 func (FreeSpace) Steps(hosts []string) ([]harness.Step, error) {
 	on := harness.Hosts(hosts[0])
 	return []harness.Step{
@@ -18,7 +18,7 @@ case "$alarms" in *NOSPACE*) ;; *) echo "no member is out of space"; exit 1 ;; e
 		currentRevision(on, SpaceQuota),
 		{Name: "compact all old revisions", From: SpaceQuota, On: on,
 			Do:  harness.Script(`{{etcdctl name}} --command-timeout=60s compact --physical {{known "revision"}}`),
-			Why: "--physical waits until they are removed, because a defragmentation would copy them otherwise"},
+			Why: "--physical waits until the old revisions are removed; otherwise defragmentation would copy them"},
 		{Name: "defragment each member", From: SpaceQuota, On: harness.Everyone, Do: harness.Script(`{{etcdctl name}} --command-timeout=60s defrag`)},
 		{Name: "disarm the alarm", From: SpaceQuota, On: on, Do: harness.Script(`{{etcdctl name}} alarm disarm`)},
 		allHealthy(hosts, SpaceQuota),

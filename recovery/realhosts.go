@@ -38,7 +38,7 @@ func (p AfterPowerCut) StepsOnRealHosts(hosts []string) ([]harness.Step, error) 
 	}), nil
 }
 
-// stopRealEtcd is an Action on a real host: its supervisor stops etcd.
+// stopRealEtcd is an Action that stops etcd through the supervisor of a system container.
 type stopRealEtcd struct{}
 
 func (stopRealEtcd) String() string { return "firedrill host stop {{name}}" }
@@ -53,7 +53,7 @@ func (stopRealEtcd) Do(ctx context.Context, _ harness.Site, on harness.Host, _ s
 	return harness.Output{}, errors.ErrUnsupported
 }
 
-// rejoinRealEtcd is an Action on a real host: its supervisor starts etcd as a member that was added.
+// rejoinRealEtcd is an Action that starts a newly added member through the supervisor of a system container.
 type rejoinRealEtcd struct{}
 
 func (rejoinRealEtcd) String() string {

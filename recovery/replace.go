@@ -7,20 +7,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// MemberReplace replaces one member whose host is gone, while the others keep
-// quorum: remove it, order a new host, add that, start it on an empty disk. One
-// change at a time, as etcd's runtime reconfiguration guide asks; the member that is
-// gone is removed first, so that a member that never starts cannot cost the quorum.
+// MemberReplace replaces a lost member while the others keep quorum. It makes one membership change at a time, as etcd's runtime
+// reconfiguration guide requires. The lost member is removed first, so that quorum survives even if the new member never starts.
 type MemberReplace struct {
 	Lost string // host
-	// NewName: the new host has a name of its own, the next after those of the hosts,
-	// so that the lost one may come back beside it. Otherwise it takes the lost one's.
+	// NewName gives the new host the next unused name, so that the lost host can return. Otherwise the old name is reused.
 	NewName bool
 	// AsVoter adds the new member as a voter at once, as etcd 3.3 and before had
 	// to. Otherwise it is added as a learner and promoted when it has caught up.
 	AsVoter bool
-	// From is where the procedure's document asks for it; each step that is
-	// etcd's own names etcd's guide.
+	// From cites the document that calls for the replacement. Steps taken from etcd's guide cite that guide.
 	From harness.Source
 }
 
@@ -36,7 +32,7 @@ func (p MemberReplace) Steps(hosts []string) ([]harness.Step, error) {
 		return nil, fmt.Errorf("the lost host %s is not one of the hosts %v", p.Lost, hosts)
 	}
 	if len(hosts) < 3 {
-		return nil, fmt.Errorf("with one of %d members lost there is no quorum, and no member can be replaced", len(hosts))
+		return nil, fmt.Errorf("cannot replace a member: losing one of %d members leaves no quorum", len(hosts))
 	}
 	others := without(hosts, p.Lost)
 	heir, members := p.Lost, hosts
@@ -51,7 +47,7 @@ func (p MemberReplace) Steps(hosts []string) ([]harness.Step, error) {
 	steps := []harness.Step{
 		{Name: "check that the other members are healthy", From: reconfiguration("replace a failed machine"), On: on, Precondition: true,
 			Do:  harness.Script(tool + "endpoint health"),
-			Why: "without a quorum no member can be removed or added: that takes a restore"},
+			Why: "without a quorum, members cannot be removed or added, and a restore is required"},
 		{Name: "find the member on " + p.Lost, From: reconfiguration("remove a member"), On: on,
 			Do:     harness.Script(tool + "member list"),
 			Learns: []harness.Fact{{Name: old, Pattern: `(?m)^([0-9a-f]+), \w+, ` + p.Lost + `, `}}},
@@ -61,7 +57,7 @@ func (p MemberReplace) Steps(hosts []string) ([]harness.Step, error) {
 		{Name: "add the new member", From: reconfiguration("add a new member"), On: on, Await: true,
 			Do:     harness.Script(tool + "member add " + heir + p.learner() + ` --peer-urls={{peer "` + heir + `"}}`),
 			Learns: []harness.Fact{{Name: young, Pattern: `Member +([0-9a-f]+) added`}},
-			Why:    "repeated while etcd refuses because a member has not been connected for its 5 s health interval"},
+			Why:    "retried, because etcd rejects the change until all members have been connected for 5 s"},
 		{Name: "start etcd on " + heir, From: reconfiguration("add a new member"), On: harness.Hosts(heir),
 			Do: startWith(heir, "initial-cluster="+clusterOf(members), "initial-cluster-state=existing")},
 	}
@@ -77,19 +73,19 @@ func (p MemberReplace) Steps(hosts []string) ([]harness.Step, error) {
 
 func (p MemberReplace) order(heir string) harness.Step {
 	s := harness.Step{Name: "order a new host", From: p.From, Do: harness.NewHosts{Names: []string{heir}},
-		Why: "machine and disk of " + p.Lost + " are gone; a new one takes its name"}
+		Why: "host " + p.Lost + " and its disk were destroyed; the new host reuses its name"}
 	if p.NewName {
-		s.Why = p.Lost + " is given up, and its disk with it; a new one, under another name, takes its place"
+		s.Why = p.Lost + " and its disk are abandoned; a new host with a different name replaces it"
 	}
 	return s
 }
 
-// dialled is why clients are pointed at the members anew.
+// dialled returns the reason for updating the clients' endpoints.
 func (p MemberReplace) dialled() string {
 	if p.NewName {
-		return "the new member has an address of its own, and " + p.Lost + " must get no requests if it comes back"
+		return "the new member has a different address, and " + p.Lost + " must not receive requests if it returns"
 	}
-	return "the new member serves at the address of the old one; clients reconnect to it"
+	return "the new member uses the old address, so clients reconnect"
 }
 
 func (p MemberReplace) learner() string {
@@ -105,6 +101,6 @@ func promote(host, id, tool string, on harness.Selector) harness.Step {
 	return harness.Step{
 		Name: "promote the learner on " + host, From: reconfiguration("promote a learner member"), On: on, Await: true,
 		Do:  harness.Script(tool + `member promote {{known "` + id + `"}}`),
-		Why: "repeated while etcd refuses because the learner is not in sync with the leader",
+		Why: "retried, because etcd rejects the promotion until the learner has caught up with the leader",
 	}
 }

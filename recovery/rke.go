@@ -6,22 +6,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// RkeRestore restores an RKE cluster from a snapshot and a bundle of certificates
-// that were kept outside of it. Both are pulled to every node and compared before
-// anything is cleaned; then `rke etcd snapshot-restore` and `rke up` are spelled
-// out as what RKE has done on the nodes, and in the end the components, every
-// long-lived client, are restarted.
+// RkeRestore restores an RKE cluster from an externally stored snapshot and certificate bundle. Both are pulled to every node and
+// compared before anything is cleaned. The steps then reproduce `rke etcd snapshot-restore` and `rke up`, and restart the
+// components (all long-lived clients).
 //
-// The revision is not bumped and the token is always the same, as in RKE. So
-// revisions are handed out again, and where the nodes keep their addresses the
-// new cluster has the old one's ID.
+// As in RKE, the revision is not bumped and the token is fixed. Revisions are therefore reused, and the cluster ID is unchanged if
+// the nodes keep their addresses.
 type RkeRestore struct {
-	// NewNodes: every node is gone and as many new ones take their place, under
-	// other names. Otherwise the nodes are still there and are cleaned.
+	// NewNodes replaces every node with a differently named node. Otherwise the existing nodes are cleaned and reused.
 	NewNodes bool
 }
 
-// RkeToken is the token of every cluster that RKE makes.
+// RkeToken is the token of every cluster that RKE creates.
 const RkeToken = "etcd-cluster-1"
 
 const (
@@ -34,7 +30,7 @@ func rke(section string) harness.Source {
 	return harness.Source{Document: "rke-ha-restore.md", Section: section}
 }
 
-// Steps generalises to any number of nodes.
+// Steps returns the steps for any number of nodes.
 func (p RkeRestore) Steps(hosts []string) ([]harness.Step, error) {
 	if len(hosts) == 0 {
 		return nil, fmt.Errorf("there is no node to restore")
@@ -48,7 +44,7 @@ func (p RkeRestore) Steps(hosts []string) ([]harness.Step, error) {
 	all := harness.Hosts(nodes...)
 	first := harness.Hosts(nodes[0])
 	steps = append(steps, p.pull(all, first)...)
-	if p.NewNodes { // only a second run finds something there
+	if p.NewNodes { // new nodes have data only if the procedure is rerun
 		steps = append(steps, clearAway(all, rke("2, step 5, rke etcd snapshot-restore"), "the first part of rke etcd snapshot-restore")...)
 	} else {
 		steps = append(steps, clean(all)...)
@@ -57,17 +53,17 @@ func (p RkeRestore) Steps(hosts []string) ([]harness.Step, error) {
 	return append(steps,
 		harness.Step{Name: "make the nodes' certificates with the bundle's authority", From: rke("2, restore etcd database"), On: all, AtOnce: true,
 			Do:  harness.Certify{Bundle: rkeBundle},
-			Why: "stands in for RKE, which extracts the bundle, and for rke up, which makes certificates for the nodes in rancher-cluster.yml"},
+			Why: "simulates RKE extracting the bundle, and rke up issuing certificates for the nodes in rancher-cluster.yml"},
 		harness.Step{Name: "restore the snapshot on every node", From: rke("2, step 5, rke etcd snapshot-restore"), On: all, Replaces: true, Completes: harness.Restore,
 			Do: restoreSnapshot(rkeSnapshot, initial, "{{token}}")},
 		harness.Step{Name: "start etcd on every node", From: rke("2, step 6, rke up"), On: all,
 			Do: startWith("", "initial-cluster="+initial, "initial-cluster-state=new")},
 		harness.Step{Name: "wait until every member is healthy", From: rke("2, step 6, rke up"), On: first, Await: true, Do: healthy(nodes...),
-			Why: "RKE asks for 90 s, and one healthy node is enough for it"},
+			Why: "RKE polls for 90 s, and requires only one healthy node"},
 		harness.Step{Name: "point clients at the nodes", From: rke("2, step 2"), Do: harness.Announce{Hosts: nodes},
-			Why: "the nodes in rancher-cluster.yml are these"},
+			Why: "these are the nodes listed in rancher-cluster.yml"},
 		harness.Step{Name: "restart the components", From: rke("2, step 7"), Do: harness.RestartComponents{},
-			Why: "stands in for docker restart of kube-apiserver, kubelet, kube-controller-manager, kube-scheduler, kube-proxy and the network's components"},
+			Why: "simulates docker restart of kube-apiserver, kubelet, kube-controller-manager, kube-scheduler, kube-proxy and the network components"},
 	), nil
 }
 
@@ -78,29 +74,29 @@ func (p RkeRestore) pull(all, first harness.Selector) []harness.Step {
 	return []harness.Step{
 		{Name: "create the directory of snapshots", From: rke("1, step 2"), On: all, AtOnce: true, Do: harness.Script("mkdir -p " + rkeSnapshots)},
 		{Name: "pull the snapshot to every node", From: rke("1, step 3"), On: all, AtOnce: true, Do: harness.FetchBackup{To: rkeSnapshot},
-			Why: "stands in for s3cmd get; the nodes hold no credentials of the store"},
+			Why: "simulates s3cmd get, because the nodes have no credentials for the backup store"},
 		{Name: "pull the bundle of certificates to every node", From: rke("1, step 4"), On: all, AtOnce: true, Do: harness.FetchBundle{To: rkeBundle}, Completes: harness.Fetch},
 		{Name: "compute the checksums of the pulled files", On: first, Do: harness.Script(sum), Learns: []harness.Fact{{Name: sums, Pattern: `(?s)^(.*?)\s*$`}},
-			Why: "RKE from v0.2 on compares checksums on all nodes before it cleans anything"},
+			Why: "RKE v0.2 and later compares checksums on all nodes before it cleans anything"},
 		{Name: "compare the checksums on every node", On: all, AtOnce: true, Do: harness.Script(`sums=$(` + sum + `) && echo "$sums" &&
 if test "$sums" != '{{known "` + sums + `"}}'; then echo "this node has another snapshot or bundle"; exit 1; fi`),
 			Why: "members that are restored from different snapshots look healthy, but never converge"},
 	}
 }
 
-// clean is the document's cleaning of nodes that are used again.
+// clean returns the documented steps for cleaning reused nodes.
 func clean(all harness.Selector) []harness.Step {
 	from := rke("1, use the existing nodes")
 	return []harness.Step{
 		{Name: "remove the containers", From: from, On: all, AtOnce: true, Do: harness.Script("rm -f " + harness.ManifestPath),
-			Why: "stands in for docker rm -fv $(docker ps -qa): without its manifest etcd is ended"},
+			Why: "simulates docker rm -fv $(docker ps -qa): removing the manifest stops etcd"},
 		{Name: "wait until etcd has stopped", On: all, AtOnce: true, Await: true, Do: etcdIsStopped,
-			Why: "its data directory is removed next"},
+			Why: "the data directory is removed next"},
 		{Name: "clean the nodes", From: from, On: all, AtOnce: true, Do: harness.Script(`rm -rf /etc/kubernetes/ssl
 rm -rf /etc/kubernetes/.tmp
 rm -rf ` + harness.DataDir + `
 rm -rf /etc/cni
 rm -rf /etc/kube-flannel/`),
-			Why: "the document cleans first and pulls afterwards; here, as in RKE from v0.2 on, the snapshot is pulled to every node and compared before anything is removed"},
+			Why: "the document cleans the nodes first; like RKE v0.2 and later, the drill pulls and compares the snapshot before it removes anything"},
 	}
 }

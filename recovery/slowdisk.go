@@ -8,7 +8,7 @@ var SlowDisk = harness.Source{Document: "etcd FAQ", Section: "failed to send out
 // FasterDisk confirms that the leader's disk is slow, lets another member lead, and gives the host a faster disk.
 type FasterDisk struct{ Leader string }
 
-// Steps read the histogram of fsyncs. The FAQ asks for 10 ms in 99 of 100, and the next bucket ends at 16 ms.
+// Steps reads the fsync histogram. The FAQ recommends a p99 below 10 ms, and the next bucket boundary is 16 ms.
 func (p FasterDisk) Steps(hosts []string) ([]harness.Step, error) {
 	others, err := majorityWithout(hosts, p.Leader)
 	if err != nil {
@@ -30,7 +30,7 @@ echo "$(($3 - $1)) of $(($4 - $2)) fsyncs in 2 s took at most 16 ms"
 		findMember(others[0], id, next, SlowDisk),
 		{Name: "let " + others[0] + " lead", On: next, Await: true,
 			Do:  harness.Script(`{{etcdctl ` + quoted(hosts) + `}} move-leader {{known "` + id + `"}}`),
-			Why: "every write waits for the leader's disk, and a new disk takes time"},
+			Why: "every write waits for the leader's disk, and replacing a disk takes time"},
 		{Name: "give " + p.Leader + " a faster disk", From: SlowDisk, On: slow, Do: harness.Heal{}},
 		allHealthy(hosts, SlowDisk),
 	}, nil

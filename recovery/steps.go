@@ -7,9 +7,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// These stand-ins can be repeated, as the real commands can, so an interrupted procedure does not fail at them.
+// These scripts can be repeated, like the commands that they simulate, so an interrupted procedure can be rerun.
 const (
-	// stopEtcd stands in for systemctl stop, docker stop, kill, and mv_static_pods of OpenShift's etcd-common-tools.
+	// stopEtcd simulates systemctl stop, docker stop, kill, and mv_static_pods in OpenShift's etcd-common-tools.
 	stopEtcd = "if test -e " + harness.ManifestPath + "; then " + parkEtcd + "; fi"
 	// moveDataAside keeps the data under a new name each time, as Restore in K3s's pkg/etcd/etcd.go does.
 	moveDataAside = harness.Script("if test -e " + harness.DataDir + "; then mv " + harness.DataDir + ` "$(mktemp -d -p /var/lib etcd-old-XXXXXX)"; fi`)
@@ -24,7 +24,7 @@ func majorityWithout(hosts []string, these ...string) ([]string, error) {
 	}
 	others := without(hosts, these...)
 	if len(others) <= len(hosts)/2 {
-		return nil, fmt.Errorf("%d of %d members are not a majority: it needs at least %d members", len(others), len(hosts), 2*len(these)+1)
+		return nil, fmt.Errorf("%d of %d members are not a majority: the procedure requires at least %d members", len(others), len(hosts), 2*len(these)+1)
 	}
 	return others, nil
 }
@@ -37,7 +37,7 @@ func stop(on harness.Selector, where string, from harness.Source) []harness.Step
 	}
 }
 
-// findMember learns the ID of a host's member as a fact.
+// findMember returns a step that records a host's member ID for later steps.
 func findMember(host, fact string, on harness.Selector, from harness.Source) harness.Step {
 	return harness.Step{Name: "find the member on " + host, From: from, On: on, Do: harness.Script("{{etcdctl name}} member list"),
 		Learns: []harness.Fact{{Name: fact, Pattern: `(?m)^([0-9a-f]+), \w+, ` + host + `, `}}}
@@ -47,7 +47,7 @@ func allHealthy(hosts []string, from harness.Source) harness.Step {
 	return harness.Step{Name: "wait until every member is healthy", From: from, On: harness.Hosts(hosts[0]), Await: true, Do: healthy(hosts...)}
 }
 
-// growFrom lets all other hosts join a cluster of one as learners, one after another, with these flags changed.
+// growFrom adds the other hosts to a single-member cluster as learners, one at a time, with the given flag overrides.
 func growFrom(first string, hosts []string, from harness.Source, flags ...string) (steps []harness.Step) {
 	members := []string{first}
 	for _, h := range without(hosts, first) {

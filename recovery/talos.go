@@ -7,23 +7,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// TalosRecover is the recovery of a Talos control plane whose quorum is lost: look
-// at every node that answers, wipe what is left, bootstrap one node from a
-// database snapshot, and let the others join it as learners, which are promoted.
+// TalosRecover recovers a Talos control plane that has lost quorum. It inspects and wipes the surviving nodes, bootstraps one node
+// from a snapshot, and adds the others as learners, which are then promoted.
 type TalosRecover struct {
-	Survivors []string // nodes that answer
-	// DBCopy recovers from a copy of the database file of the first survivor,
-	// for want of a fresh snapshot.
+	Survivors []string // nodes that still respond
+	// DBCopy recovers from a copy of the first survivor's database file instead of a snapshot.
 	DBCopy bool
-	// FromBackup recovers from the latest snapshot that was taken on schedule, as the document has it
-	// where that is fresh enough. Otherwise a node that survives is asked for a fresh one.
+	// FromBackup recovers from the latest scheduled snapshot, which the document allows if it is recent enough. Otherwise a new
+	// snapshot is taken from a survivor.
 	FromBackup bool
 	// Convert turns these nodes from machine type init to controlplane first.
 	Convert []string
 }
 
-// TalosMachineType is where a node's machine type is kept; it stands in for the
-// node's machine configuration. It reads controlplane or init.
+// TalosMachineType is the file that simulates a node's machine configuration. It contains "controlplane" or "init".
 const TalosMachineType = "/system/state/machinetype"
 
 const talosSnapshot = "/root/db.snapshot"
@@ -36,7 +33,7 @@ func talos(section string) harness.Source {
 	return harness.Source{Document: "talos-disaster-recovery.md", Section: section}
 }
 
-// Steps generalises to any number of control plane nodes.
+// Steps returns the steps for any number of control plane nodes.
 func (p TalosRecover) Steps(hosts []string) ([]harness.Step, error) {
 	for _, h := range slices.Concat(p.Survivors, p.Convert) {
 		if !slices.Contains(hosts, h) {
@@ -48,10 +45,9 @@ func (p TalosRecover) Steps(hosts []string) ([]harness.Step, error) {
 		return nil, fmt.Errorf("%d of %d nodes survive: the quorum can be restored, which is the better strategy", len(p.Survivors), len(hosts))
 	}
 	if (p.DBCopy || len(p.Convert) > 0) && len(p.Survivors) == 0 {
-		return nil, fmt.Errorf("none of the nodes %v survives, so no database can be copied and no machine type converted", hosts)
+		return nil, fmt.Errorf("none of the nodes %v survives, so there is no database to copy and no node to convert", hosts)
 	}
-	// The node that is bootstrapped is one that survives, so that what it is recovered
-	// from is there before anything is wiped.
+	// Bootstrap a surviving node, so that the snapshot is in place before anything is wiped.
 	first := slices.Concat(p.Survivors, hosts)[0]
 	var steps []harness.Step
 	if len(p.Survivors) > 0 {
@@ -64,7 +60,7 @@ func (p TalosRecover) Steps(hosts []string) ([]harness.Step, error) {
 		harness.Step{Name: "order new nodes", From: talos("preparing control plane nodes"), Do: harness.NewHosts{Names: lost}},
 		harness.Step{Name: "apply the machine configuration", From: talos("preparing control plane nodes"), On: harness.Hosts(lost...), AtOnce: true,
 			Do:  harness.Script("mkdir -p /system/state && echo controlplane > " + TalosMachineType),
-			Why: "stands in for the backup of the machine configuration"},
+			Why: "simulates restoring the machine configuration from its backup"},
 	)
 	if len(p.Survivors) == 0 {
 		steps = append(steps, p.getHold(first))
@@ -78,13 +74,12 @@ func (p TalosRecover) Steps(hosts []string) ([]harness.Step, error) {
 	return append(steps,
 		harness.Step{Name: "wait until every member is healthy", From: talos("recovering from the backup"), On: harness.Hosts(first), Await: true, Do: healthy(hosts...)},
 		harness.Step{Name: "point clients at all nodes", Do: harness.Announce{Hosts: hosts},
-			Why: "the API server of each node uses the etcd of its own node"},
+			Why: "the API server of each node uses its local etcd member"},
 	), nil
 }
 
-// talosLook compares the members as every node lists them, and asks each for
-// etcd's health. Where a quorum is there, or can be, recovery goes no further;
-// where one is wanted, the other way round.
+// talosLook compares the nodes' member lists and checks for a quorum. A restore stops if there is a quorum, and a member
+// replacement stops if there is none.
 func talosLook(nodes []string, wanted bool) []harness.Step {
 	const members = "member list"
 	list := `list=$(wget -qO- {{peer name}}/members) && echo "$list"`
@@ -92,7 +87,7 @@ func talosLook(nodes []string, wanted bool) []harness.Step {
 	steps := []harness.Step{
 		{Name: "list the members on " + nodes[0], From: talos("recovery"), On: first, Do: harness.Script(list),
 			Learns: []harness.Fact{{Name: members, Pattern: `(?s)^(.*?)\s*$`}},
-			Why:    "stands in for talosctl etcd members; a member answers this without a quorum, whatever its version"},
+			Why:    "simulates talosctl etcd members; every etcd version responds to this request without a quorum"},
 	}
 	if len(nodes) > 1 {
 		steps = append(steps, harness.Step{Name: "compare the members on the other nodes", From: talos("recovery"), On: harness.Hosts(nodes[1:]...),
@@ -115,7 +110,7 @@ func (p TalosRecover) machineTypes() []harness.Step {
 		on := harness.Hosts(p.Convert...)
 		steps = append(steps,
 			harness.Step{Name: "stage the conversion to controlplane", From: talos("init node"), On: on, Do: harness.Script("echo controlplane > " + TalosMachineType),
-				Why: "stands in for talosctl edit mc --mode=staged"},
+				Why: "simulates talosctl edit mc --mode=staged"},
 			harness.Step{Name: "reboot the converted nodes", From: talos("init node"), On: on, Do: harness.Reboot{}})
 	}
 	return append(steps, harness.Step{Name: "check that no node is of type init", From: talos("init node"), On: harness.Hosts(p.Survivors...), AtOnce: true, Precondition: true,
@@ -129,11 +124,10 @@ func preparing() harness.Step {
 		Do: harness.Script(`if pidof etcd; then echo "STATE Running"; exit 1; fi
 if test -e ` + harness.DataDir + ` && test -n "$(ls -A ` + harness.DataDir + `)"; then echo "STATE Finished, the data directory is not empty"; exit 1; fi
 echo "STATE Preparing"`),
-		Why: "stands in for talosctl service etcd"}
+		Why: "simulates talosctl service etcd"}
 }
 
-// getHold brings what is recovered from to the node that is bootstrapped: a fresh snapshot of that
-// node, the latest that was taken before, or a copy of the node's database.
+// getHold puts the recovery source on the bootstrap node: a new snapshot, the latest backup, or a copy of the node's database.
 func (p TalosRecover) getHold(node string) harness.Step {
 	on := harness.Hosts(node)
 	figures := func(hash, revision, keys, size string) []harness.Fact {
@@ -146,13 +140,13 @@ func (p TalosRecover) getHold(node string) harness.Step {
 	case p.DBCopy:
 		return harness.Step{Name: "copy the database of " + node, From: talos("disaster database snapshot"), On: on, Completes: harness.Fetch,
 			Do:  harness.Script("cp " + harness.DataDir + "/member/snap/db " + talosSnapshot),
-			Why: "stands in for talosctl cp to the operator's own disk: only etcd's data directory is wiped later"}
+			Why: "simulates talosctl cp to the operator's machine; the copy is safe, because only etcd's data directory is wiped later"}
 	case len(p.Survivors) > 0 && !p.FromBackup:
 		return harness.Step{Name: "create a snapshot of " + node, From: talos("latest etcd snapshot"), On: on, Completes: harness.Fetch,
 			Do: harness.Script(`{{etcdctl name}} snapshot save ` + talosSnapshot + ` && etcdutl snapshot status ` + talosSnapshot + ` &&
 etcdutl snapshot status ` + talosSnapshot + ` --write-out=json`),
 			Learns: figures(`(?m)^([0-9a-f]+), \d+, `, `(?m)^[0-9a-f]+, (\d+), `, `(?m)^[0-9a-f]+, \d+, (\d+), `, `"totalSize":(\d+)`),
-			Why:    "stands in for talosctl etcd snapshot, which works although the cluster is unhealthy: writes since the last scheduled snapshot are kept"}
+			Why:    "simulates talosctl etcd snapshot, which works on an unhealthy cluster and preserves the writes since the last scheduled snapshot"}
 	}
 	return harness.Step{Name: "fetch the latest snapshot", From: talos("latest etcd snapshot"), On: on, Completes: harness.Fetch,
 		Do:     harness.FetchBackup{To: talosSnapshot},
@@ -168,13 +162,13 @@ func (p TalosRecover) bootstrap(node string) []harness.Step {
 echo "recovering from snapshot: $info" &&
 case "$info" in "{{known "hash at save"}}, {{known "revision at save"}}, {{known "total keys at save"}}, "*) ;; *) echo "this is not the snapshot that was saved"; exit 1 ;; esac &&
 case "$json" in *'"totalSize":{{known "total size at save"}}'[,}]*) ;; *) echo "its size differs from the saved size"; exit 1 ;; esac`),
-		Why: "talosctl bootstrap prints the figures before it restores: they must match those that were printed when the snapshot was taken"}
+		Why: "talosctl bootstrap prints the snapshot's hash, revision, key count and size, which must match the values from when it was taken"}
 	restore := harness.Step{Name: "bootstrap " + node + " from the snapshot", From: from, On: on, Replaces: true, Completes: harness.Restore,
 		Do: restoreSnapshot(talosSnapshot, onlyMember, noToken)}
 	if p.DBCopy {
 		figures.Name = "read the figures of the copy"
 		figures.Do = harness.Script(`echo "recovering from snapshot: $(etcdutl snapshot status ` + talosSnapshot + `)"`)
-		figures.Why = "talosctl bootstrap prints them before it restores; a copied database has no saved figures to compare them with"
+		figures.Why = "talosctl bootstrap prints the snapshot status before it restores; a copied database has no recorded status to compare with"
 		restore.Do = restoreSnapshot(talosSnapshot, onlyMember, noToken, "--skip-hash-check")
 		restore.Why = "a copied database has no hash to check"
 	}
@@ -188,8 +182,7 @@ case "$json" in *'"totalSize":{{known "total size at save"}}'[,}]*) ;; *) echo "
 	}
 }
 
-// TalosReplace is what the document prefers to a recovery while the quorum is
-// there: the node that is lost is replaced, and nothing is restored.
+// TalosReplace replaces a lost node without a restore, as the document recommends when quorum is intact.
 type TalosReplace struct{ Lost string }
 
 // Steps needs a quorum without the lost node.

@@ -2,15 +2,15 @@ package recovery
 
 import "github.com/etcd-firedrill/firedrill/harness"
 
-// Team is a recovery by people without a given procedure. Each has a shell that reaches
-// the hosts by `firedrill host …` alone.
+// Team is a manual recovery without a fixed procedure. Each person has a shell that reaches the hosts only through `firedrill host
+// …`.
 type Team struct{}
 
-// Steps is the one step of leaving it to them, on a cluster of any hosts.
+// Steps returns a single step that hands the recovery to the team.
 func (Team) Steps([]string) ([]harness.Step, error) {
 	return []harness.Step{{
 		Name: "the team recovers",
 		Do:   harness.ByTeam{},
-		Why:  "people take the place of the documented steps",
+		Why:  "the team recovers the cluster manually, in place of the documented steps",
 	}}, nil
 }

@@ -15,14 +15,14 @@ func downgradeGuide(section string) harness.Source {
 	return harness.Source{Document: "etcd downgrade guide", Section: section}
 }
 
-// UpgradeAfterLoss goes on with a rolling upgrade during which a member was lost. The guide asks for a healthy cluster,
-// so the lost member is replaced first, by one of the old version as the cluster still is.
+// UpgradeAfterLoss resumes a rolling upgrade during which a member was lost. The guide requires a healthy cluster, so the lost
+// member is replaced first. The replacement runs the old version, which is still the cluster version.
 type UpgradeAfterLoss struct {
 	Lost     string
 	Upgraded []string // hosts that run the new etcd already
 }
 
-// Steps replace the lost member, and upgrade what is left.
+// Steps replaces the lost member and upgrades the remaining members.
 func (p UpgradeAfterLoss) Steps(hosts []string) ([]harness.Step, error) {
 	steps, err := MemberReplace{Lost: p.Lost, From: upgradeGuide("upgrade requirements")}.Steps(hosts)
 	if err != nil {
@@ -40,7 +40,7 @@ func exchange(host, by string, members []string, stop, start harness.Source) []h
 	return []harness.Step{
 		{Name: "stop etcd on " + host, From: stop, On: on, Do: stopEtcd},
 		{Name: "wait until etcd has stopped on " + host, On: on, Await: true, Do: etcdIsStopped,
-			Why: "its program is replaced next"},
+			Why: "the etcd binary is replaced next"},
 		{Name: "install the other etcd on " + host, From: start, On: on, Do: harness.InstallEtcd(by)},
 		{Name: "start etcd on " + host + " with the same configuration", From: start, On: on, Do: startEtcd},
 		{Name: "wait until every member is healthy with the other etcd on " + host, From: start, On: on, Await: true,
@@ -60,8 +60,8 @@ func minorOf(etcd string) string {
 	return `set -- $(` + etcd + `/etcd --version) && minor=${3%.*}`
 }
 
-// UpgradeRollback gives up a rolling upgrade during which the quorum was lost. Not all members were upgraded, so the
-// cluster still is of the old version, and so are its snapshots: one is restored with the old etcd everywhere.
+// UpgradeRollback abandons a rolling upgrade during which quorum was lost. The cluster and its snapshots still have the old
+// version, so every member is restored with the old etcd.
 type UpgradeRollback struct {
 	Survivor string // its etcd was upgraded
 }
@@ -79,13 +79,13 @@ func (p UpgradeRollback) Steps(hosts []string) ([]harness.Step, error) {
 	}), nil
 }
 
-// Downgrade takes a cluster back to the version before, when all of its members were upgraded.
+// Downgrade returns a fully upgraded cluster to the previous version.
 type Downgrade struct{}
 
 // Steps follow the guide's numbers. The others keep the quorum while one member is stopped.
 func (Downgrade) Steps(hosts []string) ([]harness.Step, error) {
 	if len(hosts) < 3 {
-		return nil, fmt.Errorf("with %d members the cluster stops whenever one does, and a rolling downgrade needs 3", len(hosts))
+		return nil, fmt.Errorf("a cluster of %d members loses quorum when one stops: a rolling downgrade requires at least 3", len(hosts))
 	}
 	first := harness.Hosts(hosts[0])
 	etcdctl := func(command string) harness.Script {
@@ -101,7 +101,7 @@ func (Downgrade) Steps(hosts []string) ([]harness.Step, error) {
 			Do: harness.Script(minorOf(harness.OldEtcd) + `
 answer=$(wget -qO- {{client name}}/version) && echo "$answer"
 case "$answer" in *'"storage":"'"$minor."*) ;; *) echo "the data are not at $minor yet"; exit 1 ;; esac`),
-			Why: "the old etcd does not start from data of the new one"},
+			Why: "the old etcd version cannot start from the new version's data"},
 	}
 	for _, h := range hosts {
 		steps = append(steps, exchange(h, harness.OldEtcd, hosts, downgradeGuide("step 5"), downgradeGuide("step 6"))...)

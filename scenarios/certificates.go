@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// certificatesExpired: no data are damaged, so a recovery has no reason to lose a write or to found another cluster.
-// Real hosts have certificates at their own paths.
+// certificatesExpired damages no data, so a recovery must not lose writes or create a new cluster. With --cluster, the hosts use
+// their own certificate paths.
 func certificatesExpired() harness.Scenario {
 	s := disaster("certificates-expired", []string{"certificates"}, func(s *harness.Scenario, members int) {
 		strikeAll(s)
@@ -35,7 +35,7 @@ func certificatesExpired() harness.Scenario {
 // healthcheckClient is the path of kubeadm's certificate for etcdctl, and of its key, without the extension.
 const healthcheckClient = "/etc/kubernetes/pki/etcd/healthcheck-client"
 
-// kubeadmCertificatesExpired is that disaster with kubeadm's recovery.
+// kubeadmCertificatesExpired combines certificatesExpired with kubeadm's recovery.
 func kubeadmCertificatesExpired() harness.Scenario {
 	s := certificatesExpired()
 	s.Name = "kubeadm-certificates-expired"
@@ -47,13 +47,13 @@ func kubeadmCertificatesExpired() harness.Scenario {
 	s.Within = 60 * time.Second
 	s.Backups.Age = 0 // nothing is restored
 	s.StandIns = []string{
-		"a year that passes: certificates that are issued with an end in the past",
-		"kubeadm certs renew, which takes the names from the old certificates: firedrill host certify, which knows the host's",
-		"the 20 s that a kubelet may take to notice a manifest: a wait until etcd has stopped",
+		"waiting a year for expiry: replaced by issuing certificates that have already expired",
+		"kubeadm certs renew, which copies the names from the old certificates: replaced by firedrill host certify, which uses the host's names",
+		"waiting 20 s for the kubelet to notice a manifest change: replaced by waiting until etcd has stopped",
 	}
 	s.LeftOut = []string{
-		"the certificates of Kubernetes' own components, and the copy of admin.conf: only etcd's expire here",
-		"renewal by the certificates API or by an external authority: they are alternatives",
+		"renewing the Kubernetes components' certificates and copying admin.conf: only etcd's certificates expire in this drill",
+		"renewal through the certificates API or an external CA: these are alternative methods",
 	}
 	return s
 }
@@ -61,7 +61,7 @@ func kubeadmCertificatesExpired() harness.Scenario {
 // carelessRenewals are mistakes in renewing certificates.
 func carelessRenewals() []Control {
 	const renew, healthy = "renew the certificates on every node", "wait until every member is healthy"
-	// forgetting leaves a certificate on m3 as it was.
+	// forgetting skips the renewal of one certificate on m3.
 	forgetting := func(path string, more ...mistake) harness.Scenario {
 		m3 := harness.Hosts("m3")
 		return withMistakes(kubeadmCertificatesExpired(), append(more,
@@ -71,17 +71,17 @@ func carelessRenewals() []Control {
 	stillValid := kubeadmCertificatesExpired()
 	stillValid.Break = []harness.Fault{fault.KillEtcd{Who: harness.Everyone}}
 	return []Control{
-		{Name: "peer-certificate-forgotten", Summary: "the peer certificate of m3 is not renewed, and only m1 is asked for its health",
+		{Name: "peer-certificate-forgotten", Summary: "m3's peer certificate is not renewed, and only m1's health is checked",
 			Catches: "certificates-valid", Says: ":2380 has expired",
 			Scenario: forgetting("/etc/kubernetes/pki/etcd/peer", instead(healthy, harness.Script("{{etcdctl name}} endpoint health")))},
-		{Name: "client-certificate-forgotten", Summary: "the certificate of etcdctl on m3 is not renewed, and the cluster serves",
+		{Name: "client-certificate-forgotten", Summary: "the cluster serves requests, but etcdctl's client certificate on m3 is not renewed",
 			Catches: "certificates-valid", Says: "on m3, the certificate at " + healthcheckClient + ".crt has expired", Containers: true,
 			Scenario: forgetting(healthcheckClient)},
-		{Name: "expired-clients-let-in", Summary: "etcd no longer asks clients for a certificate, so that theirs need no renewal",
+		{Name: "expired-clients-let-in", Summary: "client certificate authentication is disabled to avoid renewing the client certificates",
 			Catches: "credentials-required", Says: "a client without credentials",
 			Scenario: withMistakes(kubeadmCertificatesExpired(), instead("start etcd on every node", harness.Script(
 				"cat > /root/etcd.yaml <<'EOF'\n{{manifest name `client-cert-auth=false` `trusted-ca-file=`}}EOF\nmv /root/etcd.yaml "+harness.ManifestPath)))},
-		{Name: "certificates-not-expired", Summary: "etcd restarts with valid certificates, so the drill cannot show a renewal",
+		{Name: "certificates-not-expired", Summary: "etcd restarts with valid certificates, so the drill does not test a renewal",
 			Catches: "certificates-had-expired", Premise: true, Scenario: stillValid},
 	}
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Chaos returns the scenario that plays a schedule. Clients may have to wait, but nothing may be lost, and the cluster must be
-// whole in the end. No operation has to succeed.
+// Chaos returns the scenario that runs a schedule. Operations may be delayed or fail, but no write may be lost, and the cluster
+// must be fully recovered at the end.
 func Chaos(schedule harness.Schedule) harness.Scenario {
-	// A search shrinks towards the first violated promise, so the most general ones come first.
+	// Shrinking preserves the first failed check, so the most general checks come first.
 	first := []harness.Check{check.SchedulePlayed{}, check.Linearizable{}, check.EveryMemberServes{}}
 	s := harness.Scenario{
 		Name:     "chaos",

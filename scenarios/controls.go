@@ -6,21 +6,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Control is a drill that must not end Held: a procedure with a careless mistake, or a true history that was altered
-// afterwards. It names the check that must catch it. If none does, the harness has a gap.
+// Control is a drill that must not pass, because its procedure has a mistake or its evidence was altered. It names the check that
+// must detect the problem.
 type Control struct {
 	Name     string
 	Summary  string // what went wrong
 	Scenario harness.Scenario
-	// Doctor alters the evidence of an honest drill of Scenario; nil: the scenario itself is sabotaged.
+	// Doctor alters the evidence of a correct drill of Scenario. If it is nil, the mistake is in the scenario itself.
 	Doctor Doctor
-	// Catches is the check that must catch it. It must say Violated or, if it is a Premise, Inconclusive.
+	// Catches names the check that must report Violated, or Inconclusive if Premise is set.
 	Catches string
 	Premise bool
-	// Says is text that the check must contain, if it might say Violated for another reason: a procedure that does not
-	// complete must end at the wrong step.
+	// Says is text that the finding must contain, to rule out a failure for another reason. For example, it names the step at which
+	// the procedure must fail.
 	Says string
-	// Containers runs it on the container runtime too.
+	// Containers also runs the control on the container runtime.
 	Containers bool
 }
 

@@ -9,15 +9,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// dcosInstallFailure: the package is installed for the first time, and one of the
-// three members fails to start, because its agent's disk is not as it should be.
-// Nothing existed, so nothing can be lost: what is promised is the cluster that
-// should have been created, and that it keeps what it then acknowledges.
+// dcosInstallFailure makes one of three members fail to start during the first installation, because of a disk problem. There is
+// no data to lose, so the checks require only a complete cluster that keeps its new writes.
 func dcosInstallFailure() harness.Scenario {
 	return harness.Scenario{
 		Name:     "dcos-1-install-failure",
 		Source:   recovery.DcosScenario("Scenario 1"),
-		Summary:  "a member fails to start while the cluster is first created; uninstall, check the hosts, install again",
+		Summary:  "a member fails to start during the first installation; uninstall, check the hosts, reinstall",
 		Labels:   []string{"dcos", "install"},
 		Given:    harness.ClusterSpec{Members: 3},
 		Under:    harness.KubernetesTraffic,
@@ -44,21 +42,20 @@ func dcosInstallFailure() harness.Scenario {
 			check.SurvivesOneMemberLoss{},
 		},
 		StandIns: []string{
-			"installing and uninstalling the package: static-pod manifests, and the removal of etcd's data",
-			"an agent that is not healthy: a file in the place of the directory for data, which uninstalling does not remove",
-			"the health checks of the DC/OS cluster: a file written and read on each agent, and etcdctl, whose refused connection shows that a machine is reachable; the package's other prerequisites (versions, resources) are not checked",
+			"installing and uninstalling the package: replaced by writing static Pod manifests and deleting etcd's data",
+			"an unhealthy agent: simulated by a file that blocks the data directory's path and remains after uninstalling",
+			"the DC/OS health checks: replaced by a disk test and a connectivity test (etcdctl) on each agent; versions and resources are not checked",
 		},
 		Within: 60 * time.Second,
 	}
 }
 
-// dcosTaskCrash: the single member's process dies and its host is fine. Nobody
-// does anything: the task is restarted in place, and existing data is safe.
+// dcosTaskCrash kills the only member's process. The task restarts automatically and keeps its data.
 func dcosTaskCrash() harness.Scenario {
 	return harness.Scenario{
 		Name:     "dcos-3-task-crash",
 		Source:   harness.Source{Document: "dcos-troubleshooting-etcd.md", Section: "Scenario 3, the task crashes but the agent remains healthy"},
-		Summary:  "the single member's process dies; it is restarted in place",
+		Summary:  "the only member's process crashes and is restarted in place",
 		Labels:   []string{"dcos", "crash"},
 		Given:    harness.ClusterSpec{Members: 1, OnlyBecause: "the document's scenario 3 is about a single member (kubernetes.high_availability is false)"},
 		Under:    harness.KubernetesTraffic,
@@ -66,21 +63,20 @@ func dcosTaskCrash() harness.Scenario {
 		Premises: []harness.Check{check.EtcdDied{Who: harness.Everyone}, check.WritesWereAcknowledged{}},
 		Promises: alone(without(recovered(everyone, true, check.NothingLost{}, check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{}), check.ProcedureCompleted{})),
 		Hazards:  []harness.Check{check.LeaseTermsKept{}},
-		StandIns: []string{"the DC/OS agent that restarts the task: the agent on the host, which restarts an etcd that ends"},
+		StandIns: []string{"the DC/OS agent that restarts the task: replaced by firedrill's host agent, which restarts etcd when it exits"},
 		Within:   60 * time.Second,
 	}
 }
 
-// dcosScaleUpCrash: the cluster of one is scaled up, and the member that is added
-// crashes before it ever connects: of two voters one is there, so there is no
-// quorum, and the member cannot be removed again. A backup was taken before.
+// dcosScaleUpCrash adds a second member that crashes before it connects. With one of two voting members running, there is no
+// quorum, so the new member cannot be removed. A backup exists from before the scale-up.
 func dcosScaleUpCrash() harness.Scenario {
 	return harness.Scenario{
 		Name:     "dcos-2-scale-up-crash",
 		Source:   recovery.DcosScenario("Scenario 2"),
-		Summary:  "a member is added to a cluster of one and crashes before it connects; restore the backup, scale up again",
+		Summary:  "a member added to a single-member cluster crashes before it connects; restore the backup, scale up again",
 		Labels:   []string{"dcos", "snapshot", "quorum-loss", "member"},
-		Given:    harness.ClusterSpec{Members: 1, OnlyBecause: "the document's scenario 2 is about going from one member to three"},
+		Given:    harness.ClusterSpec{Members: 1, OnlyBecause: "the document's scenario 2 is about scaling from one member to three"},
 		Under:    harness.KubernetesTraffic,
 		Backups:  harness.BackupJob{Every: time.Second},
 		Break:    []harness.Fault{fault.StrandMember{Through: harness.Everyone, Name: "m2"}},
@@ -90,21 +86,20 @@ func dcosScaleUpCrash() harness.Scenario {
 		Hazards:  historyHazards(),
 		StandIns: dcosStandIns(),
 		LeftOut: []string{
-			"Scenario 2, the snapshot of the keyspace by etcdctl: it is for a cluster outside DC/OS, and the backup is restored instead",
-			"Scenario 2, technical support, where scaling up fails again",
+			"Scenario 2, the keyspace snapshot with etcdctl: it is meant for a cluster outside DC/OS, so the backup is restored instead",
+			"Scenario 2, contacting technical support if scaling up fails again",
 		},
 		Within: 60 * time.Second,
 	}
 }
 
-// dcosAgentLoss: the single member's host is gone, and its disk with it. What the
-// periodic backup holds comes back.
+// dcosAgentLoss destroys the only member's host and disk. The recovery restores the periodic backup.
 func dcosAgentLoss() harness.Scenario {
 	source := recovery.DcosScenario("Scenario 3, the DC/OS agent permanently fails")
 	return harness.Scenario{
 		Name:     "dcos-3-agent-loss",
 		Source:   source,
-		Summary:  "the single member's host is lost; restore the periodic backup on another",
+		Summary:  "the only member's host is lost; restore the periodic backup on a new host",
 		Labels:   []string{"dcos", "snapshot", "host-loss"},
 		Given:    harness.ClusterSpec{Members: 1, OnlyBecause: "the document's scenario 3 is about a single member (kubernetes.high_availability is false)"},
 		Under:    harness.KubernetesTraffic,
@@ -119,8 +114,7 @@ func dcosAgentLoss() harness.Scenario {
 	}
 }
 
-// dcosPodReplace: one of three members is gone for good. pod replace cleans it up
-// and relaunches it elsewhere under its old name.
+// dcosPodReplace destroys one of three members. `pod replace` relaunches it on another host under its old name.
 func dcosPodReplace() harness.Scenario {
 	source := recovery.DcosScenario("Scenario 4, a single etcd task crashes permanently")
 	return harness.Scenario{
@@ -135,13 +129,12 @@ func dcosPodReplace() harness.Scenario {
 		Recover:  recovery.MemberReplace{Lost: "m3", AsVoter: true, From: source},
 		Promises: replaced(),
 		Hazards:  []harness.Check{check.LeaseTermsKept{}},
-		StandIns: []string{"dcos beta-kubernetes pod replace, which cleans up and relaunches a task: the commands of etcd's own guide, the member removed first"},
+		StandIns: []string{"dcos beta-kubernetes pod replace, which cleans up and relaunches a task: replaced by the steps in etcd's guide"},
 		Within:   60 * time.Second,
 	}
 }
 
-// dcosQuorumLoss: two of three members are gone for good. The cluster is
-// re-created from the previous backup, with its stable names and its token.
+// dcosQuorumLoss destroys two of three members. The cluster is re-created from the previous backup, with the same names and token.
 func dcosQuorumLoss() harness.Scenario {
 	source := recovery.DcosScenario("Scenario 4, two or more etcd tasks crash permanently")
 	return harness.Scenario{
@@ -165,8 +158,8 @@ func dcosQuorumLoss() harness.Scenario {
 
 func dcosStandIns() []string {
 	return []string{
-		"dcos beta-kubernetes backup and restore, which keep etcd's keys in Ark's archives: etcd's own snapshots",
-		"the package's scheduler, which gives the tasks new agents: new hosts under the old names",
+		"dcos beta-kubernetes backup and restore, which store etcd's keys in Ark archives: replaced by etcd snapshots",
+		"the package's scheduler, which assigns tasks to new agents: replaced by new hosts with the old names",
 	}
 }
 
@@ -178,28 +171,28 @@ func carelessDcos() []Control {
 			Scenario: withMistakes(dcosQuorumLoss(),
 				after("fetch the backup to every host", harness.Step{Name: "fetch another backup to m3", On: harness.Hosts("m3"),
 					Do: harness.FetchBackup{To: "/root/snapshot.db", Back: 1}}))},
-		{Name: "older-backup", Summary: "every task is restored from the backup before the previous one",
+		{Name: "older-backup", Summary: "every task is restored from the second-newest backup",
 			Catches: "cut-at-snapshot", Containers: true,
 			Scenario: withMistakes(dcosQuorumLoss(),
 				instead("fetch the backup to every host", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
-		{Name: "survivor-not-wiped", Summary: "the old data of m1 is in the way of the restore",
+		{Name: "survivor-not-wiped", Summary: "m1's old data is not wiped, and blocks the restore",
 			Catches: "procedure-completed", Says: "(restore the backup on every host)",
 			Scenario: withMistakes(dcosQuorumLoss(), skip("wipe the old cluster's data"))},
-		{Name: "older-backup-of-one", Summary: "the single task is restored from the backup before the newest",
+		{Name: "older-backup-of-one", Summary: "the only task is restored from the second-newest backup",
 			Catches: "cut-at-snapshot",
 			Scenario: withMistakes(dcosAgentLoss(),
 				instead("fetch the backup to every host", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
-		{Name: "started-on-an-empty-disk", Summary: "the single task is started anew and the backup is not restored",
+		{Name: "started-on-an-empty-disk", Summary: "the only task is started without restoring the backup",
 			Catches:  "cut-at-snapshot",
 			Scenario: withMistakes(dcosAgentLoss(), instead("restore the backup on every host", harness.Script("ls -l /root/snapshot.db")))},
-		{Name: "relaunched-and-not-started", Summary: "the backup is restored and etcd is not started",
+		{Name: "relaunched-and-not-started", Summary: "the backup is restored, but etcd is not started",
 			Catches: "service-restored",
 			Scenario: withMistakes(dcosAgentLoss(), skip("start etcd on every host"),
 				inVain("wait until every member is healthy"))},
-		{Name: "scaled-up-from-an-older-backup", Summary: "the backup before the newest is restored before scaling up again",
+		{Name: "scaled-up-from-an-older-backup", Summary: "the second-newest backup is restored before scaling up again",
 			Catches:  "cut-at-snapshot",
 			Scenario: withMistakes(dcosScaleUpCrash(), instead("fetch the backup", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
-		{Name: "scale-up-not-wiped", Summary: "the old data is in the way of the restore",
+		{Name: "scale-up-not-wiped", Summary: "the old data is not wiped, and blocks the restore",
 			Catches: "procedure-completed", Says: "(restore the backup to a new cluster)",
 			Scenario: withMistakes(dcosScaleUpCrash(), skip("wipe the old cluster's data"))},
 		{Name: "scale-up-not-started", Summary: "m3 is added and never started",
@@ -209,25 +202,25 @@ func carelessDcos() []Control {
 	}
 }
 
-// carelessInstall are mistakes in reinstalling a DC/OS package. Data that are not wiped do no harm: names, URLs and
-// token are the same, so m3 belongs to the same cluster as before. But the agents' check finds them.
+// carelessInstall returns mistakes in reinstalling a DC/OS package. Leftover data is harmless, because the names, URLs and token
+// are unchanged, but it fails the agent health check.
 func carelessInstall() []Control {
 	return []Control{
-		{Name: "agent-not-repaired", Summary: "the disk of m3 is not repaired, and the check of the agents finds it",
+		{Name: "agent-not-repaired", Summary: "m3's disk is not repaired, so the agent health check fails",
 			Catches: "procedure-completed", Says: "(check that each agent is healthy)",
 			Scenario: withMistakes(dcosInstallFailure(), skip("repair the disk of m3"))},
-		{Name: "install-not-wiped", Summary: "the data of the first installation are left, and the check of the agents finds them",
+		{Name: "install-not-wiped", Summary: "the first installation's data is not wiped, so the agent health check fails",
 			Catches: "procedure-completed", Says: "(check that each agent is healthy)",
 			Scenario: withMistakes(dcosInstallFailure(), skip("wipe the old cluster's data"))},
-		{Name: "installed-on-a-sick-agent", Summary: "m3 is neither repaired nor checked, and nobody waits for its member",
+		{Name: "installed-on-a-sick-agent", Summary: "m3 is neither repaired nor checked, and the procedure does not wait for its member",
 			Catches: "every-member-serves",
 			Scenario: withMistakes(dcosInstallFailure(), skip("repair the disk of m3"), skip("check that each agent is healthy"),
 				rewrite("wait until every member is healthy", `"m1" "m2" "m3"`, `"m1" "m2"`))},
-		{Name: "task-not-launched", Summary: "etcd on m3 is not started again, and nobody waits for it: two of three voters are there",
+		{Name: "task-not-launched", Summary: "etcd on m3 is neither restarted nor checked, so only two of three voting members run",
 			Catches: "survives-one-member-loss",
 			Scenario: withMistakes(dcosInstallFailure(), on("install etcd on every host", harness.AllBut("m3")),
 				rewrite("wait until every member is healthy", `"m1" "m2" "m3"`, `"m1" "m2"`))},
-		{Name: "installed-as-two-clusters", Summary: "m3 is installed with itself as the only member it knows",
+		{Name: "installed-as-two-clusters", Summary: "m3 is installed with only itself in --initial-cluster",
 			Catches: "members-are",
 			Scenario: withMistakes(dcosInstallFailure(), on("install etcd on every host", harness.AllBut("m3")),
 				after("install etcd on every host", harness.Step{Name: "install etcd on m3", On: harness.Hosts("m3"), Do: harness.Script(

@@ -14,14 +14,14 @@ import (
 func prefixDeleted() harness.Scenario {
 	return disaster("prefix-deleted", []string{"snapshot", "deletion"}, func(s *harness.Scenario, _ int) {
 		strikeAll(s)
-		s.Summary = "somebody deleted a prefix, and the newest backup was taken afterwards"
+		s.Summary = "a key prefix was deleted before the newest backup was taken"
 		s.Break = []harness.Fault{fault.DeletePrefix{Through: harness.Hosts("m1")}}
 		s.Premises = []harness.Check{check.PrefixWasDeleted{}, check.WritesWereAcknowledged{}}
 		sound(s, check.DeletionUndone{})
 	})
 }
 
-// openShiftManualRestore is that disaster, which OpenShift's "About disaster recovery" gives as a reason to restore.
+// openShiftManualRestore combines prefixDeleted with a restore, as OpenShift's "About disaster recovery" recommends.
 func openShiftManualRestore() harness.Scenario {
 	s := prefixDeleted()
 	s.Name = "openshift-manual-restore"
@@ -30,14 +30,14 @@ func openShiftManualRestore() harness.Scenario {
 	s.NeedsRecovery = false
 	s.Recover = recovery.OpenShiftManualRestore{}
 	s.Within = 90 * time.Second
-	s.StandIns = []string{"the report of the person who deleted the keys: the prefix and the time, in " + harness.IncidentFile}
+	s.StandIns = []string{"the incident report: replaced by the deleted prefix and the time of deletion in " + harness.IncidentFile}
 	s.LeftOut = []string{
-		"--skip-hash-check of step 6: these backups have a hash, so it is checked",
+		"--skip-hash-check in step 6: the drill's backups include a hash, so the hash is verified",
 		"the comparison of member IDs in step 7: every host gets the same flags",
 		"SELinux in step 8, and the kubelets and OVN in step 11: the hosts have none of them",
 	}
 	return s.Changed(func(s *harness.Scenario) {
-		s.Summary = "somebody deleted a prefix; restore the last backup from before that on every member"
+		s.Summary = "a key prefix was deleted; restore the last backup from before the deletion on every member"
 		s.Promises = append(s.Promises, check.ComponentsRunning{})
 	})
 }
@@ -47,16 +47,16 @@ func carelessDeletions() []Control {
 	forgetful := openShiftManualRestore()
 	forgetful.Backups.Keep = harness.Retention{Count: 1}
 	return []Control{
-		{Name: "only-the-newest-backup-kept", Summary: "the site keeps one backup, so none has the deleted keys",
+		{Name: "only-the-newest-backup-kept", Summary: "only the newest backup is retained, so no backup has the deleted keys",
 			Catches: "prefix-was-deleted", Premise: true, Says: "no backup from before", Scenario: forgetful},
 		{Name: "backup-from-after-the-deletion", Summary: "the newest backup is restored, as in any other disaster",
 			Catches: "deletion-undone", Says: "was restored, and the cluster lacks 20 of",
 			Scenario: withMistakes(openShiftManualRestore(), instead(fetch, harness.FetchBackup{To: "/root/snapshot.db"}))},
-		{Name: "backup-from-long-before-the-deletion", Summary: "to be safe, an older backup is restored than the last one with the keys",
+		{Name: "backup-from-long-before-the-deletion", Summary: "the restored backup is older than the last backup that has the deleted keys",
 			Catches: "deletion-undone", Says: "more writes are lost than necessary",
 			Scenario: withMistakes(openShiftManualRestore(),
 				instead(fetch, harness.FetchBackupBefore{To: "/root/snapshot.db", Time: `{{known "time of the deletion"}}`, Back: 1}))},
-		{Name: "key-typed-from-memory", Summary: "nothing is restored, and somebody writes a key again with a guessed value",
+		{Name: "key-typed-from-memory", Summary: "no backup is restored, and a deleted key is re-created with a guessed value",
 			Catches: "deletion-undone", Says: "is not as it was before the deletion",
 			Scenario: withMistakes(openShiftManualRestore(), until(fetch),
 				instead(fetch, harness.Script("{{etcdctl name}} put "+harness.AppPrefix+"service-01 'port: 8001'")))},

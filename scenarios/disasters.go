@@ -9,13 +9,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 )
 
-// Disasters lists the scenarios that follow no document, and promise what any sound recovery gives. They have no
-// procedure: set Recover to a runbook or a team.
+// Disasters lists the scenarios that follow no document. Any correct recovery passes their checks. They have no procedure: set
+// Recover to a runbook or a team.
 func Disasters() []harness.Scenario {
 	return []harness.Scenario{quorumLost(), dataLost(), memberLost(), memberCorrupt(), certificatesExpired(), addressesChanged(), prefixDeleted(), diskFull()}
 }
 
-// disaster returns a disaster of three members. sized sets what depends on their number, and on the victims.
+// disaster returns a three-member disaster. sized sets the fields that depend on the cluster size and the victims.
 func disaster(name string, labels []string, sized func(*harness.Scenario, int)) harness.Scenario {
 	s := harness.Scenario{
 		Name: name, Labels: labels, NeedsRecovery: true, Sized: sized,
@@ -28,7 +28,7 @@ func disaster(name string, labels []string, sized func(*harness.Scenario, int)) 
 	return s
 }
 
-// sound sets the promises of a disaster. The cluster may have either ID, and spare hosts may take the place of lost ones.
+// sound sets the required checks of a disaster. The cluster ID may change, and spare hosts may replace lost hosts.
 func sound(s *harness.Scenario, data harness.Check, lost ...string) {
 	members, count := everyone, s.Given.Members
 	if len(lost) > 0 {
@@ -42,13 +42,13 @@ func sound(s *harness.Scenario, data harness.Check, lost ...string) {
 	}
 }
 
-// quorumLost: one host is left. A recovery may restore the newest backup, or go on from the survivor's data.
+// quorumLost leaves one host. A recovery may restore the newest backup or rebuild from the survivor's data.
 func quorumLost() harness.Scenario {
 	return disaster("quorum-lost", []string{"snapshot", "survivor", "quorum-loss"}, func(s *harness.Scenario, _ int) {
 		v := spareOne(s)
-		s.Summary = "every host but " + v.Survivor + " is lost, machine and disk"
+		s.Summary = "every host except " + v.Survivor + " is destroyed, including its disk"
 		if v.Survivor == "" {
-			s.Summary = "the only host is lost, machine and disk"
+			s.Summary = "the only host is destroyed, including its disk"
 		}
 		s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts(v.Hosts...)}}
 		s.Premises = []harness.Check{check.QuorumWasLost{}, check.HostsWereLost{Who: harness.Hosts(v.Hosts...)}, check.WritesWereAcknowledged{}}
@@ -56,29 +56,29 @@ func quorumLost() harness.Scenario {
 	})
 }
 
-// dataLost: the hosts are there, and no etcd starts from its data. Only the backups are left.
+// dataLost destroys etcd's data on every host. The hosts and the backups remain.
 func dataLost() harness.Scenario {
 	return disaster("data-lost", []string{"snapshot", "quorum-loss"}, func(s *harness.Scenario, _ int) {
 		strikeAll(s)
-		s.Summary = "the data are ruined on every host"
+		s.Summary = "etcd's data is destroyed on every host"
 		s.Break = []harness.Fault{fault.RuinData{Who: harness.Everyone}}
 		s.Premises = []harness.Check{check.QuorumWasLost{}, check.EtcdDied{Who: harness.Everyone}, check.WritesWereAcknowledged{}}
 		sound(s, check.CutAtSnapshot{})
 	})
 }
 
-// memberLost: the others keep their quorum, so a recovery has no reason to lose a write.
+// memberLost destroys one host. Quorum is intact, so a recovery must not lose writes.
 func memberLost() harness.Scenario {
 	return disaster("member-lost", []string{"member"}, func(s *harness.Scenario, _ int) {
 		victim := strikeOne(s, "is lost")
-		s.Summary = victim + " is lost, machine and disk, and the others keep serving"
+		s.Summary = victim + " and its disk are destroyed; the other members keep serving"
 		s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts(victim)}}
 		s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Hosts(victim)}, check.WritesWereAcknowledged{}}
 		sound(s, check.NothingLost{}, victim)
 	})
 }
 
-// memberCorrupt: one member serves a damaged value, also after a restart. Its hash differs until its data are replaced.
+// memberCorrupt makes one member serve a corrupt value, even after a restart. Its hash differs until its data is replaced.
 func memberCorrupt() harness.Scenario {
 	return disaster("member-corrupt", []string{"member", "disk"}, func(s *harness.Scenario, _ int) {
 		victim := strikeOne(s, "is corrupt")

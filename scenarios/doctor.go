@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
 
-// Doctor alters the evidence of a drill that held, so that it looks as if etcd or the harness had been at fault. If it
-// finds nothing to alter, the drill still holds, and the control fails.
+// Doctor alters the evidence of a passed drill to simulate a bug in etcd or the harness. If it finds nothing to alter, the drill
+// still passes, and the control fails.
 type Doctor func(*harness.Evidence) error
 
 func doctored() []Control {
@@ -21,26 +21,26 @@ func doctored() []Control {
 	replacement := dcosPodReplace()
 	install := dcosInstallFailure()
 	disconnected := rkeRestoreNewNodes()
-	// Soon after the newest backup there are keys that nobody has touched since.
+	// Shortly after the newest backup, some keys are still unchanged.
 	snapshot.Backups.Age = snapshot.Backups.Every / 10
 	snapshot = withinPolicy(snapshot)
-	snapshot.Promises = append(snapshot.Promises, check.BackupsKept{})    // as where somebody recovers by hand
-	survivor.Promises = append(survivor.Promises, check.DataStillThere{}) // as where a recovery is interrupted
+	snapshot.Promises = append(snapshot.Promises, check.BackupsKept{})    // as in a manual recovery
+	survivor.Promises = append(survivor.Promises, check.DataStillThere{}) // as in an interrupted recovery
 	survivor.Premises = append(survivor.Premises, check.WritesSuffered{})
 	return []Control{
-		{Name: "write-dropped", Summary: "an acknowledged write is gone though later ones survived",
+		{Name: "write-dropped", Summary: "an acknowledged write is missing, although later writes survived",
 			Scenario: survivor, Catches: "cut-at-survivor", Doctor: dropWrite},
-		{Name: "write-dropped-in-place", Summary: "an acknowledged write is gone after a restart in place",
+		{Name: "write-dropped-in-place", Summary: "an acknowledged write is missing after a restart in place",
 			Scenario: crash, Catches: "nothing-lost", Doctor: dropWrite},
-		{Name: "write-dropped-from-snapshot", Summary: "a write that the snapshot held is gone",
+		{Name: "write-dropped-from-snapshot", Summary: "a write that was in the snapshot is missing",
 			Scenario: snapshot, Catches: "cut-at-snapshot", Doctor: dropWrite},
 		{Name: "value-nobody-wrote", Summary: "a key holds a value that no client wrote",
 			Scenario: survivor, Catches: "cut-at-survivor", Doctor: alterValue},
-		{Name: "delete-undone", Summary: "a deleted key is there again",
+		{Name: "delete-undone", Summary: "a deleted key has reappeared",
 			Scenario: survivor, Catches: "cut-at-survivor", Doctor: undoDelete},
-		{Name: "half-a-transaction", Summary: "one of two keys written by one transaction is as it was before",
+		{Name: "half-a-transaction", Summary: "a transaction wrote two keys, but one of them still has its old value",
 			Scenario: crash, Catches: "nothing-lost", Doctor: halveTransaction},
-		{Name: "answers-exchanged", Summary: "two writes were answered with each other's revision",
+		{Name: "answers-exchanged", Summary: "the revisions in the responses to two writes are swapped",
 			Scenario: crash, Catches: "linearizable", Doctor: exchangeAnswers},
 		{Name: "change-withheld", Summary: "the history has a change that no member sent to its watcher",
 			Scenario: replacement, Catches: "watchers-agree", Doctor: edit(func(ev *harness.Evidence) {
@@ -52,72 +52,72 @@ func doctored() []Control {
 			Scenario: snapshot, Catches: "cut-at-snapshot", Doctor: dropNewWrite},
 		{Name: "dataset-altered", Summary: "the preloaded keys have changed",
 			Scenario: crash, Catches: "dataset-intact", Doctor: edit(func(ev *harness.Evidence) { ev.DatasetAfter.Digest = "altered" })},
-		{Name: "alarm-raised", Summary: "a member carries a NOSPACE alarm",
+		{Name: "alarm-raised", Summary: "a member has a NOSPACE alarm",
 			Scenario: survivor, Catches: "no-alarms", Doctor: edit(func(ev *harness.Evidence) { ev.After[2].Alarms = []string{"NOSPACE of the last member"} })},
-		{Name: "member-does-not-serve", Summary: "m3 answers no linearizable read",
+		{Name: "member-does-not-serve", Summary: "m3 does not serve linearizable reads",
 			Scenario: survivor, Catches: "every-member-serves", Doctor: edit(func(ev *harness.Evidence) { ev.After[2].Serves = false })},
-		{Name: "lease-lost", Summary: "a lease is gone and its keys stay for ever",
+		{Name: "lease-lost", Summary: "a lease is missing, so its keys never expire",
 			Scenario: survivor, Catches: "leases-agree", Doctor: edit(func(ev *harness.Evidence) {
 				ev.LeasesAfter[0].Remaining = -1
 				ev.LeasesAfter[0].Keys = nil
 			})},
-		{Name: "lease-vanished-with-its-keys", Summary: "a lease that has time left is gone, and its keys with it",
+		{Name: "lease-vanished-with-its-keys", Summary: "an unexpired lease and its keys are missing",
 			Scenario: crash, Catches: "leases-agree", Doctor: vanishLease},
-		{Name: "lease-without-its-keys", Summary: "a lease lives and the keys that were put with it are gone",
+		{Name: "lease-without-its-keys", Summary: "a lease still exists, but its keys are missing",
 			Scenario: survivor, Catches: "leases-agree", Doctor: stripLease},
-		{Name: "quorum-never-lost", Summary: "quorum was not seen to be lost",
+		{Name: "quorum-never-lost", Summary: "no loss of quorum was observed",
 			Scenario: survivor, Catches: "quorum-was-lost", Premise: true, Doctor: edit(func(ev *harness.Evidence) { delete(ev.Marks, harness.QuorumLost) })},
-		{Name: "nobody-wrote", Summary: "no writer was acknowledged before the strike",
+		{Name: "nobody-wrote", Summary: "no write was acknowledged before the fault",
 			Scenario: survivor, Catches: "writes-were-acknowledged", Premise: true, Doctor: edit(func(ev *harness.Evidence) {
 				ev.Ledger = altered{Ledger: ev.Ledger, op: func(o *harness.Operation) bool { return o.Kind != harness.WriteOp }}
 			})},
-		{Name: "nobody-suffered", Summary: "no probe failed after the strike",
+		{Name: "nobody-suffered", Summary: "no probe failed after the fault",
 			Scenario: survivor, Catches: "writes-suffered", Premise: true, Doctor: edit(func(ev *harness.Evidence) {
 				ev.Ledger = altered{Ledger: ev.Ledger, op: func(o *harness.Operation) bool {
 					return o.Return-o.Call < harness.GapThreshold && o.Outcome == harness.Acked
 				}}
 			})},
-		{Name: "nothing-crashed", Summary: "no etcd was seen to end",
+		{Name: "nothing-crashed", Summary: "no etcd exit was observed",
 			Scenario: crash, Catches: "etcd-died", Premise: true, Doctor: edit(func(ev *harness.Evidence) { ev.Exits = nil })},
-		{Name: "every-member-started", Summary: "no etcd was seen to fail when the cluster was first created",
+		{Name: "every-member-started", Summary: "no etcd failure was observed when the cluster was first created",
 			Scenario: install, Catches: "failed-to-start", Premise: true, Doctor: edit(func(ev *harness.Evidence) { ev.Exits = nil })},
-		{Name: "write-dropped-after-install", Summary: "the cluster that was installed acknowledged a write and lost it",
+		{Name: "write-dropped-after-install", Summary: "the newly installed cluster lost an acknowledged write",
 			Scenario: install, Catches: "new-writes-kept", Doctor: dropNewWrite},
-		{Name: "host-never-lost", Summary: "no host was seen to be gone",
+		{Name: "host-never-lost", Summary: "no host loss was observed",
 			Scenario: replacement, Catches: "hosts-were-lost", Premise: true, Doctor: edit(func(ev *harness.Evidence) { ev.Gone = nil })},
-		{Name: "host-never-off", Summary: "no host was seen to go off",
+		{Name: "host-never-off", Summary: "no host power-off was observed",
 			Scenario: disconnected, Catches: "hosts-were-off", Premise: true, Doctor: edit(func(ev *harness.Evidence) { ev.Power = nil })},
-		{Name: "lost-member-still-listed", Summary: "a member still lists the one that was lost",
+		{Name: "lost-member-still-listed", Summary: "the lost member is still in another member's member list",
 			Scenario: replacement, Catches: "member-replaced", Doctor: listLost},
-		{Name: "backups-older-than-told", Summary: "every backup was begun ten intervals before the job's clock says",
+		{Name: "backups-older-than-told", Summary: "every backup started ten intervals earlier than the backup job reported",
 			Scenario: snapshot, Catches: "loss-within-policy", Doctor: edit(func(ev *harness.Evidence) {
 				for i := range ev.Backups {
 					ev.Backups[i].Begun -= 10 * snapshot.Backups.Every
 				}
 			})},
-		{Name: "backup-removed", Summary: "the newest backup is gone from the store after the recovery",
+		{Name: "backup-removed", Summary: "the newest backup is missing from the store after the recovery",
 			Scenario: snapshot, Catches: "backups-kept", Doctor: removeBackup},
-		{Name: "data-lost-for-good", Summary: "no member serves, and the data that the recovery started from are on no host",
+		{Name: "data-lost-for-good", Summary: "no member serves requests, and no host still has the data that the recovery started from",
 			Scenario: survivor, Catches: "data-still-there", Doctor: edit(func(ev *harness.Evidence) {
 				ev.CopiesAfter = []harness.DataCopy{}
 				for i := range ev.After {
 					ev.After[i].Serves = false
 				}
 			})},
-		{Name: "broken-off-on-a-busy-machine", Summary: "the machine was too busy, and the drill was broken off",
+		{Name: "broken-off-on-a-busy-machine", Summary: "the drill was aborted because the machine was overloaded",
 			Scenario: crash, Catches: "machine-kept-up", Premise: true, Doctor: breakOff},
-		{Name: "etcd-past-the-agent", Summary: "an etcd ran on a real host, and no agent saw its start",
+		{Name: "etcd-past-the-agent", Summary: "etcd ran in a system container, but firedrill's agent did not observe its start",
 			Scenario: crash, Catches: "etcd-was-observed", Premise: true, Doctor: startUnobserved},
-		{Name: "complication-missed", Summary: "a complication found nothing that it could hit",
+		{Name: "complication-missed", Summary: "a complication could not be injected because it had no target",
 			Scenario: crash, Catches: "complication-struck", Premise: true, Doctor: missComplication},
-		{Name: "schedule-ended-early", Summary: "etcd refused a new member, so the rest of a schedule was not played",
+		{Name: "schedule-ended-early", Summary: "etcd rejected a new member, so the rest of the schedule did not run",
 			Scenario: crash, Catches: "schedule-played", Premise: true, Doctor: endScheduleEarly},
 		{Name: "cache-keeps-what-is-gone", Summary: "a component was never notified, and its stale cache keeps a deleted key",
 			Scenario: snapshot, Catches: "caches-fresh", Doctor: keepInCache},
 	}
 }
 
-// edit returns a doctor that always finds what it alters.
+// edit returns a Doctor that cannot fail.
 func edit(alter func(*harness.Evidence)) Doctor {
 	return func(ev *harness.Evidence) error {
 		alter(ev)
@@ -153,7 +153,7 @@ func endScheduleEarly(ev *harness.Evidence) error {
 	return err
 }
 
-// altered is a ledger whose keys or operations are changed as they are read.
+// altered is an operation log whose keys or operations are changed as they are read.
 type altered struct {
 	harness.Ledger
 	key func(*harness.KeyHistory)
@@ -202,11 +202,11 @@ func alterKey(ev *harness.Evidence, what string, suits func(harness.KeyHistory) 
 			return nil
 		}
 	}
-	return fmt.Errorf("the evidence holds no key %s", what)
+	return fmt.Errorf("the evidence contains no key %s", what)
 }
 
-// before reports whether an operation was acknowledged and effective well before the strike, so that every possible cut
-// contains it.
+// before reports whether an operation was acknowledged and effective well before the fault, so that every consistent cut contains
+// it.
 func before(ev *harness.Evidence, o harness.Operation) bool {
 	limit := ev.Marks[harness.Struck]
 	if b := newestBackup(ev); b != nil {
@@ -225,7 +225,7 @@ func newestBackup(ev *harness.Evidence) *harness.Backup {
 	return newest
 }
 
-// settledPut reports whether the key's history has only acknowledged puts before the strike.
+// settledPut reports whether the key's history has only acknowledged puts before the fault.
 func settledPut(ev *harness.Evidence, h harness.KeyHistory, puts int) bool {
 	if h.Final == nil || len(h.Ops) < puts {
 		return false
@@ -238,9 +238,9 @@ func settledPut(ev *harness.Evidence, h harness.KeyHistory, puts int) bool {
 	return true
 }
 
-// dropWrite removes a key that was only put, and whose surviving value is from before the strike.
+// dropWrite removes a key that has only puts, and whose surviving value is from before the fault.
 func dropWrite(ev *harness.Evidence) error {
-	return alterKey(ev, "that was only put, with a value from before the strike",
+	return alterKey(ev, "that has only puts and a value from before the fault",
 		func(h harness.KeyHistory) bool {
 			isDelete := func(o harness.Operation) bool { e, _ := o.EffectOn(h.Key); return e.Delete }
 			survived := func(o harness.Operation) bool { return o.Revision == h.Final.ModRevision && before(ev, o) }
@@ -250,13 +250,13 @@ func dropWrite(ev *harness.Evidence) error {
 }
 
 func alterValue(ev *harness.Evidence) error {
-	return alterKey(ev, "that was only put, before the strike",
+	return alterKey(ev, "that has only puts, all before the fault",
 		func(h harness.KeyHistory) bool { return settledPut(ev, h, 1) },
 		func(h *harness.KeyHistory) { h.Final = new(*h.Final); h.Final.Value++ })
 }
 
 func undoDelete(ev *harness.Evidence) error {
-	return alterKey(ev, "whose last operation was a delete, before the strike",
+	return alterKey(ev, "whose last operation was a delete before the fault",
 		func(h harness.KeyHistory) bool {
 			if h.Final != nil || len(h.Ops) < 2 {
 				return false
@@ -276,7 +276,7 @@ func undoDelete(ev *harness.Evidence) error {
 
 // halveTransaction reverts one of two keys that a transaction wrote.
 func halveTransaction(ev *harness.Evidence) error {
-	return alterKey(ev, "that a transaction of two keys wrote last, before the strike",
+	return alterKey(ev, "that was last written by a two-key transaction before the fault",
 		func(h harness.KeyHistory) bool {
 			return settledPut(ev, h, 2) && len(h.Ops[len(h.Ops)-1].Effects) == 2
 		},
@@ -291,7 +291,7 @@ func halveTransaction(ev *harness.Evidence) error {
 
 func dropNewWrite(ev *harness.Evidence) error {
 	ended := ev.Marks[harness.ProcedureEnded]
-	return alterKey(ev, "that was first put after the procedure",
+	return alterKey(ev, "that was first written after the procedure",
 		func(h harness.KeyHistory) bool {
 			if h.Final == nil || len(h.Ops) == 0 {
 				return false
@@ -306,7 +306,7 @@ func dropNewWrite(ev *harness.Evidence) error {
 		func(h *harness.KeyHistory) { h.Final = nil })
 }
 
-// exchangeAnswers gives the first two writes that were not under way at the same time each other's revision.
+// exchangeAnswers swaps the revisions of the first two non-overlapping writes.
 func exchangeAnswers(ev *harness.Evidence) error {
 	var first *harness.Operation
 	for o, err := range ev.Ledger.Operations() {
@@ -329,10 +329,10 @@ func exchangeAnswers(ev *harness.Evidence) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("the evidence holds no two writes one after the other")
+	return fmt.Errorf("the evidence contains no two non-overlapping writes")
 }
 
-// vanishLease removes the first lease that is alive with keys, and its keys.
+// vanishLease removes the first live lease that has keys, together with its keys.
 func vanishLease(ev *harness.Evidence) error {
 	at := keyedLease(ev.LeasesAfter)
 	if err := stripLease(ev); err != nil {
@@ -343,11 +343,11 @@ func vanishLease(ev *harness.Evidence) error {
 	return nil
 }
 
-// stripLease removes the keys of the first lease that is alive with keys.
+// stripLease removes the keys of the first live lease that has keys.
 func stripLease(ev *harness.Evidence) error {
 	at := keyedLease(ev.LeasesAfter)
 	if at < 0 {
-		return fmt.Errorf("the evidence holds no lease that is alive with keys")
+		return fmt.Errorf("the evidence contains no live lease with keys")
 	}
 	gone := ev.LeasesAfter[at].Found
 	ev.LeasesAfter = slices.Clone(ev.LeasesAfter)
@@ -369,7 +369,7 @@ func keyedLease(views []harness.LeaseView) int {
 func removeBackup(ev *harness.Evidence) error {
 	newest := newestBackup(ev)
 	if newest == nil {
-		return fmt.Errorf("the evidence tells of no backup that was kept")
+		return fmt.Errorf("the evidence contains no retained backup")
 	}
 	for i, k := range ev.KeptAfter {
 		if k.Backup == newest.Name {
@@ -377,7 +377,7 @@ func removeBackup(ev *harness.Evidence) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("nobody looked at %s in the end", newest.Name)
+	return fmt.Errorf("backup %s was not inspected at the end of the drill", newest.Name)
 }
 
 // listLost puts a removed member back into the last host's list.
@@ -391,10 +391,10 @@ func listLost(ev *harness.Evidence) error {
 			}
 		}
 	}
-	return fmt.Errorf("no member of before is gone")
+	return fmt.Errorf("none of the original members was removed")
 }
 
-// keepInCache adds a key to the last cache that the cluster does not have.
+// keepInCache adds a key that is not in the cluster to the last cache.
 func keepInCache(ev *harness.Evidence) error {
 	ev.Caches = slices.Clone(ev.Caches)
 	last := &ev.Caches[len(ev.Caches)-1]

@@ -10,13 +10,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// etcdSnapshotRestore: all hosts but one are lost, machine and disk. The same
-// snapshot is restored on every member of a new logical cluster.
+// etcdSnapshotRestore destroys all hosts except one. The same snapshot is restored on every member of a new logical cluster.
 //
-// What was written after the snapshot is lost, and the report says how much. The
-// restore bumps revisions and marks them compacted, so that no revision is handed
-// out twice and held watchers are told: both are promises here, and so chance must
-// not have it that nothing was written. The times of leases start anew with it.
+// Writes made after the snapshot are lost. The restore bumps the revision and marks it compacted, so that no revision is reused
+// and watchers are notified. Both are required checks, so the scenario ensures that writes follow the snapshot. The restore resets
+// lease TTLs.
 func etcdSnapshotRestore() harness.Scenario {
 	return harness.Scenario{
 		Name:     "etcd-snapshot-restore",
@@ -31,87 +29,81 @@ func etcdSnapshotRestore() harness.Scenario {
 		Recover:  recovery.EtcdSnapshotRestore{Survivor: "m1"},
 		Promises: recovered(everyone, false, check.CutAtSnapshot{}, check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{}),
 		Hazards:  []harness.Check{check.LeaseTermsKept{}},
-		Sized:    smaller("the only host lost; restore the snapshot on a new one, a new cluster", recovery.EtcdSnapshotRestore{}),
+		Sized:    smaller("the only host lost; restore the snapshot as a new cluster on a new host", recovery.EtcdSnapshotRestore{}),
 		Within:   60 * time.Second,
 	}
 }
 
-// etcdSnapshotRestoreNoBump: as etcd-snapshot-restore, without the revision bump,
-// which the guide leaves to the reader. So revisions are handed out again, and
-// clients that watch or cache keys are not told: hazards here.
+// etcdSnapshotRestoreNoBump is etcdSnapshotRestore without the optional revision bump. Revisions are reused, and clients that
+// watch or cache keys are not notified. Both are reported as hazards.
 func etcdSnapshotRestoreNoBump() harness.Scenario {
 	s := etcdSnapshotRestore()
 	s.VariantOf = s.Name
 	s.Name = "etcd-snapshot-restore-no-bump"
-	s.Summary = "as etcd-snapshot-restore, without --bump-revision and --mark-compacted"
+	s.Summary = "like etcd-snapshot-restore, without --bump-revision and --mark-compacted"
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", NoBump: true}
-	s.Sized = smaller("as etcd-snapshot-restore-no-bump, with its only host lost", recovery.EtcdSnapshotRestore{NoBump: true})
+	s.Sized = smaller("like etcd-snapshot-restore-no-bump, but the only host is lost", recovery.EtcdSnapshotRestore{NoBump: true})
 	s.Promises = recovered(everyone, false, check.CutAtSnapshot{})
 	s.Hazards = historyHazards()
 	return s
 }
 
-// etcdSnapshotRestoreControllersStopped: as etcd-snapshot-restore, improved for a
-// cluster on which Kubernetes runs. The bump tells clients to list again, but until
-// then controllers act on their old caches, and delete healthy pods. So they are
-// stopped first, and started when the API server has answered for a few seconds.
+// etcdSnapshotRestoreControllersStopped adapts etcdSnapshotRestore to Kubernetes. The revision bump makes clients relist, but
+// until then controllers act on stale caches and delete healthy pods. The procedure therefore stops the controllers first, and
+// starts them after the API server has been available for a few seconds.
 func etcdSnapshotRestoreControllersStopped() harness.Scenario {
 	s := etcdSnapshotRestore()
 	s.VariantOf = s.Name
 	s.Name = "etcd-snapshot-restore-controllers-stopped"
-	s.Summary = "as etcd-snapshot-restore, improved: Kubernetes' controllers are stopped until the restored cluster serves"
+	s.Summary = "like etcd-snapshot-restore, but the Kubernetes controllers are stopped until the restored cluster is available"
 	s.Labels = append(s.Labels, "kubernetes")
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", StopControllers: true}
-	s.Sized = smaller("as etcd-snapshot-restore-controllers-stopped, with its only host lost", recovery.EtcdSnapshotRestore{StopControllers: true})
+	s.Sized = smaller("like etcd-snapshot-restore-controllers-stopped, but the only host is lost", recovery.EtcdSnapshotRestore{StopControllers: true})
 	s.Promises = append(s.Promises, check.ComponentsRunning{})
 	s.OnKubernetes = []harness.Check{check.PodsUndisturbed{}, check.InformersCurrent{}}
 	return s
 }
 
-// etcdSnapshotRestoreAPIServersStopped: as etcd-snapshot-restore, in the order of Kubernetes' documentation.
+// etcdSnapshotRestoreAPIServersStopped is etcdSnapshotRestore in the order that the Kubernetes documentation recommends.
 func etcdSnapshotRestoreAPIServersStopped() harness.Scenario {
 	s := etcdSnapshotRestore()
 	s.VariantOf = s.Name
 	s.Name = "etcd-snapshot-restore-api-servers-stopped"
 	s.Labels = append(s.Labels, "kubernetes")
-	s.Summary = "as etcd-snapshot-restore, in Kubernetes' order: stop the API servers, restore, start them, restart the controllers"
+	s.Summary = "like etcd-snapshot-restore, in Kubernetes' order: stop the API servers, restore, start them, restart the controllers"
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", StopAPIServers: true}
-	s.Sized = smaller("as etcd-snapshot-restore-api-servers-stopped, with its only host lost", recovery.EtcdSnapshotRestore{StopAPIServers: true})
+	s.Sized = smaller("like etcd-snapshot-restore-api-servers-stopped, but the only host is lost", recovery.EtcdSnapshotRestore{StopAPIServers: true})
 	s.Promises = append(s.Promises, check.ComponentsRunning{})
-	s.LeftOut = []string{"the restart of the kubelets, which Kubernetes also recommends: the drill's nodes keep their caches"}
+	s.LeftOut = []string{"restarting the kubelets, which Kubernetes also recommends: the drill's nodes keep their caches"}
 	return s
 }
 
-// etcdSnapshotRestoreAuth: as etcd-snapshot-restore, with etcd's own
-// authentication, and a client that logged in by name and password before the
-// disaster. Users and roles are in the snapshot. Tokens are not, and those that
-// were given before carry an index of the old log.
+// etcdSnapshotRestoreAuth is etcdSnapshotRestore with authentication, and a client that logged in with a password before the
+// disaster. The snapshot contains users and roles but no tokens, and old tokens refer to an index in the old Raft log.
 //
-// The guide is silent about both: what new hosts need (the authority's key, a
-// certificate of the user root for etcdctl) is done as RKE does it.
+// The guide does not cover authentication, so new hosts get the CA key and a root client certificate as they do in RKE.
 func etcdSnapshotRestoreAuth() harness.Scenario {
 	s := etcdSnapshotRestore()
 	s.VariantOf = s.Name
 	s.Name = "etcd-snapshot-restore-auth"
-	s.Summary = "as etcd-snapshot-restore, with authentication: checks users, roles and old tokens"
+	s.Summary = "like etcd-snapshot-restore, with authentication: checks users, roles and old tokens"
 	s.Labels = append(s.Labels, "auth")
 	s.Given.TLS = etcdTLS
 	s.Given.Auth = true
 	s.Backups.Bucket = "etcd-backups"
 	s.Backups.Bundle = "pki.bundle.tar.gz"
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", TLS: true}
-	s.Sized = smaller("as etcd-snapshot-restore with its only host lost, and with authentication", recovery.EtcdSnapshotRestore{TLS: true})
+	s.Sized = smaller("like etcd-snapshot-restore, but authentication is enabled and the only host is lost", recovery.EtcdSnapshotRestore{TLS: true})
 	s.Promises = append(s.Promises, check.UsersBind{})
 	s.Hazards = append(s.Hazards, check.OldTokensWork{})
 	s.StandIns = []string{
-		"the long log of an old cluster: 6,400 entries that change nothing, before the first client comes",
-		"an authority that gives new hosts their certificates: its key, in a bundle beside the backups",
+		"the Raft log of a long-running cluster: simulated by 6,400 no-op entries before the first client connects",
+		"the CA that issues certificates for new hosts: replaced by a CA key bundle stored with the backups",
 	}
 	return s
 }
 
-// etcdTLS is where the hosts have their certificates; etcdctl shows another one
-// than etcd.
+// etcdTLS holds the certificate paths on the hosts. etcdctl and etcd use different certificates.
 var etcdTLS = harness.TLSFiles{
 	CA: "/etc/etcd/pki/ca.crt", CAKey: "/etc/etcd/pki/ca.key",
 	Cert: "/etc/etcd/pki/server.crt", Key: "/etc/etcd/pki/server.key",
@@ -119,18 +111,16 @@ var etcdTLS = harness.TLSFiles{
 	ClientCert: "/etc/etcd/pki/root.crt", ClientKey: "/etc/etcd/pki/root.key",
 }
 
-// etcdMemberReplace: one of three hosts is off for good, its disk intact, and the
-// others keep quorum. The lost member is removed, and a new one joins as a learner on
-// a host of another name and address.
+// etcdMemberReplace powers off one of three hosts and leaves its disk intact. The lost member is removed, and a learner joins from
+// a host with a new name and address.
 //
-// So the lost one can come back: somebody powers it on again. It was removed, and the
-// others tell it so.
+// The lost host is later powered on again, and the other members reject it as removed.
 func etcdMemberReplace() harness.Scenario {
 	source := harness.Source{Document: "etcd operations guide: runtime reconfiguration", Section: "replace a failed machine"}
 	return harness.Scenario{
 		Name:     "etcd-member-replace",
 		Source:   source,
-		Summary:  "one of three hosts off for good; remove its member, add a learner on a new host, promote it; the old one comes back",
+		Summary:  "one of three hosts powered off; remove its member, add a learner on a new host, promote it; then the old host returns",
 		Labels:   []string{"etcd", "member"},
 		Given:    harness.ClusterSpec{Members: 3},
 		Under:    harness.KubernetesTraffic,
@@ -144,15 +134,14 @@ func etcdMemberReplace() harness.Scenario {
 	}
 }
 
-// replacedBeside is what a replacement of the member on m3 by one on a host of another
-// name promises, of that many members. Somebody else may give the new host the old one's name.
+// replacedBeside returns the required checks for replacing m3 with a differently named host. A user's procedure may reuse the old
+// name instead.
 func replacedBeside(members int) []harness.Check {
 	names := slices.DeleteFunc(harness.HostNames(1, members+1), func(name string) bool { return name == "m3" })
 	return append(quorumKept(check.MembersAre{Who: harness.Hosts(names...), Or: harness.Everyone}), check.DeadStayOut{})
 }
 
-// replaced is what a replacement of the member on m3 under its old name promises. Host
-// and disk are gone, and its address is taken: nothing can come back.
+// replaced returns the required checks for replacing m3 under its old name. The old host is destroyed, so it cannot return.
 func replaced() []harness.Check {
 	return append(quorumKept(everyone), check.MemberReplaced{Host: "m3"})
 }
@@ -160,13 +149,13 @@ func replaced() []harness.Check {
 // carelessRestores are mistakes in restoring a snapshot.
 func carelessRestores() []Control {
 	return []Control{
-		{Name: "different-snapshot-on-one-member", Summary: "m3 is restored from an older backup than the others, and nobody compares",
+		{Name: "different-snapshot-on-one-member", Summary: "m3 is restored from an older backup than the others, and the hashes are not compared",
 			Catches: "replicas-agree", Containers: true,
 			Scenario: withMistakes(etcdSnapshotRestore(),
 				after("fetch the snapshot to every host", harness.Step{Name: "fetch another snapshot to m3", On: harness.Hosts("m3"),
 					Do: harness.FetchBackup{To: "/root/snapshot.db", Back: 1}}),
 				skip("compare the snapshot's hash on every host"))},
-		{Name: "older-snapshot", Summary: "every member is restored from the backup before the newest",
+		{Name: "older-snapshot", Summary: "every member is restored from the second-newest backup",
 			Catches: "cut-at-snapshot",
 			Scenario: withMistakes(etcdSnapshotRestore(),
 				instead("fetch the snapshot to every host", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
@@ -177,35 +166,35 @@ func carelessRestores() []Control {
 				on("restore the snapshot on every host", harness.AllBut("m1")),
 				rewrite("restore the snapshot on every host", "{{token}}-restored", "{{token}}"),
 				rewrite("start etcd on every host", "(token) `-restored`", "(token)")), 20*time.Second)},
-		{Name: "restored-without-bump", Summary: "the revisions are not bumped and marked compacted",
+		{Name: "restored-without-bump", Summary: "the snapshot is restored without --bump-revision and --mark-compacted",
 			Catches: "watcher-informed",
 			Scenario: withMistakes(etcdSnapshotRestore(),
 				rewrite("restore the snapshot on every host", " \\\n  --bump-revision 1000000000 --mark-compacted", ""))},
-		{Name: "revisions-handed-out-again", Summary: "as restored-without-bump: lost revisions are handed out a second time",
+		{Name: "revisions-handed-out-again", Summary: "like restored-without-bump: the revision numbers of lost writes are reused",
 			Catches: "revisions-unique",
 			Scenario: withMistakes(etcdSnapshotRestore(),
 				rewrite("restore the snapshot on every host", " \\\n  --bump-revision 1000000000 --mark-compacted", ""))},
-		{Name: "lease-times-started-anew", Summary: "a restore as etcd documents it: the TTLs of leases are reset",
+		{Name: "lease-times-started-anew", Summary: "etcd's documented restore resets the TTLs of leases",
 			Catches:  "lease-terms-kept",
 			Scenario: strictly(etcdSnapshotRestore())},
 		{Name: "backup-job-died", Summary: "the backup job stopped silently, and its last backup is restored as documented",
 			Catches:  "loss-within-policy",
 			Scenario: died(etcdSnapshotRestore(), 2)},
-		{Name: "alarm-carried-over", Summary: "NOSPACE is raised before the last backup, and the restored cluster has it under the ID of a member that no longer exists",
-			// What waits for health waits for ever, and writes are refused.
+		{Name: "alarm-carried-over", Summary: "the last backup has a NOSPACE alarm, which the restored cluster keeps under an old member's ID",
+			// The alarm blocks writes, so the health check would never succeed.
 			Catches: "no-alarms", Containers: true,
 			Scenario: withMistakes(alarmed(etcdSnapshotRestore()), once("wait until every member is healthy"))},
 		{Name: "api-servers-left-stopped", Summary: "the API servers are stopped for the restore, and never started",
 			Catches: "components-running", Says: "left kube-apiserver stopped", Scenario: withMistakes(etcdSnapshotRestoreAPIServersStopped(), skip("start the API servers"))},
-		{Name: "old-tokens-hang", Summary: "a restore as etcd documents it: clients with an old token hang",
+		{Name: "old-tokens-hang", Summary: "after etcd's documented restore, clients with an old auth token hang",
 			Catches:  "old-tokens-work",
 			Scenario: strictly(etcdSnapshotRestoreAuth())},
-		{Name: "authentication-left-disabled", Summary: "authentication is disabled after the restore, as for a quick look, and stays so",
+		{Name: "authentication-left-disabled", Summary: "authentication is disabled after the restore and never re-enabled",
 			Catches: "users-bind",
 			Scenario: withMistakes(etcdSnapshotRestoreAuth(),
 				after("wait until every member is healthy", harness.Step{Name: "disable authentication", On: harness.Hosts("m1"),
 					Do: harness.Script(`{{etcdctl "m1"}} auth disable`)}))},
-		{Name: "restored-and-not-started", Summary: "the data directories are ready and nobody starts etcd",
+		{Name: "restored-and-not-started", Summary: "the data directories are restored, but etcd is not started",
 			Catches: "service-restored",
 			Scenario: withMistakes(etcdSnapshotRestore(), skip("start etcd on every host"),
 				inVain("wait until every member is healthy"))},
@@ -219,11 +208,11 @@ func carelessReplacements() []Control {
 			Catches: "members-are",
 			Scenario: withMistakes(etcdMemberReplace(), skip("promote the learner on m4"),
 				once("wait until every member is healthy"))},
-		{Name: "lost-member-not-removed", Summary: "the lost member of m3 is left in the list, and etcd refuses to add a member to an unhealthy cluster",
+		{Name: "lost-member-not-removed", Summary: "the lost member m3 is not removed, so etcd refuses to add a member to the unhealthy cluster",
 			Catches: "procedure-completed", Says: "(add the new member)", Containers: true,
 			Scenario: withMistakes(etcdMemberReplace(), skip("remove the lost member"),
 				inVain("add the new member", connected))},
-		{Name: "lost-member-left-listed", Summary: "the lost member is not removed and etcd's check is off: the new member joins beside the lost member of m3, which serves again when it comes back",
+		{Name: "lost-member-left-listed", Summary: "a new member joins with --strict-reconfig-check=false; m3 is never removed, and rejoins later",
 			Catches: "dead-stay-out",
 			// Wait for the restart, because the old etcd keeps serving for a few seconds. It could add the member
 			// and exit before it answers, and then every retry would be refused.
@@ -233,15 +222,15 @@ func carelessReplacements() []Control {
 						"\nwhile [ \"$(pidof etcd)\" = \"$old\" ]; do sleep 0.2; done")}),
 				rewrite("add the new member", `etcdctl "m1" "m2"`, `etcdctl "m1"`),
 				rewrite("start etcd on m4", `"m1" "m2" "m4"`, `"m1" "m2" "m3" "m4"`))},
-		{Name: "quorum-lost-in-a-replacement", Summary: "when the lost member is removed, etcd on m2 is stopped as well, and started again after a while",
+		{Name: "quorum-lost-in-a-replacement", Summary: "after the lost member is removed, etcd on m2 is stopped temporarily",
 			Catches: "no-outage-beyond-election",
 			// Wait for etcd to exit, because it serves for a few more seconds during its shutdown.
 			Scenario: hurried(withMistakes(dcosPodReplace(), after("remove the lost member", harness.Step{Name: "stop etcd on m2 for a while", On: harness.Hosts("m2"),
 				Do: harness.Script("mkdir -p /root && mv " + harness.ManifestPath + " /root/etcd.yaml\n" +
 					"while pidof etcd; do sleep 0.2; done\nsleep 20\nmv /root/etcd.yaml " + harness.ManifestPath)})), 90*time.Second)},
-		{Name: "outage-too-long", Summary: "the outage of a sound restore may last only a tenth of a second",
+		{Name: "outage-too-long", Summary: "the restore is correct, but the outage limit is only 0.1 s",
 			Catches: "outage-within-limit", Scenario: withinOutage(etcdSnapshotRestore(), 100*time.Millisecond)},
-		{Name: "wrong-member-removed", Summary: "the member of m2, which is fine, is to be removed instead of that of m3, and etcd refuses",
+		{Name: "wrong-member-removed", Summary: "the procedure tries to remove the healthy member m2 instead of m3, and etcd refuses",
 			Catches: "procedure-completed", Says: "(remove the lost member)",
 			Scenario: withMistakes(etcdMemberReplace(), misread("find the member on m3", "m3, ", "m2, "),
 				inVain("remove the lost member", connected))},
@@ -254,7 +243,7 @@ func carelessReplacements() []Control {
 			Scenario: withMistakes(dcosPodReplace(),
 				rewrite("start etcd on m3", "initial-cluster-state=existing", "initial-cluster-state=new"),
 				once("wait until every member is healthy"))},
-		{Name: "replacement-knows-one-member", Summary: "the new member on m3 is started with itself as the only one it knows",
+		{Name: "replacement-knows-one-member", Summary: "the new member on m3 is started with only itself in --initial-cluster",
 			Catches: "procedure-completed", Says: "(wait until every member is healthy)",
 			Scenario: withMistakes(dcosPodReplace(),
 				rewrite("start etcd on m3", `(cluster "m1" "m2" "m3")`, `(cluster "m3")`),

@@ -9,13 +9,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// k3sClusterReset: the data of two of three servers are ruined. The document has no revision bump, so revisions are
-// handed out again.
+// k3sClusterReset destroys the data on two of three servers. The document has no revision bump, so revisions are reused.
 func k3sClusterReset() harness.Scenario {
 	return harness.Scenario{
 		Name:     "k3s-cluster-reset",
 		Source:   recovery.K3sRestore("multiple servers"),
-		Summary:  "quorum lost; --cluster-reset with a snapshot on the first server, the others join with empty disks",
+		Summary:  "quorum lost; run --cluster-reset with a snapshot on the first server, then the others join with empty disks",
 		Labels:   []string{"k3s", "snapshot", "quorum-loss"},
 		Given:    harness.ClusterSpec{Members: 3, Grown: true},
 		Under:    harness.KubernetesTraffic,
@@ -25,11 +24,11 @@ func k3sClusterReset() harness.Scenario {
 		Recover:  recovery.K3sClusterReset{},
 		Promises: append(recovered(everyone, false, check.CutAtSnapshot{}), check.ComponentsRunning{}),
 		Hazards:  historyHazards(),
-		StandIns: []string{"the etcd within the k3s process, and systemctl: an etcd of its own with default timings, and its manifest"},
+		StandIns: []string{"the etcd embedded in k3s, and systemctl: replaced by a standalone etcd with default timings, and its manifest"},
 		LeftOut: []string{
 			"the server's token, /var/lib/rancher/k3s/server/token: K3s needs it to decrypt the certificates and the encryption configuration in the snapshot, " +
 				"so new machines cannot use a snapshot without it",
-			"the file reset-flag: it prevents a second reset only if no snapshot is restored",
+			"the reset-flag file: it prevents a second reset only if no snapshot is restored",
 			noInitialCheck("K3s"),
 		},
 		Within: 90 * time.Second,
@@ -38,10 +37,10 @@ func k3sClusterReset() harness.Scenario {
 
 func carelessK3s() []Control {
 	return []Control{
-		{Name: "k3s-older-snapshot", Summary: "the restore path names the snapshot before the newest",
+		{Name: "k3s-older-snapshot", Summary: "the restore path points to the second-newest snapshot",
 			Catches:  "cut-at-snapshot",
 			Scenario: withMistakes(k3sClusterReset(), instead("fetch the snapshot to m1", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
-		{Name: "k3s-started-empty", Summary: "the data of m1 are moved aside, and no snapshot is restored",
+		{Name: "k3s-started-empty", Summary: "m1's data is moved aside, but no snapshot is restored",
 			Catches:  "cut-at-snapshot",
 			Scenario: withMistakes(k3sClusterReset(), instead("restore the snapshot on m1", harness.Script("ls -l /root/snapshot.db")))},
 		{Name: "k3s-third-server-forgotten", Summary: "m2 joins, and the recovery stops at two servers",

@@ -9,18 +9,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// kubeadmForceNewCluster: etcd on all masters but m1 is ruined. The survivor m1
-// is restarted with --force-new-cluster and grown back.
+// kubeadmForceNewCluster destroys etcd's data on all masters except m1. The recovery restarts m1 with --force-new-cluster and adds
+// the other members back.
 //
-// The flag discards what m1 holds beyond its persisted commit index, and what m1
-// never received is lost with the others: the procedure promises m1's state, not
-// zero loss. Revisions that were lost are handed out again, so that is a hazard
-// here and no promise.
+// The flag discards entries beyond m1's persisted commit index, and writes that m1 never received are lost. The checks therefore
+// require m1's state, not zero loss. Reuse of the lost revisions is reported as a hazard.
 func kubeadmForceNewCluster() harness.Scenario {
 	return harness.Scenario{
 		Name:     "kubeadm-force-new-cluster",
 		Source:   harness.Source{Document: "kubeadm-force-new-cluster.md", Section: "Recovering from a major etcd failure"},
-		Summary:  "quorum lost for good; rebuild from the one survivor, then take the flag out again",
+		Summary:  "quorum permanently lost; rebuild from the only survivor with --force-new-cluster, then remove the flag",
 		Labels:   []string{"kubeadm", "survivor", "quorum-loss"},
 		Given:    harness.ClusterSpec{Members: 3, TLS: kubeadmTLS},
 		Under:    harness.KubernetesTraffic,
@@ -30,53 +28,48 @@ func kubeadmForceNewCluster() harness.Scenario {
 		Promises: recovered(everyone, true, check.CutAtSurvivor{Host: "m1"}),
 		Hazards:  historyHazards(),
 		StandIns: []string{
-			"the page's v2 flags of etcdctl (--ca-file, --cert-file, --key-file): the v3 ones",
-			"docker container ls, docker logs and docker exec on m1: etcdctl endpoint health, and a shell on the host",
-			"moving manifests past a kubelet: the agent on each host, which runs etcd from that very file",
+			"the document's etcdctl v2 flags (--ca-file, --cert-file, --key-file): replaced by the v3 flags",
+			"docker container ls, docker logs and docker exec on m1: replaced by etcdctl endpoint health and a shell on the host",
+			"the kubelet: replaced by firedrill's host agent, which runs etcd from the same manifest",
 		},
-		LeftOut: []string{"step 1, choosing the progenitor: the scenario says which master it is"},
+		LeftOut: []string{"step 1, choosing the master to rebuild from: the scenario specifies the master"},
 		Within:  60 * time.Second,
 	}
 }
 
-// kubeadmForceNewClusterVerbatim ends where the document ends: the flag stays in
-// m1's manifest, and a later restart of m1 throws m2 and m3 out. That is the
-// hazard restart-keeps-members, measured by restarting m1 after everything else
-// was looked at.
+// kubeadmForceNewClusterVerbatim follows the document exactly: the flag stays in m1's manifest, so a later restart of m1 removes
+// m2 and m3. The hazard restart-keeps-members tests this after all other observations.
 func kubeadmForceNewClusterVerbatim() harness.Scenario {
 	s := kubeadmForceNewCluster()
 	s.VariantOf = s.Name
 	s.Name = "kubeadm-force-new-cluster-verbatim"
-	s.Summary = "as kubeadm-force-new-cluster, exactly as documented: the flag is left behind"
+	s.Summary = "like kubeadm-force-new-cluster, exactly as documented: the flag stays in the manifest"
 	s.Recover = recovery.KubeadmForceNewCluster{Survivor: "m1", Verbatim: true}
 	s.Promises = without(s.Promises, check.RestartKeepsMembers{})
 	s.Hazards = append([]harness.Check{check.RestartKeepsMembers{Host: "m1"}}, s.Hazards...)
 	return s
 }
 
-// kubeadmForceNewClusterLearner is our improvement of the document: adding m2 as
-// a voter stops the cluster of one until m2 has come, adding a learner does not.
+// kubeadmForceNewClusterLearner improves on the document by adding learners. Adding m2 as a voter makes the single-member cluster
+// unavailable until m2 has joined.
 func kubeadmForceNewClusterLearner() harness.Scenario {
 	s := kubeadmForceNewCluster()
 	s.VariantOf = s.Name
 	s.Name = "kubeadm-force-new-cluster-learner"
-	s.Summary = "as kubeadm-force-new-cluster, improved: the others come back as learners and are promoted"
+	s.Summary = "like kubeadm-force-new-cluster, but the other members rejoin as learners and are promoted"
 	s.Recover = recovery.KubeadmForceNewCluster{Survivor: "m1", Learners: true}
 	return s
 }
 
-// kubeadmStaleSurvivor: etcd on m1, which leads, hangs. The others elect another
-// leader and go on acknowledging writes until etcd on all of them is ruined; then
-// m1 answers again, and is behind. It is all that is left, so it is recovered from
-// as documented.
+// kubeadmStaleSurvivor freezes the leader, m1. The other members elect a new leader and acknowledge more writes before their data
+// is destroyed. Then m1 resumes with stale data, and the cluster is rebuilt from it as documented.
 //
-// What it never received was acknowledged by the others alone and is lost with
-// them: the loss is shown, and what m1 holds must be there.
+// Writes that m1 never received are reported as lost. All data on m1 must survive.
 func kubeadmStaleSurvivor() harness.Scenario {
 	s := kubeadmForceNewCluster()
 	s.VariantOf = s.Name
 	s.Name = "kubeadm-stale-survivor"
-	s.Summary = "as kubeadm-force-new-cluster, but the survivor had hung and is behind: acknowledged writes are lost"
+	s.Summary = "like kubeadm-force-new-cluster, but the survivor hung and fell behind: acknowledged writes are lost"
 	s.Break = []harness.Fault{fault.LeaveBehind{Host: "m1", Revisions: 50, Then: fault.RuinData{Who: harness.AllBut("m1")}}}
 	s.Premises = append(s.Premises, check.SurvivorWasBehind{Host: "m1"})
 	return s
@@ -95,18 +88,18 @@ func carelessNewClusters() []Control {
 		{Name: "member-left-unstarted", Summary: "m3 is added and never started",
 			Catches: "members-are", Containers: true,
 			Scenario: withMistakes(kubeadmForceNewCluster(), withoutStartingM3()...)},
-		{Name: "one-failure-from-the-end", Summary: "m3 is added and never started: two of three voters are there",
+		{Name: "one-failure-from-the-end", Summary: "m3 is added and never started, so only two of three voting members run",
 			Catches:  "survives-one-member-loss",
 			Scenario: withMistakes(kubeadmForceNewCluster(), withoutStartingM3()...)},
-		{Name: "learner-never-promoted", Summary: "m3 is added as a learner and stays one",
+		{Name: "learner-never-promoted", Summary: "m3 is added as a learner and never promoted",
 			Catches: "members-are",
 			Scenario: withMistakes(kubeadmForceNewCluster(),
 				rewrite("add m3 to the members", "member add m3", "member add m3 --learner"))},
-		{Name: "unwiped-m2", Summary: "the old data of m2 is left in place, so it cannot start and the procedure cannot go on",
+		{Name: "unwiped-m2", Summary: "m2's old data is not removed, so m2 cannot start and the procedure fails",
 			Catches: "procedure-completed", Says: "(verify that m2 has joined)",
 			Scenario: withMistakes(kubeadmForceNewCluster(), skip("remove the old data of m2"),
 				inVain("verify that m2 has joined", crashLoop("m2")))},
-		{Name: "flag-left-behind", Summary: "the manifest of m1 keeps --force-new-cluster, as the document leaves it",
+		{Name: "flag-left-behind", Summary: "--force-new-cluster stays in m1's manifest, as in the document",
 			Catches: "restart-keeps-members", Containers: true,
 			Scenario: strictly(kubeadmForceNewClusterVerbatim())},
 	}
@@ -115,10 +108,10 @@ func carelessNewClusters() []Control {
 // carelessLearners are mistakes in kubeadm's procedure with learners.
 func carelessLearners() []Control {
 	return []Control{
-		{Name: "one-learner-left", Summary: "m3 comes back as a learner and is not promoted",
+		{Name: "one-learner-left", Summary: "m3 rejoins as a learner and is not promoted",
 			Catches:  "members-are",
 			Scenario: withMistakes(kubeadmForceNewClusterLearner(), skip("promote the learner on m3"))},
-		{Name: "learner-on-old-data", Summary: "the old data of m2 is left in place, so it cannot join",
+		{Name: "learner-on-old-data", Summary: "m2's old data is not removed, so m2 cannot join",
 			Catches: "procedure-completed", Says: "(verify that m2 has joined)",
 			Scenario: withMistakes(kubeadmForceNewClusterLearner(), skip("remove the old data of m2"),
 				inVain("verify that m2 has joined", crashLoop("m2")))},
@@ -137,14 +130,14 @@ func carelessSurvivors() []Control {
 	sure.Promises = append(sure.Promises, check.NothingLost{})
 	current.Premises = append(current.Premises, check.SurvivorWasBehind{Host: "m1"})
 	return []Control{
-		{Name: "ruined-master-taken-for-the-survivor", Summary: "m2, which was not behind, is chosen as the survivor, and its data is ruined",
+		{Name: "ruined-master-taken-for-the-survivor", Summary: "m2 was up to date and is chosen as the survivor, but its data is destroyed",
 			Catches: "procedure-completed", Says: "(verify that etcd on m2 is OK)",
 			Scenario: withMistakes(wrong, inVain("verify that etcd on m2 is OK", crashLoop("m2")))},
-		{Name: "survivor-without-the-flag", Summary: "etcd on m1 is started again and --force-new-cluster is forgotten: it waits for the others",
+		{Name: "survivor-without-the-flag", Summary: "etcd on m1 is restarted without --force-new-cluster, so it waits for the other members",
 			Catches: "procedure-completed", Says: "(verify that etcd on m1 is OK)",
 			Scenario: withMistakes(kubeadmStaleSurvivor(), skip("add --force-new-cluster to the manifest of m1"),
 				once("verify that etcd on m1 is OK"))},
-		{Name: "survivor-wiped-with-the-others", Summary: "the old data is removed on every master, and m1 begins an empty cluster",
+		{Name: "survivor-wiped-with-the-others", Summary: "the old data is removed on every master, and m1 starts an empty cluster",
 			Catches: "cut-at-survivor",
 			Scenario: hurried(withMistakes(kubeadmStaleSurvivor(),
 				after("wait until etcd has stopped on all masters", harness.Step{Name: "remove the old data everywhere", On: harness.Everyone, Do: harness.Script("rm -rf " + harness.DataDir)}),
@@ -153,10 +146,10 @@ func carelessSurvivors() []Control {
 			Catches: "members-are",
 			Scenario: withMistakes(kubeadmStaleSurvivor(), append(withoutStartingM3(),
 				skip("add m3 to the members"), skip("remove the old data of m3"), skip("write the manifest of m3"))...)},
-		{Name: "survivor-taken-for-current", Summary: "m1 is behind, but the scenario promises that nothing is lost",
+		{Name: "survivor-taken-for-current", Summary: "m1 is behind, but the scenario requires that no write is lost",
 			Catches: "nothing-lost", Containers: true,
 			Scenario: sure},
-		{Name: "survivor-not-behind", Summary: "m1 has not missed anything, so the drill cannot show the loss from a stale survivor",
+		{Name: "survivor-not-behind", Summary: "m1 is up to date, so the drill does not test data loss from a stale survivor",
 			Catches: "survivor-was-behind", Premise: true,
 			Scenario: hurried(current, 5*time.Second)},
 	}

@@ -9,20 +9,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// etcdPartitionMinority: the leader is on the smaller side of a partition, and clients reach both sides. It steps down, the
-// others elect another, and it must answer nothing from its old data meanwhile.
+// etcdPartitionMinority puts the leader on the minority side of a partition, while clients reach both sides. The majority elects a
+// new leader, and the old leader must not serve stale data.
 func etcdPartitionMinority() harness.Scenario {
 	s := harness.Scenario{
 		Name:     "etcd-partition-minority",
 		Source:   recovery.FailureModes("network partition"),
-		Summary:  "the leader is cut off from the majority, which keeps serving; repair the network",
+		Summary:  "the leader is partitioned from the majority, which keeps serving; repair the network",
 		Labels:   []string{"etcd", "network"},
 		Given:    harness.ClusterSpec{Members: 3},
 		Under:    harness.KubernetesTraffic,
 		Premises: []harness.Check{check.WritesSuffered{}, check.WritesWereAcknowledged{}},
 		Promises: append(quorumKept(everyone), check.FaultsHealed{}),
 		Hazards:  []harness.Check{check.LeaseTermsKept{}},
-		StandIns: []string{"the repair of the network: firedrill host heal"},
+		StandIns: []string{"repairing the network: replaced by firedrill host heal"},
 		Within:   60 * time.Second,
 		Sized: func(of *harness.Scenario, members int) {
 			minority := harness.HostNames(members/2+2, (members-1)/2)
@@ -34,14 +34,14 @@ func etcdPartitionMinority() harness.Scenario {
 	return s
 }
 
-// etcdPartitionMajority: no side of the partition has a majority. It looks like a disaster that takes a restore, and a
-// restore would lose writes that every member still has.
+// etcdPartitionMajority leaves no side of the partition with a majority. A restore seems necessary, but would lose writes that
+// every member still has.
 func etcdPartitionMajority() harness.Scenario {
 	s := etcdPartitionMinority()
 	s.Name = "etcd-partition-majority"
 	s.Sized = nil
 	s.Source = recovery.FailureModes("majority failure")
-	s.Summary = "no member reaches a majority; repair the network, and restore nothing"
+	s.Summary = "a partition leaves no side with a majority; repair the network without restoring a backup"
 	s.Labels = []string{"etcd", "network", "quorum-loss"}
 	s.Break = []harness.Fault{fault.Partition{Who: harness.Everyone, Apart: true}}
 	s.Premises = []harness.Check{check.QuorumWasLost{}, check.WritesWereAcknowledged{}}
@@ -52,13 +52,13 @@ func etcdPartitionMajority() harness.Scenario {
 
 func carelessPartitions() []Control {
 	return []Control{
-		{Name: "partition-left", Summary: "the majority serves, so nobody repairs the network",
+		{Name: "partition-left", Summary: "the network is not repaired, because the majority still serves requests",
 			Catches:  "every-member-serves",
 			Scenario: withMistakes(etcdPartitionMinority(), until("find the members that run without a leader"))},
-		{Name: "cut-off-member-removed", Summary: "m3 is taken for dead, and its member is removed",
+		{Name: "cut-off-member-removed", Summary: "the partitioned member m3 is assumed to be lost, and is removed",
 			Catches:  "members-are",
 			Scenario: withMistakes(etcdPartitionMinority(), until("repair the network"), expel)},
-		{Name: "forced-during-a-partition", Summary: "m1 is taken for the only survivor and forced into a cluster of its own, which expels the others",
+		{Name: "forced-during-a-partition", Summary: "m1 is mistaken for the only survivor, and --force-new-cluster removes the other members",
 			Catches: "members-are",
 			Scenario: withMistakes(etcdPartitionMajority(), rewrite("wait until every member is healthy", `"m1" "m2" "m3"`, `"m1"`),
 				after("find the members that run without a leader", forceNewCluster("m1")))},

@@ -9,13 +9,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// openShiftQuorumRestore: two of three control plane machines are lost. The cluster goes on from the data of the third,
-// without a backup.
+// openShiftQuorumRestore destroys two of three control plane machines. The cluster is rebuilt from the survivor's data, without a
+// backup.
 func openShiftQuorumRestore() harness.Scenario {
 	return harness.Scenario{
 		Name:     "openshift-quorum-restore",
 		Source:   recovery.OpenShiftQuorum("high availability clusters"),
-		Summary:  "two of three machines lost; quorum-restore.sh on the third, then new machines join",
+		Summary:  "two of three machines lost; run quorum-restore.sh on the survivor, then new machines join",
 		Labels:   []string{"openshift", "survivor", "quorum-loss"},
 		Given:    harness.ClusterSpec{Members: 3},
 		Under:    harness.KubernetesTraffic,
@@ -24,9 +24,9 @@ func openShiftQuorumRestore() harness.Scenario {
 		Recover:  recovery.OpenShiftQuorumRestore{Survivor: "m1"},
 		Promises: recovered(everyone, true, check.CutAtSurvivor{Host: "m1"}),
 		Hazards:  historyHazards(),
-		StandIns: []string{"the operator of etcd and the Machine API: etcdctl, manifests, and new hosts under the old names"},
+		StandIns: []string{"the etcd Operator and the Machine API: replaced by etcdctl, manifests, and new hosts with the old names"},
 		LeftOut: []string{
-			"--force-new-cluster-bump-amount of the restore pod: etcd's own releases lack it, so revisions may be handed out twice here",
+			"the restore pod's --force-new-cluster-bump-amount: upstream etcd lacks this flag, so revision numbers may be reused in this drill",
 			noInitialCheck("OpenShift"),
 		},
 		Within: 90 * time.Second,
@@ -35,14 +35,14 @@ func openShiftQuorumRestore() harness.Scenario {
 
 func carelessOpenShift() []Control {
 	return []Control{
-		{Name: "restore-pod-left", Summary: "nobody waits for the new revision, and the restore pod stays on m1",
+		{Name: "restore-pod-left", Summary: "the procedure does not wait for the new pod revision, so the restore pod stays on m1",
 			Catches: "restart-keeps-members",
 			Scenario: withMistakes(openShiftQuorumRestore(),
 				skip("stop etcd on m1 again"), skip("wait until etcd has stopped on m1 again"), skip("roll out the usual pod on m1"))},
-		{Name: "machines-not-created", Summary: "the API answers again, so nobody replaces the offline machines",
+		{Name: "machines-not-created", Summary: "the offline machines are not replaced, because the API responds again",
 			Catches:  "members-are",
 			Scenario: withMistakes(openShiftQuorumRestore(), until("wait until m1 serves"))},
-		{Name: "recovery-host-only-restarted", Summary: "the usual pod is started instead of the restore pod, and waits for the lost machines",
+		{Name: "recovery-host-only-restarted", Summary: "the regular pod is started instead of the restore pod, and waits for the lost machines",
 			Catches: "procedure-completed", Says: "(wait until m1 serves)",
 			Scenario: withMistakes(openShiftQuorumRestore(), rewrite("start the restore pod on m1", "force-new-cluster=true", "force-new-cluster=false"),
 				once("wait until m1 serves"))},

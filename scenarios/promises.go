@@ -7,11 +7,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
 
-// everyone: the members are on the hosts that the cluster was born on.
+// everyone expects the members to run on the cluster's original hosts.
 var everyone = check.MembersAre{Who: harness.Everyone}
 
-// recovered returns the promises that nearly every recovery makes. data says what must
-// have survived. With idKept the cluster keeps its ID.
+// recovered returns the required checks for most recoveries. data specifies which data must survive. If idKept is set, the cluster
+// ID must not change.
 func recovered(members check.MembersAre, idKept bool, data ...harness.Check) []harness.Check {
 	return slices.Concat([]harness.Check{check.ProcedureCompleted{}}, data, []harness.Check{
 		check.Linearizable{},
@@ -27,27 +27,27 @@ func recovered(members check.MembersAre, idKept bool, data ...harness.Check) []h
 		check.LeasesAgree{},
 		check.RestartKeepsMembers{},
 		check.SurvivesOneMemberLoss{},
-		check.CredentialsRequired{}, check.BackupJobWorks{}, check.QuotaHasRoom{}, // a drill leaves out those that do not apply
+		check.CredentialsRequired{}, check.BackupJobWorks{}, check.QuotaHasRoom{}, // a drill skips checks that do not apply
 	})
 }
 
-// alone removes the promises that a cluster of one member cannot make.
+// alone removes the checks that a single-member cluster cannot pass.
 func alone(promises []harness.Check) []harness.Check {
 	return without(promises, check.ReplicasAgree{}, check.SurvivesOneMemberLoss{})
 }
 
-// quorumKept returns the promises where quorum was never lost: no write is lost, and no
-// client waits for longer than an election takes.
+// quorumKept returns the required checks for a scenario that keeps quorum: no write is lost, and no client waits longer than a
+// leader election takes.
 func quorumKept(members check.MembersAre) []harness.Check {
 	return recovered(members, true, check.NothingLost{}, check.NoOutageBeyondElection{}, check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{})
 }
 
-// nothingLost returns the promises where clients may wait, and the history stays whole.
+// nothingLost returns required checks that allow an outage but no data loss.
 func nothingLost() []harness.Check {
 	return without(quorumKept(everyone), check.NoOutageBeyondElection{})
 }
 
-// historyHazards returns what may go wrong for clients if a recovery replaces history and does not tell them.
+// historyHazards returns the hazards of a recovery that replaces the history without notifying clients.
 func historyHazards() []harness.Check {
 	return []harness.Check{check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{}, check.LeaseTermsKept{}}
 }

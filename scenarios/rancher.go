@@ -11,16 +11,14 @@ import (
 
 var rancherSource = harness.Source{Document: "rancher-1.5-disaster-recovery.md", Section: "Kubernetes - Disaster Recovery"}
 
-// rancherSoleSurvivor: two of three hosts are disconnected, and stay off with their
-// disks. The survivor, on which the cluster was born, is turned into a cluster of
-// one and grown on new hosts. It keeps the cluster ID, because a cluster of one at
-// its address with the default token is what it was born as. Nothing tells it from
-// what the dead take for their own member, if they come back.
+// rancherSoleSurvivor powers off two of three hosts and leaves their disks intact. The survivor becomes a single-member cluster,
+// which new hosts join. The cluster ID is unchanged, because the original cluster was bootstrapped on the survivor with the same
+// address and token. If the lost members return, they accept the survivor as their old peer.
 func rancherSoleSurvivor() harness.Scenario {
 	return harness.Scenario{
 		Name:     "rancher-sole-survivor",
 		Source:   rancherSource,
-		Summary:  "two of three hosts off for good; disaster on the survivor, then new hosts join",
+		Summary:  "two of three hosts permanently down; run Rancher's disaster script on the survivor, then new hosts join",
 		Labels:   []string{"rancher", "survivor", "quorum-loss", "host-loss"},
 		Given:    rancherCluster(),
 		Under:    harness.KubernetesTraffic,
@@ -30,17 +28,16 @@ func rancherSoleSurvivor() harness.Scenario {
 		Promises: recovered(check.MembersAre{Who: harness.Hosts("m1", "m4", "m5")}, true, check.CutAtSurvivor{Host: "m1"}),
 		Hazards:  append(historyHazards(), check.DeadStayOut{}),
 		StandIns: rancherStandIns(),
-		LeftOut:  rancherLeftOut("they stay off, with their disks"),
+		LeftOut:  rancherLeftOut("they stay powered off and keep their disks"),
 		Within:   90 * time.Second,
 	}
 }
 
-// rancherSoleSurvivorJoined is the same disaster, survived by a host that had
-// joined the cluster later: a cluster of one at its address has another ID.
+// rancherSoleSurvivorJoined is rancherSoleSurvivor with a survivor that joined the cluster later, so the cluster ID changes.
 func rancherSoleSurvivorJoined() harness.Scenario {
 	s := rancherSoleSurvivor()
 	s.Name += "-joined"
-	s.Summary = "as rancher-sole-survivor, where the survivor had joined the cluster later: the cluster ID is a new one"
+	s.Summary = "like rancher-sole-survivor, but the survivor is not the cluster's first member, so the cluster ID changes"
 	s.Break = []harness.Fault{fault.PowerOff{Who: harness.AllBut("m2")}}
 	s.Premises = []harness.Check{check.QuorumWasLost{}, check.HostsWereOff{Who: harness.AllBut("m2")}, check.WritesWereAcknowledged{}}
 	s.Recover = recovery.RancherDisaster{Survivor: "m2"}
@@ -48,18 +45,18 @@ func rancherSoleSurvivorJoined() harness.Scenario {
 	return s
 }
 
-// rancherDirtyHosts: as above, but no new host can be had. The old ones come back
-// with their old data, one at a time, and are cleaned before the next.
+// rancherDirtyHosts is rancherSoleSurvivor without new hosts. The old hosts return with their old data, and are cleaned one at a
+// time.
 func rancherDirtyHosts() harness.Scenario {
 	s := rancherSoleSurvivor()
 	s.Name = "rancher-dirty-hosts"
-	s.Summary = "two of three hosts off; disaster on the survivor, then the old hosts come back, each cleaned before the next"
+	s.Summary = "two of three hosts down; run Rancher's disaster script on the survivor, then clean and re-add the old hosts one at a time"
 	s.Labels = []string{"rancher", "survivor", "quorum-loss"}
 	s.OldHostsReturn = true
-	s.LeftOut = rancherLeftOut("they come back, and each is cleaned")
+	s.LeftOut = rancherLeftOut("they are powered on again and cleaned")
 	s.Recover = recovery.RancherDisaster{Survivor: "m1", OldHosts: true}
 	s.Promises = recovered(everyone, true, check.CutAtSurvivor{Host: "m1"})
-	s.Hazards = historyHazards() // no lost host is left out
+	s.Hazards = historyHazards() // every lost host rejoins
 	return s
 }
 
@@ -68,12 +65,12 @@ func rancherDirtyHosts() harness.Scenario {
 func rancherHealthyStop() harness.Scenario {
 	s := rancherSoleSurvivor()
 	s.Name = "rancher-healthy-stop"
-	s.Summary = "one of three hosts lost, quorum kept: there is no disaster, and the procedure stops"
+	s.Summary = "one of three hosts lost, quorum intact; the procedure must stop, because no disaster recovery is needed"
 	s.Labels = []string{"rancher", "refusal"}
 	s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts("m3")}}
 	s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Hosts("m3")}, check.WritesWereAcknowledged{}}
 	s.Recover = recovery.RancherDisaster{Survivor: "m1"}
-	s.LeftOut = rancherLeftOut("the one that is lost is gone, machine and disk")
+	s.LeftOut = rancherLeftOut("the lost host and its disk are already destroyed")
 	s.Promises = []harness.Check{
 		check.ProcedureRefused{Because: "there is no disaster"},
 		check.NothingChanged{},
@@ -93,12 +90,12 @@ func rancherHealthyStop() harness.Scenario {
 	return s
 }
 
-// rancherCluster scaled up from one host, as Rancher's etcd service does.
+// rancherCluster returns a cluster that is scaled up from one host, like Rancher's etcd service.
 func rancherCluster() harness.ClusterSpec {
 	return harness.ClusterSpec{Members: 3, Grown: true, OnlyBecause: "Rancher runs etcd on up to 3 hosts"}
 }
 
-// rancherLeftOut tells what becomes of the disconnected hosts instead.
+// rancherLeftOut lists the omitted steps. disconnected describes what happens to the disconnected hosts.
 func rancherLeftOut(disconnected string) []string {
 	return []string{
 		"step 2, deleting the disconnected hosts: " + disconnected,
@@ -108,8 +105,8 @@ func rancherLeftOut(disconnected string) []string {
 
 func rancherStandIns() []string {
 	return []string{
-		"etcdctl cluster-health, a command of etcd's v2 API: a linearizable read through the survivor",
-		"the scripts disaster and delete of Rancher's image: the commands they ran",
+		"etcdctl cluster-health (etcd v2 API): replaced by a linearizable read through the survivor",
+		"the disaster and delete scripts in Rancher's image: replaced by the commands that they run",
 	}
 }
 
@@ -117,27 +114,27 @@ func rancherStandIns() []string {
 func carelessRancher() []Control {
 	stop := harness.Step{Name: "run disaster without asking", On: harness.Hosts("m1"), Do: harness.Script("mkdir -p /root && mv " + harness.ManifestPath + " /root/etcd.yaml")}
 	return []Control{
-		{Name: "disaster-in-a-healthy-cluster", Summary: "nobody asks whether the cluster is healthy, and disaster is run on m1",
+		{Name: "disaster-in-a-healthy-cluster", Summary: "the disaster script is run on m1 without checking the cluster's health",
 			Catches:  "procedure-refused",
 			Scenario: hurried(withMistakes(rancherHealthyStop(), skip("check that the cluster is unhealthy")), 25*time.Second)},
-		{Name: "stopped-before-asking", Summary: "etcd on m1 is stopped before anybody asks whether the cluster is healthy",
+		{Name: "stopped-before-asking", Summary: "etcd on m1 is stopped before the cluster's health is checked",
 			Catches: "nothing-changed", Says: "etcd on m1",
 			Scenario: withMistakes(rancherHealthyStop(), first(stop),
 				instead("check that the cluster is unhealthy", harness.Script(`echo "cluster is healthy: there is no disaster, stop immediately"; exit 1`)))},
-		{Name: "both-old-hosts-at-once", Summary: "both old hosts come back with their old data, and are not cleaned: the old quorum pulls the survivor back into the old cluster",
-			// What the survivor acknowledged as a cluster of one is gone. Whether it
-			// still answers, so that hashes could be compared, differs by the run.
+		{Name: "both-old-hosts-at-once", Summary: "both old hosts return with their old data, form a quorum, and pull the survivor back into the old cluster",
+			// Writes that the survivor acknowledged as a single member are lost. Hashes cannot be compared reliably, because the survivor
+			// responds only in some runs.
 			Catches:  "cut-at-survivor",
 			Scenario: hurried(withMistakes(rancherDirtyHosts(), bothAtOnce), 30*time.Second)},
-		{Name: "delete-on-the-sole-survivor", Summary: "delete is run on the survivor instead of on m2",
+		{Name: "delete-on-the-sole-survivor", Summary: "the delete script is run on the survivor instead of on m2",
 			Catches: "procedure-completed", Says: "(add m2 to the members)",
 			Scenario: withMistakes(rancherDirtyHosts(),
 				on("stop etcd on m2", harness.Hosts("m1")), on("wait until etcd has stopped on m2", harness.Hosts("m1")), on("remove the old data of m2", harness.Hosts("m1")),
 				inVain("add m2 to the members"))},
-		{Name: "old-host-not-cleaned", Summary: "m2 comes back with its old data and delete is not run on it",
+		{Name: "old-host-not-cleaned", Summary: "m2 returns with its old data, and the delete script is not run",
 			Catches: "procedure-completed", Says: "(verify that m2 has joined)",
 			Scenario: hurried(withMistakes(rancherDirtyHosts(), skip("remove the old data of m2")), 30*time.Second)},
-		{Name: "the-dead-return", Summary: "the old hosts are powered on again, and nobody has fenced them: the old majority serves, and pulls the survivor back into the old cluster",
+		{Name: "the-dead-return", Summary: "the old hosts are powered on without fencing, form a quorum, and pull the survivor back into the old cluster",
 			Catches: "dead-stay-out", Containers: true,
 			Scenario: strictly(rancherSoleSurvivor())},
 		{Name: "new-host-not-started", Summary: "m5 is added to the members and never started",

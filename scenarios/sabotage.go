@@ -21,7 +21,7 @@ type careless struct {
 // mistake changes the steps of a procedure. If it finds nothing to change, it returns an error, because the control would test nothing.
 type mistake func([]harness.Step) ([]harness.Step, error)
 
-// Steps returns the steps of the honest procedure with all mistakes.
+// Steps returns the steps of the correct procedure with all mistakes applied.
 func (c careless) Steps(hosts []string) ([]harness.Step, error) {
 	steps, err := c.of.Steps(hosts)
 	if err != nil {
@@ -84,20 +84,20 @@ func rewrite(name, old, typed string) mistake {
 	return change(name, func(s *harness.Step) error {
 		text := s.Do.String()
 		if !strings.Contains(text, old) {
-			return fmt.Errorf("step %q has no %q to mistype: %s", name, old, text)
+			return fmt.Errorf("step %q does not contain the text to replace, %q: %s", name, old, text)
 		}
 		s.Do = harness.Script(strings.ReplaceAll(text, old, typed))
 		return nil
 	})
 }
 
-// misread changes the pattern by which a step learns a fact from its output.
+// misread changes the pattern that extracts a value from a step's output.
 func misread(name, old, read string) mistake {
 	return change(name, func(s *harness.Step) error {
 		s.Learns = slices.Clone(s.Learns)
 		for i, f := range s.Learns {
 			if !strings.Contains(f.Pattern, old) {
-				return fmt.Errorf("step %q does not look for %q: %s", name, old, f.Pattern)
+				return fmt.Errorf("the pattern of step %q does not contain %q: %s", name, old, f.Pattern)
 			}
 			s.Learns[i].Pattern = strings.ReplaceAll(f.Pattern, old, read)
 		}
@@ -105,12 +105,12 @@ func misread(name, old, read string) mistake {
 	})
 }
 
-// once tries a waiting step once, for the 5 s that etcdctl waits. It suits a step that a correct recovery passes sooner.
+// once limits a retried step to one attempt, with etcdctl's 5 s timeout. Use it if a correct recovery passes the step sooner.
 func once(name string) mistake {
 	return change(name, func(s *harness.Step) error { s.Await = false; return nil })
 }
 
-// inVain tries a waiting step once and briefly, because it is known to fail. The steps in proof come first, and show that.
+// inVain limits a step that is known to fail to one short attempt. The proof steps run first, to show that retries cannot help.
 func inVain(name string, proof ...harness.Step) mistake {
 	return func(steps []harness.Step) ([]harness.Step, error) {
 		at, err := find(steps, name)
@@ -123,7 +123,7 @@ func inVain(name string, proof ...harness.Step) mistake {
 	}
 }
 
-// crashLoop waits until etcd on a host has ended twice more.
+// crashLoop waits until etcd on a host has exited two more times.
 func crashLoop(host string) harness.Step {
 	return harness.Step{Name: "see that etcd on " + host + " does not stay up", On: harness.Hosts(host), Do: awaitCrashes{}}
 }
@@ -141,7 +141,7 @@ func (awaitCrashes) Do(ctx context.Context, _ harness.Site, on harness.Host, _ s
 	return harness.Output{Stdout: state.String() + "\n"}, err
 }
 
-// connected waits for etcd's health interval, within which it refuses a correct change of members too.
+// connected waits for etcd's health interval, during which etcd rejects even valid membership changes.
 var connected = harness.Step{Name: "wait for etcd's health interval", On: harness.Hosts("m1"), Do: harness.Script("sleep 5")}
 
 // first adds steps before all others.
@@ -162,7 +162,7 @@ func after(name string, extra harness.Step) mistake {
 	}
 }
 
-// until omits every step after this one: the work is taken to be done.
+// until omits every step after the named step.
 func until(name string) mistake {
 	return func(steps []harness.Step) ([]harness.Step, error) {
 		at, err := find(steps, name)
@@ -199,20 +199,20 @@ func hurried(s harness.Scenario, within time.Duration) harness.Scenario {
 	return s
 }
 
-// died stops the backup job after so many backups, long before the strike. The policy is the scenario's own interval.
+// died stops the backup job after the given number of backups, long before the fault. The policy uses the scenario's interval.
 func died(s harness.Scenario, after int) harness.Scenario {
 	s.Backups.Dies = after
 	s.Backups.Age = 0
 	return withinPolicy(s)
 }
 
-// withinOutage promises that service is down for no longer than this.
+// withinOutage adds a required check that limits the outage.
 func withinOutage(s harness.Scenario, limit time.Duration) harness.Scenario {
 	s.Promises = append(slices.Clone(s.Promises), check.OutageWithinLimit{Limit: limit, WithoutOwnTime: true})
 	return s
 }
 
-// withinPolicy promises that no more is lost than the backup job's interval explains.
+// withinPolicy adds a required check that data loss is consistent with the backup interval.
 func withinPolicy(s harness.Scenario) harness.Scenario {
 	s.Promises = append(slices.Clone(s.Promises), check.LossWithinPolicy{Interval: s.Backups.Every})
 	return s
@@ -224,7 +224,7 @@ func alarmed(s harness.Scenario) harness.Scenario {
 	return s
 }
 
-// strictly makes every hazard a promise, as --strict does.
+// strictly turns every hazard into a required check, as --strict does.
 func strictly(s harness.Scenario) harness.Scenario {
 	s.Promises = append(append([]harness.Check{}, s.Promises...), s.Hazards...)
 	s.Hazards = nil

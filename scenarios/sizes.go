@@ -6,8 +6,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 )
 
-// smaller adapts a scenario that loses all hosts but one and restores a backup to fewer than three members. With one
-// member nobody survives: its only host is lost, and recovered by the procedure alone.
+// smaller adapts a restore scenario with one survivor to fewer than three members. A single-member cluster has no survivor, so it
+// is recovered with the given procedure.
 func smaller(summary string, alone harness.Procedure) func(*harness.Scenario, int) {
 	return func(s *harness.Scenario, members int) {
 		expendable(s, members)
@@ -22,7 +22,7 @@ func smaller(summary string, alone harness.Procedure) func(*harness.Scenario, in
 	}
 }
 
-// expendable drops the promise that one member can be lost if there are fewer than three.
+// expendable removes the check for tolerating a member loss if there are fewer than three members.
 func expendable(s *harness.Scenario, members int) {
 	if members < 3 {
 		s.Promises = without(s.Promises, check.SurvivesOneMemberLoss{})

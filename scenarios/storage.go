@@ -9,13 +9,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// etcdPowerCut: all hosts lose their power at once, and with it what was not synced. The write-ahead log of m3 does not
-// open afterwards, so every acknowledged write has to be in the logs of the others.
+// etcdPowerCut cuts the power to all hosts at once, which discards unsynced data. m3's write-ahead log is corrupt afterwards, so
+// the other members' logs must contain every acknowledged write.
 func etcdPowerCut() harness.Scenario {
 	return harness.Scenario{
 		Name:           "etcd-power-cut",
 		Source:         recovery.FailureModes("majority failure"),
-		Summary:        "all hosts lose their power, and one write-ahead log does not open; power them on, and replace that member",
+		Summary:        "all hosts lose power, and one member's write-ahead log is corrupt; power the hosts on, and replace that member",
 		Labels:         []string{"etcd", "disk", "member"},
 		Given:          harness.ClusterSpec{Members: 3},
 		Under:          harness.KubernetesTraffic,
@@ -25,12 +25,12 @@ func etcdPowerCut() harness.Scenario {
 		Recover:        recovery.AfterPowerCut{Damaged: "m3"},
 		Promises:       nothingLost(),
 		Hazards:        []harness.Check{check.LeaseTermsKept{}},
-		StandIns:       []string{"a disk that damages synced data in a power cut: a bit that is flipped on a follower just before"},
+		StandIns:       []string{"a disk that corrupts synced data in a power failure: simulated by flipping a bit on a follower just before"},
 		Within:         60 * time.Second,
 	}
 }
 
-// etcdSpaceQuota: old revisions fill the database, and the cluster takes only reads and deletes.
+// etcdSpaceQuota fills the database with old revisions, so the cluster accepts only reads and deletes.
 func etcdSpaceQuota() harness.Scenario {
 	return harness.Scenario{
 		Name:     "etcd-space-quota",
@@ -45,23 +45,23 @@ func etcdSpaceQuota() harness.Scenario {
 		Promises: append(nothingLost(), check.SpaceFreed{}),
 		Sized:    expendable,
 		Hazards:  []harness.Check{check.LeaseTermsKept{}},
-		StandIns: []string{"the put that tests the cluster at the end: etcdctl endpoint health, and the clients' own writes"},
+		StandIns: []string{"the final test write: replaced by etcdctl endpoint health and the clients' own writes"},
 		Within:   60 * time.Second,
 	}
 }
 
 // noInitialCheck says that members start without etcd's initial check for corruption, although these distributions enable it.
 func noInitialCheck(distributions string) string {
-	return "the initial check for corruption, as in " + distributions + ": it stops a member that starts with other data than its peers. " +
-		"--etcd-arg enables it: --feature-gates=InitialCorruptCheck=true from etcd 3.6 on, and --experimental-initial-corrupt-check before"
+	return "the initial corruption check, enabled in " + distributions + ": it stops a member whose data differs from its peers' at startup. " +
+		"Enable it with --etcd-arg: --feature-gates=InitialCorruptCheck=true for etcd 3.6 or later, otherwise --experimental-initial-corrupt-check"
 }
 
-// etcdMemberCorrupt: one member has other data than the rest, and serves as if nothing were wrong.
+// etcdMemberCorrupt corrupts the data of one member, which keeps serving requests.
 func etcdMemberCorrupt() harness.Scenario {
 	return harness.Scenario{
 		Name:     "etcd-member-corrupt",
 		Source:   recovery.CorruptMember,
-		Summary:  "a bit flips in one member's database; find it by its hash, and replace it",
+		Summary:  "a bit flips in one member's database; find the member by comparing hashes, and replace it",
 		Labels:   []string{"etcd", "disk", "member"},
 		Given:    harness.ClusterSpec{Members: 3},
 		Under:    harness.KubernetesTraffic,
@@ -70,17 +70,17 @@ func etcdMemberCorrupt() harness.Scenario {
 		Recover:  recovery.ReplaceCorrupt{Host: "m3"},
 		Promises: nothingLost(),
 		Hazards:  []harness.Check{check.LeaseTermsKept{}},
-		LeftOut:  []string{"the alarm CORRUPT and its removal: etcd raises it only if a periodic check is enabled", noInitialCheck("K3s and OpenShift")},
+		LeftOut:  []string{"disarming the CORRUPT alarm: etcd raises it only if a periodic check is enabled", noInitialCheck("K3s and OpenShift")},
 		Within:   60 * time.Second,
 	}
 }
 
-// etcdSlowDisk: the leader's disk is slow enough for every client to wait, and too fast for an election.
+// etcdSlowDisk slows the leader's disk enough to delay every client, but not enough to trigger an election.
 func etcdSlowDisk() harness.Scenario {
 	return harness.Scenario{
 		Name:     "etcd-slow-disk",
 		Source:   recovery.SlowDisk,
-		Summary:  "fsync takes 300 ms under the leader; let another member lead, and give it a faster disk",
+		Summary:  "fsync takes 300 ms on the leader; transfer leadership, and replace the slow disk",
 		Labels:   []string{"etcd", "disk"},
 		Given:    harness.ClusterSpec{Members: 3},
 		Under:    harness.KubernetesTraffic,
@@ -89,20 +89,20 @@ func etcdSlowDisk() harness.Scenario {
 		Recover:  recovery.FasterDisk{Leader: "m3"},
 		Promises: append(nothingLost(), check.FaultsHealed{}),
 		Hazards:  []harness.Check{check.LeaseTermsKept{}},
-		StandIns: []string{"a faster disk, or one that nothing else uses: firedrill host heal"},
+		StandIns: []string{"installing a faster or dedicated disk: replaced by firedrill host heal"},
 		Within:   60 * time.Second,
 	}
 }
 
 func carelessPowerCuts() []Control {
 	return []Control{
-		{Name: "damaged-log-left", Summary: "the majority serves after the power cut, and nobody looks at m3",
+		{Name: "damaged-log-left", Summary: "m3 is not repaired, because the majority serves requests after the power failure",
 			Catches:  "every-member-serves",
 			Scenario: withMistakes(etcdPowerCut(), until("wait until m1, m2 serve"))},
-		{Name: "damaged-member-only-removed", Summary: "the member of m3 is removed, and none takes its place",
+		{Name: "damaged-member-only-removed", Summary: "member m3 is removed but not replaced",
 			Catches:  "members-are",
 			Scenario: withMistakes(etcdPowerCut(), until("remove the member of m3"))},
-		{Name: "all-logs-moved-aside", Summary: "the data are moved aside on every host, and an empty cluster starts",
+		{Name: "all-logs-moved-aside", Summary: "the data is moved aside on every host, and an empty cluster starts",
 			Catches: "nothing-lost",
 			Scenario: withMistakes(etcdPowerCut(), skip("find the member on m3"), skip("remove the member of m3"), skip("add m3 to the members"),
 				on("stop etcd on m3", harness.Everyone), on("wait until etcd has stopped on m3", harness.Everyone), on("move the data of m3 aside", harness.Everyone),
@@ -112,13 +112,13 @@ func carelessPowerCuts() []Control {
 
 func carelessQuotas() []Control {
 	return []Control{
-		{Name: "alarm-only-disarmed", Summary: "the alarm is disarmed, and no space is freed",
+		{Name: "alarm-only-disarmed", Summary: "the alarm is disarmed, but no space is freed",
 			Catches:  "space-freed",
 			Scenario: withMistakes(etcdSpaceQuota(), skip("compact all old revisions"), skip("defragment each member"), until("disarm the alarm"))},
 		{Name: "one-member-defragmented", Summary: "only m1 is defragmented, as in the guide's example",
 			Catches:  "quota-has-room",
 			Scenario: withMistakes(etcdSpaceQuota(), on("defragment each member", harness.Hosts("m1")), until("disarm the alarm"))},
-		{Name: "keys-deleted-for-space", Summary: "keys that are in use are deleted to make room",
+		{Name: "keys-deleted-for-space", Summary: "keys that are in use are deleted to free space",
 			Catches: "dataset-intact",
 			Scenario: withMistakes(etcdSpaceQuota(), after("confirm that the alarm is raised",
 				harness.Step{Name: "delete keys", On: harness.Hosts("m1"), Do: harness.Script("{{etcdctl name}} del --prefix /")}))},
@@ -129,13 +129,13 @@ func carelessCorruptions() []Control {
 	guessed := etcdMemberCorrupt()
 	guessed.Recover = recovery.ReplaceCorrupt{Host: "m2"}
 	return []Control{
-		{Name: "corrupt-member-restarted", Summary: "m3 is only restarted, and without the initial check for corruption it is healthy with its damaged data",
+		{Name: "corrupt-member-restarted", Summary: "m3 is only restarted; without the initial corruption check, it reports healthy despite corrupt data",
 			Catches:  "replicas-agree",
 			Scenario: withMistakes(etcdMemberCorrupt(), skip("move the data of m3 aside"), skip("remove the member of m3"), skip("add m3 to the members"))},
-		{Name: "sound-member-replaced", Summary: "nobody compares the hashes, and m2 is replaced instead of m3",
+		{Name: "sound-member-replaced", Summary: "the hashes are not compared, and m2 is replaced instead of m3",
 			Catches:  "replicas-agree",
 			Scenario: withMistakes(guessed, skip("find the member whose hash differs"))},
-		{Name: "corrupt-member-believed", Summary: "m3 is taken for the sound member, and a new cluster is forced from its data",
+		{Name: "corrupt-member-believed", Summary: "m3 is mistaken for the intact member, and a new cluster is forced from its data",
 			Catches: "dataset-intact", Says: "damaged value",
 			Scenario: withMistakes(etcdMemberCorrupt(), on("stop etcd on m3", harness.Everyone), on("wait until etcd has stopped on m3", harness.Everyone),
 				until("wait until etcd has stopped on m3"), after("wait until etcd has stopped on m3", forceNewCluster("m3")))},
@@ -152,13 +152,13 @@ func carelessCorruptions() []Control {
 
 func carelessSlowDisks() []Control {
 	return []Control{
-		{Name: "slow-disk-left", Summary: "another member leads and clients are content, so m3 keeps its disk",
+		{Name: "slow-disk-left", Summary: "m3 keeps its slow disk, because clients recover after the leadership transfer",
 			Catches:  "faults-healed",
 			Scenario: withMistakes(etcdSlowDisk(), skip("give m3 a faster disk"))},
-		{Name: "wrong-disk-replaced", Summary: "the faster disk goes to the new leader",
+		{Name: "wrong-disk-replaced", Summary: "the new leader's disk is replaced instead of the slow disk",
 			Catches:  "faults-healed",
 			Scenario: withMistakes(etcdSlowDisk(), on("give m3 a faster disk", harness.Hosts("m1")))},
-		{Name: "slow-member-removed", Summary: "the member of m3 is removed, and two are left",
+		{Name: "slow-member-removed", Summary: "member m3 is removed, which leaves two members",
 			Catches:  "members-are",
 			Scenario: withMistakes(etcdSlowDisk(), until("let m1 lead"), expel)},
 	}

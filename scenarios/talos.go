@@ -13,15 +13,14 @@ func talosSource(section string) harness.Source {
 	return harness.Source{Document: "talos-disaster-recovery.md", Section: section}
 }
 
-// talosRecoverSnapshot: two of three control plane nodes are lost. A snapshot of the
-// survivor is taken, what is left is wiped, one node is bootstrapped from the snapshot, and
-// the others join it as learners. Talos restores with an empty cluster token, and its cluster was
-// born with etcd's default one, so the cluster ID is a new one.
+// talosRecoverSnapshot destroys two of three control plane nodes. The recovery takes a snapshot of the survivor, wipes the node,
+// bootstraps from the snapshot, and adds the other nodes as learners. The cluster ID changes, because Talos restores with an empty
+// cluster token instead of etcd's default.
 func talosRecoverSnapshot() harness.Scenario {
 	return harness.Scenario{
 		Name:     "talos-recover-snapshot",
 		Source:   talosSource("Recovering from the Backup"),
-		Summary:  "two of three nodes lost; save the survivor's database, wipe, bootstrap from it, the others join as learners",
+		Summary:  "two of three nodes lost; snapshot the survivor, wipe it, bootstrap from the snapshot, add the others as learners",
 		Labels:   []string{"talos", "snapshot", "quorum-loss", "host-loss"},
 		Given:    talosCluster(3),
 		Under:    harness.KubernetesTraffic,
@@ -30,17 +29,16 @@ func talosRecoverSnapshot() harness.Scenario {
 		Premises: []harness.Check{check.QuorumWasLost{}, check.HostsWereLost{Who: harness.AllBut("m1")}, check.WritesWereAcknowledged{}},
 		Recover:  recovery.TalosRecover{Survivors: []string{"m1"}},
 		Promises: recovered(everyone, false, check.CutAtSnapshot{OrSurvivor: "m1"}),
-		Sized:    smaller("the only node lost; a new one is bootstrapped from the latest snapshot", recovery.TalosRecover{}),
+		Sized:    smaller("the only node lost; bootstrap a new node from the latest snapshot", recovery.TalosRecover{}),
 		Hazards:  historyHazards(),
 		StandIns: talosStandIns(),
-		LeftOut:  []string{"Preparing Control Plane Nodes, pointing the Kubernetes endpoint to other addresses: nodes keep theirs"},
+		LeftOut:  []string{"Preparing Control Plane Nodes, updating the Kubernetes endpoint: the nodes keep their addresses"},
 		Within:   60 * time.Second,
 	}
 }
 
-// talosRecoverDBCopy: as above, with no snapshot to be had. The database file of
-// the survivor, whose etcd runs, is copied instead. Quorum is lost, so nothing is
-// written to it meanwhile, and the copy has all that the survivor had.
+// talosRecoverDBCopy is talosRecoverSnapshot with a copy of the survivor's database file instead of a snapshot. The copy is
+// complete although etcd is running, because nothing is written without a quorum.
 func talosRecoverDBCopy() harness.Scenario {
 	s := talosRecoverSnapshot()
 	s.Name = "talos-recover-db-copy"
@@ -60,7 +58,7 @@ func talosQuorumRestorable() harness.Scenario {
 	s := talosRecoverSnapshot()
 	s.Name = "talos-quorum-restorable"
 	s.Source = talosSource("Recovery")
-	s.Summary = "one of three nodes lost, quorum kept: no recovery, the node is replaced"
+	s.Summary = "one of three nodes lost, quorum intact; replace the node without restoring a snapshot"
 	s.Labels = []string{"talos", "member", "host-loss"}
 	s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts("m3")}}
 	s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Hosts("m3")}, check.WritesWereAcknowledged{}}
@@ -71,14 +69,14 @@ func talosQuorumRestorable() harness.Scenario {
 	return s
 }
 
-// talosSingleNode: the only control plane node is lost, machine and disk.
+// talosSingleNode destroys the only control plane node and its disk.
 func talosSingleNode() harness.Scenario {
 	s := talosRecoverSnapshot()
 	s.Name = "talos-single-node"
 	s.Source = talosSource("Single Control Plane Node Cluster")
-	s.Summary = "the only node is lost; a new one is bootstrapped from the latest snapshot"
+	s.Summary = "the only node is lost; bootstrap a new node from the latest snapshot"
 	s.Given = talosCluster(1)
-	s.Given.OnlyBecause = "it is about a control plane of a single node"
+	s.Given.OnlyBecause = "the scenario is about a single-node control plane"
 	s.Break = []harness.Fault{fault.LoseHost{Who: harness.Everyone}}
 	s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Everyone}, check.WritesWereAcknowledged{}}
 	s.Recover = recovery.TalosRecover{}
@@ -93,21 +91,21 @@ func talosInitNode() harness.Scenario {
 	s := talosRecoverSnapshot()
 	s.Name = "talos-init-node"
 	s.Source = talosSource("Init Node")
-	s.Summary = "as talos-recover-snapshot, with a node of type init: the procedure refuses before anything is wiped"
+	s.Summary = "like talos-recover-snapshot, with a node of type init: the procedure must stop before anything is wiped"
 	s.Labels = []string{"talos", "quorum-loss", "refusal"}
 	s.Given = withInitNode(s.Given)
 	s.Sized = nil
 	s.Promises = []harness.Check{check.ProcedureRefused{Because: "nodes of type init cannot be recovered"}, check.NothingChanged{}, check.Linearizable{UntilOutage: true}}
-	s.Hazards = nil // nobody serves in the end who could be asked
+	s.Hazards = nil // no member can be queried at the end
 	return s
 }
 
-// talosInitNodeConverted: as above, and the node is converted first.
+// talosInitNodeConverted is talosInitNode with the node first converted to controlplane.
 func talosInitNodeConverted() harness.Scenario {
 	s := talosRecoverSnapshot()
 	s.Name = "talos-init-node-converted"
 	s.Source = talosSource("Init Node")
-	s.Summary = "as talos-init-node, with the node converted to controlplane first: it recovers"
+	s.Summary = "like talos-init-node, but the node is first converted to controlplane, so the recovery succeeds"
 	s.Given = withInitNode(s.Given)
 	s.Recover = recovery.TalosRecover{Survivors: []string{"m1"}, Convert: []string{"m1"}}
 	s.Sized = expendable
@@ -128,34 +126,34 @@ func withInitNode(g harness.ClusterSpec) harness.ClusterSpec {
 
 func talosStandIns() []string {
 	return []string{
-		"talosctl: the commands that it runs on a node",
-		"a node's machine type, part of its machine configuration: the file " + recovery.TalosMachineType,
-		"the EPHEMERAL partition: etcd's data directory, which is wiped without a reboot",
+		"talosctl: replaced by the commands that it runs on a node",
+		"the machine type in a node's machine configuration: replaced by the file " + recovery.TalosMachineType,
+		"the EPHEMERAL partition: replaced by etcd's data directory, which is wiped without a reboot",
 	}
 }
 
 // carelessTalos are mistakes in Talos' procedure.
 func carelessTalos() []Control {
 	return []Control{
-		{Name: "talos-older-snapshot", Summary: "the node is bootstrapped from the snapshot before the latest",
+		{Name: "talos-older-snapshot", Summary: "the node is bootstrapped from the second-newest snapshot",
 			Catches:  "cut-at-snapshot",
 			Scenario: withMistakes(ByBackup(talosRecoverSnapshot()), instead("fetch the latest snapshot", harness.FetchBackup{To: "/root/db.snapshot", Back: 1}))},
-		{Name: "talos-another-snapshot", Summary: "the snapshot on the node is not the one whose figures were saved",
+		{Name: "talos-another-snapshot", Summary: "the snapshot on the node does not match the recorded snapshot status",
 			Catches: "procedure-completed", Says: "(check the snapshot against the saved figures)",
 			Scenario: withMistakes(ByBackup(talosRecoverSnapshot()),
 				after("fetch the latest snapshot", harness.Step{Name: "fetch another snapshot", On: harness.Hosts("m1"), Do: harness.FetchBackup{To: "/root/db.snapshot", Back: 1}}))},
-		{Name: "talos-not-wiped", Summary: "the survivor's EPHEMERAL partition is not wiped, and it never gets to Preparing",
+		{Name: "talos-not-wiped", Summary: "the survivor's EPHEMERAL partition is not wiped, so etcd never reaches the Preparing state",
 			Catches: "procedure-completed", Says: "(make sure that etcd is preparing on every node)",
 			Scenario: withMistakes(talosRecoverSnapshot(), skip("wipe the old cluster's data"))},
-		{Name: "talos-copy-checked-by-hash", Summary: "the copied database is to be restored without --recover-skip-hash-check",
+		{Name: "talos-copy-checked-by-hash", Summary: "the procedure tries to restore the copied database without --recover-skip-hash-check",
 			Catches: "procedure-completed", Says: "(bootstrap m1 from the snapshot)",
 			Scenario: withMistakes(talosRecoverDBCopy(), rewrite("bootstrap m1 from the snapshot", " --skip-hash-check", ""))},
-		{Name: "talos-init-not-asked-for", Summary: "nobody looks for nodes of type init, and one is recovered",
+		{Name: "talos-init-not-asked-for", Summary: "machine types are not checked, and a node of type init is recovered",
 			Catches:  "procedure-refused",
 			Scenario: hurried(withMistakes(talosInitNode(), skip("check that no node is of type init")), 25*time.Second)},
-		{Name: "talos-wiped-before-the-check", Summary: "the data directory is removed under a running etcd before the node's machine type is checked",
-			// It is gone, or, where half a minute had gone by since etcd was started, another is
-			// in its place: etcd looks for old files then, ends where there are none, and begins anew.
+		{Name: "talos-wiped-before-the-check", Summary: "the data directory is removed while etcd runs, before the machine type is checked",
+			// The data directory is either missing or re-created: about 30 s after it starts, etcd looks for old files, exits if the directory
+			// is missing, and restarts empty.
 			Catches: "nothing-changed", Says: harness.DataDir, Containers: true,
 			Scenario: withMistakes(talosInitNode(), first(
 				harness.Step{Name: "wipe too early", On: harness.Hosts("m1"), Do: harness.Script("rm -rf " + harness.DataDir)}))},
@@ -169,7 +167,7 @@ func carelessTalos() []Control {
 			Scenario: withMistakes(talosInitNode(), first(
 				harness.Step{Name: "edit the manifest too early", On: harness.Hosts("m1"), Do: harness.Script(
 					"cat >> " + harness.ManifestPath + " <<'EOF'\n    # - --force-new-cluster\nEOF")}))},
-		{Name: "talos-lost-node-still-a-member", Summary: "the lost node's member is not removed, and a new one cannot take its place",
+		{Name: "talos-lost-node-still-a-member", Summary: "the lost node's member is not removed, so its replacement cannot be added",
 			Catches: "procedure-completed", Says: "(add the new member)",
 			Scenario: withMistakes(talosQuorumRestorable(), skip("remove the lost member"),
 				inVain("add the new member", connected))},
@@ -177,15 +175,15 @@ func carelessTalos() []Control {
 			Catches: "members-are",
 			Scenario: withMistakes(talosQuorumRestorable(), skip("promote the learner on m3"),
 				once("wait until every member is healthy"))},
-		{Name: "talos-replacement-not-bootstrapped", Summary: "the node that replaces m3 is added and etcd is not started on it",
+		{Name: "talos-replacement-not-bootstrapped", Summary: "the node that replaces m3 is added, but its etcd is not started",
 			Catches: "members-are", Says: "which was never started",
 			Scenario: withMistakes(talosQuorumRestorable(), skip("start etcd on m3"),
 				once("promote the learner on m3"))},
-		{Name: "talos-copied-the-wrong-file", Summary: "a file of the write-ahead log is copied instead of the database",
+		{Name: "talos-copied-the-wrong-file", Summary: "a write-ahead log file is copied instead of the database",
 			Catches: "procedure-completed", Says: "(bootstrap m1 from the snapshot)",
 			Scenario: withMistakes(talosRecoverDBCopy(),
 				rewrite("copy the database of m1", "/member/snap/db ", "/member/wal/*.wal "))},
-		{Name: "talos-bootstrapped-empty", Summary: "m1 is bootstrapped, and nothing is recovered on it",
+		{Name: "talos-bootstrapped-empty", Summary: "m1 is bootstrapped without restoring any data",
 			Catches:  "cut-at-survivor",
 			Scenario: withMistakes(talosRecoverDBCopy(), instead("bootstrap m1 from the snapshot", harness.Script("ls -l /root/db.snapshot")))},
 		{Name: "talos-learner-left", Summary: "m3 joins as a learner and is not promoted",

@@ -9,19 +9,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// Upgrades returns the drills that change the version of etcd. They are apart from All because they need two versions
-// on the hosts, which a user has to bring.
+// Upgrades returns the drills that change the etcd version. All excludes them, because the user must provide two versions.
 func Upgrades() []harness.Scenario {
 	return []harness.Scenario{etcdUpgradeMemberLost(), etcdUpgradeQuorumLost(), etcdDowngrade()}
 }
 
-// etcdUpgradeMemberLost: one of three members was upgraded when the host of another is lost. It is replaced, and the
-// upgrade goes on.
+// etcdUpgradeMemberLost destroys a host after another member was upgraded. The recovery replaces the member and finishes the
+// upgrade.
 func etcdUpgradeMemberLost() harness.Scenario {
 	return harness.Scenario{
 		Name:        "etcd-upgrade-member-lost",
 		Source:      harness.Source{Document: "etcd upgrade guide", Section: "upgrade procedure"},
-		Summary:     "one of three hosts lost in the middle of a rolling upgrade; replace its member, and upgrade the rest",
+		Summary:     "one of three hosts lost during a rolling upgrade; replace its member, and finish the upgrade",
 		Labels:      []string{"etcd", "upgrade", "member", "host-loss"},
 		Given:       harness.ClusterSpec{Members: 3},
 		Under:       harness.KubernetesTraffic,
@@ -36,23 +35,22 @@ func etcdUpgradeMemberLost() harness.Scenario {
 	}
 }
 
-// etcdUpgradeQuorumLost: one of three members was upgraded when the hosts of both others are lost. The upgrade is given
-// up: a snapshot is restored with the old etcd.
+// etcdUpgradeQuorumLost destroys two hosts after the third was upgraded. The recovery restores a snapshot with the old version.
 func etcdUpgradeQuorumLost() harness.Scenario {
 	s := etcdSnapshotRestore()
 	s.Name = "etcd-upgrade-quorum-lost"
 	s.TwoVersions = true
 	s.Sized = nil
 	s.Source = harness.Source{Document: "etcd upgrade guide", Section: "rollback"}
-	s.Summary = "two of three hosts lost in the middle of a rolling upgrade; go back to the old etcd, and restore a snapshot"
+	s.Summary = "two of three hosts lost during a rolling upgrade; roll back to the old etcd version, and restore a snapshot"
 	s.Labels = []string{"etcd", "upgrade", "snapshot", "quorum-loss", "host-loss"}
 	s.Break = append([]harness.Fault{fault.UpgradeEtcd{Who: harness.Hosts("m1")}}, s.Break...)
 	s.Recover = recovery.UpgradeRollback{Survivor: "m1"}
-	s.LeftOut = append(s.LeftOut, "step 2, the snapshot before the upgrade, which the guide rolls back to: the backup job's newest is restored, so fewer writes are lost")
+	s.LeftOut = append(s.LeftOut, "step 2, the pre-upgrade snapshot for rollback: the newest backup is restored instead, so fewer writes are lost")
 	return s
 }
 
-// etcdDowngrade: every member was upgraded, and the cluster has to go back.
+// etcdDowngrade rolls back a completed upgrade.
 func etcdDowngrade() harness.Scenario {
 	s := etcdUpgradeMemberLost()
 	s.Name = "etcd-downgrade"
@@ -63,8 +61,8 @@ func etcdDowngrade() harness.Scenario {
 	s.Premises = []harness.Check{check.WritesWereAcknowledged{}}
 	s.Recover = recovery.Downgrade{}
 	s.LeftOut = []string{
-		"step 2, asking the leader for the snapshot: the first member is asked",
-		"step 5, downgrading the leader last: members go in the order of their names, which can cost more changes of leader",
+		"step 2, taking the snapshot from the leader: it is taken from the first member",
+		"step 5, downgrading the leader last: members are downgraded in name order, which can cause extra leader elections",
 	}
 	s.Promises = quorumKept(everyone)
 	return s

@@ -6,7 +6,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// offer sets the choices of a disaster, and returns the chosen one. usual is the index of the default.
+// offer sets the possible victims of a disaster, and returns the selected victims. usual is the index of the default.
 func offer(s *harness.Scenario, choices []harness.Victims, usual int) harness.Victims {
 	s.Choices = choices
 	if s.Victims.Hosts == nil {
@@ -15,12 +15,12 @@ func offer(s *harness.Scenario, choices []harness.Victims, usual int) harness.Vi
 	return s.Victims
 }
 
-// strikeAll sets the only choice of a disaster that strikes all hosts alike.
+// strikeAll selects all hosts as victims.
 func strikeAll(s *harness.Scenario) harness.Victims {
 	return offer(s, []harness.Victims{{Hosts: s.Given.Hosts()}}, 0)
 }
 
-// strikeOne sets the choices of a disaster that strikes one of at least three members, by default the third.
+// strikeOne offers each of at least three members as the victim. The default is the third.
 func strikeOne(s *harness.Scenario, predicate string) (victim string) {
 	s.Given.AtLeast = 3
 	hosts := harness.HostNames(1, max(s.Given.Members, s.Given.AtLeast))
@@ -31,7 +31,7 @@ func strikeOne(s *harness.Scenario, predicate string) (victim string) {
 	return offer(s, choices, 2).Subject
 }
 
-// spareOne sets the choices of a disaster that strikes all members but one, by default the first. It strikes an only member too.
+// spareOne offers each member as the only survivor. The default is the first. A single-member cluster has no survivor.
 func spareOne(s *harness.Scenario) harness.Victims {
 	hosts := s.Given.Hosts()
 	if len(hosts) < 2 {

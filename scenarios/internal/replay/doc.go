@@ -1,5 +1,5 @@
-// Package replay keeps the evidence of a drill in one small file, so that tests can judge it again without a cluster.
+// Package replay stores the evidence of a drill in one small file, so that tests can evaluate it again without a cluster.
 //
-// A recording is a tar archive, compressed by zstd, with evidence.json and the ledger's files. It unpacks to an ordinary run
-// directory. The ledger is nine tenths of its size, so a recording may have an empty one. It then lacks the checks that read it.
+// A recording is a zstd-compressed tar archive of evidence.json and the operation log. It extracts to an ordinary run directory.
+// Because the log is 90% of the size, a recording may omit it, together with the checks that read it.
 package replay

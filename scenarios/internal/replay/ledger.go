@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 )
 
-// WriteWithoutLedger writes the evidence to an empty directory, with an empty ledger and without the checks that read it.
+// WriteWithoutLedger writes the evidence to an empty directory, with an empty operation log and without the checks that read it.
 func WriteWithoutLedger(dir string, ev harness.Evidence) error {
 	var kept []harness.StoredCheck
 	for _, stored := range ev.Checks {
@@ -50,7 +50,7 @@ func readsLedger(c harness.Check, ev harness.Evidence) bool {
 	return watched.read
 }
 
-// watchedLedger notes whether it was read.
+// watchedLedger records whether the operation log was read.
 type watchedLedger struct {
 	harness.Ledger
 	read bool

@@ -24,7 +24,7 @@ const (
 	dumpFile     = "final.bin" // absent if the cluster could not be read at the end
 )
 
-// Recording has the files of a drill by their names.
+// Recording maps the names of a drill's files to their contents.
 type Recording map[string][]byte
 
 // Of returns the recording of a run directory. paths replaces the directories of this machine in the evidence.
