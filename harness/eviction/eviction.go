@@ -123,7 +123,7 @@ func End(ctx context.Context, rule Rule) (ended int, err error) {
 			return ended, errors.Join(err, spared(now.others))
 		}
 		if len(now.found) == 0 && ctx.Err() != nil {
-			return ended, fmt.Errorf("confirm that all processes have exited: the process list keeps changing: %w", context.Cause(ctx))
+			return ended, fmt.Errorf("cannot confirm that all processes have exited: the process list keeps changing: %w", context.Cause(ctx))
 		}
 		before = now.dead
 		for _, p := range now.found {

@@ -63,7 +63,7 @@ func (r *Record) Intact() error {
 	found := sha256.New()
 	switch n, err := io.Copy(found, f); {
 	case err != nil:
-		return fmt.Errorf("verify the content of %s: %w", r.Name(), err)
+		return fmt.Errorf("cannot verify the content of %s: %w", r.Name(), err)
 	case n != r.size:
 		return fmt.Errorf("%s: %w: %d bytes were written, but the file has %d", r.Name(), ErrAltered, r.size, n)
 	case !bytes.Equal(found.Sum(nil), r.sum.Sum(nil)):

@@ -48,12 +48,12 @@ func (m mark) put() error {
 		return fmt.Errorf("read the limit on file locks: %w", err)
 	}
 	if limit.Max < uint64(m) {
-		return hint.Add(fmt.Errorf("set the file lock limit that identifies the program's processes: the hard limit is only %d", limit.Max),
+		return hint.Add(fmt.Errorf("cannot set the file lock limit that identifies the program's processes: the hard limit is only %d", limit.Max),
 			"ulimit -Hx must be unlimited; the process that started firedrill has lowered it")
 	}
 	limit.Cur = uint64(m)
 	if err := unix.Prlimit(0, unix.RLIMIT_LOCKS, &limit, nil); err != nil {
-		return fmt.Errorf("set the file lock limit that identifies the program's processes: %w", err)
+		return fmt.Errorf("cannot set the file lock limit that identifies the program's processes: %w", err)
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func makeBase(dir string) (string, error) {
 		return "", vanished(err)
 	}
 	if st, ok := info.Sys().(*syscall.Stat_t); ok && int(st.Uid) != os.Geteuid() {
-		return "", hint.Add(fmt.Errorf("use %s: it belongs to user %d, not to the current user (%d)", base, st.Uid, os.Geteuid()),
+		return "", hint.Add(fmt.Errorf("cannot use %s: it belongs to user %d, not to the current user (%d)", base, st.Uid, os.Geteuid()),
 			"remove it, or set TMPDIR to a directory of your own")
 	}
 	return base, nil

@@ -46,7 +46,7 @@ func stock(dir, etcdBin string) error {
 	}
 	for _, tool := range etcdTools {
 		if err := os.Link(agent, filepath.Join(dir, tool)); err != nil {
-			return fmt.Errorf("install %s for the hosts: %w", tool, err)
+			return fmt.Errorf("cannot install %s for the hosts: %w", tool, err)
 		}
 	}
 	return nil
@@ -59,7 +59,7 @@ func copyTools(from, to string) error {
 	}
 	for _, tool := range etcdTools {
 		if err := copyProgram(filepath.Join(from, tool), filepath.Join(to, tool)); err != nil {
-			return fmt.Errorf("install %s for the hosts: %w", tool, err)
+			return fmt.Errorf("cannot install %s for the hosts: %w", tool, err)
 		}
 	}
 	return nil

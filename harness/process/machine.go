@@ -76,7 +76,7 @@ func (m *machine) PowerOn(context.Context) (io.ReadWriteCloser, error) {
 		return nil, errors.New("the host is already powered on")
 	}
 	if err := flash(m.root(), m.programs); err != nil {
-		return nil, fmt.Errorf("install the agent: %w", err)
+		return nil, fmt.Errorf("cannot install the agent: %w", err)
 	}
 	log, err := os.OpenFile(m.log(), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {

@@ -30,11 +30,11 @@ func checkFileSystem(base string) error {
 
 func judgeFileSystem(base string, st unix.Statfs_t) error {
 	if st.Flags&unix.ST_NOEXEC != 0 {
-		return hint.Add(fmt.Errorf("use %s: its file system is mounted noexec, but the hosts must run programs from it", base),
+		return hint.Add(fmt.Errorf("cannot use %s: its file system is mounted noexec, but the hosts must run programs from it", base),
 			"set TMPDIR to a directory on another file system")
 	}
 	if free := st.Bavail * uint64(st.Bsize); free < enoughBytes {
-		return hint.Add(fmt.Errorf("use %s: only %d MiB is free, but a drill requires %d MiB", base, free>>20, enoughBytes>>20),
+		return hint.Add(fmt.Errorf("cannot use %s: only %d MiB is free, but a drill requires %d MiB", base, free>>20, enoughBytes>>20),
 			"free up disk space, or set TMPDIR to a directory on another file system")
 	}
 	return nil
@@ -56,17 +56,17 @@ func checkPrograms(dir string) error {
 		path := filepath.Join(dir, tool)
 		info, err := os.Stat(path)
 		if errors.Is(err, fs.ErrNotExist) {
-			return hint.Add(fmt.Errorf("use etcd from %s: there is no %s", dir, path),
+			return hint.Add(fmt.Errorf("cannot use etcd from %s: there is no %s", dir, path),
 				"set --etcd-bin to a directory that contains etcd, etcdctl and etcdutl, such as a release of etcd 3.5 or later")
 		}
 		if err != nil {
-			return fmt.Errorf("use etcd from %s: %w", dir, err)
+			return fmt.Errorf("cannot use etcd from %s: %w", dir, err)
 		}
 		if !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
-			return hint.Add(fmt.Errorf("use etcd from %s: %s is not an executable file", dir, path), "chmod +x %s", path)
+			return hint.Add(fmt.Errorf("cannot use etcd from %s: %s is not an executable file", dir, path), "chmod +x %s", path)
 		}
 		if err := checkStatic(path); err != nil {
-			return fmt.Errorf("use etcd from %s: %w", dir, err)
+			return fmt.Errorf("cannot use etcd from %s: %w", dir, err)
 		}
 	}
 	return nil
