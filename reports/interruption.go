@@ -210,7 +210,8 @@ func (all Interrupted) NoReturn() string {
 	case first(DataLost) != "":
 		return "The point of no return is step " + first(DataLost) + ". After an interruption there and a second run, the data was lost."
 	case first(WritesLost) != "":
-		return "The point of no return is step " + first(WritesLost) + ". After an interruption there and a second run, acknowledged writes were lost. The backup or the survivors' data still existed."
+		return "The point of no return is step " + first(WritesLost) + ". " +
+			"After an interruption there and a second run, acknowledged writes were lost. The backup or the survivors' data still existed."
 	case first(NotSeen) != "":
 		return "No point of no return was found, but some outcomes are unknown."
 	case first(DataStillThere) != "":

@@ -137,7 +137,8 @@ func (l Lack) remedy() string {
 			return "The drill has Compose 2, which uses - instead of _ in names. " +
 				"If your nodes have Compose 1, add COMPOSE_COMPATIBILITY=true to the project's .env in your --cluster directory."
 		}
-		return "If your nodes have this container, create it with a unit or with `docker-start` in cluster.yaml, or " + skip + ". Pods do not run in the drill's Docker."
+		return "If your nodes have this container, create it with a unit or with `docker-start` in cluster.yaml, or " + skip + ". " +
+			"Pods do not run in the drill's Docker."
 	case harness.LacksUnit:
 		return "If your nodes have this unit, copy its file into your --cluster directory, or list it under `units` in cluster.yaml."
 	case harness.LacksNetwork:

@@ -203,7 +203,8 @@ func DecodeRehearsal(from io.Reader) (Rehearsal, error) {
 		return Rehearsal{}, fmt.Errorf("read the report of a rehearsal: %w", err)
 	}
 	if r.Schema != RehearsalSchemaVersion {
-		return Rehearsal{}, fmt.Errorf("read the report of a rehearsal: the schema version is %d, but this firedrill reads version %d", r.Schema, RehearsalSchemaVersion)
+		return Rehearsal{}, fmt.Errorf("read the report of a rehearsal: the schema version is %d, but this firedrill reads version %d", r.Schema,
+			RehearsalSchemaVersion)
 	}
 	if r.ID == "" || (r.Kind != RehearsalKind && r.Kind != "") {
 		return Rehearsal{}, errors.New("read the report of a rehearsal: the document is not a rehearsal report")

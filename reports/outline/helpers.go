@@ -18,7 +18,7 @@ func (o *writer) head() string {
 	b.WriteString("#\n" + comment("Written by firedrill from the scenario's own steps, for a cluster of "+strings.Join(o.born, ", ")+
 		". Adapt it, then test it:") + "#\n#     firedrill run " + sc.Name + " --runbook ./FILE\n")
 	b.WriteString(listed("Substitutes for the source document's dependencies:", sc.StandIns))
-	b.WriteString(listed("Omitted from the source document:", sc.LeftOut))
+	b.WriteString(listed("Parts of the source document that this script omits:", sc.LeftOut))
 	if o.needs["refuse"] {
 		b.WriteString("#\n" + comment(fmt.Sprintf("Exit status %d: the procedure does not apply, and nothing was changed.", harness.DoesNotApply)))
 	}

@@ -28,7 +28,8 @@ func extended(pattern string) (string, error) {
 	}
 	text := classes.Replace(strings.TrimPrefix(pattern, "(?m)"))
 	if foreign.MatchString(text) || strings.Count(text, "(") != 1 || strings.ContainsAny(text[:1], "([.") {
-		return "", fmt.Errorf("cannot convert the pattern %s for sed: it must have one group preceded by text, and use only character classes and repetitions", pattern)
+		return "", fmt.Errorf("cannot convert the pattern %s for sed: "+
+			"it must have one group preceded by text, and use only character classes and repetitions", pattern)
 	}
 	if !strings.HasPrefix(text, "^") {
 		text = "^.*" + text

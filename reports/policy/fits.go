@@ -40,7 +40,8 @@ func (r *Result) fit() {
 		counting := lists.Filter(r.Runs, func(run Run) bool { return run.withoutSize() == line && run.Counts() && run.DatabaseBytes != 0 })
 		subject := fmt.Sprintf("%s with %s and values of %d bytes", line.Procedure, words.Count(line.Members, "member"), line.ValueSize)
 		if sizes := repeatedSizes(counting); len(sizes) < MinSizes {
-			r.Unfitted = append(r.Unfitted, fmt.Sprintf("%s: only %d of the %d sizes required for a linear fit have %d counted runs each", subject, len(sizes), MinSizes, minGrowthRuns))
+			r.Unfitted = append(r.Unfitted, fmt.Sprintf("%s: only %d of the %d sizes required for a linear fit have %d counted runs each", subject,
+				len(sizes), MinSizes, minGrowthRuns))
 			continue
 		}
 

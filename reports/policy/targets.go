@@ -179,7 +179,8 @@ func (r Result) judgeBound() Verdict {
 		return v
 	}
 	if undecided > 0 {
-		v.Detail = fmt.Sprintf("%s cannot be evaluated: a backup took longer than the interval; increase the interval or reduce the time scale", words.Count(undecided, "run"))
+		v.Detail = fmt.Sprintf("%s cannot be evaluated: a backup took longer than the interval; increase the interval or reduce the time scale",
+			words.Count(undecided, "run"))
 		return v
 	}
 	if why := r.missing(Run.judged, func(run Run) bool { return run.Loss != nil }); why != "" {
@@ -240,7 +241,8 @@ func (r Result) judgeRPO(wanted int64, bound Verdict) Verdict {
 	case r.unknownSchedule() != "":
 		v.Detail += "; but " + r.unknownSchedule()
 	case v.Worst > wanted:
-		v.Detail += fmt.Sprintf("; part of the backup job runs every %s, but firedrill cannot determine whether it produces a backup each time", plain(shortest))
+		v.Detail += fmt.Sprintf("; part of the backup job runs every %s, but firedrill cannot determine whether it produces a backup each time",
+			plain(shortest))
 	case bound.Verdict != harness.Held:
 		v.Detail += "; " + bound.Detail
 	case lossOf(longest, late) > wanted:

@@ -174,7 +174,7 @@ func notes(step harness.Step) []string {
 		notes = append(notes, "retried until it succeeds")
 	}
 	if step.Replaces {
-		notes = append(notes, "after this point, members start from data that differs from what clients last saw")
+		notes = append(notes, "from this step on, members start from data that differs from what clients last saw")
 	}
 	if step.Completes != "" {
 		notes = append(notes, fmt.Sprintf("ends the phase %q", step.Completes))

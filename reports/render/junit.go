@@ -84,7 +84,8 @@ func JUnit(w io.Writer, outcomes []Outcome) error {
 		suite.Cases = append(append(suite.Cases, c), notTried(o, c.Class)...)
 		if drill.LacksSecondTime() {
 			id := junitID{Name: numbered(titles[i]+sections.SecondTime, repetition(o)), Class: c.Class}
-			suite.Cases = append(suite.Cases, junitCase{junitID: id, Time: seconds(0), Skipped: &junitProblem{Type: "not tried", Message: "the first recovery did not pass"}})
+			suite.Cases = append(suite.Cases, junitCase{junitID: id, Time: seconds(0),
+				Skipped: &junitProblem{Type: "not tried", Message: "the first recovery did not pass"}})
 		}
 	}
 	for _, disaster := range sections.WithoutRunbook(drills) {

@@ -47,7 +47,8 @@ func (s Style) SweepPlan(f policy.Forecast) string {
 		planLine(&b, name, value+planUnits[key])
 	}
 	b.WriteString("\n  " + s.paint(bold, "drills") + "\n")
-	planLine(&b, "number", fmt.Sprintf("%d: %s for each of %s", f.Drills, words.Count(f.Sweep.Runs, "run"), words.Count(f.Drills/f.Sweep.Runs, "configuration")))
+	planLine(&b, "number", fmt.Sprintf("%d: %s for each of %s", f.Drills, words.Count(f.Sweep.Runs, "run"),
+		words.Count(f.Drills/f.Sweep.Runs, "configuration")))
 	for _, u := range f.Untried {
 		planLine(&b, "omitted", u.String())
 	}
@@ -60,8 +61,9 @@ func (s Style) SweepPlan(f policy.Forecast) string {
 	}
 	interval := policy.Duration(f.Sweep.Scaled(f.Policy.Interval))
 	planLine(&b, "interval", interval.Words()+" in the drills")
-	b.WriteString(s.hang("    time", planColumn, fmt.Sprintf("about %s. Each drill waits %s to %s for its backups; the rest is estimated from the database size, for a two-core machine",
-		policy.Duration(f.Takes*1e6).Roughly(), interval.Words(), (2*interval).Words())))
+	b.WriteString(s.hang("    time", planColumn,
+		fmt.Sprintf("about %s. Each drill waits %s to %s for its backups; the rest is estimated from the database size, for a two-core machine",
+			policy.Duration(f.Takes*1e6).Roughly(), interval.Words(), (2*interval).Words())))
 	for _, w := range f.Warnings {
 		b.WriteString("\n")
 		b.WriteString(s.hang("  "+s.paint(yellow, "warning"), planColumn, w.Error()))

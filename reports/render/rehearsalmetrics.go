@@ -90,7 +90,8 @@ func (p *exposition) lastRun(began time.Time, held bool, before []byte) {
 // cameTo sets the verdict of a rehearsal.
 func (p *exposition) cameTo(verdict string) {
 	for _, v := range []string{"held", "violated", "inconclusive", "broke"} {
-		p.flag("verdict", "1 for the verdict of the last rehearsal; broke means that the snapshot was unreachable or firedrill itself failed.", v == verdict, "verdict", v)
+		p.flag("verdict", "1 for the verdict of the last rehearsal; broke means that the snapshot was unreachable or firedrill itself failed.",
+			v == verdict, "verdict", v)
 	}
 }
 

@@ -22,9 +22,11 @@ func SweepPrometheus(to io.Writer, r policy.Result) error {
 			text.flag("target", "1 for the verdict of a target of the policy, 0 for the others.", t.Verdict == v, "target", t.Target, "verdict", v.String())
 		}
 		if t.Wanted > 0 {
-			text.set("target_wanted_seconds", "Limit set by a policy target; for loss-bound, the maximum expected loss of the run closest to its limit.", inSeconds(t.Wanted), "target", t.Target)
+			text.set("target_wanted_seconds", "Limit set by a policy target; for loss-bound, the maximum expected loss of the run closest to its limit.",
+				inSeconds(t.Wanted), "target", t.Target)
 			if !sections.Unseen(t) {
-				text.set("target_worst_seconds", "Worst measured value; for rpo, the maximum possible loss under the policy (computed).", inSeconds(t.Worst), "target", t.Target)
+				text.set("target_worst_seconds", "Worst measured value; for rpo, the maximum possible loss under the policy (computed).",
+					inSeconds(t.Worst), "target", t.Target)
 			}
 		}
 	}
@@ -32,9 +34,11 @@ func SweepPrometheus(to io.Writer, r policy.Result) error {
 }
 
 func (p *exposition) sweep(r policy.Result) {
-	p.set("info", "Environment of the drills; always 1.", 1, "firedrill_version", r.Firedrill, "etcd_version", r.Etcd, "runtime", r.Runtime, "cpu_model", r.Machine.Model)
+	p.set("info", "Environment of the drills; always 1.", 1, "firedrill_version", r.Firedrill, "etcd_version", r.Etcd, "runtime", r.Runtime, "cpu_model",
+		r.Machine.Model)
 	if m := r.VersionMismatch; m != nil {
-		p.set("version_mismatch", "The drills ran a different minor version of etcd than your nodes; always 1.", 1, "etcd_version", m.Drill, "nodes_etcd_version", m.Nodes)
+		p.set("version_mismatch", "The drills ran a different minor version of etcd than your nodes; always 1.", 1, "etcd_version", m.Drill,
+			"nodes_etcd_version", m.Nodes)
 	}
 	p.set("started_timestamp_seconds", "When the sweep started.", float64(r.Started.Unix()))
 	p.flag("finished", "1 if every planned drill was run, else 0.", r.Finished)
@@ -42,10 +46,12 @@ func (p *exposition) sweep(r policy.Result) {
 	p.set("time_scale", "Factor by which the drills shortened the policy's backup interval.", r.Sweep.TimeScale)
 	p.set("interval_seconds", "The policy's backup interval in production.", time.Duration(r.Policy.Interval).Seconds())
 	for _, u := range r.Untried {
-		p.set("untried", "Combinations of procedure and cluster size that were not tested; always 1.", 1, "procedure", u.Procedure, "members", strconv.Itoa(u.Members))
+		p.set("untried", "Combinations of procedure and cluster size that were not tested; always 1.", 1, "procedure", u.Procedure, "members",
+			strconv.Itoa(u.Members))
 	}
 	for _, a := range r.Alternatives {
-		p.set("computed_loss_seconds", "Maximum possible loss with this backup interval, computed from the measurements of the largest database.", inSeconds(a.LossMS), "alternative", a.Name)
+		p.set("computed_loss_seconds", "Maximum possible loss with this backup interval, computed from the measurements of the largest database.",
+			inSeconds(a.LossMS), "alternative", a.Name)
 	}
 }
 
@@ -58,13 +64,16 @@ func (p *exposition) summary(s policy.Summary) {
 	p.set("runs", "Drills that were run.", float64(s.Runs), point...)
 	p.set("runs_held", "Drills that passed all required checks.", float64(s.Held), point...)
 	p.set("runs_counted", "Drills included in the statistics.", float64(s.Counted), point...)
-	p.set("runs_left_out", "Drills excluded from the statistics because the machine was overloaded or the drill was inconclusive.", float64(s.LeftOut), point...)
+	p.set("runs_left_out", "Drills excluded from the statistics because the machine was overloaded or the drill was inconclusive.", float64(s.LeftOut),
+		point...)
 	if s.LeftOutMS > 0 {
-		p.set("left_out_worst_seconds", "Longest recovery time among the excluded drills, or downtime until monitoring ended.", inSeconds(s.LeftOutMS), point...)
+		p.set("left_out_worst_seconds", "Longest recovery time among the excluded drills, or downtime until monitoring ended.", inSeconds(s.LeftOutMS),
+			point...)
 	}
 	p.set("runs_unrecovered", "Counted drills in which no recovery was observed; recovered_seconds excludes them.", float64(s.Unrecovered), point...)
 	if s.UnrecoveredMS > 0 {
-		p.set("unrecovered_worst_seconds", "Lower bound of the longest downtime among drills in which no recovery was observed.", inSeconds(s.UnrecoveredMS), point...)
+		p.set("unrecovered_worst_seconds", "Lower bound of the longest downtime among drills in which no recovery was observed.",
+			inSeconds(s.UnrecoveredMS), point...)
 	}
 	p.set("runs_exceeded", "Drills that lost more data than expected under the policy.", float64(s.Exceeded), point...)
 	spread := func(name, help string, of policy.Spread, scale float64, labels []string) {

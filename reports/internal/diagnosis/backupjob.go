@@ -66,7 +66,10 @@ func jobLeavesNoBackup(d *drill) *mistake {
 		return &mistake{"The backup job " + f.Problem + ".", "Correct the manifest, and check the CronJob in your cluster.", lineOfJob(f)}
 	}
 	if f.Unscheduled {
-		return &mistake{text: "The backup job " + f.Problem + ".", remedy: "Correct the job's schedule. You can test a timer's OnCalendar= with `systemd-analyze calendar`."}
+		return &mistake{
+			text:   "The backup job " + f.Problem + ".",
+			remedy: "Correct the job's schedule. You can test a timer's OnCalendar= with `systemd-analyze calendar`.",
+		}
 	}
 	text := "The backup job " + f.Problem + "."
 	if f.Output != "" {
@@ -75,7 +78,8 @@ func jobLeavesNoBackup(d *drill) *mistake {
 	if hosts := d.hostsWhereJobSkipped(); len(hosts) > 1 {
 		return &mistake{
 			text + " It exited with status 0 on each of " + words.And(hosts) + ".",
-			"If only one host should take the backup, such as the leader, check the condition that selects the host. Make the job verify its backup.", lineOfJob(f),
+			"If only one host should take the backup, such as the leader, check the condition that selects the host. Make the job verify its backup.",
+			lineOfJob(f),
 		}
 	}
 	return &mistake{
@@ -134,7 +138,10 @@ func jobBrokenByRecovery(d *drill) *mistake {
 	if f.Unscheduled {
 		return &mistake{text + ".", "Start and enable the job again at the end of the runbook.", cmp.Or(lastOf(d.on(f.Host), pausesJob), lastOf(d.lines, pausesCronJob))}
 	}
-	return &mistake{text + endingWith(f.Output), "Restore the paths, file owners and members that the backup job needs, and run the job at the end of the runbook.", lineOfJob(f)}
+	return &mistake{
+		text + endingWith(f.Output), "Restore the paths, file owners and members that the backup job needs, and run the job at the end of the runbook.",
+		lineOfJob(f),
+	}
 }
 
 func backupsLost(d *drill) *mistake {
@@ -167,10 +174,16 @@ func backupFormatDiffers(d *drill) *mistake {
 	case newest == nil:
 		return nil
 	case newest.Packed != "" && notASnapshot.MatchString(output):
-		return &mistake{fmt.Sprintf("The runbook expects a plain snapshot, but the backup job writes a different format (%s), as in %s.", newest.Packed, path.Base(newest.Path)), remedy, d.failure.line}
+		return &mistake{
+			fmt.Sprintf("The runbook expects a plain snapshot, but the backup job writes a different format (%s), as in %s.", newest.Packed,
+				path.Base(newest.Path)), remedy, d.failure.line,
+		}
 	case notAnArchive.MatchString(output):
 		format := cmp.Or(newest.Packed, "a plain snapshot")
-		return &mistake{fmt.Sprintf("The runbook expects a different format from the one that the backup job writes (%s), as in %s.", format, path.Base(newest.Path)), remedy, d.failure.line}
+		return &mistake{
+			fmt.Sprintf("The runbook expects a different format from the one that the backup job writes (%s), as in %s.", format, path.Base(newest.Path)),
+			remedy, d.failure.line,
+		}
 	}
 	return nil
 }

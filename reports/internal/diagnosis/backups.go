@@ -61,7 +61,8 @@ func backupsStopped(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		text:   fmt.Sprintf("The newest backup was %.1f s old at the time of the disaster, which is older than the backup job's schedule allows.", (struck - newest.Begun).Seconds()),
+		text: fmt.Sprintf("The newest backup was %.1f s old at the time of the disaster, which is older than the backup job's schedule allows.",
+			(struck - newest.Begun).Seconds()),
 		remedy: "Alert on the age of the newest backup, for example with firedrill rehearse --max-age.",
 	}
 }

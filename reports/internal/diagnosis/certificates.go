@@ -48,17 +48,32 @@ func certificateFlawed(d *drill) *mistake {
 	case harness.FlawExpired:
 		return &mistake{text: fmt.Sprintf("The recovery did not renew the expired %s.", which), remedy: "Renew the server, peer and client certificates on every host, at the paths that etcd and its clients read."}
 	case harness.FlawNoClientAuth:
-		return &mistake{fmt.Sprintf("The key usage clientAuth is missing from %s, so etcd refuses connections that present the certificate.", which), "Issue client and peer certificates with clientAuth in extendedKeyUsage.", d.issuer(c.Host, c.Path, setsUsage)}
+		return &mistake{
+			fmt.Sprintf("The key usage clientAuth is missing from %s, so etcd refuses connections that present the certificate.", which),
+			"Issue client and peer certificates with clientAuth in extendedKeyUsage.", d.issuer(c.Host, c.Path, setsUsage),
+		}
 	case harness.FlawNoServerAuth:
-		return &mistake{fmt.Sprintf("The key usage serverAuth is missing from %s, so connections to the member fail.", which), "Issue server and peer certificates with serverAuth in extendedKeyUsage.", d.issuer(c.Host, c.Path, setsUsage)}
+		return &mistake{
+			fmt.Sprintf("The key usage serverAuth is missing from %s, so connections to the member fail.", which),
+			"Issue server and peer certificates with serverAuth in extendedKeyUsage.", d.issuer(c.Host, c.Path, setsUsage),
+		}
 	case harness.FlawName:
 		return &mistake{fmt.Sprintf("The subjectAltName of %s lacks %s, so connections to that name fail.", which, c.Other), "Issue certificates with every name and address of the member's URLs.", d.issuer(c.Host, c.Path, setsNames)}
 	case harness.FlawAuthority:
-		return &mistake{fmt.Sprintf("The trusted CA, %s, did not sign %s.", c.Other, which), "Sign the certificates with the CA that the members and clients trust.", d.issuer(c.Host, c.Path, signs)}
+		return &mistake{
+			fmt.Sprintf("The trusted CA, %s, did not sign %s.", c.Other, which), "Sign the certificates with the CA that the members and clients trust.",
+			d.issuer(c.Host, c.Path, signs),
+		}
 	case harness.FlawOtherKey:
-		return &mistake{fmt.Sprintf("%s on %s does not match the key %s.", c.Path, c.Host, c.Other), "Install each certificate together with its key.", d.issuer(c.Host, c.Path, makesKey)}
+		return &mistake{
+			fmt.Sprintf("%s on %s does not match the key %s.", c.Path, c.Host, c.Other), "Install each certificate together with its key.",
+			d.issuer(c.Host, c.Path, makesKey),
+		}
 	}
-	return &mistake{fmt.Sprintf("%s on %s contains no certificate.", c.Path, c.Host), "Write the new certificate to a separate file, and install it only if it was issued successfully.", d.issuer(c.Host, c.Path, signs)}
+	return &mistake{
+		fmt.Sprintf("%s on %s contains no certificate.", c.Path, c.Host),
+		"Write the new certificate to a separate file, and install it only if it was issued successfully.", d.issuer(c.Host, c.Path, signs),
+	}
 }
 
 // certificateRefused covers certificates whose files agree with each other.
@@ -76,7 +91,10 @@ func certificateRefused(d *drill) *mistake {
 				"Issue the certificate from the existing CA, with all of the member's names and addresses.", l,
 			}
 		case c.Left <= day:
-			return &mistake{fmt.Sprintf("The new certificate of %s at %s expires again within a day.", c.Host, c.Place), "Issue certificates with a longer validity, for example -days 365.", l}
+			return &mistake{
+				fmt.Sprintf("The new certificate of %s at %s expires again within a day.", c.Host, c.Place),
+				"Issue certificates with a longer validity, for example -days 365.", l,
+			}
 		}
 	}
 	return nil

@@ -114,7 +114,10 @@ func twoClustersServed(d *drill) *mistake {
 func staleSource(d *drill) *mistake {
 	const compare = "Run etcdutl snapshot status on each member's member/snap/db, and recover from the member with the highest revision."
 	if hosts := d.hosts(d.wasForced); hosts != nil {
-		return &mistake{fmt.Sprintf("force-new-cluster was used on %s, whose data lagged behind, so the last acknowledged writes are lost.", hosts[0]), compare, d.forcer(hosts[0])}
+		return &mistake{
+			fmt.Sprintf("force-new-cluster was used on %s, whose data lagged behind, so the last acknowledged writes are lost.", hosts[0]), compare,
+			d.forcer(hosts[0]),
+		}
 	}
 	restored := d.hosts(d.restored)
 	if restored == nil {
@@ -127,7 +130,10 @@ func staleSource(d *drill) *mistake {
 	case source != nil && source.Host != "":
 		return &mistake{fmt.Sprintf("The cluster was restored from the data of %s, which lagged behind, so the last acknowledged writes are lost.", source.Host), compare, source}
 	}
-	return &mistake{"The cluster was restored from data that lacks the last writes, although a member's disk still had them.", "Keep the members' data; if a restore is needed, use the database with the highest revision.", l}
+	return &mistake{
+		"The cluster was restored from data that lacks the last writes, although a member's disk still had them.",
+		"Keep the members' data; if a restore is needed, use the database with the highest revision.", l,
+	}
 }
 
 func dataRemovedUnderEtcd(d *drill) *mistake {
@@ -141,7 +147,10 @@ func dataRemovedUnderEtcd(d *drill) *mistake {
 }
 
 func removedUnderEtcd(e harness.StepEffect, l *line) *mistake {
-	return &mistake{fmt.Sprintf("%s was moved or deleted while etcd was running on %s, so the member loses its data at the next restart.", e.Name, e.Host), "Do not change the data directory while etcd is running.", l}
+	return &mistake{
+		fmt.Sprintf("%s was moved or deleted while etcd was running on %s, so the member loses its data at the next restart.", e.Name, e.Host),
+		"Do not change the data directory while etcd is running.", l,
+	}
 }
 
 func keysDeleted(d *drill) *mistake {
@@ -151,5 +160,8 @@ func keysDeleted(d *drill) *mistake {
 	if l == nil || was == nil || is == nil || (is.Keys >= was.Keys && is.Witnesses >= d.Witnesses) {
 		return nil
 	}
-	return &mistake{"The recovery deleted keys that belong to the cluster's clients.", "Delete only keys that the recovery created. To free space, compact the history. To repair damaged data, replace the member.", l}
+	return &mistake{
+		"The recovery deleted keys that belong to the cluster's clients.",
+		"Delete only keys that the recovery created. To free space, compact the history. To repair damaged data, replace the member.", l,
+	}
 }

@@ -86,6 +86,7 @@ func faultLeft(d *drill) *mistake {
 	}
 	return &mistake{
 		fmt.Sprintf("The recovery did not repair the fault on %s: %s", h.Host, quote(h.Impairments)),
-		"Run etcdctl endpoint status on each member to find the slow or unreachable member, and repair or replace its host.", lastOf(d.lines, runs("host heal")),
+		"Run etcdctl endpoint status on each member to find the slow or unreachable member, and repair or replace its host.",
+		lastOf(d.lines, runs("host heal")),
 	}
 }

@@ -93,7 +93,10 @@ func containerNotSupervised(d *drill) *mistake {
 			}
 		}
 		l := lastOf(d.on(h.Host), either(all(byDocker, does(harness.ActionDisable)), createsContainer))
-		return &mistake{problemText(h), "Set the restart policy of etcd's container before the recovery ends, for example with docker update --restart unless-stopped.", l}
+		return &mistake{
+			problemText(h), "Set the restart policy of etcd's container before the recovery ends, for example with docker update --restart unless-stopped.",
+			l,
+		}
 	}
 	if h := d.withProblem(harness.ProblemSecondContainer); h != nil {
 		l := lastOf(d.on(h.Host), runs("rename"), all(byDocker, stops))

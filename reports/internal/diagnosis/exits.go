@@ -59,7 +59,10 @@ var exitReasons = []struct {
 		lazyregexp.New(`cannot fetch cluster info`), "it has no data, and no other member in its initial-cluster responds", "initial-cluster",
 		"Wait until one member is healthy before others join it, and list that member in their initial-cluster.",
 	},
-	{lazyregexp.New(`already been bootstrapped`), "it has no data, but its member has already been bootstrapped in the cluster", "initial-cluster-state", replaceMember},
+	{
+		lazyregexp.New(`already been bootstrapped`), "it has no data, but its member has already been bootstrapped in the cluster", "initial-cluster-state",
+		replaceMember,
+	},
 	{lazyregexp.New(`permanently removed`), "its member was removed from the cluster", "", joinCluster},
 	{lazyregexp.New(`find local name`), "", "name", "Use the same name in the member's settings and in initial-cluster."},
 	{lazyregexp.New(`initial.cluster`), "", "initial-cluster", "List the member in initial-cluster with its initial-advertise-peer-urls."},

@@ -276,7 +276,8 @@ func changedBeforeRefusal(d *drill) *mistake {
 
 func backgroundJob(d *drill) *mistake {
 	return &mistake{
-		text:   "etcd or a host was stopped after the recovery had ended. The recovery left these processes running: " + quote(words.And(lists.Map(d.Procedure.Left, harness.LeftRunning.String))),
+		text: "etcd or a host was stopped after the recovery had ended. " +
+			"The recovery left these processes running: " + quote(words.And(lists.Map(d.Procedure.Left, harness.LeftRunning.String))),
 		remedy: "Wait for background jobs, or stop them, before the runbook exits.",
 	}
 }

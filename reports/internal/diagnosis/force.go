@@ -59,7 +59,8 @@ func quorumNotRegained(d *drill) *mistake {
 		return nil
 	}
 	m := &mistake{
-		fmt.Sprintf("%s is still waiting for the lost members: its etcd never started with force-new-cluster, and membership changes require a quorum.", survivors[0]),
+		fmt.Sprintf("%s is still waiting for the lost members: its etcd never started with force-new-cluster, and membership changes require a quorum.",
+			survivors[0]),
 		"Restart the survivor once with force-new-cluster, or restore a backup on all members.",
 		cmp.Or(change, d.starter(survivors[0])),
 	}

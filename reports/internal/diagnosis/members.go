@@ -106,7 +106,8 @@ var wrongID = lazyregexp.New(`member not found|member ID`)
 func deadMemberListed(d *drill) *mistake {
 	faulty := lists.Filter(d.BornHosts, func(h string) bool { return d.struck(h) && d.oldMemberListed(h) })
 	if f := d.failure; f != nil && len(faulty) == 1 && removesMember(f.line) && wrongID.MatchString(f.output) {
-		return d.notRemoved(faulty[0], &mistake{text: fmt.Sprintf("The old member of %s was not removed, because the correct member ID was not passed to etcdctl.", faulty[0])})
+		return d.notRemoved(faulty[0],
+			&mistake{text: fmt.Sprintf("The old member of %s was not removed, because the correct member ID was not passed to etcdctl.", faulty[0])})
 	}
 	add := lastOf(d.lines, addsMember)
 	if add == nil || !failed(add) || !slices.ContainsFunc(d.Hosts, d.serves) {

@@ -309,9 +309,11 @@ func (d *drill) misplaced(text string, mover *line) *mistake {
 		}
 		m.text = fmt.Sprintf("Only %s was put in place on %s, so etcd started with the restored database and %s.", target, mover.Host, wal)
 	case byDocker(mover) && mover.Subcommand == "cp" && !strings.HasSuffix(mover.Operands[len(mover.Operands)-2], "/."):
-		m.remedy = "Make sure that the restored member directory ends up directly in " + dataDir + ": docker cp copies a directory's content only if the source ends in \"/.\"."
+		m.remedy = "Make sure that the restored member directory ends up directly in " + dataDir + ": " +
+			"docker cp copies a directory's content only if the source ends in \"/.\"."
 	case mover.Action == harness.ActionMove && !mentions("*")(mover) && (target == dataDir || target == path.Join(dataDir, "member")):
-		m.remedy = "Make sure that the restored member directory ends up directly in " + dataDir + ": if the target directory exists, mv moves the source inside it."
+		m.remedy = "Make sure that the restored member directory ends up directly in " + dataDir + ": " +
+			"if the target directory exists, mv moves the source inside it."
 	}
 	return m
 }

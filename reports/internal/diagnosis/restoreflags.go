@@ -55,7 +55,10 @@ func restoredOnSome(d *drill) *mistake {
 	}
 	restore := d.restoreFor(restored[0])
 	if old := d.hosts(func(h string) bool { return d.hasOldData(h) && d.serves(h) }); restore != nil && old != nil && d.keptQuorum() {
-		return &mistake{text: fmt.Sprintf("The restore on %s created a new cluster, while the old cluster keeps running on %s.", words.And(restored), words.And(old)), line: restore}
+		return &mistake{
+			text: fmt.Sprintf("The restore on %s created a new cluster, while the old cluster keeps running on %s.", words.And(restored), words.And(old)),
+			line: restore,
+		}
 	}
 	peering := lists.Find(d.Peerings, func(p harness.Peering) bool { return p.Host == restored[0] })
 	left := d.hosts(func(h string) bool {
@@ -75,7 +78,10 @@ func differentBackups(d *drill) *mistake {
 	if len(d.Hosts) < 2 || len(d.hosts(d.restored)) < len(d.Hosts) {
 		return nil
 	}
-	m := &mistake{"The members were restored from different data, so they return different results.", "Copy one backup to all hosts, and compare its checksum there.", lastOf(d.lines, restores)}
+	m := &mistake{
+		"The members were restored from different data, so they return different results.", "Copy one backup to all hosts, and compare its checksum there.",
+		lastOf(d.lines, restores),
+	}
 	if odd := d.oddReplica(); odd != "" {
 		m.text = odd + " was restored from a different backup than the other members, so it returns different results."
 		m.line = d.restoreFor(odd)

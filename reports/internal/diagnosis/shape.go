@@ -139,5 +139,8 @@ func survivorWiped(d *drill) *mistake {
 	if l == nil || d.startedSince(host, l.step.At) || lastOf(d.after(l), restores, moves) != nil {
 		return nil
 	}
-	return &mistake{fmt.Sprintf("The data on %s was removed, although the new cluster had been started from that data.", host), "Wipe only the hosts that will join the cluster, never the survivor.", l}
+	return &mistake{
+		fmt.Sprintf("The data on %s was removed, although the new cluster had been started from that data.", host),
+		"Wipe only the hosts that will join the cluster, never the survivor.", l,
+	}
 }

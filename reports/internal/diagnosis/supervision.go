@@ -62,7 +62,7 @@ func manifestNotBack(d *drill) *mistake {
 		e := last(d.Effects, func(e harness.StepEffect) bool { return e.Host == host && isEtcdManifest(e) })
 		if e != nil && e.Change == harness.ChangeRemoved && d.Cluster != "" && d.leftDown(host) {
 			m := &mistake{
-				fmt.Sprintf("%s was removed on %s and not put back, so etcd is not running there.", e.Name, host),
+				fmt.Sprintf("%s was moved or deleted on %s and not put back, so etcd is not running there.", e.Name, host),
 				"Move the manifest back when the data is ready.", d.lineOf(e),
 			}
 			return d.unlessTried(m, lastOf(d.after(m.line), all(failed, fills(path.Dir(e.Name)))))
@@ -198,13 +198,18 @@ func temporaryEtcdLeft(d *drill) *mistake {
 		return nil
 	}
 	if l := lastOf(d.on(h.Host), does(harness.ActionRunEtcd), createsContainer); byDocker(l) {
-		return &mistake{problemText(h), "Remove the temporary container when you are done with it, and run the member from its unit or with a restart policy.", l}
+		return &mistake{
+			problemText(h), "Remove the temporary container when you are done with it, and run the member from its unit or with a restart policy.", l,
+		}
 	}
 	text := fmt.Sprintf("A manually started etcd on %s is still running outside its unit", h.Host)
 	if strings.Contains(h.ByHand, "http://") {
 		text += ", and serves its data without TLS at " + h.ByHand
 	}
-	return &mistake{text + ".", "Stop the temporary etcd when you are done with it, and run the member only from its unit.", lastOf(d.on(h.Host), does(harness.ActionRunEtcd))}
+	return &mistake{
+		text + ".", "Stop the temporary etcd when you are done with it, and run the member only from its unit.",
+		lastOf(d.on(h.Host), does(harness.ActionRunEtcd)),
+	}
 }
 
 // disabler returns the line that last disabled or masked a unit of a host, or nil.

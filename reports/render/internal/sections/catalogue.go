@@ -54,7 +54,8 @@ func (c catalogue) provenance() (s Section) {
 	}
 	text := "Each value is a median, with the number of drills in brackets. For an even number of drills, the lower middle value is used."
 	if n := c.measuredOnce(); n > 0 {
-		text += fmt.Sprintf(" **For %d of %s, each value comes from a single drill**, so small differences are not significant.", n, words.Count(len(c.all), "scenario"))
+		text += fmt.Sprintf(" **For %d of %s, each value comes from a single drill**, so small differences are not significant.", n,
+			words.Count(len(c.all), "scenario"))
 	}
 	s.Paragraphs = append(s.Paragraphs, text+" If the machine was overloaded, a drill's verdict and hazards count, but its measurements do not.")
 	text = fmt.Sprintf("The outage is the sum of all gaps of more than %d ms without an acknowledged write. ≥ means that service "+
@@ -189,7 +190,8 @@ func (c catalogue) variants() Section {
 		}
 	}
 	if len(s.Rows) > 0 {
-		s.Paragraphs = []string{"A variant changes one thing in a scenario. This table adds two measurements from the same drills. The first is the number of gaps in the outage. " +
+		s.Paragraphs = []string{"A variant changes one thing in a scenario. This table adds two measurements from the same drills. " +
+			"The first is the number of gaps in the outage. " +
 			"Redundancy is the time from the start of the procedure until all voting members are healthy and in sync."}
 	}
 	return s

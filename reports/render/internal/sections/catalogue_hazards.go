@@ -14,7 +14,10 @@ import (
 
 // hazards returns the table of hazards, with one row for each scenario.
 func (c catalogue) hazards() Section {
-	s := Section{Title: "Hazards", Columns: []Column{{"scenario", HeadingCell}, {"drills", NumberCell}, {"present", TextCell}, {"absent", TextCell}, {"not evaluated", TextCell}}}
+	s := Section{
+		Title: "Hazards", Columns: []Column{{"scenario", HeadingCell}, {"drills", NumberCell}, {"present", TextCell}, {"absent", TextCell},
+			{"not evaluated", TextCell}},
+	}
 	s.Paragraphs = []string{"A hazard is a risk that remains after the recovery, such as stale client caches. It is present if its check fails. " +
 		"The table counts the drills on all runtimes. A hazard without a number had the same result in every drill."}
 	var without []string

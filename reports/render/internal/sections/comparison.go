@@ -25,7 +25,8 @@ func Comparison(c reports.Comparison, out Output) Section {
 		recovery = "the runbook " + c.Runbook
 		s.Title = "Comparison with " + recovery
 	}
-	s.About = fmt.Sprintf("%s with seed %d, recovered by %s: %s. The same seed reproduces the random choices, but not the timing.", c.Scenario, c.Seed, recovery, c.Book.Verdict)
+	s.About = fmt.Sprintf("%s with seed %d, recovered by %s: %s. The same seed reproduces the random choices, but not the timing.", c.Scenario, c.Seed,
+		recovery, c.Book.Verdict)
 	if c.Book.Directory != "" {
 		s.Verbatim = []Fact{{"baseline evidence", c.Book.Directory}}
 	}
@@ -128,7 +129,9 @@ func documentedSteps(c reports.Comparison) Section {
 
 // drawBars adds bars to the rows that are times on the drill's clock, because only these share a scale.
 func drawBars(s *Section, lines []reports.Line) {
-	s.Legend = []LegendEntry{{chart.AsBar, chart.PhaseA, "the team"}, {chart.AsBar, chart.Paused, "time paused"}, {chart.AsBar, chart.PhaseB, "the documented procedure"}}
+	s.Legend = []LegendEntry{
+		{chart.AsBar, chart.PhaseA, "the team"}, {chart.AsBar, chart.Paused, "time paused"}, {chart.AsBar, chart.PhaseB, "the documented procedure"},
+	}
 	part := func(paint chart.Paint, name string, ms int64) chart.Part {
 		return chart.Part{Paint: paint, MS: float64(ms), Title: name + ": " + human(ms)}
 	}

@@ -22,7 +22,8 @@ func (c course) gaps() Section {
 		for _, g := range short {
 			total += g.MS
 		}
-		t.AddRow(c.clock(short[0].From), human(total), fmt.Sprintf("total of %d short gaps; the longest lasted %s, at %s", len(short), human(longest.MS), c.clock(longest.From)))
+		t.AddRow(c.clock(short[0].From), human(total),
+			fmt.Sprintf("total of %d short gaps; the longest lasted %s, at %s", len(short), human(longest.MS), c.clock(longest.From)))
 	}
 	return t
 }

@@ -29,7 +29,7 @@ const Broke = "broke"
 
 // The words that stand for the verdict of a disaster or a variation that was not drilled.
 const (
-	notTried  = "not tried"
+	notTried  = "not tested"
 	noRunbook = "no runbook"
 )
 
@@ -153,7 +153,7 @@ func countsOf(drills []Outcome) string {
 		}
 	}
 	if n := lists.Count(drills, Outcome.LacksSecondTime); n > 0 {
-		parts = append(parts, fmt.Sprintf("%d %s", n, notTried))
+		parts = append(parts, fmt.Sprintf("%d not tried", n)) // scripts read the tally, so its wording is fixed
 	}
 	return cmp.Or(strings.Join(parts, ", "), "no drill was run")
 }

@@ -14,13 +14,13 @@ import (
 // figuresOf returns the figures of a drill. Phases that did not occur are left out.
 func figuresOf(r reports.Report) []Figure {
 	if endedWithoutApplication(r) {
-		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because an application was not ready"}}}
+		return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because an application was not ready"}}}
 	}
 	if endedWithoutBackup(r) {
-		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because there was no backup"}}}
+		return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because there was no backup"}}}
 	}
 	if neverBooted(r) {
-		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because the cluster did not start"}}}
+		return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because the cluster did not start"}}}
 	}
 	figures := slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r.BackupSchedule))
 	if r.Schedule != nil { // it has no strike and no recovery from which the other figures could count
@@ -49,7 +49,7 @@ func unfitOf(r reports.Report) (warnings []Fact) {
 		return nil
 	}
 	for _, why := range r.Unfit {
-		warnings = append(warnings, Fact{"overloaded", "timing is unreliable, but data checks are not affected: " + why})
+		warnings = append(warnings, Fact{"warning", "timing is unreliable, but data checks are not affected: " + why})
 	}
 	return warnings
 }

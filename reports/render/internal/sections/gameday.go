@@ -89,7 +89,10 @@ func shortName(name string) string { return oneLine(nameOrSomebody(name), 60) }
 // times lists the milestones of the team and of the cluster, counted from the strike. A milestone that was not reached has a
 // row too.
 func (c course) times() Section {
-	t := Section{Title: "Response times", Columns: []Column{{"", HeadingCell}, {"after the fault", NumberCell}, {"excluding pauses", NumberCell}, {"by", NameCell}, {"", TextCell}}}
+	t := Section{
+		Title: "Response times", Columns: []Column{{"", HeadingCell}, {"after the fault", NumberCell}, {"excluding pauses", NumberCell}, {"by", NameCell},
+			{"", TextCell}},
+	}
 	if c.struck < 0 {
 		return t
 	}
@@ -231,7 +234,10 @@ func (c course) commands() Section {
 }
 
 func (c course) wrongMoves(out Output) Section {
-	s := Section{Title: "Wrong moves", Appendix: out == HTML, About: "Each of these commands destroyed the only copy of data that was still needed, according to a check of the host's disk."}
+	s := Section{
+		Title: "Wrong moves", Appendix: out == HTML,
+		About: "Each of these commands destroyed the only copy of data that was still needed, according to a check of the host's disk.",
+	}
 	moves := c.GameDay.WrongMoves
 	if len(moves) == 0 {
 		return Section{Title: s.Title, Appendix: s.Appendix, Note: noWrongMove}

@@ -80,7 +80,8 @@ func election(k *reports.Kubernetes) string {
 
 func podsFigure(k *reports.Kubernetes) Figure {
 	if !k.PodsSeen() {
-		return Figure{Name: "Pods", Value: "unknown", Class: "none", Notes: []string{"whether Kubernetes disrupts pods, because no pod was ready or no controller was active"}}
+		return Figure{Name: "Pods", Value: "unknown", Class: "none",
+			Notes: []string{"whether Kubernetes disrupts pods, because no pod was ready or no controller was active"}}
 	}
 	f := Figure{Name: "Pods", Value: "none deleted", Class: "none", Notes: []string{fmt.Sprintf("of %d that were healthy%s", k.ReadyPods, election(k))}}
 	if n := len(k.DisturbedPods); n > 0 {
@@ -116,7 +117,10 @@ func objectsOf(k *reports.Kubernetes) Figure {
 // pods lists the healthy pods that controllers deleted.
 func (c course) pods() Section {
 	k := c.Kubernetes
-	t := Section{Title: "Healthy pods that Kubernetes deleted", Columns: []Column{{"at", NumberCell}, {"pod", HeadingCell}, {"workload", WordCell}, {"by", TextCell}}}
+	t := Section{
+		Title:   "Healthy pods that Kubernetes deleted",
+		Columns: []Column{{"at", NumberCell}, {"pod", HeadingCell}, {"workload", WordCell}, {"by", TextCell}},
+	}
 	if k == nil || k.Incomplete != "" {
 		return t
 	}

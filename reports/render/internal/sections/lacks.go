@@ -19,7 +19,7 @@ func explainLacks(result *Result, r reports.Report) {
 		l := lacks[0]
 		result.Sentence = l.Text + " As a result, the runbook could not be evaluated."
 		if l.WentOn {
-			result.Sentence = l.Text + " The runbook continued without this dependency, and the drill failed. If the command is optional, append `|| true`."
+			result.Sentence = l.Text + " The runbook continued without this dependency, and did not pass. If the command is optional, append `|| true`."
 		}
 		result.Cause = &Cause{Line: Observation{Name: nameWhere, Subject: l.Place}, Remedy: l.Remedy}
 		if l.File != "" { // rather than the line of a fact
@@ -34,7 +34,7 @@ func explainLacks(result *Result, r reports.Report) {
 		return strings.TrimSuffix(name+" ("+words.Few(places, maxLacks, len(places))+")", " ()")
 	})
 	if len(names) > 0 {
-		result.NeverRan = "the drill's hosts lack " + words.Few(names, maxLacks, len(names))
+		result.NeverRan = "the drill's machines lack " + words.Few(names, maxLacks, len(names))
 	}
 }
 

@@ -109,7 +109,8 @@ func scheduleFigures(s *reports.BackupSchedule) []Figure {
 	if s == nil {
 		return nil
 	}
-	f := Figure{Name: "Schedule", Value: scheduleLoss(*s), Notes: []string{"of writes can be lost between two runs of the backup job (" + strings.Join(s.Lines, "; ") + ")"}}
+	f := Figure{Name: "Schedule", Value: scheduleLoss(*s),
+		Notes: []string{"of writes can be lost between two runs of the backup job (" + strings.Join(s.Lines, "; ") + ")"}}
 	if s.RarestInterval > s.Interval {
 		f.Notes = append(f.Notes, "the job's commands or hosts have different schedules")
 	}

@@ -149,7 +149,8 @@ func rehearsedTimes(p reports.RehearsalPhases) string {
 		name string
 		ms   int64
 	}{
-		{"fetch", p.Fetch}, {"verify", p.Verify}, {"restore", p.Restore}, {"first write", p.FirstAck}, {"page check", p.Pages}, {"key count", p.Census}, {"member loss", p.MemberLoss},
+		{"fetch", p.Fetch}, {"verify", p.Verify}, {"restore", p.Restore}, {"first write", p.FirstAck}, {"page check", p.Pages}, {"key count", p.Census},
+		{"member loss", p.MemberLoss},
 	} {
 		if part.ms > 0 {
 			parts = append(parts, part.name+" "+human(part.ms))
@@ -159,7 +160,10 @@ func rehearsedTimes(p reports.RehearsalPhases) string {
 }
 
 func rehearsedHosts(r reports.Rehearsal) Section {
-	t := Section{Title: "Hosts", Columns: []Column{{"host", HeadingCell}, {"restored in", NumberCell}, {"responded after", NumberCell}, {"hashed in", NumberCell}, {"hash", WordCell}, {"problem", TextCell}}}
+	t := Section{
+		Title: "Hosts", Columns: []Column{{"host", HeadingCell}, {"restored in", NumberCell}, {"responded after", NumberCell}, {"hashed in", NumberCell},
+			{"hash", WordCell}, {"problem", TextCell}},
+	}
 	for _, h := range r.Hosts {
 		t.AddRow(h.Host, cell(h.Restore), cell(h.Up), cell(h.HashKV), h.Hash, h.Problem)
 	}
@@ -185,7 +189,10 @@ func censusTable(census *reports.Census) Section {
 
 // objectsNotRead lists the resources of which the API server did not return every object.
 func objectsNotRead(k *reports.RehearsedKubernetes) Section {
-	t := Section{Title: "Objects that were not read", Columns: []Column{{"resource", HeadingCell}, {"readable", NumberCell}, {"unreadable", NumberCell}, {"not tried", NumberCell}, {"reason", TextCell}}}
+	t := Section{
+		Title: "Objects that were not read", Columns: []Column{{"resource", HeadingCell}, {"readable", NumberCell}, {"unreadable", NumberCell},
+			{"not tested", NumberCell}, {"reason", TextCell}},
+	}
 	if k == nil {
 		return t
 	}

@@ -51,7 +51,7 @@ func rehearsalSentence(r reports.Rehearsal) string {
 	case r.Phases.Recovered > 0:
 		return "The backup was restored, but a check failed."
 	}
-	return "The rehearsal did not produce a working cluster."
+	return "The rehearsal could not confirm that the backup restores to a working cluster."
 }
 
 // rehearsalFigures returns nothing unless the backup was restored, because only then is its age a recovery point.

@@ -130,7 +130,7 @@ func crashesOf(search reports.Search) Section {
 
 // coverageOf counts the events of the schedules that held.
 func coverageOf(search reports.Search) Section {
-	s := Section{Title: "Tried"}
+	s := Section{Title: "Tested"}
 	if search.Held == 0 {
 		return s
 	}
@@ -166,7 +166,7 @@ func untriedOf(search reports.Search) Section {
 		}
 		kinds[k.CannotRun] = append(kinds[k.CannotRun], k.Kind)
 	}
-	s := Section{Title: "Not tried"}
+	s := Section{Title: "Not tested"}
 	if search.Held > 0 {
 		s.addFact("not picked", strings.Join(kinds[""], ", "))
 	}

@@ -47,7 +47,10 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 		} else {
 			details = append(details, recovered)
 		}
-		runs := Section{Title: "All runs", Tag: "measured", About: "The times to the first write and to redundancy are measured from the fault.", Sections: lists.Map(groups, group.everyRun)}
+		runs := Section{
+			Title: "All runs", Tag: "measured", About: "The times to the first write and to redundancy are measured from the fault.",
+			Sections: lists.Map(groups, group.everyRun),
+		}
 		details = slices.Concat(details, others, []Section{worstRunOf(r, worst), runs})
 	}
 

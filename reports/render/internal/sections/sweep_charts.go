@@ -178,7 +178,8 @@ func (k spreadOf) chart(groups []group) Section {
 		{chart.AsMark, chart.SeriesA, "a run"}, {chart.AsMark, chart.Uncounted, "an excluded run"}, {chart.AsLine, chart.Median, "the median"},
 	}}
 	if k.bounds {
-		v.Legend = append(v.Legend, LegendEntry{chart.AsLine, chart.Bound, "a run's maximum expected loss"}, LegendEntry{chart.AsMark, chart.Failed, "a larger loss than expected"})
+		v.Legend = append(v.Legend, LegendEntry{chart.AsLine, chart.Bound, "a run's maximum expected loss"},
+			LegendEntry{chart.AsMark, chart.Failed, "a larger loss than expected"})
 	} else {
 		v.Legend = append(v.Legend, LegendEntry{chart.AsMark, chart.Unended, "a run that had not recovered when monitoring ended"})
 	}

@@ -58,7 +58,8 @@ func trafficWords(r policy.Result) string {
 
 	var parts []string
 	if ms > 0 {
-		parts = append(parts, fmt.Sprintf("%.0f writes per second during the periods of data loss, including firedrill's probes", 1000*float64(writes)/float64(ms)))
+		parts = append(parts, fmt.Sprintf("%.0f writes per second during the periods of data loss, including firedrill's probes",
+			1000*float64(writes)/float64(ms)))
 	}
 	if r.Sweep.Rate > 0 {
 		parts = append(parts, fmt.Sprintf("the writers alone were limited to %d per second", r.Sweep.Rate))
@@ -99,7 +100,8 @@ func policyWords(p policy.Policy) string {
 func ranOn(r policy.Result) string {
 	m := r.Machine
 	return joined(
-		Fact{"etcd", orUnknown(r.Etcd)}, Fact{"image", r.Image}, Fact{"binaries", r.EtcdBin}, Fact{"etcd flags", strings.Join(r.EtcdArgs, " ")}, Fact{"firedrill", r.Firedrill}, Fact{"runtime", r.Runtime},
+		Fact{"etcd", orUnknown(r.Etcd)}, Fact{"image", r.Image}, Fact{"binaries", r.EtcdBin}, Fact{"etcd flags", strings.Join(r.EtcdArgs, " ")},
+		Fact{"firedrill", r.Firedrill}, Fact{"runtime", r.Runtime},
 		Fact{"machine with", machineWords(m)}, Fact{"file system", m.Disk}, Fact{"system", m.OS}, Fact{"kernel", m.Kernel},
 	)
 }

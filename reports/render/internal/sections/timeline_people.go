@@ -84,7 +84,8 @@ func (c course) person(p person) chart.Lane {
 		}
 		to := c.until(closed)
 		lane.Bars = append(lane.Bars, chart.Bar{
-			From: s.Opened, To: to, Paint: chart.Shell, Title: fmt.Sprintf("%s has a shell open from %s to %s", shortName(p.Name), c.clock(s.Opened), c.clock(to)),
+			From: s.Opened, To: to, Paint: chart.Shell,
+			Title: fmt.Sprintf("%s has a shell open from %s to %s", shortName(p.Name), c.clock(s.Opened), c.clock(to)),
 		})
 	}
 	for _, s := range p.Steps {

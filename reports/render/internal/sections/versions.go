@@ -76,7 +76,7 @@ func newVersionMatrix(all []reports.VersionTally) versionMatrix {
 }
 
 func (m versionMatrix) total() string {
-	return fmt.Sprintf("%d of %s passed.", m.held, words.Count(m.drills, "drill"))
+	return fmt.Sprintf("%d of %s held.", m.held, words.Count(m.drills, "drill"))
 }
 
 // versionCell names the worst verdict.
