@@ -23,7 +23,7 @@ func (WritesSuffered) Judge(ev *harness.Evidence) harness.Result {
 	from, struck := ev.At(harness.TookEffect)
 	to, began := ev.At(harness.ProcedureBegan)
 	if !struck || !began {
-		return notSeen("the fault had no observed effect before the procedure began")
+		return notSeen("the fault was not confirmed to be in effect before the procedure began")
 	}
 
 	sent, suffered := 0, 0

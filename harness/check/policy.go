@@ -117,7 +117,7 @@ func (c LossWithinPolicy) compareWithBound(ev *harness.Evidence, struck time.Dur
 		wrong = append(wrong, fmt.Sprintf("the lost writes span %.2f s, which is %.2f s too long", loss.LostSpan.Seconds(), over.Seconds()))
 	}
 	if over := age - loss.Bound; over > slow {
-		wrong = append(wrong, fmt.Sprintf("%s, the newest of %d restorable backups, started at %.2f s; at the time of the fault (%.2f s), "+
+		wrong = append(wrong, fmt.Sprintf("%s, the newest restorable backup of %d attempted, started at %.2f s; at the time of the fault (%.2f s), "+
 			"it was %.2f s older than allowed",
 			j.newest.Name, j.begun, j.newest.Begun.Seconds(), struck.Seconds(), over.Seconds()))
 	}

@@ -60,7 +60,7 @@ func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
 		return violated(nil, "%s", words.And(wrong))
 	case unknown != nil:
 		return notSeen("firedrill saw no command that started or stopped the etcd service on %s in time, but may have missed one; "+
-			"call systemctl by name, not by its full path", words.And(unknown))
+			"if the runbook uses systemctl, call it by name, not by its full path", words.And(unknown))
 	case stopped != nil:
 		return held("etcd on %s was stopped, or confirmed to be stopped, before its data was replaced", words.And(stopped))
 	}

@@ -101,7 +101,7 @@ func (r *rehearsal) youngEnough() harness.Result {
 
 	found := r.withinMaxAge(file+" was last modified", *taken)
 	if renewed == nil && r.report.Snapshot != nil {
-		found.Detail += "; the age of its content is unknown, because it has no Kubernetes Lease"
+		found.Detail += "; the age of its content is unknown, because it has no readable Kubernetes Lease"
 	}
 	if renewed == nil || found.Verdict != harness.Held {
 		return found

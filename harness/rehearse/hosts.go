@@ -129,7 +129,8 @@ func (r *rehearsal) hostEvent(m *member, e harness.HostEvent) {
 	case e.Kind == harness.AgentLost:
 		r.abort(hint.Add(fmt.Errorf("%w: on %s", harness.ErrAgentLost, e.Host), watchdog.AgentLostHint))
 	case e.Kind == harness.ManifestBad:
-		r.abort(hint.Add(fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text), "check whether an --etcd-arg contains characters that are special in YAML"))
+		r.abort(hint.Add(fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text),
+			"check whether an --etcd-arg contains characters that are special in YAML"))
 	case e.Kind == harness.HostUnpowered:
 		r.say(harness.TrialEvent, e.Host, "powered off")
 	case e.Kind != harness.EtcdExited || e.Exit == nil:

@@ -149,7 +149,8 @@ func newPlan(o Options) (plan, error) {
 			err = fmt.Errorf("%s must contain exactly one line", o.TokenFile)
 		}
 		if err != nil {
-			return plan{}, hint.Add(fmt.Errorf("rehearse: read --token-file: %w", err), "pass a copy of /var/lib/rancher/k3s/server/token or /var/lib/rancher/rke2/server/token")
+			return plan{}, hint.Add(fmt.Errorf("rehearse: read --token-file: %w", err),
+				"pass a copy of /var/lib/rancher/k3s/server/token or /var/lib/rancher/rke2/server/token")
 		}
 		p.password = string(parts[1])
 	}

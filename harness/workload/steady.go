@@ -53,7 +53,7 @@ func (t *Traffic) AwaitWriters(ctx context.Context, more int) error {
 	for i, w := range t.writers {
 		from[i] = w.acked.Load()
 	}
-	return t.await(ctx, fmt.Sprintf("every writer has %d acknowledged writes", more), func() (bool, string) {
+	return t.await(ctx, fmt.Sprintf("every writer has %d more acknowledged writes", more), func() (bool, string) {
 		for i, w := range t.writers {
 			if n := w.acked.Load() - from[i]; n < int64(more) {
 				return false, fmt.Sprintf("%s has %d of %d acknowledgements", w.name, n, more)

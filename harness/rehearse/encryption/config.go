@@ -54,7 +54,8 @@ func Read(path string) (*Config, error) {
 		err = c.parse(text)
 	}
 	if err != nil {
-		return nil, hint.Default(fmt.Errorf("read the encryption configuration %s as an API server would: %w", path, err), "pass the file that the API server uses as --encryption-provider-config")
+		return nil, hint.Default(fmt.Errorf("read the encryption configuration %s as an API server would: %w", path, err),
+			"pass the file that the API server uses as --encryption-provider-config")
 	}
 	return c, nil
 }

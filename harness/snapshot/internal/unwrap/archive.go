@@ -120,7 +120,8 @@ func (l *layer) openZip(in *bufio.Reader) Identity {
 		archive.File = archive.File[1:]
 		file.entry = f.Name
 		if file.r, err = f.Open(); errors.Is(err, zip.ErrAlgorithm) || f.Flags&1 != 0 {
-			err = hint.Add(fmt.Errorf("unpack the backup: %q in the zip archive is password-protected or uses an unknown compression method", f.Name), hintUnpack)
+			err = hint.Add(fmt.Errorf("unpack the backup: %q in the zip archive is password-protected or uses an unknown compression method", f.Name),
+				hintUnpack)
 		}
 		return f.FileInfo().Size(), err
 	})

@@ -65,7 +65,8 @@ func (l *layer) unpack(format string, in *bufio.Reader) Identity {
 	case "age":
 		if l.r, err = decrypt(in, l.keys); errors.As(err, new(*age.NoIdentityMatchError)) {
 			wrong := dataset.Damage("it is encrypted by age, and none of the given keys can decrypt it")
-			return Identity{Kind: Locked, Layers: l.names, Problem: hint.Add(wrong, "find the private key that matches the backup job's recipient: a real restore needs it, too")}
+			problem := hint.Add(wrong, "find the private key that matches the backup job's recipient: a real restore needs it, too")
+			return Identity{Kind: Locked, Layers: l.names, Problem: problem}
 		}
 	case "gzip":
 		l.r, err = gunzip(in)
