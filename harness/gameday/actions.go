@@ -12,14 +12,14 @@ import (
 	"unicode/utf8"
 )
 
-// Limits of what is sent. They are above what people type.
+// Size limits for submitted forms. They exceed what people normally type.
 const (
 	maxBody = 16 << 10
 	maxName = 60 // characters
 	maxText = 2000
 )
 
-// action is what a form asks of the exercise.
+// action handles a submitted form.
 type action func(ctx context.Context, form url.Values) error
 
 func (s *Server) actions() map[string]action {
@@ -64,7 +64,7 @@ func (s *Server) start(context.Context, url.Values) error {
 	return fmt.Errorf("%w: this game day has no lobby", ErrRefused)
 }
 
-// sendPreparedHint sends the weakest prepared hint that the team has not got yet.
+// sendPreparedHint sends the least revealing prepared hint that has not been sent yet.
 func (s *Server) sendPreparedHint(context.Context, url.Values) error {
 	stage := s.exercise.Stage()
 	if len(stage.Struck) == 0 {
@@ -77,12 +77,12 @@ func (s *Server) sendPreparedHint(context.Context, url.Values) error {
 	return s.exercise.Hint(unsent[0])
 }
 
-// question is asked before an action that cannot be taken back. With scripts it opens
-// below the button; otherwise it is a page of its own.
+// question is the confirmation prompt for an irreversible action. With JavaScript it opens below the button; otherwise it is a
+// separate page.
 type question struct {
-	ID, Path  string // of the element, and of the action
+	ID, Path  string // the HTML element's ID, and the action's URL path
 	Text, Yes string
-	Told      string // once it is done
+	Told      string // the message shown afterwards
 }
 
 var questions = []question{
@@ -107,7 +107,7 @@ func questionBefore(path string) question {
 type field struct {
 	name, called string
 	maxLength    int  // characters
-	lines        bool // it may have several
+	lines        bool // multiple lines are allowed
 }
 
 var (
@@ -118,7 +118,7 @@ var (
 	theHost   = field{name: "host", called: "the host", maxLength: maxName}
 )
 
-// with does something with a field of a form.
+// with returns an action that validates a form field and passes its value to do.
 func with(f field, do func(string) error) action {
 	return func(_ context.Context, form url.Values) error {
 		text, err := f.of(form)
@@ -146,13 +146,13 @@ func (f field) of(form url.Values) (string, error) {
 	return text, nil
 }
 
-// unseen reports characters that change how others are shown: in a terminal, or by turning
-// the direction of what follows. Those that join letters do not.
+// unseen reports whether r is disallowed because it could affect how other text is displayed, like a terminal control code or a
+// bidirectional override. Zero-width joiners and non-joiners are allowed.
 func (f field) unseen(r rune) bool {
 	return !unicode.IsPrint(r) && r != '\u200c' && r != '\u200d' && (r != '\n' || !f.lines)
 }
 
-// act does what a form asks for, and leads a browser without scripts back to the page.
+// act returns the handler for a form. It runs the action, and redirects a browser without JavaScript back to the page.
 func (s *Server) act(d *door, do action) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		control := http.NewResponseController(w)

@@ -15,7 +15,7 @@ import (
 
 const localhost = "127.0.0.1"
 
-// CanListen reports, before a cluster is built, why Listen could not listen at an address.
+// CanListen returns an error if Listen would fail at an address. It lets callers check before they build a cluster.
 func CanListen(ctx context.Context, address string) error {
 	listener, _, err := listenAt(ctx, address)
 	if err != nil {
@@ -63,7 +63,7 @@ func namesOf(given string, bound net.Addr) hostNames {
 
 // outwards returns the first address of this machine that others can reach.
 func outwards() string {
-	addresses, _ := net.InterfaceAddrs() // none: then loopback has to do
+	addresses, _ := net.InterfaceAddrs() // on error, fall back to loopback
 	for _, a := range addresses {
 		if n, ok := a.(*net.IPNet); ok && n.IP.IsGlobalUnicast() {
 			return n.IP.String()
@@ -75,10 +75,9 @@ func outwards() string {
 // address is host:port, for a URL.
 func (n hostNames) address() string { return net.JoinHostPort(n.shown, n.port) }
 
-// mine reports whether a request was sent to a name of this server. On loopback another
-// site's page could otherwise make its own name resolve to 127.0.0.1, and then read these
-// pages and press their buttons. Elsewhere every page needs a token. The port does not
-// matter, because people forward ports.
+// mine reports whether a request's Host header names this server. On loopback this prevents DNS rebinding, in which another
+// site resolves its own name to 127.0.0.1 to read these pages and submit their forms. On other addresses every page requires a
+// token. The port is ignored, because it may be forwarded.
 func (n hostNames) mine(r *http.Request) bool {
 	host := strings.ToLower(strings.TrimSuffix((&url.URL{Host: r.Host}).Hostname(), "."))
 	if !n.loopback || host == "localhost" || host == strings.ToLower(n.given) {

@@ -10,8 +10,8 @@ import (
 type Application struct {
 	Name   string                    `json:"name"`
 	Status harness.ApplicationStatus `json:"status"`
-	Since  time.Duration             `json:"since_ns"`  // when Status became what it is
-	Outage time.Duration             `json:"outage_ns"` // the time in which the check has failed since the strike
+	Since  time.Duration             `json:"since_ns"`  // when Status last changed
+	Outage time.Duration             `json:"outage_ns"` // the total time that the check has failed since the fault
 	Text   string                    `json:"text"`      // the check's output, or its problem
 	Former string                    `json:"former"`    // the output before its last change; "": it has not changed
 }

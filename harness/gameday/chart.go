@@ -9,13 +9,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Charts are drawn here, into 600 × 100 units that the page stretches, so that they work
-// without scripts. A sentence below each says what it shows.
+// Charts are rendered on the server as SVG paths of 600 × 100 units, which the page stretches, so they work without JavaScript.
+// A sentence below each chart summarizes it.
 const (
 	chartWidth  = 600.0
 	chartHeight = 100.0
 	minSpan     = time.Minute // a shorter chart would change its scale all the time
-	recently    = 5           // seconds that the figure beside a chart covers
+	recently    = 5           // seconds covered by the number next to a chart
 )
 
 // Latencies are drawn on a logarithmic scale between these.
@@ -24,7 +24,7 @@ const (
 	maxLatency = 10 * time.Second
 )
 
-// traffic are the charts and figures of what clients got.
+// traffic adds the charts and statistics of client requests.
 func (v *view) traffic(seconds []Second) {
 	for _, path := range []string{"p50", "p99", "none", "failed", "acked"} {
 		v.Paths[path] = ""
@@ -56,7 +56,7 @@ func (d drawing) x(at time.Duration) float64 {
 	return chartWidth * float64(at-d.from) / float64(d.to-d.from)
 }
 
-// line goes through the middle of each second, with gaps where a height is below 0.
+// line returns an SVG path through the middle of each second, with gaps where the height is negative.
 func (d drawing) line(height func(Second) float64) string {
 	var path strings.Builder
 	drawn := false
@@ -77,7 +77,7 @@ func (d drawing) line(height func(Second) float64) string {
 	return path.String()
 }
 
-// area is filled from the bottom to the height of each second.
+// area returns an SVG path that is filled from the bottom to the height of each second.
 func (d drawing) area(height func(Second) float64) string {
 	var path strings.Builder
 	fmt.Fprintf(&path, "M%.1f 100", d.x(d.seconds[0].At))
@@ -96,7 +96,7 @@ func latencyHeight(l time.Duration) float64 {
 	return chartHeight * math.Log(float64(l)/float64(minLatency)) / math.Log(float64(maxLatency)/float64(minLatency))
 }
 
-// latency is the chart of how long probes took.
+// latency adds the chart of probe latencies.
 func (v *view) latency(d drawing, span string) {
 	v.Paths["p50"] = d.line(func(s Second) float64 { return latencyHeight(s.P50) })
 	v.Paths["p99"] = d.line(func(s Second) float64 { return latencyHeight(s.P99) })
@@ -131,7 +131,7 @@ func (v *view) latency(d drawing, span string) {
 	v.Texts["latency-said"] = cell{Text: said}
 }
 
-// rates are the charts of how many operations failed, and how many did not.
+// rates adds the charts of failed and acknowledged operations.
 func (v *view) rates(d drawing, span string) {
 	var acked, failed, most int64
 	for _, s := range d.seconds {
@@ -144,7 +144,7 @@ func (v *view) rates(d drawing, span string) {
 		if s.Failed == 0 {
 			return 0
 		}
-		return max(4, chartHeight*float64(s.Failed)/float64(s.Acked+s.Failed)) // a few must be visible
+		return max(4, chartHeight*float64(s.Failed)/float64(s.Acked+s.Failed)) // keep small error rates visible
 	})
 	v.Paths["acked"] = d.line(func(s Second) float64 { return chartHeight * float64(s.Acked) / float64(top) })
 	v.Texts["rate-top"] = cell{Text: words.Number(top)}
@@ -170,7 +170,7 @@ func badIf(bad bool) string {
 	return ""
 }
 
-// roundUp is the next 1, 2 or 5 with zeros behind it.
+// roundUp rounds n up to 1, 2 or 5 times a power of ten.
 func roundUp(n int64) int64 {
 	for unit := int64(1); ; unit *= 10 {
 		for _, step := range []int64{1, 2, 5} {

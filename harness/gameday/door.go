@@ -8,13 +8,13 @@ import (
 	"slices"
 )
 
-// door admits browsers that have its token. The token is in the printed URL and becomes a
-// cookie on the first visit: address bars are seen by everybody, and URLs are copied.
+// door protects a page with an access token. The token is in the printed URL, and moves to a cookie on the first visit, because
+// address bars are visible to others and URLs get copied.
 type door struct {
-	page   string // path of the page that it leads to
+	page   string // the path of the protected page
 	token  string // 130 random bits
-	cookie string // its name, with the port: browsers send cookies to all ports of a host
-	under  string // paths that it is sent to
+	cookie string // the cookie's name; it includes the port, because browsers send cookies to all ports of a host
+	under  string // the cookie's Path attribute
 	open   bool   // no token is needed
 }
 
@@ -39,16 +39,15 @@ func (d *door) fits(token string) bool {
 	return subtle.ConstantTimeCompare([]byte(token), []byte(d.token)) == 1
 }
 
-// behind answers only those that the door admits. On the door's page a token in the URL is
-// exchanged for the cookie.
+// behind wraps next so that it requires d's token. On d's page, a token in the URL is exchanged for the cookie.
 func (s *Server) behind(d *door, next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		query := r.URL.Query()
 		switch {
 		case r.URL.Path == d.page && query.Has("token") && (d.open || d.fits(query.Get("token"))):
 			if !d.open {
-				// Lax, so that it is sent after a link in a chat as well. Forms of other sites
-				// are refused whatever they send.
+				// Lax, so that the cookie is also sent when following a link from a chat. Cross-site forms are rejected
+				// regardless of cookies.
 				http.SetCookie(w, &http.Cookie{Name: d.cookie, Value: d.token, Path: d.under, HttpOnly: true, SameSite: http.SameSiteLaxMode})
 			}
 			http.Redirect(w, r, d.page, http.StatusSeeOther)

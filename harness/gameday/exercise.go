@@ -11,7 +11,7 @@ import (
 // Exercise is a drill that a team recovers, as the pages show and control it. Its methods may be
 // called concurrently, and after its end.
 type Exercise interface {
-	// Wall returns what everybody may see.
+	// Wall returns the state of the dashboard, which everybody can see.
 	Wall() Wall
 	// Stage returns what the facilitator sees.
 	Stage() Stage
@@ -19,8 +19,8 @@ type Exercise interface {
 	// Wall.Now. Once the exercise is over, it always returns the same closed channel.
 	Changed() <-chan struct{}
 
-	// Notice reports that the team has seen that something is wrong. It is idempotent.
-	// Before the strike it counts as a false alarm, which only the facilitator sees.
+	// Notice reports that the team has noticed a problem. It is idempotent. Before the fault it counts as a false alarm, which
+	// only the facilitator sees.
 	Notice(by string) error
 	// Done reports that the team has recovered the cluster. The checks begin.
 	Done(by string) error
@@ -28,22 +28,21 @@ type Exercise interface {
 	// it must not be touched. The checks begin.
 	Leave(by string) error
 
-	// Inject breaks more, and returns when that has taken effect.
+	// Inject injects an extra fault, and returns when it has taken effect.
 	Inject(ctx context.Context, order Order) error
-	// Hint shows a hint on the wall.
+	// Hint shows a hint on the dashboard.
 	Hint(text string) error
 	// Pause stops the team's clock and refuses its commands, until Resume or Wall.PauseEnds. Both
 	// are idempotent.
 	Pause() error
 	Resume() error
-	// Stop ends the game day before the team is done. What it did is judged, and its recovery
-	// counts as not completed.
+	// Stop ends the game day before the team is done. The checks still run, and the recovery counts as incomplete.
 	Stop(why string) error
 }
 
 // starter is an Exercise with a lobby.
 type starter interface {
-	// Start ends the lobby, and begins the countdown to the strike.
+	// Start ends the lobby, and begins the countdown to the fault.
 	Start() error
 }
 
@@ -56,12 +55,12 @@ type goalChecker interface {
 // ErrRefused is wrapped by errors that explain to the user why something cannot be done now.
 var ErrRefused = errors.New("request refused")
 
-// Phase is how far a game day is, as the wall shows it.
+// Phase is the progress of a game day, as the dashboard shows it.
 type Phase string
 
 // The phases.
 const (
-	// Waiting: nothing wrong was seen yet, although the strike may have happened.
+	// Waiting: no problem has been seen yet, although the fault may have been injected.
 	Waiting Phase = "waiting"
 	// Alarm: service was lost, or the team has noticed something.
 	Alarm Phase = "alarm"
@@ -71,14 +70,14 @@ const (
 	Over Phase = "over"
 )
 
-// Wall is what everybody sees. Offsets are on the drill's clock.
+// Wall is the state of the dashboard, which everybody sees. Times are offsets on the drill's clock.
 type Wall struct {
 	Phase  Phase         `json:"phase"`
-	Now    time.Duration `json:"now_ns"`    // the moment of this view; pages count on by themselves
+	Now    time.Duration `json:"now_ns"`    // the time of this view; browsers advance their clocks from it
 	Alarm  time.Duration `json:"alarm_ns"`  // when the phase Alarm began; 0: not yet
-	Clock  time.Duration `json:"clock_ns"`  // since Alarm, without pauses; the pages count from the strike instead
-	Within time.Duration `json:"within_ns"` // the time that the team has after the strike, without pauses
-	Left   time.Duration `json:"left_ns"`   // the rest of Within; 0 before the alarm, because it would reveal the strike
+	Clock  time.Duration `json:"clock_ns"`  // since Alarm, without pauses; the pages count from the fault instead
+	Within time.Duration `json:"within_ns"` // the team's time limit after the fault, without pauses
+	Left   time.Duration `json:"left_ns"`   // the rest of Within; 0 before the alarm, to hide the fault
 	Paused bool          `json:"paused"`
 	Real   bool          `json:"real_hosts,omitempty"` // the team reaches the hosts by ssh
 	// PauseEnds is when the pause ends by itself.
@@ -90,13 +89,13 @@ type Wall struct {
 
 	// Serving reports whether writes are acknowledged now; nil if it is not measured.
 	Serving *bool                `json:"serving"`
-	Since   time.Duration        `json:"since_ns"` // when Serving became what it is
+	Since   time.Duration        `json:"since_ns"` // when Serving last changed
 	Traffic []Second             `json:"traffic"`  // the last minutes, a second each, without gaps
 	Hosts   []Host               `json:"hosts"`
 	Backups []Backup             `json:"backups"` // the newest first
 	Hints   []harness.HintRecord `json:"hints"`
-	Shells  []string             `json:"shells"`  // names of the open ones
-	Noticed string               `json:"noticed"` // who noticed first; ""
+	Shells  []string             `json:"shells"`  // the players with an open shell
+	Noticed string               `json:"noticed"` // who noticed a problem first, or ""
 	Verdict string               `json:"verdict"` // once it is Over; "" without a verdict
 	Report  string               `json:"report"`  // path of the after-action report, once it is Over
 
@@ -139,7 +138,7 @@ type DebriefSection struct {
 	Lines []string `json:"lines"`
 }
 
-// Second is what clients got in one second.
+// Second holds the statistics of client requests for one second.
 type Second struct {
 	At     time.Duration `json:"at_ns"` // its beginning
 	Acked  int64         `json:"acked"`
@@ -153,8 +152,8 @@ type Second struct {
 // Why something does not answer is for the team to find out.
 type Host struct {
 	Name        string `json:"name"`
-	Hostname    string `json:"hostname,omitempty"` // of a real host, if it differs from Name
-	Answers     bool   `json:"answers"`            // the machine does
+	Hostname    string `json:"hostname,omitempty"` // the user's name for the host, if it differs from Name
+	Answers     bool   `json:"answers"`            // the machine responds
 	EtcdAnswers bool   `json:"etcd_answers"`
 	// What its etcd reports, if it answers.
 	Leader   string        `json:"leader"` // name or ID of the leader that it knows, or ""
@@ -190,21 +189,21 @@ type Stage struct {
 	Scenario string        `json:"scenario"`
 	Summary  string        `json:"summary"` // of the scenario
 	Seed     int64         `json:"seed"`
-	StrikeAt time.Duration `json:"strike_at_ns"` // the moment of the strike, which a pause delays
-	// FalseAlarms are reports by the team before the strike.
+	StrikeAt time.Duration `json:"strike_at_ns"` // the time of the fault, which a pause delays
+	// FalseAlarms are the problems that the team reported before the fault.
 	FalseAlarms []harness.Deed        `json:"false_alarms"`
 	Struck      []harness.FaultRecord `json:"struck"`
 	Hosts       []Inside              `json:"hosts"` // those of the Wall, and spare ones that the team has not ordered
-	Steps       []Step                `json:"steps"` // the team's commands, in order; only the last of very many
+	Steps       []Step                `json:"steps"` // the team's latest commands, in order
 	Book        []string              `json:"book"`  // names of the documented steps
-	// WrongMoves and GivenUp are those that are certain so far.
+	// WrongMoves and GivenUp are the commands known so far to have destroyed data: by mistake, or as part of a restore.
 	WrongMoves []harness.WrongMove `json:"wrong_moves"`
 	GivenUp    []harness.WrongMove `json:"given_up"`
 	Faults     []Kind              `json:"faults"` // what can be injected
 
 	Pauses []harness.PauseRecord `json:"pauses,omitempty"`
 
-	// PreparedHints are hints that the facilitator can send, the weakest first.
+	// PreparedHints are hints that the facilitator can send, the least revealing first.
 	PreparedHints []string `json:"prepared_hints,omitempty"`
 }
 

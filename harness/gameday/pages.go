@@ -12,13 +12,12 @@ import (
 //go:embed pages
 var files embed.FS
 
-// templates are parsed when a page is first asked for: the same binary is the agent and
-// etcd, which start often.
+// templates are parsed on first use to keep startup fast, because the same binary also runs as the agent and as etcd.
 var templates = sync.OnceValue(func() *template.Template {
 	return template.Must(template.ParseFS(files, "pages/*.tmpl"))
 })
 
-// message is a page that says one thing.
+// message is the data for a page that shows a single message.
 type message struct{ Title, Text, Hint, Back string }
 
 // render answers with a page.

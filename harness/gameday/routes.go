@@ -11,8 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// headers hold for every answer. Nothing comes from elsewhere, no script runs but
-// /page.js, and no other page may frame one of these.
+// headers are set on every response. They forbid external resources, scripts other than /page.js, and framing.
 var headers = map[string]string{
 	"Content-Security-Policy":      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
 	"X-Content-Type-Options":       "nosniff",
@@ -23,7 +22,7 @@ var headers = map[string]string{
 	"Cache-Control":   "no-store",
 }
 
-// allRoutes returns all that the server answers.
+// allRoutes returns the routes for both the team and the facilitator.
 func (s *Server) allRoutes() http.Handler {
 	mux := s.wallRoutes(s.wall)
 	mux.HandleFunc("GET /facilitator", s.behind(s.facilitator, s.facilitatorPage))
@@ -56,8 +55,8 @@ func (s *Server) wallRoutes(d *door) *http.ServeMux {
 	return mux
 }
 
-// WallHandler serves the wall through a tunnel that has authenticated the player, and ends on that player's loopback
-// interface. It asks for no token, and has none of the facilitator's routes.
+// WallHandler serves the dashboard through an authenticated tunnel from a player's loopback interface. It requires no token,
+// and has none of the facilitator's routes.
 func (s *Server) WallHandler() http.Handler {
 	routes := s.sameOrigin(s.wallRoutes(&door{page: s.wall.page, open: true}))
 	names := hostNames{loopback: true, given: localhost, shown: localhost, port: "PORT"}
@@ -96,9 +95,9 @@ func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
 	s.say(w, r, http.StatusNotFound, fmt.Sprintf("page %s not found\nhint: the dashboard is at /wall", r.URL.Path))
 }
 
-// allowWriting bounds how long the next piece of an answer may take to be accepted.
+// allowWriting sets the deadline for the next write to a response.
 func allowWriting(w http.ResponseWriter) {
-	// Writers of tests have no deadlines.
+	// The ResponseWriters in tests do not support deadlines.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeLimit))
 }
 

@@ -15,10 +15,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 )
 
-// Limits of what one client can cost.
+// Limits on the resources that one client can use.
 const (
 	headerLimit = 10 * time.Second // for a request to be read
-	idleLimit   = 2 * time.Minute  // for a connection without one
+	idleLimit   = 2 * time.Minute  // for an idle connection
 	writeLimit  = 10 * time.Second // for a browser to accept one page or event
 	maxHeader   = 16 << 10         // bytes
 )
@@ -34,17 +34,16 @@ type Server struct {
 	audience    audience
 	nonce       string // differs from that of another server at the same address
 
-	ctx     context.Context // of every call to the exercise
+	ctx     context.Context // the context of every call to the exercise
 	end     context.CancelFunc
 	serving crew.Crew // accepts connections
 
 	mu     sync.Mutex
-	broken error // the first fault of our own, which Close returns
+	broken error // the first internal error, which Close returns
 }
 
-// Listen opens the pages at a TCP address, host:port. Without a host it listens on
-// loopback, and "" means any free port there. To be reached from other machines the
-// address must say so, for example "0.0.0.0:8080". Then the wall asks for a token, as the
+// Listen serves the pages at a TCP address, host:port. Without a host it listens on loopback, and "" means any free port there.
+// Access from other machines requires an explicit address, such as "0.0.0.0:8080". The dashboard then requires a token, as the
 // facilitator's page always does. The caller must call Close.
 func Listen(ctx context.Context, address string, e Exercise) (*Server, error) {
 	listener, host, err := listenAt(ctx, address)
@@ -72,30 +71,28 @@ func newServer(ctx context.Context, names hostNames, e Exercise) *Server {
 	s.http = &http.Server{
 		Handler: s, BaseContext: func(net.Listener) context.Context { return s.ctx },
 		ReadHeaderTimeout: headerLimit, IdleTimeout: idleLimit, MaxHeaderBytes: maxHeader,
-		ErrorLog: log.New(io.Discard, "", 0), // faults of browsers are not on the drill's timeline
+		ErrorLog: log.New(io.Discard, "", 0), // keep client errors out of the drill's timeline
 	}
 	return s
 }
 
-// WallURL is the wall's address, for everybody. It holds a token unless it is on loopback.
+// WallURL returns the dashboard's URL. It includes a token unless the server is on loopback.
 func (s *Server) WallURL() string { return s.wall.url(s.names) }
 
-// FacilitatorURL is the address of the facilitator's page. Whoever has it sees what broke,
-// and can break more.
+// FacilitatorURL returns the URL of the facilitator's page. Anyone who has it can see the faults and inject more.
 func (s *Server) FacilitatorURL() string { return s.facilitator.url(s.names) }
 
 // closeLimit is how long browsers have to take the last state.
 const closeLimit = 2 * time.Second
 
-// Close sends the last state to all pages, ends what they asked of the exercise, and
-// returns when nothing of the server runs any more. The error is the first fault of the
-// server or a panic of the exercise.
+// Close sends the final state to all browsers, cancels their pending actions, and waits for the server to stop. It returns the
+// first internal error of the server or panic of the exercise.
 func (s *Server) Close() error {
 	s.end()
 	ctx, cancel := context.WithTimeout(context.Background(), closeLimit)
 	defer cancel()
 	err := s.http.Shutdown(ctx)
-	if errors.Is(err, context.DeadlineExceeded) { // somebody sends half a request
+	if errors.Is(err, context.DeadlineExceeded) { // a client has stalled in the middle of a request
 		err = s.http.Close()
 	}
 	s.serving.Wait()

@@ -8,17 +8,17 @@ import (
 )
 
 const (
-	changeEvery = 200 * time.Millisecond // at least, between two events of a stream
-	beatEvery   = 10 * time.Second       // of silence, until a sign of life
+	changeEvery = 200 * time.Millisecond // the minimum interval between events
+	beatEvery   = 10 * time.Second       // the idle time before a heartbeat
 	retryAfter  = 2 * time.Second        // before a browser connects again
 )
 
-// sign is a sign of life. The comment keeps proxies from hanging up. page.js does not see
-// comments, so the event tells it that the connection still works.
+// sign is the keep-alive message of a stream. Its comment line keeps proxies from closing the connection. page.js cannot see
+// comments, so it also contains an event.
 const sign = ": still here\n\nevent: beat\ndata: still here\n\n"
 
-// stream sends what look returns whenever something has changed, until the browser goes or
-// the server closes. A browser that accepts nothing is disconnected.
+// stream returns a handler that sends the result of look as a server-sent event after each change, until the browser
+// disconnects or the server closes. A browser that stops reading is disconnected.
 func (s *Server) stream(look func() any) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
@@ -66,7 +66,7 @@ func (s *Server) stream(look func() any) http.HandlerFunc {
 	}
 }
 
-// event is JSON in one line. The ID tells page.js which server sent it.
+// event formats a value as a server-sent event with one line of JSON. The ID tells page.js which server sent it.
 func (s *Server) event(shown any) string {
 	data, err := json.Marshal(shown)
 	if err != nil {

@@ -8,26 +8,26 @@ import (
 	"time"
 )
 
-// view is what a page shows, in words. The template writes it, and page.js writes it again
-// with every event. Neither knows what anything means, so both say the same.
+// view is the formatted content of a page. The template renders it first, and page.js again on every event. Neither interprets
+// the content, so they cannot disagree.
 type view struct {
 	Title string `json:"title"`
 	Phase Phase  `json:"phase"` // for the style sheet
-	// Flags name what is true now: some parts of a page are shown only under one of them.
+	// Flags lists the conditions that are true now. Some elements are shown only if their flag is present.
 	Flags  []string          `json:"flags"`
 	Texts  map[string]cell   `json:"texts"`
 	Tables map[string]table  `json:"tables"`
-	Paths  map[string]string `json:"paths"` // of charts
+	Paths  map[string]string `json:"paths"` // the charts' SVG paths
 	Meter  meter             `json:"meter"`
 }
 
-// cell is one text, and maybe a time after it that goes on by itself.
+// cell is a text, optionally followed by a live timer.
 type cell struct {
 	Text    string        `json:"text"`
 	Tone    string        `json:"tone,omitempty"`  // held, violated, open, muted, absent
 	Count   string        `json:"count,omitempty"` // how the time is written: see running
 	At      time.Duration `json:"at_ns,omitempty"` // the moment that it counts from
-	Running string        `json:"-"`               // the time as it is written now: see view.at
+	Running string        `json:"-"`               // the timer's current text: see view.at
 }
 
 // row is a line of a table, or of a list.
@@ -43,14 +43,14 @@ type table struct {
 	None  string   `json:"none"` // shown if there are no rows
 }
 
-// meter is how much of the time is spent.
+// meter is the progress bar for the team's time limit.
 type meter struct {
 	Spent time.Duration `json:"spent_ns"`
 	Whole time.Duration `json:"whole_ns"`
 	Runs  bool          `json:"runs"`
 }
 
-// at writes the times that go on by themselves as they are now, for a page without scripts.
+// at fills in the text of every timer as of now, for browsers without JavaScript.
 func (v view) at(now time.Duration) view {
 	for name, c := range v.Texts {
 		c.Running = running(c.Count, c.At, now)
@@ -66,10 +66,10 @@ func (v view) at(now time.Duration) view {
 	return v
 }
 
-// sheet is a view with what a template needs beside it.
+// sheet is the data passed to a page's template.
 type sheet struct {
 	Name    string // of the page
-	Server  string // its nonce
+	Server  string // the server's nonce
 	Now     time.Duration
 	WallURL string // for the facilitator, to pass on
 	view
@@ -81,7 +81,7 @@ type slot struct {
 	cell
 }
 
-// Cell returns a text. An unknown name is an error, not an empty place.
+// Cell returns the named text. An unknown name is an error, so that it cannot silently render as blank.
 func (s sheet) Cell(name string) (slot, error) {
 	c, ok := s.Texts[name]
 	if !ok {

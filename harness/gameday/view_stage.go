@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// stageEvent is a Stage with its words, as /facilitator/events sends it.
+// stageEvent is a Stage with its formatted view, as /facilitator/events sends it.
 type stageEvent struct {
 	Stage
 	View view `json:"view"`
@@ -67,7 +67,7 @@ func viewOfStage(s Stage) view {
 	return v
 }
 
-// clockAt returns a moment on the team's clock, which counts from the strike and stands still during pauses.
+// clockAt formats a time on the team's clock, which counts from the fault and stops during pauses.
 func (s Stage) clockAt(at time.Duration) string {
 	if s.Wall.LobbyEnds > 0 {
 		return "lobby"
@@ -90,8 +90,7 @@ func (s Stage) hostnames(hosts ...string) string {
 	return strings.Join(names, ", ")
 }
 
-// falseAlarms says how often the team reported a fault before the strike. The wall does not
-// show it.
+// falseAlarms summarizes the problems that the team reported before the fault. The dashboard does not show them.
 func falseAlarms(all []harness.Deed) cell {
 	if len(all) == 0 {
 		return cell{Text: "none", Tone: "muted"}
@@ -110,7 +109,7 @@ func linesOf(texts []string) []row {
 
 const longText = 200 // characters of an error in a table
 
-// insideTable lists the hosts, with the details that the wall does not show.
+// insideTable lists the hosts, with the details that the dashboard does not show.
 func insideTable(hosts []Inside) table {
 	t := table{Heads: []string{"Host", "Power", "etcd", "Leader", "Members", "Revision", "Alarms", "Seen"}, None: "no host yet"}
 	for _, h := range hosts {

@@ -42,7 +42,8 @@ func playersTable(w Wall) table {
 	return t
 }
 
-// commandsTable lists the team's commands, the newest first. It shows their age, because the team's clock would reveal the strike.
+// commandsTable lists the team's commands, the newest first. It shows their age, because the team's clock would reveal the time
+// of the fault.
 func commandsTable(w Wall) table {
 	t := table{Heads: []string{"Started", "Who", "Host", "Command", "Exit"}, None: "no commands yet"}
 	for _, step := range slices.Backward(w.Commands) {

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// wallEvent is a Wall with its words, as /wall/events sends it.
+// wallEvent is a Wall with its formatted view, as /wall/events sends it.
 type wallEvent struct {
 	Wall
 	View view `json:"view"`
@@ -17,7 +17,7 @@ type wallEvent struct {
 
 func wallEventOf(w Wall) wallEvent { return wallEvent{w, viewOfWall(w)} }
 
-// viewOfWall returns what the wall shows.
+// viewOfWall returns the content of the dashboard.
 func viewOfWall(w Wall) view {
 	going := w.Phase == Waiting || w.Phase == Alarm
 	v := view{
@@ -57,7 +57,7 @@ var verdictMeanings = map[string]string{
 	"inconclusive": "The recovery could not be evaluated.",
 }
 
-// state is whether the cluster serves, and the outcome.
+// state adds the cluster's service status and the verdict.
 func (v *view) state(w Wall) {
 	state := cell{Text: "Unknown", Tone: "open"}
 	if w.Serving != nil && *w.Serving {
@@ -98,8 +98,8 @@ func (v *view) state(w Wall) {
 	v.Title = strings.Join(said, " – ")
 }
 
-// clocks are the team's clock and the time that it has left. The clock counts from the strike, as the deadline and the report
-// do. It is hidden until the alarm, because it would reveal the strike.
+// clocks adds the team's elapsed and remaining time. The clock counts from the fault, like the deadline and the report. It is
+// hidden until the alarm, because it would reveal the fault.
 func (v *view) clocks(w Wall) {
 	runs := w.Phase == Alarm && !w.Paused
 	spent := w.Within - w.Left
@@ -165,10 +165,10 @@ func leaderOf(hosts []Host) (leader, by cell) {
 	}
 }
 
-// absent stands where nothing is known. A narrow page leaves it out.
+// absent is the cell for an unknown value. It is hidden on narrow screens.
 var absent = cell{Text: "–", Tone: "absent"}
 
-// whether says whether a machine or an etcd answers.
+// whether returns the cell that shows if a machine or an etcd responds.
 func whether(answers bool) cell {
 	if answers {
 		return cell{Text: "answers"}

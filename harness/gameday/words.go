@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// The ways in which a time that goes on by itself is written. page.js has the same.
+// The formats of live timers. page.js implements the same formats.
 const (
 	countFor   = "for"   // "for 2 min 05 s", since a moment
 	countAgo   = "ago"   // "2 min 05 s ago"
@@ -15,7 +15,7 @@ const (
 	countLeft  = "left"  // "22:18", until a moment
 )
 
-// running writes a moment as it is at the time now; "" if nothing is counted.
+// running formats the time at, relative to now, in the format count. It returns "" if count is empty.
 func running(count string, at, now time.Duration) string {
 	switch past := now - at; count {
 	case "":
@@ -76,7 +76,7 @@ func short(d time.Duration) string {
 	}
 }
 
-// percent writes a share. Only none is "0 %", and only all is "100 %".
+// percent formats part/whole as a percentage. It never rounds to "0 %" or "100 %".
 func percent(part, whole int64) string {
 	switch share := 100 * float64(part) / float64(whole); {
 	case part == 0:
@@ -92,7 +92,7 @@ func percent(part, whole int64) string {
 	}
 }
 
-// list writes names, or the text none.
+// list joins names with commas, or returns none if there are no names.
 func list(names []string, none string) string {
 	if len(names) == 0 {
 		return none

@@ -9,9 +9,9 @@ import (
 
 // Failure says where a runbook failed.
 type Failure struct {
-	Where   string // its file and line, or its task; "": not known
-	Said    string // why, in one line; "": its last line says so
-	Details string // lines that follow its output
+	Where   string // the file and line, or the task; "" if unknown
+	Said    string // a one-line reason; "" if the last line of output gives it
+	Details string // extra lines to show after the output
 	// Command is the command that failed, with all of its own output; nil: not known.
 	Command *harness.StepFailure
 }
@@ -19,7 +19,7 @@ type Failure struct {
 // linesBefore is how many lines a failure shows before the last line of the output.
 const linesBefore = 8
 
-// cause returns what a step that failed has said.
+// cause describes why a step failed, using its output.
 func (p *Procedure) cause(step harness.StepRecord) string {
 	printed := step.Output.Stdout + step.Output.Stderr
 	if p.Failure.Command != nil {
@@ -57,8 +57,8 @@ func commandOf(s harness.StepRecord) harness.StepFailure {
 	return f
 }
 
-// lastCall returns the last call of a runbook whose lines are not traced, if the runbook ended as that call did. Otherwise it
-// returns the runbook itself.
+// lastCall guesses the failed command of a runbook whose lines are not traced. It returns the last recorded call if that call
+// has the runbook's exit status, and otherwise the runbook as a whole.
 func (p *Procedure) lastCall(runbook harness.StepRecord) harness.StepFailure {
 	whole := commandOf(runbook)
 	whole.Task = ""
@@ -78,8 +78,8 @@ func (p *Procedure) masked(text string) string {
 	return p.Recorder.Passwords.Text(p.Site.Backups.Store.Secrets.Redact(text))
 }
 
-// endFirst returns the last line of what was printed, which says why it ended, and then a few
-// lines before it. The transcript has all of them.
+// endFirst returns the last line of output, which usually gives the reason for a failure, followed by a few preceding lines.
+// The transcript has the full output.
 func endFirst(printed string) string {
 	lines := linesOf(printed)
 	if len(lines) == 0 {

@@ -8,17 +8,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Hooks are what a drill asks of a recovery. None is nil. An error means that the harness broke: how a recovery went is
-// evidence.
+// Hooks are the functions through which a drill runs a recovery. None is nil. An error means that firedrill itself failed; a
+// failed recovery is recorded in the evidence instead.
 type Hooks struct {
-	// These are called in this order, with two exceptions: a cluster that is struck while it is created has no
-	// AwaitStrike, and a game day may be closed before the strike.
+	// These are called in order, with two exceptions: AwaitStrike is skipped if the fault is injected during cluster creation,
+	// and a game day may be closed before the fault.
 
-	// AwaitStrike returns when disaster may strike. ready waits for the moment that the scenario or the seed says.
+	// AwaitStrike returns when the fault can be injected. ready waits for the time chosen by the scenario or the seed.
 	AwaitStrike func(ctx context.Context, ready func(context.Context) error) error
-	// Strike breaks the cluster by inject, unless there is nobody left to recover it.
+	// Strike calls inject to inject the fault, unless the game day has already ended.
 	Strike    func(ctx context.Context, inject func(context.Context) error) error
-	Prepare   func(context.Context) error // provides what the recovery needs, before its time begins
+	Prepare   func(context.Context) error // provides what the recovery needs, before its clock starts
 	Recover   func(context.Context) error // returns when the recovery has ended
 	Settle    func(context.Context)       // waits for the jobs that the recovery left running
 	Collected func()                      // the members' views are in the evidence
@@ -28,7 +28,7 @@ type Hooks struct {
 
 	Answered   func(harness.Operation)                                // a request of a client has ended
 	Serves     func(at time.Duration, serving bool)                   // the service is lost, or is back
-	Holds      func(host string, revision int64, asked time.Duration) // a member's data go to this revision
+	Holds      func(host string, revision int64, asked time.Duration) // a member has reached this revision
 	Unmeasured func()                                                 // the clients have stopped
 	Judged     func(*reports.Report)                                  // the drill is over; nil: without a verdict
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// errCut ends a step that is to be stopped in its middle.
+// errCut cancels a step that the drill deliberately interrupts.
 var errCut = errors.New("the step is interrupted")
 
 func interrupts(step harness.Step) bool {

@@ -20,14 +20,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Procedure is a recovery by documented steps. The other recoverers are built on it: to run a
-// runbook, or to wait for a team, is a step as well.
+// Procedure is a recovery by documented steps. The other kinds of recovery build on it: running a runbook, or waiting for a
+// team, is a single step.
 type Procedure struct {
 	Site     *site.Site
 	Recorder *record.Recorder
 	Steps    []harness.Step
 	Within   time.Duration // the deadline of all steps together
-	Silent   bool          // steps are not in the timeline: it shows what people type instead
+	Silent   bool          // omit the steps from the timeline, which shows the team's commands instead
 	// Interruption is filled in while the steps run. Its Step is 0 without an interruption.
 	Interruption harness.InterruptionRecord
 	// Failure is filled in by a step that knows more about its failure than its output tells.
@@ -44,16 +44,16 @@ func (p *Procedure) Recover(ctx context.Context) error {
 	return p.Run(ctx, within)
 }
 
-// outcome is how one step ended for the procedure. The zero value: it was done.
+// outcome is the result of one step. The zero value means success.
 type outcome struct {
 	refused, failed string
-	failure         *harness.StepFailure // failed, as fields
+	failure         *harness.StepFailure // the structured form of failed
 	timedOut        bool                 // failed, because the deadline passed
-	cut             bool                 // neither: it was stopped on purpose
+	cut             bool                 // the step was deliberately interrupted
 }
 
-// Run runs the steps until one fails, and records how it went. ctx is the drill's, within the
-// procedure's.
+// Run runs the steps until one fails, and records the result. ctx is the drill's context, and within carries the procedure's
+// deadline.
 func (p *Procedure) Run(ctx, within context.Context) error {
 	record := harness.ProcedureRecord{Completed: true, Within: p.Within}
 	for i, step := range p.Steps {
@@ -70,7 +70,7 @@ func (p *Procedure) Run(ctx, within context.Context) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if err != nil { // a drill that a busy machine breaks off is still judged
+		if err != nil { // record the outcome: a drill aborted by an overloaded machine still gets a verdict
 			record.Completed = false
 			p.Recorder.SetOutcome(record, p.Interruption)
 			return fmt.Errorf("step %d (%s): %w", i+1, step.Name, err)
@@ -104,7 +104,7 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 		p.Recorder.Say(harness.StepEvent, "", "%s", text)
 		return outcome{}, p.Recorder.Transcript.Say(p.Recorder.Now(), "firedrill", text)
 	}
-	hosts := []harness.Host{nil} // the desk
+	hosts := []harness.Host{nil} // nil is the operator's machine
 	if !step.On.IsZero() {
 		selected, err := p.Site.Hosts.Select(ctx, step.On)
 		if err == nil && len(selected) == 0 {
@@ -170,8 +170,8 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 	return outcome{}, nil
 }
 
-// stepOn runs a step on one host (nil: at the desk), records it, and learns from what it
-// printed.
+// stepOn runs a step on one host, or on the operator's machine if on is nil. It records the step, and saves the values that
+// later steps need from its output.
 func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, on harness.Host) (outcome, error) {
 	record := harness.StepRecord{Number: number, Name: step.Name, Kind: kindOf(step), At: p.Recorder.Now()}
 	if on != nil {
@@ -262,8 +262,8 @@ func (p *Procedure) untried(number int, step harness.Step, host string, why erro
 	return outcome{failed: describeStep(record) + ": " + why.Error(), failure: failure}, p.Recorder.AddStep(record)
 }
 
-// attemptPause returns the pause after an attempt that took so long, in a step that has waited so long. It grows with
-// the attempt, because each start of etcdctl takes CPU time from the members that are waited for.
+// attemptPause returns the delay before a retry, given the last attempt's duration and the step's total so far. Slower attempts
+// get longer delays, because each run of etcdctl takes CPU time from the members that the step is waiting for.
 func attemptPause(took, waited time.Duration) time.Duration {
 	if waited > 10*time.Second {
 		return time.Second

@@ -14,7 +14,7 @@ import (
 // rclone reaches the workstation's own S3 server as the remote ":s3:".
 const rclone = "rclone --quiet --config= --s3-provider=Other --s3-endpoint=http://127.0.0.1 --s3-access-key-id=made-up --s3-secret-access-key=made-up --s3-no-check-bucket "
 
-// run runs the script for a directory, or the script for a bucket. Their first argument is the path.
+// run runs the script inBucket if path is an S3 URL, and the script inDir otherwise. The script's first argument is the path.
 func run(ctx context.Context, h harness.Host, s harness.Streams, inDir, inBucket, path string, more ...string) error {
 	script, at := inDir, path
 	if key, ok := strings.CutPrefix(path, "s3://"); ok {
@@ -65,7 +65,7 @@ func Remove(ctx context.Context, h harness.Host, location, path string) error {
 	return run(ctx, h, harness.Streams{}, inDir, rclone+`delete "$1"`, path, strings.TrimSuffix(location, "/")+"/")
 }
 
-// Spoil removes a file of this size, or cuts it in half. A host whose disk is full may lack the file.
+// Spoil removes a file or truncates it to half its size, depending on how. The file may be absent on a host whose disk is full.
 func Spoil(ctx context.Context, h harness.Host, path string, size int64, how harness.Complication) error {
 	if how == harness.BackupMissing {
 		return run(ctx, h, harness.Streams{}, `rm -f "$1"`, rclone+`deletefile "$1"`, path)

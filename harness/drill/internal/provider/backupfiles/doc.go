@@ -1,3 +1,3 @@
-// Package backupfiles lists, reads and spoils backups where a runbook finds them: in a directory of a real host, or in a bucket.
-// A path that begins with s3:// is reached by rclone on the workstation.
+// Package backupfiles lists, reads and damages backups where a runbook finds them: in a directory of a host, or in a bucket. A
+// path that begins with s3:// is accessed with rclone on the workstation.
 package backupfiles

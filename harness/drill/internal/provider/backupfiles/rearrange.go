@@ -17,7 +17,7 @@ import (
 //go:embed rearrange.bash
 var rearrangeScript string
 
-// Changes give a location the files of another time. All paths are relative to the location.
+// Changes are the edits that make a backup location look as it would at another time. All paths are relative to the location.
 type Changes struct {
 	Remove []string
 	Move   []Move
@@ -42,7 +42,7 @@ func Rearrange(ctx context.Context, h harness.Host, location string, c Changes) 
 	const (
 		apply = `script=$2; shift 2; bash -c "$script" bash "$@"`
 		inDir = `mkdir -p "$1"; cd "$1"; ` + apply
-		// With this header, fixtures/s3server takes the time of the file for that of the object.
+		// With this header, fixtures/s3server gives the object the file's modification time.
 		upload   = `sync --ignore-times --s3-upload-cutoff=5G --header-upload='X-Amz-Meta-Firedrill-Backdate: true' . "$bucket"`
 		inBucket = `bucket=$1; copy=$(mktemp -dp /var/tmp); trap 'rm -r "$copy"' EXIT; cd "$copy"; ` +
 			rclone + `copy "$bucket" . </dev/null; ` + apply + "; " + rclone + upload
@@ -62,7 +62,8 @@ func Rearrange(ctx context.Context, h harness.Host, location string, c Changes) 
 	return run(ctx, h, harness.Streams{In: archive}, inDir, inBucket, location, args...)
 }
 
-// references returns the operations that correct the mentions of the path, and of each of its parts that has a whole date.
+// references returns the arguments that make rearrange.bash update references to the moved path, and to each path element that
+// contains a full date.
 func (m Move) references() (args []string) {
 	if m.From == m.To {
 		return nil
@@ -85,7 +86,7 @@ func (c Changes) archive() (*bytes.Buffer, error) {
 		e := c.Add[name]
 		header := &tar.Header{Name: name, Mode: 0o644, Size: int64(len(e.Content)), ModTime: e.Modified.Truncate(time.Second)}
 		if strings.HasSuffix(name, "/") {
-			header.Mode = 0o777 // as the location itself, because the job's user need not own its files
+			header.Mode = 0o777 // like the location itself, because the job's user need not own the files
 		}
 		if err := w.WriteHeader(header); err != nil {
 			return nil, err

@@ -73,9 +73,10 @@ func namesOnlyIn(list, other string) (names string) {
 	return names
 }
 
-// sendChanges applies the difference between two lists to a machine. The machine from has the files of the newer list.
+// sendChanges applies the difference between two file lists to the host to. The files in the newer list are read from the host
+// from.
 func sendChanges(ctx context.Context, dir string, from, to harness.Host, older, newer string) error {
-	// Directories are sent for their owners. The status 1 means that a file has changed meanwhile.
+	// Directories are included to preserve their owners. tar exits with status 1 if a file changed while it was read.
 	const pack = `cd "$1"; { find . -type d; cat; } | tar -c --ignore-failed-read --no-recursion --verbatim-files-from -T - || [ $? = 1 ]`
 	if older == newer {
 		return nil

@@ -34,11 +34,11 @@ type Container struct {
 	Name       string
 	ExitCode   int
 	Output     string
-	NotStarted bool // runc has refused it, and Output has the message
+	NotStarted bool // runc could not start the container; Output has the error
 
 	host, pod string
 	attempt   int
-	exitSeen  time.Time // zero: it runs
+	exitSeen  time.Time // zero while the container is running
 }
 
 // Start lets the containers start, waits for their end, and removes the Job.

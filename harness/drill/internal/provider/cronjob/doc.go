@@ -1,5 +1,5 @@
-// Package cronjob has the Kubernetes of real nodes run the user's CronJob. Package userjob judges the runs.
+// Package cronjob runs the user's backup CronJob on the drill's Kubernetes nodes. Package userjob evaluates the runs.
 //
-// A run is a Job from the CronJob that the cluster has at that time. Its containers are followed by crictl, because the API
-// server does not answer while etcd is down.
+// Each run is a Job created from the cluster's current CronJob. Its containers are monitored with crictl, because the API
+// server does not respond while etcd is down.
 package cronjob

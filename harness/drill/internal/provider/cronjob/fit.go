@@ -18,12 +18,13 @@ const (
 	controlPlane = "node-role.kubernetes.io/control-plane"
 	// defaultsName names the ConfigMap of defaults, and its volume.
 	defaultsName = "firedrill-job"
-	// authorityKey has the authority of the drill's S3 server.
+	// authorityKey is the ConfigMap key for the CA certificate of the drill's S3 server.
 	authorityKey = "FIREDRILL_S3_AUTHORITY"
 	defaultsDir  = "/.firedrill-job"
 )
 
-// defaults returns a ConfigMap with the variables that lead a container to the API server and the buckets. The container's own win.
+// defaults returns a ConfigMap with the environment variables that a container needs to reach the API server and the buckets.
+// The container's own variables take precedence.
 func (r *Runner) defaults(ctx context.Context) (fields, error) {
 	data := fields{"KUBERNETES_SERVICE_HOST": realhost.ControlPlaneEndpoint, "KUBERNETES_SERVICE_PORT": layout.APIServerPort, "AWS_EC2_METADATA_DISABLED": "true"}
 	if r.cluster.S3 != nil {
@@ -69,7 +70,7 @@ func (r *Runner) fit(pod *corev1.PodSpec) {
 	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: defaultsName, VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: defaults}}})
 	for _, c := range containersOf(pod) {
 		c.ImagePullPolicy = corev1.PullNever
-		c.Resources = corev1.ResourceRequirements{} // a node has the size of this machine
+		c.Resources = corev1.ResourceRequirements{} // a node has only the resources of the local machine
 		c.EnvFrom = slices.Insert(c.EnvFrom, 0, corev1.EnvFromSource{ConfigMapRef: &corev1.ConfigMapEnvSource{LocalObjectReference: defaults}})
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: defaultsName, MountPath: defaultsDir})
 	}
@@ -102,7 +103,7 @@ func nodeAffinityOf(pod *corev1.PodSpec) *corev1.NodeAffinity {
 	return pod.Affinity.NodeAffinity
 }
 
-// prefer has the scheduler choose a node if the Pod may run there. So a verdict does not depend on chance.
+// prefer makes the scheduler choose the given node if the Pod can run there, so that the verdict does not depend on chance.
 func prefer(pod *corev1.PodSpec, node string) {
 	isNode := corev1.NodeSelectorRequirement{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{node}}
 	terms := &nodeAffinityOf(pod).PreferredDuringSchedulingIgnoredDuringExecution

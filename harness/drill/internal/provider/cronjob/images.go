@@ -18,14 +18,14 @@ import (
 
 // Origin describes the source of an image.
 type Origin struct {
-	Etcd    string // the version of the drill's etcd, if the image has that
-	StandIn bool   // the real image may have other programs and files
+	Etcd    string // the etcd version, if the image contains the drill's etcd
+	StandIn bool   // the image is a substitute; the original may have other programs and files
 }
 
 // OriginOf returns the origin of an image that LoadImages has loaded.
 func (r *Runner) OriginOf(image string) Origin { return r.origins[image] }
 
-// loadedImages has the names of the job's images that a node has got. containerd need not run to read it.
+// loadedImages is a file on each node that lists the job's imported images. It can be read while containerd is down.
 const loadedImages = "/var/cache/containerd/firedrill-images"
 
 // LoadImages gives each node the job's images, unless it has got them. A missing image is an Obstacle.

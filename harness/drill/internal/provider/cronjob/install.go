@@ -15,7 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// never is a valid schedule without a date. The drill starts each run, and leaves the field suspend to the user.
+// never is a valid schedule that never fires (February 31). The drill starts each run itself, and keeps the user's value of
+// spec.suspend.
 const never = "0 0 31 2 *"
 
 // Install creates the CronJob and its objects.
@@ -53,7 +54,8 @@ func (r *Runner) Install(ctx context.Context) error {
 	return r.apply(ctx, cronJob)
 }
 
-// ownObjects returns the namespace, the drill's defaults, and the objects of the keys secrets and volumes.
+// ownObjects returns the objects that the drill adds: the namespace, the defaults, and those for backup-job.secrets and
+// backup-job.volumes.
 func (r *Runner) ownObjects(ctx context.Context) ([]any, error) {
 	defaults, err := r.defaults(ctx)
 	if err != nil {
@@ -84,7 +86,7 @@ func (r *Runner) ownObjects(ctx context.Context) ([]any, error) {
 	return objects, nil
 }
 
-// claims returns the directories of the key volumes, by the names of their claims.
+// claims returns the directories in backup-job.volumes, by claim name.
 func (r *Runner) claims() map[string]string {
 	dirs := map[string]string{}
 	for name, dir := range r.cluster.Job.Volumes {
@@ -107,7 +109,7 @@ func (r *Runner) replaces(o jobmanifest.Object) bool {
 	return (o.Kind == jobmanifest.Secret && r.cluster.Job.Secrets[o.Name] != nil) || (o.Kind == jobmanifest.Claim && r.claims()[o.Name] != "")
 }
 
-// noteAssumptions names the favours that the Pod gets from the drill.
+// noteAssumptions adds a note to the result for each way in which the drill helps the Pod and a production cluster might not.
 func (r *Runner) noteAssumptions(pod *corev1.PodSpec) {
 	var changed []string
 	for _, change := range r.manifests.Changes() {

@@ -24,7 +24,8 @@ const (
 	runLabel = "firedrill-backup"
 	// maxRestarts is how often a container may start again. A kubelet's back-off doubles from 10 s.
 	maxRestarts = 2
-	// idleTimeout is how long no container may run, before Kubernetes is asked for the reason.
+	// idleTimeout is how long a run can have no running container before the drill looks for the reason in the Kubernetes
+	// events.
 	idleTimeout = 45 * time.Second
 	// closeTimeout bounds the removal of a run.
 	closeTimeout = 20 * time.Second
@@ -40,7 +41,7 @@ type Options struct {
 type Run struct {
 	runner   *Runner
 	job      batchv1.Job
-	restarts int                  // that a container gets
+	restarts int                  // restarts allowed per container
 	exits    map[string]Container // by ID
 }
 
@@ -126,7 +127,7 @@ func (r *Runner) onNodes(ctx context.Context, script string, args ...string) err
 
 func (run *Run) create(ctx context.Context) error {
 	r := run.runner
-	defaults, err := r.defaults(ctx) // a recovery cannot know that it has to bring them back
+	defaults, err := r.defaults(ctx) // applied again, because a recovery cannot be expected to restore them
 	if err != nil {
 		return err
 	}
@@ -174,7 +175,8 @@ func (run *Run) whyIdle(ctx context.Context, since time.Time) error {
 	return nil
 }
 
-// isLasting reports whether an event is more than a delay. A kubelet repeats the event of a lasting problem, and the scheduler does not.
+// isLasting reports whether an event indicates a persistent problem rather than a delay. A kubelet repeats such events; the
+// scheduler does not.
 func isLasting(e corev1.Event, all []corev1.Event) bool {
 	if e.Reason == "FailedScheduling" {
 		return !slices.ContainsFunc(all, func(other corev1.Event) bool {

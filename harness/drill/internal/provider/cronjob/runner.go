@@ -20,7 +20,7 @@ type Runner struct {
 	site      *site.Site
 	cluster   *layout.Cluster
 	manifests jobmanifest.Manifests
-	origins   map[string]Origin // of the images
+	origins   map[string]Origin // by image name
 }
 
 // New returns a runner, and has the drill mask the secrets of the manifests.
@@ -32,8 +32,8 @@ func New(s *site.Site, cluster *layout.Cluster) *Runner {
 
 // Obstacle is an error of the cluster or of the manifests, and not of firedrill. It keeps the job from running.
 type Obstacle struct {
-	Reason string // completes "because"
-	// Doubt says why the user's own cluster may not have this obstacle; "": it would.
+	Reason string // a clause that can follow "because"
+	// Doubt explains why the user's own cluster might not have this obstacle. It is empty if that cluster would have it too.
 	Doubt string
 	Place string // in the manifests, if it is known
 }
@@ -60,7 +60,8 @@ func sh(ctx context.Context, h harness.Host, input io.Reader, script string, arg
 
 func (r *Runner) nodes(ctx context.Context) []harness.Host { return r.site.Hosts.PoweredOn(ctx) }
 
-// quote returns a message of Kubernetes for a finding. It masks first, because a part of a secret is not recognised.
+// quote prepares a Kubernetes message for a finding. It masks secrets before it truncates, because a truncated secret would not
+// be recognized.
 func (r *Runner) quote(message string) string {
 	return words.ClipMiddle(r.site.Recorder.Passwords.Known(message), maxMessage)
 }

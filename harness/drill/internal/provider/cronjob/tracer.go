@@ -21,7 +21,7 @@ type Tracer struct {
 	Node         harness.Host
 
 	nodeName string
-	bash     []string // the command for it in any container
+	bash     []string // the command that runs the node's bash in any container
 }
 
 // Trace runs the job with a tracer, and returns the logs of all containers.
@@ -39,7 +39,7 @@ uname -n; ls /usr/lib/*-linux-gnu/ld-linux*`
 	lines := strings.Fields(facts)
 	t.nodeName = strings.ToLower(lines[0])
 	t.bash = podimage.NodeCommand(lines[1], "/usr/bin/bash")
-	if run, err := r.Prepare(ctx, Options{Tracer: &t}); err == nil { // without a trace, a failure has the line of its container
+	if run, err := r.Prepare(ctx, Options{Tracer: &t}); err == nil { // without a trace, a failure is attributed to the container's line in the manifest
 		_, _ = run.Start(ctx)
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)

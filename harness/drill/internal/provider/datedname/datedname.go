@@ -14,7 +14,7 @@ const Day = 24 * time.Hour
 type form struct {
 	layout     string        // for time.Format, or unixSeconds
 	separator  string        // replaces each hyphen afterwards, because "_2" and ".0" have a meaning in a layout
-	resolution time.Duration // 0: it only accompanies a date, as the directory of a month does
+	resolution time.Duration // 0 if the form only accompanies a full date, such as a directory per month
 }
 
 const unixSeconds = "unix"
@@ -65,7 +65,7 @@ type Name struct {
 	fields []field
 }
 
-// Find looks in a path for a time between two moments. Without zones, it tries all, and prefers UTC.
+// Find searches path for a timestamp between from and to. If no zones are given, it tries all time zones and prefers UTC.
 func Find(path string, from, to time.Time, zones ...time.Duration) Name {
 	if len(zones) == 0 {
 		zones = []time.Duration{0}

@@ -18,10 +18,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 )
 
-// ownTLS is where the drill's own etcdctl finds its certificates on a real host.
+// ownTLS holds the paths of the certificates that the drill's own etcdctl uses on a host.
 var ownTLS = harness.TLSFiles{CA: "/etc/firedrill/ca.crt", ClientCert: "/etc/firedrill/client.crt", ClientKey: "/etc/firedrill/client.key"}
 
-// CreateAuthority makes one authority for the clients and the peers of real hosts, and our certificate as a client.
+// CreateAuthority creates a single CA for etcd's clients and peers, and issues the drill's client certificate.
 func (p *Provider) CreateAuthority(_ context.Context, drillID string) (err error) {
 	c := p.site.Certificates
 	if c.Authority, err = pki.New("etcd of "+drillID, time.Now()); err != nil {
@@ -42,7 +42,7 @@ func (p *Provider) CreateAuthority(_ context.Context, drillID string) (err error
 	c.TLS.InsecureSkipVerify = true
 	c.TLS.VerifyConnection = func(s tls.ConnectionState) error { return c.Verify(s.PeerCertificates, "") }
 	if p.layout.Auth != nil {
-		c.AppTLS = c.TLS // a token counts before the certificate
+		c.AppTLS = c.TLS // an auth token takes precedence over the certificate
 	}
 	return nil
 }
@@ -60,8 +60,8 @@ func commonName(m layout.Member, machine string) string {
 	return cmp.Or(append(etcdconfig.Of(m.Flags).List("peer-cert-allowed-cn"), machine)...)
 }
 
-// Certify puts certificates at every path that a real host's etcd and its runbooks expect. On a host that replaces
-// another it also starts the services.
+// Certify installs certificates at every path that the host's etcd and the runbooks expect. On a replacement host it also
+// starts the services.
 func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
 	places := append(slices.Clone(m.Clients), m.TLS, p.layout.Operator)
@@ -106,9 +106,10 @@ func (p *Provider) issueToWorkstation(ctx context.Context, h harness.Host) error
 	return err
 }
 
-// placePair writes one certificate with its key, and the authority's certificate, to all these paths. One file may have
-// several of them. Only its owner may read a file with a key that is private. The authority's key lies beside its
-// certificate, so that a runbook can issue certificates. It stays root's, so its path is not returned.
+// placePair issues a certificate and writes it, its key and the CA certificate to the paths in places, which it returns. One
+// file may hold several of them. Key files for which private returns true are readable only by their owner. The CA key is
+// written next to the CA certificate, so that a runbook can issue certificates. It must remain owned by root, so its path is
+// not returned.
 func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Member, names []string, places []harness.TLSFiles, private func(key string) bool) ([]string, error) {
 	pair, err := p.pairFor(m, names...)
 	if err != nil {

@@ -22,8 +22,8 @@ func (p *Provider) RecordComponents(ctx context.Context, hosts []harness.Host) e
 // podsTimeout is how long a kubelet may take to start a Pod whose manifest the last step has moved back.
 const podsTimeout = 10 * time.Second
 
-// notePods records the running containers of static Pods, except etcd's. Before the recovery it records them as stopped,
-// so that only those count as running that are seen again at collection.
+// notePods records the state runs for each running container of a static Pod, except etcd's. Before the recovery the caller
+// passes false, so that a container counts as running only if it is seen again when the evidence is collected.
 func (p *Provider) notePods(ctx context.Context, runs bool) error {
 	return onEach(ctx, p.site.Hosts.WithOthers(), func(ctx context.Context, h harness.Host) error {
 		if !p.layoutOf(h.Name()).HasKubelet() || site.IsOff(ctx, h) {

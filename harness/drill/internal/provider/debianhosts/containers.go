@@ -19,8 +19,8 @@ import (
 // dockerProgram is Docker's client, without the wrappers that record a runbook's calls.
 const dockerProgram = "/usr/libexec/docker/docker"
 
-// confirmContainer waits for the first etcd in a host's container, and compares it with the reading of the files. A drill that
-// went on with another data directory would damage and judge the wrong files.
+// confirmContainer waits until a host's container first starts etcd, and compares etcd's settings with those that firedrill
+// derived from the cluster's files. If the data directory differed, the drill would damage and check the wrong files.
 func (p *Provider) confirmContainer(ctx context.Context, host string) error {
 	m := p.layoutOf(host)
 	if m.Container == nil {
@@ -74,7 +74,7 @@ func lastOutput(ctx context.Context, h harness.Host, c *layout.Container) string
 	return fmt.Sprintf("; the container's last output was %q", password.Mask(words.LastLine(out.Stdout)))
 }
 
-// startContainers runs the docker-start of a host without etcd.
+// startContainers runs the docker-start command of a host without etcd.
 func (p *Provider) startContainers(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
 	if m.DockerStart == "" {

@@ -1,3 +1,3 @@
-// Package debianhosts is the site.Provider of real hosts, which boot systemd, run etcd by the user's own files, and have a
-// workstation beside them.
+// Package debianhosts is the site.Provider for system containers: Debian hosts that boot systemd and run etcd from the user's
+// own configuration files, plus a workstation.
 package debianhosts

@@ -16,7 +16,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// HostSettings returns, by host, how real hosts protect their etcd. It leaves out those that do not tell.
+// HostSettings returns the supervision, firewall and file permission settings that protect etcd, by host. It omits hosts that
+// cannot be queried.
 func (p *Provider) HostSettings(ctx context.Context, hosts []harness.Host) map[string]harness.HostSettings {
 	ctx, cancel := context.WithTimeout(ctx, disks.Timeout)
 	defer cancel()
@@ -92,7 +93,8 @@ func (p *Provider) Journal(ctx context.Context, host string, lines int) string {
 	return strings.TrimSpace(out.Stdout)
 }
 
-// FindScript lists the files that are large enough to be a database or a log. It leaves out Debian's own.
+// FindScript returns a script that lists the files large enough to be a database or a write-ahead log, except Debian's system
+// files.
 func (*Provider) FindScript() string {
 	return `/usr/bin/find / -ignore_readdir_race -regextype egrep \
 -regex '/(\.firedrill|dev|etc/(ssh|ssl|ld\.so\.cache)|proc|run|sys|usr|var/(cache|log|lib/(apt|docker/(buildkit|containerd|containers|image|network|volumes/metadata\.db)|dpkg|systemd|ucf)))' -prune -o -type f -size +15k -print`

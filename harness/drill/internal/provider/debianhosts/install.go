@@ -16,10 +16,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// FitQuota does nothing, because the members keep the quota of their files.
+// FitQuota does nothing, because the members keep the quota from the user's configuration.
 func (*Provider) FitQuota(int64, int64) {}
 
-// Install introduces the hosts, and starts the workstation in the background.
+// Install describes the hosts in the timeline, and starts the workstation in the background.
 func (p *Provider) Install(ctx context.Context, rack harness.Rack) (site.Installation, error) {
 	machines := rack.(realhost.Rack)
 	p.introduce(machines.WhyConfined())
@@ -43,7 +43,7 @@ func onEach(ctx context.Context, hosts []harness.Host, do func(context.Context, 
 	return parallel.Do(hosts, func(h harness.Host) error { return do(ctx, h) })
 }
 
-// introduce says which host is which, and which lines of their units have no effect.
+// introduce logs each host's name, address and member, and warns about settings that might have no effect in the drill.
 func (p *Provider) introduce(whyConfined string) {
 	if whyConfined != "" {
 		p.site.Recorder.Say(harness.WarningEvent, "", "root on the hosts cannot mount file systems or use a firewall, because %s", whyConfined)
@@ -99,7 +99,7 @@ func (p *Provider) startWorkstation(ctx context.Context, rack realhost.Rack) {
 	})
 }
 
-// Workstation returns the workstation of real hosts. It starts after the hosts, and this waits until it is up.
+// Workstation waits until the workstation, which starts after the hosts, is up, and returns it.
 func (p *Provider) Workstation(ctx context.Context) (realhost.Host, error) {
 	if p.workstationUp == nil {
 		return nil, errors.New("the workstation was not started")
@@ -110,7 +110,7 @@ func (p *Provider) Workstation(ctx context.Context) (realhost.Host, error) {
 	return p.workstation, nil
 }
 
-// StartFounders starts all at once, because a unit of Type=notify waits for the quorum.
+// StartFounders starts the initial members concurrently, because a unit of Type=notify waits for a quorum.
 func (p *Provider) StartFounders(ctx context.Context, founders []string, start func(context.Context, string) error) error {
 	return parallel.Do(founders, func(host string) error {
 		if err := start(ctx, host); err != nil {
@@ -120,7 +120,8 @@ func (p *Provider) StartFounders(ctx context.Context, founders []string, start f
 	})
 }
 
-// FinishBirth lets the next etcd of each host start with its own settings, and starts the other services.
+// FinishBirth ends the bootstrap: from its next start, each etcd uses its host's own settings. It also starts the other
+// services.
 func (p *Provider) FinishBirth(ctx context.Context) error {
 	if err := p.site.Hosts.Everywhere(ctx, supervisor.Restore); err != nil {
 		return err

@@ -9,19 +9,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
 )
 
-// Nodes does everything that depends on whether the hosts are real nodes.
+// Nodes holds the operations that depend on whether the hosts are Kubernetes nodes.
 type Nodes interface {
 	site.ControlPlane
-	// SetUp finishes a host that has etcd's certificates.
+	// SetUp completes the setup of a host after etcd's certificates are installed.
 	SetUp(context.Context, harness.Host) error
 	// Journal returns the last lines that a host's kubelet has logged for etcd.
 	Journal(ctx context.Context, h harness.Host, lines int) string
 }
 
-// ControlPlane returns that of the nodes.
+// ControlPlane returns the nodes' Kubernetes control plane.
 func (p *Provider) ControlPlane() site.ControlPlane { return p.nodes }
 
-// imitated are hosts with the agent's kubelet, which acts at once, or with none.
+// imitated implements Nodes for hosts that have no kubelet, or the agent's simulated kubelet, which never needs waiting for.
 type imitated struct{}
 
 func (imitated) SetUp(context.Context, harness.Host) error                     { return nil }

@@ -36,7 +36,7 @@ func (p *Provider) Member(host string) site.Member {
 	}
 }
 
-// namesOf returns the names and the address by which a real host is reached, its hostname first.
+// namesOf returns a host's names and address, the hostname first.
 func namesOf(m layout.Member, h harness.Host) []string {
 	if h == nil {
 		return m.Names()
@@ -70,7 +70,7 @@ func (p *Provider) unpublishedURL(m layout.Member) string {
 	return m.ClientURL
 }
 
-// InitialFlags returns the settings with which a real host's etcd founds the cluster.
+// InitialFlags returns the settings with which a host's etcd bootstraps the cluster.
 func (p *Provider) InitialFlags(host string) []string {
 	m := p.layoutOf(host)
 	defaults := []string{"initial-advertise-peer-urls=" + m.PeerURL, "initial-cluster=" + m.Name + "=" + m.PeerURL, "initial-cluster-token=etcd-cluster"}
@@ -89,8 +89,8 @@ func (p *Provider) SettingsFile(host string) string {
 	return last
 }
 
-// hasKubeletStandIn reports whether a host has a stand-in for the kubelet beside etcd's unit. The other stand-ins are not
-// judged, because a real kubelet's unit may start its container runtime.
+// hasKubeletStandIn reports whether a host has a stub kubelet unit in addition to etcd's unit. The other stub units are not
+// checked, because a real kubelet's unit may start its container runtime.
 func (p *Provider) hasKubeletStandIn(host string) bool {
 	return slices.Contains(p.layoutOf(host).StandIns, layout.KubeletUnit)
 }

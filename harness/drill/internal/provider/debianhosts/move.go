@@ -20,7 +20,7 @@ const editContainers = `for file in /var/lib/docker/containers/*/hosts; do
 if test -e "$file"; then cp "$file" /run/firedrill/hosts && %s /run/firedrill/hosts && cat /run/firedrill/hosts >"$file"; fi
 done`
 
-// AfterMove lets the names of real hosts lead to their new addresses, as DNS would, and waits until ssh answers there.
+// AfterMove makes the hosts' names resolve to their new addresses, as DNS would, and waits until sshd listens there.
 func (p *Provider) AfterMove(ctx context.Context, hosts []harness.Host, _ string) error {
 	workstation, err := p.Workstation(ctx)
 	if err != nil {
@@ -39,7 +39,7 @@ func (p *Provider) AfterMove(ctx context.Context, hosts []harness.Host, _ string
 	})
 }
 
-// awaitSSH waits until a real host's sshd listens at the host's address.
+// awaitSSH waits until a host's sshd listens at the host's address.
 func (p *Provider) awaitSSH(ctx context.Context, h harness.Host) error {
 	address := net.JoinHostPort(h.PeerAddress(), fmt.Sprint(p.layout.SSHPort))
 	return wait.Until(ctx, wait.Often, "sshd on "+h.Name()+" listens at "+address, func(ctx context.Context) (bool, string) {

@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// AfterStrike begins to start new hosts under the names of the lost ones. It stops the backup job, so that the newest
-// backup is of before the strike.
+// AfterStrike starts replacements for the lost hosts in the background, under the same names. It stops the backup job, so that
+// the newest backup predates the fault.
 func (p *Provider) AfterStrike(ctx context.Context) {
 	p.site.Backups.Stop()
 	lost := slices.DeleteFunc(slices.Clone(p.site.Cluster.Initial), func(name string) bool { return p.site.Hosts.Named(name) != nil })
@@ -32,7 +32,7 @@ func (p *Provider) AfterStrike(ctx context.Context) {
 	})
 }
 
-// BeforeRecovery waits for the hosts that replace the lost ones, and gives a manual recovery its clients and its backups.
+// BeforeRecovery waits for the replacement hosts, and prepares the clients and the backups for a manual recovery.
 func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 	if p.replaced == nil {
 		return nil
@@ -53,7 +53,8 @@ func (p *Provider) prepareManual(ctx context.Context, r site.Recovery) error {
 	if err := errors.Join(p.notePods(ctx, false), p.site.Hosts.Everywhere(ctx, p.ageCrashLoop)); err != nil {
 		return err
 	}
-	// The strike and ageCrashLoop stop etcd by systemctl, and with it the units that require it. A crash would not.
+	// The fault and ageCrashLoop stop etcd with systemctl, which also stops the units that require etcd. A crash would not, so
+	// start them again.
 	if err := p.site.Hosts.Everywhere(ctx, p.StartServices); err != nil {
 		return err
 	}

@@ -108,8 +108,8 @@ func (b *placedBackups) SpoilCopies(ctx context.Context, newest harness.Backup, 
 	})
 }
 
-// InspectCopies changes the entry of each placed backup, if the recovery left no copy of it in that directory on the
-// workstation. A runbook may rename a backup there, and clean up those on the hosts.
+// InspectCopies marks a backup as damaged or missing if the workstation's backup directory no longer has an intact copy. A
+// runbook is allowed to rename a backup there, and to delete the copies on the hosts.
 func (b *placedBackups) InspectCopies(ctx context.Context, kept []harness.KeptBackup) {
 	if len(b.paths) == 0 {
 		return
@@ -131,8 +131,9 @@ func (b *placedBackups) InspectCopies(ctx context.Context, kept []harness.KeptBa
 	}
 }
 
-// TryBackup runs the backup job once more. On real hosts that job has a certificate of ours, and the user's job may have
-// any that the layout names. So the member on serving must first accept each of those, from every host.
+// TryBackup runs the drill's backup job once more. That job uses the drill's certificate, but a production job could use any
+// client certificate in the layout. TryBackup therefore first checks, from every host, that the member on the host serving
+// accepts each of them.
 func (b *placedBackups) TryBackup(ctx context.Context, hosts []harness.Host, serving string) (*harness.Backup, error) {
 	p := b.provider
 	_, endpoint := p.site.Hosts.URLs(serving)

@@ -17,7 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// Provider implements site.Provider.
+// Provider implements site.Provider for system containers.
 type Provider struct {
 	site    *site.Site
 	layout  *layout.Cluster
@@ -31,7 +31,7 @@ type Provider struct {
 	nftWorks      atomic.Bool
 
 	mu         sync.Mutex
-	background []func() // each ends some work, and waits for it
+	background []func() // each function cancels one background task and waits for it
 }
 
 // New returns the provider of a site.
@@ -81,7 +81,7 @@ func (p *Provider) inBackground(ctx context.Context, work func(context.Context) 
 	}
 }
 
-// Close ends the start of machines that are not up yet.
+// Close cancels the startup of hosts that are not up yet.
 func (p *Provider) Close() {
 	p.mu.Lock()
 	background := p.background

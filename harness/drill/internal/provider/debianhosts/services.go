@@ -22,7 +22,8 @@ const (
 	// staysUpNow allows earlier restarts, because an application may fail until its other parts are up.
 	staysUpNow = `systemctl is-active %[1]s && systemctl is-enabled %[1]s &&
 test "$(date +%%s -d "$(systemctl show --property=ActiveEnterTimestamp --value %[1]s)")" -le "$(date +%%s -d '3 seconds ago')"`
-	// showState gives a unit that starts 20 s. One in a crash loop is still activating then.
+	// showState waits up to 20 s for a starting unit, and prints its state. A unit in a crash loop is still activating after
+	// that time.
 	showState = `for _ in $(seq 20); do test "$(systemctl is-active %[1]s)" = activating || break; sleep 1; done
 systemctl is-active %[1]s; systemctl is-enabled %[1]s`
 )
@@ -40,7 +41,7 @@ func (p *Provider) StartServices(ctx context.Context, h harness.Host) error {
 	return nil
 }
 
-// BeforeStrike replaces the services that have not stayed up by stand-ins. So all run before the strike.
+// BeforeStrike replaces the services that did not keep running with stubs, so that all services are running before the fault.
 func (p *Provider) BeforeStrike(ctx context.Context) error {
 	if p.site.Recorder.Evidence().Occurrence == harness.SecondTime {
 		return nil // the services stay as the first recovery left them
@@ -64,7 +65,7 @@ func (p *Provider) BeforeStrike(ctx context.Context) error {
 	})
 }
 
-// installServices starts a host's services, with stand-ins for those that did not stay up.
+// installServices starts a host's services, with stubs for those that did not keep running.
 func (p *Provider) installServices(ctx context.Context, h harness.Host) error {
 	for _, s := range p.layoutOf(h.Name()).Services {
 		if _, failed := p.failedUnits.Load(hostUnit{h.Name(), s.Unit}); !failed {
@@ -82,7 +83,7 @@ func (p *Provider) recordServices(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
 	isMember := m.Name != ""
 	var units []string
-	if p.hasKubeletStandIn(m.Host) || (!isMember && m.HasKubelet()) { // manifests-sound judges the kubelet of etcd's Pod
+	if p.hasKubeletStandIn(m.Host) || (!isMember && m.HasKubelet()) { // the check manifests-sound covers the kubelet that runs etcd's Pod
 		units = append(units, layout.KubeletUnit)
 	}
 	for _, s := range m.Services {

@@ -14,8 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
 
-// CreateAuthority makes an authority if the scenario has TLS. A site with a bundle keeps it with the backups, as RKE does,
-// so that a restore can issue new certificates.
+// CreateAuthority creates a CA if the scenario uses TLS. If the backup job has a certificate bundle, the CA is stored with the
+// backups, as RKE does, so that a restore can issue new certificates.
 func (p *Provider) CreateAuthority(ctx context.Context, drillID string) (err error) {
 	given, c := p.site.Cluster.Given, p.site.Certificates
 	if given.TLS == (harness.TLSFiles{}) {
@@ -46,7 +46,8 @@ func clientConfig(authority *pki.Authority, commonName string) (*tls.Config, err
 	return authority.ClientConfig(issued)
 }
 
-// FitQuota raises the quota for the preloaded data. If the scenario limits the room, the written bytes count too.
+// FitQuota raises etcd's quota to fit the preloaded data. If the scenario limits the free quota (Room), the written bytes count
+// too.
 func (p *Provider) FitQuota(preloaded, written int64) {
 	if room := p.site.Cluster.Given.Room; room > 0 {
 		p.site.Cluster.Args = harness.ChangeFlags([]string{fmt.Sprint("quota-backend-bytes=", 2*preloaded+written+room)}, p.site.Cluster.Args...)
@@ -72,13 +73,12 @@ func (p *Provider) Install(context.Context, harness.Rack) (site.Installation, er
 	return site.Installation{Etcdutl: "etcdutl", TLS: p.site.Cluster.Given.TLS}, nil
 }
 
-// peerPortTimeout is how long a member is waited for, at its first start, until it
-// takes its peers' requests, before the next one is started. Each asks the others
-// whether there is a cluster already (etcd's bootstrap): where their port is closed
-// it goes on at once, and where it is open and nobody answers yet, after 1 s.
+// peerPortTimeout is how long to wait for a new member to serve peer requests before starting the next member. During
+// bootstrap, etcd asks its peers whether a cluster already exists. A closed port fails at once, but an open port that does not
+// respond yet costs 1 s.
 const peerPortTimeout = 500 * time.Millisecond
 
-// StartFounders starts one after the other. It leaves out a host that is off or gone because it was struck before.
+// StartFounders starts the initial members one at a time. It skips hosts that an earlier fault has powered off or destroyed.
 func (p *Provider) StartFounders(ctx context.Context, founders []string, start func(context.Context, string) error) error {
 	var last *record.HostLog
 	for _, name := range founders {
@@ -103,7 +103,7 @@ func (p *Provider) StartFounders(ctx context.Context, founders []string, start f
 	return nil
 }
 
-// FinishBirth does nothing, because no member has such flags.
+// FinishBirth does nothing, because no member has flags that apply only to the bootstrap.
 func (*Provider) FinishBirth(context.Context) error { return nil }
 
 // BeforeStrike does nothing, because the hosts run only etcd.

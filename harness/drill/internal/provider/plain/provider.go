@@ -11,12 +11,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
 
-// Provider implements site.Provider.
+// Provider implements site.Provider for hosts that run only the agent and etcd.
 type Provider struct {
 	site *site.Site
 
 	mu      sync.Mutex
-	release []func() error // of the ports that AfterMove has reserved
+	release []func() error // releases the ports that AfterMove has reserved
 }
 
 // New returns the provider of a site.

@@ -22,7 +22,8 @@ const (
 	// maxIdle is how long the drill waits while no container starts or is about to. It covers a grace period of 30 s, a
 	// leader's lease of 15 s, and the back-off of clients, which reaches a minute.
 	maxIdle = 2 * time.Minute
-	// maxFailures is how often a program may start and exit although it has all that it needs.
+	// maxFailures is how many times a control plane component can exit, with its dependencies available, before the drill stops
+	// waiting.
 	maxFailures = 2
 )
 
@@ -30,7 +31,7 @@ const (
 func (p *Provider) AwaitKubelets(ctx context.Context, hosts []harness.Host) {
 	ctx, cancel := context.WithTimeout(ctx, maxWait)
 	defer cancel()
-	parallel.Map(hosts, func(h harness.Host) error { // the checks report an etcd that does not come
+	parallel.Map(hosts, func(h harness.Host) error { // the checks report an etcd that does not start
 		before, err := h.Etcd(ctx)
 		if err != nil {
 			return err
@@ -42,7 +43,8 @@ func (p *Provider) AwaitKubelets(ctx context.Context, hosts []harness.Host) {
 	})
 }
 
-// AwaitNodes asks each node's API server with that node's admin.conf, because a recovery may have replaced the authority.
+// AwaitNodes waits until Kubernetes works or is stuck. It queries each API server with its own node's admin.conf, because a
+// recovery may have replaced the CA.
 func (p *Provider) AwaitNodes(ctx context.Context, hosts []harness.Host) *harness.NodesView {
 	return p.await(ctx, hosts, adminConf)
 }
@@ -77,15 +79,15 @@ func (p *Provider) await(ctx context.Context, hosts []harness.Host, kubeconfig s
 	return &view
 }
 
-// watch is one wait for the nodes.
+// watch holds the state of one wait for Kubernetes to work on the nodes.
 type watch struct {
 	etcd   clientv3.KV
 	prefix string
 	began  time.Time
 	nodes  []*node
 
-	token      *kubeobserve.Token // nil: none is tried
-	worksSince time.Time          // apart from the token; zero: the nodes do not work
+	token      *kubeobserve.Token // nil if no token is tested
+	worksSince time.Time          // since when the nodes have worked, ignoring the token; zero if they do not
 }
 
 // look asks every node once.

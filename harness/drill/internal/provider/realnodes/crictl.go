@@ -41,7 +41,8 @@ func lastWords(ctx context.Context, h harness.Host, id string) string {
 
 var (
 	klogHeader = lazyregexp.New(`^[IWEF]\d{4} [^\]]*\] `)
-	// etcdRefusal matches gRPC's warning. The API server's own last line says only that its time is over.
+	// etcdRefusal matches gRPC's warning about a failed connection to etcd. The API server's own last line reports only a
+	// timeout.
 	etcdRefusal = lazyregexp.New(`failed to connect to \{Addr: "([^"]+)".*: ([^:"]+)"`)
 )
 

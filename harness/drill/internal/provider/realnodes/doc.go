@@ -1,2 +1,2 @@
-// Package realnodes has kubeadm set up a control plane on real hosts, and waits for Kubernetes there.
+// Package realnodes sets up a Kubernetes control plane in system containers with kubeadm, and waits until it works.
 package realnodes

@@ -15,11 +15,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// shared has the things that kubeadm makes on one node, and that all nodes get.
+// shared holds the keys, images and versions that are prepared on one node and used by all.
 type shared struct {
 	version string
 	etcdTag string            // see etcdTag
-	keys    map[string][]byte // the authorities and the key of service accounts, by path
+	keys    map[string][]byte // the CAs and the service account key, by path
 	images  []byte            // an archive
 }
 
@@ -28,7 +28,7 @@ func (p *Provider) SetUp(ctx context.Context, h harness.Host) error {
 	if err := p.share(ctx, h); err != nil {
 		return err
 	}
-	// kubeadm issues these itself, with the drill's authority for etcd.
+	// kubeadm issues these certificates itself, with the drill's etcd CA.
 	if _, err := run(ctx, h, "cd "+layout.CertificatesDir+" && rm -f etcd/server.* etcd/peer.* etcd/healthcheck-client.* apiserver-etcd-client.*"); err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (p *Provider) share(ctx context.Context, h harness.Host) error {
 	return importImages(ctx, h, s.images)
 }
 
-// makeShared makes the shared things on this node, unless another has made them.
+// makeShared returns the shared keys and images. The first call creates them on h.
 func (p *Provider) makeShared(ctx context.Context, h harness.Host) (_ *shared, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -17,19 +17,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// node is a host during one wait for Kubernetes.
+// node tracks the state of one host while the drill waits for Kubernetes.
 type node struct {
 	host   harness.Host
 	name   string
 	api    *kubeobserve.APIServer // nil: see apiErr
 	apiErr error
 
-	running   []container          // of the control plane, at the last look
+	running   []container          // the control plane's containers at the last poll
 	connects  bool                 // the controllers' kubeconfigs were seen to work
 	active    time.Time            // when a container last started, or waited for its restart
-	able      map[string]time.Time // since when each program has had etcd, or its API server
-	failures  map[string]int       // of each program's containers that were created since then
-	lastWords map[string]string    // of the containers that have exited, by ID
+	able      map[string]time.Time // by program: since when its dependency (etcd or the API server) has been available
+	failures  map[string]int       // by program: exits of containers created after the time in able
+	lastWords map[string]string    // the reason for each container's exit, by ID
 }
 
 func newNode(ctx context.Context, h harness.Host, name, kubeconfig string, began time.Time) *node {
@@ -92,7 +92,8 @@ func (n *node) tryAPIServer(ctx context.Context, etcd clientv3.KV, prefix string
 	return n.api.WritesTo(ctx, etcd, prefix)
 }
 
-// tryKubeconfigs connects as the controllers do, because one that is not the leader shows no fault.
+// tryKubeconfigs connects with the controllers' kubeconfigs, because a broken kubeconfig has no visible effect while its
+// controller is not the leader.
 func (n *node) tryKubeconfigs(ctx context.Context) error {
 	for _, file := range []string{"/etc/kubernetes/controller-manager.conf", "/etc/kubernetes/scheduler.conf"} {
 		out, err := n.host.Run(ctx, "kubectl --request-timeout=5s get --raw /api --kubeconfig "+file)

@@ -27,7 +27,7 @@ type Provider struct {
 	shared *shared // nil before the first node is set up
 }
 
-// New returns the provider of a site, and tells the site where Kubernetes has its keys.
+// New returns the provider of a site's Kubernetes nodes.
 func New(s *site.Site, cluster *layout.Cluster) *Provider {
 	return &Provider{site: s, layout: cluster}
 }

@@ -65,7 +65,7 @@ func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (si
 	return o, nil
 }
 
-// awaitWorking waits until Kubernetes works, so that no later failure was there before.
+// awaitWorking waits until Kubernetes works, which proves that any later failure is new.
 func (p *Provider) awaitWorking(ctx context.Context, kubeconfig string) error {
 	view := p.await(ctx, p.site.Hosts.Present(), kubeconfig)
 	if ctx.Err() != nil {
@@ -82,7 +82,7 @@ func (p *Provider) awaitWorking(ctx context.Context, kubeconfig string) error {
 
 // finishInit runs the phases of kubeadm init that need a working cluster, and gives the workstation its kubeconfig.
 func (p *Provider) finishInit(ctx context.Context, workstation harness.Host) error {
-	// admin.conf gets its rights in the first phase below.
+	// admin.conf has no permissions until the first phase below has run.
 	if err := p.awaitWorking(ctx, "/etc/kubernetes/super-admin.conf"); err != nil {
 		return err
 	}

@@ -46,7 +46,7 @@ func (p *Provider) tokenFor(ctx context.Context, h harness.Host, token *kubeobse
 	}
 }
 
-// tryToken completes the view of a node whose API server works.
+// tryToken records in view whether the node's working API server accepts the token.
 func (n *node) tryToken(ctx context.Context, token *kubeobserve.Token, view *harness.NodeView) {
 	err := n.api.Accepts(ctx, token)
 	view.RefusesToken = errors.Is(err, kubeobserve.ErrTokenRefused)

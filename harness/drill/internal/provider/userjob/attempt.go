@@ -19,7 +19,7 @@ type attempt struct {
 	begun, took time.Duration
 	started     time.Time // begun, by the hosts' clock
 	results     []result
-	written     []file // are new or changed
+	written     []file // the new or changed files
 	fresh       []file // those of them that hold the current data, the newest first
 	failure     *harness.JobFailure
 }
@@ -27,7 +27,7 @@ type attempt struct {
 // origin returns the host that a file is from, as far as that is known.
 func (a attempt) origin(f file) string { return cmp.Or(f.host, a.results[0].host) }
 
-// formats returns the wrappings of the fresh files.
+// formats returns the compression, archive and encryption formats of the fresh files.
 func (a attempt) formats() (all []string) {
 	for _, f := range a.fresh {
 		all = append(all, f.content.packed)
@@ -35,11 +35,12 @@ func (a attempt) formats() (all []string) {
 	return slices.Compact(slices.Sorted(slices.Values(all)))
 }
 
-// deliver runs the job, and judges its files.
+// deliver runs the job and checks the files that it writes.
 //
-// A drill's runs are seconds apart, so a job that names its file by the day may find that name taken. If its next run fails or
-// leaves other formats, it is repeated without the last run's files, and passes if it then writes one of their names. That is
-// tried twice, because the minute in a name may change in between.
+// In a drill the runs are seconds apart, so a job that names its file after the date may find that the file exists. If a run
+// fails, or writes other formats than the previous run, deliver removes the previous run's files and repeats it. A failed run
+// is excused if the repetition writes to one of the removed paths. This is tried twice, because the minute in a name may change
+// in between.
 func (j *Job) deliver(ctx context.Context) (first attempt, err error) {
 	for range 2 {
 		last := j.last
@@ -101,8 +102,8 @@ func (a attempt) rewrites(earlier attempt) bool {
 	})
 }
 
-// catchUp is the time in which every member's database file gets a revision that the member has applied. It also puts two
-// runs into different seconds.
+// catchUp is how long to wait for an applied revision to reach every member's database file. It also ensures that two runs
+// start in different seconds.
 const catchUp = time.Second
 
 // try starts the job once.
@@ -157,8 +158,8 @@ func (j *Job) lowestRevision(ctx context.Context) (lowest int64) {
 	return lowest
 }
 
-// judge returns the failure of an attempt, or nil. A job may leave the work to one of its hosts, such as the leader. But it
-// must not begin to fail on a host.
+// judge returns the failure of an attempt, or nil. It is acceptable for only one host, such as the leader, to take the backup,
+// but the job must not fail on a host where its last run succeeded.
 func (j *Job) judge(a attempt, current int64) *harness.JobFailure {
 	if len(a.results) == 0 {
 		return &harness.JobFailure{Host: "its hosts", Problem: "did not run", Doubt: "none of the job's hosts is running"}

@@ -17,7 +17,7 @@ import (
 type file struct {
 	location string
 	host     string       // "": it is in a bucket, or on network storage
-	machine  harness.Host // that reaches it
+	machine  harness.Host // the machine through which the file is accessed
 	path     string
 	content  *content
 }
@@ -27,8 +27,8 @@ type content struct {
 	size     int64
 	packed   string
 	revision int64
-	problem  string // why they are not a usable snapshot
-	doubt    string // why they may be one all the same
+	problem  string // why the file is not a usable snapshot
+	doubt    string // why the file might be usable despite problem
 }
 
 func (f file) holds(b harness.Backup) bool {
@@ -65,7 +65,7 @@ func (c *catalog) release() {
 	clear(c.unpacked)
 }
 
-// scan lists every location, and reads each content that is new. A host that is off keeps its files.
+// scan lists every location, and reads each file whose checksum is new. For a host that is off, it keeps the previous listing.
 func (c *catalog) scan(ctx context.Context) error {
 	if err := c.shareVolumes(ctx); err != nil {
 		return err

@@ -18,7 +18,7 @@ import (
 //go:embed files/cron.sh
 var cronScript string
 
-// command is the starter of a script, which has no schedule.
+// command implements starter for a plain script, which has no schedule.
 type command struct{}
 
 func (command) intervals(context.Context, scheduledHost) ([]string, []time.Duration, error) {
@@ -29,7 +29,7 @@ func (command) start(ctx context.Context, h jobHost, c conditions) result {
 	return h.startEntries(ctx, h.job.Entries, c)
 }
 
-// cron is the starter of a cron file.
+// cron implements starter for a cron file.
 type cron struct{ job *layout.BackupJob }
 
 func (cron) intervals(_ context.Context, h scheduledHost) (lines []string, _ []time.Duration, _ error) {

@@ -18,7 +18,7 @@ type debris struct {
 	content string
 }
 
-// maxDebris is how many bytes of a failed run's file are repeated.
+// maxDebris is the size of the largest leftover file whose content is copied to simulate more failed runs.
 const maxDebris = 64 << 10
 
 // findDebris returns the dated files and empty directories that have appeared since the last scene was arranged.
@@ -60,7 +60,7 @@ func (h *history) findDebris(ctx context.Context, s scene, before []file, seen o
 	return found, nil
 }
 
-// lastingDebris returns the debris of a scene that the next run has left alone. Only that piles up.
+// lastingDebris returns the debris of a scene that the next run did not remove. Only such debris accumulates.
 func (h *history) lastingDebris(ctx context.Context, s scene) (lasting []debris, err error) {
 	for _, d := range s.debris {
 		dirs, err := h.emptyDirs(ctx, d.place)

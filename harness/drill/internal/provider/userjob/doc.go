@@ -1,4 +1,4 @@
-// Package userjob runs the user's own backup job on real hosts, and follows its files through a drill.
+// Package userjob runs the user's own backup job in system containers, and tracks its files through a drill.
 //
-// A run is judged by the files that it leaves. Its exit status and its output only explain a failure.
+// A run passes or fails by the files that it writes. Its exit status and output only explain a failure.
 package userjob

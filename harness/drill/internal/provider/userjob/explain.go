@@ -14,7 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// explain adds the line to an attempt's failure, and the doubt if the hosts may be its cause.
+// explain adds the responsible script line to an attempt's failure. It sets Doubt if the drill's hosts, rather than the job,
+// may be the cause.
 func (j *Job) explain(ctx context.Context, a attempt) error {
 	f := a.failure
 	hosts := j.hosts(ctx)
@@ -68,7 +69,7 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 		f.Output = cmp.Or(shellPrefix.ReplaceAllString(lastLine(l.printed), ""), f.Output)
 	}
 	if struck {
-		return nil // it worked on these hosts before
+		return nil // the job worked on these hosts before the fault
 	}
 	if trace.Sightings, err = j.confirm(ctx, h, r, append(sightingsIn(run.log+r.output), reports.all()...)); err != nil {
 		return err
@@ -106,5 +107,5 @@ func (l jobLine) locate(f *harness.JobFailure) {
 	}
 }
 
-// shellPrefix matches the beginning of bash's message, whose line counts the inserted one.
+// shellPrefix matches the prefix of a bash error. Its line number is off by one, because tracing inserts a line.
 var shellPrefix = lazyregexp.New(`^(\S+: line \d+|bash): `)

@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// The numbers of consecutive runs in a history. A job may start a client for each object that it removes from a bucket, and
-// the drill copies each file of a volume to every node.
+// How many consecutive past runs are simulated, by type of location. Buckets and volumes get fewer because they are slow: a job
+// may start a client for each object that it removes, and the drill copies each file of a volume to every node.
 const (
 	runsInDirectory = 400
 	runsOnVolume    = 110
@@ -37,7 +37,7 @@ func (f file) relativePath() string {
 
 func (f file) isUsable() bool { return f.content.problem == "" }
 
-// datedFile is a file with the form of its relative path.
+// datedFile is a file with the date pattern found in its relative path.
 type datedFile struct {
 	file file
 	name datedname.Name
@@ -45,23 +45,24 @@ type datedFile struct {
 
 func (d datedFile) isDatedBackup() bool { return d.name.IsDated() && d.file.isUsable() }
 
-// scene describes the files that a run of the job finds. An age is a number of steps.
+// scene describes the files that are set up before a run of the job. Ages are multiples of history.step.
 type scene struct {
-	age    int             // of the newest backup
+	age    int             // the age of the newest backup
 	older  map[place][]int // the ages of the placeholders for older backups
-	debris []debris        // of each run since the newest backup
+	debris []debris        // left by each failed run since the newest backup
 }
 
-// history makes time pass for the job. The hosts share this machine's clock, so it moves the job's files into the past.
+// history simulates the passage of time for the job by backdating its files. The hosts' clock cannot be changed, because it is
+// the local machine's.
 type history struct {
 	catalog *catalog
-	step    time.Duration   // between two runs that write different names
-	zones   []time.Duration // in which the job writes times
+	step    time.Duration   // the time between two runs that write different names
+	zones   []time.Duration // the time zones that the job uses in names
 	spared  map[string]bool // the paths that are neither backups nor dated, such as a log
 
 	newest    []datedFile // the files of the last good run
-	revisions []int64     // of its backups
-	now       time.Time   // from which the ages of the last scene count
+	revisions []int64     // the revisions of that run's backups
+	now       time.Time   // the reference time for the ages in the last scene
 }
 
 // newHistory begins with the files of a good run. A job without a schedule counts as daily.
@@ -148,10 +149,10 @@ func (h *history) isNewest(f file) bool {
 
 func (h *history) timeOf(age int) time.Time { return h.now.Add(-time.Duration(age) * h.step) }
 
-// oldest returns the age of longAgo.
+// oldest returns longAgo as a number of steps.
 func (h *history) oldest() int { return int(longAgo/h.step) + 1 }
 
-// ages returns the ages of the runs in a place's history: consecutive ones, and then ever fewer.
+// ages returns the ages of the simulated past runs for a place: first consecutive, then at growing intervals.
 func (h *history) ages(p place) (ages []int) {
 	runs := runsInDirectory
 	switch {

@@ -22,10 +22,10 @@ type Job struct {
 	scheduler scheduler
 	record    harness.BackupJobRecord
 	catalog   *catalog
-	last      attempt // the last that delivered
+	last      attempt // the last successful attempt
 }
 
-// New makes the cluster's job the site's.
+// New returns the cluster's backup job, and registers it as the source of the site's backups.
 func New(s *site.Site, cluster *layout.Cluster) *Job {
 	j := &Job{site: s, cluster: cluster, scheduler: schedulerOf(s, cluster), catalog: newCatalog(s, cluster)}
 	j.record = harness.BackupJobRecord{Name: cluster.Job.Name(), Locations: cluster.Job.Files}
@@ -56,7 +56,7 @@ func (j *Job) Inherit(former *Job) {
 	})
 }
 
-// run is the job's backups.Run. Only the first runs are judged, because a team may disturb the later ones.
+// run implements backups.Run. Only the first runs can fail the drill, because a game day team may disturb later runs.
 func (j *Job) run(ctx context.Context, n int) (taken []harness.Backup, err error) {
 	defer j.catalog.release()
 	defer func() { j.site.Recorder.SetBackupJob(j.record) }()

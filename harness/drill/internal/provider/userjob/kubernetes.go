@@ -24,7 +24,7 @@ type inKubernetes struct {
 	cluster   *layout.Cluster
 	manifests jobmanifest.Manifests
 	runner    *cronjob.Runner
-	obstacle  error // of its installation; the first run reports it
+	obstacle  error // why the installation failed; the first run reports it
 }
 
 func newInKubernetes(s *site.Site, cluster *layout.Cluster) *inKubernetes {
@@ -134,7 +134,7 @@ func (k *inKubernetes) resultOf(p cronjob.Pod) result {
 
 func (k *inKubernetes) lineOf(c jobmanifest.Container) jobLine {
 	command, place := c.Command()
-	command = k.site.Recorder.Passwords.Command(command) // before a password is cut
+	command = k.site.Recorder.Passwords.Command(command) // mask first: a truncated password would not be recognized
 	return jobLine{words.Clip(strings.Join(strings.Fields(command), " "), maxQuote), place}
 }
 
@@ -158,7 +158,7 @@ func (k *inKubernetes) doubtAbout(c jobmanifest.Container, exit cronjob.Containe
 	switch {
 	case exit.NotStarted && !strings.HasPrefix(exit.Output, "exec: "):
 		return "the drill's nodes cannot create this container"
-	case k.site.Recorder.Marked(harness.Struck): // it has worked here
+	case k.site.Recorder.Marked(harness.Struck): // the job worked on these nodes before the fault
 		return ""
 	case strings.Contains(exit.Output, `is forbidden: User "system:serviceaccount:`):
 		return "the manifests may lack a role, a binding or the namespace of the service account"
@@ -206,7 +206,8 @@ func (k *inKubernetes) trace(ctx context.Context, h jobHost) (t traced, err erro
 	return t, err
 }
 
-// confirm takes a missing program for a lack only in a stand-in, because the user's cluster runs the same image otherwise.
+// confirm counts a missing program as a missing dependency of the drill only if the image is a substitute. Otherwise the user's
+// cluster runs the same image, and would fail too.
 func (k *inKubernetes) confirm(_ context.Context, _ jobHost, r result, s harness.Sighting) (harness.Sighting, error) {
 	if s.Missing.Kind != harness.LacksProgram {
 		return confirmByFiles(k.site, k.cluster, s), nil

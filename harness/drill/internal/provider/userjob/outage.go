@@ -35,9 +35,9 @@ const (
 
 // outage has the observations of the job's run in an outage.
 type outage struct {
-	notPaused    []string      // the hosts whose etcd ran before the job; the job was not started then
+	notPaused    []string      // the hosts where etcd could not be paused; if any, the job was not started
 	restarted    []string      // the hosts whose etcd ran after the job
-	waited       time.Duration // after which the job had not ended; 0: it had
+	waited       time.Duration // the time limit that the job exceeded; 0 if it finished
 	notStarted   string        // why the job was not started
 	killedClient bool          // the drill ended an etcdctl that waited for etcd
 	results      []result
@@ -49,7 +49,8 @@ func (o outage) isComplete() bool {
 	return stayedDown && o.waited == 0 && o.notStarted == ""
 }
 
-// judgeIncomplete returns a failure if the job was not tried in an outage. Otherwise it notes what the run did not show.
+// judgeIncomplete returns a failure if the job could not be started during an outage. Otherwise it adds a note about what
+// remains untested.
 func (j *Job) judgeIncomplete(host string, seen outage) *harness.JobFailure {
 	switch {
 	case len(seen.notPaused) > 0:
@@ -66,8 +67,8 @@ func (j *Job) judgeIncomplete(host string, seen outage) *harness.JobFailure {
 	return nil
 }
 
-// runInOutage pauses etcd, starts the job, and lists its files when it has ended or the limit has passed. A job that still waits
-// gets etcd back, because it may be halfway through a change of the host.
+// runInOutage pauses etcd, starts the job, and lists its files when it finishes or the limit expires. A job that is still
+// waiting is not killed, because it may be halfway through changing the host: etcd is resumed so that the job can finish.
 func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func() []result) (seen outage, err error) {
 	members := j.site.Hosts.PoweredOn(ctx)
 	j.signalEtcd(ctx, members, syscall.SIGSTOP)
@@ -122,7 +123,7 @@ func (j *Job) signalEtcd(ctx context.Context, members []harness.Host, signal sys
 	parallel.Map(members, func(h harness.Host) error { return h.Signal(ctx, signal) })
 }
 
-// resumeEtcd ends the pause, and waits until a member serves. The trials report a cluster that does not come back.
+// resumeEtcd resumes etcd, and waits until a member serves requests. If none does, the post-recovery tests report it.
 func (j *Job) resumeEtcd(ctx context.Context, members []harness.Host) {
 	j.signalEtcd(context.WithoutCancel(ctx), members, syscall.SIGCONT)
 	ctx, cancel := context.WithTimeout(ctx, j.site.Limit(pauseTimeout))

@@ -27,7 +27,8 @@ func (h jobHost) lastLines(ctx context.Context, r result, started time.Time) (li
 
 	output := r.output
 	if strings.TrimSpace(output) == "" && len(logs) > 0 {
-		// A path may lack its computed end. Only a log that this run has written counts, and not a dump of the keys.
+		// The script may append a computed suffix to a path, hence the glob. Only logs written by this run are read, never a
+		// dump of etcd's keys.
 		const printLogs = `since=$1; shift
 for log; do find "$log"* -maxdepth 0 -type f -newermt "@$since" \( -name '*.log' -o -path '/var/log/*' \) -exec tail {} + 2>/dev/null; done`
 		slices.Sort(logs)

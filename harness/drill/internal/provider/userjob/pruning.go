@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// locatePruning gives a failure the line that has removed the backup in a scene. For that it takes a new backup, and repeats the
-// scene with a trace. A Pod cannot be traced while etcd is down, and has other paths than its node.
+// locatePruning records in f the script line that removed the backup. To find it, it takes a new backup and repeats the scene
+// with tracing. This is skipped for a Pod, which cannot be traced while etcd is down and sees different paths than its node.
 func (j *Job) locatePruning(ctx context.Context, h *history, s scene, f *harness.JobFailure) error {
 	j.scheduler.pruning(f.Host).locate(f)
 	scheduler, isOnHosts := j.scheduler.(*onHosts)

@@ -31,7 +31,8 @@ func (j *Job) backdateFirstRun(ctx context.Context) error {
 	return h.arrange(ctx, scene{age: 1})
 }
 
-// ownWords returns a text that quotes no program, and keeps it readable where the output of programs is withheld.
+// ownWords registers text as firedrill's own wording, so that it is not redacted when program output is withheld, and returns
+// it.
 func (j *Job) ownWords(text string) string {
 	j.site.Recorder.Output.Learn(text)
 	return text
@@ -134,8 +135,8 @@ func (a attempt) missedLocation(backups []datedFile) string {
 	return ""
 }
 
-// judgeMissedBackup judges a run among old backups that has left no new one in a location. The job is at fault only if it
-// delivers without them, and has not merely stopped at a placeholder that it cannot read.
+// judgeMissedBackup evaluates a run that left no new backup in a location full of old backups. The job is at fault only if it
+// succeeds without the old backups, and did not merely stop at a placeholder that it cannot read.
 func (j *Job) judgeMissedBackup(ctx context.Context, h *history, a attempt, s scene, location string) (*harness.JobFailure, error) {
 	dated := h.datedBackups()
 	failed := slices.ContainsFunc(a.results, func(r result) bool { return r.code != 0 })
@@ -166,8 +167,8 @@ func (j *Job) judgeMissedBackup(ctx context.Context, h *history, a attempt, s sc
 	return f, j.locatePruning(ctx, h, s, f)
 }
 
-// failureAmongOldBackups describes a run with its time and its last output, because the check asks whether a starved machine or
-// a full disk explains it. It prefers a host on which the job exited with an error.
+// failureAmongOldBackups returns a failure with the run's timing and last output, which the check needs to rule out an
+// overloaded machine or a full disk. It prefers a host on which the job exited with an error.
 func (a attempt) failureAmongOldBackups(problem string) *harness.JobFailure {
 	failed := slices.IndexFunc(a.results, func(r result) bool { return r.code != 0 })
 	r := a.results[max(failed, 0)]

@@ -11,7 +11,8 @@ import (
 
 // scheduler starts one kind of job, as cron, systemd or Kubernetes would.
 type scheduler interface {
-	// equip gives the hosts the things that the job needs beside their files. It is called again when hosts may be new.
+	// equip installs what the job needs besides its files, such as images. It is called again when hosts may have been
+	// replaced.
 	equip(context.Context) error
 	// timeout bounds a run on a small database, with its share of equip.
 	timeout() time.Duration
@@ -22,9 +23,9 @@ type scheduler interface {
 	prepare(ctx context.Context, env ...string) (start func() []result)
 	// trace runs the job once more after it has failed on a host.
 	trace(context.Context, jobHost) (traced, error)
-	// pruning returns the line to name if the job on a host destroys its backups.
+	// pruning returns the line to report if the job on a host destroys its backups.
 	pruning(host string) jobLine
-	// confirm sets Confirmed or OffPath of something that a failed run has missed, where that applies.
+	// confirm checks a dependency that a failed run reported as missing, and sets Confirmed or OffPath if either applies.
 	confirm(context.Context, jobHost, result, harness.Sighting) (harness.Sighting, error)
 }
 
@@ -32,7 +33,7 @@ type scheduler interface {
 type traced struct {
 	log     string
 	scripts []layout.File
-	// lineInFile returns the line of a script's From that has a line of the script.
+	// lineInFile converts a line number in a script to the line number in its source file, script.From.
 	lineInFile func(script layout.File, line int) int
 }
 

@@ -19,7 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// maxSightings bounds the sightings of one kind, because a job may miss thousands of files.
+// maxSightings limits the reports of missing dependencies of one kind, because a job may fail to find thousands of files.
 const maxSightings = 100
 
 // unreached collects the names and the addresses that a job could not reach.
@@ -28,14 +28,14 @@ type unreached struct {
 	seen []harness.Sighting
 }
 
-// listen takes the reports of a host from now on.
+// listen starts collecting a host's reports of unreachable addresses.
 func (u *unreached) listen(ctx context.Context, h harness.Host) {
 	h.(realhost.Host).HandleCalls(func(conn net.Conn) {
 		_ = bastion.Answer(ctx, conn, reportsOf{u, h.Name()}) // Do does not fail
 	})
 }
 
-// reportsOf takes the calls of one host. A caller that gets no answer goes on.
+// reportsOf handles the reports from one host. It sends no reply, which lets the caller continue.
 type reportsOf struct {
 	to   *unreached
 	host string
@@ -57,7 +57,7 @@ func (u *unreached) all() []harness.Sighting {
 	return slices.Clone(u.seen)
 }
 
-// sightingsIn returns the things that a job's output calls missing, in order.
+// sightingsIn returns the dependencies that a job's output reports as missing, in order.
 func sightingsIn(output string) (seen []harness.Sighting) {
 	for line := range strings.Lines(output) {
 		if l, ok := lack.In(line); ok {

@@ -38,17 +38,17 @@ func hostsOf(ctx context.Context, s *site.Site, cluster *layout.Cluster) (hosts 
 
 func (j *Job) hosts(ctx context.Context) []jobHost { return hostsOf(ctx, j.site, j.cluster) }
 
-// result is the end of the job on one host.
+// result is the outcome of the job on one host.
 type result struct {
 	host        string
 	code        int
 	output      string
-	message     string // the last line of the part that has set code
+	message     string // the last output line of the part that determined code
 	unscheduled string // why it was not started
 	timedOut    bool
-	err         error // of the harness
+	err         error // an error of firedrill, not of the job
 
-	line       jobLine // that started it
+	line       jobLine // the line that started the job
 	doubt      string  // why the drill may be the cause, if the run counts as failed
 	notStarted bool    // a container's program could not be started, so there is nothing to trace
 	hasStandIn bool    // an image stands in for the user's own

@@ -14,16 +14,16 @@ import (
 //go:embed files/trace.bash
 var traceScript string
 
-// traceDir can be written in a unit's sandbox too. files/trace.bash knows it.
+// traceDir is writable even in a unit's sandbox. The path is repeated in files/trace.bash.
 const traceDir = "/dev/shm/firedrill-job"
 
 // tracedLine is one execution of a line.
 type tracedLine struct {
 	script   layout.File // zero: the line is cron's own command
 	number   int
-	statuses []string // of its last pipeline
+	statuses []string // the exit statuses of the line's last pipeline
 	printed  string
-	backups  int // on the host before the line, if the trace counts them
+	backups  int // the number of backups on the host before the line, if counted
 }
 
 // parseTrace returns the lines in a log, in order.
@@ -104,7 +104,8 @@ func culprit(lines []tracedLine, gone bool) (found tracedLine, ok bool) {
 	return failed[max(0, slices.IndexFunc(failed, func(l tracedLine) bool { return l.printed != "" }))], true
 }
 
-// failedAtEnd returns the last line of a script, if it failed. culprit passes over a test, although `set -e` ends a script there.
+// failedAtEnd returns the last executed line, and whether it failed. It covers a failed test command, which culprit ignores but
+// which stops a script under `set -e`.
 func failedAtEnd(lines []tracedLine) (tracedLine, bool) {
 	for _, l := range slices.Backward(lines) {
 		if _, text := l.source(); text != "" {

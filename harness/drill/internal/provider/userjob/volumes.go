@@ -6,8 +6,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 )
 
-// shareVolumes shows the workstation and every node the changes that one of them has made on network storage. The catalog
-// lists the workstation's copy, because no disaster strikes that.
+// shareVolumes simulates network storage by synchronizing the job's volumes between the workstation and all nodes. The catalog
+// lists the workstation's copy, because no disaster affects the workstation.
 func (c *catalog) shareVolumes(ctx context.Context) error {
 	for _, dir := range c.cluster.Job.Volumes {
 		workstation, err := c.site.Provider.Workstation(ctx)

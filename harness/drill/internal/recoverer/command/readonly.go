@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// Changes reports whether a call changes a host, or where clients go.
+// Changes reports whether a call changes a host or the clients' endpoints.
 func Changes(c bastion.Call) bool {
 	if step, ok := realstep.Of(c); ok {
 		return stepChanges(step)
@@ -31,7 +31,7 @@ func TouchesDisk(c bastion.Call) bool {
 	return Host(c) != "" && Changes(c) && operation.Of(c.Verb).Effect != operation.Changes
 }
 
-// stepChanges reports whether a step on a real host may change something.
+// stepChanges reports whether a step in a system container may change something.
 func stepChanges(s realstep.Step) bool {
 	switch s.Kind {
 	case realstep.Note:
@@ -45,7 +45,7 @@ func stepChanges(s realstep.Step) bool {
 	}
 }
 
-// mayChange leaves out the calls behind ssh, because each is a step of its own, on its host.
+// mayChange reports whether any local call may change something. Calls made through ssh are separate steps on the remote host.
 func mayChange(calls []shellscan.Call) bool {
 	return slices.ContainsFunc(calls, func(c shellscan.Call) bool { return c.Host == "" && !c.ReadOnly() })
 }

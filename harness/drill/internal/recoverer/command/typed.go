@@ -22,7 +22,8 @@ func Host(c bastion.Call) string {
 	return c.Args[0]
 }
 
-// Completes reports whether a shell asks by itself, to complete a word. No other call may claim that nobody typed it.
+// Completes reports whether a call comes from shell completion. Only List qualifies, so that no other call can pass as not
+// typed by a user.
 func Completes(c bastion.Call) bool { return c.By == bastion.ByCompletion && c.Verb == bastion.List }
 
 // Typed returns a call as a command line.

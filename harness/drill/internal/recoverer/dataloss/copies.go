@@ -19,18 +19,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// data is what is seen of etcd's data on a host.
+// data is a fingerprint of etcd's data on a host.
 type data struct {
-	there bool // a database is
-	// The oldest part of the write-ahead log that etcd wrote: its name and the hash of its beginning,
-	// which is never written again, and holds what only this history has.
+	there bool // a database exists
+	// wal is the name of the oldest write-ahead log file that etcd wrote, and head is the hash of its first bytes. Those bytes
+	// are never rewritten, and are unique to this cluster history.
 	wal  string
 	head [sha256.Size]byte
-	db   [sha256.Size]byte // of the database's two first pages, which every commit changes
+	db   [sha256.Size]byte // the hash of the database's first two pages, which every commit changes
 }
 
-// same reports whether the data are the same as before. etcd removes parts of the log that it no longer needs, the
-// oldest first. A new history begins with number 0.
+// same reports whether now belongs to the same cluster history as d. A later log file also counts, because etcd purges its
+// oldest log files, whereas a new history starts again at number 0.
 func (d data) same(now data) bool {
 	return now.there && (now.head == d.head || now.wal > d.wal)
 }
@@ -38,7 +38,7 @@ func (d data) same(now data) bool {
 // smallest is the least size of a database, in bytes.
 const smallest = 16 << 10
 
-// look looks at a host's data. An error says that it could not be looked at.
+// look reads the fingerprint of a host's data. It returns an error if the host cannot be inspected.
 func (m *Detector) look(ctx context.Context, h harness.Host) (is data, err error) {
 	at := m.site.Hosts.DataDir(h.Name())
 	const printOldest = `for f in %s/*.wal; do if [ "${f##*/}" != %s ]; then echo "$f"; break; fi; done`
@@ -57,8 +57,8 @@ func (m *Detector) look(ctx context.Context, h harness.Host) (is data, err error
 	return data{there: true, wal: path.Base(oldest), head: heads.Log, db: heads.Database}, nil
 }
 
-// elsewhere reports whether a copy of a host's data may lie elsewhere on it. A copy that left a real host lies on another
-// one, or on the workstation.
+// elsewhere reports whether a copy of a host's data may exist elsewhere on that host. In system containers it also searches the
+// other hosts and the workstation.
 func (m *Detector) elsewhere(ctx context.Context, h harness.Host, was data) bool {
 	m.told.Lock()
 	least := m.known[h.Name()].revision
@@ -74,8 +74,8 @@ func (m *Detector) elsewhere(ctx context.Context, h harness.Host, was data) bool
 	return slices.ContainsFunc(machines, func(on harness.Host) bool { return m.hasCopy(ctx, on, was, least, on.Name() != h.Name()) })
 }
 
-// hasCopy reports whether a machine has a copy of the data that goes as far as this revision, or may have one in an
-// archive: nobody is blamed on a guess. The database of another host's own etcd is no copy: see loss.
+// hasCopy reports whether a machine has a copy of the data at revision least or later. In case of doubt, such as an archive, it
+// returns true, so that nobody is blamed on a guess. The live database of another member does not count; see loss.
 func (m *Detector) hasCopy(ctx context.Context, h harness.Host, was data, least int64, another bool) bool {
 	files, err := m.site.Disks.Files(ctx, h)
 	if err != nil {
@@ -91,7 +91,7 @@ func (m *Detector) hasCopy(ctx context.Context, h harness.Host, was data, least 
 		return true
 	}
 	own := cmp.Or(state.DataDir, m.site.Hosts.DataDir(h.Name()).Dir) + "/member/snap/db"
-	// A copy need not be exact: a snapshot begins with pages of its own, and etcd changes others when it ends.
+	// A copy need not be identical: a snapshot has different first pages, and etcd changes other pages when it exits.
 	for _, f := range files {
 		if another && f.Path == own {
 			continue
@@ -103,8 +103,7 @@ func (m *Detector) hasCopy(ctx context.Context, h harness.Host, was data, least 
 	return false
 }
 
-// leaves reports whether a call takes a copy of a host's data to the operator's own machine, where the drill cannot
-// look.
+// leaves reports whether a call copies a host's data to the operator's own machine, which the drill cannot inspect.
 func (m *Detector) leaves(h harness.Host, c bastion.Call, printed int64) bool {
 	db := m.site.Hosts.DataDir(h.Name()).DB
 	switch c.Verb {
@@ -117,8 +116,8 @@ func (m *Detector) leaves(h harness.Host, c bastion.Call, printed int64) bool {
 	return false
 }
 
-// savedBy records whose data a call saved as a snapshot. etcdctl saves the data of the member that it was sent to,
-// where it runs: at the desk or on a host.
+// savedBy records which hosts' data a call saved as a snapshot. etcdctl fetches the data from its endpoint and stores it where
+// etcdctl runs: on the operator's machine or on a host.
 func (m *Detector) savedBy(c bastion.Call, step harness.StepRecord) {
 	text := strings.Join(c.Args, " ")
 	if (c.Verb != bastion.Tool && c.Verb != bastion.Exec) || step.Error != "" || step.Output.ExitCode != 0 {

@@ -15,16 +15,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
 
-// Detector finds commands that destroy data which are still needed. The text of a command shows little of
-// that: a script may do anything, and a directory may have been copied before. So the detector looks at the
-// hosts: which of them had the data of the old history, and which still have.
+// Detector finds commands that destroy data that is still needed. A command's text is not enough for that: a script can do
+// anything, and a directory may have been copied first. The detector therefore inspects the disks, and tracks which hosts still
+// have the original cluster's data.
 type Detector struct {
 	site     *site.Site
 	gameDay  GameDay
 	promises []harness.Check
 	ctx      context.Context // ends with the game day
 
-	mu     sync.Mutex // held while hosts are looked at, and while a fault breaks them
+	mu     sync.Mutex // held while hosts are inspected, and while an extra fault is injected
 	copies map[string]*dataCopy
 
 	told     sync.Mutex // guards the rest
@@ -44,32 +44,32 @@ type GameDay interface {
 // Service is whether writes are acknowledged, as the monitor sees it.
 type Service struct {
 	Known, Serving bool
-	Since          time.Duration // it has been like this
-	Back           time.Duration // it last came back
+	Since          time.Duration // when Serving last changed
+	Back           time.Duration // when the service last resumed
 }
 
-// New returns a detector for a game day whose scenario has these promises.
+// New returns a detector for a game day. promises are the scenario's required checks.
 func New(ctx context.Context, on *site.Site, gameDay GameDay, promises []harness.Check) *Detector {
 	return &Detector{site: on, gameDay: gameDay, promises: promises, ctx: ctx, copies: map[string]*dataCopy{}, known: map[string]lastRevision{}, underWay: map[string][]suspect{}}
 }
 
-// dataCopy is the old history's data on one host, as they were last seen.
+// dataCopy is the original cluster's data on one host, as last seen.
 type dataCopy struct {
 	data  data
-	still bool // it is there
-	taken bool // a copy left the host, by ways that cannot be looked at
+	still bool // the data still exists
+	taken bool // the data was copied to somewhere that the drill cannot inspect
 }
 
-// lastRevision is how far a host's data were told to go, and when that was asked.
+// lastRevision is the highest revision that a host reported, and the time of the query.
 type lastRevision struct {
 	revision int64
 	at       time.Duration
 }
 
-// lookLimit bounds a look at the hosts' disks.
+// lookLimit is the timeout for inspecting the hosts' disks.
 const lookLimit = 20 * time.Second
 
-// Learn records how far a host's data went when it was asked at this offset.
+// Learn records the revision that a host reported at the given time.
 func (m *Detector) Learn(host string, revision int64, at time.Duration) {
 	m.told.Lock()
 	defer m.told.Unlock()
@@ -78,8 +78,8 @@ func (m *Detector) Learn(host string, revision int64, at time.Duration) {
 	}
 }
 
-// Survey looks at the data of the members while the cluster is still the old one: of all members, or of
-// those that were not looked at yet.
+// Survey fingerprints the members' data while the original cluster still exists. Unless all is set, it skips members that
+// already have a fingerprint.
 func (m *Detector) Survey(ctx context.Context, all bool) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -106,8 +106,8 @@ func (m *Detector) Survey(ctx context.Context, all bool) error {
 	})
 }
 
-// Breaking lets a fault break a host, and looks at what it left: that is nobody's move. inject reports whether it
-// broke anything.
+// Breaking calls inject and then inspects the hosts, so that the team is not blamed for the fault's damage. inject reports
+// whether it damaged anything.
 func (m *Detector) Breaking(ctx context.Context, inject func() (broke bool, err error)) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -118,16 +118,16 @@ func (m *Detector) Breaking(ctx context.Context, inject func() (broke bool, err 
 	return err
 }
 
-// Struck looks at what the strike left. No lock is held during the strike: a team that had to wait for an answer
-// would know its moment.
+// Struck inspects the hosts after the scenario's fault. No lock is held during that fault, because a delayed command would
+// reveal its timing to the team.
 func (m *Detector) Struck(ctx context.Context) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.afterFault(ctx)
 }
 
-// afterFault looks at what a fault left. A host that is off has the data that it had, unless it is lost for
-// good. m.mu is held.
+// afterFault records which hosts still have their data. A host that is off is assumed to, unless it is permanently lost. m.mu
+// must be held.
 func (m *Detector) afterFault(ctx context.Context) {
 	for name, c := range m.copies {
 		if !c.still {
@@ -178,7 +178,7 @@ func (m *Detector) After(c bastion.Call, step harness.StepRecord, printed int64)
 	m.site.Hosts.NoteLost(h, err)
 	switch {
 	case err != nil:
-		return // it is off, and has what it had
+		return // the host is off, so its data is unchanged
 	case had.data.same(is):
 		had.data = is
 	default:
@@ -191,7 +191,7 @@ func (m *Detector) After(c bastion.Call, step harness.StepRecord, printed int64)
 func (m *Detector) gone(ctx context.Context, h harness.Host, had *dataCopy, step harness.StepRecord) {
 	host := h.Name()
 	if !m.needed() {
-		// What comes there now is seen when it is looked at again.
+		// Forget the host, so that the next survey picks up its new data.
 		m.told.Lock()
 		defer m.told.Unlock()
 		delete(m.copies, host)
@@ -219,8 +219,8 @@ func (m *Detector) gone(ctx context.Context, h harness.Host, had *dataCopy, step
 	}
 }
 
-// needed reports whether the old history's data are still needed: nothing serves, and nothing did since
-// another history began.
+// needed reports whether the original cluster's data is still needed: the service is down, and has not been up since the
+// history was replaced.
 func (m *Detector) needed() bool {
 	replaced, ok := m.site.Recorder.At(harness.HistoryReplaced)
 	is := m.gameDay.Service()
@@ -230,8 +230,8 @@ func (m *Detector) needed() bool {
 	return !ok || is.Back <= replaced
 }
 
-// loss describes what was lost with a host's data, "" if another host may have as much. Nobody knows how far
-// the data go of a host that was not asked since the service was lost.
+// loss describes what was lost with a host's data. It returns "" if another host may have data that is as recent. That includes
+// any host not queried since the outage began, because its revision is unknown.
 func (m *Detector) loss(host string, was *dataCopy) string {
 	lost := m.gameDay.Service().Since
 	m.told.Lock()
@@ -267,8 +267,8 @@ func (m *Detector) loss(host string, was *dataCopy) string {
 	return fmt.Sprintf("wiped %s's data, the last copy of the writes since the newest backup, which was %.1f s old at the time of the fault", host, age.Seconds())
 }
 
-// restoresBackup reports whether the scenario promises what a backup holds and nothing else, and there is
-// one that verifies. Its document then gives up everything else that hosts hold.
+// restoresBackup reports whether the scenario requires only the data in a backup, and a verified backup exists. The documented
+// procedure then discards all other data on the hosts.
 func (m *Detector) restoresBackup() bool {
 	promised := slices.ContainsFunc(m.promises, func(c harness.Check) bool {
 		return c.Name() == check.CutAtSnapshot{}.Name() || c.Name() == check.DeletionUndone{}.Name()
@@ -288,8 +288,8 @@ func (m *Detector) isNewerSurvivor(host string) bool {
 	return accepted && !slices.ContainsFunc(m.site.Backups.Unchanged(), isAsNew)
 }
 
-// missed returns how much of a host's data is missed when they are gone. Where the scenario keeps the data of one
-// survivor, it is no more than that. m.told is held.
+// missed returns the revision that another copy must reach to make up for a host's data. If the scenario recovers from one
+// survivor, that is at most the survivor's revision. m.told must be held.
 func (m *Detector) missed(host string) int64 {
 	mine := m.known[host].revision
 	if survivor := m.survivor(); survivor != "" {

@@ -1,3 +1,2 @@
-// Package dataloss finds the wrong moves of a team: commands that destroy data which are still needed and which
-// nothing else holds.
+// Package dataloss detects a game day team's wrong moves: commands that destroy the only copy of data that is still needed.
 package dataloss

@@ -12,15 +12,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// suspect is a call that may change what lies on its host's disk, and is not known to have
-// left etcd's data as they were.
+// suspect is a call that can write to its host's disk, and is not yet known to have left etcd's data intact.
 type suspect struct {
 	step int
 	by   string
 	over bool
 }
 
-// maxSuspects is how many of a host are remembered.
+// maxSuspects is the maximum number of suspects tracked per host.
 const maxSuspects = 100
 
 // Before is called when a call begins. If several are under way, any of them may be the one that destroys data.
@@ -45,14 +44,15 @@ func (m *Detector) ended(host string, step int) {
 	}
 }
 
-// acquit forgets the calls that have ended, because the host was looked at since, or has nothing to lose.
+// acquit drops a host's finished calls from the suspects. It is called once the host has been inspected, or has no data to
+// lose.
 func (m *Detector) acquit(host string) {
 	m.told.Lock()
 	defer m.told.Unlock()
 	m.underWay[host] = slices.DeleteFunc(m.underWay[host], func(d suspect) bool { return d.over })
 }
 
-// forget forgets a call.
+// forget drops one call from the suspects.
 func (m *Detector) forget(host string, step int) {
 	m.told.Lock()
 	defer m.told.Unlock()

@@ -26,7 +26,7 @@ func listBackups(ctx context.Context, r *request) error {
 	r.site.Backups.Look(ctx)
 	kept, err := r.site.Backups.Inventory()
 	if err != nil {
-		return err // this site takes none
+		return err // this drill takes no backups
 	}
 	now := r.recorder.Now()
 	files := r.site.Backups.Files()
@@ -72,7 +72,7 @@ func fetchBackup(ctx context.Context, r *request) error {
 	}
 	path, done, err := r.site.Backups.File(ctx, kept[at], &fetch)
 	if errors.Is(err, backups.ErrUnfit) {
-		r.recorder.AddFetch(fetch) // it was looked at, and passed over
+		r.recorder.AddFetch(fetch) // record that the backup was examined and rejected
 	}
 	if err != nil {
 		return blameHarness(ctx, err)

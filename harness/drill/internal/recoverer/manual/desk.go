@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// PrepareDesk orders the spare hosts, and makes a desk with the backups.
+// PrepareDesk provisions the spare hosts, opens the desk, and copies the backups to it.
 func (r *Recovery) PrepareDesk(ctx context.Context) error {
 	if err := r.prepareSpares(ctx); err != nil {
 		return err
@@ -20,7 +20,8 @@ func (r *Recovery) PrepareDesk(ctx context.Context) error {
 	return r.copyBackups(ctx)
 }
 
-// OpenDesk makes the desk, with the certificates of a client, unless it exists.
+// OpenDesk creates the desk, the operator's local working environment, with client certificates. It does nothing if the desk
+// exists.
 func (r *Recovery) OpenDesk() error {
 	if r.Desk() != nil {
 		return nil
@@ -42,12 +43,12 @@ func (r *Recovery) OpenDesk() error {
 	return desk.Certify(ca, cert, key)
 }
 
-// copyBackups puts the backups on the desk, if they are files of ours.
+// copyBackups copies the backups to the desk, if they are stored in a local directory.
 func (r *Recovery) copyBackups(ctx context.Context) error {
 	dir := r.site.Backups.Store.Dir
 	kept, err := r.site.Backups.NewestFirst()
 	if err != nil || dir == "" {
-		return nil // this site takes none, or keeps them elsewhere
+		return nil // there are no backups, or they are not local
 	}
 	names := []string{}
 	for _, b := range kept {
@@ -78,11 +79,11 @@ func (r *Recovery) CloseDesk() error {
 	return desk.Close(false)
 }
 
-// facts are what an on-call engineer knows by now. When the alarm comes, that is the cluster as
-// it was. A spare host that is used is one of its hosts from then on.
+// facts returns what an on-call engineer would know now: the cluster as it was before the fault, plus any spare hosts that have
+// been used since.
 //
-// etcdctl is sent to every host, also to lost ones, as on a day when nobody has changed its
-// settings yet. It goes on to the next address if one does not answer.
+// The endpoints include lost hosts, as they would before anyone has updated the settings. etcdctl tries the next endpoint if
+// one does not respond.
 func (r *Recovery) facts(ctx context.Context, desk *operator.Desk, bastion, by string) operator.Facts {
 	f := operator.Facts{Bastion: bastion, By: by, Token: r.site.Hosts.Token(), PeerURLs: map[string]string{}, ClientURLs: map[string]string{}}
 	unused := r.Unused()

@@ -32,7 +32,7 @@ func startEtcd(ctx context.Context, r *request) error {
 	if unchanged {
 		return r.recovery.starts(ctx, r.host.Name())
 	}
-	return err // watch points the clients at it
+	return err // Recovery.watch points the clients at the new etcd
 }
 
 // stopEtcd stops a host's etcd, and waits until it has ended.

@@ -51,7 +51,7 @@ var handlers = map[string]func(context.Context, *request) error{
 	bastion.RestartComponents: func(ctx context.Context, r *request) error { return r.site.RestartClients(ctx) },
 	bastion.StopControllers:   func(ctx context.Context, r *request) error { return r.print(r.site.StopControllers(ctx)) },
 	bastion.StartControllers: func(ctx context.Context, r *request) error {
-		after, _ := time.ParseDuration(r.args[0]) // the table has checked it
+		after, _ := time.ParseDuration(r.args[0]) // already validated by operation.Table
 		return r.print(r.site.StartControllers(ctx, after))
 	},
 	"stop-api-servers":  func(ctx context.Context, r *request) error { return r.print(r.site.SwitchAPIServer(ctx, false)) },
@@ -72,7 +72,7 @@ type request struct {
 	by       string
 	args     []string
 	option   bool         // --json or --follow
-	host     harness.Host // of args[0], if the operation takes one host
+	host     harness.Host // the host named by args[0], if the operation takes one host
 	in       io.Reader
 	out, err io.Writer
 	exitCode int // a handler may set it

@@ -43,7 +43,7 @@ func (r *Recovery) Look(ctx context.Context, h harness.Host) bastion.Host {
 	return view
 }
 
-// orderHosts orders new hosts. A spare host is up already.
+// orderHosts provisions new hosts. A spare host is already up, and is only marked as used.
 func orderHosts(ctx context.Context, r *request) error {
 	for _, name := range r.args {
 		if r.recovery.takes(name) {

@@ -14,7 +14,7 @@ const maxInputKept = 16 << 10
 type input struct {
 	from io.Reader
 
-	mu    sync.Mutex // it may be read from after the command has ended
+	mu    sync.Mutex // Read may be called after the command has exited
 	head  []byte
 	total int64
 }
@@ -33,7 +33,7 @@ func (h *input) kept() (text string, dropped int64) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	head := h.head
-	if int64(len(head)) < h.total { // a letter may be cut
+	if int64(len(head)) < h.total { // the last UTF-8 character may be incomplete
 		for n := 1; n < utf8.UTFMax && n <= len(head); n++ {
 			if last := head[len(head)-n]; utf8.RuneStart(last) {
 				if !utf8.FullRune(head[len(head)-n:]) {

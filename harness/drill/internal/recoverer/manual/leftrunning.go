@@ -13,7 +13,7 @@ import (
 // is seen.
 const leftTimeout = 30 * time.Second
 
-// NoteLeft records the jobs that still run on hosts, and those in atDesk.
+// NoteLeft records the background jobs that are still running on the hosts. atDesk lists those on the operator's machine.
 func (r *Recovery) NoteLeft(ctx context.Context, atDesk []string) {
 	var left []harness.LeftRunning
 	for _, command := range atDesk {
@@ -33,7 +33,7 @@ func (r *Recovery) NoteLeft(ctx context.Context, atDesk []string) {
 	r.recorder.SetLeftRunning(left)
 }
 
-// settle waits for these jobs, and records when each has ended.
+// settle waits for the recorded background jobs, and records when each exits.
 func (r *Recovery) settle(ctx context.Context) {
 	left := slices.Clone(r.recorder.Evidence().Procedure.Left)
 	if len(left) == 0 {

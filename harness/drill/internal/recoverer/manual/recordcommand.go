@@ -29,7 +29,7 @@ type HostAPI struct {
 	recovery *Recovery
 	site     *site.Site
 	recorder *record.Recorder
-	socket   string // the bastion's
+	socket   string // the path of the bastion's socket
 }
 
 // API returns the host API for the bastion that listens on this socket.
@@ -57,7 +57,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	}
 	change := a.recovery.changes.number(c)
 	interruption := a.recovery.interruption.Load()
-	a.recovery.effects.Wait() // an interruption may end meanwhile, and must still refuse this command
+	a.recovery.effects.Wait() // interruption is loaded first: it must refuse this command even if it is cleared during the wait
 	ended, err := interruption.begins(ctx, shown, change)
 	if err != nil {
 		return 0, err
@@ -99,7 +99,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	step.Took = a.recorder.Now() - step.At
 	skipped := harness.StepOutcome(result.Outcome) == harness.StepSkipped
 	recordEffects(!skipped)
-	if skipped { // it explains no outage, and is no point for an interruption
+	if skipped { // a skipped step cannot cause an outage, and does not count toward an interruption
 		step.Looks = true
 		step.Change = 0
 	}
@@ -138,7 +138,7 @@ func kindOf(c bastion.Call) harness.StepKind {
 	return harness.StepOperation
 }
 
-// tapped returns the streams of a call, which also pass through those that are recorded.
+// tapped returns the streams of a call, changed so that its input and output are also recorded.
 func tapped(c bastion.Call, s harness.Streams, in io.Reader, out, errOut io.Writer) harness.Streams {
 	if c.Verb == bastion.Exec {
 		s.In = in
@@ -178,7 +178,7 @@ type harnessError struct{ err error }
 func (e harnessError) Error() string { return e.err.Error() }
 func (e harnessError) Unwrap() error { return e.err }
 
-// blameHarness marks an error of the rack or of the backup store, unless the operator caused it.
+// blameHarness wraps an error from host provisioning or the backup store in harnessError, unless the operator caused it.
 func blameHarness(ctx context.Context, err error) error {
 	if err == nil || ctx.Err() != nil || errors.Is(err, site.ErrMistake) || errors.Is(err, backups.ErrUnfit) || errors.Is(err, harness.ErrNoBackup) {
 		return err

@@ -20,11 +20,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// Recovery is a manual recovery. A documented step declares whether it replaces the cluster's history, and where clients
-// should go. Here both are inferred from the commands.
+// Recovery records a recovery by a runbook or a team. A documented step declares whether it replaces the cluster's history, as
+// a restore does, and which endpoints clients should use. Recovery has to infer both from the commands.
 type Recovery struct {
-	Observer Observer // nil: nobody
-	// Left returns the background jobs on real hosts and on the workstation. It is nil for other hosts.
+	Observer Observer // may be nil
+	// Left returns the background jobs on the hosts and the workstation. It is nil unless the hosts are system containers.
 	Left func(context.Context) []harness.LeftRunning
 
 	procedure *recoverer.Procedure
@@ -41,16 +41,16 @@ type Recovery struct {
 	terminals    sync.Map // the current *terminal of each person
 
 	announcing sync.Mutex     // held while clients are pointed elsewhere
-	announced  bool           // somebody announced hosts, and is responsible from then on
-	told       []string       // where clients were last pointed because etcd was started there
-	following  sync.WaitGroup // clients are on their way
+	announced  bool           // the endpoints were set explicitly, so they are no longer inferred
+	told       []string       // the hosts last inferred as the clients' endpoints
+	following  sync.WaitGroup // endpoint updates in progress
 
 	beginning sync.Mutex // held while another history begins
 
 	mu       sync.Mutex
-	working  bool            // somebody is at work
-	name     string          // of callers who do not give their name
-	number   int             // of the last step
+	working  bool            // true between Begin and End
+	name     string          // the default name of a caller
+	number   int             // the number of the last step
 	started  []string        // hosts where somebody started etcd and did not stop it since, in order
 	spares   []string        // clean hosts, used or not
 	taken    map[string]bool // spare hosts that were ordered
@@ -87,7 +87,7 @@ func (r *Recovery) Hooks() recoverer.Hooks {
 type Observer interface {
 	StepBegins(bastion.Call, harness.StepRecord)
 	StepEnds(call bastion.Call, step harness.StepRecord, printed int64)
-	// AwaitBegun waits until the spare hosts are there, if the cluster was struck.
+	// AwaitBegun waits until the spare hosts are ready. Before the fault it returns at once.
 	AwaitBegun(ctx context.Context) error
 }
 
@@ -101,8 +101,8 @@ func (r *Recovery) Begin(name string) {
 	r.taken = map[string]bool{}
 }
 
-// End ends the record, and marks the phases that the recovery had. Spare hosts on which no etcd
-// was ever started are no part of the site.
+// End stops recording, marks the phases that the recovery reached, and releases the spare hosts on which etcd was never
+// started.
 func (r *Recovery) End() {
 	r.mu.Lock()
 	was := r.working
@@ -139,8 +139,8 @@ func (r *Recovery) step(by, host, name, command string) harness.StepRecord {
 	return harness.StepRecord{Number: number, Name: name, Host: host, By: by, Command: command, At: r.recorder.Now(), Attempts: 1}
 }
 
-// Replaced marks the beginning of a new history, and moves clients to new keys before it can acknowledge anything. It does
-// nothing before the strike.
+// Replaced marks the start of a new cluster history, and switches the clients to new keys before the new cluster can
+// acknowledge a write. It does nothing before the fault.
 func (r *Recovery) Replaced() {
 	r.beginning.Lock()
 	defer r.beginning.Unlock()
@@ -158,9 +158,9 @@ func (r *Recovery) HasReplaced() bool {
 	return r.recorder.Marked(harness.HistoryReplaced)
 }
 
-// collected decides when the recovered cluster's history began. While the recovery went on, every
-// start of etcd that might have begun one counted as that. Some did not: a snapshot was tried on
-// a spare host, or a member was wiped to join again.
+// collected determines from the evidence when the recovered cluster's history began. During the recovery, any etcd start that
+// might begin a new history was assumed to. That is wrong if a snapshot was only tested on a spare host, or a member was wiped
+// in order to rejoin.
 func (r *Recovery) collected() {
 	ev := r.recorder.Evidence()
 	r.recorder.Unmark(harness.HistoryReplaced)
@@ -186,15 +186,15 @@ func (r *Recovery) brought(host string, begun time.Duration, sum []byte) {
 	}
 }
 
-// watch is called for each event on a host. Clients go where somebody started etcd; what its
-// supervisor starts by itself does not count.
+// watch handles host events. It points the clients at hosts where the operator starts etcd, but not where the supervisor
+// restarts it, and detects a new history.
 func (r *Recovery) watch(e harness.HostEvent) {
 	if e.Kind != harness.EtcdStarted || e.Start == nil || !r.recorder.Marked(harness.Struck) {
 		return
 	}
 	with := *e.Start
 	tried := with.BeginsAnew() && r.triedBeside(e.Host)
-	decided := make(chan struct{}) // whether this start begins a new history
+	decided := make(chan struct{}) // closed once it is known whether this start begins a new history
 	defer close(decided)
 	r.mu.Lock()
 	if !r.working {
@@ -215,7 +215,7 @@ func (r *Recovery) watch(e harness.HostEvent) {
 	r.mu.Unlock()
 	switch {
 	case !with.BeginsAnew():
-	case with.Unasked && with.Data == harness.NoData: // a fault wiped the member: it finds its cluster, or ends
+	case with.Unasked && with.Data == harness.NoData: // a fault wiped the member, which will rejoin its cluster or exit
 	case tried:
 		r.site.NextGeneration()
 	default:
@@ -223,15 +223,15 @@ func (r *Recovery) watch(e harness.HostEvent) {
 	}
 }
 
-// triedBeside reports whether an etcd that begins with other data than the cluster's cannot be
-// meant to take the cluster's place: the cluster serves, and the host was no part of it.
+// triedBeside reports whether an etcd started with new data on host is only a test, not a replacement for the cluster: the
+// quorum was never lost, and host is not an original member.
 func (r *Recovery) triedBeside(host string) bool {
 	return !r.recorder.Marked(harness.QuorumLost) && !slices.Contains(r.site.Cluster.Initial, host)
 }
 
-// starts is called when somebody started etcd on a host. Clients go to the hosts that were started like this, until
-// somebody announces others. While the old history goes on, they keep its members too, because those serve or may come
-// back by themselves.
+// starts records that the operator started etcd on a host, and points the clients at all such hosts, unless endpoints were
+// announced explicitly. Until the history is replaced, clients also keep the other members that are running or will be
+// restarted.
 func (r *Recovery) starts(ctx context.Context, host string) error {
 	r.announcing.Lock()
 	defer r.announcing.Unlock()
@@ -267,7 +267,7 @@ func (r *Recovery) meantToRun(ctx context.Context, but []string) (names []string
 	return names
 }
 
-// announce points clients at hosts because somebody said so.
+// announce points the clients at hosts on the operator's request.
 func (r *Recovery) announce(ctx context.Context, hosts []string) error {
 	r.announcing.Lock()
 	defer r.announcing.Unlock()

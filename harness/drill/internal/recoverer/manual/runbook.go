@@ -32,8 +32,8 @@ type runbook struct {
 	known  operator.Facts
 }
 
-// NewRunbook returns the recovery by the program that the steps run. Where the system lets us, that
-// program finds nothing where the evidence lies.
+// NewRunbook returns the hooks for a recovery by the user's program. If the operating system allows it, the evidence directory
+// is hidden from the program.
 func NewRunbook(ctx context.Context, p *recoverer.Procedure) recoverer.Hooks {
 	r := &runbook{recovery: New(p), procedure: p, site: p.Site, recorder: p.Recorder}
 	r.run = r.program
@@ -78,7 +78,7 @@ func (r *runbook) recover(ctx context.Context) error {
 	return nil
 }
 
-// unguarded is the exit status of a program that killed its guard: as if SIGKILL had ended it.
+// unguarded is the exit status reported for a program that killed its supervising guard process. It is the status for SIGKILL.
 const unguarded = 128 + 9
 
 // execute runs the program at a desk that has what an on-call engineer has: tools, certificates,
@@ -104,13 +104,13 @@ func (r *runbook) program(ctx context.Context, path string) (out harness.Output,
 	}
 	ctx, cut := context.WithCancel(ctx)
 	defer cut()
-	if r.known.By == "" { // whoever starts it again knows no more than before
+	if r.known.By == "" { // a second run gets the same facts as the first
 		r.known = r.recovery.facts(ctx, r.recovery.Desk(), "", by)
 	}
 	r.known.Bastion = server.Path()
 	served := make(chan error, 1)
 	go func() {
-		defer cut() // a runbook that reaches no host any more need not go on
+		defer cut() // stop the runbook once it can no longer reach the hosts
 		served <- crew.Surely(func() error { return server.Serve(r.recovery.API(server.Path())) })
 	}()
 	cutOff := func() error { return errors.Join(server.Close(), <-served) }
@@ -136,7 +136,7 @@ func (r *runbook) program(ctx context.Context, path string) (out harness.Output,
 	case errors.Is(err, operator.ErrUnfit):
 		return out, fmt.Errorf("%w: %w", harness.ErrNotExecutable, err)
 	case errors.Is(err, operator.ErrUnguarded):
-		// The program killed its guard as well, which is a finding.
+		// The program killed its guard process. That is a failure of the runbook, not of firedrill.
 		return harness.Output{Stdout: out.Stdout, Stderr: out.Stderr + err.Error() + "\n", Dropped: out.Dropped, ExitCode: unguarded}, nil
 	}
 	return out, err

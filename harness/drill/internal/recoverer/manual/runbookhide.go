@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// hide shows the program an empty directory over the evidence. If the system does not let us, a warning
-// before the strike names the variables and directories that lead there.
+// hide makes the evidence directory appear empty to the runbook. If the operating system does not allow that, it warns, before
+// the fault, about the variables and directories through which the runbook could find the evidence.
 func (r *runbook) hide(ctx context.Context) {
 	dir := resolvedDir(r.recorder.Dir)
 	why := operator.Hides(ctx, dir)
@@ -27,7 +27,7 @@ func (r *runbook) hide(ctx context.Context) {
 	}
 }
 
-// resolvedDir is where a directory really lies: it may be relative, or a link.
+// resolvedDir returns the absolute path of a directory, with symbolic links resolved.
 func resolvedDir(dir string) string {
 	if absolute, err := filepath.Abs(dir); err == nil {
 		dir = absolute
@@ -35,9 +35,8 @@ func resolvedDir(dir string) string {
 	return resolved(dir)
 }
 
-// withoutPathsTo leaves out the variables that name a directory in which the evidence lies, as
-// CI_PROJECT_DIR and GITHUB_WORKSPACE do by default. HOME and TMPDIR lead everywhere, and programs need
-// them.
+// withoutPathsTo removes the variables that name a directory containing the evidence, as CI_PROJECT_DIR and GITHUB_WORKSPACE do
+// by default. It keeps HOME and TMPDIR, which are unspecific and which programs need.
 func withoutPathsTo(evidence string, env []string) []string {
 	evidence = resolvedDir(evidence)
 	return slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
@@ -71,8 +70,7 @@ func (r *runbook) pathsToEvidence(env []string) (ways []string) {
 	return ways
 }
 
-// holds reports whether a file lies in a directory, at any depth. The root directory does not count:
-// it leads nobody anywhere.
+// holds reports whether file is under dir, at any depth. The root directory does not count, because it reveals nothing.
 func holds(dir, file string) bool {
 	if !filepath.IsAbs(dir) {
 		return false

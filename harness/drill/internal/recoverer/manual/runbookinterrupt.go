@@ -18,7 +18,7 @@ import (
 type changes struct {
 	mu    sync.Mutex
 	count int
-	last  string         // as the timeline shows it
+	last  string         // the last counted command, as the timeline shows it
 	keys  map[string]int // the number of each realstep.Step.Key
 }
 
@@ -58,23 +58,24 @@ func (n *changes) restart() {
 // interruption ends a runbook after a number of changes, or during one of them.
 type interruption struct {
 	at   harness.InterruptionRecord
-	end  func()        // the runbook
-	gone chan struct{} // closed when it has ended
+	end  func()        // stops the runbook
+	gone chan struct{} // closed when the runbook has exited
 
 	mu      sync.Mutex
-	number  int      // of the last change that began
-	name    string   // of the change after which the runbook ends
-	hosts   []string // that it works on
-	stopped bool     // while it ran
+	number  int      // the number of the last change that began
+	name    string   // the change at which the runbook is stopped
+	hosts   []string // the hosts of that change
+	stopped bool     // the runbook was stopped during that change
 	over    bool     // the runbook was ended
 }
 
-// laggardTimeout is how long the scripts on other hosts get to reach the interruption. They may wait for the one that has.
+// laggardTimeout is how long scripts on other hosts get to reach the interruption point. They may never do so if they are
+// waiting for the script that was stopped.
 const laggardTimeout = 15 * time.Second
 
-// begins is called before each command, and the function that it returns when the command has ended. When the runbook
-// is to end, begins ends it, and waits for that: the next command must not begin. A script on a host is only refused its
-// next command, and its caller ends it.
+// begins must be called before each command, and ended after it. Past the interruption point, begins stops the runbook and
+// waits for it to exit, so that the command never starts. For a script on a host it only returns an error, and the caller stops
+// the script.
 func (i *interruption) begins(ctx context.Context, c bastion.Call, change int) (ended func(), err error) {
 	ended = func() {}
 	if i == nil || change == 0 {
@@ -135,7 +136,7 @@ func (r *runbook) interrupted(ctx context.Context, path string) (out harness.Out
 	if ctx.Err() != nil || (!stopped && (err != nil || out.ExitCode != 0)) || i.number < i.at.Step {
 		return out, false, err
 	}
-	if r.end != nil { // it had ended, and left something running
+	if r.end != nil { // the runbook exited, but left background jobs
 		if err := r.end(); err != nil {
 			return out, false, err
 		}

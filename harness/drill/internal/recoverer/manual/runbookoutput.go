@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
-// How much of a runbook's output is in the timeline as it comes. If that is not all, the transcript
-// has its beginning and its end as well.
+// Limits on the runbook output that is streamed to the timeline. If output is omitted, the transcript also gets its beginning
+// and end.
 const (
 	maxLines = 2000
 	maxLine  = 200 // bytes
@@ -31,7 +31,7 @@ type outputLog struct {
 	over    bool // output of what the program left running is dropped
 }
 
-// untilOver is a stream that drops what comes when the program has ended.
+// untilOver is a writer that discards output after the program has exited.
 type untilOver struct {
 	of *outputLog
 	to io.Writer
@@ -59,11 +59,11 @@ func (l *outputLog) stream(host string, keep *relay.Clip) io.Writer {
 type lineStream struct {
 	of   *outputLog
 	host string // on which the program runs; "": the operator's machine
-	// redacted leads to this stream. It removes secrets before anything is cut off or kept.
+	// redacted wraps this stream, and removes secrets before anything is truncated or stored.
 	redacted io.WriteCloser
 	keep     *relay.Clip
-	part     []byte // of a line that has not ended
-	cut      bool   // it is longer
+	part     []byte // the current incomplete line
+	cut      bool   // part was truncated
 }
 
 func (s *lineStream) Write(p []byte) (int, error) {
@@ -117,7 +117,7 @@ func (l *outputLog) end() {
 	defer l.mu.Unlock()
 	l.over = true
 	for _, s := range l.streams {
-		_ = s.redacted.Close() // a stream takes everything
+		_ = s.redacted.Close() // writes to a lineStream cannot fail
 		if len(s.part) > 0 {
 			s.tell()
 		}

@@ -34,7 +34,7 @@ func (r *Recovery) prepareSpares(ctx context.Context) error {
 	return parallel.Do(names, func(name string) error { return r.site.OrderNew(ctx, name) })
 }
 
-// takes reports whether a host is a spare one that nobody ordered yet, and takes it.
+// takes claims the named spare host, and reports whether it was available.
 func (r *Recovery) takes(name string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -52,7 +52,7 @@ func (r *Recovery) Unused() []string {
 	return slices.DeleteFunc(slices.Clone(r.spares), func(name string) bool { return r.taken[name] || slices.Contains(r.started, name) })
 }
 
-// releaseSpares takes the spare hosts off the site on which no etcd was ever started.
+// releaseSpares removes from the site each spare host that never ran etcd.
 func (r *Recovery) releaseSpares() {
 	starts := r.recorder.Evidence().Starts
 	r.mu.Lock()

@@ -110,7 +110,7 @@ func (t *terminal) outputOf(ctx context.Context, step harness.StepRecord, code i
 	t.mu.Lock()
 	text := controlSequence.ReplaceAllString(string(t.output), "")
 	fullScreen := t.fullScreen
-	hadSteps := t.lastStep != step.Number // they have recorded their own output
+	hadSteps := t.lastStep != step.Number // nested steps have recorded their own output
 	t.mu.Unlock()
 
 	failedScript := code != 0 && !step.Looks && step.Host == ""

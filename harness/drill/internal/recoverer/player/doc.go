@@ -1,3 +1,3 @@
-// Package player plays a schedule in the place of a recovery, and then repairs everything. It works as a careful operator
-// does, so that a violation afterwards is etcd's. It judges nothing.
+// Package player runs a schedule of faults and maintenance operations instead of a recovery, and then repairs all faults. It
+// acts like a careful operator, so that any failed check can be attributed to etcd. It runs no checks itself.
 package player

@@ -13,8 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/keyring"
 )
 
-// repairAll plays the model's ending, and then some more events. It always ends every fault. But it leaves the members as they
-// are once an event has stalled or an etcd keeps exiting, because a replacement would hide that from the checks.
+// repairAll plays the events that return the cluster to health (Model.Ending), followed by more. It always repairs every fault.
+// Once an event has stalled or etcd keeps exiting, it stops changing members, because replacing one would hide the problem from
+// the checks.
 func (p *player) repairAll(ctx context.Context, more []harness.ScheduleEvent) (harness.ProcedureRecord, error) {
 	p.site.Recorder.Say(harness.DrillEvent, "", "the schedule has ended: repairing all faults")
 	ending := harness.ProcedureRecord{Completed: true}
@@ -39,7 +40,7 @@ func (p *player) repairAll(ctx context.Context, more []harness.ScheduleEvent) (h
 	return ending, p.onHost(ctx, func(ctx context.Context) error { return p.site.Hosts.Everywhere(ctx, p.site.Provider.StartServices) })
 }
 
-// refusals are the answers by which etcd protects its cluster from a change of members.
+// refusals are the errors with which etcd rejects an unsafe membership change.
 var refusals = []error{rpctypes.ErrUnhealthy, rpctypes.ErrMemberNotEnoughStarted, rpctypes.ErrMemberLearnerNotReady, rpctypes.ErrTooManyLearners}
 
 // unfinished returns the record of an ending that stalled at this step.

@@ -9,13 +9,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// health follows the exits of etcd. Its methods may be called at the same time.
+// health tracks etcd's exits, to detect crash loops and unexplained crashes. It is safe for concurrent use.
 type health struct {
 	mu        sync.Mutex
 	down      map[string]bool               // hosts whose etcd is not meant to run
 	explained map[string]bool               // hosts whose etcd may exit until it serves again
-	exits     map[string][]harness.EtcdExit // of each host's etcd since it last served
-	disturbed bool                          // a fault strikes in the middle of an operation
+	exits     map[string][]harness.EtcdExit // by host, since its etcd last served a request
+	disturbed bool                          // a fault overlaps an operation
 	crashes   []string
 }
 
@@ -26,7 +26,7 @@ func newHealth() *health {
 // exitOfPanic is the status with which a Go program ends after a panic.
 const exitOfPanic = 2
 
-// note sees each event on a host.
+// note handles a host event, and records it if etcd exited by itself.
 func (h *health) note(e harness.HostEvent) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -42,7 +42,8 @@ func (h *health) note(e harness.HostEvent) {
 	}
 }
 
-// takeDown records that a host's etcd is not meant to run. With mayExit, only a panic is a surprise until it serves again.
+// takeDown records that a host's etcd is meant to be down. If mayExit is set, exits other than panics are expected until it
+// serves requests again.
 func (h *health) takeDown(host string, mayExit bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -89,7 +90,7 @@ func (h *health) isDisturbed() bool {
 	return h.disturbed
 }
 
-// maxExits is how often an etcd may exit in a row before nobody waits for it.
+// maxExits is the number of consecutive exits that counts as a crash loop.
 const maxExits = 4
 
 // crashLoop returns an error if an etcd that is meant to run keeps exiting.

@@ -19,7 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// operate does the work of an event that is not a fault. It calls underWay at the moment from which a fault meanwhile counts.
+// operate performs an event that is not a fault. It calls underWay when an overlapping fault may begin.
 func (p *player) operate(ctx context.Context, e harness.ScheduleEvent, underWay func()) error {
 	switch e.Kind {
 	case schedule.ReplaceMember, schedule.ReplaceWithLearner:
@@ -53,10 +53,10 @@ func mayFail(err error) error {
 
 const maintenanceTimeout = 15 * time.Second
 
-// maintain compacts or defragments. It is under way once it is connected, because the work itself takes only milliseconds.
+// maintain compacts or defragments. It calls underWay right after connecting, because the work itself takes only milliseconds.
 func (p *player) maintain(ctx context.Context, e harness.ScheduleEvent, underWay func()) error {
 	return p.ask(ctx, e.Host, maintenanceTimeout, func(ctx context.Context, c *clientv3.Client) error {
-		member := etcdserverpb.NewMaintenanceClient(c.ActiveConnection()) // c's own methods connect again
+		member := etcdserverpb.NewMaintenanceClient(c.ActiveConnection()) // c's own methods would open a new connection
 		status, err := member.Status(ctx, &etcdserverpb.StatusRequest{}, grpc.WaitForReady(true))
 		if err != nil {
 			return err
@@ -89,7 +89,7 @@ func (p *player) moveLeader(ctx context.Context, to string) error {
 	})
 }
 
-// restart stops a host's etcd in order, and starts it again.
+// restart stops a host's etcd gracefully, optionally upgrades it, and starts it again.
 func (p *player) restart(ctx context.Context, host string, upgrade bool) error {
 	h := p.site.Hosts.Named(host)
 	p.health.takeDown(host, false)

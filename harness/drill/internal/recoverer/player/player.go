@@ -21,7 +21,7 @@ import (
 type player struct {
 	site   *site.Site
 	events []harness.ScheduleEvent
-	model  schedule.Model // before the events that are being played
+	model  schedule.Model // the expected state before the current events
 	health *health
 	steps  int // recorded so far
 }
@@ -37,7 +37,8 @@ func Hooks(base *recoverer.Procedure, s harness.Schedule) recoverer.Hooks {
 	return hooks
 }
 
-// recordCrashes completes the record of the schedule after the trials, because a bug may show only at their restarts.
+// recordCrashes completes the schedule's record after the post-recovery tests, because a bug may appear only when they restart
+// etcd.
 func (p *player) recordCrashes() error {
 	if played := p.site.Recorder.Evidence().Schedule; played != nil {
 		record := *played
@@ -47,7 +48,7 @@ func (p *player) recordCrashes() error {
 	return nil
 }
 
-// placeLeader makes the first host the leader, so that a replay strikes members in the same roles.
+// placeLeader makes the first host the leader, so that a replay's faults affect members in the same roles.
 func (p *player) placeLeader(ctx context.Context, ready func(context.Context) error) error {
 	hosts := p.site.Hosts
 	err := wait.Within(ctx, p.site.Limit(stallTimeout), func(ctx context.Context) error {
@@ -142,7 +143,7 @@ func played(o, first outcome) harness.PlayedEvent {
 	return e
 }
 
-// playTogether plays one event, or an operation and the fault that strikes meanwhile. It records each as a step.
+// playTogether plays one event, or an operation and an overlapping fault. It records each as a step.
 func (p *player) playTogether(ctx context.Context, events ...harness.ScheduleEvent) ([]outcome, error) {
 	if err := wait.For(ctx, events[0].After); err != nil {
 		return nil, err
@@ -173,7 +174,7 @@ func (p *player) playTogether(ctx context.Context, events ...harness.ScheduleEve
 		}
 	}
 	last := events[len(events)-1]
-	if k, isFault := p.model.Fault(last); !isFault || !schedule.Lasts(last, k) { // after such a fault, the next event may meet the election
+	if k, isFault := p.model.Fault(last); !isFault || !schedule.Lasts(last, k) { // after a lasting fault, the next event is allowed to overlap the election
 		p.awaitService(ctx)
 	}
 	return outcomes, ctx.Err()

@@ -13,8 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// replace gives a host a new member, in the order of etcd's guide ("Runtime reconfiguration"). Clients use the other hosts until
-// the new member is a voter. It is under way once the old member is removed, because etcd may refuse that for seconds.
+// replace replaces a host's member, following etcd's guide "Runtime reconfiguration". Clients use the other hosts until the new
+// member is a voter. underWay is called only after the old member is removed, because etcd may refuse the removal for seconds.
 func (p *player) replace(ctx context.Context, host string, learner bool, underWay func()) error {
 	all := p.site.Cluster.Initial
 	others := slices.DeleteFunc(slices.Clone(all), func(name string) bool { return name == host })

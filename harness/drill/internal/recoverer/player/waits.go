@@ -18,8 +18,8 @@ import (
 // These grow with the members' settings and the preloaded data: see site.Site.Limit.
 const (
 	hostTimeout    = 5 * time.Minute  // one action on a host; a new Pod may wait for its disk
-	stallTimeout   = 40 * time.Second // etcd reaches a state that it must reach
-	serviceTimeout = 8 * time.Second  // the next event waits for an election
+	stallTimeout   = 40 * time.Second // for etcd to reach a required state
+	serviceTimeout = 8 * time.Second  // for an election before the next event
 	requestTimeout = 3 * time.Second
 )
 
@@ -30,8 +30,8 @@ func (p *player) onHost(ctx context.Context, do func(context.Context) error) err
 	return wait.Within(ctx, p.site.Limit(hostTimeout), do)
 }
 
-// await repeats attempt until it succeeds. It returns a stalledError if that takes too long, or if an etcd keeps exiting. The time
-// starts again while a fault strikes meanwhile.
+// await repeats attempt until it succeeds. It returns a stalledError on timeout, or if an etcd keeps exiting. The timeout is
+// reset while an overlapping fault is active.
 func (p *player) await(ctx context.Context, condition string, attempt func(context.Context) error) error {
 	limit := p.site.Limit(stallTimeout)
 	since := time.Now()
@@ -81,8 +81,8 @@ func (p *player) awaitStart(ctx context.Context, h harness.Host) error {
 	})
 }
 
-// awaitService gives the available voters time to serve, so that the next event meets clients that write. It does not insist,
-// because faults of other hosts can delay an election.
+// awaitService waits for the available voters to serve requests, so that clients are writing during the next event. A timeout
+// is ignored, because faults on other hosts can delay an election.
 func (p *player) awaitService(ctx context.Context) {
 	if !p.model.HasQuorum() {
 		return

@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 )
 
-// applicationsOnWall returns the declared applications as the wall shows them now.
+// applicationsOnWall returns the current state of the declared applications, for the dashboard.
 func applicationsOnWall(ev harness.Evidence, now time.Duration) (all []gameday.Application) {
 	struck, ok := ev.At(harness.Struck)
 	if !ok {

@@ -14,14 +14,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// calls is the host API as the team of a game day gets it.
+// calls wraps the host API with the rules and the extra operations of a game day.
 type calls struct {
 	api   manual.HostAPI
 	state *state
 	seat  seat
 
 	greeting string
-	news     string // the path of its socket
+	news     string // the path of the news socket
 
 	checkGoals func(context.Context) ([]gameday.Goal, error)
 }
@@ -92,7 +92,7 @@ func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code 
 	return code, err
 }
 
-// takeNotice records a report of the disaster. The answer is the same before the strike.
+// takeNotice records that a player noticed a problem. The reply does not reveal whether the fault has been injected.
 func takeNotice(_ context.Context, r request) error {
 	if err := r.calls.state.noticeBy(r.by, command.Typed(bastion.Call{Verb: bastion.Notice})); err != nil {
 		return err
@@ -101,7 +101,7 @@ func takeNotice(_ context.Context, r request) error {
 	return err
 }
 
-// checkName refuses names that others could take for the facilitator's, or a shell's.
+// checkName rejects reserved names, such as those of the facilitator and of shell completion.
 func checkName(by string) error {
 	if reserved(by) {
 		return hint.Add(refused("the name %q is reserved", by), "pass a different name with --name or --by")
@@ -109,9 +109,8 @@ func checkName(by string) error {
 	return nil
 }
 
-// admit lets a call of the team through. Between the strike and the
-// beginning of the recovery the drill collects evidence of the disaster. A call that would change that
-// waits until it has.
+// admit rejects a call if the game day is paused or over. Between the fault and the start of the recovery, it delays calls that
+// change anything, because the drill is collecting evidence of the disaster.
 func (e *state) admit(ctx context.Context, c bastion.Call) error {
 	change := command.Changes(c)
 	for {
@@ -144,5 +143,5 @@ func (e *state) hasBegun() bool {
 	}
 }
 
-// nobody is the name of those who type and do not say who they are.
+// nobody is the name recorded for anonymous callers.
 const nobody = "somebody"

@@ -20,7 +20,7 @@ const (
 // checkpoints are the states of the cluster during the recovery. Only the goroutine that polls the members changes them.
 type checkpoints struct {
 	list    []harness.Checkpoint
-	changes int // by the team, at the last inspection of the hosts
+	changes int // the result of countChanges at the last inspection of the hosts
 }
 
 // beginCheckpoint is called before a poll of the members. It inspects the hosts if the team has changed one. The returned function

@@ -40,7 +40,7 @@ func (e *state) resume(by string) error {
 	})
 }
 
-// expire ends a pause that has lasted as long as one may.
+// expire ends a pause that has reached its maximum length.
 func (e *state) expire() {
 	_ = e.act(func() (string, error) { // a game day that is over needs no resuming
 		if !e.paused() || e.clock() < e.pauseEnds() {
@@ -54,7 +54,7 @@ func (e *state) expire() {
 // goOn ends a pause; e.mu is held.
 func (e *state) goOn() {
 	last := &e.kept.Pauses[len(e.kept.Pauses)-1]
-	last.To = max(e.clock(), last.From+1) // 0 would stand for none
+	last.To = max(e.clock(), last.From+1) // 0 would mean still paused
 	e.turn()
 }
 
@@ -69,7 +69,7 @@ func (e *state) pauseEnds() time.Duration {
 	return e.kept.Pauses[len(e.kept.Pauses)-1].From + e.longest
 }
 
-// turn tells everything that measures time; e.mu is held.
+// turn wakes the timers after a pause begins or ends. e.mu must be held.
 func (e *state) turn() {
 	close(e.turned)
 	e.turned = make(chan struct{})
@@ -81,7 +81,7 @@ func (e *state) paused() bool {
 	return n > 0 && e.kept.Pauses[n-1].To == 0
 }
 
-// passUntilStrike returns when the planned moment of the strike has come: see passSince.
+// passUntilStrike waits until the planned time of the fault; see passSince.
 func (e *state) passUntilStrike(ctx context.Context) error {
 	e.mu.Lock()
 	since := e.planned
@@ -90,7 +90,7 @@ func (e *state) passUntilStrike(ctx context.Context) error {
 	return e.passSince(ctx, since, limit)
 }
 
-// passSinceStrike is passSince from the strike on.
+// passSinceStrike waits until limit has elapsed since the fault; see passSince.
 func (e *state) passSinceStrike(ctx context.Context, limit time.Duration) error {
 	e.mu.Lock()
 	since := e.struck
@@ -101,9 +101,8 @@ func (e *state) passSinceStrike(ctx context.Context, limit time.Duration) error 
 // errEnded is returned when the game day ends first.
 var errEnded = errors.New("the game day is over")
 
-// passSince returns when this much time has passed since an offset, without the pauses. Before the
-// strike it does not return during a pause. The error is errEnded, or ctx's cause. It also ends a pause
-// that nobody ends.
+// passSince waits until limit has elapsed after the time since, not counting pauses. Before the fault it does not finish during
+// a pause. It also ends a pause that reaches its maximum length. The error is errEnded or ctx's cause.
 func (e *state) passSince(ctx context.Context, since, limit time.Duration) error {
 	for {
 		e.mu.Lock()

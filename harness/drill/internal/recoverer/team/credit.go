@@ -29,8 +29,8 @@ func deedOf(s harness.StepRecord) harness.Deed {
 	return harness.Deed{By: s.By, At: s.At, Command: s.Command, Host: s.Host}
 }
 
-// firstReaction returns the first command after the strike by the author of the first change, or by anybody if there was no
-// change. A command that its author also ran before the strike, perhaps in a loop, is no reaction.
+// firstReaction returns the first command after the fault by the author of the first change, or by anybody if there was no
+// change. It ignores commands that the same person also ran before the fault, for example in a loop.
 func firstReaction(steps []harness.StepRecord, struck time.Duration, change harness.Deed) harness.Deed {
 	type habit struct{ by, command string }
 	habits := map[habit]bool{}

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// debriefOf returns the debrief for the wall.
+// debriefOf returns the debrief for the dashboard.
 func debriefOf(r reports.Report) (sections []gameday.DebriefSection) {
 	for title, lines := range render.Debrief(r) {
 		sections = append(sections, gameday.DebriefSection{Title: title, Lines: lines})
@@ -29,7 +29,7 @@ func debriefText(r reports.Report) string {
 	return text.String()
 }
 
-// setDebrief stores the debrief, which the wall shows together with the verdict.
+// setDebrief stores the debrief, which the dashboard shows with the verdict.
 func (e *state) setDebrief(debrief []gameday.DebriefSection) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -1,3 +1,3 @@
-// Package team is a recovery by people on a game day. They work at shells, a facilitator watches and
-// may break more, and pages show everybody what can be seen (package harness/gameday).
+// Package team implements recovery by people on a game day. The players work in shells, a facilitator watches and can inject
+// more faults, and a dashboard (package harness/gameday) shows the cluster's state.
 package team

@@ -13,15 +13,15 @@ import (
 const (
 	// secondsShown is how many seconds of traffic are kept.
 	secondsShown = 300
-	// secondsOpen is for how long a second's probes are kept, for its quantiles:
-	// operations that ended in it are reported a moment later.
+	// secondsOpen is how many seconds the raw probe latencies are kept before they are reduced to quantiles, because operations
+	// are reported slightly after they finish.
 	secondsOpen = 2
-	// maxProbes is how many of a second's probes are kept. One is sent every 20 ms,
-	// and after an outage some more answer at once.
+	// maxProbes is the maximum number of latencies kept per second. A probe is sent every 20 ms, and extra responses arrive in
+	// a burst after an outage.
 	maxProbes = 256
 )
 
-// figures is the traffic, second by second.
+// figures holds per-second statistics of client writes, for the dashboard's charts.
 type figures struct {
 	list []second // in order; there may be gaps
 }
@@ -29,8 +29,8 @@ type figures struct {
 type second struct {
 	number        int64 // from the drill's start
 	acked, failed int64
-	probes        []time.Duration // of an open one
-	p50, p99      time.Duration   // of a closed one
+	probes        []time.Duration // raw latencies; nil after secondsOpen
+	p50, p99      time.Duration   // set when probes is dropped
 }
 
 // add counts an operation that ended.
@@ -49,7 +49,7 @@ func (f *figures) add(op harness.Operation) {
 	}
 }
 
-// at is the second of this number; nil: it is closed, and this came too late.
+// at returns the entry for a second, adding it if it is the newest. It returns nil for a past second that has no recent entry.
 func (f *figures) at(number int64) *second {
 	n := len(f.list)
 	if n > 0 && number <= f.list[n-1].number {
@@ -112,10 +112,10 @@ func quantiles(probes []time.Duration) (p50, p99 time.Duration) {
 	return statistics.Middle(sorted), sorted[(n*99+99)/100-1]
 }
 
-// confirmed is how long service has to be lost before an alarm rings.
+// confirmed is how long an outage or symptom must last before the alarm is raised.
 const confirmed = 2 * time.Second
 
-// Serves is called at each change of service.
+// Serves records that the cluster has stopped or resumed acknowledging writes.
 func (e *state) Serves(at time.Duration, serving bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -143,7 +143,7 @@ func (e *state) Answered(op harness.Operation) {
 	e.figures.add(op)
 }
 
-// watchService rings the alarm if service is lost since the strike, and not only for a moment.
+// watchService raises the alarm if there is a lasting outage after the fault.
 func (e *state) watchService() {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -24,21 +24,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Plan is what a game day is about.
+// Plan configures a game day.
 type Plan struct {
 	Scenario  harness.Scenario
-	Layout    *layout.Cluster    // of real hosts; nil: the team works at a desk
+	Layout    *layout.Cluster    // the system containers; nil if the team's shells run locally
 	Surprise  bool               // the team does not know the scenario
-	Quiet     time.Duration      // from the opening to the strike
+	Quiet     time.Duration      // the time from the start to the fault
 	StepNames []string           // the steps of the documented procedure, for the facilitator
 	Runbooks  []*runbook.Runbook // that the team finds on the workstation
-	// Open tells people that they may come; see drill.GameDay.
+	// Open announces that players can join; see drill.GameDay.
 	Open func(ctx context.Context, e gameday.Exercise, socket string) error
 	// WriteReport writes the after-action report and returns its path; nil: no report is written.
 	WriteReport func(reports.Report) string
 	// Invited names the players who join from other machines.
 	Invited []string
-	// Observe returns the evidence with the current state of the cluster, without the ledger and the unused hosts.
+	// Observe returns the evidence with the cluster's current state, without the operation log and the unused hosts.
 	Observe func(ctx context.Context, unused []string) harness.Evidence
 }
 
@@ -52,14 +52,14 @@ type GameDay struct {
 	state     *state
 	plan      Plan
 	losses    *dataloss.Detector
-	drill     context.Context // the drill's own
+	drill     context.Context // the drill's context
 	ordered   sync.WaitGroup  // faults that the facilitator ordered, and checks of the goals
 	checking  sync.Mutex      // held while the goals are checked
 	server    *bastion.Server
 	served    chan error // how the bastion ended
 	news      *news      // nil before open
 
-	watchers    sync.WaitGroup  // look at the cluster
+	watchers    sync.WaitGroup  // the goroutines that monitor the cluster
 	watching    context.Context // ends when the game day is closed
 	endWatching context.CancelFunc
 	monitor     monitor
@@ -68,7 +68,7 @@ type GameDay struct {
 	closed bool
 }
 
-// New returns the recovery by a team that the steps wait for.
+// New returns the hooks for a recovery by a team.
 func New(ctx context.Context, p *recoverer.Procedure, plan Plan) recoverer.Hooks {
 	g := &GameDay{procedure: p, site: p.Site, recorder: p.Recorder, plan: plan, drill: ctx}
 	g.seat, g.recovery = newSeat(p, plan)
@@ -96,7 +96,7 @@ func New(ctx context.Context, p *recoverer.Procedure, plan Plan) recoverer.Hooks
 	return hooks
 }
 
-// open makes the desk, takes calls, and tells people that they may come.
+// open sets up the team's working environment, starts the bastion, and announces that players can join.
 func (g *GameDay) open(ctx context.Context) (err error) {
 	if err := g.recovery.OpenDesk(); err != nil {
 		return err
@@ -131,10 +131,10 @@ func (g *GameDay) open(ctx context.Context) (err error) {
 	return g.plan.Open(ctx, exercise{g}, g.server.Path())
 }
 
-// openDeadline bounds the opening: a desk, the bastion and the pages.
+// openDeadline is the timeout for open, including the start of the dashboard.
 const openDeadline = 60 * time.Second
 
-// awaitStrike opens the game day and returns at the moment of the strike. Only the facilitator knows it.
+// awaitStrike opens the game day and waits until the time of the fault, which only the facilitator knows.
 func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) error) error {
 	opening, cancel := context.WithTimeout(ctx, openDeadline+g.recorder.Slack(openDeadline))
 	defer cancel()
@@ -158,7 +158,7 @@ func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) e
 		if err != nil {
 			return err
 		}
-		// A pause that began meanwhile delays the strike as well.
+		// A pause that began in the meantime also delays the fault.
 		if g.state.arms() {
 			return nil
 		}
@@ -166,12 +166,12 @@ func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) e
 	}
 }
 
-// restartTimeout is how long the team may take to restart what it stopped before the strike.
+// restartTimeout is how long the team has to restart members that it stopped before the fault.
 const restartTimeout = 60 * time.Second
 
-// awaitAllRunning waits until etcd runs on every host that the strike may choose: the team may be about to
-// restart one. A strike on a cluster that is broken already would not be the scenario's. During a pause
-// the team can repair nothing, so nothing is waited for.
+// awaitAllRunning waits until etcd is running on every original host, since the team may be restarting one. Injecting the fault
+// into a broken cluster would produce a different scenario. It returns at once during a pause, when the team cannot repair
+// anything.
 func (g *GameDay) awaitAllRunning(ctx context.Context) error {
 	err := wait.Until(ctx, wait.Often, "etcd is running on every host, so that the fault can be injected", func(ctx context.Context) (bool, string) {
 		if g.state.IsOver() || g.state.isPaused() {
@@ -196,7 +196,7 @@ func (g *GameDay) awaitAllRunning(ctx context.Context) error {
 	return err
 }
 
-// strike breaks the cluster, unless the game day was ended before.
+// strike injects the scenario's fault, unless the game day has already ended.
 func (g *GameDay) strike(ctx context.Context, inject func(context.Context) error) error {
 	if err := g.losses.Survey(ctx, true); err != nil {
 		return err
@@ -228,7 +228,7 @@ func (g *GameDay) recover(ctx context.Context) error {
 	return nil
 }
 
-// deadline bounds a context by the team's clock: the time since the strike, without pauses.
+// deadline returns a context that expires with the team's time limit, which counts from the fault and excludes pauses.
 func (g *GameDay) deadline(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var waiting sync.WaitGroup
@@ -243,8 +243,8 @@ func (g *GameDay) deadline(ctx context.Context) (context.Context, context.Cancel
 	}
 }
 
-// await waits until the team is done, was stopped, or its time is over. From then on it reaches no host
-// any more, and the cluster is judged as it is.
+// await waits until the team is done, is stopped, or runs out of time. It then cuts off the team's access, so that the cluster
+// is checked as it was left.
 func (g *GameDay) await(ctx context.Context) (out harness.Output, err error) {
 	select {
 	case <-g.state.over:
@@ -268,7 +268,7 @@ func (g *GameDay) await(ctx context.Context) (out harness.Output, err error) {
 	return harness.Output{Stdout: why + "\n"}, nil
 }
 
-// leaving is how long the shells may take to hear why the game day is over.
+// leaving is how long to wait for the shells to receive a final message.
 const leaving = 2 * time.Second
 
 // shut ends the team's part: it tells the shells why, and stops their commands.
@@ -305,10 +305,10 @@ func (g *GameDay) shut() (err error) {
 // close ends the team's part, if it has not ended, and removes the desk.
 func (g *GameDay) close() error { return errors.Join(g.shut(), g.recovery.CloseDesk()) }
 
-// AwaitBegun waits until the spare hosts are there, if the cluster was struck.
+// AwaitBegun waits until the spare hosts are ready. Before the fault it returns at once.
 func (g *GameDay) AwaitBegun(ctx context.Context) error { return g.state.awaitBegun(ctx) }
 
-// judged shows the verdict on the pages and in the shells, and where the after-action report is.
+// judged publishes the verdict and the after-action report's path to the dashboard and the shells.
 func (g *GameDay) judged(report *reports.Report) {
 	verdict := ""
 	path := ""
@@ -331,8 +331,8 @@ func (g *GameDay) judged(report *reports.Report) {
 	}
 }
 
-// Quiet chooses how long nothing happens between two bounds. It does not use the drill's own random
-// numbers: the same seed strikes a drill without people at the same age of its newest backup.
+// Quiet returns a random delay before the fault, between shortest and longest. It uses a separate generator, so that a seed
+// yields the same backup age at the fault as in an unattended drill.
 func Quiet(seed int64, shortest, longest time.Duration) time.Duration {
 	rnd := rand.New(rand.NewPCG(uint64(seed), 0x67616d65))
 	return shortest + time.Duration(rnd.Int64N(int64(longest-shortest)+1))

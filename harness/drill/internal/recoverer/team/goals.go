@@ -13,8 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 )
 
-// interimGoals describes the promises that can be judged without the ledger and without restarting a host, by the names of
-// their checks.
+// interimGoals describes, by name, the required checks that can be evaluated without the operation log and without restarting a
+// host.
 var interimGoals = map[string]string{
 	check.EveryMemberServes{}.Name():  "Every member serves requests.",
 	check.MembersAre{}.Name():         "The cluster has the expected members.",
@@ -29,16 +29,16 @@ var interimGoals = map[string]string{
 	check.FaultsHealed{}.Name():       "No member has a faulty network or disk.",
 }
 
-// judgeGoals judges the promises of interimGoals. It drops the checks' details, because finding the cause is the exercise.
+// judgeGoals evaluates the checks listed in interimGoals. It omits their details, because finding the cause is the exercise.
 func judgeGoals(promises []harness.Check, ev harness.Evidence) (goals []gameday.Goal) {
-	ev.Witnesses = 0 // only the ledger shows whether a restore was allowed to lose them
+	ev.Witnesses = 0 // only the operation log shows whether a restore was allowed to lose the witness keys
 	for _, promise := range promises {
 		text, isInterim := interimGoals[promise.Name()]
 		if !isInterim {
 			continue
 		}
 		goal := gameday.Goal{Text: text}
-		if _, isDeletion := promise.(check.DeletionUndone); isDeletion { // its other half needs the ledger
+		if _, isDeletion := promise.(check.DeletionUndone); isDeletion { // the rest of this check requires the operation log
 			goal.Verdict = deletedKeysAreBack(&ev)
 		} else {
 			goal.Verdict = promise.Judge(&ev).Verdict
@@ -61,12 +61,12 @@ func deletedKeysAreBack(ev *harness.Evidence) harness.Verdict {
 // goalsTimeout bounds one check of the goals.
 const goalsTimeout = 30 * time.Second
 
-// checkGoals examines the cluster, and shows on the wall which goals are met.
+// checkGoals examines the cluster, and shows on the dashboard which goals are met.
 func (g *GameDay) checkGoals(ctx context.Context) ([]gameday.Goal, error) {
 	g.checking.Lock()
 	defer g.checking.Unlock()
 	err := g.state.act(func() (string, error) {
-		if g.state.kept.Alarm == 0 { // the same answer before and after the strike
+		if g.state.kept.Alarm == 0 { // does not reveal whether the fault was injected
 			return "", refused("there has been no alarm, so there are no goals yet")
 		}
 		if g.state.paused() {
@@ -104,7 +104,7 @@ func (g *GameDay) checkGoals(ctx context.Context) ([]gameday.Goal, error) {
 	})
 }
 
-// CheckGoals is called by the button on the wall.
+// CheckGoals is called by the button on the dashboard.
 func (x exercise) CheckGoals(ctx context.Context) error {
 	_, err := x.game.checkGoals(ctx)
 	return err

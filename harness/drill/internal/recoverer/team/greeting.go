@@ -5,16 +5,16 @@ import (
 	"strings"
 )
 
-// guide tells a newcomer how to reach the cluster from a seat.
+// guide holds the instructions that tell a player how to reach the cluster.
 type guide struct {
 	hosts, endpoints []string
 	login            string   // a command that reaches the first host
 	etcdctl          []string // the lines of a command that reaches etcd
-	backups          []string // lines that say where they are
+	backups          []string // lines that describe the backups' location
 	runbooks         []string // their paths
 }
 
-// greeting returns the text with which a shell opens. It must be made before the strike, or it could reveal the fault.
+// greeting returns a shell's welcome text. It must be built before the fault, which it could otherwise reveal.
 func (g guide) greeting() string {
 	var text strings.Builder
 	row := func(name string, lines ...string) {

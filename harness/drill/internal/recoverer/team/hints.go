@@ -64,7 +64,8 @@ var disasterHints = map[string][3]string{
 	},
 }
 
-// preparedHints returns the facilitator's hints for a disaster, the weakest first. A documented scenario has its steps instead.
+// preparedHints returns the facilitator's hints for a disaster, the least revealing first. A documented scenario has none,
+// because the facilitator sees its steps.
 func preparedHints(s harness.Scenario) (prepared []string) {
 	hints, found := disasterHints[s.Name]
 	if !found {

@@ -25,7 +25,7 @@ func (g *GameDay) offers(f harness.Fault) bool {
 		return openGateway && cluster.Given.Room > 0
 	case fault.RaiseAlarm:
 		return openGateway && cluster.Given.Room == 0
-	case fault.ExpireCertificates: // with this promise the team has the authority's key
+	case fault.ExpireCertificates: // the team has the CA key only in scenarios with this check
 		return slices.Contains(g.plan.Scenario.Promises, harness.Check(check.CertificatesValid{}))
 	}
 	return cluster.Faultable.With(harness.NeededBy(f)) == cluster.Faultable

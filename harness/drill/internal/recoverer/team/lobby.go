@@ -11,7 +11,7 @@ import (
 // longestLobby is how long a lobby waits before the game day starts automatically. The facilitator may have left.
 const longestLobby = 30 * time.Minute
 
-// The time between backups in the lobby, and from there to the strike.
+// The backup intervals in the lobby, and between the lobby and the fault.
 const (
 	lobbyBackupDelay = 5 * time.Minute
 	quietBackupDelay = 30 * time.Second

@@ -2,13 +2,13 @@ package team
 
 import "github.com/etcd-firedrill/firedrill/harness"
 
-// maxMoves is how many wrong moves are kept. A cluster has fewer hosts.
+// maxMoves is how many wrong moves are kept. Each wipes a host, so the limit is generous.
 const maxMoves = 1000
 
 // Wrong records a wrong move.
 func (e *state) Wrong(w harness.WrongMove) { e.keepMove(&e.kept.WrongMoves, w) }
 
-// GivesUp records data that were destroyed by the document.
+// GivesUp records the destruction of data that the documented procedure discards too.
 func (e *state) GivesUp(w harness.WrongMove) { e.keepMove(&e.kept.GivenUp, w) }
 
 func (e *state) keepMove(moves *[]harness.WrongMove, w harness.WrongMove) {

@@ -19,10 +19,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// news tells the shells about changes on the wall. It has a socket of its own, because the team's is closed before the checks run.
+// news streams game day announcements to the players' shells. It has its own socket, because the command socket is closed
+// before the checks run.
 type news struct {
 	state   *state
-	goal    []string // of the recovery
+	goal    []string // the conditions for a successful recovery
 	server  *bastion.Server
 	served  chan struct{}
 	readers atomic.Int64
@@ -80,7 +81,7 @@ func (n *news) follow(ctx context.Context, to io.Writer) error {
 	return nil
 }
 
-// between returns the news between two views of the wall.
+// between returns the announcements for the changes between two dashboard states.
 func (n *news) between(before, now gameday.Wall) (lines []string) {
 	if before.LobbyEnds == 0 && now.LobbyEnds > 0 {
 		lines = append(lines, "You are in the lobby. Look around, but change nothing: the facilitator will start the game day.")

@@ -15,11 +15,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// orderDeadline bounds one fault.
+// orderDeadline is the timeout for injecting one fault.
 const orderDeadline = 60 * time.Second
 
-// Inject breaks more. An order that was begun is finished, even if the facilitator does not wait or the
-// team is done: nobody could explain half a fault.
+// Inject injects an extra fault for the facilitator. Once started, it finishes even if the request is canceled or the team is
+// done, because a partial fault would make the evidence impossible to interpret.
 func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
 	if err := g.orders(); err != nil {
 		return err
@@ -30,7 +30,7 @@ func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
 	return g.inject(ctx, order)
 }
 
-// orders reports whether the facilitator may break more just now, and counts the order.
+// orders returns an error if no extra fault can be injected now. Otherwise it adds one to g.ordered.
 func (g *GameDay) orders() error {
 	return g.state.act(func() (string, error) {
 		if !g.state.hasBegun() {
@@ -68,7 +68,7 @@ func (g *GameDay) breaks(ctx context.Context, k faultkind.Kind, h harness.Host, 
 		return false, refused("etcd on %s is not serving requests, and this fault needs to write to it", order.Host)
 	}
 	if site.RemovesLog(k.Fault) && g.blankQuorum(order.Host) {
-		// They form a cluster of their own.
+		// The wiped members will form a new cluster.
 		g.recovery.Replaced()
 	}
 	hosts, err := g.site.Inject(ctx, k.Fault, facilitator)
@@ -85,8 +85,8 @@ func (g *GameDay) breaks(ctx context.Context, k faultkind.Kind, h harness.Host, 
 	return true, nil
 }
 
-// blankQuorum reports whether a quorum of the cluster's first members has no log once this host has none
-// either. Each then starts as it did when the cluster was created, and together they are a new cluster.
+// blankQuorum reports whether a majority of the original members will have no write-ahead log once host loses its own. Those
+// members would bootstrap again and form a new cluster.
 func (g *GameDay) blankQuorum(host string) bool {
 	blank := map[string]bool{host: true}
 	for _, f := range g.recorder.Evidence().Faults {

@@ -21,7 +21,7 @@ import (
 //go:embed bashrc
 var bashrc string
 
-// atWorkstation is the seat of a team on real hosts.
+// atWorkstation implements seat for a team that reaches system containers from the workstation.
 type atWorkstation struct {
 	site        *site.Site
 	layout      *layout.Cluster
@@ -43,7 +43,8 @@ func (w *atWorkstation) open(ctx context.Context, rules bastion.Estate) error {
 // prepare equips the hosts that have replaced the lost ones.
 func (w *atWorkstation) prepare(ctx context.Context) error { return w.workstation.Equip(ctx) }
 
-// needsPreparing is true for ssh and for a look at the backups. Until then a new host records no session, and no backup is in place.
+// needsPreparing reports whether a call uses ssh or the backups. Before prepare has run, new hosts do not record sessions, and
+// the backups are not in place.
 func (w *atWorkstation) needsPreparing(c bastion.Call) bool {
 	line := command.Typed(c)
 	names := func(location string) bool { return strings.Contains(line, strings.TrimSuffix(location, "/")) }
@@ -67,7 +68,7 @@ func (w *atWorkstation) exec(ctx context.Context, by string, argv []string, s ha
 	return w.workstation.Exec(ctx, by, argv, w.recovery.WatchTerminal(by, s, w.panes))
 }
 
-// hangUp hangs up on the processes of every terminal, and waits for their end. The end of an ssh session is not enough,
+// hangUp sends SIGHUP to the processes of every terminal, and waits for them to exit. Closing the ssh session is not enough,
 // because `sudo su` and tmux outlive it.
 const hangUp = `ptys=$(ls -d /dev/pts/[0-9]* | cut -d/ -f3- | paste -sd,)
 pkill -HUP -t "$ptys"

@@ -11,23 +11,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// seat is the place from which the team works: a desk on this machine, or the workstation of real hosts.
+// seat is the environment in which the team works: local shells, or the workstation next to the system containers.
 type seat interface {
-	// open makes the seat ready for the team. The rules answer the calls from there.
+	// open makes the seat ready for the team. rules handles the calls that come from it.
 	open(ctx context.Context, rules bastion.Estate) error
-	// prepare makes it ready for the recovery, after the strike.
+	// prepare makes the seat ready for the recovery, after the fault.
 	prepare(ctx context.Context) error
-	// needsPreparing reports whether a call after the strike must wait for that.
+	// needsPreparing reports whether a call made after the fault must wait for prepare.
 	needsPreparing(c bastion.Call) bool
-	// admit returns an error for a call that makes no sense there.
+	// admit returns an error for a call that this seat does not support.
 	admit(c bastion.Call) error
 	// equipNewHost is called after the team has ordered a host.
 	equipNewHost(ctx context.Context) error
-	// guide tells a person how to work there.
+	// guide returns the instructions for players.
 	guide() guide
-	// kit tells a person's shell how to work there.
+	// kit returns the settings for a player's shell.
 	kit(ctx context.Context, api manual.HostAPI, by string) (operator.Kit, error)
-	// exec runs a person's command there.
+	// exec runs a player's command.
 	exec(ctx context.Context, by string, argv []string, s harness.Streams) (code int, err error)
 	// close ends the team's sessions, also if the seat was never opened.
 	close(ctx context.Context) error

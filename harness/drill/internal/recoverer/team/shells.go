@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// enter lets somebody take part by a name, until leave is called. With a session the name may be in use already: a player may
+// enter registers a player's shell until leave is called. If session is set, a name that is in use is accepted: the player may
 // have two terminals, or an earlier connection may have dropped unnoticed.
 func (e *state) enter(name, session string) (leave func(), err error) {
 	e.mu.Lock()
@@ -44,7 +44,7 @@ func (e *state) enter(name, session string) (leave func(), err error) {
 	}, nil
 }
 
-// awaitLeave waits until all who took part have left, but not for long.
+// awaitLeave waits up to limit for all shells to disconnect.
 func (e *state) awaitLeave(limit time.Duration) {
 	left := make(chan struct{})
 	go func() {
@@ -57,7 +57,7 @@ func (e *state) awaitLeave(limit time.Duration) {
 	}
 }
 
-// reserved are names that would be taken for somebody else's.
+// reserved reports whether players cannot use a name, because it is empty or could be mistaken for another.
 func reserved(name string) bool {
 	return strings.TrimSpace(name) != name || name == "" || strings.EqualFold(name, facilitator) || name == bastion.ByCompletion
 }

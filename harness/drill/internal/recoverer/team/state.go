@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// facilitator is who breaks and stops things, in records; no shell has the name.
+// facilitator is the name recorded for the facilitator's actions. No player can use it.
 const facilitator = "the facilitator"
 
 // Limits of what is kept in memory. See also stepsShown.
@@ -31,14 +31,14 @@ const (
 // longestPause is how long a pause lasts before the game day goes on by itself. The facilitator may have left.
 const longestPause = 30 * time.Minute
 
-// state is the rules of a game day: who may do what when, the alarm, and
-// the clock that pauses stop. It knows no host.
+// state is the state machine of a game day: which actions are allowed when, the alarm, and the team's pausable clock. It does
+// not access any host.
 type state struct {
 	clock   func() time.Duration
-	say     func(format string, args ...any) // to everybody
+	say     func(format string, args ...any) // adds an event to the timeline
 	inside  sync.WaitGroup
-	within  time.Duration // the team's time
-	longest time.Duration // of a pause
+	within  time.Duration // the team's time limit
+	longest time.Duration // the maximum length of a pause
 
 	// Each is closed when something happens.
 	started chan struct{} // the recovery began: the evidence of the disaster is there
@@ -48,7 +48,7 @@ type state struct {
 
 	mu    sync.Mutex // guards the rest
 	kept  harness.GameDayRecord
-	alarm string // why it rang
+	alarm string // the reason for the alarm
 
 	invited   []string
 	lobbyEnds time.Duration // at the latest; 0: there is no lobby, or it has ended
@@ -57,13 +57,13 @@ type state struct {
 	goalsAt time.Duration
 
 	planned  time.Duration // when strikeAt was decided
-	strikeAt time.Duration // without the pauses since then
-	armed    bool          // it strikes at any moment, and cannot be paused before
-	struck   time.Duration // 0: not yet
+	strikeAt time.Duration // the planned time of the fault, not counting pauses
+	armed    bool          // the fault is imminent, so pausing is refused
+	struck   time.Duration // when the fault was injected; 0 before that
 
-	ended     string        // why it is over; "": it is not
-	endedAt   time.Duration // and since when
-	verdict   *string       // not nil: it was judged, or never will be
+	ended     string        // why the game day ended; "" while it is running
+	endedAt   time.Duration // when it ended
+	verdict   *string       // nil until the drill concludes; "" if there is no verdict
 	otherEtcd string        // see gameday.Wall
 	report    string        // where the report is
 	debrief   []gameday.DebriefSection
@@ -92,7 +92,7 @@ func refused(format string, args ...any) error {
 // change tells the pages that something changed; e.mu is held.
 func (e *state) change() {
 	if e.verdict != nil {
-		return // it is closed for good
+		return // e.changed stays closed
 	}
 	close(e.changed)
 	e.changed = make(chan struct{})
@@ -124,9 +124,8 @@ func (e *state) Changed() <-chan struct{} {
 	return e.changed
 }
 
-// Notice is called when somebody reports that something is wrong. A report from before the strike gets
-// the same reply as a correct one. Otherwise a team could find the moment of the strike by reporting
-// repeatedly. It is recorded as a false alarm.
+// Notice records that a player noticed a problem. A report before the fault is recorded as a false alarm, but gets the same
+// reply. Otherwise a team could discover the time of the fault by reporting repeatedly.
 func (e *state) Notice(by string) error { return e.noticeBy(by, "") }
 
 // noticeBy is Notice by a typed command.
@@ -181,7 +180,7 @@ func (e *state) raise(why string) {
 // Done is called when the team says that it has finished.
 func (e *state) Done(by string) error { return e.endBy(by, false, "the recovery is done") }
 
-// Leave is called when the team leaves the cluster as it is, as a procedure that refuses.
+// Leave records that the team leaves the cluster unchanged. This counts like a procedure that refuses to run.
 func (e *state) Leave(by string) error {
 	return e.endBy(by, true, "the team is leaving the cluster unchanged")
 }
@@ -221,7 +220,7 @@ func (e *state) stop(by, why string) error {
 	})
 }
 
-// finish ends the game day for a reason that is nobody's doing, unless it is over.
+// finish ends the game day, if it is still running, without attributing that to a person.
 func (e *state) finish(why string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -232,7 +231,7 @@ func (e *state) finish(why string) {
 
 func (e *state) timeIsUp() { e.finish(fmt.Sprintf("the time limit of %v expired", e.within)) }
 
-// finishLocked ends it; e.mu is held.
+// finishLocked ends the game day. e.mu must be held.
 func (e *state) finishLocked(why string) {
 	e.endedAt = e.clock()
 	e.ended = why
@@ -249,7 +248,7 @@ func (e *state) IsOver() bool {
 	return e.isOverLocked()
 }
 
-// why returns why it is over.
+// why returns the reason that the game day ended.
 func (e *state) why() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -268,7 +267,7 @@ func (e *state) Hint(text string) error {
 	})
 }
 
-// planStrike records when disaster is to strike, for the facilitator.
+// planStrike records the planned time of the fault, which the facilitator sees.
 func (e *state) planStrike(at time.Duration) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -277,7 +276,7 @@ func (e *state) planStrike(at time.Duration) {
 	e.change()
 }
 
-// strikesAt returns when disaster strikes, as far as is known now, or did; e.mu is held.
+// strikesAt returns the actual time of the fault, or else its currently expected time. e.mu must be held.
 func (e *state) strikesAt(now time.Duration) time.Duration {
 	if e.struck > 0 {
 		return e.struck
@@ -285,8 +284,7 @@ func (e *state) strikesAt(now time.Duration) time.Duration {
 	return e.strikeAt + e.kept.Paused(e.planned, now)
 }
 
-// arms reports whether disaster may strike now. The game day is not paused then, and cannot be until it
-// has struck.
+// arms blocks pauses until the fault has been injected. It returns false, and blocks nothing, if the game day is paused.
 func (e *state) arms() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -294,7 +292,7 @@ func (e *state) arms() bool {
 	return e.armed
 }
 
-// strikes records that disaster strikes now. It returns false if the game day is over already.
+// strikes records that the fault is being injected now. It returns false if the game day is already over.
 func (e *state) strikes() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -306,7 +304,7 @@ func (e *state) strikes() bool {
 	return true
 }
 
-// StruckAt returns when disaster struck, 0 if it has not.
+// StruckAt returns the time of the fault, or 0 before it.
 func (e *state) StruckAt() time.Duration {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -321,7 +319,7 @@ func (e *state) begins() {
 	e.change()
 }
 
-// awaitBegun waits until the recovery has begun or the game day is over, if the cluster was struck.
+// awaitBegun waits until the recovery has begun or the game day is over. Before the fault it returns at once.
 func (e *state) awaitBegun(ctx context.Context) error {
 	if e.StruckAt() == 0 {
 		return nil

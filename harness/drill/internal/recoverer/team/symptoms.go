@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// longestSilence is how long after a fault the alarm rings without a symptom, because the team's clock is running.
+	// longestSilence is how long after a fault the alarm is raised even without a symptom, because the team's clock is already
+	// running.
 	longestSilence = 15 * time.Second
 	noSymptom      = "an incident was reported, although the monitoring shows no problem now"
 
@@ -90,7 +91,7 @@ func memberSymptom(members []string, views []harness.MemberView) string {
 }
 
 func dataSymptom(hashes []harness.MemberHash) string {
-	byCompaction := map[int64]uint32{} // only these hashes are comparable
+	byCompaction := map[int64]uint32{} // hashes are comparable only at the same compaction revision
 	for _, h := range hashes {
 		if h.Error != "" {
 			continue

@@ -13,14 +13,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// stepsShown is how many of the team's calls the facilitator sees, of very many the
-// last.
+// stepsShown is how many of the team's latest commands are kept for the facilitator.
 const stepsShown = 300
 
 // stepsOnWall is how many of them the team sees.
 const stepsOnWall = 50
 
-// Wall is what everybody may see.
+// Wall returns the state of the dashboard, which everybody can see.
 func (g *GameDay) Wall() gameday.Wall {
 	w := g.state.wall()
 	w.Recovered = []string{}
@@ -29,7 +28,7 @@ func (g *GameDay) Wall() gameday.Wall {
 		w.Recovered = g.recovered()
 	}
 	w.Applications = applicationsOnWall(g.recorder.Evidence(), w.Now)
-	kept, _ := g.site.Backups.Inventory() // a site may take none
+	kept, _ := g.site.Backups.Inventory() // the drill may take no backups
 	files := g.site.Backups.Files()
 	for _, one := range kept {
 		b := one.Backup
@@ -41,7 +40,7 @@ func (g *GameDay) Wall() gameday.Wall {
 	return w
 }
 
-// recovered returns what counts as recovered, by the promises that are judged.
+// recovered describes the conditions for a successful recovery, based on the scenario's required checks.
 func (g *GameDay) recovered() []string {
 	goal := check.Recovered(g.plan.Scenario.Promises, g.site.Cluster.Initial)
 	for i := range goal {
@@ -167,7 +166,7 @@ func (g *GameDay) StepBegins(c bastion.Call, r harness.StepRecord) {
 	g.state.change()
 }
 
-// StepEnds looks at what a call did, which printed so many bytes, and shows how it ended.
+// StepEnds checks a finished call for data loss, and shows its result. printed is the size of its output in bytes.
 func (g *GameDay) StepEnds(c bastion.Call, r harness.StepRecord, printed int64) {
 	g.losses.After(c, r, printed)
 	g.state.mu.Lock()
@@ -183,7 +182,7 @@ func (g *GameDay) StepEnds(c bastion.Call, r harness.StepRecord, printed int64) 
 	g.state.change()
 }
 
-// exercise is the game day as its pages use it.
+// exercise adapts a GameDay to the gameday.Exercise interface.
 type exercise struct{ game *GameDay }
 
 func (x exercise) Wall() gameday.Wall       { return x.game.Wall() }

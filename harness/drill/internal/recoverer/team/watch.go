@@ -16,17 +16,16 @@ import (
 )
 
 const (
-	// watchEvery is how often the drill looks whether the alarm should ring.
+	// watchEvery is the interval for checking whether to raise the alarm.
 	watchEvery = 100 * time.Millisecond
-	// roundEvery is how often hosts are asked, if the last round has ended. Members without a quorum
-	// take seconds to answer.
+	// roundEvery is the interval for polling the hosts. Polls do not overlap, and members without a quorum take seconds to
+	// respond.
 	roundEvery = time.Second
-	// backupsEvery is how often the drill looks at the backups. A store may be far away, and cost
-	// money for each look.
+	// backupsEvery is the interval for listing the backups. A store may be remote, and charge per request.
 	backupsEvery = 3 * time.Second
 )
 
-// watch looks at service and hosts until the game day is closed.
+// watch starts monitoring the service, the hosts and the backups until the game day is closed.
 func (g *GameDay) watch() {
 	g.repeat(watchEvery, func(context.Context) { g.state.watchService() })
 	g.repeat(roundEvery, func(context.Context) { g.state.refresh() })
@@ -34,7 +33,7 @@ func (g *GameDay) watch() {
 	g.repeat(backupsEvery, g.site.Backups.Look)
 }
 
-// repeat does something again and again until the game day is closed.
+// repeat calls do periodically in the background until the game day is closed.
 func (g *GameDay) repeat(every time.Duration, do func(context.Context)) {
 	g.watchers.Go(func() {
 		if err := crew.Caught(func() { wait.Repeat(g.watching, every, do) }); err != nil {
@@ -43,8 +42,7 @@ func (g *GameDay) repeat(every time.Duration, do func(context.Context)) {
 	})
 }
 
-// round asks every host for what can be seen of it. Everybody may see whether it answers, and what its
-// etcd says.
+// round polls every host and its etcd once, and updates the dashboard.
 func (g *GameDay) round(ctx context.Context) {
 	endCheckpoint := g.beginCheckpoint(ctx)
 	asked := g.state.clock()
@@ -68,11 +66,11 @@ func (g *GameDay) round(ctx context.Context) {
 		}
 		hosts = append(hosts, is)
 	}
-	// Spare hosts are made ready where a host was lost: a wall that listed them would show that.
+	// The dashboard hides unused spare hosts, because they would reveal that a host was lost.
 	unused := g.recovery.Unused()
 	views := observe.Members(ctx, targets)
 	if ctx.Err() != nil {
-		return // what was seen is that nobody waits any more
+		return // the views contain only cancellation errors
 	}
 	old := !g.recovery.HasReplaced()
 	for _, v := range views {
@@ -86,12 +84,12 @@ func (g *GameDay) round(ctx context.Context) {
 	endCheckpoint(views)
 	g.watchSymptoms(ctx, targets, views)
 	if old && g.state.isServing() {
-		// The error is that nobody waits any longer.
+		// Survey fails only if ctx is canceled.
 		_ = g.losses.Survey(ctx, false)
 	}
 }
 
-// seen adds what a member says to what is seen of its host.
+// seen returns h with the status that its member reported.
 func seen(h gameday.Inside, v harness.MemberView) gameday.Inside {
 	if v.Error != "" {
 		h.Error = v.Error

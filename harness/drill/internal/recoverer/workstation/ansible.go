@@ -18,7 +18,8 @@ var (
 	ansibleMissing = lazyregexp.New(`Could not find or access '([^']+)'`)
 )
 
-// loadError returns the error by which Ansible refused a playbook, and its place. ok is false if the output has none.
+// loadError returns the error with which Ansible rejected a playbook, and its file and line. ok is false if the output has
+// none.
 func loadError(rb *runbook.Runbook, output string) (message, place string, ok bool) {
 	at := ansibleError.FindStringIndex(output)
 	if at == nil {

@@ -31,8 +31,9 @@ func scriptFiles(rb *runbook.Runbook) map[string]string {
 	return files
 }
 
-// copyPrelude begins the traced copy of a script for sh. It takes the paths of the script and of the copy. It returns to the
-// script if that is sourced, has been edited, is traced by bash, or is a background job, whose input is /dev/null.
+// copyPrelude starts the traced copy of an sh script. Its format arguments are the paths of the original and the copy. It falls
+// back to the original if the script is sourced, has been edited, is already traced by bash, or is a background job (its input
+// is /dev/null).
 const copyPrelude = `[ "$0" -ef %[1]s ] && [ ! %[1]s -nt %[2]s ] && [ -z "${__firedrill_command+bash}" ] && [ ! /dev/stdin -ef /dev/null ] || return 0; ` +
 	`if [ ! -w /dev/fd/251 ]; then [ -z "${FIREDRILL_BASTION-}" ] && [ "${FIREDRILL_TRACER-}" != none ] || return 0; ` +
 	`exec /.firedrill/firedrill record script /bin/sh ${-:+"-$-"} "$0" "$@"; fi; __firedrill_level=$((${SHLVL:-0} * 100 + 150)); `

@@ -34,16 +34,16 @@ func TLSStandIns(rb *runbook.Runbook, c *layout.Cluster) (names []string) {
 	return names
 }
 
-// replaced returns the files that get a stand-in: keys with their certificates, and authorities. Another certificate is
-// of no use without its key, and stays. So do those of Kubernetes, because etcd's authority cannot stand for theirs.
+// replaced returns the files that the drill replaces: keys with their certificates, and CAs. Other certificates are useless
+// without their keys, and are kept. So are Kubernetes certificates, because etcd's CA cannot substitute for their CAs.
 func (files tlsFiles) replaced() tlsFiles {
 	return slices.DeleteFunc(slices.Clone(files), func(f userdir.TLSFile) bool {
 		return (!files.hasKeyOf(f.Certificate) && !f.Certificate.IsCA) || slices.Contains(kubeadmAuthorities, f.Certificate.Issuer.CommonName)
 	})
 }
 
-// kubeadmAuthorities are the common names of kubeadm's authorities other than etcd's: see "PKI certificates and
-// requirements" in the documentation of Kubernetes.
+// kubeadmAuthorities are the common names of kubeadm's CAs other than etcd's: see "PKI certificates and requirements" in the
+// Kubernetes documentation.
 var kubeadmAuthorities = []string{"kubernetes", "kubernetes-ca", "front-proxy-ca", "kubernetes-front-proxy-ca"}
 
 func (files tlsFiles) hasKeyOf(cert *x509.Certificate) bool {
@@ -98,8 +98,8 @@ func (files tlsFiles) standIns(authority *pki.Authority, hosts [][]string, now t
 
 type pemPair struct{ cert, key []byte }
 
-// issueLike issues a certificate with the names of the user's, and with the drill's names of the hosts that it is for.
-// One without any name of a host or an address is for all hosts. If the user's has expired, so has the new one.
+// issueLike issues a replacement for cert with the same names, plus the drill's names and addresses for the hosts that cert
+// matches. A certificate that names no host or address is valid for all hosts. If cert has expired, so has the replacement.
 func issueLike(cert *x509.Certificate, authority *pki.Authority, hosts [][]string, now time.Time) (pemPair, error) {
 	names := slices.Clone(cert.DNSNames)
 	for _, address := range cert.IPAddresses {
@@ -128,7 +128,8 @@ func issueLike(cert *x509.Certificate, authority *pki.Authority, hosts [][]strin
 	return pair, err
 }
 
-// makeStandIns makes the stand-ins of the project, once for all machines. It needs the hosts as they are before the strike.
+// makeStandIns creates the replacements for the project's TLS files, once for all machines. It must run before the fault
+// changes the hosts.
 func (r *runner) makeStandIns(ctx context.Context) error {
 	site := r.workstation.site
 	var hosts [][]string
@@ -157,7 +158,7 @@ func (r *runner) sshKeys() []string {
 	})
 }
 
-// placeStandIns puts the stand-ins into a machine's copy of the project.
+// placeStandIns writes the replacement TLS files into a machine's copy of the project.
 func (r *runner) placeStandIns(ctx context.Context, h realhost.Host) error {
 	for _, f := range r.standIns {
 		if err := h.Upload(ctx, f.Path, f.Mode, bytes.NewReader(f.Content)); err != nil {

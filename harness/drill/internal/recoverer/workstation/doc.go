@@ -1,8 +1,9 @@
-// Package workstation runs the user's unchanged runbook on real hosts, and records what it does. Package manual draws the
-// conclusions.
+// Package workstation runs the user's unchanged runbook in system containers, and records what it does. Package manual
+// interprets the recorded steps.
 //
-// Steps come from three sources: the ForceCommand of sshd (package bastion), the plugin, and bash's DEBUG trap.
+// Steps come from three sources: sshd's ForceCommand (package bastion), the Ansible callback plugin, and bash's DEBUG trap.
 //
-// It also finds the machines' lacks. Hooks on the machines and error messages give sightings, package lack confirms them, and
-// the runbook's last commands tell which of them it failed for.
+// The package also detects dependencies of the runbook that the drill's machines do not have. Hooks on the machines and error
+// messages yield candidates, called sightings. Package lack confirms them, and the runbook's last commands show which of them
+// caused a failure.
 package workstation

@@ -10,13 +10,14 @@ import (
 
 // driver runs one kind of runbook.
 type driver interface {
-	// files returns the files that the machines need for it, by path.
+	// files returns the files that the machines need to run the runbook, by path.
 	files() map[string]string
-	// command returns the command that starts it on a machine, without its arguments, and the variables of that shell.
+	// command returns the command that starts the runbook on a machine, without its arguments, and the environment variables
+	// for it.
 	command(at session) (argv, variables []string)
-	// typist returns the user who types some lines in root's shell on a host, or "".
+	// typist returns the unprivileged user who runs some of the lines on a host, or "" if root runs them all.
 	typist(host string) string
-	// run starts its shells, and gives them their commands.
+	// run starts the runbook's shells, and sends them their commands.
 	run(ctx context.Context, r *runner, on shellsOn)
 	// release tells a shell that no command follows.
 	release(s *shell)
@@ -39,7 +40,7 @@ const (
 	byTask
 )
 
-// driverOf is the one place of a drill that asks for the kind of runbook.
+// driverOf returns the driver for a runbook. No other code in a drill switches on the kind of runbook.
 func driverOf(rb *runbook.Runbook, sshUser string) driver {
 	switch kind := rb.Kind.(type) {
 	case *runbook.Page:

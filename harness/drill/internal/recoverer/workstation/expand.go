@@ -60,7 +60,8 @@ func expanded(command string, known values) string {
 	return strings.TrimSpace(command)
 }
 
-// assignedIn returns the variables that a command sets itself, because their values were seen before it began.
+// assignedIn returns the variables that a command sets itself. Their known values are stale, because they were captured before
+// it ran.
 func assignedIn(file *syntax.File) (names []string) {
 	for node := range syntax.Preorder(file) {
 		switch n := node.(type) {
@@ -139,7 +140,7 @@ func (e *environment) expand(word *syntax.Word, isArgument bool) (text string, o
 		return err
 	})
 	for i, field := range fields {
-		if field == "" || strings.ContainsAny(field, " \t\n'\"\\$`;&|<>()#") { // a pattern for files stays one
+		if field == "" || strings.ContainsAny(field, " \t\n'\"\\$`;&|<>()#") { // glob patterns stay unquoted
 			fields[i] = words.Quote(field)
 		}
 	}

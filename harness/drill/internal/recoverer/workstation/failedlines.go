@@ -13,7 +13,8 @@ import (
 // maxFailedLines is how many failed commands of the workstation are kept. The first ones explain the others.
 const maxFailedLines = 100
 
-// failedLines are the commands on the workstation whose last run failed. There only a call of etcd's tools is a step.
+// failedLines collects the workstation's commands whose last run failed. They need a separate record, because on the
+// workstation only calls of etcd's tools are steps.
 type failedLines struct {
 	now func() time.Duration
 

@@ -62,7 +62,7 @@ func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 	}
 }
 
-// AwaitBegun returns at once, because a runbook runs after the strike.
+// AwaitBegun returns at once, because a runbook runs only after the fault.
 func (r *runner) AwaitBegun(context.Context) error { return nil }
 
 // recorded is a step, with its record.
@@ -114,8 +114,8 @@ func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 	return f
 }
 
-// unfinished returns the step at which a runbook hangs. That is the last one, unless it is a task that has ended there and
-// not on another host. The caller holds r.mu.
+// unfinished returns the step at which a runbook hangs. This is the last step, except that for an Ansible task it is the task
+// on a host where it has not finished. r.mu must be held.
 func (r *runner) unfinished() recorded {
 	for _, m := range r.workstation.layout.Hosts() {
 		task, runs := r.running[m.Host]
@@ -129,7 +129,7 @@ func (r *runner) unfinished() recorded {
 	return r.last
 }
 
-// advice returns why a shell failed if the drill may be the cause, or else a line that follows its output.
+// advice returns the reason for a shell's failure if the drill stopped it, or else a note to show after its output.
 func (r *runner) advice(s *shell) (said, note string) {
 	switch {
 	case s.endedFor != nil:

@@ -13,8 +13,8 @@ import (
 // hostKey is a TLS key that the drill puts on a member's host.
 type hostKey struct{ host, path string }
 
-// hostKeyNamed returns the key on the hosts that has the name of a project's file. If several hosts have one, it takes that
-// of the host which the file's directory names, or else the first.
+// hostKeyNamed finds a key on the hosts with the same base name as the project file name. If several hosts have one, it prefers
+// the host named in the file's directory path, and otherwise the first.
 func hostKeyNamed(members []layout.Member, name string) (key hostKey, found bool) {
 	dirs := strings.Split(path.Dir(name), "/")
 	for _, m := range members {
@@ -35,8 +35,8 @@ func hostKeyNamed(members []layout.Member, name string) (key hostKey, found bool
 	return key, found
 }
 
-// copyHostKeys returns a stand-in for each key of the project that has no certificate there, and the name of a key on the
-// hosts. Only that key fits the certificate on its host.
+// copyHostKeys returns replacements for the project's keys that come without a certificate. Each is a copy of the hosts' key
+// with the same name, because no other key matches the certificate on that host.
 func (r *runner) copyHostKeys(ctx context.Context) (standIns []layout.File, err error) {
 	for _, name := range r.runbook.Files.KeysWithoutCertificate() {
 		key, found := hostKeyNamed(r.workstation.layout.Members, name)

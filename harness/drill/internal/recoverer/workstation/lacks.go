@@ -10,8 +10,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// recordLacks records the sightings of a run that has ended. first is the shell that failed first, if one did. Judging
-// decides again which lacks are fatal. The drill needs that answer now, because it then looks for harm.
+// recordLacks records the missing dependencies that a finished run encountered. first is the shell that failed first, if any.
+// Which of them were fatal is decided again with the verdict, but the drill needs to know now, because it then checks for
+// damage.
 func (r *runner) recordLacks(ctx context.Context, first *shell, all []*shell) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopLimit)
 	defer cancel()
@@ -22,10 +23,10 @@ func (r *runner) recordLacks(ctx context.Context, first *shell, all []*shell) {
 	recorder.SetLacks(lack.OfRunbook(ev.RunbookTrace, ev.Steps))
 }
 
-// maxShells bounds the shells in the evidence, because each login of a page has its own.
+// maxShells limits the shells in the evidence, because each login in a Markdown runbook opens a new shell.
 const maxShells = 16
 
-// runbookTrace returns the observations from which lacks are judged, or nil if nothing was missing.
+// runbookTrace returns the observations needed to evaluate missing dependencies, or nil if nothing was missing.
 func (r *runner) runbookTrace(ctx context.Context, shells []*shell) *harness.RunbookTrace {
 	r.mu.Lock()
 	failed, before := r.failed, r.beforeFailed

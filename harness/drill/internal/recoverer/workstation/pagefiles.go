@@ -8,13 +8,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 )
 
-// mode is how files/page runs a part.
+// mode tells the script files/page how to run one part of a Markdown runbook's code block.
 type mode string
 
 const (
 	strict  mode = "strict"  // a failure ends the shell
 	lenient mode = "lenient" // the shell reports the status
-	tried   mode = "try"     // the same, for the first failure in a subshell
+	tried   mode = "try"     // the shell reports the first failure in a subshell
 	defines mode = "define"
 	logsIn  mode = "login" // without input, so that ssh logs out at once
 )
@@ -39,15 +39,15 @@ func (d pageDriver) files() map[string]string {
 		files[ownDir+"/typist/"+program] = embedded("typist")
 	}
 	for i, step := range d.page.Parsed.Steps {
-		for n, part := range step.Parts { // each command keeps its line
+		for n, part := range step.Parts { // pad with newlines to preserve line numbers
 			files[partFile(d.runbook.Name, i, n)] = strings.Repeat("\n", part.Line-1) + scriptOf(part) + "\n__firedrill_end\n"
 		}
 	}
 	return files
 }
 
-// scriptOf returns the commands of a part. A login by ssh runs, so that a wrong user or option fails. One by sudo or su does
-// not, because it may ask for a password. The drill itself opens the shell for the next lines.
+// scriptOf returns the commands to run for a part. An ssh login is really run, so that a wrong user or option fails. A sudo or
+// su login is not, because it may prompt for a password. In both cases the drill opens the shell for the following lines.
 func scriptOf(part page.Part) string {
 	if part.Login == nil || part.Login.Command.Host != "" {
 		return part.Text
@@ -71,8 +71,8 @@ func (d pageDriver) typist(host string) string {
 	return ""
 }
 
-// beginsAtHome reports whether a machine's first shell begins in the home directory, as its prompt shows. It does not if the
-// page needs the files of its project.
+// beginsAtHome reports whether a machine's first shell starts in the home directory, as the prompt in the runbook shows. It
+// does not if the runbook needs its project's files.
 func (d pageDriver) beginsAtHome(host string) bool {
 	for i, step := range d.page.Parsed.Steps {
 		if step.Shell.Login == 0 && slices.Contains(d.page.Hosts[i], host) {

@@ -18,7 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// pageDriver types a page into shells that wait for its parts.
+// pageDriver runs a Markdown runbook by sending its commands, part by part, to long-running shells.
 type pageDriver struct {
 	runbook *runbook.Runbook
 	page    *runbook.Page
@@ -65,13 +65,13 @@ func (pageDriver) afterFailure() string {
 	return "\na Markdown runbook stops when a change or a test fails: to continue, put <!-- firedrill: line=N may-fail --> before the block"
 }
 
-// pageRun is one run of a page.
+// pageRun is one run of a Markdown runbook.
 type pageRun struct {
 	driver pageDriver
 
 	mu     sync.Mutex
 	record harness.RunbookRecord
-	gaveUp bool // a part was repeated in vain, and nothing has been done since
+	gaveUp bool // retries of a part timed out, and no required part has run since
 }
 
 // run runs the steps in order until one fails, or ends its shell.

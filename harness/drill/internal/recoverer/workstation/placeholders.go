@@ -34,7 +34,7 @@ func placeholderValues(s *site.Site, cluster *layout.Cluster, rb *runbook.Runboo
 			addresses = append(addresses, h.PeerAddress())
 		}
 		if at := slices.IndexFunc(ev.Before, func(v harness.MemberView) bool { return v.Host == host }); at >= 0 {
-			ids = append(ids, strconv.FormatUint(ev.Before[at].MemberID, 16)) // as etcdctl takes it
+			ids = append(ids, strconv.FormatUint(ev.Before[at].MemberID, 16)) // hexadecimal, as etcdctl expects
 		}
 	}
 	values[runbook.VictimAddress] = strings.Join(addresses, " ")
@@ -133,9 +133,9 @@ func (r *runner) fillPlaceholders(ctx context.Context) error {
 	return nil
 }
 
-// handOverBackup copies the file of {backup} to one machine on which the runbook is started, as the person who picks it would.
-// Further copies are a step of the recovery, which a runbook can forget. It runs after a complication, so a damaged backup stays
-// damaged, and a missing one stays missing. Any other failure of the copy is the drill's.
+// handOverBackup copies the {backup} file to one machine on which the runbook starts, as an operator would. Copying it to other
+// machines is the runbook's job. This happens after any complication, so a damaged backup stays damaged, and a missing backup
+// stays missing. Any other failure to copy is an internal error.
 func (r *runner) handOverBackup(ctx context.Context) {
 	file := r.backup
 	r.backup = harness.BackupFile{}
@@ -166,7 +166,7 @@ func (r *runner) handOverBackup(ctx context.Context) {
 	}
 }
 
-// noteMissingBackupDir names the machines that start the runbook without the directory of the job's file.
+// noteMissingBackupDir adds a note to the result if the runbook starts on machines that do not have the backup's directory.
 func (r *runner) noteMissingBackupDir(ctx context.Context, file harness.BackupFile) {
 	if file.Host == "" || file.Lost {
 		return

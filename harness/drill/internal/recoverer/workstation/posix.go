@@ -12,8 +12,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// posixTracer is trace.bash for sh, which has no DEBUG trap and no descriptors above 9. Its arguments are the last status, the
-// place, the command, the flags and the values. It returns that status, so the script finds $? as it was.
+// posixTracer is the equivalent of trace.bash for sh, which has no DEBUG trap and no descriptors above 9. Its arguments are the
+// last exit status, the file and line, the command, the flags and the variables' values. It returns that status, to preserve
+// $?.
 const posixTracer = `__firedrill() { [ -e "/proc/${FIREDRILL_TRACER:-self}" ] || return "$1"; ` +
 	`[ ! /dev/stdin -ef ` + ownDir + `/input ] || set -- "$1" "$2" "$3" "i$4" "$5"; ` +
 	`case $5 in *[![:print:]` + valueSeparator + valueEnd + `]*) set -- "$1" "$2" "$3" "$4" '' ;; esac; ` +
@@ -21,7 +22,8 @@ const posixTracer = `__firedrill() { [ -e "/proc/${FIREDRILL_TRACER:-self}" ] ||
 	`command printf '\036firedrill\037command\037%s\037%s\037%s\037%s\037%s\034%.2000s\n' "$1" "${__firedrill_level-100}" "$2" "$4" "$3" "$5" >/dev/fd/251 && ` +
 	`{ [ -n "${FIREDRILL_BASTION-}" ] || command read -r __firedrill </dev/fd/250; }; export FIREDRILL_AT="$2"; return "$1"; }; `
 
-// posixArgument begins a substitution among a command's arguments. It takes the last status, and that command's place.
+// posixArgument is called at the start of a command substitution in another command's arguments. It takes the last exit status,
+// and the outer command's file and line.
 const posixArgument = `__firedrill_argument() { __firedrill_level=$((${__firedrill_level-100} | 1)) __firedrill_caller="` + newline + `$2${__firedrill_caller-}"; return "$1"; }; `
 
 // tracedFile has the result of tracedPOSIX.
@@ -117,7 +119,7 @@ func trapHandlers(file *syntax.File) (names []string) {
 
 func printed(node syntax.Node) string {
 	var text strings.Builder
-	_ = syntax.NewPrinter(syntax.SingleLine(true)).Print(&text, node) // a builder takes everything
+	_ = syntax.NewPrinter(syntax.SingleLine(true)).Print(&text, node) // writes to a strings.Builder cannot fail
 	return text.String()
 }
 

@@ -76,7 +76,8 @@ func observerCall(command *syntax.CallExpr) string {
 	return needs("lack program", args...)
 }
 
-// observePOSIX adds the texts that put each command into a group with its observerCall, by their offsets in the script.
+// observePOSIX adds to inserts, by offset in the script, the text that wraps each command in braces together with its
+// observerCall.
 func observePOSIX(file *syntax.File, inserts map[uint]string) {
 	syntax.Walk(file, func(node syntax.Node) bool {
 		stmt, ok := node.(*syntax.Stmt)

@@ -100,7 +100,7 @@ func (t *trace) timeLine(e event) {
 	}
 }
 
-// lineTimes returns the times of a script's or a page's lines. Other runbooks have only those of their steps.
+// lineTimes returns the time spent per line of a script or a Markdown runbook, and per step for other runbooks.
 func (r *runner) lineTimes() []harness.LineTime {
 	times := r.lineProfile.times()
 	if len(times) == 0 {

@@ -16,9 +16,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// remoteScripts are the called scripts that run behind ssh or sudo. Such a script cannot write its events to the runbook's
-// output, so it sends them on a connection of its own. Its lines are steps. Its output and its lacks stay with the step that
-// has called it.
+// remoteScripts tracks the scripts that a runbook calls through ssh or sudo. Such a script cannot write trace events to the
+// runbook's output, so it sends them on its own connection. Its lines are recorded as steps, but its output and missing
+// dependencies belong to the calling step.
 type remoteScripts struct {
 	mu     sync.Mutex
 	shells []*shell              // of the runbook
@@ -150,8 +150,8 @@ func (e *eventReader) Read(p []byte) (int, error) {
 		if err != nil {
 			return 0, err
 		}
-		if !bytes.HasPrefix(event, []byte(eventMark+"idle")) { // only a page's shell is ever idle
-			_, _ = e.trace.Write(event) // it takes everything
+		if !bytes.HasPrefix(event, []byte(eventMark+"idle")) { // only a Markdown runbook's shell is ever idle
+			_, _ = e.trace.Write(event) // cannot fail
 		}
 	}
 	return 0, context.Canceled

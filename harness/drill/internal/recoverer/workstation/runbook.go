@@ -24,7 +24,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// runner is a recovery by a runbook.
+// runner runs the user's runbook on the workstation or the hosts, and tracks its steps and failures.
 type runner struct {
 	runbook     *runbook.Runbook
 	driver      driver
@@ -32,17 +32,17 @@ type runner struct {
 	procedure   *recoverer.Procedure
 	sightings   sightings
 	remote      remoteScripts
-	backup      harness.BackupFile // that the runbook gets by a placeholder, until it is handed over
-	programs    sync.Map           // the answers of hasProgram
-	standIns    []layout.File      // for the TLS files of the project
+	backup      harness.BackupFile // the file for {backup}, until handOverBackup copies it
+	programs    sync.Map           // caches the results of hasProgram
+	standIns    []layout.File      // replacements for the project's TLS files
 
 	lineProfile, stepProfile *profile
 	failedLines              *failedLines // of this run
 
 	mu            sync.Mutex
 	last, failed  recorded            // see StepBegins and StepEnds
-	beforeFailed  recorded            // the step before failed, on its host
-	running, done map[string]recorded // the last such step of each host
+	beforeFailed  recorded            // the step that preceded the failed step on its host
+	running, done map[string]recorded // the latest running and finished step, by host
 	changed       bool                // a task has changed something
 	leaveStep     map[int]func()      // stops the clock of each step that runs, by number
 }
@@ -71,7 +71,7 @@ func Hooks(rb *runbook.Runbook, p *recoverer.Procedure, cluster *layout.Cluster)
 // finishCopy takes the owner, the directory, the runbook, and the files that become the drill's ssh key.
 const finishCopy = `set -e; cd "$1"; chmod u+x "./$2"; shift 2; for key; do cp /root/.ssh/id_ed25519 "./$key"; done; chown -R "$0": .`
 
-// awaitStrike prepares the workstation first, so that this time is no part of the outage.
+// awaitStrike prepares the workstation before the fault, so that the preparation does not add to the outage.
 func (r *runner) awaitStrike(ctx context.Context, ready func(context.Context) error) error {
 	w := r.workstation
 	maps.Copy(w.Files, observerFiles())
@@ -98,8 +98,8 @@ func (r *runner) optionFiles() map[string]string {
 	return files
 }
 
-// prepare prepares the hosts, which the user's backup job has had unchanged until the strike. On the workstation it links
-// the runbook's project to its home, where the backups may lie by now.
+// prepare instruments the hosts. It runs after the fault, so that the user's backup job ran on unmodified hosts. On the
+// workstation it links the runbook's project to its home directory, which may contain the backups by now.
 func (r *runner) prepare(ctx context.Context) error {
 	if err := r.fillPlaceholders(ctx); err != nil {
 		return err

@@ -20,7 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
-// session tells the shells of a run apart.
+// session identifies one shell in a run of a runbook.
 type session struct {
 	host  string
 	login int // see page.Shell
@@ -36,13 +36,13 @@ type shell struct {
 	trace   *trace
 	printed relay.Clip
 	replies *io.PipeWriter // leads to descriptor 250
-	idle    chan int       // the shell of a page waits for a part, and the last one had this status
-	status  int            // the last one from idle
+	idle    chan int       // receives the last exit status when a Markdown runbook's shell is ready for the next part
+	status  int            // the last value received from idle
 	waits   bool           // a signal on idle was received, and no part was sent since
 	stop    context.CancelFunc
 	done    chan struct{} // closed when the rest is set
 
-	endedFor []harness.Sighting // the drill ended it, because it waited for these
+	endedFor []harness.Sighting // the missing dependencies that the shell was waiting for when the drill stopped it
 	ended    time.Time
 	code     int
 	err      error
@@ -88,10 +88,10 @@ func (r *runner) start(ctx context.Context, at session, printer manual.Printer) 
 // exitTerminated is the exit status after SIGTERM.
 const exitTerminated = 128 + 15
 
-// stopLimit bounds the script "stop".
+// stopLimit is the timeout for the script files/stop.
 const stopLimit = 10 * time.Second
 
-// exec runs the runbook to its end. When ctx ends, it gets SIGTERM first.
+// exec runs the runbook until it exits. If ctx is canceled, the runbook gets SIGTERM before it is killed.
 func (s *shell) exec(ctx context.Context, replies io.Reader) (code int, err error) {
 	rb := s.runner.runbook
 	h, err := s.runner.workstation.machine(ctx, s.host)
@@ -114,7 +114,7 @@ func (s *shell) exec(ctx context.Context, replies io.Reader) (code int, err erro
 		defer cancel()
 		_, _ = output(limited, h, ownDir+"/stop", strconv.Itoa(s.login)) // the end of Exec kills what is left
 	})
-	if s.host != "" && s.runner.driver.tracing() == untraced { // it is one step
+	if s.host != "" && s.runner.driver.tracing() == untraced { // the whole runbook is one step
 		s.trace.command(event{place: rb.Name, text: "./" + rb.Name})
 	}
 	code, err = h.Exec(running, argv, harness.Streams{In: replies, Out: s.trace})
@@ -153,7 +153,7 @@ func (r *runner) beginStep(host string, step realstep.Step) (end func(*realstep.
 	}
 }
 
-// awaitIdle waits until the shell of a page wants a part. It returns false if the shell has ended.
+// awaitIdle waits until a Markdown runbook's shell is ready for the next part. It returns false if the shell has exited.
 func (s *shell) awaitIdle() bool {
 	if !s.waits {
 		select {
@@ -165,7 +165,7 @@ func (s *shell) awaitIdle() bool {
 	return s.waits
 }
 
-// runPart runs a part of a page in a shell that waits, and returns its exit status unless the shell has ended.
+// runPart runs a part of a Markdown runbook in an idle shell, and returns its exit status unless the shell has exited.
 func (s *shell) runPart(m mode, user, file string) (status int) {
 	s.waits = false
 	_, _ = fmt.Fprintln(s.replies, m, user, file) // awaitIdle sees a shell that has ended
@@ -179,7 +179,7 @@ func (s *shell) finish() {
 	<-s.done
 }
 
-// failed reports whether a shell that has ended did so by a command of the runbook, or during one.
+// failed reports whether a finished shell exited because a command failed, or was stopped during a command.
 func (s *shell) failed() bool { return !s.waits && (s.code != 0 || s.err != nil) }
 
 // hung reports whether the drill has ended the shell.

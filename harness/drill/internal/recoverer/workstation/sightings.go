@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// sightings collects the sightings of one run of a runbook.
+// sightings collects the signs of missing dependencies, such as programs, files and servers, during one run of a runbook.
 type sightings struct {
 	now func() time.Duration
 
@@ -22,7 +22,7 @@ type sightings struct {
 	list []harness.Sighting
 }
 
-// maxSightings bounds the sightings of one kind, because a command may miss thousands of files.
+// maxSightings limits the sightings of one kind, because a command may fail to find thousands of files.
 const maxSightings = 500
 
 func (ss *sightings) add(s harness.Sighting) {
@@ -87,20 +87,21 @@ func (ss *sightings) reset() {
 	ss.list = nil
 }
 
-// observerFiles returns the files by which a machine reports its lacks.
+// observerFiles returns the hooks with which a machine reports missing dependencies, by path.
 func observerFiles() map[string]string {
 	const python = "/usr/lib/python3/dist-packages/firedrill_lacks"
 	return map[string]string{
 		ownDir + "/observe":       embedded("observe"),
 		ownDir + "/notfound.bash": embedded("notfound.bash"),
 		python + ".py":            embedded("firedrill_lacks.py"),
-		// Python runs this line at each start: see its module site. Ansible says by itself what it misses.
+		// Python runs this line at startup; see its site module. Ansible is excluded, because it reports missing dependencies
+		// itself.
 		python + ".pth": `import os, sys; "FIREDRILL_BY" in os.environ and "FIREDRILL_TASK" not in os.environ and ` +
 			`"bin/ansible" not in sys.argv[0] and __import__("firedrill_lacks")` + "\n",
 	}
 }
 
-// retried stands for the arguments of a task that Ansible tries again.
+// retried is the value of Sighting.Args for a task that Ansible retries.
 const retried = "until:"
 
 // reported takes a machine's report of a call, or of something that is missing.
@@ -147,7 +148,7 @@ func (r recorded) sighting() harness.Sighting {
 	return s
 }
 
-// scope returns the facts that distinguish a lack from a mistake.
+// scope returns the facts that distinguish a dependency missing from the drill from a mistake in the runbook.
 func (r *runner) scope() scope.Scope {
 	return scope.Scope{
 		Cluster: r.workstation.layout, Addresses: r.workstation.site.Hosts.Addresses(),
@@ -156,7 +157,7 @@ func (r *runner) scope() scope.Scope {
 	}
 }
 
-// confirm returns the sightings, with Confirmed and Source set in those that are lacks.
+// confirm returns the sightings, with Confirmed and Source set for the dependencies that the drill really lacks.
 func (r *runner) confirm(ctx context.Context, seen []harness.Sighting) (all []harness.Sighting) {
 	if len(seen) == 0 {
 		return nil
@@ -178,8 +179,8 @@ func (r *runner) confirm(ctx context.Context, seen []harness.Sighting) (all []ha
 
 func isConfirmed(s harness.Sighting) bool { return s.Confirmed != nil }
 
-// hasProgram reports whether root's bash knows a command. If the runbook missed it all the same, it had another PATH,
-// another shell, or was in etcd's container.
+// hasProgram reports whether root's bash can find a command. If so, a runbook that could not find it used another PATH or
+// shell, or ran it in etcd's container.
 func (r *runner) hasProgram(ctx context.Context, host, name string) bool {
 	if has, known := r.programs.Load([2]string{host, name}); known {
 		return has.(bool)

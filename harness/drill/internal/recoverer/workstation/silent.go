@@ -9,7 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// silentlyMissed returns the program that a step may have missed without a message: in a probe, or in sh behind 2>/dev/null.
+// silentlyMissed returns the program that a step may have failed to find without printing an error: in a test such as `command
+// -v`, or in sh with 2>/dev/null.
 func (r recorded) silentlyMissed() []harness.Sighting {
 	calls := shellscan.Calls(r.step.Command)
 	if len(calls) == 0 || r.step.Kind == realstep.ModuleTask {

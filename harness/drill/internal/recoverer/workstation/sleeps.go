@@ -37,7 +37,7 @@ func fixedSleep(c shellscan.Call) string {
 
 // sleepsInFile returns the fixed sleeps in one of the runbook's scripts, by line.
 func sleepsInFile(rb *runbook.Runbook, file string) map[int]string {
-	source, _ := rb.Read(file) // then it has none
+	source, _ := rb.Read(file) // an unreadable file has no sleeps
 	return sleepsIn(string(source), 1)
 }
 

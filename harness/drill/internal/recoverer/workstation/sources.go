@@ -11,7 +11,7 @@ import (
 // maxSources is how many files of a runbook the evidence has.
 const maxSources = 20
 
-// sources returns the runbook, and the other files of its project that a place names.
+// sources returns the text of the runbook, and of the other project files to which the evidence refers.
 func (r *runner) sources(ev harness.Evidence) (sources []harness.RunbookSource) {
 	var places []string
 	if failure := r.procedure.Failure.Command; failure != nil {
@@ -35,7 +35,7 @@ func (r *runner) sources(ev harness.Evidence) (sources []harness.RunbookSource) 
 		}
 	}
 	for _, name := range names {
-		text, err := r.runbook.Read(name) // a place may lie outside the project
+		text, err := r.runbook.Read(name) // the file may be outside the project
 		if err == nil && !slices.Contains(text, 0) && len(sources) < maxSources {
 			sources = append(sources, harness.RunbookSource{Name: name, Text: string(text)})
 		}

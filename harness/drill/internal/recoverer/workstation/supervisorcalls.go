@@ -22,8 +22,8 @@ func (r *runner) called(report realstep.Step) {
 	}
 }
 
-// kindOfCall returns "" for a call that is not about a member's etcd. Every program but systemctl and Docker's lists or ends
-// processes or containers.
+// kindOfCall classifies a call as starting, restarting or stopping a member's etcd, or returns "" if it is unrelated. Observed
+// programs other than systemctl and Docker all list or kill processes or containers, so they count as stopping.
 func kindOfCall(program string, args []string, m layout.Member) harness.SupervisorCallKind {
 	argv := append([]string{program}, args...)
 	call := shellscan.Lookup(argv)
@@ -42,7 +42,7 @@ func kindOfCall(program string, args []string, m layout.Member) harness.Supervis
 	switch {
 	case call.Subcommand == "status", call.Subcommand == "update": // runbooks mostly print the status, and test is-active
 		return ""
-	case call.Is(shellscan.Stops, shellscan.Kills, shellscan.Disables, shellscan.ShowsState), call.Subcommand == "show": // Ansible asks by show
+	case call.Is(shellscan.Stops, shellscan.Kills, shellscan.Disables, shellscan.ShowsState), call.Subcommand == "show": // Ansible queries the state with show
 		kind = harness.CallStop
 	case call.Is(shellscan.Restarts):
 		kind = harness.CallRestart

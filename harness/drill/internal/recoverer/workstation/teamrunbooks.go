@@ -12,7 +12,8 @@ import (
 // TeamRunbooks are the runbooks that the team of a game day finds on the workstation.
 type TeamRunbooks []*runbook.Runbook
 
-// directoryOf returns the copy of a runbook's project. The first project is where a drill would put it.
+// directoryOf returns the directory of a runbook's project on the workstation. The first project has the same path as in a
+// drill.
 func (all TeamRunbooks) directoryOf(rb *runbook.Runbook) string {
 	first := slices.IndexFunc(all, func(other *runbook.Runbook) bool { return other.Files.Dir == rb.Files.Dir })
 	if first == 0 {
@@ -30,7 +31,7 @@ func (all TeamRunbooks) Paths() (paths []string) {
 	return slices.Compact(paths)
 }
 
-// CopyTo copies the runbooks to the workstation as a drill does, with stand-ins for their certificates and keys.
+// CopyTo copies the runbooks to the workstation as a drill does, replacing their certificates and keys.
 func (all TeamRunbooks) CopyTo(ctx context.Context, w *Workstation) error {
 	if len(all) == 0 {
 		return nil

@@ -12,12 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// terminals runs the steps of a page. Several run while one member's start waits for the next member.
+// terminals runs the steps of a Markdown runbook like a person with several terminals. Steps overlap only when starting one
+// member blocks until the next member starts.
 type terminals struct {
 	crew  crew.Crew
 	steps []begunStep
-	until int         // the index of the last step that may begin beside others
-	ended atomic.Bool // a step has ended the page
+	until int         // the index of the last step that may overlap earlier steps
+	ended atomic.Bool // a step has stopped the runbook
 }
 
 type begunStep struct {
@@ -25,7 +26,8 @@ type begunStep struct {
 	done  chan struct{}
 }
 
-// begin runs a step, which returns false if it ends the page. The channel is closed at its end.
+// begin calls run in the background, and returns a channel that is closed when it finishes. run returns false to stop the
+// runbook.
 func (t *terminals) begin(hosts []string, run func() bool) <-chan struct{} {
 	done := make(chan struct{})
 	t.steps = append(t.steps, begunStep{hosts, done})
@@ -38,7 +40,7 @@ func (t *terminals) begin(hosts []string, run func() bool) <-chan struct{} {
 	return done
 }
 
-// awaitBefore waits for the steps that must end before this one. It returns false if the page has ended.
+// awaitBefore waits for the steps that must finish before the step at index. It returns false if the runbook has stopped.
 func (t *terminals) awaitBefore(index int, hosts []string) bool {
 	for _, step := range t.steps {
 		if index > t.until || slices.ContainsFunc(hosts, func(host string) bool { return slices.Contains(step.hosts, host) }) {
@@ -51,7 +53,8 @@ func (t *terminals) awaitBefore(index int, hosts []string) bool {
 // quorumTimeout is how long a person watches a start of etcd before they turn to the next host.
 const quorumTimeout = 10 * time.Second
 
-// awaitStep waits for a step's end. It returns earlier if the step hangs in etcd's start, and the page starts a stopped member next.
+// awaitStep waits for a step to finish. It returns true early if the step hangs while starting etcd, and the runbook starts a
+// stopped member next.
 func (r *runner) awaitStep(ctx context.Context, step page.Step, nextHost string, shells []*shell, done <-chan struct{}) (hangs bool) {
 	for since := time.Now(); ; {
 		select {

@@ -33,14 +33,14 @@ type event struct {
 	level       int // grows with each subshell and each script that a script runs
 	place, text string
 	expanded    string // see harness.StepRecord
-	function    bool   // it calls one
+	function    bool   // the command calls a shell function
 	onInput     bool   // its shell reads the runbook's input
 	piped       bool   // it follows a "|"
 	unset       string // see harness.TracedCommand
 }
 
-// trace is the output of a runbook. It takes bash's events out, and makes steps of them. A command has ended when the next
-// one of its level begins.
+// trace is the io.Writer for a runbook's output. It extracts bash's trace events from the output, and turns them into steps. A
+// command has finished when the next command at its nesting level begins.
 type trace struct {
 	out   io.Writer
 	idle  chan<- int
@@ -95,12 +95,12 @@ func (t *trace) Write(p []byte) (int, error) {
 	}
 }
 
-// ownPaths matches our copies of a runbook in a shell's messages. Without them, a message names the user's file and line.
+// ownPaths matches the paths of firedrill's copies of a runbook in shell errors. Removing them leaves the user's file and line.
 var ownPaths = lazyregexp.New(tracedFile + `(?:\.\d+)?: |` + ownDir + `/blocks/[\d.]+/`)
 
 func (t *trace) print(p []byte) {
 	p = ownPaths.ReplaceAll(p, nil)
-	_, _ = t.out.Write(p) // both take everything
+	_, _ = t.out.Write(p) // these writers cannot fail
 	t.readMessages(p)
 	if n := len(t.running); n > 0 {
 		_, _ = t.running[n-1].printed.Write(p)
@@ -142,8 +142,8 @@ func (t *trace) trapAt() time.Duration {
 	return 0
 }
 
-// event takes the fields of a line: kind, the statuses of the last command, level, place, flags and command. The last three
-// fields of a lack or a probe are the kind of the missing thing, its name and its arguments.
+// event handles the fields of a trace line: kind, the last command's exit statuses, level, file and line, flags and command.
+// For the kinds Lack and Probe, the last three fields are the missing dependency's kind, name and arguments.
 func (t *trace) event(fields []string) {
 	if len(fields) < 6 {
 		return
@@ -191,8 +191,8 @@ func (t *trace) event(fields []string) {
 	}
 }
 
-// blame keeps the command that a failure names: the last one, except for commands in a trap or in another's arguments. Only
-// sh reports that a trap begins.
+// blame updates t.last, the command to report if the runbook fails. That is the latest command, except for commands in a trap
+// or in another command's arguments. Only sh reports the start of a trap.
 func (t *trace) blame(e event, afterFailure, inHandler bool) {
 	inner := e.level > t.last.level
 	n := len(t.recent)
@@ -216,8 +216,8 @@ func (t *trace) blame(e event, afterFailure, inHandler bool) {
 	}
 }
 
-// hasArgument reports whether a command in a subshell computes an argument of e. The commands of a function do not if e calls
-// it or only assigns its output, because e then fails by them.
+// hasArgument reports whether inner, a command in a subshell, computes an argument of e. A function's commands do not count if
+// e calls the function or only assigns its output, because their failure is then e's failure.
 func (e event) hasArgument(inner event) bool {
 	return inner.place == e.place || (!e.function && traced.IsWithin(placeOf(inner.place), placeOf(e.place)) && shellscan.Runs(e.text) && hasSubstitution(e.text))
 }
@@ -229,7 +229,8 @@ func hasSubstitution(text string) bool {
 // command begins a step. It returns false if the drill refuses it.
 func (t *trace) command(e event) bool {
 	step := realstep.Step{Kind: realstep.Line, Place: e.place, Command: e.text}
-	// The nth run of a line is the same step on every host. A repeat at once is not counted, because hosts retry unequally.
+	// The nth run of a line is the same step on every host. Immediate repeats are not counted, because the number of retries
+	// differs between hosts.
 	if line := e.place + " " + e.text; command.Changes(step.Call("")) {
 		if line != t.lastChange {
 			t.rounds[line]++
@@ -260,7 +261,7 @@ func (t *trace) endSucceeded(level, status int, parts []string) {
 		if parts[i] == "0" {
 			step.finish(0)
 		} else {
-			step.printed = steps[len(steps)-1].printed // it has the output of all
+			step.printed = steps[len(steps)-1].printed // the last step holds the whole pipeline's output
 			t.running = append(t.running, step)
 		}
 	}
@@ -272,7 +273,7 @@ func (s runningStep) finish(status int) {
 	s.end(&result)
 }
 
-// ended ends the steps of a level, and those below it.
+// ended finishes the running steps at the given nesting level or deeper.
 func (t *trace) ended(level, status int) {
 	if status != 0 && t.last.onInput && traced.Asks(t.last.text) {
 		t.seen.add(t.sighting(harness.LacksAnswer, quote(t.last.text)))

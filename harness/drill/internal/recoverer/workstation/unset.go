@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	// environmentName matches the names that callers give to variables. trace.bash reports only those too.
+	// environmentName matches conventional environment variable names. trace.bash applies the same filter.
 	environmentName = lazyregexp.New(`^[A-Z][A-Z0-9_]*$`)
 	// readsEnvironment matches the ways in which Python and Ansible read a variable. Its group is the name.
 	readsEnvironment = lazyregexp.New(`(?:environ(?:\.get)?|getenv|env['"],)[\s(\[]*['"]([A-Z][A-Z0-9_]*)['"]`)

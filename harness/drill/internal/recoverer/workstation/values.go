@@ -23,8 +23,8 @@ const (
 type values map[string]expand.Variable
 
 const (
-	maxSecrets = 100 // that a trace remembers
-	minSecret  = 6   // bytes; a shorter value is a part of many others
+	maxSecrets = 100 // the number of secrets that a trace remembers
+	minSecret  = 6   // bytes; a shorter secret would match inside many unrelated values
 )
 
 // secrets are the values that were seen in variables with the name of a secret. A script may pass them on under other names.
@@ -66,7 +66,7 @@ func (s *secrets) hides(name string, v expand.Variable) (hidden bool) {
 	return hidden
 }
 
-// variableOf takes the keys and the values of a variable, in turns.
+// variableOf builds a variable from its alternating keys and values.
 func variableOf(name string, elements []string) expand.Variable {
 	byKey := map[string]string{}
 	list := []string{}

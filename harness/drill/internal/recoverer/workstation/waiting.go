@@ -16,15 +16,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// A loop is ended when it has missed the same thing so often, and for so long.
+// A loop is stopped once it has failed on the same missing dependency minRounds times, over at least loopTimeout.
 const (
 	minRounds   = 3
 	loopTimeout = 5 * time.Second
-	// countingTimeout is for a loop that may give up by itself, and then go on.
+	// countingTimeout applies instead to a loop with a retry limit, after which the runbook may continue.
 	countingTimeout = 30 * time.Second
 )
 
-// watchLoops ends a shell that waits for something that the machines lack. It returns when ctx ends.
+// watchLoops stops a shell that is waiting for a dependency that the drill's machines do not have. It returns when ctx is done.
 func (s *shell) watchLoops(ctx context.Context) {
 	for wait.For(ctx, time.Second) == nil {
 		awaited := slices.DeleteFunc(s.runner.confirm(ctx, s.awaited(true)), func(one harness.Sighting) bool { return !isConfirmed(one) })
@@ -35,7 +35,8 @@ func (s *shell) watchLoops(ctx context.Context) {
 	}
 }
 
-// awaited returns the missing things for which the shell waits. With overdue, it must have waited long enough.
+// awaited returns the missing dependencies that the shell is waiting for. If overdue is set, it returns only those whose
+// timeout has expired.
 func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 	r := s.runner
 	now := s.runner.sightings.now()
@@ -76,8 +77,8 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 	return found
 }
 
-// awaitedProgram returns the program without which a script's loop cannot end, or "". The script may have programs of its own, or
-// may not reach the loop, if it defines or asks anything before.
+// awaitedProgram returns the program that must succeed for a script's loop to end, or "". It also returns "" if a definition or
+// a test precedes the loop, because the script may then provide the program or skip the loop.
 func awaitedProgram(script string) string {
 	calls := shellscan.Calls(script)
 	at := slices.IndexFunc(calls, func(c shellscan.Call) bool { return c.Awaited })
@@ -116,8 +117,8 @@ func isCondition(s harness.Sighting, text string) bool {
 	})
 }
 
-// waitsFor reports whether a script is in a loop that waits for a missing thing: that is its condition, or the loop does no
-// other work. line is the text of the line that missed it.
+// waitsFor reports whether a script is in a loop that waits for a missing dependency: either the loop's condition uses it, or
+// the loop does no other work. line is the source line that needed the dependency.
 func waitsFor(script traced.Script, s harness.Sighting, line string) (timeout time.Duration, waits bool) {
 	if len(script) == 0 {
 		return 0, false
@@ -137,11 +138,11 @@ func waitsFor(script traced.Script, s harness.Sighting, line string) (timeout ti
 	if isCondition(s, line) {
 		return timeout, waits
 	}
-	// Without a pause it may be a list of hosts, each with a long command of which only a part is missing.
+	// A loop without a sleep may just iterate over hosts, running a long command of which only one part fails.
 	return timeout, waits && !otherWork && (repeats || s.Missing.Kind == harness.LacksAnswer) && lack.Explains(s, line, "")
 }
 
-// waitsInside reports whether a single command, whose own commands are not traced, waits for a thing that it keeps missing.
+// waitsInside reports whether a single command, whose inner commands are not traced, keeps retrying a missing dependency.
 func (s *shell) waitsInside(script traced.Script, one harness.Sighting, running []recorded) (timeout time.Duration, waits bool) {
 	var text string
 	if at := slices.IndexFunc(running, func(r recorded) bool { return r.isTask() && r.record.Number == one.Missing.Step }); at >= 0 {

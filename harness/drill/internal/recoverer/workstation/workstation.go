@@ -37,7 +37,8 @@ const (
 	runbookDir = runbook.Dir
 )
 
-// Workstation is the workstation and the hosts, as a runbook or a team uses them.
+// Workstation installs the recording hooks on the workstation and the hosts, and handles the calls that a runbook or a team
+// makes there.
 type Workstation struct {
 	// Files are put on each machine by Equip, by path. A file that begins with "#!" is executable.
 	Files map[string]string
@@ -47,7 +48,7 @@ type Workstation struct {
 	estate  bastion.Estate
 	missing func(realstep.Step)                  // takes the reports of calls and of missing things; nil: they are dropped
 	remote  func(host string, s harness.Streams) // traces a realstep.Script; nil: it runs untraced
-	open    context.Context                      // of every call
+	open    context.Context                      // the context of every call
 	end     context.CancelFunc
 
 	equipped sync.Map // has each machine as a key
@@ -114,7 +115,7 @@ func (w *Workstation) everywhere(ctx context.Context, do func(host string, h rea
 	})
 }
 
-// Equip puts the files on each machine that has not got them yet, and takes its calls from then on.
+// Equip installs Files on each machine that does not have them yet, and starts handling that machine's calls.
 func (w *Workstation) Equip(ctx context.Context) error {
 	return w.everywhere(ctx, func(host string, h realhost.Host) error { return w.equip(ctx, host, h) })
 }
@@ -189,7 +190,7 @@ func (w *Workstation) answer(conn net.Conn, host string) {
 	}
 }
 
-// located completes the steps that come from one machine.
+// located handles the calls from one machine, and fills in their host and source location.
 type located struct {
 	w    *Workstation
 	host string
