@@ -86,9 +86,13 @@ type question struct {
 }
 
 var questions = []question{
-	{"sure-done", "/done", "Is the team done? The checks will start, and no more commands will be accepted.", "Yes, we are done", "Thank you. The checks are starting."},
-	{"sure-leave", "/leave", "Leave the cluster unchanged? This means that there is nothing to recover, or that the cluster must not be touched. The checks will start, and no more commands will be accepted.", "Yes, leave it unchanged", "Thank you. The checks are starting."},
-	{"sure-stop", "/facilitator/stop", "Stop the game day? The team's work so far will be evaluated, and the recovery will count as incomplete.", "Yes, stop it", "Stopped. The checks are starting."},
+	{"sure-done", "/done", "Is the team done? The checks will start, and no more commands will be accepted.",
+		"Yes, we are done", "Thank you. The checks are starting."},
+	{"sure-leave", "/leave", "Leave the cluster unchanged? This means that there is nothing to recover, or that the cluster must not be touched. " +
+		"The checks will start, and no more commands will be accepted.",
+		"Yes, leave it unchanged", "Thank you. The checks are starting."},
+	{"sure-stop", "/facilitator/stop", "Stop the game day? The team's work so far will be evaluated, and the recovery will count as incomplete.",
+		"Yes, stop it", "Stopped. The checks are starting."},
 }
 
 // Question returns the question before an action.

@@ -30,13 +30,14 @@ func listenAt(ctx context.Context, address string) (l net.Listener, host string,
 	port := "0"
 	if address != "" {
 		if host, port, err = net.SplitHostPort(address); err != nil {
-			return nil, "", hint.Add(fmt.Errorf("start the game day dashboard at %q: %w", address, err), "use host:port, for example 127.0.0.1:8080, or :8080 for that port on loopback")
+			return nil, "", hint.Add(fmt.Errorf("cannot start the game day dashboard at %q: %w", address, err),
+				"use host:port, for example 127.0.0.1:8080, or :8080 for that port on loopback")
 		}
 	}
 	host = cmp.Or(host, localhost)
 	l, err = new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, port))
 	if err != nil {
-		return nil, "", hint.Add(fmt.Errorf("start the game day dashboard at %s: %w", address, err), "use a different address; port 0 selects a free port")
+		return nil, "", hint.Add(fmt.Errorf("cannot start the game day dashboard at %s: %w", address, err), "use a different address; port 0 selects a free port")
 	}
 	return l, host, nil
 }

@@ -82,7 +82,8 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, names hostNames,
 	}
 	allowWriting(w)
 	if !names.mine(r) {
-		s.say(w, r, http.StatusMisdirectedRequest, fmt.Sprintf("unknown host name %q: this server accepts only local requests\nhint: open http://%s/", r.Host, names.address()))
+		s.say(w, r, http.StatusMisdirectedRequest,
+			fmt.Sprintf("unknown host name %q: this server accepts only local requests\nhint: open http://%s/", r.Host, names.address()))
 		return
 	}
 	if crash := crew.Caught(func() { routes.ServeHTTP(w, r) }); crash != nil {

@@ -171,7 +171,7 @@ var absent = cell{Text: "–", Tone: "absent"}
 // whether returns the cell that shows if a machine or an etcd responds.
 func whether(answers bool) cell {
 	if answers {
-		return cell{Text: "answers"}
+		return cell{Text: "responding"}
 	}
 	return cell{Text: "not responding", Tone: "violated"}
 }

@@ -126,7 +126,8 @@ func (r *Runner) noteAssumptions(pod *corev1.PodSpec) {
 		r.note("The CronJob selects no node. The drill runs it on the control plane, but your scheduler may choose a worker.")
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.cluster.Job.Volumes)) {
-		r.note("In the drill, every host has the volume %s at %s. Check that your servers can mount it while Kubernetes is down.", name, r.cluster.Job.Volumes[name])
+		r.note("In the drill, every host has the volume %s at %s. Check that your servers can mount it while Kubernetes is down.",
+			name, r.cluster.Job.Volumes[name])
 	}
 }
 

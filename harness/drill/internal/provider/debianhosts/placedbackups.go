@@ -71,7 +71,7 @@ func (b *placedBackups) BeforeRecovery(ctx context.Context, r site.Recovery) err
 		})
 	})
 	if err != nil {
-		return fmt.Errorf("copy the backups to %s: %w", dir, err)
+		return fmt.Errorf("cannot copy the backups to %s: %w", dir, err)
 	}
 	p.site.Recorder.SayRoutine(harness.BackupEvent, "", "%s is %s", latest, chose)
 	if len(older) > 0 {

@@ -74,7 +74,8 @@ func (p *Provider) awaitWorking(ctx context.Context, kubeconfig string) error {
 	for _, c := range check.OfNodes() {
 		if result := c.Judge(&harness.Evidence{Nodes: []harness.NodesView{*view}}); !view.Works() && result.Verdict != harness.Held {
 			return hint.Add(errors.New(result.Detail),
-				"the manifests of --cluster %s must be compatible with Kubernetes %s, and the files that they refer to must exist", p.layout.Name, p.shared.version)
+				"the manifests of --cluster %s must be compatible with Kubernetes %s, and the files that they refer to must exist",
+				p.layout.Name, p.shared.version)
 		}
 	}
 	return nil

@@ -264,7 +264,8 @@ func (m *Detector) loss(host string, was *dataCopy) string {
 		return fmt.Sprintf("wiped %s's data (revision %d), which was the last copy; there is no backup", host, mine.revision)
 	}
 	age := m.gameDay.StruckAt() - kept[0].Backup.Begun
-	return fmt.Sprintf("wiped %s's data, the last copy of the writes since the newest backup, which was %.1f s old at the time of the fault", host, age.Seconds())
+	return fmt.Sprintf("wiped %s's data, the last copy of the writes since the newest backup, which was %.1f s old at the time of the fault",
+		host, age.Seconds())
 }
 
 // restoresBackup reports whether the scenario requires only the data in a backup, and a verified backup exists. The documented

@@ -16,7 +16,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-var errUsersJob = hint.Add(fmt.Errorf("%w: the drill takes no backups itself, because cluster.yaml configures your backup job", harness.ErrNoBackup), "use the files of that job")
+var errUsersJob = hint.Add(fmt.Errorf("%w: the drill takes no backups itself, because cluster.yaml configures your backup job", harness.ErrNoBackup),
+	"use the files of that job")
 
 // listBackups prints the backups, newest first, with their current state in the store.
 func listBackups(ctx context.Context, r *request) error {

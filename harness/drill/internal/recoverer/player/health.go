@@ -99,7 +99,7 @@ func (h *health) crashLoop() error {
 	defer h.mu.Unlock()
 	for _, host := range slices.Sorted(maps.Keys(h.exits)) {
 		if exits := h.exits[host]; len(exits) >= maxExits {
-			return fmt.Errorf("etcd on %s keeps exiting; the last time it %s", host, exits[len(exits)-1])
+			return fmt.Errorf("etcd on %s keeps exiting; last exit: %s", host, exits[len(exits)-1])
 		}
 	}
 	return nil

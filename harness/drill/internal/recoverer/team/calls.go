@@ -121,7 +121,8 @@ func (e *state) admit(ctx context.Context, c bastion.Call) error {
 			return bastion.Refuse("the game day is over: %s", e.why())
 		case e.paused():
 			e.mu.Unlock()
-			return hint.Add(bastion.Refuse("the game day is paused by %s", facilitator), "the dashboard shows when the game day resumes; the team's clock is stopped until then")
+			return hint.Add(bastion.Refuse("the game day is paused by %s", facilitator),
+				"the dashboard shows when the game day resumes; the team's clock is stopped until then")
 		}
 		wait := change && e.struck > 0 && !e.hasBegun()
 		e.mu.Unlock()

@@ -80,7 +80,7 @@ func (files tlsFiles) standIns(authority *pki.Authority, hosts [][]string, now t
 			pair = pemPair{authority.CertPEM(), authority.KeyPEM()}
 		default:
 			if pair, err = issueLike(f.Certificate, authority, hosts, now); err != nil {
-				return nil, fmt.Errorf("create a replacement for %s: %w", f.Name, err)
+				return nil, fmt.Errorf("cannot create a replacement for %s: %w", f.Name, err)
 			}
 		}
 		issued[string(f.Certificate.Raw)] = pair

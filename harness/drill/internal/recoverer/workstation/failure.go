@@ -133,7 +133,7 @@ func (r *runner) unfinished() recorded {
 func (r *runner) advice(s *shell) (said, note string) {
 	switch {
 	case s.endedFor != nil:
-		return "the drill stopped it, because it was waiting for " + s.endedFor[0].Confirmed.Name, ""
+		return "the drill stopped the runbook, because it was waiting for " + s.endedFor[0].Confirmed.Name, ""
 	case s.err == nil:
 		return "", r.driver.afterFailure()
 	}
