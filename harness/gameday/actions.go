@@ -133,26 +133,26 @@ func with(f field, do func(string) error) action {
 	}
 }
 
-// unfit is an error in what was typed into a form.
-type unfit struct{ error }
+// formError is an error in what was typed into a form.
+type formError struct{ error }
 
 // of returns the text of a field, without spaces around it.
 func (f field) of(form url.Values) (string, error) {
 	text := strings.TrimSpace(strings.ReplaceAll(form.Get(f.name), "\r\n", "\n"))
 	switch {
 	case text == "":
-		return "", unfit{fmt.Errorf("%s is missing", f.called)}
+		return "", formError{fmt.Errorf("%s is missing", f.called)}
 	case utf8.RuneCountInString(text) > f.maxLength:
-		return "", unfit{fmt.Errorf("%s has more than %d characters", f.called, f.maxLength)}
-	case !utf8.ValidString(text) || strings.ContainsFunc(text, f.unseen):
-		return "", unfit{fmt.Errorf("%s contains unprintable characters", f.called)}
+		return "", formError{fmt.Errorf("%s has more than %d characters", f.called, f.maxLength)}
+	case !utf8.ValidString(text) || strings.ContainsFunc(text, f.isUnprintable):
+		return "", formError{fmt.Errorf("%s contains unprintable characters", f.called)}
 	}
 	return text, nil
 }
 
-// unseen reports whether r is disallowed because it could affect how other text is displayed, like a terminal control code or a
+// isUnprintable reports whether r is disallowed because it could affect how other text is displayed, like a terminal control code or a
 // bidirectional override. Zero-width joiners and non-joiners are allowed.
-func (f field) unseen(r rune) bool {
+func (f field) isUnprintable(r rune) bool {
 	return !unicode.IsPrint(r) && r != '\u200c' && r != '\u200d' && (r != '\n' || !f.lines)
 }
 
@@ -181,7 +181,7 @@ func (s *Server) act(d *door, do action) http.HandlerFunc {
 			http.Redirect(w, r, d.page, http.StatusSeeOther)
 		case err == nil:
 			w.WriteHeader(http.StatusNoContent)
-		case errors.As(err, new(unfit)):
+		case errors.As(err, new(formError)):
 			s.say(w, r, http.StatusBadRequest, err.Error())
 		case errors.Is(err, ErrRefused):
 			s.say(w, r, http.StatusConflict, err.Error())

@@ -56,14 +56,14 @@ func namesOf(given string, bound net.Addr) hostNames {
 		n.port = fmt.Sprint(at.Port)
 		n.loopback = at.IP.IsLoopback()
 		if at.IP.IsUnspecified() {
-			n.shown = outwards()
+			n.shown = externalAddress()
 		}
 	}
 	return n
 }
 
-// outwards returns the first address of this machine that others can reach.
-func outwards() string {
+// externalAddress returns the first address of this machine that others can reach.
+func externalAddress() string {
 	addresses, _ := net.InterfaceAddrs() // on error, fall back to loopback
 	for _, a := range addresses {
 		if n, ok := a.(*net.IPNet); ok && n.IP.IsGlobalUnicast() {
@@ -76,10 +76,10 @@ func outwards() string {
 // address is host:port, for a URL.
 func (n hostNames) address() string { return net.JoinHostPort(n.shown, n.port) }
 
-// mine reports whether a request's Host header names this server. On loopback this prevents DNS rebinding, in which another
+// acceptsHost reports whether a request's Host header names this server. On loopback this prevents DNS rebinding, in which another
 // site resolves its own name to 127.0.0.1 to read these pages and submit their forms. On other addresses every page requires a
 // token. The port is ignored, because it may be forwarded.
-func (n hostNames) mine(r *http.Request) bool {
+func (n hostNames) acceptsHost(r *http.Request) bool {
 	host := strings.ToLower(strings.TrimSuffix((&url.URL{Host: r.Host}).Hostname(), "."))
 	if !n.loopback || host == "localhost" || host == strings.ToLower(n.given) {
 		return true

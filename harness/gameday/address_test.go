@@ -55,7 +55,7 @@ func TestHosts(t *testing.T) {
 	} {
 		r := httptest.NewRequest(http.MethodGet, "/wall", nil)
 		r.Host = c.host
-		if got := c.names.mine(r); got != c.want {
+		if got := c.names.acceptsHost(r); got != c.want {
 			t.Errorf("%q sent to %+v: mine %v", c.host, c.names, got)
 		}
 	}

@@ -39,8 +39,8 @@ func (d *door) fits(token string) bool {
 	return subtle.ConstantTimeCompare([]byte(token), []byte(d.token)) == 1
 }
 
-// behind wraps next so that it requires d's token. On d's page, a token in the URL is exchanged for the cookie.
-func (s *Server) behind(d *door, next http.HandlerFunc) http.HandlerFunc {
+// requireToken wraps next so that it requires d's token. On d's page, a token in the URL is exchanged for the cookie.
+func (s *Server) requireToken(d *door, next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		query := r.URL.Query()
 		switch {

@@ -25,12 +25,12 @@ var headers = map[string]string{
 // allRoutes returns the routes for both the team and the facilitator.
 func (s *Server) allRoutes() http.Handler {
 	mux := s.wallRoutes(s.wall)
-	mux.HandleFunc("GET /facilitator", s.behind(s.facilitator, s.facilitatorPage))
-	mux.HandleFunc("GET /facilitator/events", s.behind(s.facilitator, s.stream(func() any { return stageEventOf(s.exercise.Stage()) })))
-	mux.HandleFunc("GET /facilitator/report", s.behind(s.facilitator, s.reportPage))
+	mux.HandleFunc("GET /facilitator", s.requireToken(s.facilitator, s.facilitatorPage))
+	mux.HandleFunc("GET /facilitator/events", s.requireToken(s.facilitator, s.stream(func() any { return stageEventOf(s.exercise.Stage()) })))
+	mux.HandleFunc("GET /facilitator/report", s.requireToken(s.facilitator, s.reportPage))
 	for path, do := range s.actions() {
 		if strings.HasPrefix(path, s.facilitator.page) {
-			mux.HandleFunc("POST "+path, s.behind(s.facilitator, s.act(s.facilitator, do)))
+			mux.HandleFunc("POST "+path, s.requireToken(s.facilitator, s.act(s.facilitator, do)))
 		}
 	}
 	return s.sameOrigin(mux)
@@ -44,12 +44,12 @@ func (s *Server) wallRoutes(d *door) *http.ServeMux {
 	for _, name := range []string{"page.css", "page.js", "icon.svg"} {
 		mux.HandleFunc("GET /"+name, func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, files, "pages/"+name) })
 	}
-	mux.HandleFunc("GET /wall", s.behind(d, s.wallPage))
-	mux.HandleFunc("GET /wall/events", s.behind(d, s.stream(func() any { return wallEventOf(s.exercise.Wall()) })))
-	mux.HandleFunc("GET /wall/report", s.behind(d, s.reportPage))
+	mux.HandleFunc("GET /wall", s.requireToken(d, s.wallPage))
+	mux.HandleFunc("GET /wall/events", s.requireToken(d, s.stream(func() any { return wallEventOf(s.exercise.Wall()) })))
+	mux.HandleFunc("GET /wall/report", s.requireToken(d, s.reportPage))
 	for path, do := range s.actions() {
 		if !strings.HasPrefix(path, s.facilitator.page) {
-			mux.HandleFunc("POST "+path, s.behind(d, s.act(d, do)))
+			mux.HandleFunc("POST "+path, s.requireToken(d, s.act(d, do)))
 		}
 	}
 	return mux
@@ -81,7 +81,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, names hostNames,
 		w.Header().Set(name, value)
 	}
 	allowWriting(w)
-	if !names.mine(r) {
+	if !names.acceptsHost(r) {
 		s.say(w, r, http.StatusMisdirectedRequest,
 			fmt.Sprintf("unknown host name %q: this server accepts only local requests\nhint: open http://%s/", r.Host, names.address()))
 		return

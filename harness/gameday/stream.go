@@ -13,9 +13,9 @@ const (
 	retryAfter  = 2 * time.Second        // before a browser connects again
 )
 
-// sign is the keep-alive message of a stream. Its comment line keeps proxies from closing the connection. page.js cannot see
+// heartbeat is the keep-alive message of a stream. Its comment line keeps proxies from closing the connection. page.js cannot see
 // comments, so it also contains an event.
-const sign = ": still here\n\nevent: beat\ndata: still here\n\n"
+const heartbeat = ": still here\n\nevent: beat\ndata: still here\n\n"
 
 // stream returns a handler that sends the result of look as a server-sent event after each change, until the browser
 // disconnects or the server closes. A browser that stops reading is disconnected.
@@ -58,7 +58,7 @@ func (s *Server) stream(look func() any) http.HandlerFunc {
 			default:
 				silence += changeEvery
 				if silence >= beatEvery {
-					ok = send(sign)
+					ok = send(heartbeat)
 					silence = 0
 				}
 			}

@@ -124,7 +124,7 @@ func insideTable(hosts []Inside) table {
 		if h.Etcd == "" {
 			etcd = absent
 		}
-		leader, members, revision, seen := toldBy(h.Host)
+		leader, members, revision, seen := statusCells(h.Host)
 		alarms := absent
 		switch {
 		case h.Error != "":

@@ -168,16 +168,16 @@ func leaderOf(hosts []Host) (leader, by cell) {
 // absent is the cell for an unknown value. It is hidden on narrow screens.
 var absent = cell{Text: "–", Tone: "absent"}
 
-// whether returns the cell that shows if a machine or an etcd responds.
-func whether(answers bool) cell {
+// responseCell returns the cell that shows if a machine or an etcd responds.
+func responseCell(answers bool) cell {
 	if answers {
 		return cell{Text: "responding"}
 	}
 	return cell{Text: "not responding", Tone: "violated"}
 }
 
-// toldBy returns what a host's etcd reports, and when it was asked.
-func toldBy(h Host) (leader, members, revision, seen cell) {
+// statusCells returns what a host's etcd reports, and when it was asked.
+func statusCells(h Host) (leader, members, revision, seen cell) {
 	leader = absent
 	members = absent
 	revision = absent
@@ -202,8 +202,8 @@ func nameOf(h Host) cell { return cell{Text: cmp.Or(h.Hostname, h.Name)} }
 func hostsTable(hosts []Host) table {
 	t := table{Heads: []string{"Host", "Machine", "etcd", "Leader", "Members", "Revision", "Seen"}, None: "no host yet"}
 	for _, h := range hosts {
-		leader, members, revision, seen := toldBy(h)
-		t.Rows = append(t.Rows, row{Cells: []cell{nameOf(h), whether(h.Answers), whether(h.EtcdAnswers), leader, members, revision, seen}})
+		leader, members, revision, seen := statusCells(h)
+		t.Rows = append(t.Rows, row{Cells: []cell{nameOf(h), responseCell(h.Answers), responseCell(h.EtcdAnswers), leader, members, revision, seen}})
 	}
 	return t
 }

@@ -27,7 +27,7 @@ func (p *Procedure) cause(step harness.StepRecord) string {
 	}
 	cause := "it printed nothing"
 	if strings.TrimSpace(printed) != "" {
-		cause = "its last output was: " + endFirst(printed)
+		cause = "its last output was: " + lastLineFirst(printed)
 	}
 	if p.Failure.Said != "" {
 		cause = p.Failure.Said + "\n" + cause
@@ -78,9 +78,9 @@ func (p *Procedure) masked(text string) string {
 	return p.Recorder.Passwords.Text(p.Site.Backups.Store.Secrets.Redact(text))
 }
 
-// endFirst returns the last line of output, which usually gives the reason for a failure, followed by a few preceding lines.
+// lastLineFirst returns the last line of output, which usually gives the reason for a failure, followed by a few preceding lines.
 // The transcript has the full output.
-func endFirst(printed string) string {
+func lastLineFirst(printed string) string {
 	lines := linesOf(printed)
 	if len(lines) == 0 {
 		return "nothing"

@@ -111,7 +111,7 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 			err = fmt.Errorf("select %s: no such host", step.On)
 		}
 		if err != nil {
-			return p.untried(number, step, "", err)
+			return p.recordNotStarted(number, step, "", err)
 		}
 		hosts = selected
 	}
@@ -179,7 +179,7 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	}
 	command, err := p.Site.Hosts.Render(step.Do.String(), record.Host)
 	if err != nil {
-		return p.untried(number, step, record.Host, err)
+		return p.recordNotStarted(number, step, record.Host, err)
 	}
 	record.Command = command
 	runErr := p.attempt(ctx, step, on, &record)
@@ -222,7 +222,7 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 		return outcome{}, runErr
 	case step.Refuses(record.Output.ExitCode):
 		reason := words.LastLine(record.Output.Stdout) // the lines before it are in the transcript
-		return outcome{refused: which + ": " + cmp.Or(reason, endFirst(record.Output.Stdout+record.Output.Stderr))}, nil
+		return outcome{refused: which + ": " + cmp.Or(reason, lastLineFirst(record.Output.Stdout+record.Output.Stderr))}, nil
 	case record.Output.ExitCode != 0:
 		return failed(fmt.Sprintf(" exited with status %d; %s", record.Output.ExitCode, p.cause(record))), nil
 	}
@@ -248,8 +248,8 @@ func describeStep(s harness.StepRecord) string {
 	return text
 }
 
-// untried records a step that could not even be begun. That is the procedure's failure.
-func (p *Procedure) untried(number int, step harness.Step, host string, why error) (outcome, error) {
+// recordNotStarted records a step that could not even be begun. That is the procedure's failure.
+func (p *Procedure) recordNotStarted(number int, step harness.Step, host string, why error) (outcome, error) {
 	if errors.Is(why, harness.ErrAgentLost) {
 		return outcome{}, why
 	}

@@ -17,7 +17,7 @@ func (j *Job) backdateFirstRun(ctx context.Context) error {
 	h := j.newHistory(j.last)
 	dated := h.datedBackups()
 	if slices.ContainsFunc(dated, func(d datedFile) bool { return !d.name.SortsByTime() }) {
-		j.note("", j.ownWords("The names of the backups do not sort by time. A runbook that takes the last name gets an old backup on some days."))
+		j.note("", j.exemptFromRedaction("The names of the backups do not sort by time. A runbook that takes the last name gets an old backup on some days."))
 	}
 
 	mayCollide := slices.ContainsFunc(dated, func(d datedFile) bool { return d.name.Resolution() > time.Second })
@@ -31,9 +31,9 @@ func (j *Job) backdateFirstRun(ctx context.Context) error {
 	return h.arrange(ctx, scene{age: 1})
 }
 
-// ownWords registers text as firedrill's own wording, so that it is not redacted when program output is withheld, and returns
+// exemptFromRedaction registers text as firedrill's own wording, so that it is not redacted when program output is withheld, and returns
 // it.
-func (j *Job) ownWords(text string) string {
+func (j *Job) exemptFromRedaction(text string) string {
 	j.site.Recorder.Output.Learn(text)
 	return text
 }
@@ -51,7 +51,7 @@ func (j *Job) tryRetention(ctx context.Context, a attempt) (f *harness.JobFailur
 	case len(h.datedBackups()) > 0:
 		next.older, f, err = j.tryAmongOldBackups(ctx, h)
 	case !a.rewrites(j.last):
-		j.note("", j.ownWords("The backup job's retention was not tested, because the drill found no date in its file names."))
+		j.note("", j.exemptFromRedaction("The backup job's retention was not tested, because the drill found no date in its file names."))
 		err = wait.For(ctx, catchUp) // the names may have the time of day, and the next run must get another
 	case a.isDated():
 		j.note("", "The backup job was not tested while etcd is down, because the drill cannot rename its only backup to an earlier date.")
@@ -92,7 +92,7 @@ func (j *Job) tryAmongOldBackups(ctx context.Context, h *history) (map[place][]i
 		kept, removed := h.survivors(d, full)
 		if prunesByName(kept, removed, func(age int) string { return d.name.At(h.timeOf(age)) }) {
 			problem := "removes backups in the order of their names, which do not sort by time, so on some days it removes the newest"
-			f := &harness.JobFailure{Host: a.results[0].host, AmongOldBackups: true, Problem: j.ownWords(problem)}
+			f := &harness.JobFailure{Host: a.results[0].host, AmongOldBackups: true, Problem: j.exemptFromRedaction(problem)}
 			return nil, f, j.locatePruning(ctx, h, full, f)
 		}
 		// The oldest shows whether a failed run prunes by age.
@@ -155,13 +155,13 @@ func (j *Job) judgeMissedBackup(ctx context.Context, h *history, a attempt, s sc
 		return control.failure, nil
 	}
 
-	f := a.failureAmongOldBackups(j.ownWords(fmt.Sprintf("does not keep its new backup once %s has many old ones", location)))
+	f := a.failureAmongOldBackups(j.exemptFromRedaction(fmt.Sprintf("does not keep its new backup once %s has many old ones", location)))
 	if !delivers {
-		f.Doubt = j.ownWords("the job also took no backup without the old backups, so its retention could not be tested")
+		f.Doubt = j.exemptFromRedaction("the job also took no backup without the old backups, so its retention could not be tested")
 		return f, nil
 	}
 	if failed && keptLast {
-		f.Doubt = j.ownWords("the job may have failed because it cannot read the drill's placeholders for old backups")
+		f.Doubt = j.exemptFromRedaction("the job may have failed because it cannot read the drill's placeholders for old backups")
 		return f, nil
 	}
 	return f, j.locatePruning(ctx, h, s, f)
@@ -215,7 +215,7 @@ func (j *Job) tryInOutage(ctx context.Context, h *history, a attempt, s scene) (
 		}
 		if len(h.copies()) == 0 {
 			doubt := "the drill lost the newest backup while backdating the files"
-			return &harness.JobFailure{Host: a.results[0].host, Problem: "was not tested while etcd is down", Doubt: j.ownWords(doubt)}, nil
+			return &harness.JobFailure{Host: a.results[0].host, Problem: "was not tested while etcd is down", Doubt: j.exemptFromRedaction(doubt)}, nil
 		}
 
 		before := j.catalog.files
@@ -225,7 +225,7 @@ func (j *Job) tryInOutage(ctx context.Context, h *history, a attempt, s scene) (
 		}
 		j.keepOutput(harness.JobInOutage, seen.results)
 		if !h.survived(before) {
-			f := &harness.JobFailure{Host: a.results[0].host, InOutage: true, Problem: j.ownWords(h.lossIn(s))}
+			f := &harness.JobFailure{Host: a.results[0].host, InOutage: true, Problem: j.exemptFromRedaction(h.lossIn(s))}
 			return f, j.locatePruning(ctx, h, s, f)
 		}
 		if !seen.isComplete() {

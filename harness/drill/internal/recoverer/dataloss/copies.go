@@ -35,8 +35,8 @@ func (d data) same(now data) bool {
 	return now.there && (now.head == d.head || now.wal > d.wal)
 }
 
-// smallest is the least size of a database, in bytes.
-const smallest = 16 << 10
+// minDatabaseBytes is the least size of a database, in bytes.
+const minDatabaseBytes = 16 << 10
 
 // look reads the fingerprint of a host's data. It returns an error if the host cannot be inspected.
 func (m *Detector) look(ctx context.Context, h harness.Host) (is data, err error) {
@@ -57,12 +57,12 @@ func (m *Detector) look(ctx context.Context, h harness.Host) (is data, err error
 	return data{there: true, wal: path.Base(oldest), head: heads.Log, db: heads.Database}, nil
 }
 
-// elsewhere reports whether a copy of a host's data may exist elsewhere on that host. In system containers it also searches the
+// mayHaveCopyElsewhere reports whether a copy of a host's data may exist elsewhere on that host. In system containers it also searches the
 // other hosts and the workstation.
-func (m *Detector) elsewhere(ctx context.Context, h harness.Host, was data) bool {
-	m.told.Lock()
+func (m *Detector) mayHaveCopyElsewhere(ctx context.Context, h harness.Host, was data) bool {
+	m.stateMu.Lock()
 	least := m.known[h.Name()].revision
-	m.told.Unlock()
+	m.stateMu.Unlock()
 	machines := []harness.Host{h}
 	switch workstation, err := m.site.Provider.Workstation(ctx); {
 	case errors.Is(err, site.ErrNoWorkstation):
@@ -103,15 +103,15 @@ func (m *Detector) hasCopy(ctx context.Context, h harness.Host, was data, least 
 	return false
 }
 
-// leaves reports whether a call copies a host's data to the operator's own machine, which the drill cannot inspect.
-func (m *Detector) leaves(h harness.Host, c bastion.Call, printed int64) bool {
+// copiesToOperator reports whether a call copies a host's data to the operator's own machine, which the drill cannot inspect.
+func (m *Detector) copiesToOperator(h harness.Host, c bastion.Call, printed int64) bool {
 	db := m.site.Hosts.DataDir(h.Name()).DB
 	switch c.Verb {
 	case bastion.Get, bastion.GetTree:
 		at := path.Clean("/" + c.Args[1])
 		return at == db || at == "/" || strings.HasPrefix(db, at+"/")
 	case bastion.Exec:
-		return printed >= smallest && strings.Contains(strings.Join(c.Args, " "), path.Dir(path.Dir(path.Dir(db))))
+		return printed >= minDatabaseBytes && strings.Contains(strings.Join(c.Args, " "), path.Dir(path.Dir(path.Dir(db))))
 	}
 	return false
 }

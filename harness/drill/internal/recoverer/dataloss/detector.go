@@ -27,7 +27,7 @@ type Detector struct {
 	mu     sync.Mutex // held while hosts are inspected, and while an extra fault is injected
 	copies map[string]*dataCopy
 
-	told     sync.Mutex // guards the rest
+	stateMu  sync.Mutex // guards the rest
 	known    map[string]lastRevision
 	underWay map[string][]suspect // see suspects
 }
@@ -71,8 +71,8 @@ const lookLimit = 20 * time.Second
 
 // Learn records the revision that a host reported at the given time.
 func (m *Detector) Learn(host string, revision int64, at time.Duration) {
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	if k := m.known[host]; revision > 0 && at >= k.at {
 		m.known[host] = lastRevision{max(revision, k.revision), at}
 	}
@@ -84,9 +84,9 @@ func (m *Detector) Survey(ctx context.Context, all bool) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
-		m.told.Lock()
+		m.stateMu.Lock()
 		_, seen := m.copies[h.Name()]
-		m.told.Unlock()
+		m.stateMu.Unlock()
 		if seen && !all {
 			return nil
 		}
@@ -98,8 +98,8 @@ func (m *Detector) Survey(ctx context.Context, all bool) error {
 		is, err := m.look(ctx, h)
 		m.site.Hosts.NoteLost(h, err)
 		if err == nil && is.there {
-			m.told.Lock()
-			defer m.told.Unlock()
+			m.stateMu.Lock()
+			defer m.stateMu.Unlock()
 			m.copies[h.Name()] = &dataCopy{data: is, still: true}
 		}
 		return ctx.Err()
@@ -165,10 +165,10 @@ func (m *Detector) After(c bastion.Call, step harness.StepRecord, printed int64)
 	m.ended(host, step.Number)
 	had := m.copies[host]
 	if had == nil || !had.still {
-		m.acquit(host)
+		m.dropFinishedSuspects(host)
 		return
 	}
-	if m.leaves(h, c, printed) {
+	if m.copiesToOperator(h, c, printed) {
 		had.taken = true
 	}
 	if !command.TouchesDisk(c) {
@@ -182,18 +182,18 @@ func (m *Detector) After(c bastion.Call, step harness.StepRecord, printed int64)
 	case had.data.same(is):
 		had.data = is
 	default:
-		m.gone(ctx, h, had, step)
+		m.handleWipe(ctx, h, had, step)
 	}
-	m.acquit(host)
+	m.dropFinishedSuspects(host)
 }
 
-// gone is called when a host no longer has its data after a call. m.mu is held.
-func (m *Detector) gone(ctx context.Context, h harness.Host, had *dataCopy, step harness.StepRecord) {
+// handleWipe is called when a host no longer has its data after a call. m.mu is held.
+func (m *Detector) handleWipe(ctx context.Context, h harness.Host, had *dataCopy, step harness.StepRecord) {
 	host := h.Name()
 	if !m.needed() {
 		// Forget the host, so that the next survey picks up its new data.
-		m.told.Lock()
-		defer m.told.Unlock()
+		m.stateMu.Lock()
+		defer m.stateMu.Unlock()
 		delete(m.copies, host)
 		delete(m.known, host)
 		return
@@ -202,7 +202,7 @@ func (m *Detector) gone(ctx context.Context, h harness.Host, had *dataCopy, step
 	w.By, w.During = m.suspects(host, step)
 	m.site.Backups.Look(ctx) // what backups are left by now
 	w.Text = m.loss(host, had)
-	if m.elsewhere(ctx, h, had.data) {
+	if m.mayHaveCopyElsewhere(ctx, h, had.data) {
 		return
 	}
 	had.still = false
@@ -234,8 +234,8 @@ func (m *Detector) needed() bool {
 // any host not queried since the outage began, because its revision is unknown.
 func (m *Detector) loss(host string, was *dataCopy) string {
 	lost := m.gameDay.Service().Since
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	mine := m.known[host]
 	missed := m.missed(host)
 	best := int64(0)
@@ -283,14 +283,14 @@ func (m *Detector) isNewerSurvivor(host string) bool {
 		cut, ok := c.(check.CutAtSnapshot)
 		return ok && cut.OrSurvivor == host
 	})
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	isAsNew := func(b backups.Kept) bool { return b.Backup.Revision >= m.known[host].revision }
 	return accepted && !slices.ContainsFunc(m.site.Backups.Unchanged(), isAsNew)
 }
 
 // missed returns the revision that another copy must reach to make up for a host's data. If the scenario recovers from one
-// survivor, that is at most the survivor's revision. m.told must be held.
+// survivor, that is at most the survivor's revision. m.stateMu must be held.
 func (m *Detector) missed(host string) int64 {
 	mine := m.known[host].revision
 	if survivor := m.survivor(); survivor != "" {

@@ -148,7 +148,7 @@ const (
 // database is one that goes to a revision.
 func database(history string, revision string) string {
 	head := strings.Repeat("\x00", 16) + "\xed\xda\x0c\xed" + history + "<revision " + revision + ">"
-	return head + strings.Repeat(history, smallest)
+	return head + strings.Repeat(history, minDatabaseBytes)
 }
 
 func (s *story) build(t *testing.T, lines, promises string) {
@@ -222,9 +222,9 @@ func (s *story) does(h *sitetest.Host, text string) {
 			}
 		}
 	case "tar":
-		h.Files[words[1]] = "\x1f\x8b" + strings.Repeat("packed", smallest)
+		h.Files[words[1]] = "\x1f\x8b" + strings.Repeat("packed", minDatabaseBytes)
 	case "dmesg":
-		h.Files[words[2]] = strings.Repeat("a line\n", smallest)
+		h.Files[words[2]] = strings.Repeat("a line\n", minDatabaseBytes)
 	case "restore":
 		h.Files[dbAt], h.Files[walAt] = database("new", words[1]), strings.Repeat("new", 1<<16)
 	case "compact": // etcd removes the oldest part of its log

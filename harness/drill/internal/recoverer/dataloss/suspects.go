@@ -27,8 +27,8 @@ func (m *Detector) Before(c bastion.Call, step harness.StepRecord) {
 	if !command.TouchesDisk(c) {
 		return
 	}
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	host := command.Host(c)
 	if len(m.underWay[host]) < maxSuspects {
 		m.underWay[host] = append(m.underWay[host], suspect{step: step.Number, by: step.By})
@@ -37,33 +37,33 @@ func (m *Detector) Before(c bastion.Call, step harness.StepRecord) {
 
 // ended records that a call has ended. It stays suspect until its host was looked at.
 func (m *Detector) ended(host string, step int) {
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	for i, d := range m.underWay[host] {
 		m.underWay[host][i].over = d.over || d.step == step
 	}
 }
 
-// acquit drops a host's finished calls from the suspects. It is called once the host has been inspected, or has no data to
+// dropFinishedSuspects drops a host's finished calls from the suspects. It is called once the host has been inspected, or has no data to
 // lose.
-func (m *Detector) acquit(host string) {
-	m.told.Lock()
-	defer m.told.Unlock()
+func (m *Detector) dropFinishedSuspects(host string) {
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	m.underWay[host] = slices.DeleteFunc(m.underWay[host], func(d suspect) bool { return d.over })
 }
 
 // forget drops one call from the suspects.
 func (m *Detector) forget(host string, step int) {
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	m.underWay[host] = slices.DeleteFunc(m.underWay[host], func(d suspect) bool { return d.step == step })
 }
 
 // suspects returns who may have changed a host, once a call has ended there: the caller, and everybody with other
 // calls since the host was last looked at. during are the numbers of the calls, if there are several.
 func (m *Detector) suspects(host string, step harness.StepRecord) (by string, during []int) {
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	names := []string{}
 	for _, d := range m.underWay[host] {
 		during = append(during, d.step)

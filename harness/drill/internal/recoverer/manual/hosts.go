@@ -46,7 +46,7 @@ func (r *Recovery) Look(ctx context.Context, h harness.Host) bastion.Host {
 // orderHosts provisions new hosts. A spare host is already up, and is only marked as used.
 func orderHosts(ctx context.Context, r *request) error {
 	for _, name := range r.args {
-		if r.recovery.takes(name) {
+		if r.recovery.claimSpare(name) {
 			continue
 		}
 		if err := r.site.OrderNew(ctx, name); err != nil {
@@ -82,7 +82,7 @@ func putFile(ctx context.Context, r *request) error {
 	if err := r.host.Upload(ctx, r.args[1], mode, io.TeeReader(r.in, sum)); err != nil {
 		return err
 	}
-	r.recovery.brought(r.host.Name(), begun, sum.Sum(nil))
+	r.recovery.noteUpload(r.host.Name(), begun, sum.Sum(nil))
 	return nil
 }
 

@@ -169,8 +169,8 @@ func (r *Recovery) collected() {
 	}
 }
 
-// brought is called for a file that was put on a host. A backup is recognised by its content, not by its name.
-func (r *Recovery) brought(host string, begun time.Duration, sum []byte) {
+// noteUpload is called for a file that was put on a host. A backup is recognised by its content, not by its name.
+func (r *Recovery) noteUpload(host string, begun time.Duration, sum []byte) {
 	if !r.recorder.Marked(harness.Struck) {
 		return
 	}
@@ -193,7 +193,7 @@ func (r *Recovery) watch(e harness.HostEvent) {
 		return
 	}
 	with := *e.Start
-	tried := with.BeginsAnew() && r.triedBeside(e.Host)
+	tried := with.BeginsAnew() && r.isSideTest(e.Host)
 	decided := make(chan struct{}) // closed once it is known whether this start begins a new history
 	defer close(decided)
 	r.mu.Lock()
@@ -223,9 +223,9 @@ func (r *Recovery) watch(e harness.HostEvent) {
 	}
 }
 
-// triedBeside reports whether an etcd started with new data on host is only a test, not a replacement for the cluster: the
+// isSideTest reports whether an etcd started with new data on host is only a test, not a replacement for the cluster: the
 // quorum was never lost, and host is not an original member.
-func (r *Recovery) triedBeside(host string) bool {
+func (r *Recovery) isSideTest(host string) bool {
 	return !r.recorder.Marked(harness.QuorumLost) && !slices.Contains(r.site.Cluster.Initial, host)
 }
 

@@ -69,9 +69,9 @@ type interruption struct {
 	over    bool     // the runbook was ended
 }
 
-// laggardTimeout is how long scripts on other hosts get to reach the interruption point. They may never do so if they are
+// otherHostsTimeout is how long scripts on other hosts get to reach the interruption point. They may never do so if they are
 // waiting for the script that was stopped.
-const laggardTimeout = 15 * time.Second
+const otherHostsTimeout = 15 * time.Second
 
 // begins must be called before each command, and ended after it. Past the interruption point, begins stops the runbook and
 // waits for it to exit, so that the command never starts. For a script on a host it only returns an error, and the caller stops
@@ -87,7 +87,7 @@ func (i *interruption) begins(ctx context.Context, c bastion.Call, change int) (
 		i.over = true
 		i.mu.Unlock()
 		if step.Kind == realstep.Line {
-			time.AfterFunc(laggardTimeout, i.end)
+			time.AfterFunc(otherHostsTimeout, i.end)
 			return ended, context.Canceled
 		}
 		i.end()

@@ -34,8 +34,8 @@ func (r *Recovery) prepareSpares(ctx context.Context) error {
 	return parallel.Do(names, func(name string) error { return r.site.OrderNew(ctx, name) })
 }
 
-// takes claims the named spare host, and reports whether it was available.
-func (r *Recovery) takes(name string) bool {
+// claimSpare claims the named spare host, and reports whether it was available.
+func (r *Recovery) claimSpare(name string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !slices.Contains(r.spares, name) || r.taken[name] {

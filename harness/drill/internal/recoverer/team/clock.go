@@ -35,7 +35,7 @@ func (e *state) resume(by string) error {
 		if !e.paused() {
 			return "", nil
 		}
-		e.goOn()
+		e.endPause()
 		return "resumed by " + by, nil
 	})
 }
@@ -46,13 +46,13 @@ func (e *state) expire() {
 		if !e.paused() || e.clock() < e.pauseEnds() {
 			return "", nil
 		}
-		e.goOn()
+		e.endPause()
 		return fmt.Sprintf("resumed automatically after a pause of %v", e.longest), nil
 	})
 }
 
-// goOn ends a pause; e.mu is held.
-func (e *state) goOn() {
+// endPause ends a pause; e.mu is held.
+func (e *state) endPause() {
 	last := &e.kept.Pauses[len(e.kept.Pauses)-1]
 	last.To = max(e.clock(), last.From+1) // 0 would mean still paused
 	e.turn()
@@ -81,29 +81,29 @@ func (e *state) paused() bool {
 	return n > 0 && e.kept.Pauses[n-1].To == 0
 }
 
-// passUntilStrike waits until the planned time of the fault; see passSince.
-func (e *state) passUntilStrike(ctx context.Context) error {
+// waitUntilFault waits until the planned time of the fault; see waitSince.
+func (e *state) waitUntilFault(ctx context.Context) error {
 	e.mu.Lock()
 	since := e.planned
 	limit := e.strikeAt - e.planned
 	e.mu.Unlock()
-	return e.passSince(ctx, since, limit)
+	return e.waitSince(ctx, since, limit)
 }
 
-// passSinceStrike waits until limit has elapsed since the fault; see passSince.
-func (e *state) passSinceStrike(ctx context.Context, limit time.Duration) error {
+// waitSinceFault waits until limit has elapsed since the fault; see waitSince.
+func (e *state) waitSinceFault(ctx context.Context, limit time.Duration) error {
 	e.mu.Lock()
 	since := e.struck
 	e.mu.Unlock()
-	return e.passSince(ctx, since, limit)
+	return e.waitSince(ctx, since, limit)
 }
 
 // errEnded is returned when the game day ends first.
 var errEnded = errors.New("the game day is over")
 
-// passSince waits until limit has elapsed after the time since, not counting pauses. Before the fault it does not finish during
+// waitSince waits until limit has elapsed after the time since, not counting pauses. Before the fault it does not finish during
 // a pause. It also ends a pause that reaches its maximum length. The error is errEnded or ctx's cause.
-func (e *state) passSince(ctx context.Context, since, limit time.Duration) error {
+func (e *state) waitSince(ctx context.Context, since, limit time.Duration) error {
 	for {
 		e.mu.Lock()
 		now := e.clock()

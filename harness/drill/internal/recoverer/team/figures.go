@@ -21,8 +21,8 @@ const (
 	maxProbes = 256
 )
 
-// figures holds per-second statistics of client writes, for the dashboard's charts.
-type figures struct {
+// trafficStats holds per-second statistics of client writes, for the dashboard's charts.
+type trafficStats struct {
 	list []second // in order; there may be gaps
 }
 
@@ -34,7 +34,7 @@ type second struct {
 }
 
 // add counts an operation that ended.
-func (f *figures) add(op harness.Operation) {
+func (f *trafficStats) add(op harness.Operation) {
 	s := f.at(int64(op.Return / time.Second))
 	if s == nil || op.Kind == harness.ReadOp {
 		return
@@ -50,7 +50,7 @@ func (f *figures) add(op harness.Operation) {
 }
 
 // at returns the entry for a second, adding it if it is the newest. It returns nil for a past second that has no recent entry.
-func (f *figures) at(number int64) *second {
+func (f *trafficStats) at(number int64) *second {
 	n := len(f.list)
 	if n > 0 && number <= f.list[n-1].number {
 		for i := n - 1; i >= max(0, n-secondsOpen-1); i-- {
@@ -75,7 +75,7 @@ func (f *figures) at(number int64) *second {
 
 // seconds returns the traffic until now, without the second that has not ended. Where a second is
 // missing, no request ended in it.
-func (f *figures) seconds(now time.Duration) []gameday.Second {
+func (f *trafficStats) seconds(now time.Duration) []gameday.Second {
 	until := int64(now / time.Second)
 	shown := []gameday.Second{}
 	if len(f.list) == 0 {
@@ -112,8 +112,8 @@ func quantiles(probes []time.Duration) (p50, p99 time.Duration) {
 	return statistics.Middle(sorted), sorted[(n*99+99)/100-1]
 }
 
-// confirmed is how long an outage or symptom must last before the alarm is raised.
-const confirmed = 2 * time.Second
+// alarmDelay is how long an outage or symptom must last before the alarm is raised.
+const alarmDelay = 2 * time.Second
 
 // Serves records that the cluster has stopped or resumed acknowledging writes.
 func (e *state) Serves(at time.Duration, serving bool) {
@@ -140,7 +140,7 @@ func (e *state) Unmeasured() {
 func (e *state) Answered(op harness.Operation) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.figures.add(op)
+	e.trafficStats.add(op)
 }
 
 // watchService raises the alarm if there is a lasting outage after the fault.
@@ -148,7 +148,7 @@ func (e *state) watchService() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := e.service
-	if e.struck == 0 || e.isOverLocked() || !lacksSymptom(e.alarm) || !s.Known || s.Serving || e.clock()-s.Since < confirmed {
+	if e.struck == 0 || e.isOverLocked() || !lacksSymptom(e.alarm) || !s.Known || s.Serving || e.clock()-s.Since < alarmDelay {
 		return
 	}
 	e.ring("etcd acknowledges no writes")

@@ -15,7 +15,7 @@ func ended(at, took time.Duration, kind harness.OpKind, outcome harness.Outcome)
 }
 
 func TestFiguresCountEachSecond(t *testing.T) {
-	var f figures
+	var f trafficStats
 	if got := f.seconds(time.Minute); len(got) != 0 {
 		t.Errorf("%v", got)
 	}
@@ -41,7 +41,7 @@ func TestFiguresCountEachSecond(t *testing.T) {
 
 // However long it lasts, and however many are answered at once, no more is kept.
 func TestFiguresAreBounded(t *testing.T) {
-	var f figures
+	var f trafficStats
 	for s := range 3 * secondsShown {
 		for range 2 * maxProbes {
 			f.add(ended(time.Duration(s)*time.Second, time.Millisecond, harness.ProbeOp, harness.Acked))

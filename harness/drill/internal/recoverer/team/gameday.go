@@ -146,7 +146,7 @@ func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) e
 	}
 	g.state.planStrike(g.recorder.Now() + g.plan.Quiet)
 	for {
-		if err := g.withFewBackups(ctx, quietBackupDelay, g.state.passUntilStrike); errors.Is(err, errEnded) {
+		if err := g.withFewBackups(ctx, quietBackupDelay, g.state.waitUntilFault); errors.Is(err, errEnded) {
 			return nil // see strike
 		} else if err != nil {
 			return err
@@ -159,7 +159,7 @@ func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) e
 			return err
 		}
 		// A pause that began in the meantime also delays the fault.
-		if g.state.arms() {
+		if g.state.tryArm() {
 			return nil
 		}
 		g.site.Backups.Release()
@@ -201,7 +201,7 @@ func (g *GameDay) strike(ctx context.Context, inject func(context.Context) error
 	if err := g.losses.Survey(ctx, true); err != nil {
 		return err
 	}
-	if !g.state.strikes() {
+	if !g.state.markFaultInjected() {
 		g.recorder.Say(harness.DrillEvent, "", "no fault was injected, so there is nothing to recover from: %s", g.state.why())
 		return nil
 	}
@@ -233,7 +233,7 @@ func (g *GameDay) deadline(ctx context.Context) (context.Context, context.Cancel
 	ctx, cancel := context.WithCancelCause(ctx)
 	var waiting sync.WaitGroup
 	waiting.Go(func() {
-		if g.state.passSinceStrike(ctx, g.procedure.Within) == nil {
+		if g.state.waitSinceFault(ctx, g.procedure.Within) == nil {
 			cancel(fmt.Errorf("the team's time limit of %v expired: %w", g.procedure.Within, context.DeadlineExceeded))
 		}
 	})
@@ -268,8 +268,8 @@ func (g *GameDay) await(ctx context.Context) (out harness.Output, err error) {
 	return harness.Output{Stdout: why + "\n"}, nil
 }
 
-// leaving is how long to wait for the shells to receive a final message.
-const leaving = 2 * time.Second
+// disconnectTimeout is how long to wait for the shells to receive a final message.
+const disconnectTimeout = 2 * time.Second
 
 // shut ends the team's part: it tells the shells why, and stops their commands.
 func (g *GameDay) shut() (err error) {
@@ -279,7 +279,7 @@ func (g *GameDay) shut() (err error) {
 	g.closed = true
 	g.state.finish("the drill was stopped") // unless somebody ended it before
 	if g.server != nil {
-		g.state.awaitLeave(leaving)
+		g.state.awaitLeave(disconnectTimeout)
 		err = errors.Join(g.server.Close(), <-g.served)
 	}
 	err = errors.Join(err, g.seat.close(g.drill))

@@ -26,6 +26,6 @@ func TestCheckingTheGoalsDoesNotRevealTheStrike(t *testing.T) {
 	game := &GameDay{state: newRules().state}
 	_, before := game.checkGoals(t.Context())
 	refuses(t, "a check before the strike", before, "no alarm")
-	game.state.strikes()
+	game.state.markFaultInjected()
 	NewWithT(t).Expect(game.checkGoals(t.Context())).Error().To(MatchError(before.Error()))
 }

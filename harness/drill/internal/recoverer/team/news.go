@@ -114,7 +114,7 @@ func (n *news) between(before, now gameday.Wall) (lines []string) {
 func (n *news) conclude(verdict string) {
 	n.verdict = verdict
 	close(n.judged)
-	ctx, cancel := context.WithTimeout(context.Background(), leaving)
+	ctx, cancel := context.WithTimeout(context.Background(), disconnectTimeout)
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the shells have the verdict", func(context.Context) (bool, string) { return n.readers.Load() == 0, "" })
 	_ = n.server.Close()

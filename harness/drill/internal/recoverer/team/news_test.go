@@ -22,7 +22,7 @@ func TestNewsAppearsOnceAndHidesTheStrike(t *testing.T) {
 		told = r.wall()
 		return n.between(before, told)
 	}
-	r.strikes()
+	r.markFaultInjected()
 	r.Serves(time.Second, false)
 	g.Expect(latest()).To(BeEmpty())
 
@@ -45,7 +45,7 @@ func TestNoticeGetsTheSameAnswerBeforeTheStrike(t *testing.T) {
 		return out.String()
 	}
 	early := answer()
-	r.strikes()
+	r.markFaultInjected()
 	g.Expect(answer()).To(And(HavePrefix("Noted: ann"), Equal(early)))
 }
 

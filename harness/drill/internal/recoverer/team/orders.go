@@ -21,7 +21,7 @@ const orderDeadline = 60 * time.Second
 // Inject injects an extra fault for the facilitator. Once started, it finishes even if the request is canceled or the team is
 // done, because a partial fault would make the evidence impossible to interpret.
 func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
-	if err := g.orders(); err != nil {
+	if err := g.admitOrder(); err != nil {
 		return err
 	}
 	defer g.ordered.Done()
@@ -30,8 +30,8 @@ func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
 	return g.inject(ctx, order)
 }
 
-// orders returns an error if no extra fault can be injected now. Otherwise it adds one to g.ordered.
-func (g *GameDay) orders() error {
+// admitOrder returns an error if no extra fault can be injected now. Otherwise it adds one to g.ordered.
+func (g *GameDay) admitOrder() error {
 	return g.state.act(func() (string, error) {
 		if !g.state.hasBegun() {
 			return "", hint.Add(refused("the scenario's own fault must be injected and observed first"), "try again once the recovery has begun")
@@ -55,10 +55,10 @@ func (g *GameDay) inject(ctx context.Context, order gameday.Order) error {
 			return err
 		}
 	}
-	return g.losses.Breaking(ctx, func() (bool, error) { return g.breaks(ctx, k, h, order) })
+	return g.losses.Breaking(ctx, func() (bool, error) { return g.applyFault(ctx, k, h, order) })
 }
 
-func (g *GameDay) breaks(ctx context.Context, k faultkind.Kind, h harness.Host, order gameday.Order) (broke bool, err error) {
+func (g *GameDay) applyFault(ctx context.Context, k faultkind.Kind, h harness.Host, order gameday.Order) (broke bool, err error) {
 	state, err := h.Etcd(ctx)
 	g.site.Hosts.NoteLost(h, err)
 	if err := k.Needs.Check(order.Host, state, err); err != nil {

@@ -69,11 +69,11 @@ type state struct {
 	debrief   []gameday.DebriefSection
 
 	// The cluster, as the pages show it.
-	service dataloss.Service
-	figures figures
-	hosts   []gameday.Inside
-	unused  []string       // clean hosts that nobody ordered: no part of the cluster
-	steps   []gameday.Step // the last of the team's calls
+	service      dataloss.Service
+	trafficStats trafficStats
+	hosts        []gameday.Inside
+	unused       []string       // clean hosts that nobody ordered: no part of the cluster
+	steps        []gameday.Step // the last of the team's calls
 }
 
 func newState(surprise bool, within time.Duration, clock func() time.Duration, say func(string, ...any)) *state {
@@ -284,16 +284,16 @@ func (e *state) strikesAt(now time.Duration) time.Duration {
 	return e.strikeAt + e.kept.Paused(e.planned, now)
 }
 
-// arms blocks pauses until the fault has been injected. It returns false, and blocks nothing, if the game day is paused.
-func (e *state) arms() bool {
+// tryArm blocks pauses until the fault has been injected. It returns false, and blocks nothing, if the game day is paused.
+func (e *state) tryArm() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.armed = !e.paused()
 	return e.armed
 }
 
-// strikes records that the fault is being injected now. It returns false if the game day is already over.
-func (e *state) strikes() bool {
+// markFaultInjected records that the fault is being injected now. It returns false if the game day is already over.
+func (e *state) markFaultInjected() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.isOverLocked() {

@@ -57,7 +57,7 @@ func TestChangesWaitForTheRecoveryToBegin(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			t.Log(name)
 			r := newRules()
-			r.strikes()
+			r.markFaultInjected()
 			if err := r.admit(t.Context(), exec("ann", "ls", "/")); err != nil {
 				t.Fatal(err)
 			}
@@ -100,12 +100,12 @@ func TestForgottenPauseExpires(t *testing.T) {
 	for name, waits := range map[string]func(*rules) func(context.Context) error{
 		"before the strike": func(r *rules) func(context.Context) error {
 			r.planStrike(r.clock() + time.Second)
-			return r.passUntilStrike
+			return r.waitUntilFault
 		},
 		"after it": func(r *rules) func(context.Context) error {
-			r.strikes()
+			r.markFaultInjected()
 			r.begins()
-			return func(ctx context.Context) error { return r.passSinceStrike(ctx, time.Second) }
+			return func(ctx context.Context) error { return r.waitSinceFault(ctx, time.Second) }
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -142,7 +142,7 @@ func TestPauseDelaysTheStrike(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.set(60 * time.Second)
-	if r.arms() {
+	if r.tryArm() {
 		t.Error("it strikes although it is paused")
 	}
 	r.mu.Lock()
@@ -151,7 +151,7 @@ func TestPauseDelaysTheStrike(t *testing.T) {
 	}
 	r.mu.Unlock()
 	passed := make(chan error, 1)
-	go func() { passed <- r.passUntilStrike(t.Context()) }()
+	go func() { passed <- r.waitUntilFault(t.Context()) }()
 	r.set(90 * time.Second) // what was to pass has passed, had nobody paused
 	select {
 	case err := <-passed:
@@ -169,11 +169,11 @@ func TestPauseDelaysTheStrike(t *testing.T) {
 	if err := <-passed; err != nil {
 		t.Fatal(err)
 	}
-	if !r.arms() {
+	if !r.tryArm() {
 		t.Error("nobody pauses it, and it does not strike")
 	}
 	refuses(t, "a pause", r.Pause(), "it strikes at this moment")
-	r.strikes()
+	r.markFaultInjected()
 	if err := r.Pause(); err != nil {
 		t.Error(err)
 	}

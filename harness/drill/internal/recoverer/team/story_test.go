@@ -44,7 +44,7 @@ func (r *rules) happens(t *testing.T, by string, what []string) (err error) {
 	text := strings.Join(what[1:], " ")
 	switch by + " " + what[0] {
 	case "the-drill strikes":
-		r.strikes()
+		r.markFaultInjected()
 	case "the-drill begins": // the recovery
 		r.begins()
 	case "the-drill looks":

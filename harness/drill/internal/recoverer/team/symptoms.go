@@ -37,7 +37,7 @@ func (m *monitor) confirm(symptom string, now time.Duration) string {
 		m.pending = symptom
 		m.since = now
 	}
-	if now-m.since < confirmed {
+	if now-m.since < alarmDelay {
 		return ""
 	}
 	return symptom

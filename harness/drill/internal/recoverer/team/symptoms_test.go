@@ -59,7 +59,7 @@ func TestASymptomFollowsAnEarlyNotice(t *testing.T) {
 	g := NewWithT(t)
 	r := newRules()
 	r.set(time.Second)
-	r.strikes()
+	r.markFaultInjected()
 	g.Expect(r.Notice("ann")).To(Succeed())
 	g.Expect(r.wall().Symptom).To(Equal(reportedByTeam))
 

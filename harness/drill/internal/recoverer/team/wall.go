@@ -58,7 +58,7 @@ func (e *state) wall() gameday.Wall {
 	now := e.clock()
 	w := gameday.Wall{
 		Phase: gameday.Waiting, Now: now, Alarm: e.kept.Alarm, Within: e.within, Paused: e.paused() && !e.isOverLocked(),
-		Since: e.service.Since, Traffic: e.figures.seconds(now), Hosts: []gameday.Host{}, Backups: []gameday.Backup{},
+		Since: e.service.Since, Traffic: e.trafficStats.seconds(now), Hosts: []gameday.Host{}, Backups: []gameday.Backup{},
 		Hints: slices.Clone(e.kept.Hints), Shells: []string{}, Noticed: e.kept.Noticed.By,
 	}
 	for _, h := range e.hosts {

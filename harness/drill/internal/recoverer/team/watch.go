@@ -29,7 +29,7 @@ const (
 func (g *GameDay) watch() {
 	g.repeat(watchEvery, func(context.Context) { g.state.watchService() })
 	g.repeat(roundEvery, func(context.Context) { g.state.refresh() })
-	g.repeat(roundEvery, g.round)
+	g.repeat(roundEvery, g.pollHosts)
 	g.repeat(backupsEvery, g.site.Backups.Look)
 }
 
@@ -42,8 +42,8 @@ func (g *GameDay) repeat(every time.Duration, do func(context.Context)) {
 	})
 }
 
-// round polls every host and its etcd once, and updates the dashboard.
-func (g *GameDay) round(ctx context.Context) {
+// pollHosts polls every host and its etcd once, and updates the dashboard.
+func (g *GameDay) pollHosts(ctx context.Context) {
 	endCheckpoint := g.beginCheckpoint(ctx)
 	asked := g.state.clock()
 	var hosts []gameday.Inside

@@ -72,7 +72,7 @@ func TestFaultsAreRefusedOutsideTheRecovery(t *testing.T) {
 	g := &GameDay{state: r.state}
 	order := gameday.Order{Kind: "power-off", Host: "m1"}
 	refuses(t, "before the strike", g.Inject(t.Context(), order), "own strike comes first")
-	r.strikes()
+	r.markFaultInjected()
 	refuses(t, "before it was looked at", g.Inject(t.Context(), order), "own strike comes first")
 	r.begins()
 	r.set(time.Minute)

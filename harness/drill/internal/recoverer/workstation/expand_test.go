@@ -75,7 +75,7 @@ func TestFailedLinesAreThoseThatNeverSucceededAndAreNoSteps(t *testing.T) {
 		{StepFailure: harness.StepFailure{Place: "s.sh:3", Command: "grep -q a b", ExitCode: 2}, Looks: true},
 	}
 	steps := []harness.StepRecord{{Kind: harness.StepCommand, Place: "s.sh:2", Output: harness.Output{ExitCode: 1}}}
-	if got := f.beside(steps); !slices.Equal(got, want) {
+	if got := f.withoutSteps(steps); !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

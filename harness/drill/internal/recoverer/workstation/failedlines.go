@@ -42,8 +42,8 @@ func (f *failedLines) begin(step realstep.Step) (end func(*realstep.Result)) {
 	}
 }
 
-// beside returns the failed commands, except those that only passed on the exit status of a step, as ssh does.
-func (f *failedLines) beside(steps []harness.StepRecord) []harness.FailedLine {
+// withoutSteps returns the failed commands, except those that only passed on the exit status of a step, as ssh does.
+func (f *failedLines) withoutSteps(steps []harness.StepRecord) []harness.FailedLine {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(f.lines), func(l harness.FailedLine) bool {

@@ -8,21 +8,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
-// ran is a command of a script, with its own output.
-type ran struct {
+// executedCommand is a command of a script, with its own output.
+type executedCommand struct {
 	event   event
 	printed *relay.Clip
 	failed  bool // the next command found a status other than 0
 }
 
 // recent is the last commands of a script, in order.
-type recent []ran
+type recent []executedCommand
 
 // maxRecent is how many commands are kept. It is enough for one round of a loop that waits.
 const maxRecent = 64
 
 func (r recent) with(e event) recent {
-	return append(r[max(0, len(r)-maxRecent+1):], ran{event: e, printed: &relay.Clip{Most: maxEvent}})
+	return append(r[max(0, len(r)-maxRecent+1):], executedCommand{event: e, printed: &relay.Clip{Most: maxEvent}})
 }
 
 // expansionOf returns the expansion of a command's last run.

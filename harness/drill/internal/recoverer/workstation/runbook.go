@@ -209,7 +209,7 @@ func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Outpu
 		r.recordLacks(ctx, first, all)
 		recorder, redact := r.procedure.Recorder, r.procedure.Site.Backups.Store.Secrets.Redact
 		recorder.SetLineTimes(r.lineTimes())
-		recorder.SetFailedLines(r.failedLines.beside(recorder.Evidence().Steps), redact)
+		recorder.SetFailedLines(r.failedLines.withoutSteps(recorder.Evidence().Steps), redact)
 		recorder.SetSources(r.sources(recorder.Evidence()), redact)
 	}
 	return first.output(), err

@@ -185,18 +185,18 @@ func (w *Workstation) answer(conn net.Conn, host string) {
 	w.calls.Add(1)
 	w.mu.Unlock()
 	defer w.calls.Done()
-	if err := bastion.Answer(w.open, conn, located{w, host}); err != nil {
+	if err := bastion.Answer(w.open, conn, machineHandler{w, host}); err != nil {
 		w.site.Recorder.Broke(host, err)
 	}
 }
 
-// located handles the calls from one machine, and fills in their host and source location.
-type located struct {
+// machineHandler handles the calls from one machine, and fills in their host and source location.
+type machineHandler struct {
 	w    *Workstation
 	host string
 }
 
-func (l located) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
+func (l machineHandler) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
 	if step, ok := realstep.Of(c); ok {
 		step.Host = cmp.Or(l.w.layout.HostNamed(strings.Fields(step.Host)...), l.host)
 		step.Place = placeOf(step.Place)
