@@ -18,7 +18,7 @@ type DcosRestore struct {
 
 const dcosDocument = "dcos-troubleshooting-etcd.md"
 
-// DcosScenario is a section of the document.
+// DcosScenario cites a section of the DC/OS etcd troubleshooting guide.
 func DcosScenario(section string) harness.Source {
 	return harness.Source{Document: dcosDocument, Section: section}
 }

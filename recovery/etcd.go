@@ -14,7 +14,7 @@ import (
 type EtcdSnapshotRestore struct {
 	// Survivor is the remaining host, or empty if there is none. The other hosts are re-created with their old names.
 	Survivor string
-	// TLS issues certificates for the new hosts from the site's CA bundle.
+	// TLS issues certificates for the new hosts from the CA bundle that is stored with the backups.
 	TLS bool
 	// NoBump restores without --bump-revision and --mark-compacted, so revisions are reused.
 	NoBump bool

@@ -33,14 +33,14 @@ func kubeadm(section string) harness.Source {
 const parkedManifest = "/root/etcd.yaml"
 
 const (
-	// parkEtcd is the document's own command, which fails the second time.
+	// parkEtcd stops etcd by moving its manifest away, exactly as documented. It fails if it is run twice.
 	parkEtcd  = harness.Script("mkdir -p /root && mv " + harness.ManifestPath + " " + parkedManifest)
 	startEtcd = harness.Script("mv " + parkedManifest + " " + harness.ManifestPath)
 	wipeData  = harness.Script("rm -rf " + harness.DataDir)
 )
 
-// Steps follow the document's numbers. It is written for three masters, and its
-// steps 6 and 7 are repeated for each further one.
+// Steps follows the document's numbering. The document assumes three masters; its steps 6 and 7 are repeated for each
+// additional master.
 func (p KubeadmForceNewCluster) Steps(hosts []string) ([]harness.Step, error) {
 	if !slices.Contains(hosts, p.Survivor) {
 		return nil, fmt.Errorf("the survivor %s is not one of the hosts %v", p.Survivor, hosts)
@@ -97,7 +97,7 @@ func (p KubeadmForceNewCluster) addBack(h string, joined []string) []harness.Ste
 	survivor := harness.Hosts(p.Survivor)
 	add := kubeadm("step 6.2")
 	start := func(substep string) harness.Source { return kubeadm("step 7." + substep) }
-	if len(joined) > 2 { // which refers back to steps 6 and 7
+	if len(joined) > 2 { // for later masters, the document refers back to steps 6 and 7
 		add = kubeadm("step 8.1")
 		start = func(substep string) harness.Source { return kubeadm("step 8.2, as 7." + substep) }
 	}

@@ -9,9 +9,8 @@ import (
 // etcdIsStopped succeeds on a host where no etcd process runs.
 const etcdIsStopped = harness.Script("! pidof etcd")
 
-// writeManifest writes the static-pod manifest of a host ("" for the host the
-// step runs on) by here-document, its flags changed as given ("name=value",
-// which may hold template calls).
+// writeManifest returns a script that writes a host's static Pod manifest to path. If host is "", it uses the host on which the
+// step runs. Each change overrides a flag, as "name=value", and may contain template calls.
 func writeManifest(path, host string, changes ...string) harness.Script {
 	call := "{{manifest "
 	if host == "" {

@@ -28,7 +28,7 @@ func rancher(section string) harness.Source {
 
 const disasterSnapshot = "/root/disaster.db"
 
-// Steps is for the three instances that Rancher runs.
+// Steps returns the steps for exactly three hosts, the number on which Rancher runs etcd.
 func (p RancherDisaster) Steps(hosts []string) ([]harness.Step, error) {
 	if !slices.Contains(hosts, p.Survivor) {
 		return nil, fmt.Errorf("the survivor %s is not one of the hosts %v", p.Survivor, hosts)

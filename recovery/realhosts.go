@@ -13,7 +13,8 @@ func (p ClearPartition) StepsOnRealHosts(hosts []string) ([]harness.Step, error)
 	return p.Steps(hosts)
 }
 
-// StepsOnRealHosts is Steps for hosts that have their own supervisor, paths and members' names.
+// StepsOnRealHosts adapts Steps to system containers (--cluster), where the supervisor, the paths and the member names come
+// from the user's cluster.
 func (p AfterPowerCut) StepsOnRealHosts(hosts []string) ([]harness.Step, error) {
 	steps, err := p.Steps(hosts)
 	if err != nil {

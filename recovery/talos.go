@@ -103,7 +103,7 @@ if test "$list" != '{{known "` + members + `"}}'; then echo "this node lists oth
 	return append(steps, ask)
 }
 
-// machineTypes refuses while there is a node of type init.
+// machineTypes returns steps that convert the nodes in p.Convert, and then abort if any node has the machine type init.
 func (p TalosRecover) machineTypes() []harness.Step {
 	var steps []harness.Step
 	if len(p.Convert) > 0 {
@@ -118,7 +118,7 @@ func (p TalosRecover) machineTypes() []harness.Step {
 if test "$type" = init; then echo "nodes of type init cannot be recovered: convert it to controlplane first"; exit 1; fi`)})
 }
 
-// preparing is the state of a node on which etcd waits to be bootstrapped or to join.
+// preparing returns a step that verifies that etcd is in Talos' Preparing state: waiting to be bootstrapped or to join.
 func preparing() harness.Step {
 	return harness.Step{Name: "make sure that etcd is preparing on every node", From: talos("recovering from the backup"), On: harness.Everyone, AtOnce: true,
 		Do: harness.Script(`if pidof etcd; then echo "STATE Running"; exit 1; fi

@@ -2,8 +2,7 @@ package recovery
 
 import "github.com/etcd-firedrill/firedrill/harness"
 
-// Team is a manual recovery without a fixed procedure. Each person has a shell that reaches the hosts only through `firedrill host
-// …`.
+// Team is a manual recovery without a fixed procedure. Each person's shell reaches the hosts only through `firedrill host`.
 type Team struct{}
 
 // Steps returns a single step that hands the recovery to the team.

@@ -48,7 +48,7 @@ func exchange(host, by string, members []string, stop, start harness.Source) []h
 	}
 }
 
-// clusterRuns waits until the members have agreed on the version of the etcd in a directory: 3.6 for 3.6.17.
+// clusterRuns returns a step that waits until the cluster version matches the etcd binary in a directory: 3.6 for 3.6.17.
 func clusterRuns(etcd, name string, from harness.Source) harness.Step {
 	return harness.Step{Name: name, From: from, On: harness.Everyone, Await: true, Do: harness.Script(minorOf(etcd) + `
 answer=$(wget -qO- {{client name}}/version) && echo "$answer"
@@ -63,7 +63,7 @@ func minorOf(etcd string) string {
 // UpgradeRollback abandons a rolling upgrade during which quorum was lost. The cluster and its snapshots still have the old
 // version, so every member is restored with the old etcd.
 type UpgradeRollback struct {
-	Survivor string // its etcd was upgraded
+	Survivor string // the remaining host, whose etcd was already upgraded
 }
 
 // Steps are those of a restore, with the old etcd put back on the survivor.

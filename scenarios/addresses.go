@@ -43,7 +43,8 @@ func etcdNewAddresses() harness.Scenario {
 	return s
 }
 
-// addressesChanged: the disks hold every write, but the hosts that were shut down first lack the last ones.
+// addressesChanged moves every host to a new address. Every write is still on some disk, but the hosts that were shut down
+// first are missing the latest writes.
 func addressesChanged() harness.Scenario {
 	return disaster("addresses-changed", []string{"survivor", "quorum-loss", "network"}, func(s *harness.Scenario, _ int) {
 		s.Summary = "every host has a new address but keeps its disk"

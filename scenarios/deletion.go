@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// prefixDeleted: the cluster is healthy, and the newest backup lacks the keys too. A recovery may restore the last backup
-// that has them, or put them back into the running cluster.
+// prefixDeleted deletes a key prefix from a healthy cluster before the newest backup is taken. A recovery may restore the last
+// backup that has the keys, or put the keys back into the running cluster.
 func prefixDeleted() harness.Scenario {
 	return disaster("prefix-deleted", []string{"snapshot", "deletion"}, func(s *harness.Scenario, _ int) {
 		strikeAll(s)

@@ -8,8 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// Restores reports whether a scenario recovers by restoring a backup of the site's job, so that a snapshot policy can
-// be tested with it. A procedure that must refuse restores nothing.
+// Restores reports whether a scenario recovers by restoring a scheduled backup, so that it can test a backup policy. It is
+// false if the procedure is expected to abort.
 func Restores(s harness.Scenario) bool {
 	s = ByBackup(s)
 	if s.Backups.Every == 0 || s.Recover == nil || promises(s, check.ProcedureRefused{}) {
@@ -21,8 +21,8 @@ func Restores(s harness.Scenario) bool {
 	return err == nil && slices.ContainsFunc(steps, fetches) && slices.ContainsFunc(steps, replaces)
 }
 
-// ByBackup returns the scenario as a snapshot policy tests it: it restores a backup of the site's job, even if the
-// document prefers a fresh snapshot of a surviving node.
+// ByBackup adapts a scenario for testing a backup policy: the recovery restores a scheduled backup, even if the document
+// prefers a fresh snapshot of a surviving node.
 func ByBackup(s harness.Scenario) harness.Scenario {
 	return s.Changed(func(of *harness.Scenario) {
 		if p, ok := of.Recover.(recovery.TalosRecover); ok && !p.DBCopy {

@@ -218,7 +218,7 @@ func withinPolicy(s harness.Scenario) harness.Scenario {
 	return s
 }
 
-// alarmed raises an alarm that is backed up before anything else breaks.
+// alarmed raises an alarm before the scenario's faults, so that a backup contains the alarm.
 func alarmed(s harness.Scenario) harness.Scenario {
 	s.Break = append([]harness.Fault{fault.RaiseAlarm{Who: harness.Hosts("m1"), BackedUp: true}}, s.Break...)
 	return s

@@ -44,8 +44,9 @@ func spareOne(s *harness.Scenario) harness.Victims {
 	return offer(s, choices, 0)
 }
 
-// stopInTurn sets the choices of a disaster that stops the members in turn, by default from the first. Its victims are the
-// minority that misses the last writes, so it needs three members.
+// stopInTurn offers the victims for a disaster that stops the members one after another, by default starting with the first.
+// The victims are the minority that stops first and misses the latest writes. With fewer than three members, all hosts are
+// victims.
 func stopInTurn(s *harness.Scenario) harness.Victims {
 	hosts := s.Given.Hosts()
 	if len(hosts) < 3 {

@@ -29,7 +29,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// The exit codes. Of several drills the worst decides, in the order 3, 1, 2, 0.
+// Exit codes. If several drills run, the worst code is used. From worst to best: 3, 1, 2, 0.
 const (
 	exitHeld         = 0
 	exitViolated     = 1
@@ -39,12 +39,12 @@ const (
 
 // app holds the dependencies of the commands. Tests replace them.
 type app struct {
-	in      io.Reader // for commands on hosts; nil: none
+	in      io.Reader // standard input for commands on hosts; may be nil
 	console console.Console
 
 	scenarios func() []harness.Scenario
-	disasters []harness.Scenario // need a runbook or a team
-	upgrades  []harness.Scenario // need two versions of etcd
+	disasters []harness.Scenario // scenarios that a runbook or a team must recover
+	upgrades  []harness.Scenario // scenarios that require two etcd versions
 	validate  func(harness.Scenario, drill.Options) error
 	run       func(context.Context, harness.Runtime, harness.Scenario, drill.Options) (reports.Report, error)
 	rejudge   func(dir string) (reports.Report, error)
@@ -54,14 +54,14 @@ type app struct {
 	pages     func(context.Context, string, gameday.Exercise) (gamedayrun.Pages, error)
 	signals   *console.Interrupts // nil in tests
 
-	settings []string // flags that were not typed, see defaults
+	settings []string // flags set outside the command line, with their origin
 	hasPlan  bool     // the command has read a plan
 
-	code int // of a command that returned no error
+	code int // exit code to use if the command returns no error
 }
 
-// execute runs the command line and returns the exit code. Go would end a panic with exit
-// code 2, which means inconclusive, so it becomes an error.
+// execute runs the command line and returns the exit code. A panic is converted to an error, because Go would exit with code 2,
+// which firedrill uses for an inconclusive drill.
 func (a *app) execute(ctx context.Context, args []string) int {
 	root := a.command()
 	root.SetArgs(args)
@@ -114,13 +114,14 @@ func (a *app) client() drillclient.Client {
 	return drillclient.Client{In: a.in, Console: &a.console, ExitCode: &a.code}
 }
 
-// defaults sets the flags that were not typed, and refuses empty values. In a runbook or a game day's shell it sets none,
-// because the FIREDRILL_ variables there are the drill's. Help, completion and clean work with a broken file too.
+// defaults sets omitted flags from the environment and the configuration file, and rejects empty values. It sets no flags
+// inside a runbook or a game day's shell, where the FIREDRILL_ variables describe the running drill. Help, completion and clean
+// work even if the configuration file is invalid.
 func (a *app) defaults(c *cobra.Command, _ []string) (err error) {
 	switch {
 	case os.Getenv(bastion.SocketVariable) != "", c.HasSubCommands():
 	case c.Name() == "clean" && !c.Flags().Changed("runtime"):
-	case c.Parent().Name() == "manifest": // its --image is firedrill's, and that of drills may be etcd's
+	case c.Parent().Name() == "manifest": // here --image is a firedrill image, but the default may be an etcd image
 	default:
 		a.settings, err = config.Apply(c, a.console.Say)
 	}
@@ -135,7 +136,7 @@ func (a *app) isDefault(flag string) bool {
 	return slices.ContainsFunc(a.settings, func(s string) bool { return strings.HasPrefix(s, flag+" ") })
 }
 
-// judge sets the exit code by the worst of these drills.
+// judge sets the exit code from the worst of the outcomes.
 func (a *app) judge(outcomes []render.Outcome) {
 	fromBest := []int{exitHeld, exitInconclusive, exitViolated, exitBroke}
 	for _, o := range outcomes {

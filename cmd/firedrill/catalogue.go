@@ -30,7 +30,8 @@ func (a *app) catalogueCommand() *cobra.Command {
 	})
 }
 
-// measured returns why a report cannot be in the catalogue. To leave it out silently would give wrong figures.
+// measured returns an error if a report cannot be included in the catalogue. Skipping the report silently would distort the
+// statistics.
 func (a *app) measured(report reports.Report) error {
 	all := names(a.scenarios())
 	switch {

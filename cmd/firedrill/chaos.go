@@ -114,7 +114,7 @@ func (a *app) applyChaosPlan(c *cobra.Command, file string) error {
 	return a.applyPlan(c, plan.Top.For(option.Chaos))
 }
 
-// validate returns an error for values that are wrong on any hosts.
+// validate rejects flag values that are invalid regardless of the runtime.
 func (o *chaosOptions) validate() error {
 	switch {
 	case o.search.For <= 0:
@@ -156,14 +156,14 @@ func (o *chaosOptions) jobOf(s harness.Schedule) batch.Job {
 	return j
 }
 
-// replaySchedule runs the schedule of a file as run does a scenario.
+// replaySchedule runs the schedule in the --replay file, in the same way that `firedrill run` runs a scenario.
 func (a *app) replaySchedule(ctx context.Context, o *chaosOptions) error {
 	file, err := os.Open(o.replay)
 	if err != nil {
 		return hint.Add(fmt.Errorf("--replay: %w", err), "pass the schedule.yaml from the evidence directory of a chaos drill")
 	}
 	defer file.Close()
-	o.search.Without = nil // a default for searches
+	o.search.Without = nil // a configured default for --without applies only to searches
 	s, err := o.search.Read(file)
 	if err != nil {
 		return fmt.Errorf("replay %s: %w", o.replay, err)
@@ -187,7 +187,7 @@ func (a *app) replaySchedule(ctx context.Context, o *chaosOptions) error {
 	return a.conclude(o.files, outcomes, len(jobs))
 }
 
-// printSchedule is the dry run. --replay reads each of its formats.
+// printSchedule implements --dry-run. --replay accepts the output in any format.
 func (a *app) printSchedule(o *chaosOptions, s harness.Schedule) error {
 	if err := a.checkJobs(&o.drillFlags, []batch.Job{o.jobOf(s)}); err != nil {
 		return err
@@ -222,7 +222,7 @@ func (a *app) search(ctx context.Context, o *chaosOptions) error {
 		j.Shows = func(harness.Event) bool { return a.console.Verbose }
 		return runner.Report(ctx, j)
 	})
-	if result.Schema == 0 { // it never began
+	if result.Schema == 0 { // the search never started
 		return err
 	}
 	result.Runtime = runner.Runtime.Name()

@@ -64,13 +64,13 @@ func clusterPath(dir string) string {
 	return dir
 }
 
-// needsCluster returns the error for something that works only on real hosts.
+// needsCluster returns the error for a feature that requires --cluster.
 func needsCluster(what string) error {
 	return hint.Add(errors.New(what+" requires --cluster"), option.AddCluster)
 }
 
-// refuseCluster has a command say that it does not run on real hosts. It has no such flag, so that a default of
-// --cluster does not reach it.
+// refuseCluster makes c reject --cluster with an explanation. The flag is not defined on c, so that a configured default for
+// --cluster does not affect the command.
 func refuseCluster(c *cobra.Command) {
 	c.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		if missing := (*pflag.NotExistError)(nil); errors.As(err, &missing) && missing.GetSpecifiedName() == "cluster" {

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// everyComplication is the value of --complication that tries each in a drill of its own.
+// everyComplication is the value of --complication that runs one drill per complication.
 const everyComplication = "all"
 
 func complicationNames() (names []string) {
@@ -23,7 +23,7 @@ func complicationNames() (names []string) {
 	return names
 }
 
-// complicationFlag adds --complication, which takes the names of the complications and these values.
+// complicationFlag adds --complication, which accepts the complication names and the values in more.
 func complicationFlag(c *cobra.Command, to *string, more ...string) {
 	values := append(complicationNames(), more...)
 	c.Flags().StringVar(to, "complication", "", "add a second problem to the disaster, by `name`: "+strings.Join(values, ", ")+
@@ -39,7 +39,7 @@ func parseComplication(name string) (harness.Complication, error) {
 	return c, nil
 }
 
-// possible returns a function that says why the scenario or the runtime cannot have a job's complication.
+// possible returns a function that fails if the scenario or the runtime does not support a job's complication.
 func (a *app) possible(ctx context.Context, o *runOptions) func(batch.Job) error {
 	return func(j batch.Job) error {
 		if err := a.validate(j.Scenario, j.Options); err != nil {

@@ -1,11 +1,11 @@
-// Command firedrill breaks a real etcd cluster in a documented way, recovers it
-// by the documented procedure, and proves what came back.
+// Command firedrill breaks a real etcd cluster in a documented way, recovers it with the documented procedure, and verifies the
+// result.
 //
-// This package is flags, help and exit codes: 0 Held, 1 Violated, 2 Inconclusive, 3 the harness failed or the command was
-// wrong. Each command has a file of its name. The work is done below internal, by harness/drill and by reports/render.
+// This package defines the flags, the help and the exit codes: 0 Held, 1 Violated, 2 Inconclusive, 3 internal or usage error.
+// Each command is in a file named after it. The work is done by the packages under internal, harness/drill and reports/render.
 //
 // The commands for a runbook or a game day's shell are in internal/drillclient.
 //
-// The same binary is the agent on every host, and etcd, etcdctl and etcdutl if it is called by
-// those names: see dispatched.
+// The same binary also runs as the agent on every host, and as etcd, etcdctl or etcdutl when invoked under one of those names.
+// See dispatched.
 package main

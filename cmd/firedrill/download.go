@@ -14,7 +14,7 @@ func addReleaseFlags(f *pflag.FlagSet, r *download.Release) {
 	f.StringVar(&r.Mirror, "kubernetes-mirror", "", "download Kubernetes from this `URL` (default: "+download.KubernetesURL+")")
 }
 
-// checkRelease returns an error if Kubernetes runs, and the flags for its download are invalid.
+// checkRelease validates the flags for downloading Kubernetes. It ignores them unless kubernetes is true.
 func checkRelease(r download.Release, kubernetes bool) error {
 	if r.Version == "" || !kubernetes {
 		return nil

@@ -30,10 +30,10 @@ type drillFlags struct {
 	hosts   hostFlags
 	drill   drill.Options
 	runbook ownRunbook
-	victims []string // as typed
+	victims []string // the unparsed values of --victim
 	rto     time.Duration
 	files   drillFiles
-	release download.Release // of Kubernetes
+	release download.Release // the Kubernetes release to download
 }
 
 // maxSeed keeps seeds short enough to be read out over the telephone.
@@ -54,7 +54,7 @@ func (o *drillFlags) addShowOutput(f *pflag.FlagSet) {
 	f.BoolVar(&o.drill.ShowOutput, "show-output", false, "with --preload-from, store and show all program output, even though it may contain the snapshot's data")
 }
 
-// addRealHosts adds the group of flags for real hosts.
+// addRealHosts adds the group of flags for system containers (--cluster).
 func (o *drillFlags) addRealHosts(c *cobra.Command) {
 	f := flagGroup(c, "System containers, with systemd, ssh and sudo")
 	f.StringVar(&o.hosts.Cluster, "cluster", "", "run in system containers of this `kind`: systemd, kubeadm, docker, "+
@@ -103,7 +103,7 @@ func (o *drillFlags) complete(flags *pflag.FlagSet) {
 	}
 	o.drill.Cluster = o.hosts.Cluster
 	if o.hosts.Cluster != "" && !config.Given(flags.Lookup("runtime")) {
-		o.hosts.Runtime = "auto" // the configuration file's choice is for other hosts
+		o.hosts.Runtime = "auto" // --cluster overrides a runtime from the configuration file
 	}
 	o.drill.Version = version()
 	o.drill.EtcdArgs = o.hosts.etcdArgs
@@ -131,8 +131,8 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 	return o.hosts.validate()
 }
 
-// newRunner checks all that the drills need before anything is started, and returns their runner. It sets the directory
-// of Kubernetes' programs in o and in the jobs.
+// newRunner checks the requirements of the jobs before anything is started, and returns a runner for them. It stores the
+// directory of the Kubernetes binaries in o and in each job.
 func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r batch.Runner, err error) {
 	defer func() {
 		if err != nil && batch.HasDrills(o.drill.Out) { // otherwise `firedrill check` would show an older result
@@ -160,8 +160,8 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 	return batch.Runner{Journal: a.journal(o.drill.Out), Console: &a.console, Drill: a.run, Runtime: rt, Parallel: 1, Clean: o.hosts.cleanCommand()}, err
 }
 
-// findKubernetes returns the directory of Kubernetes' programs before the first drill, because a build or a download takes
-// long. Without --kubernetes it returns "".
+// findKubernetes returns the directory of the Kubernetes binaries, or "" without --kubernetes. It is called before the first
+// drill, because building or downloading the binaries is slow.
 func (a *app) findKubernetes(ctx context.Context, o drill.Options, release download.Release) (string, error) {
 	if !o.Kubernetes {
 		return "", nil
@@ -197,12 +197,12 @@ func writeReports(w io.Writer, outcomes []render.Outcome) error {
 	return nil
 }
 
-// writeDrillFiles also annotates a job of GitHub Actions.
+// writeDrillFiles writes the output files and, in GitHub Actions, the job's annotations.
 func (a *app) writeDrillFiles(files drillFiles, outcomes []render.Outcome) error {
 	return errors.Join(files.Write(outcomes), a.annotate(outcomes))
 }
 
-// annotate writes to standard error, because that does not disturb --json.
+// annotate prints annotations when running in GitHub Actions. It uses standard error to keep the output of --json valid.
 func (a *app) annotate(outcomes []render.Outcome) error {
 	if os.Getenv("GITHUB_ACTIONS") != "true" {
 		return nil

@@ -51,7 +51,7 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 			return !slices.ContainsFunc(p.Facts, func(f reports.PlanFact) bool { return f.Name == "member" })
 		})
 		for i := range plan.Drills {
-			plan.Drills[i].Members = len(hosts) // a directory has its own number
+			plan.Drills[i].Members = len(hosts) // a cluster directory determines the number of members
 		}
 	}
 	if limits := limitsOf(o.hosts.flags); limits != "" {
@@ -60,7 +60,8 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 	return plan, nil
 }
 
-// printForecast prints a dry run. It fails if a drill would refuse the page, but says so first, so that the proposal comes last.
+// printForecast prints a dry run. If a Markdown runbook cannot run without additional flags, it sets a failing exit code. That
+// error is printed first, so that the output ends with the proposed flags.
 func (a *app) printForecast(o *runOptions, plan render.DrillsPlan) error {
 	if plan.Proposal != nil && plan.Proposal.Required {
 		a.console.Complain(fmt.Errorf("%s cannot run without the flags that are proposed below", o.runbook.path))
@@ -71,7 +72,7 @@ func (a *app) printForecast(o *runOptions, plan render.DrillsPlan) error {
 	return a.console.Result(style.DrillsPlan(plan), console.Line(plan))
 }
 
-// limitsOf returns the given flags that decide a verdict, with their values as they were read.
+// limitsOf lists the flags that are set and affect the verdict, with their parsed values.
 func limitsOf(flags *pflag.FlagSet) string {
 	var limits []string
 	flags.Visit(func(f *pflag.Flag) {

@@ -49,7 +49,7 @@ func namesEtcdRelease(cluster string) bool {
 	return err == nil
 }
 
-// releaseOfNodes returns the release of etcd that the files of a cluster name.
+// releaseOfNodes returns the etcd release that is specified in a cluster directory.
 func releaseOfNodes(cluster string) (string, error) {
 	version, err := drill.NodesEtcdVersion(cluster)
 	if err != nil {
@@ -68,12 +68,14 @@ func releaseOfNodes(cluster string) (string, error) {
 	return release.Version, nil
 }
 
-// ignoresEtcdVersion reports whether the configuration file asks for the nodes' version, which only real hosts have.
+// ignoresEtcdVersion reports whether `etcd-version: nodes` from the configuration file must be ignored, because --cluster is
+// not set.
 func (h *hostFlags) ignoresEtcdVersion() bool {
 	return h.etcdVersion == ofNodes && h.Cluster == "" && !config.Given(h.flags.Lookup("etcd-version"))
 }
 
-// checkKubeadm refuses real nodes whose Kubernetes cannot work with their etcd. It downloads and builds nothing.
+// checkKubeadm returns an error if the Kubernetes version of the nodes is incompatible with their etcd version. It downloads
+// and builds nothing.
 func (o *drillFlags) checkKubeadm(ctx context.Context) error {
 	switch {
 	case !o.drill.Kubernetes || o.hosts.Cluster == "":
@@ -85,6 +87,6 @@ func (o *drillFlags) checkKubeadm(ctx context.Context) error {
 	if dir == "" {
 		return nil
 	}
-	version, _ := exec.CommandContext(ctx, filepath.Join(dir, "kubeadm"), "version", "--output", "short").Output() // it may run only on the nodes
+	version, _ := exec.CommandContext(ctx, filepath.Join(dir, "kubeadm"), "version", "--output", "short").Output() // kubeadm may be unable to run on this machine
 	return o.hosts.FitsKubeadm(strings.TrimSpace(string(version)))
 }

@@ -17,10 +17,10 @@ type request struct {
 	scenario      harness.Scenario
 	options       *runOptions
 	complications []string           // for expansion.complicationsAddDrills
-	disaster      *planfile.Disaster // nil: it is not from a plan
+	disaster      *planfile.Disaster // nil unless the request comes from a plan
 }
 
-// expansion says how requests become drills. run and test differ only in these parameters.
+// expansion controls how requests are expanded into drills. The run and test commands differ only in these parameters.
 type expansion struct {
 	repeat int
 	shard  batch.Shard
@@ -29,7 +29,8 @@ type expansion struct {
 	// complicationsAddDrills says that each complication of a request adds one drill, on the first choice of victims. Otherwise
 	// the complication of the options is part of every drill.
 	complicationsAddDrills bool
-	// keepTakesFirst says that keep runs only the first drill of a request. Otherwise keep refuses a request with several.
+	// keepTakesFirst makes --keep run only the first drill of a request. Otherwise --keep rejects a request with several
+	// drills.
 	keepTakesFirst bool
 	// alwaysBatch says that even a single drill records its batch.
 	alwaysBatch bool
@@ -38,8 +39,8 @@ type expansion struct {
 // errKeepsSeveral is returned by expand. Each command adds its own hint.
 var errKeepsSeveral = option.Refuse(errors.New("--keep requires a single drill"), "keep")
 
-// expand returns the drills of the requests: for each choice of victims, for each complication and for each repeat, as far as
-// they are in the shard.
+// expand returns the drills for the requests: one per choice of victims, complication and repetition. Drills outside the shard
+// are omitted.
 func (a *app) expand(ctx context.Context, requests []request, e expansion) ([]batch.Job, error) {
 	var round []batch.Job
 	for _, r := range requests {
@@ -106,8 +107,8 @@ func (a *app) addComplicationJobs(ctx context.Context, r request, plain []batch.
 
 // complicationJobs returns a copy of a job for each of the complications.
 func (a *app) complicationJobs(j batch.Job, names []string, possible func(batch.Job) error) (jobs []batch.Job, err error) {
-	j.Options.Twice = false      // a recovery may stop at a complication
-	j.Options.EachVictim = false // only the first choice gets complications
+	j.Options.Twice = false      // a recovery may abort at a complication, leaving no cluster for a second drill
+	j.Options.EachVictim = false // complications run only with the first choice of victims
 	if slices.Equal(names, []string{everyComplication}) {
 		return batch.Complicated(j, possible, a.console.Say), nil
 	}

@@ -30,7 +30,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// gameDayOptions are the flags of gameday, which holds a game day or sends a message to one.
+// gameDayOptions are the flags of the gameday command, which starts a game day or sends a message to a running one.
 type gameDayOptions struct {
 	drillFlags
 	surprise     bool
@@ -43,7 +43,7 @@ type gameDayOptions struct {
 	noComparison bool
 	dryRun       bool
 	planFile     string
-	plan         *planfile.Plan // nil: none is used
+	plan         *planfile.Plan // nil without a plan
 	flags        *pflag.FlagSet
 	message      drillclient.Message
 }
@@ -151,10 +151,10 @@ func (a *app) leftOut() string {
 		"  %s, because another scenario has the same fault", words.And(atBirth), words.And(verbatim))
 }
 
-// isVerbatim reports a variant that differs from its scenario only in the procedure.
+// isVerbatim reports whether sc is a "-verbatim" variant, which differs from its base scenario only in the procedure.
 func isVerbatim(sc harness.Scenario) bool { return strings.HasSuffix(sc.Name, "-verbatim") }
 
-// validate returns an error for a wrong value. It parses the complication.
+// validate checks the flag values, and parses --complication into the drill's options.
 func (o *gameDayOptions) validate() (err error) {
 	if o.drill.Complication, err = parseComplication(o.complication); err != nil {
 		return err
@@ -181,7 +181,7 @@ func (o *gameDayOptions) readInvitations() error {
 	return nil
 }
 
-// holdGameDay holds a game day, or refuses before anything is started.
+// holdGameDay runs a game day. It validates all options before it starts anything.
 func (a *app) holdGameDay(c *cobra.Command, o *gameDayOptions, args []string) error {
 	if err := o.validate(); err != nil {
 		return err
@@ -274,8 +274,8 @@ func (a *app) forecastGameDay(ctx context.Context, o *gameDayOptions, team, docu
 // lacksRecovery reports whether a drill is a disaster without a runbook.
 func lacksRecovery(j batch.Job) bool { return j.Scenario.NeedsRecovery && j.Scenario.Recover == nil }
 
-// mustFit returns the drills that must be able to run. The documented one is among them even without a comparison: if
-// its procedure cannot recover so many members, the scenario is not meant for them.
+// mustFit returns the drills that must pass validation. The documented drill is included even with --no-comparison: if its
+// procedure does not support the cluster size, the scenario is not meant for that size.
 func mustFit(team, documented batch.Job) []batch.Job {
 	if lacksRecovery(documented) {
 		return []batch.Job{team}
@@ -302,7 +302,7 @@ func (a *app) gameDayScenario(o *gameDayOptions, args []string) (harness.Scenari
 		})
 	}
 	has := o.drill.Faultable.With(harness.Faultable{Address: o.hosts.Runtime != "kubernetes"})
-	var why error // the last scenario does not fit
+	var why error // why the last scenario was rejected
 	fit := slices.DeleteFunc(all, func(sc harness.Scenario) bool {
 		if sc.AtBirth || isVerbatim(sc) || has.With(harness.NeededBy(sc.Break...)) != has {
 			return true
@@ -321,7 +321,8 @@ func (a *app) gameDayScenario(o *gameDayOptions, args []string) (harness.Scenari
 	return fit[rand.New(rand.NewPCG(uint64(o.drill.Seed), 0x73757270)).IntN(len(fit))], nil
 }
 
-// drawVictims sets --victim to a choice of the seed. A documented scenario keeps the victims that its procedure names.
+// drawVictims chooses the victims at random, based on the seed. A documented scenario keeps the victims that its procedure
+// names.
 func (o *gameDayOptions) drawVictims(sc harness.Scenario) {
 	choices, hostnames, err := drill.VictimChoices(sc, o.drill)
 	if err != nil {
@@ -332,7 +333,8 @@ func (o *gameDayOptions) drawVictims(sc harness.Scenario) {
 	}
 }
 
-// surpriseBucket is the bucket of backups in a surprise: a scenario's own is named after its document.
+// surpriseBucket is the name of the backup bucket with --surprise. The usual name is derived from the scenario's document, and
+// would reveal the scenario.
 const surpriseBucket = "etcd-backups"
 
 // jobs returns the drill that the team recovers, and the one for comparison.
@@ -345,7 +347,7 @@ func (o *gameDayOptions) jobs(sc harness.Scenario) (team, documented batch.Job, 
 	documented = batch.Job{Scenario: sc, Options: o.drill}
 	team.Options.Flags = config.Words(o.flags, option.With(option.NotRerun)...)
 	documented.Options.Flags = config.Words(o.flags, option.With(option.NotRerun|option.OfTeam)...)
-	documented.Options.Within = 0 // these limits are the team's
+	documented.Options.Within = 0 // these limits apply only to the team
 	documented.Options.Strict = false
 	documented.Options.AcceptedHazards = nil
 	if team.Scenario, err = aims[0].runbook.expected(sc); err != nil {
@@ -360,7 +362,7 @@ func (o *gameDayOptions) jobs(sc harness.Scenario) (team, documented batch.Job, 
 	game := o.game
 	game.Surprise = o.surprise
 	game.Book, _ = stepNames(sc.WithMembers(o.drill.Members)) // a team may recover without documented steps
-	// Validation needs an Open, and Conduct replaces it.
+	// Validation requires Open to be set. Conduct replaces this placeholder.
 	game.Open = func(context.Context, gameday.Exercise, string) error {
 		return errors.New("internal error: the game day was not set up")
 	}

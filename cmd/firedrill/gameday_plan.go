@@ -60,7 +60,7 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 	for _, d := range o.plan.Disasters {
 		options := shared
 		victims := o.victims
-		if d.Name != sc.Name { // its runbook is only copied
+		if d.Name != sc.Name { // another disaster's runbook is copied for the team, but not run
 			victims = d.Settings["victim"].Values
 			options.Members, _ = strconv.Atoi(d.Settings.Value("members")) // 0 is the default
 			d.Settings = d.Settings.Matching(func(key option.Option) bool { return key.Name != "on" })
@@ -84,8 +84,8 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 	return team, documented, nil
 }
 
-// applyDisaster sets the flags that depend on the disaster. It draws the victims only if the plan says that its runbook handles
-// each of them.
+// applyDisaster sets the flags that depend on the disaster. It chooses random victims only if the plan has `victim: each`,
+// which means that the runbook handles any victim.
 func (a *app) applyDisaster(c *cobra.Command, o *gameDayOptions, sc harness.Scenario) error {
 	settings := o.plan.Top
 	if d, isListed := o.plan.Disaster(sc.Name); isListed {
@@ -129,7 +129,7 @@ func (a *app) runbookJob(d planfile.Disaster, shared drill.Options, victims []st
 	return jobs[0], nil
 }
 
-// The limits of a runbook on the facilitator's page.
+// Limits on how much of a runbook the facilitator's web page shows.
 const (
 	maxStepBytes = 64 << 10
 	maxSteps     = 300

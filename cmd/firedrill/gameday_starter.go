@@ -14,8 +14,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
-// useStarter gives a disaster without a runbook the starter runbook, if one fits the cluster: the facilitator sees it, and it runs
-// as the comparison. The team does not get it, because it would not have it in production. remove deletes the runbook's file.
+// useStarter uses the generated starter runbook for a disaster that has no runbook, if the cluster supports one. The runbook is
+// shown to the facilitator, and runs as the comparison. The team does not get the runbook, because they would not have it in
+// production. The returned function deletes the runbook's file.
 func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func()) {
 	hasStarter := documented.Options.Cluster != "" && slices.Contains(starter.Disasters, documented.Scenario.Name)
 	if !hasStarter || !lacksRecovery(*documented) {
@@ -26,13 +27,13 @@ func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func()) 
 	if err == nil {
 		err = a.adoptStarter(dir, team, documented)
 	}
-	if err != nil { // only the facilitator's page says so, because the reason may reveal a surprise
+	if err != nil { // shown only to the facilitator, because the error may reveal the scenario
 		team.Options.GameDay.Book = []string{"No comparison will run, because there is no starter runbook: " + err.Error()}
 	}
 	return func() { _ = os.RemoveAll(dir) }
 }
 
-// adoptStarter writes the starter runbook into a directory, and changes the jobs if it can run.
+// adoptStarter writes the starter runbook into dir and, if the runbook passes validation, updates both jobs to use it.
 func (a *app) adoptStarter(dir string, team batch.Job, documented *batch.Job) error {
 	runbook, err := starter.For(documented.Options, documented.Scenario.Name)
 	if err != nil {
@@ -78,7 +79,7 @@ func starterDisaster(name, path string, runbook starter.Runbook) planfile.Disast
 	return planfile.Disaster{Name: name, Place: "the starter runbook", Settings: settings}
 }
 
-// victimsOf returns the hosts that a disaster strikes, also if they are its default.
+// victimsOf returns the hosts that a job's disaster affects: the explicit victims, or else the disaster's default victims.
 func victimsOf(j batch.Job) ([]string, error) {
 	if j.Options.Victims != nil {
 		return j.Options.Victims, nil

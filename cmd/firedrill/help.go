@@ -41,7 +41,7 @@ func flagGroup(c *cobra.Command, title string) *pflag.FlagSet {
 	return c.Flags()
 }
 
-// groupAt returns the annotation with the heading that stands before the n-th flag of a command.
+// groupAt returns the key of the annotation that stores the heading before a command's n-th flag.
 func groupAt(n int) string { return fmt.Sprint("flag-group-", n) }
 
 // usualFlags returns the flags that -h shows. Only the commands with more than a dozen flags have any.
@@ -82,7 +82,8 @@ const moreHelp = `Usage:
 Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 error.
 `
 
-// printRootHelp prints one screen, which begins with the plan. Inside a drill it lists the commands that work there instead.
+// printRootHelp prints the top-level help, which fits on one screen and starts with the commands for a plan. Inside a drill it
+// lists the commands that work there instead.
 func printRootHelp(root *cobra.Command) {
 	w := root.OutOrStdout()
 	fmt.Fprintf(w, "%s\n\n", words.FirstLine(root.Long))
@@ -133,7 +134,7 @@ func listCommands(c *cobra.Command, group string) string {
 			fmt.Fprintf(columns, "  %s\t%s\n", sub.Name(), sub.Short)
 		}
 	}
-	_ = columns.Flush() // a builder takes everything
+	_ = columns.Flush() // writing to a strings.Builder cannot fail
 	return list.String()
 }
 

@@ -23,9 +23,9 @@ type hostFlags struct {
 	runtimes.Options
 	command      option.Commands
 	etcdArgs     []string
-	etcdVersion  string         // as it was given; validate sets Etcd.Version
-	flags        *pflag.FlagSet // all of the command's
-	cluster, pod *pflag.FlagSet // pod includes cluster
+	etcdVersion  string         // the raw flag value; validate resolves it into Etcd.Version
+	flags        *pflag.FlagSet // all flags of the command
+	cluster, pod *pflag.FlagSet // flags for --runtime kubernetes; pod is a superset of cluster
 }
 
 // releasedVersion matches the versions for which there is an image.
@@ -45,7 +45,7 @@ func (h *hostFlags) add(c *cobra.Command, upgrades bool) {
 		etcdBin += ". With --cluster, pass one directory. For an upgrade scenario, pass the flag twice, the old version first"
 	}
 	f.Var(&h.EtcdBin, "etcd-bin", etcdBin)
-	if h.command != option.Doctor { // the version decides nothing that it examines
+	if h.command != option.Doctor { // doctor's checks do not depend on the etcd version
 		h.addEtcdVersion()
 	}
 	flagGroup(c, "Hosts as pods, with --runtime kubernetes")
@@ -106,7 +106,7 @@ func podFlags(o *pods.Options) *pflag.FlagSet {
 	return f
 }
 
-// validate returns an error for a runtime or an etcd that the hosts cannot have. It sets the release of etcd.
+// validate rejects an unsupported runtime or etcd, and sets Etcd.Version.
 func (h *hostFlags) validate() (err error) {
 	if h.Etcd.Version, err = h.releaseToRun(); err != nil {
 		return option.Refuse(err, "etcd-version")
@@ -149,7 +149,8 @@ func (h *hostFlags) planned(ctx context.Context) string {
 	return text
 }
 
-// newRuntime returns the runtime of flags that were validated. It says why it was chosen, and which flags were not typed.
+// newRuntime returns the runtime for h, which must have been validated. It prints why the runtime was chosen, and which flags
+// were set outside the command line.
 func (a *app) newRuntime(ctx context.Context, h *hostFlags) (harness.Runtime, error) {
 	if !a.console.Quiet {
 		h.Progress = a.console.Err

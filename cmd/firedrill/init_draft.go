@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// draftPlan returns a plan with the starter runbooks that fit a cluster. The warnings include the reasons why others do not.
+// draftPlan returns a plan with the starter runbooks that support the cluster. The warnings also explain why any runbook was
+// omitted.
 func draftPlan(cluster string) (draft planfile.Draft, warnings []string, err error) {
 	draft, err = emptyDraft(cluster)
 	if err != nil {

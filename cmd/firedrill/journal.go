@@ -17,7 +17,8 @@ func (a *app) journal(dir string) *batch.Journal {
 	return &batch.Journal{Dir: dir, Warn: a.console.WarnOnce}
 }
 
-// sweepJournal returns nil for a sweep outside firedrill-runs, because its parent directory is the user's.
+// sweepJournal returns the journal in a sweep's parent directory. It returns nil unless that directory is firedrill-runs, to
+// avoid writing into the user's own directories.
 func (a *app) sweepJournal(sweepDir string) *batch.Journal {
 	parent := filepath.Dir(filepath.Clean(sweepDir))
 	if filepath.Base(parent) != defaultRunsDir {

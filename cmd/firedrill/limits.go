@@ -37,7 +37,7 @@ func (o *drillFlags) validateLimits() error {
 	return nil
 }
 
-// withRTO returns the scenario with the promise of --rto, if that is set.
+// withRTO adds the check for --rto to the scenario, if the flag is set.
 func (o *drillFlags) withRTO(sc harness.Scenario) harness.Scenario {
 	if o.rto == 0 {
 		return sc

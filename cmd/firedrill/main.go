@@ -29,13 +29,13 @@ func main() {
 		return
 	}
 	x509.SetFallbackRoots(bundledRoots())
-	klog.SetLogger(logr.Discard()) // client-go logs its retries there
+	klog.SetLogger(logr.Discard()) // silence client-go's retry messages
 	os.Exit(firedrill(os.Args[1:]))
 }
 
-// dispatched runs the other programs that this binary is: etcd and its tools, by the name
-// it is called by, the agent of a host, and the guard of a runbook. On an operator's machine
-// etcd's tools first report to the bastion.
+// dispatched runs one of the other programs in this multi-call binary, if args select one, and reports whether it did. The
+// programs are etcd and its tools, the host agent, and the process that supervises a runbook. On an operator's machine, etcd's
+// tools first report their invocation to the running drill (package bastion).
 func dispatched(args []string) bool {
 	return bastion.Main(args) || embedded.Main(args) || process.Main(args) || pods.Main(args) || operator.Main(args)
 }

@@ -39,7 +39,8 @@ func (a *app) manCommand() *cobra.Command {
 	}
 }
 
-// special finds what Markdown would read as markup, and code, in which it reads none. Indented lines are code.
+// special matches the characters that Markdown treats as markup. It also matches code spans and indented lines, which must not
+// be escaped.
 var special = lazyregexp.New("`[^`]*`|(?m:^(\t|  ).*)|[*_<]")
 
 // asMarkdown escapes the texts of a command and of those below it, because cobra makes manual pages from Markdown.
@@ -48,7 +49,7 @@ func asMarkdown(c *cobra.Command) {
 		*text = special.ReplaceAllStringFunc(*text, func(found string) string {
 			switch {
 			case strings.HasPrefix(found, "  "):
-				return "    " + found // as Markdown wants it
+				return "    " + found // a Markdown code block requires a deeper indent
 			case len(found) > 1:
 				return found
 			}

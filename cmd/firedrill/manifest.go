@@ -26,8 +26,8 @@ var manifests embed.FS
 
 // cronJob holds the values of the template cronjob.yaml.
 type cronJob struct {
-	Command  string // of firedrill: run, chaos or rehearse
-	Name     string // of the CronJob and its Secret
+	Command  string // the firedrill command: run, chaos or rehearse
+	Name     string // name of the CronJob and its Secret
 	Summary  string
 	Schedule string
 	Pods     int
@@ -35,7 +35,7 @@ type cronJob struct {
 	Longer   time.Duration // the time that a pod needs beyond usualDeadline
 	Image    string
 	Args     []string
-	Account  bool // hosts are pods, which takes the service account
+	Account  bool // the hosts run as pods, which requires the service account
 }
 
 func (a *app) manifestCommand() *cobra.Command {
@@ -160,7 +160,7 @@ func (a *app) manifestChaosCommand() *cobra.Command {
 			if _, err := o.search.First(); err != nil {
 				return err
 			}
-			if o.search.Parallel == 0 { // the pod requests one CPU, but sees all of its node
+			if o.search.Parallel == 0 { // the pod requests one CPU, but would detect all CPUs of its node
 				args = append(args, "--parallel=1")
 			}
 			job.Longer = o.search.For + o.search.ShrinkFor
@@ -189,7 +189,7 @@ func (a *app) printShardedJob(c *cobra.Command, job cronJob, hosts *hostFlags, a
 	case c.Flags().Changed("parallel") && job.Parallel < 1:
 		return fmt.Errorf("--parallel must be at least 1, got %d", job.Parallel)
 	case job.Parallel == 0 && job.Account:
-		// Pods with drills could take all room, and each would wait for its hosts.
+		// Avoid a deadlock: the job's pods could use up the cluster's capacity, and then all wait for their host pods.
 		job.Parallel = 1
 	case job.Parallel == 0:
 		job.Parallel = job.Pods
@@ -202,7 +202,7 @@ func (j *cronJob) shardFlags(c *cobra.Command) {
 	c.Flags().IntVar(&j.Pods, "pods", 1, "split the drills among `n` pods")
 }
 
-// usualDeadline ends a pod that hangs.
+// usualDeadline is the default time limit after which a hung pod is stopped.
 const usualDeadline = 6 * time.Hour
 
 // Deadline returns the seconds after which Kubernetes ends a pod.
@@ -272,7 +272,7 @@ func (a *app) printManifest(name string, values any) error {
 	return t.Execute(a.console.Out, values)
 }
 
-// inYAML returns a text as YAML reads it back, in one line.
+// inYAML encodes text as a single-line YAML scalar.
 func inYAML(text string) (string, error) {
 	var value any = text
 	if strings.Contains(text, "\n") {

@@ -21,13 +21,13 @@ import (
 // ownRunbook is the user's runbook and its expected result.
 type ownRunbook struct {
 	path    string
-	unsafe  bool // run it although it acts outside the drill
+	unsafe  bool // --allow-unsafe-runbook
 	members string
 	expect  check.Expectation
 
-	run      drill.RunbookOptions // without Set and the sections
+	run      drill.RunbookOptions // options fills in Set and the sections
 	sections []string
-	set      []string // as typed
+	set      []string // the unparsed values of --set
 }
 
 func (r *ownRunbook) flags(f *pflag.FlagSet) {
@@ -37,7 +37,7 @@ func (r *ownRunbook) flags(f *pflag.FlagSet) {
 	r.expectations(f, "the runbook")
 }
 
-// realHostFlags adds the flags that say how a runbook is run on real hosts.
+// realHostFlags adds the flags that control how a runbook runs in system containers.
 func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&r.run.Args, "arg", nil, "pass this `argument` to the runbook, such as {backup} for the newest backup; may be repeated")
 	f.StringArrayVar(&r.run.Input, "input", nil, "send this `line` to the runbook's standard input, to answer a prompt; may be repeated")
@@ -82,8 +82,8 @@ func (r *ownRunbook) options() (drill.RunbookOptions, error) {
 	return o, nil
 }
 
-// expectations adds the flags that replace the promises of the documented procedure, where a
-// runbook or a team recovers in another way. The descriptions name who recovers.
+// expectations adds the --expect-* flags, which override the scenario's required checks for a recovery that differs from the
+// documented procedure. who is "the runbook" or "the team", for the help text.
 func (r *ownRunbook) expectations(f *pflag.FlagSet, who string) {
 	f.StringVar(&r.members, "expect-members", "", "expect "+who+" to end with these `hosts` as members, such as \"m1 m4 m5\" (default: set by the scenario)")
 	f.StringVar(&r.expect.ClusterID, "expect-cluster-id", "", "whether "+who+" must keep the cluster ID: `kept|new` (default: set by the scenario)")
@@ -97,7 +97,7 @@ func (r *ownRunbook) expects() bool {
 	return r.members != "" || r.expect.ClusterID != "" || r.expect.Loss != "" || len(r.expect.Settings) > 0
 }
 
-// replaceProcedure replaces a scenario's procedure by the runbook, and its promises by the expectations.
+// replaceProcedure replaces a scenario's procedure with the runbook, and applies the --expect-* flags.
 func (r *ownRunbook) replaceProcedure(sc harness.Scenario, cluster string, warn func(string, ...any)) (harness.Scenario, error) {
 	if r.path == "" {
 		return sc, nil
@@ -115,7 +115,7 @@ func (r *ownRunbook) replaceProcedure(sc harness.Scenario, cluster string, warn 
 	return sc.Changed(func(sc *harness.Scenario) { sc.Recover = recovery.Runbook{Path: path} }), nil
 }
 
-// expected replaces the promises of a scenario by the expectations.
+// expected applies the --expect-* flags to a scenario's required checks.
 func (r *ownRunbook) expected(sc harness.Scenario) (_ harness.Scenario, err error) {
 	if !r.expects() {
 		return sc, nil
@@ -136,7 +136,7 @@ func (r *ownRunbook) expected(sc harness.Scenario) (_ harness.Scenario, err erro
 	}), nil
 }
 
-// validateExpectation checks each part of an expectation alone, so that a refusal names its option.
+// validateExpectation validates each field of e separately, so that an error can name the responsible flag.
 func validateExpectation(e check.Expectation, promises []harness.Check) error {
 	parts := map[string]check.Expectation{
 		"expect-members":    {Members: e.Members},
@@ -156,7 +156,7 @@ func validateExpectation(e check.Expectation, promises []harness.Check) error {
 // allowUnsafe is the flag that runs a runbook which guard refuses.
 const allowUnsafe = "allow-unsafe-runbook"
 
-// maxRisksShown keeps the hints of a refusal on the screen.
+// maxRisksShown limits the list of risky commands, so that the error and its hints fit on the screen.
 const maxRisksShown = 8
 
 // unchanged is the hint for a runbook that was written for real servers.
@@ -189,7 +189,7 @@ func (r *ownRunbook) guard(path string, warn func(string, ...any)) error {
 	return nil
 }
 
-// listRisks returns two lines for each risk. Files below dir are named from there.
+// listRisks formats each risk as two lines. Paths under dir are shown relative to dir.
 func listRisks(risks []drill.RunbookRisk, dir string) string {
 	var list strings.Builder
 	for _, r := range risks[:min(len(risks), maxRisksShown)] {

@@ -54,7 +54,7 @@ func (a *app) readPlan(file string) (planfile.Plan, error) {
 	return planfile.Reader{Path: file, Disasters: names(a.disasters), Clusters: builtInClusters, ValidateHazard: validateHazard}.Read()
 }
 
-// applyPlan sets the flags of a command from the keys of a plan, as far as withFlags lets the plan win.
+// applyPlan sets the flags of a command from the keys of a plan. See withFlags for the precedence.
 func (a *app) applyPlan(c *cobra.Command, settings planfile.Settings) error {
 	settings = withFlags(settings, c.Flags(), c.Flags())
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
@@ -75,8 +75,8 @@ func (a *app) applyPlan(c *cobra.Command, settings planfile.Settings) error {
 	return nil
 }
 
-// withFlags returns the settings of a plan with those of a command's flags that are among the wanted ones. A flag wins over the
-// plan, unless it comes from the configuration file.
+// withFlags merges the flags that are set into the settings of a plan, considering only the flags that wanted defines. A flag
+// overrides the plan, unless the flag comes from the configuration file.
 func withFlags(ofPlan planfile.Settings, flags, wanted *pflag.FlagSet) planfile.Settings {
 	choosesEtcd := slices.ContainsFunc(option.With(option.ChoosesEtcd), func(name string) bool { return config.Given(flags.Lookup(name)) })
 	settings := ofPlan.Matching(func(o option.Option) bool { return !choosesEtcd || !o.Is(option.ChoosesEtcd) })

@@ -36,17 +36,17 @@ import (
 
 // policyOptions are the flags of policy.
 type policyOptions struct {
-	drillFlags    // only those that a policy file lacks
+	drillFlags    // used only for options that have no key in a policy file
 	plan          planFlags
-	planFile      string // of --plan
-	planHasValues bool   // that plan has all values of the runbook's variables and input
+	planFile      string // the value of --plan
+	planHasValues bool   // all --env and --input values come from planFile
 	out           string
 	resume        string
-	keep          bool // backups in the policy's store
+	keep          bool // --keep-backups
 	dryRun        bool
 	results       outfile.Set[policy.Result]
 
-	storedRunbook policy.Runbook // of the sweep that is shown; with its values, if an earlier version stored it
+	storedRunbook policy.Runbook // the displayed sweep's runbook; earlier releases stored its secrets unmasked
 }
 
 func (a *app) policyCommand() *cobra.Command {
@@ -194,7 +194,8 @@ func (a *app) forecastSweep(ctx context.Context, o *policyOptions, s *sweeprun.S
 	return a.console.Result(a.console.Style.SweepPlan(forecast), console.Line(forecast))
 }
 
-// stored returns the sweep to resume, or nil. It takes over the sweep's runtime and etcd, unless the user gave others.
+// stored reads the sweep to resume, or returns nil without --resume. It copies the sweep's runtime and etcd settings into o,
+// unless the user has set them.
 func (o *policyOptions) stored(flags *pflag.FlagSet) (*policy.Result, error) {
 	if o.resume == "" {
 		return nil, nil
@@ -311,8 +312,8 @@ func (a *app) showSweep(o *policyOptions, r policy.Result) error {
 	return errors.Join(o.results.Write(r), a.console.Result("\n"+text(r), r.Encode))
 }
 
-// sweepPage writes the page of a sweep, with the timeline of the run that took longest to recover,
-// if its evidence is still there.
+// sweepPage writes the HTML report of a sweep. It includes the timeline of the slowest recovery, if that run's evidence still
+// exists.
 func (o *policyOptions) sweepPage(w io.Writer, r policy.Result) error {
 	var worst *reports.Report
 	if run, ok := render.WorstRun(r); ok {

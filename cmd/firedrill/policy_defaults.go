@@ -18,7 +18,7 @@ import (
 // The defaults of a plan's sweep, which give an answer within minutes.
 const (
 	planSize policy.Size = 32 << 20
-	planRuns             = policy.MinRuns + 1 // one may be left out because the machine was busy
+	planRuns             = policy.MinRuns + 1 // one spare run, in case a run is discarded because the machine was overloaded
 )
 
 // readPolicy returns the valid policy of the files and the flags, and the user's snapshot if drills need one. Values that nobody
@@ -49,8 +49,8 @@ func (a *app) readPolicy(ctx context.Context, o *policyOptions, stored *policy.R
 	return p, own, err
 }
 
-// nameVictims replaces "each" by the hosts of the first choice, because a sweep measures only that one. With several numbers of
-// members, each has its own first choice.
+// nameVictims replaces `victim: each` with the hosts of the first choice of victims, which is the only choice that a sweep
+// measures. It keeps "each" if there are several cluster sizes, because the first choice depends on the size.
 func (a *app) nameVictims(o *policyOptions, s *policy.Sweep) error {
 	if !slices.Equal(s.Runbook.Victim, policy.Words{eachVictim}) || len(s.Members) != 1 {
 		return nil
@@ -69,7 +69,8 @@ func (a *app) nameVictims(o *policyOptions, s *policy.Sweep) error {
 	return nil
 }
 
-// defaults returns the policy that files and flags change. For a new sweep, the values that completePolicy chooses are unset.
+// defaults returns the base policy to which files and flags are applied. For a new sweep, the values that completePolicy
+// chooses are unset.
 func (o *policyOptions) defaults(stored *policy.Result) policy.Plan {
 	p := policy.Defaults()
 	if stored != nil {
@@ -80,7 +81,7 @@ func (o *policyOptions) defaults(stored *policy.Result) policy.Plan {
 	}
 
 	p.Sweep.Members = nil
-	p.Sweep.TimeScale = math.NaN() // 0 is a wrong value that a user can write
+	p.Sweep.TimeScale = math.NaN() // NaN means unset, so that an explicit 0 can be rejected
 	if o.plan.teamPlan != "" {
 		p.Policy.Name = nameOfFile(o.plan.teamPlan)
 		p.Sweep.Sizes = []policy.Size{planSize}
@@ -131,8 +132,8 @@ func (a *app) completePolicy(ctx context.Context, o *policyOptions, p *policy.Pl
 	return nil
 }
 
-// applySchedule takes a missing interval from the cluster's backup job. It only warns of an interval that differs from the job's,
-// because the drills can still measure the restore. Their result judges the difference.
+// applySchedule defaults the interval to the schedule of the cluster's backup job. If the user's interval differs from the
+// schedule, it only warns, because the drills can still measure the restore. The sweep's result evaluates the difference.
 func (a *app) applySchedule(ctx context.Context, o *policyOptions, cluster drill.ClusterFacts, plan *policy.Plan) error {
 	if plan.Sweep.Runbook.File == "" {
 		return nil

@@ -21,12 +21,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// planFlag is a key of a policy file as a flag, which wins over the file.
+// planFlag is a flag that overrides a key of a policy file.
 type planFlag struct {
 	key, flag, kind, usage string
 	value                  string
-	repeated               bool         // its key has policy.Words
-	words                  policy.Words // the values of such a flag
+	repeated               bool         // the key is a list (policy.Words)
+	words                  policy.Words // the values, if repeated is set
 }
 
 // planFlags are the sources of a policy: its file, and a flag for each key.
@@ -166,8 +166,8 @@ func (f *planFlag) Set(value string) error {
 	return nil
 }
 
-// read returns the plan of the file, or of the resumed sweep, changed by the flags. Both win over flags that the file of
-// defaults has set. p has the defaults.
+// read builds the policy from these sources, in increasing precedence: the defaults in p, the configuration file, the policy
+// file or the resumed sweep, and the flags and environment variables.
 func (pf planFlags) read(p policy.Plan, stored *policy.Result, flags *pflag.FlagSet) (policy.Plan, error) {
 	set := func(given bool) error {
 		for _, f := range pf.keys {
@@ -205,7 +205,7 @@ func (pf planFlags) read(p policy.Plan, stored *policy.Result, flags *pflag.Flag
 		p.Sweep.Runbook.Env = sweeprun.ResumedVariables(stored.Sweep.Runbook.Env, p.Sweep.Runbook.Env)
 	}
 	if p.Sweep.Procedures == nil {
-		p.Sweep.Procedures = []string{} // sweep.json has a list
+		p.Sweep.Procedures = []string{} // encode as [] instead of null in sweep.json
 	}
 	return p, nil
 }
@@ -241,7 +241,7 @@ func (pf planFlags) explain(err error) error {
 	return hint.Add(errors.New(text), "firedrill policy --help shows the valid values of each setting")
 }
 
-// nameOfKey returns a key as the user can set it.
+// nameOfKey returns the name of a policy key for error messages, spelled as the user would set it.
 func (pf planFlags) nameOfKey(key string) string {
 	i := slices.IndexFunc(pf.keys, func(f *planFlag) bool { return policy.Spelling(f.key) == policy.Spelling(key) })
 	switch {

@@ -17,7 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// runbookKeys begins the keys of a policy's runbook.
+// runbookKeys is the prefix of the policy keys that configure the runbook.
 const runbookKeys = "sweep.runbook."
 
 // flagOfRun returns a flag of run as a key of a policy.
@@ -27,7 +27,7 @@ func flagOfRun(run *pflag.FlagSet, o option.Option) *planFlag {
 	return &planFlag{key: o.Policy, flag: o.Name, kind: f.Value.Type(), usage: f.Usage, repeated: repeated}
 }
 
-// resolvePaths lets the relative paths of a policy file begin at its directory.
+// resolvePaths resolves the relative paths in a policy file against the file's directory.
 func resolvePaths(s *policy.Sweep, dir string) {
 	r := &s.Runbook
 	paths := []*string{&s.PreloadFrom, &r.File, &r.ProjectRoot}
@@ -44,7 +44,8 @@ func resolvePaths(s *policy.Sweep, dir string) {
 	}
 }
 
-// sweepJob returns the drill of a policy with one point. The policy's options become flags of run, and take the same path.
+// sweepJob returns the drill for a policy with a single configuration. It converts the policy's options to flags of `firedrill
+// run`, so that both commands build drills with the same code.
 func (a *app) sweepJob(ctx context.Context, of *policyOptions, sc harness.Scenario, one policy.Plan) (batch.Job, error) {
 	o := &runOptions{}
 	run := a.flagsOfRun(o).Flags()
@@ -112,7 +113,7 @@ func wordsOf(r *policy.Runbook, key string) *policy.Words {
 func (a *app) checkPolicyRules(h *hostFlags, plan policy.Plan) error {
 	values := a.optionsInUse(h)
 	for _, o := range option.All() {
-		if o.Policy == "" || o.Name == "sizes" { // a snapshot replaces the sizes of a file
+		if o.Policy == "" || o.Name == "sizes" { // sizes from a policy file do not conflict with --preload-from
 			continue
 		}
 		if plan.Get(o.Policy) != policy.Defaults().Get(o.Policy) {
@@ -130,11 +131,11 @@ func checkValues(given policy.Runbook, stored *policy.Result) error {
 			return err
 		}
 	}
-	return sweeprun.CheckMissing(given) // a new sweep has masks if its command is from a report
+	return sweeprun.CheckMissing(given) // a command line copied from a report contains masked values
 }
 
-// validateHosts checks the flags of the runbook's real hosts, and of the procedures' hosts. Beside a runbook those are
-// containers too, so that the times can be compared.
+// validateHosts checks the host flags for both the runbook and the documented procedures. If a sweep has a runbook, the
+// procedures also run in containers, so that the times are comparable.
 func (o *policyOptions) validateHosts(s policy.Sweep) error {
 	if err := errors.Join(o.hosts.validate(), checkRelease(o.release, o.drill.Kubernetes)); err != nil {
 		return err
@@ -147,7 +148,8 @@ func (o *policyOptions) validateHosts(s policy.Sweep) error {
 	return nil
 }
 
-// runtimeOfProcedures gives a sweep's runbook the runtime of the flags, and returns the runtime of its procedures.
+// runtimeOfProcedures creates the runtimes of a sweep. It stores the runbook's runtime in s, and returns the runtime for the
+// documented procedures.
 func (a *app) runtimeOfProcedures(ctx context.Context, o *policyOptions, s *sweeprun.Sweep) (harness.Runtime, error) {
 	runner, err := a.newRunner(ctx, &o.drillFlags, nil)
 	if err != nil {

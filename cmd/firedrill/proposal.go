@@ -15,20 +15,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// needsFlags is the error of a page that a drill refuses until it gets further flags.
+// needsFlags is the error for a Markdown runbook that cannot run without additional flags.
 type needsFlags interface {
 	error
 	NeedsFlags()
 }
 
-// hasObstacles is the error of a cluster that a drill refuses.
+// hasObstacles is the error for a cluster directory with problems that prevent a drill.
 type hasObstacles interface {
 	error
 	AllowsDryRun() bool
 }
 
-// continueDryRun lets a dry run go on with a page that needs further flags, so that it can propose them. It also goes on
-// with a cluster that has obstacles, and restore then reports those, and fails the command.
+// continueDryRun makes validation tolerate two kinds of error, so that a dry run can finish: needsFlags, because the dry run
+// proposes the missing flags, and hasObstacles. The returned function restores validation. If the cluster had problems, it also
+// prints them and sets a failing exit code.
 func (a *app) continueDryRun() (restore func()) {
 	var obstacles error
 	validate := a.validate
@@ -53,7 +54,8 @@ func (a *app) continueDryRun() (restore func()) {
 	}
 }
 
-// proposeEtcd adds the nodes' version of etcd to a proposal, if the drill would run another one that the user has not chosen.
+// proposeEtcd adds `--etcd-version nodes` to the proposed flags, if the drill would run a different version than the user's
+// nodes and the user has not selected an etcd.
 func proposeEtcd(review reports.PlanReview, flags *pflag.FlagSet) {
 	isOther := slices.ContainsFunc(review.Warnings, func(w reports.PlanWarning) bool { return w.Kind == "etcd-version" })
 	if p := review.Proposal; p != nil && isOther && !slices.ContainsFunc(option.With(option.ChoosesEtcd), flags.Changed) {

@@ -31,13 +31,13 @@ import (
 type rehearseOptions struct {
 	hosts       hostFlags
 	options     rehearse.Options
-	release     download.Release // of Kubernetes
+	release     download.Release // the Kubernetes release to download
 	plan        string
-	hasPlan     bool // that file was read
+	hasPlan     bool // the plan file was read
 	user        string
 	pick        string // newest or random
 	maxUnpacked string
-	encryption  paths // of --encryption-config
+	encryption  paths // the values of --encryption-config
 	dryRun      bool
 	report      outfile.File
 	junit       outfile.File
@@ -46,7 +46,8 @@ type rehearseOptions struct {
 	prometheus  outfile.File
 }
 
-// paths is a flag that may be repeated. Unlike pflag's arrays, its variable holds one value, which may have spaces.
+// paths is a repeatable flag. It does not implement pflag.SliceValue, so its environment variable is read as a single path that
+// may contain spaces.
 type paths []string
 
 func (p *paths) String() string { return strings.Join(*p, " ") }
@@ -181,8 +182,8 @@ func (o *rehearseOptions) login() (observe.Login, error) {
 	return observe.Login{Name: name, Password: password}, nil
 }
 
-// runRehearsal runs a rehearsal, or refuses before anything is started. Metrics, test results and the page
-// are also written if it broke.
+// runRehearsal validates the options, and runs a rehearsal. The metrics and the JUnit, HTML and Markdown reports are written
+// even after an internal error.
 func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) {
 	if o.options.As, err = o.login(); err != nil {
 		return err
@@ -283,7 +284,7 @@ const aboutRehearsal = 5 * time.Second
 // forecastRehearsal prints which snapshot would be taken.
 func (a *app) forecastRehearsal(ctx context.Context, o *rehearseOptions) error {
 	source, err := snapshot.Locate(ctx, o.options.Snapshot, o.options.Query())
-	if snapshot.IsNone(err) { // as the rehearsal would end
+	if snapshot.IsNone(err) { // use the same exit code as a real rehearsal
 		a.console.Complain(err)
 		a.code = exitViolated
 		return nil

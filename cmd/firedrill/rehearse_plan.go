@@ -48,7 +48,8 @@ func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string)
 	return o.imitateCluster(plan.Top.Value("cluster"))
 }
 
-// rehearsalSettings returns the keys of a plan as flags of rehearse. The RTO is that of the restore, as for policy.
+// rehearsalSettings converts the keys of a plan to flags of rehearse. As in `firedrill policy`, the RTO comes from the disaster
+// whose runbook restores a backup.
 func rehearsalSettings(plan planfile.Plan) planfile.Settings {
 	shared := plan.Top
 	if d, found := plan.Restore(); found {
@@ -65,7 +66,8 @@ func rehearsalSettings(plan planfile.Plan) planfile.Settings {
 	return settings
 }
 
-// imitateCluster gives a rehearsal the number of members and the etcd of a plan's cluster, although it has no real hosts.
+// imitateCluster takes the number of members and the etcd version from a plan's cluster. The rehearsal itself does not run in
+// system containers.
 func (o *rehearseOptions) imitateCluster(cluster string) error {
 	if cluster == "" {
 		return nil

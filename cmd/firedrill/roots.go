@@ -6,8 +6,8 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
-// bundledRoots returns the public authorities, for S3 on a machine without certificates, such as our image. An import of
-// x509roots/fallback would parse them at each start of the agent and of etcd too.
+// bundledRoots returns the public root CAs, for reaching S3 from a machine without a CA store, such as firedrill's container
+// image. Importing x509roots/fallback instead would also parse them whenever this binary starts as the agent or as etcd.
 func bundledRoots() *x509.CertPool {
 	pool := x509.NewCertPool()
 	for root := range bundle.Roots() {

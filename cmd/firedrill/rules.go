@@ -33,7 +33,7 @@ func effectiveValues(f *pflag.Flag) []string {
 		return list.GetSlice()
 	}
 	text := f.Value.String()
-	unset := !f.Changed && text == f.DefValue // a resumed sweep sets the variables of flags directly
+	unset := !f.Changed && text == f.DefValue // a resumed sweep sets flag values without setting Changed
 	off := f.Value.Type() == "bool" && text == "false"
 	neutral := text == "" || text == option.Named(f.Name).Neutral
 	if unset || off || neutral {

@@ -165,7 +165,7 @@ func (o *runOptions) validate() (err error) {
 	return nil
 }
 
-// runDrills runs the drills, or refuses before anything is started.
+// runDrills validates all options, and then runs the drills or prints the dry run.
 func (a *app) runDrills(ctx context.Context, o *runOptions, args []string) error {
 	jobs, err := a.planJobs(ctx, o, args)
 	if err != nil {

@@ -82,7 +82,7 @@ func (a *app) skipStepFlag(c *cobra.Command, steps *[]string) {
 		var names []string
 		if len(args) == 1 {
 			if sc, err := a.named(args[0]); err == nil {
-				names, _ = stepNames(sc) // none, if nobody does anything
+				names, _ = stepNames(sc) // a scenario without a procedure has no steps to complete
 			}
 		}
 		return names, cobra.ShellCompDirectiveNoFileComp

@@ -13,13 +13,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// table is stored drills, summed up in each format.
+// table is a summary of stored drills, in each output format.
 type table struct {
 	text, markdown string
 	value          any // for JSON
 }
 
-// tableCommand completes a command that sums up stored drills. accept returns why a report must not be counted.
+// tableCommand makes c a command that reads stored drills and summarizes them with sum. accept returns an error for a report
+// that must not be included.
 func (a *app) tableCommand(c *cobra.Command, accept func(reports.Report) error, sum func([]reports.Report) (table, error)) *cobra.Command {
 	page := outfile.File{Name: "--write"}
 	c.Flags().StringVar(&page.Path, "write", "", "write the Markdown between the markers in this `file`, instead of printing it")
@@ -48,7 +49,7 @@ func (a *app) tableCommand(c *cobra.Command, accept func(reports.Report) error, 
 	return c
 }
 
-// replaceSection replaces the text between the markers of a page.
+// replaceSection replaces the text between the marker lines of a Markdown file.
 func replaceSection(page outfile.File, section string) error {
 	old, err := page.Read()
 	if err != nil {

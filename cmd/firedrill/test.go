@@ -62,20 +62,20 @@ Flags and environment variables override the plan. The exit codes are the same a
 	config.AcceptFormerNames(c)
 	f := flagGroup(c, "The plan")
 	f.StringVar(&o.plan, "plan", planfile.Name, "read the plan from this `file`")
-	f.BoolFunc("schema", "print the JSON Schema of a plan", func(value string) (err error) { // no variable can set such a flag
+	f.BoolFunc("schema", "print the JSON Schema of a plan", func(value string) (err error) { // a BoolFunc flag cannot be set from the environment
 		o.schema, err = strconv.ParseBool(value)
 		return err
 	})
 	shareFlags(c, a.flagsOfRun(&o.run))
 	f.Lookup("keep").Usage = "run only the first drill of one disaster, leave its cluster running, and print how to log in to its hosts"
-	o.run.files = drillFiles{} // those of run are never set
+	o.run.files = drillFiles{} // discard run's output files, because test defines its own
 	a.addOutputFlags(c, &o.run.drillFlags)
 	a.quietFlag(c)
 	return c
 }
 
-// shareFlags adds the flags of run that test has too, under the same headings. It leaves out the output flags, because they
-// belong to another app.
+// shareFlags adds the flags that test shares with run, under the same headings. It skips the output flags, because they are
+// bound to the temporary app of flagsOfRun.
 func shareFlags(test, run *cobra.Command) {
 	for _, group := range flagGroups(run) {
 		if group.Name() == outputGroup {
@@ -90,7 +90,8 @@ func shareFlags(test, run *cobra.Command) {
 	}
 }
 
-// flagsOfRun returns a command whose flags set o. It belongs to another app, because defining a flag resets its value.
+// flagsOfRun returns a run command whose flags set o. The command is built on a temporary app, because defining its flags would
+// reset the console settings of a.
 func (a *app) flagsOfRun(o *runOptions) *cobra.Command {
 	run := (&app{scenarios: a.scenarios}).runCommand(o)
 	(&cobra.Command{Use: "firedrill"}).AddCommand(run)
@@ -106,7 +107,8 @@ func (a *app) planSchema() ([]byte, error) {
 	return planfile.Schema(flags, names(a.disasters), append(complicationNames(), everyComplication), hazardNames())
 }
 
-// test runs the drills of these disasters, or of all. It refuses a wrong plan before anything is started.
+// test runs the drills of the chosen disasters, or of all disasters if none is chosen. It validates the plan before it starts
+// anything.
 func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	if err := o.run.validate(); err != nil {
 		return err
@@ -147,7 +149,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 		return err
 	}
 	var rpo policy.Duration
-	_ = rpo.UnmarshalText([]byte(plan.Top.Value("rpo"))) // the commands that judge it refuse a wrong value
+	_ = rpo.UnmarshalText([]byte(plan.Top.Value("rpo"))) // policy and rehearse, which check the RPO, reject an invalid value
 	for _, j := range jobs {
 		j.Options.Batch.Plan = plan.Digest()
 		j.Options.Batch.RPO = max(time.Duration(rpo).Milliseconds(), 0)
@@ -157,7 +159,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	if o.run.dryRun {
 		return a.forecastPlan(c.Context(), o.plan, requests, jobs)
 	}
-	shared := requests[0].options // all have the same hosts
+	shared := requests[0].options // all requests have the same host settings
 	shared.files = o.run.files
 	return a.runPlan(c.Context(), shared, jobs)
 }
@@ -179,7 +181,7 @@ func (a *app) runPlan(ctx context.Context, o *runOptions, jobs []batch.Job) erro
 	return a.conclude(o.files, outcomes, batch.Count(jobs))
 }
 
-// forecastPlan prints a dry run for each disaster that has one of the jobs, and then the lines that the plan's pages need.
+// forecastPlan prints a dry run for each disaster that has a job, followed by the keys that should be added to the plan.
 func (a *app) forecastPlan(ctx context.Context, file string, requests []request, jobs []batch.Job) error {
 	var lines planfile.Additions
 	for _, r := range requests {

@@ -8,8 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 )
 
-// withPlace puts the line of the key that causes an error before that error. If the error names no key of the disaster, the
-// line is the disaster's own. d is nil for a drill that is not from a plan.
+// withPlace prefixes err with the file and line of the plan key that caused it. If no key of the disaster is responsible, it
+// uses the line of the disaster. d is nil for a drill that does not come from a plan.
 func withPlace(d *planfile.Disaster, err error) error {
 	if d == nil || err == nil {
 		return err
@@ -23,7 +23,7 @@ func withPlace(d *planfile.Disaster, err error) error {
 			return err // the plan is not the cause
 		}
 		if name == "cluster" && isDirectory(setting.Values[0]) {
-			return err // it names the file in that directory
+			return err // err already names a file in the cluster directory
 		}
 		return fmt.Errorf("%s (%s): %w", setting.Place, d.Name, err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 )
 
-// requestOf returns a disaster of a plan as a command line of run.
+// requestOf converts a disaster of a plan into the equivalent options of `firedrill run`.
 func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, err error) {
 	o := &runOptions{}
 	run := a.flagsOfRun(o)

@@ -24,7 +24,8 @@ const (
 	survivorPlaceholder = "{survivor}"
 )
 
-// asHosts is for the flags that name hosts. Elsewhere the drill fills in these placeholders, because only it knows their values.
+// asHosts reduces the address and ID placeholders to host name placeholders, for flags that take a host name. In other flags
+// the running drill expands them, because only the drill knows addresses and IDs.
 var asHosts = strings.NewReplacer("{victim-address}", victimPlaceholder, "{victim-id}", victimPlaceholder, "{survivor-address}", survivorPlaceholder)
 
 // victimFlag adds --victim. more continues its description.
@@ -43,7 +44,7 @@ func hostList(text string) []string {
 	return strings.FieldsFunc(text, func(c rune) bool { return c == ' ' || c == ',' })
 }
 
-// aim is the options and the runbook of the drill for one choice of victims.
+// aim holds the drill options and the runbook for one choice of victims.
 type aim struct {
 	drill   drill.Options
 	runbook ownRunbook
@@ -80,7 +81,8 @@ func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
 	return aims, err
 }
 
-// filledIn returns a copy of the runbook without placeholders. victims and survivor are the user's names of the hosts in v.
+// filledIn returns a copy of the runbook with {victim} and {survivor} expanded. victims and survivor are the names that the
+// hosts in v have in the user's cluster.
 func (r *ownRunbook) filledIn(v harness.Victims, victims []string, survivor string) (_ ownRunbook, err error) {
 	fill := func(text, victims, survivor string) string {
 		if survivor == "" && strings.Contains(text, survivorPlaceholder) {
@@ -98,7 +100,7 @@ func (r *ownRunbook) filledIn(v harness.Victims, victims []string, survivor stri
 	}
 	filled.run.Workdir = fill(filled.run.Workdir, strings.Join(victims, " "), survivor)
 	filled.run.On = fill(asHosts.Replace(filled.run.On), strings.Join(victims, ","), survivor)
-	// The checks know only the drill's own names of the hosts.
+	// Checks use the drill's internal host names (m1, m2, ...).
 	for _, text := range []*string{&filled.members, &filled.expect.Loss} {
 		*text = fill(asHosts.Replace(*text), strings.Join(v.Hosts, ","), v.Survivor)
 	}

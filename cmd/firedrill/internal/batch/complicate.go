@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// ComplicateEach runs a drill for each complication of the recoveries that held without one. It returns the outcomes, and
-// how many drills it meant to run. possible returns why a job cannot run.
+// ComplicateEach reruns each job that passed, once per complication. It returns the outcomes and the number of planned drills.
+// possible returns an error if a job cannot run.
 func (r Runner) ComplicateEach(ctx context.Context, jobs []Job, outcomes []render.Outcome, possible func(Job) error) ([]render.Outcome, int) {
 	var each []Job
 	for i, o := range outcomes {
@@ -21,7 +21,8 @@ func (r Runner) ComplicateEach(ctx context.Context, jobs []Job, outcomes []rende
 	return r.Run(ctx, each...), len(each)
 }
 
-// Complicated returns a job for each complication that a job can have, as a batch. It tells why it leaves the others out.
+// Complicated returns a batch with a copy of j for each supported complication. It prints why the other complications are
+// skipped.
 func Complicated(j Job, possible func(Job) error, say func(string, ...any)) (each []Job) {
 	notTried := map[harness.Complication]string{}
 	for _, c := range harness.Complications() {

@@ -12,13 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// display prints the progress and the result of one job. In a batch it holds the progress back, and prints it only if the drill
-// does not hold, as `go test` does with the log of a test.
+// display prints the progress and the result of one job. In a batch it buffers the progress, and prints it only if the drill
+// does not pass, as `go test` does with the log of a test.
 type display struct {
 	console       *console.Console
 	short         bool
 	onlyPhases    bool
-	number, total int // of the next drill, among those that run together; total 0: drills are not announced
+	number, total int // for "drill N of M"; if total is 0, drills are not announced
 
 	mu       sync.Mutex
 	pending  strings.Builder
@@ -56,7 +56,7 @@ func (d *display) progress(text string) {
 	d.pending.WriteString(text)
 }
 
-// note keeps the text of a warning, because the progress of a drill that holds is dropped.
+// note saves warnings separately, because the buffered progress is discarded if the drill passes.
 func (d *display) note(e harness.Event) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -65,7 +65,7 @@ func (d *display) note(e harness.Event) {
 	}
 }
 
-// close returns the warnings of a job whose progress was held back.
+// close returns the warnings of a job whose progress was buffered.
 func (d *display) close() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -75,7 +75,8 @@ func (d *display) close() []string {
 	return d.warnings
 }
 
-// showOmittedWarnings prints the warnings for which a log had no room, because they may explain a failure.
+// showOmittedWarnings prints the warnings that exceeded the limit for non-interactive output, because they may explain a
+// failure.
 func (d *display) showOmittedWarnings() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -86,7 +87,7 @@ func (d *display) showOmittedWarnings() {
 	}
 }
 
-// take returns the progress that was held back, and forgets it.
+// take returns the buffered progress, and clears the buffer.
 func (d *display) take() string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -94,7 +95,7 @@ func (d *display) take() string {
 	return d.pending.String()
 }
 
-// release prints the progress that was held back.
+// release prints the buffered progress.
 func (d *display) release() {
 	if text := d.take(); text != "" {
 		d.console.Progress(text)

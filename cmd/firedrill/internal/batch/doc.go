@@ -1,4 +1,4 @@
 // Package batch plans and runs the drills of one command, and merges the reports of its shards.
 //
-// It knows no flags, and is given the function that runs one drill.
+// It does not parse flags. The caller supplies the function that runs one drill.
 package batch

@@ -12,11 +12,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// longStep is the duration from which a step is also interrupted in its middle.
+// longStep is the minimum duration of a step that is also interrupted halfway through.
 const longStep = 100 * time.Millisecond
 
-// InterruptEach runs a drill for each interruption of the recoveries that held without one. It returns the outcomes, and
-// how many drills it meant to run.
+// InterruptEach reruns each job that passed, once per point at which its recovery can be interrupted. It returns the outcomes
+// and the number of planned drills.
 func (r Runner) InterruptEach(ctx context.Context, jobs []Job, outcomes []render.Outcome, validate func(harness.Scenario, drill.Options) error) ([]render.Outcome, int) {
 	var each []Job
 	for i, o := range outcomes {
@@ -24,7 +24,7 @@ func (r Runner) InterruptEach(ctx context.Context, jobs []Job, outcomes []render
 			continue
 		}
 		for _, at := range interruptions(o.Report) {
-			if j := jobs[i].interrupted(at); validate(j.Scenario, j.Options) == nil { // only a command on a host has a middle
+			if j := jobs[i].interrupted(at); validate(j.Scenario, j.Options) == nil { // only a command on a host can be stopped halfway
 				each = append(each, j)
 			}
 		}
@@ -36,7 +36,8 @@ func (r Runner) InterruptEach(ctx context.Context, jobs []Job, outcomes []render
 		planned += len(each)
 		var again []Job
 		for i, o := range r.Run(ctx, numbered(each, 1, Shard{})...) {
-			// If the outcome was not seen, the step may have ended before it could be stopped. So it is stopped sooner.
+			// If the outcome is unknown, the step may have finished before the interruption. Retry with an earlier
+			// interruption.
 			notSeen := o.Err == nil && o.Report.Interruption != nil && o.Report.Interruption.Outcome == reports.NotSeen
 			replaced := cameTooLate(o) && each[i].Options.Interrupt.After > time.Millisecond
 			if replaced || (first && notSeen) {
@@ -62,8 +63,8 @@ func (j Job) sooner() Job {
 	return j
 }
 
-// cameTooLate reports whether a drill is inconclusive only because its step ended before the interruption. That time was
-// firedrill's own guess, so the drill with an earlier time takes its place.
+// cameTooLate reports whether a drill is inconclusive only because the step finished before the interruption. firedrill chose
+// that timing itself, so such a drill is replaced by a retry with an earlier interruption.
 func cameTooLate(o render.Outcome) bool {
 	r := o.Report
 	if i := r.Interruption; i == nil || i.After == 0 || i.At == 0 || r.Verdict != harness.Inconclusive || r.Procedure.Outcome != "completed" {
@@ -75,7 +76,7 @@ func cameTooLate(o render.Outcome) bool {
 	})
 }
 
-// troubles reports whether a recovery is worth more drills with interruptions or complications. If not, it says why.
+// troubles reports whether a drill should be rerun with interruptions or complications. If not, it prints the reason.
 func (r Runner) troubles(first render.Outcome, spared string) bool {
 	switch {
 	case first.Err != nil || first.Report.Verdict != harness.Held:
@@ -93,7 +94,8 @@ func (j Job) interrupted(at harness.Interruption) Job {
 	return j
 }
 
-// Foreseen returns the jobs of InterruptEach that are known in advance: none of a runbook, and none in the middle of a step.
+// Foreseen returns the jobs of InterruptEach that are known in advance. That excludes interruptions of a user's runbook and
+// interruptions during a step.
 func Foreseen(jobs []Job) (each []Job) {
 	for _, j := range jobs {
 		sc := j.Scenario.WithMembers(j.Options.Members)
@@ -117,22 +119,22 @@ func Foreseen(jobs []Job) (each []Job) {
 	return each
 }
 
-// interruptions returns the points at which to interrupt a completed recovery: after each step, and in the middle of a long
-// one, each without and with a power failure. The drill has numbered the commands of a runbook.
+// interruptions returns the points at which to interrupt a completed recovery: after each step, and halfway through a long
+// step, each with and without a power failure. The commands of a runbook are identified by the numbers in Step.Change.
 func interruptions(r reports.Report) (all []harness.Interruption) {
 	ofRunbook := slices.ContainsFunc(r.Steps, func(s reports.Step) bool { return s.By != "" })
 	var last reports.Step
 	number := 0
 	for _, s := range r.Steps {
 		if ofRunbook {
-			if s.Change <= number { // it only looks, is repeated, or ran on another host
+			if s.Change <= number { // read-only, repeated, or the same command on another host
 				continue
 			}
 			number = s.Change
 		} else {
 			number = s.Number
 			if number == last.Number {
-				continue // on another host
+				continue // the same step on another host
 			}
 		}
 		last = s

@@ -23,11 +23,11 @@ import (
 // journalFile is hidden, so that a pattern such as firedrill-runs/* matches only results.
 const journalFile = ".latest-command.json"
 
-// StampLayout is the time at the beginning of the name of each run directory.
+// StampLayout is the format of the timestamp that starts the name of each run directory.
 const StampLayout = "20060102-150405"
 
-// Journal lists the drills of one command in the directory of their evidence, so that the result of the whole command can be
-// shown again. It lists each drill before it begins, so a command that is killed does not seem to have held.
+// Journal records the drills of one command in the output directory, so that the result of the whole command can be shown
+// again. Each drill is recorded before it starts, so a killed command does not appear to have passed.
 type Journal struct {
 	Dir  string
 	Warn func(string) // prints a warning if the journal cannot be written
@@ -42,23 +42,23 @@ type journalContent struct {
 	Started  time.Time      `json:"started"`
 	Written  string         `json:"written"` // in StampLayout
 	Drills   []journalEntry `json:"drills"`
-	Unlisted int            `json:"unlisted,omitempty"` // how many further run directories the command may have made
+	Unlisted int            `json:"unlisted,omitempty"` // maximum number of this command's run directories that are not in Drills
 
-	Command string  `json:"command,omitempty"` // only of a command that has one result, and no list of drills
+	Command string  `json:"command,omitempty"` // set only for a command with a single result instead of Drills
 	Result  *Result `json:"result,omitempty"`
 }
 
 // Result is the result of a command. One of its fields is set.
 type Result struct {
 	Drills    []render.Outcome   `json:"-"`
-	SweepDir  string             `json:"sweep,omitempty"` // below Journal.Dir
+	SweepDir  string             `json:"sweep,omitempty"` // relative to Journal.Dir
 	Rehearsal *reports.Rehearsal `json:"rehearsal,omitempty"`
 	Search    *reports.Search    `json:"search,omitempty"`
 }
 
 type journalEntry struct {
 	Name      string        `json:"name"`
-	Directory string        `json:"directory,omitempty"` // below Journal.Dir; absent: the drill has no report
+	Directory string        `json:"directory,omitempty"` // relative to Journal.Dir; empty if the drill has no report
 	Took      time.Duration `json:"took_ns,omitempty"`
 }
 
@@ -67,7 +67,7 @@ func (j *Journal) Begin(command string) {
 	j.update(func() { j.content = journalContent{Started: time.Now(), Command: command} })
 }
 
-// End records the result of the command of Begin.
+// End records the result of the command that was passed to Begin.
 func (j *Journal) End(result Result) {
 	j.update(func() { j.content.Result = &result })
 }
@@ -86,7 +86,7 @@ func (j *Journal) plan(jobs []Job) (first int) {
 		}
 		for _, job := range jobs {
 			name := job.title(harness.FirstTime)
-			if job.Options.GameDay != nil { // its scenario may be a surprise
+			if job.Options.GameDay != nil { // do not reveal the scenario
 				name = "game day"
 			}
 			entries := []journalEntry{{Name: name}}
@@ -102,7 +102,7 @@ func (j *Journal) plan(jobs []Job) (first int) {
 // finish records the outcomes of a job.
 func (j *Journal) finish(job int, outcomes []render.Outcome) {
 	j.update(func() {
-		entries := j.jobs[job][:len(outcomes)] // a second time may not have been tried
+		entries := j.jobs[job][:len(outcomes)] // the second drill of --twice may not have run
 		for i, o := range outcomes {
 			entries[i].Took = o.Took
 			if o.Err == nil {
@@ -132,7 +132,7 @@ func (j *Journal) update(change func()) {
 	defer j.mu.Unlock()
 	change()
 
-	if info, err := os.Stat(j.Dir); err != nil || !info.IsDir() { // the first drill creates it, or reports why it cannot
+	if info, err := os.Stat(j.Dir); err != nil || !info.IsDir() { // the first drill creates the directory, or reports the error
 		return
 	}
 	j.content.Written = time.Now().Format(StampLayout)
@@ -168,7 +168,7 @@ func (c *journalContent) otherRuns(dir string) int {
 }
 
 func runsIn(dir string) (names []string) {
-	entries, _ := os.ReadDir(dir) // a directory that cannot be read has none
+	entries, _ := os.ReadDir(dir) // treat an unreadable directory as empty
 	for _, entry := range entries {
 		name := entry.Name()
 		if _, err := time.Parse(StampLayout, name[:min(len(name), len(StampLayout))]); err == nil && entry.IsDir() {
@@ -178,8 +178,9 @@ func runsIn(dir string) (names []string) {
 	return names
 }
 
-// LastCommand returns the result of the last command in a directory, and judges its listed drills again. A drill without a
-// report has an error. It says when that command began, and warns of other runs since then.
+// LastCommand returns the result of the last command that wrote to dir, re-evaluating each of its drills with judge. A drill
+// without a report gets an error as its outcome. LastCommand prints the command's start time, and warns about other runs since
+// then.
 func LastCommand(dir string, judge func(dir string) (reports.Report, error), say func(string, ...any)) (*Result, error) {
 	content, err := readJournal(dir)
 	if err != nil {

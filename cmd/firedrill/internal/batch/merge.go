@@ -15,9 +15,10 @@ import (
 
 var errNoReport = errors.New("there is no report, because firedrill failed or the drill was not run")
 
-// Merge returns the outcomes of all drills that the files' commands asked for. A drill without a report has an error.
+// Merge combines report files, and returns an outcome for every drill that was planned. A drill without a report gets an error
+// as its outcome.
 func Merge(files []results.File) ([]render.Outcome, error) {
-	// A drill that broke leaves only its timeline, or the empty output of `run --json`.
+	// After an internal error, a drill leaves only its timeline, or the empty output of `run --json`.
 	var full []results.File
 	var broke []render.Outcome
 	for _, f := range files {
@@ -35,7 +36,8 @@ func Merge(files []results.File) ([]render.Outcome, error) {
 		return nil, err
 	}
 	outcomes, err := merged(drills)
-	// Reports of the same command say which drills are missing. If none does, the empty files do.
+	// Missing drills are normally detected from the other reports of the same command. If none was detected, report the empty
+	// files instead.
 	if err == nil && len(Reports(outcomes)) == len(outcomes) {
 		outcomes = append(outcomes, broke...)
 	}
@@ -51,12 +53,13 @@ func checkPosition(r reports.Report) error {
 	return fmt.Errorf("invalid position in the report: drill %d of %d, in shard %d of %d", b.Drill, b.Drills(), b.Shard, b.Shards)
 }
 
-// merged sorts the reports by command, and completes each command. It refuses reports that do not belong together.
+// merged groups the reports by command, and adds an error for each missing drill. It rejects reports that do not belong
+// together.
 func merged(drills []reports.Report) ([]render.Outcome, error) {
 	var outcomes []render.Outcome
 	var order []string
 	commands := map[string]map[reportKey]reports.Report{}
-	versions := map[string]string{} // of etcd, by command
+	versions := map[string]string{} // etcd version by command
 	for _, r := range drills {
 		if r.Batch == nil {
 			outcomes = append(outcomes, outcomeOf(r))
@@ -73,7 +76,7 @@ func merged(drills []reports.Report) ([]render.Outcome, error) {
 		}
 		commands[command][keyOf(r)] = r
 		if r.EtcdVersion == "" {
-			continue // it never served
+			continue // etcd never served a request
 		}
 		if other := versions[command]; other != "" && other != r.EtcdVersion {
 			return nil, hint.Add(fmt.Errorf("%s ran with etcd %s, but other drills ran with %s", r.Scenario, r.EtcdVersion, other),
@@ -87,7 +90,8 @@ func merged(drills []reports.Report) ([]render.Outcome, error) {
 	return outcomes, nil
 }
 
-// commandOf identifies the command that a report comes from. The ID does not for shards, because each has its own.
+// commandOf returns a key for the command that produced a report. Shards cannot use the batch ID, because each shard has a
+// different ID.
 func commandOf(r reports.Report) string {
 	if r.Batch.Shards == 0 {
 		return r.Batch.ID
@@ -98,7 +102,7 @@ func commandOf(r reports.Report) string {
 // completed returns the outcome of every drill of a command, with an error in place of each missing report.
 func completed(have map[reportKey]reports.Report) []render.Outcome {
 	first := slices.MinFunc(slices.Collect(maps.Values(have)), func(a, b reports.Report) int { return a.Batch.Drill - b.Batch.Drill })
-	seen := map[int]bool{} // shards
+	seen := map[int]bool{} // shards that have a report
 	for _, r := range have {
 		seen[r.Batch.Shard] = true
 	}
@@ -124,7 +128,7 @@ func completed(have map[reportKey]reports.Report) []render.Outcome {
 	return outcomes
 }
 
-// outcomeOf returns the outcome of a stored drill, which took until the last moment in its report.
+// outcomeOf returns the outcome of a stored drill. The duration is taken from the latest timestamp in the report.
 func outcomeOf(r reports.Report) render.Outcome {
 	took := slices.Max(append(slices.Collect(maps.Values(r.Moments)), 0))
 	return render.Outcome{Scenario: r.Scenario, Runtime: r.Runtime, Seed: r.Seed, Took: time.Duration(took) * time.Millisecond, Report: r}

@@ -27,7 +27,7 @@ type Job struct {
 	victims *harness.VictimsRecord // see withVictims
 }
 
-// Plan is Deal, but a single drill is in no batch.
+// Plan is like Deal, but does not record a batch if there is only one drill.
 func Plan(round []Job, repeat int, shard Shard) ([]Job, error) {
 	jobs, err := Deal(round, repeat, shard)
 	if err == nil && len(round)*repeat == 1 && !round[0].Options.Twice {
@@ -36,7 +36,7 @@ func Plan(round []Job, repeat int, shard Shard) ([]Job, error) {
 	return jobs, err
 }
 
-// Deal repeats a round of jobs, each time with the next seed, and returns those of a shard.
+// Deal repeats a list of jobs, incrementing the seed for each repetition, and returns the jobs that belong to shard.
 func Deal(round []Job, repeat int, shard Shard) ([]Job, error) {
 	var jobs []Job
 	for n := range repeat {
@@ -136,6 +136,6 @@ func (s *Shard) Part() (number, of int) { return s.number, s.of }
 // Type names the value in the help.
 func (*Shard) Type() string { return "K/N" }
 
-// shardOf returns the shard that a drill is in; both count from 1. Related scenarios follow each other in the catalogue
-// and take about as long, so the drills are dealt out like cards.
+// shardOf returns the shard of a drill; both are numbered from 1. Drills are assigned round-robin to balance the shards,
+// because adjacent scenarios in the catalogue have similar durations.
 func shardOf(drill, shards int) int { return (drill-1)%shards + 1 }

@@ -31,8 +31,8 @@ type Runner struct {
 	Journal    *Journal // nil: the drills are not listed for `firedrill check`
 }
 
-// Run returns the outcomes in the order of the jobs, with two for a job that had a second time. After ctx has ended it starts
-// no more jobs, and returns when the running ones are torn down.
+// Run runs the jobs, and returns their outcomes in order. A job that ran twice (--twice) has two outcomes. Once ctx is done,
+// Run starts no more jobs, and returns when the running jobs are torn down.
 func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 	if len(jobs) > 1 {
 		defer r.ReuseContainers(ctx)()
@@ -131,7 +131,7 @@ func (r Runner) run(ctx context.Context, j Job, d *display) (outcomes []render.O
 		r.Console.Complain(outcome.Err)
 		outcome.Report = j.identified(outcome.Report)
 	}
-	if j.Options.Twice { // a drill that broke has no report that says so
+	if j.Options.Twice { // after an internal error, no report records the occurrence
 		outcome.Report.Occurrence = occurrence
 	}
 	return append(outcomes, outcome)
@@ -140,7 +140,7 @@ func (r Runner) run(ctx context.Context, j Job, d *display) (outcomes []render.O
 // Rerun returns the flags of the command that runs this drill again.
 func (j Job) Rerun(runtime string) []string {
 	flags := []string{"--runtime", runtime}
-	if j.Scenario.Schedule == nil { // its file has the seed
+	if j.Scenario.Schedule == nil { // a chaos schedule file contains its own seed
 		flags = append(flags, "--seed", strconv.FormatInt(j.Options.Seed, 10))
 	}
 	flags = append(flags, j.Options.Flags...)
@@ -179,8 +179,8 @@ func (r Runner) progress(j Job, d *display) func(harness.Event) {
 	}
 }
 
-// hold says how to enter the hosts of a cluster that is kept. Hosts that are processes end with this one, so it waits for
-// Ctrl-C.
+// hold prints how to log in to the hosts after --keep. With the process runtime it then waits for Ctrl-C, because the hosts
+// stop when firedrill exits.
 func (r Runner) hold(ctx context.Context, enter []string) {
 	text := "\nthe cluster is still running; to open a shell on a host:\n  " + strings.Join(enter, "\n  ") + "\n"
 	if r.Runtime.Name() != "process" {
@@ -191,7 +191,7 @@ func (r Runner) hold(ctx context.Context, enter []string) {
 	<-ctx.Done()
 }
 
-// Reports returns the reports of the drills that did not break.
+// Reports returns the reports of the drills that finished without an internal error.
 func Reports(outcomes []render.Outcome) (all []reports.Report) {
 	for _, o := range outcomes {
 		if o.Err == nil {

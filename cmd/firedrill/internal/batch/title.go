@@ -14,7 +14,8 @@ func (j Job) title(occurrence harness.Occurrence) string {
 	return render.Outcome{Scenario: j.Scenario.Name, Report: j.identified(reports.Report{Occurrence: occurrence})}.Title()
 }
 
-// identified adds the facts that identify a drill to an empty report, because the drill has not run yet or has broken.
+// identified adds the fields that identify a drill to an empty report. It is used before the drill has run, and after an
+// internal error.
 func (j Job) identified(r reports.Report) reports.Report {
 	r.Batch = j.Options.Batch
 	r.Victims = j.victims
@@ -27,7 +28,7 @@ func (j Job) identified(r reports.Report) reports.Report {
 	return r
 }
 
-// withVictims returns copies of the jobs that know their victims.
+// withVictims returns copies of the jobs with the victims field set.
 func withVictims(jobs []Job) []Job {
 	jobs = slices.Clone(jobs)
 	for i, j := range jobs {
@@ -36,7 +37,8 @@ func withVictims(jobs []Job) []Job {
 	return jobs
 }
 
-// victimsOf returns the victims of a job, with the user's host name as their subject, or nil if it is no disaster.
+// victimsOf returns the victims of a job, or nil if the scenario is not a disaster. Subject is translated to the host name in
+// the user's cluster.
 func victimsOf(j Job) *harness.VictimsRecord {
 	named, hostnames, err := drill.VictimChoices(j.Scenario, j.Options)
 	if err != nil { // the drill reports an invalid cluster itself

@@ -6,7 +6,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// Count returns the number of drills of these jobs. Each verdict is one drill, so a job with a second time has two.
+// Count returns the number of drills in jobs. A job with --twice produces two verdicts, so it counts as two drills.
 func Count(jobs []Job) int {
 	drills := len(jobs)
 	for _, j := range jobs {
@@ -17,7 +17,7 @@ func Count(jobs []Job) int {
 	return drills
 }
 
-// Begun returns the Count of the jobs that have these outcomes.
+// Begun returns what Count would return for the jobs that produced these outcomes.
 func Begun(outcomes []render.Outcome) (drills int) {
 	for _, o := range outcomes {
 		switch o.Report.Occurrence {
@@ -40,7 +40,8 @@ func keyOf(r reports.Report) reportKey {
 	return reportKey{r.Batch.Drill, r.Occurrence == harness.SecondTime}
 }
 
-// secondTime returns the outcome of a job's second time, if there is a report of it or must be one.
+// secondTime returns the outcome of the second drill of a --twice job, or nil if no second drill is expected. If the first
+// drill passed and the second report is missing, the outcome is an error.
 func secondTime(have map[reportKey]reports.Report, drill int) []render.Outcome {
 	if second, ok := have[reportKey{drill, true}]; ok {
 		return []render.Outcome{outcomeOf(second)}

@@ -31,7 +31,7 @@ const Help = "A flag that you omit is read from an environment variable, such as
 // FileVariable may name the configuration file.
 const FileVariable = "FIREDRILL_CONFIG"
 
-// setting is a flag's value that was not typed.
+// setting is a flag value from a source other than the command line.
 type setting struct {
 	values []string // nil: the variable or the key has no value
 	from   string   // the variable, or the line of the file
@@ -40,8 +40,8 @@ type setting struct {
 
 func (s setting) isEmpty() bool { return len(s.values) == 0 || slices.ContainsFunc(s.values, IsEmpty) }
 
-// Apply sets the flags of c that were not typed. It returns each of them with its origin, as in "--rate by variable
-// FIREDRILL_RATE". It returns an error for an empty variable or key, unless that does no harm.
+// Apply sets the omitted flags of c from the environment and the configuration file. It returns each flag with its origin, as
+// in "--rate from variable FIREDRILL_RATE". An empty variable or key is an error, unless the flag may be empty.
 func Apply(c *cobra.Command, warn func(format string, args ...any)) (applied []string, err error) {
 	if len(flagsOf(c)) == 0 {
 		return nil, nil
@@ -70,7 +70,7 @@ func Apply(c *cobra.Command, warn func(format string, args ...any)) (applied []s
 	if err != nil {
 		return applied, err
 	}
-	for _, f := range empty { // last, because the harm may depend on other flags
+	for _, f := range empty { // checked last, because mayBeEmpty depends on other flags
 		s := all[f.Name]
 		if !mayBeEmpty(c, f.Name) {
 			return applied, fmt.Errorf("%s: %w", s.from, EmptyError("the value of --"+f.Name))
@@ -82,10 +82,10 @@ func Apply(c *cobra.Command, warn func(format string, args ...any)) (applied []s
 	return applied, nil
 }
 
-// settings are by the name of their flag.
+// settings maps flag names to their settings.
 type settings map[string]setting
 
-// put adds a setting from a source that wins over the earlier ones. One without a value never hides another.
+// put adds a setting, overriding any earlier one. A setting without a value never overrides another.
 func (all settings) put(flag string, s setting) {
 	if _, has := all[flag]; !has || s.values != nil {
 		all[flag] = s
@@ -136,7 +136,7 @@ func (s setting) apply(c *cobra.Command, f *pflag.Flag) error {
 	return nil
 }
 
-// Set sets a flag of c by the key of a plan, and replaces its earlier values. from is the key's line.
+// Set replaces the values of a flag of c with values from a plan. from is the location of the plan's key, for error messages.
 func Set(c *cobra.Command, flag string, values []string, from string) error {
 	if err := RefuseEmptyKey(flag, values, from); err != nil {
 		return err
@@ -151,7 +151,7 @@ func Set(c *cobra.Command, flag string, values []string, from string) error {
 	return setting{values: values, from: from}.apply(c, f)
 }
 
-// replaceable is the value of a flag to which each Set adds.
+// replaceable is implemented by flag values whose Set method appends.
 type replaceable interface{ Replace([]string) error }
 
 // Given reports whether a flag was typed or set by a variable, and so was not taken from the file.
@@ -163,11 +163,11 @@ func Given(f *pflag.Flag) bool {
 // onlyTyped marks a flag that no variable and no file sets for its command.
 const onlyTyped = "firedrill_only_typed"
 
-// MarkTypedOnly keeps variables and the file from setting a new flag, although they set those of its name in other commands.
+// MarkTypedOnly restricts a newly defined flag to the command line. Flags of the same name in other commands are not affected.
 func MarkTypedOnly(f *pflag.Flag) { f.Annotations = map[string][]string{onlyTyped: nil} }
 
-// Settable reports whether a flag can be set without being typed. A flag that stands for another, as --markdown for
-// -o markdown, cannot: other commands have a --markdown FILE.
+// Settable reports whether a flag can be set from the environment or the configuration file. An alias, such as --markdown for
+// -o markdown, cannot, because other commands use the same name for --markdown FILE.
 func Settable(f *pflag.Flag) bool {
 	if _, marked := f.Annotations[onlyTyped]; marked {
 		return false
@@ -193,7 +193,7 @@ func VariableOf(flag string) string {
 	return "FIREDRILL_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
-// Words returns the flags that are set, but for the excepted ones, as words for a shell.
+// Words returns the flags that are set as shell-quoted arguments, omitting the flags in except.
 func Words(flags *pflag.FlagSet, except ...string) (line []string) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		if !f.Changed || slices.Contains(except, f.Name) {

@@ -15,7 +15,7 @@ import (
 // HarmlessIfEmpty reports whether a flag may be empty in every command.
 func HarmlessIfEmpty(flag string) bool { return option.Named(flag).Is(option.MayBeEmpty) }
 
-// mayBeEmpty reports whether an empty value of a flag does no harm to a command whose other flags are set.
+// mayBeEmpty reports whether an empty value of a flag is harmless for c. The other flags of c must already be set.
 func mayBeEmpty(c *cobra.Command, flag string) bool {
 	if HarmlessIfEmpty(flag) {
 		return true
@@ -23,13 +23,13 @@ func mayBeEmpty(c *cobra.Command, flag string) bool {
 	if other := c.Flags().Lookup(option.EnabledBy(flag)); other != nil {
 		return other.Value.String() == other.DefValue
 	}
-	if flag == "plan" && c.Name() != "test" { // for the others, a variable does not choose whether a plan is read
+	if flag == "plan" && c.Name() != "test" { // in other commands, FIREDRILL_PLAN does not decide whether a plan is read
 		return !c.Flags().Changed(flag)
 	}
 	return flag == "label" && c.Name() == "list"
 }
 
-// RefuseEmptyKey returns an error if a key of a file must not be empty, and is. from is its line.
+// RefuseEmptyKey returns an error if a key in a file is empty but requires a value. from is the key's location.
 func RefuseEmptyKey(key string, values []string, from string) error {
 	if (setting{values: values}).isEmpty() && !HarmlessIfEmpty(key) {
 		return fmt.Errorf("%s: %w", from, EmptyError("the value of "+key))
@@ -64,5 +64,6 @@ func Values(f *pflag.Flag) []string {
 	return []string{f.Value.String()}
 }
 
-// repeatable is the value of a flag that keeps each of its values. Our own have only this method of pflag.SliceValue.
+// repeatable is implemented by the values of repeatable flags. firedrill's own flag types implement only this method of
+// pflag.SliceValue.
 type repeatable interface{ GetSlice() []string }

@@ -10,12 +10,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 )
 
-// CommandOf returns a command as the table of options has it. Subcommands, such as manifest run, are not in the table.
+// CommandOf returns the identifier of c in the option table. Subcommands, such as manifest run, are not in the table.
 func CommandOf(c *cobra.Command) option.Commands {
 	return option.Command(strings.TrimPrefix(c.CommandPath(), "firedrill "))
 }
 
-// AcceptFormerNames lets a command take its flags by their released names too.
+// AcceptFormerNames makes c also accept the flag names of earlier releases.
 func AcceptFormerNames(c *cobra.Command) {
 	command := CommandOf(c)
 	c.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {

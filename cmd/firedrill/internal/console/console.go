@@ -18,8 +18,8 @@ import (
 // Console is the output of a command. Several drills may print to it at once.
 type Console struct {
 	Out, Err io.Writer
-	Style    render.Style // of Out
-	Format   string       // of the result, see AddFormatFlags
+	Style    render.Style // text style for Out
+	Format   string       // output format of the result, see AddFormatFlags
 	Quiet    bool         // print no progress
 	Verbose  bool         // print every event and finding
 
@@ -67,8 +67,8 @@ func (c *Console) Complain(err error) {
 	c.Say("firedrill: %s", harness.Printable(strings.TrimRight(err.Error(), "\n")))
 }
 
-// Lost returns the first error in writing. It is kept for the end, because a reader that goes away must not end a drill
-// before its tear-down.
+// Lost returns the first write error. The error is reported only when the command ends, because a closed pipe must not abort a
+// drill before its teardown.
 func (c *Console) Lost() error { return c.lost }
 
 func (c *Console) write(to io.Writer, text string) {

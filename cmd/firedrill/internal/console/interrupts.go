@@ -14,13 +14,13 @@ import (
 // ErrInterrupted is the cause of a context that Ctrl-C or SIGTERM ended.
 var ErrInterrupted = errors.New("interrupted")
 
-// Interrupts are the signals that end a command: Ctrl-C, SIGTERM and SIGHUP. The first ends the
-// command's context, and then everything is torn down. More signals do not cut that short.
+// Interrupts handles the signals that stop a command: SIGINT (Ctrl-C), SIGTERM and SIGHUP. The first signal cancels the
+// command's context, which starts the teardown. Further signals do not abort the teardown.
 //
 // SIGPIPE is ignored: by default a reader that goes away (run … | head) would end this process
 // without a tear-down.
 type Interrupts struct {
-	Context context.Context // of the command
+	Context context.Context // the command's context
 	end     context.CancelCauseFunc
 
 	mu       sync.Mutex
@@ -51,8 +51,8 @@ func CatchInterrupts(parent context.Context, messages io.Writer) (*Interrupts, f
 	}
 }
 
-// Intercept passes signals to a handler first. If it returns false, the signal ends the command.
-// Messages go to messages meanwhile. The returned function ends that.
+// Intercept passes signals to handler first, and redirects output to messages, until the returned function is called. If
+// handler returns false, the signal stops the command as usual.
 func (i *Interrupts) Intercept(handler func(os.Signal) bool, messages io.Writer) func() {
 	if i == nil {
 		return func() {}

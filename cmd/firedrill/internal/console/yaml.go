@@ -38,15 +38,15 @@ func (w *yamlWriter) Write(p []byte) (int, error) {
 	if err != nil {
 		return 0, fmt.Errorf("write YAML: %w", err)
 	}
-	// Only quoted texts have it, see yamlNode.
+	// Escape "##", which starts a command in CI logs. It occurs only in quoted strings: see yamlNode.
 	if _, err := w.to.Write(bytes.ReplaceAll(document.Bytes(), []byte("##"), []byte(`#\u0023`))); err != nil {
 		return 0, err
 	}
 	return len(p), nil
 }
 
-// yamlNode returns a value of JSON, with sorted keys. Texts that a CI job's log would take for a command are quoted, so
-// that none stands at the beginning of a line: see harness.Printable.
+// yamlNode converts a decoded JSON value to YAML, with sorted keys. Strings that a CI system could interpret as log commands
+// are quoted, so that they never start a line: see harness.Printable.
 func yamlNode(value any) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.ScalarNode}
 	switch v := value.(type) {

@@ -14,8 +14,8 @@ import (
 type Options struct {
 	Hosts          runtimes.Options
 	KubernetesBin  string
-	Release        download.Release // of --kubernetes-version
-	ContactCluster bool             // the Kubernetes cluster of hosts that are pods
+	Release        download.Release // set by --kubernetes-version
+	ContactCluster bool             // whether to contact the cluster of --runtime kubernetes
 }
 
 // Examine checks every kind of drill. Faults and Kubernetes are checked for the runtime that a drill would choose.
@@ -27,7 +27,7 @@ func Examine(ctx context.Context, o Options) Result {
 	containers, realHosts := o.checkEngine(ctx)
 	chosen := map[string]Finding{"process": processes, "container": containers, "kubernetes": pods}[o.Hosts.Runtime]
 	controlPlane, apiServer := o.checkKubernetes(ctx)
-	nodePrograms := controlPlane // they include the control plane, whose error is shown once
+	nodePrograms := controlPlane // nodes need the control plane's binaries too, so reuse that error
 	if controlPlane.State != Blocked {
 		_, nodePrograms = o.checkPrograms(ctx, programs.FindForNodes, programs.OfNodes())
 	}

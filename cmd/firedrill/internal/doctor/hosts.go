@@ -13,7 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// tryDrill names a drill that runs on every kind of host but real ones, and tryRealHosts one that needs no runbook there.
+// Hints that suggest a drill. tryDrill works on every runtime without --cluster. tryRealHosts works in system containers
+// without a runbook.
 const (
 	tryDrill     = "try firedrill run etcd-snapshot-restore with the same flags"
 	tryRealHosts = "try firedrill run etcd-partition-minority --cluster systemd"
@@ -37,7 +38,7 @@ func (o Options) checkEngine(ctx context.Context) (containers, realHosts Finding
 	return o.checkContainers(ctx), o.checkRealHosts(ctx, engine)
 }
 
-// checkContainers describes an engine that has answered.
+// checkContainers checks the container runtime. The Docker engine has already responded once.
 func (o Options) checkContainers(ctx context.Context) Finding {
 	name, err := container.Available(ctx)
 	if errors.Is(err, container.ErrUnfit) || errors.Is(err, container.ErrChosen) {
@@ -52,7 +53,8 @@ func (o Options) checkContainers(ctx context.Context) Finding {
 	return ready(name + " is available")
 }
 
-// checkRealHosts is never ready, because a drill finds out about cgroups and vxlan only while a host boots.
+// checkRealHosts checks system containers. It never returns Ready, because cgroups and vxlan can be tested only by booting a
+// host.
 func (o Options) checkRealHosts(ctx context.Context, engine *container.Runtime) Finding {
 	has, err := engine.HasBaseImage(ctx)
 	if err != nil {

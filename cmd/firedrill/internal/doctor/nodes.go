@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// checkRealNodes returns the first obstacle for real nodes. It reads the kernel's files below root.
+// checkRealNodes returns the first problem that prevents running Kubernetes nodes. It reads the kernel's files under root.
 func checkRealNodes(realHosts, programs Finding, root fs.FS) Finding {
 	kernelErr := checkKernel(root)
 	switch {

@@ -7,16 +7,16 @@ type State string
 
 // The states.
 const (
-	Ready   State = "ready"   // the checks before a drill pass
+	Ready   State = "ready"   // the preflight checks pass
 	Blocked State = "blocked" // a drill would be refused
-	Untried State = "untried" // the answer needs a pull, a build, a boot or a cluster
+	Untried State = "untried" // unknown without pulling, building, booting a host or contacting a cluster
 )
 
-// Result is the answer of `firedrill doctor`.
+// Result is the output of `firedrill doctor`.
 type Result struct {
-	Runtime string `json:"runtime"`          // that a drill would use
-	Reason  string `json:"reason,omitempty"` // for that choice, unless the user made it
-	State   State  `json:"state"`            // of that runtime
+	Runtime string `json:"runtime"`          // the runtime that a drill would use
+	Reason  string `json:"reason,omitempty"` // why Runtime was chosen; empty if the user chose it
+	State   State  `json:"state"`            // the state of Runtime
 	Kinds   []Kind `json:"kinds"`
 }
 
@@ -52,7 +52,7 @@ func fromError(state State, err error) Finding {
 	return f
 }
 
-// on returns the finding for a drill on these hosts, which is never better than theirs.
+// on combines the finding for a feature with the finding for the hosts that it runs on, and returns the worse of the two.
 func (f Finding) on(hosts Finding) Finding {
 	if f.State == Blocked || hosts.State == Ready || f.State == hosts.State {
 		return f

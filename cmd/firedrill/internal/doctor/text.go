@@ -40,7 +40,7 @@ var conclusions = map[State]string{
 	Untried: "The checks could not determine whether drills can start.",
 }
 
-// hang returns a label, and a text whose lines begin at a column and are wrapped at width.
+// hang formats a label followed by text with a hanging indent: the text starts at column, and is wrapped at width.
 func hang(label string, column, width int, text string) string {
 	var lines string
 	line := fmt.Sprintf("%-*s", column, label)

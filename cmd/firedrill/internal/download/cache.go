@@ -51,8 +51,8 @@ func cached(r release, names []string) (dir string, missing []string, err error)
 	return dir, missing, nil
 }
 
-// fetch returns a directory with the named programs. It downloads the missing ones, and reports the progress to say.
-// Several processes may call it at once, because a program gets its name only after it is verified.
+// fetch returns a directory with the named programs. It downloads the missing ones, and calls say with progress messages.
+// Several processes may call it at once, because each program is verified first and then renamed into place.
 func fetch(ctx context.Context, r release, names []string, say func(format string, args ...any)) (string, error) {
 	dir, missing, err := cached(r, names)
 	if err != nil || len(missing) == 0 {
@@ -175,7 +175,8 @@ func extract(w io.Writer, archive, name string) error {
 	}
 }
 
-// removeAbandoned removes the staging directories of killed processes. It ignores errors, because they only waste space.
+// removeAbandoned removes the staging directories of killed processes. It ignores errors, because a leftover directory only
+// wastes space.
 func removeAbandoned(dir string) {
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {

@@ -18,7 +18,7 @@ const (
 	CrictlURL     = "https://github.com/kubernetes-sigs/cri-tools/releases/download"
 )
 
-// ControlPlane names the programs of a drill without real nodes.
+// ControlPlane lists the binaries that --kubernetes requires without --cluster.
 var ControlPlane = []string{programs.APIServer, programs.ControllerManager, programs.Scheduler}
 
 // Release is a version of Kubernetes, and the servers that have it.

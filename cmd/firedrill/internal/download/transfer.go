@@ -26,12 +26,12 @@ const (
 	maxChecksumBytes = 64 << 10
 )
 
-// source is the file on a server that has a program.
+// source is a downloadable file that contains a program.
 type source struct {
 	url        *url.URL
-	flag       string // that names another server
+	flag       string // the flag that selects a mirror, for hints
 	archiveDir string // the directory of the programs in a tar.gz archive; "": the file is the program
-	checksums  string // the file beside it that lists all checksums of the release; "": it has a .sha256 file of its own
+	checksums  string // name of the release's checksum list; if empty, FILE.sha256 is used
 }
 
 // at returns the source with the URL of a file below a server's base URL.
@@ -97,7 +97,7 @@ func (s source) get(ctx context.Context, progress func(string), read func(io.Rea
 		return err
 	}
 	if failed, ok := errors.AsType[*url.Error](err); ok {
-		err = failed.Err // without a second URL
+		err = failed.Err // avoid printing the URL twice
 	}
 	return hint.Default(fmt.Errorf("%s: %w", s.url.Redacted(), err), "check the network and HTTPS_PROXY, or use another server with "+s.flag)
 }

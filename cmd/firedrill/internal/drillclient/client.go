@@ -56,8 +56,8 @@ func drillSocket() (string, error) {
 		"use `firedrill run SCENARIO --runbook FILE` or, on a game day, `firedrill shell`; both set %s for the programs that they start", bastion.SocketVariable)
 }
 
-// resetSignals lets signals end this process, because a shell stops its script only if a signal ended the command. There
-// is nothing to tear down: the drill ends the call when the connection breaks.
+// resetSignals restores the default signal handling, because a shell aborts its script only if the running command was killed
+// by the signal. No cleanup is needed: the drill cancels the call when the connection closes.
 func resetSignals() {
 	signal.Reset(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
 }

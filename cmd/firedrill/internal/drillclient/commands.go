@@ -103,7 +103,7 @@ func (cl Client) adaptExec(c *cobra.Command) {
 	}
 }
 
-// adaptStart leaves the flags after the host's name to etcd, except --help.
+// adaptStart passes all flags after the host name to etcd, except --help.
 func (Client) adaptStart(c *cobra.Command) {
 	c.Use = "start NAME [--] [--FLAG[=VALUE]…]"
 	c.Flags().SetInterspersed(false)
@@ -126,7 +126,7 @@ func (cl Client) adaptStartControllers(c *cobra.Command) {
 	}
 }
 
-// adaptEnv prints the answer as lines for a shell.
+// adaptEnv prints the drill's response as shell export statements.
 func (cl Client) adaptEnv(c *cobra.Command) {
 	c.Args = usage.NoArgs
 	c.RunE = func(c *cobra.Command, _ []string) error {

@@ -47,7 +47,7 @@ func (cl Client) copy(ctx context.Context, from, to string, tree bool) error {
 		return err
 	}
 	resetSignals()
-	// A signal first removes the partial copy, and then ends this process.
+	// On a signal, cancel the copy so that the partial file is removed. Then raise the signal again to terminate this process.
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	signals := make(chan os.Signal, 1)
@@ -70,7 +70,7 @@ func (cl Client) copy(ctx context.Context, from, to string, tree bool) error {
 	watching.Wait()
 	signal.Stop(signals)
 	if received != 0 && syscall.Kill(os.Getpid(), received) == nil {
-		<-time.After(time.Second) // for the kernel
+		<-time.After(time.Second) // wait for the kernel to deliver the signal
 	}
 	return cl.finish(code, err)
 }

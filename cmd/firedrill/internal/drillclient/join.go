@@ -12,15 +12,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// attendance is a running call to join a game day. It lasts as long as a shell, and each ends the other.
+// attendance is a player's connection to a game day: a Join call that stays open while the player's shell runs. When either the
+// call or the shell ends, the other is stopped.
 type attendance struct {
 	kit    operator.Kit
-	ctx    context.Context // of the shell; it ends with the call, and its cause is then bastion.ErrGone
+	ctx    context.Context // the shell's context; cancelled with bastion.ErrGone when the call ends
 	hangUp context.CancelFunc
 	ended  chan struct{}
 
 	// The result of the call, which may be read after leave.
-	whyOver strings.Builder // empty if the game day goes on
+	whyOver strings.Builder // why the game day ended; empty if it is still running
 	code    int
 	err     error
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Message is a message of the team to a running game day, as the flags of `firedrill gameday` give it.
+// Message is a request from the team to a running game day, such as `firedrill gameday --done`.
 type Message struct {
 	notice, check, done, leave, resume bool
 	stop                               string
@@ -93,7 +93,7 @@ func isTerminal(stream any) bool {
 // otherShells returns the names of the open shells, except one.
 func otherShells(ctx context.Context, socket, own string) []string {
 	var names strings.Builder
-	_, _ = bastion.Do(ctx, socket, bastion.Call{By: own, Verb: bastion.Shells}, harness.Streams{Out: &names}) // the message itself reports it
+	_, _ = bastion.Do(ctx, socket, bastion.Call{By: own, Verb: bastion.Shells}, harness.Streams{Out: &names}) // an error is reported later, when the message is sent
 	return slices.DeleteFunc(strings.Split(names.String(), "\n"), func(name string) bool { return name == "" || name == own })
 }
 

@@ -16,8 +16,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 )
 
-// followNews shows the news of a game day on the screen of a shell, until the drill or ctx ends. The channel then gets the
-// verdict, or "" if none came.
+// followNews calls show for each announcement of a game day, such as the alert or a hint, until the drill ends or ctx is done.
+// The returned channel then receives the verdict, or "" if there is none.
 func followNews(ctx context.Context, socket string, join bastion.Call, show func(line string)) <-chan string {
 	news, to := io.Pipe()
 	var verdict strings.Builder
@@ -63,8 +63,9 @@ func printNews(screen io.Writer, kind string, columns int, line string) {
 	}
 }
 
-// aboveCursor is the format of a bold row above the cursor's. It goes down and up, which scrolls a full screen. Then it saves the
-// cursor, inserts the row, restores the cursor, and follows the cursor's row down.
+// aboveCursor is a format string that inserts a bold row above the cursor. It first moves down and up, which scrolls the screen
+// if the cursor is on the last row. It then saves the cursor, inserts the row, restores the cursor, and moves down to the
+// displaced row.
 const aboveCursor = "\x1bD\x1bM\x1b7\r\x1b[L\x1b[0;1m%s\x1b[m\r\n\x1b8\x1b[B"
 
 // wrap breaks a line into rows of a terminal, between words if it can.

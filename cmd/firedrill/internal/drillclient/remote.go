@@ -17,8 +17,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 )
 
-// remoteShell is the shell of a player who has logged in by ssh. It never runs on this machine: a game day without a workstation
-// refuses it.
+// remoteShell is the shell of a player who has logged in over ssh. It runs only in the workstation container, never directly on
+// the facilitator's machine. A game day without a workstation rejects it.
 type remoteShell struct {
 	socket   string
 	id       string // tells the sessions of one player apart
@@ -104,7 +104,8 @@ func (r remoteShell) call(verb string, more ...string) bastion.Call {
 	return bastion.Call{By: r.session.Player, Verb: verb, Args: append([]string{strconv.Itoa(rows), strconv.Itoa(columns)}, more...)}
 }
 
-// debrief prints the verdict. It then keeps the session open, because the wall is reached through its connection.
+// debrief prints the verdict. It then keeps the session open, because the player reaches the dashboard through this ssh
+// connection.
 func (r remoteShell) debrief(ctx context.Context, verdict <-chan string) {
 	r.session.Say("The checks are running. Stay connected, because you cannot log in again. Open the dashboard: %s\n", sshserver.WallURL)
 	select {
@@ -125,11 +126,11 @@ func (r remoteShell) debrief(ctx context.Context, verdict <-chan string) {
 // keyboard is a player's input. It goes to the shell until forShell is closed, and is then watched for Ctrl-C and Ctrl-D.
 type keyboard struct {
 	forShell    *io.PipeReader
-	interrupted chan struct{} // closed at one of these keys
-	ended       chan struct{} // closed then too, and at the end of the input
+	interrupted chan struct{} // closed on Ctrl-C or Ctrl-D
+	ended       chan struct{} // closed on Ctrl-C, Ctrl-D or EOF
 }
 
-// readKeyboard reads in the background, at the longest until the session is closed.
+// readKeyboard starts a goroutine that reads a player's input. The goroutine exits no later than the end of the session.
 func readKeyboard(in io.Reader) *keyboard {
 	const leaveKeys = "\x03\x04"
 	forShell, toShell := io.Pipe()

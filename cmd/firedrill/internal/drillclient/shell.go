@@ -46,7 +46,7 @@ func (cl Client) ShellCommand() *cobra.Command {
 // defaultShell is used if SHELL is not set.
 const defaultShell = "/bin/sh"
 
-// shell takes part in a game day with a shell.
+// shell joins a game day, and runs the player's shell.
 func (cl Client) shell(ctx context.Context, name, socket string) error {
 	in, isFile := cl.In.(*os.File)
 	out, outIsFile := cl.Console.Out.(*os.File)

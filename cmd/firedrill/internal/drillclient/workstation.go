@@ -16,14 +16,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 )
 
-// workstationShell is a shell on the workstation of real hosts.
+// workstationShell is a local player's shell in the workstation container of a game day with --cluster.
 type workstationShell struct {
 	socket, name string
 	in, out, err *os.File
 }
 
-// run returns the shell's exit code. As with ssh, the shell gets a terminal if our input is one. Ours then passes on
-// every key, Ctrl-C too.
+// run runs the shell, and returns its exit code. As with ssh, the shell gets a pseudo-terminal if standard input is a terminal.
+// The local terminal is then put into raw mode, so that every key is forwarded, including Ctrl-C.
 func (s workstationShell) run(ctx context.Context) (int, error) {
 	kind := ""
 	if fd := int(s.in.Fd()); term.IsTerminal(fd) {
@@ -32,7 +32,7 @@ func (s workstationShell) run(ctx context.Context) (int, error) {
 		if err != nil {
 			return 0, fmt.Errorf("hand the terminal to the shell: %w", err)
 		}
-		defer func() { _ = term.Restore(fd, modes) }() // it may be closed
+		defer func() { _ = term.Restore(fd, modes) }() // the terminal may be closed by now
 		defer s.followSize(ctx)()
 	}
 	code, err := bastion.Do(ctx, s.socket, s.call(bastion.Shell, kind), harness.Streams{In: s.in, Out: s.out, Err: s.err})
@@ -42,8 +42,9 @@ func (s workstationShell) run(ctx context.Context) (int, error) {
 	return code, err
 }
 
-// resetModes undoes the modes of a line editor, a pager or tmux that was cut off: the second screen and its scrolling region,
-// the mouse, bracketed paste, keypad and hidden cursor. It enters the second screen first, because leaving it moves the cursor.
+// resetModes resets the terminal modes that a disconnected line editor, pager or tmux may have left set: the alternate screen
+// and its scrolling region, mouse reporting, bracketed paste, the keypad and the hidden cursor. It enters the alternate screen
+// first, because leaving that screen moves the cursor.
 const resetModes = "\x1b[?1049h\x1b[r\x1b[?1049l\x1b[?1000l\x1b[?1002l\x1b[?2004l\x1b[?1l\x1b>\x1b[?25h\r\n"
 
 // followSize passes each change of the terminal's size on, until stop is called.

@@ -2,8 +2,8 @@ package gamedayrun
 
 import "context"
 
-// holdDebrief keeps the pages open while people read them. An interrupted game day has no debrief, because a signal must end
-// the command.
+// holdDebrief keeps serving the web pages after the drill, while people are reading them. It returns immediately if the game
+// day was interrupted, because a signal must stop the command.
 func (g *GameDay) holdDebrief(ctx context.Context) {
 	if g.pages == nil || g.interrupted.Load() || ctx.Err() != nil {
 		return

@@ -21,7 +21,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// Pages are the web pages of a game day.
+// Pages serves the web pages of a game day: the shared dashboard (Wall) and the facilitator's page.
 type Pages interface {
 	WallURL() string
 	FacilitatorURL() string
@@ -31,25 +31,25 @@ type Pages interface {
 	Close() error
 }
 
-// GameDay is one game day.
+// GameDay runs one game day: the team's drill, the comparison drill and the debrief.
 type GameDay struct {
 	Runner       batch.Runner
 	Signals      *console.Interrupts // may be nil
 	Serve        func(gameday.Exercise) (Pages, error)
-	SSH          *sshserver.Server // nil: nobody is invited; Conduct closes it
+	SSH          *sshserver.Server // nil if no players are invited; closed by Conduct
 	NoComparison bool
 	// Save gets the outcomes before the debrief, which may be long. The team's outcome is the first.
 	Save func([]render.Outcome) error
 
-	exercise    atomic.Pointer[gameday.Exercise]   // nil: not open yet
-	endDebrief  atomic.Pointer[context.CancelFunc] // nil: it has not begun
+	exercise    atomic.Pointer[gameday.Exercise]   // nil until the game day is open
+	endDebrief  atomic.Pointer[context.CancelFunc] // nil until the debrief starts
 	pages       Pages
 	closed      atomic.Bool // the terminal was closed
 	interrupted atomic.Bool // the team's drill was interrupted
 	judged      atomic.Bool // the team's drill has ended
 }
 
-// Conduct holds the game day, from the start of the cluster to the end of the debrief.
+// Conduct runs the game day, from the start of the cluster to the end of the debrief.
 func (g *GameDay) Conduct(ctx context.Context, team, documented batch.Job) (err error) {
 	attach := g.detach()
 	defer func() {
@@ -102,7 +102,7 @@ func (g *GameDay) runDrills(ctx context.Context, team, documented batch.Job) (ou
 	return outcomes, errors.Join(err, werr)
 }
 
-// RecoveryOf names the recovery of the drill for comparison.
+// RecoveryOf describes how the comparison drill is recovered: by a runbook or by the documented procedure.
 func RecoveryOf(documented batch.Job) string {
 	if name := runbookOf(documented); name != "" {
 		return "the runbook " + harness.Printable(name)
@@ -142,9 +142,9 @@ func (g *GameDay) detach() func() error {
 	}
 }
 
-// handle handles a signal, or returns false to have the command torn down. A closed terminal does
-// not end a game day. The first interrupt stops it, with a report; the second, or one before it
-// is open, tears it down. During the debrief an interrupt only closes the pages.
+// handle handles a signal, or returns false to request an immediate teardown. Closing the terminal does not stop a game day.
+// The first interrupt stops the game day and still produces a report. A second interrupt, or an interrupt before the game day
+// is open, tears the cluster down. During the debrief, an interrupt only stops the web server.
 func (g *GameDay) handle(s os.Signal) bool {
 	if s == syscall.SIGHUP {
 		g.closed.Store(true)
@@ -159,7 +159,7 @@ func (g *GameDay) handle(s os.Signal) bool {
 		return false
 	}
 	text := "stopping the game day and running the checks"
-	if (*e).Stop(console.ErrInterrupted.Error()) != nil { // it is over already
+	if (*e).Stop(console.ErrInterrupted.Error()) != nil { // the exercise has already ended
 		text = "finishing the checks and skipping the comparison"
 	}
 	g.Runner.Console.Say("firedrill: interrupted: %s\nhint: a second interrupt tears the cluster down immediately, without a report", text)
@@ -175,7 +175,7 @@ func (g *GameDay) open(_ context.Context, e gameday.Exercise, socket string) (er
 		"  firedrill gameday --done        report that you have recovered the cluster\n" +
 		"  firedrill gameday --leave-it    report that you will not change the cluster\n\n" +
 		"These commands find the game day automatically. With a different TMPDIR, add --socket " + socket + "\n"
-	// They are served until this command ends, also after the drill.
+	// The web pages stay available after the drill, until the command exits.
 	if g.pages, err = g.Serve(e); err != nil {
 		return fmt.Errorf("serve the web pages: %w", err)
 	}
@@ -183,13 +183,13 @@ func (g *GameDay) open(_ context.Context, e gameday.Exercise, socket string) (er
 	if g.SSH != nil {
 		text += g.admitPlayers(e, socket)
 	}
-	g.exercise.Store(&e) // from now on an interrupt ends it with a report
+	g.exercise.Store(&e) // from now on, an interrupt still produces a report
 	g.Runner.Console.Progress(text)
 	return nil
 }
 
-// shows reports whether an event is shown. Until the game day is over, events that would reveal
-// the fault are not: a failed backup, for example.
+// shows reports whether to print an event. Events that could reveal the fault, such as a failed backup, are hidden until the
+// game day is over.
 func (g *GameDay) shows(event harness.Event) bool {
 	switch event.Kind {
 	case harness.StepEvent, harness.TeamEvent, harness.ServiceEvent:
@@ -202,7 +202,8 @@ func (g *GameDay) shows(event harness.Event) bool {
 	return isOver(*e)
 }
 
-// clock reads the wall's clock: the time since the strike, excluding pauses. Before the alarm, that would reveal the strike.
+// clock returns the time shown on the dashboard: the time since the fault, excluding pauses. It returns a placeholder until the
+// alert fires, because a running clock would reveal the fault.
 func (g *GameDay) clock() string {
 	var wall gameday.Wall
 	if e := g.exercise.Load(); e != nil {

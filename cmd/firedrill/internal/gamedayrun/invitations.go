@@ -14,7 +14,7 @@ import (
 func (g *GameDay) admitPlayers(e gameday.Exercise, socket string) string {
 	g.SSH.Start(sshserver.Game{
 		Shell: func(ctx context.Context, s *sshserver.Session) int {
-			defer g.pages.Attend()() // the player may open the wall only for the debrief
+			defer g.pages.Attend()() // count the player as present, even with no dashboard open yet
 			return drillclient.RemoteShell(ctx, socket, s)
 		},
 		Wall:   g.pages.WallHandler(),

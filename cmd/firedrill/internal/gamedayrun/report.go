@@ -27,7 +27,7 @@ func (g *GameDay) compare(outcomes []render.Outcome, runbook string) error {
 	return inRunDirectory(outcomes[0], "comparison.json").Write(c.Encode)
 }
 
-// afterAction writes the after-action report, and returns the path of its page.
+// afterAction writes the after-action report as HTML and Markdown, and returns the path of the HTML file.
 func afterAction(o render.Outcome) (string, error) {
 	one := []render.Outcome{o}
 	page := inRunDirectory(o, "after-action.html")
@@ -37,11 +37,11 @@ func afterAction(o render.Outcome) (string, error) {
 	return page.Path, inRunDirectory(o, "after-action.md").WriteString(render.Markdown(one))
 }
 
-// earlyAfterAction writes the report before the comparison, for the game day's pages.
+// earlyAfterAction writes a first version of the report before the comparison runs, so that the web pages can show it.
 func earlyAfterAction(r reports.Report) string {
 	path, err := afterAction(render.Outcome{Scenario: r.Scenario, Runtime: r.Runtime, Seed: r.Seed, Report: r})
 	if err != nil {
-		return "" // it is written again at the end, which reports the error
+		return "" // the final write reports any error
 	}
 	return path
 }

@@ -13,8 +13,8 @@ import (
 // table has rows of equal length. The first row is the header.
 type table [][]string
 
-// table returns the table in a paragraph, or nil. goldmark's extension for tables is not used, because its package compiles
-// regular expressions at every start of our binary, which is also etcdctl.
+// table parses a paragraph as a table, or returns nil. It avoids goldmark's table extension, which compiles regular expressions
+// at program start. That would slow down every etcdctl call, because etcdctl is the same binary.
 func (r renderer) table(paragraph string) table {
 	lines := strings.Split(strings.TrimSpace(paragraph), "\n")
 	if len(lines) < 2 || !strings.Contains(lines[1], "|") || strings.Trim(lines[1], "|-: ") != "" {
@@ -73,8 +73,8 @@ func (t table) text(width int) string {
 	return b.String()
 }
 
-// list returns an item for each row, in which the other cells stand below the first. Two columns are named once above the
-// list, and more columns at each cell.
+// list formats the table as a list with one item per row, and indents a row's other cells under its first cell. With two
+// columns, the header is printed once above the list. With more, each cell is prefixed with its column name.
 func (t table) list(width int) string {
 	var b strings.Builder
 	header := t[0]

@@ -1,6 +1,7 @@
 package option
 
-// alias is a released name of an option. It works wherever the current name does, but no help shows it.
+// alias is the name that an option had in an earlier release. It works wherever the current name does, but is hidden from the
+// help.
 type alias struct {
 	former, current string
 	commands        Commands

@@ -13,7 +13,7 @@ import (
 // Source is the origin of a value.
 type Source int
 
-// The sources, from the weakest.
+// The sources, from the lowest to the highest precedence.
 const (
 	File Source = iota + 1 // the configuration file, or a sweep that is resumed
 	Variable
@@ -47,7 +47,7 @@ func nameOf(term string) string {
 	return name
 }
 
-// Check returns a refusal for the first rule that the options of a command break.
+// Check returns an error for the first rule that a command's options violate.
 func Check(command Commands, values Values) error {
 	values = maps.Clone(values)
 	for _, rule := range commandRules() {
@@ -62,13 +62,13 @@ func Check(command Commands, values Values) error {
 			if values[nameOf(term)].Source > rule.Ignores {
 				return err
 			}
-			delete(values, nameOf(term)) // it has no effect, so it breaks no later rule
+			delete(values, nameOf(term)) // the option is ignored, so later rules must not see it
 		}
 	}
 	return nil
 }
 
-// Commands returns the commands that the rule binds.
+// Commands returns the commands to which the rule applies.
 func (r Rule) Commands() Commands {
 	commands := takingAny(r.Terms...) & (takingAny(r.Needs) | takingAny(r.Excludes...))
 	if r.Only != 0 {
@@ -104,7 +104,8 @@ func (r Rule) refuse(term, relation, other, usualHint string) error {
 	return Refuse(hint.Add(err, "%s", cmp.Or(r.Hint, usualHint)), nameOf(term), nameOf(other))
 }
 
-// EnabledBy returns the option without which a variable for this one has no effect, or "".
+// EnabledBy returns the option that must also be set for the named option's environment variable to take effect, or "". For
+// example, etcd-mirror is enabled by etcd-version.
 func EnabledBy(name string) string {
 	for _, rule := range commandRules() {
 		if rule.Ignores == Variable && slices.Contains(rule.Terms, name) {

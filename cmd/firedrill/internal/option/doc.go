@@ -1,6 +1,6 @@
-// Package option declares the options of the commands that start hosts, and the rules for combining them. An option is a
-// flag, and may also be a variable and a key of a file.
+// Package option declares the options of the commands that start hosts, and the rules for combining them. An option is a flag,
+// and may also be an environment variable and a key in a YAML file.
 //
-// table.go says which commands and files have an option, and how it is treated. rules.go says which options exclude or need
-// each other. The commands bind the flags to their variables, and describe them in their own words.
+// table.go lists the commands and files that accept each option, and the option's traits. rules.go lists the options that
+// exclude or require each other. Each command still defines its own flags and their help texts.
 package option

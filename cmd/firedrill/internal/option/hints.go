@@ -10,12 +10,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// flagInHint matches a flag. It also matches text in which flags belong to another command: quoted code, and the rest of a hint
-// that names a command of firedrill.
+// flagInHint matches a flag in a hint. It also consumes quoted code and everything after "firedrill ", so that the flags of
+// other commands are left unchanged.
 var flagInHint = lazyregexp.New("`[^`]*`|firedrill .*|--([a-z][a-z0-9-]*)")
 
-// FitHint adapts the hints of a refusal, which name the flags of run, to another command. A flag that the command reads only
-// from its plan becomes that key, and a hint is replaced if the command lacks one of its options.
+// FitHint adapts the hints of a validation error, which are written for `firedrill run`, to another command. If the command
+// reads an option only from the plan, the flag is replaced with the plan's key. If the command does not support the option, the
+// whole hint is replaced.
 func FitHint(command Commands, hasPlan bool, err error) error {
 	isRefusal := len(Causes(err)) > 0 || errors.Is(err, drill.ErrUnsuited)
 	if command == 0 || !isRefusal {

@@ -4,17 +4,18 @@ import "slices"
 
 // Option is a row of the table of options.
 type Option struct {
-	Name     string   // of its flag, and of its key in a plan and in the configuration file
-	Commands Commands // that have its flag
-	// Gained are the commands that got the flag after its variable was released for others. So that those defaults keep their
-	// meaning, only such a command's own section of the configuration file sets it.
+	Name     string   // the flag name, and the key in a plan or the configuration file
+	Commands Commands // commands that have the flag
+	// Gained lists the commands that added the flag in a later release than other commands. They ignore the environment
+	// variable and the top-level configuration key, so that existing defaults do not start to affect them. The command's own
+	// section of the configuration file still applies.
 	Gained    Commands
-	Usual     Commands // whose short help shows it
-	Plan      Level    // where a plan may have it; 0: nowhere
-	SkipsPlan Commands // whose flag has another purpose than the key for drills, and does not take its value
-	Policy    string   // its key in a policy file; "": it has none
+	Usual     Commands // commands that show the flag with -h
+	Plan      Level    // levels of a plan that accept the key; 0 if none
+	SkipsPlan Commands // commands that ignore the drills' key, because their flag means something else
+	Policy    string   // the key in a policy file, if any
 	Traits    Traits
-	Neutral   string // a value that is the same as leaving it out, for the rules
+	Neutral   string // a value that the rules treat as unset
 }
 
 // Commands is a set of commands.
@@ -32,7 +33,7 @@ const (
 
 	drilling = Run | Test | GameDay | Chaos
 	starting = drilling | Policy | Rehearse
-	anyHosts = (starting | Doctor) &^ Test // a plan always runs on real hosts
+	anyHosts = (starting | Doctor) &^ Test // test always runs in system containers
 )
 
 var commandNames = []string{"run", "test", "gameday", "chaos", "policy", "rehearse", "doctor"}
@@ -53,15 +54,15 @@ func (c Commands) Names() []string {
 	return slices.DeleteFunc(slices.Clone(commandNames), func(name string) bool { return !c.Has(Command(name)) })
 }
 
-// Level says where in a plan a key may stand.
+// Level is a set of positions in a plan at which a key is allowed.
 type Level uint
 
-// The levels of a plan. The keys of the hosts stand only at the top, because all drills share their hosts' images.
+// The levels of a plan. Keys that configure the hosts are allowed only at the top, because all drills share the host images.
 const (
 	Top Level = 1 << iota
 	Disaster
-	PolicySection   // below the key policy
-	RehearseSection // below the key rehearse
+	PolicySection   // under `policy:`
+	RehearseSection // under `rehearse:`
 
 	anywhere = Top | Disaster
 )
@@ -70,15 +71,16 @@ const (
 type Traits uint
 
 const (
-	// TypedOnly options are set by neither a variable nor the configuration file. With a forgotten FIREDRILL_DRY_RUN a pipeline
-	// would pass without a drill, and with FIREDRILL_SHOW_OUTPUT it would publish a snapshot's data.
+	// TypedOnly options cannot be set from the environment or the configuration file. Otherwise a forgotten FIREDRILL_DRY_RUN
+	// would let a pipeline pass without a drill, and FIREDRILL_SHOW_OUTPUT would publish a snapshot's data.
 	TypedOnly Traits = 1 << iota
-	// MayBeEmpty marks the options without which a command proves no less. Every other option refuses an empty value, because an
-	// unset variable of a script leaves one, and the command would pass without the intended check, runbook or etcd.
+	// MayBeEmpty options accept an empty value, because omitting them does not weaken the test. All other options reject an
+	// empty value: it may come from an unset shell variable, and the command would then pass without the intended check,
+	// runbook or etcd.
 	MayBeEmpty
 
-	// NotRerun options are not copied into the command that runs one drill again. It does not need them, or the runner adds
-	// the drill's own value, or they are URLs that may have passwords.
+	// NotRerun options are omitted from the printed command that reruns a single drill. Such an option is unnecessary there, is
+	// set per drill by the runner, or is a URL that may contain a password.
 	NotRerun
 	// NotProposed options are left out of the command that a dry run proposes.
 	NotProposed
@@ -93,22 +95,23 @@ const (
 	// Message options send a message to a running game day.
 	Message
 
-	// Path marks a key whose relative paths begin at the plan's directory.
+	// Path marks a key whose relative paths are resolved against the plan's directory.
 	Path
-	// AddsUp marks a key whose lists add up: those of the plan's top, of the disaster, and of the command line.
+	// AddsUp marks a key whose values from the top of the plan, the disaster and the command line are concatenated.
 	AddsUp
 
 	// Limit options decide a verdict, so a dry run shows them.
 	Limit
-	// ChoosesEtcd options name the etcd of the hosts. One on the command line replaces all of them in a plan.
+	// ChoosesEtcd options select the etcd that the hosts run. Passing any of them on the command line overrides all of them in
+	// the plan.
 	ChoosesEtcd
-	// OfRunbook options say how a runbook runs on real hosts.
+	// OfRunbook options control how a runbook runs in system containers.
 	OfRunbook
-	// OfPage options are for a runbook that is a Markdown page.
+	// OfPage options apply to Markdown runbooks.
 	OfPage
-	// Expectation options replace a promise of the documented procedure.
+	// Expectation options override a required check of the documented procedure.
 	Expectation
-	// OfSearch options are for a search of chaos, and not for a replay.
+	// OfSearch options apply to a chaos search, but not to --replay.
 	OfSearch
 	// OfPods options are for hosts that are pods.
 	OfPods

@@ -2,7 +2,7 @@ package option
 
 import "errors"
 
-// withOptions is an error that names the options which cause it. The refusals of package drill have this method too.
+// withOptions is an error that lists the options that caused it. The validation errors of package drill also implement it.
 type withOptions interface {
 	error
 	Options() []string
@@ -16,7 +16,7 @@ type optionsError struct {
 func (e *optionsError) Unwrap() error     { return e.error }
 func (e *optionsError) Options() []string { return e.names }
 
-// Refuse returns err with the names of its options, the likeliest cause first. It returns nil for nil.
+// Refuse annotates err with the names of the options that caused it, the most likely first. It returns nil if err is nil.
 func Refuse(err error, names ...string) error {
 	if err == nil {
 		return nil

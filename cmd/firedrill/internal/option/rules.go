@@ -16,16 +16,16 @@ type Rule struct {
 	Unless   string // the rule does not apply with this term
 
 	Reason string // follows "because"
-	Hint   string // "": to add the needed option, or to leave one out
+	Hint   string // if empty, the hint is to add or remove an option
 
-	// Only limits the rule to these commands; 0: it binds every command that takes both options.
+	// Only limits the rule to these commands. If it is 0, the rule applies to every command that accepts both options.
 	Only Commands
-	// Ignores is the strongest source whose value is not refused, and has no effect instead. So a default for some drills
-	// does not stop the others.
+	// Ignores is the highest-precedence source from which a conflicting value is ignored instead of rejected. This lets users
+	// set a default for some drills without breaking the others.
 	Ignores Source
 }
 
-// AddCluster is the hint for something that works only on real hosts.
+// AddCluster is the hint for a feature that requires system containers.
 const AddCluster = "add --cluster systemd, --cluster kubeadm or --cluster DIR"
 
 // Rules returns all rules that need neither the scenario nor the cluster's files.
@@ -34,7 +34,7 @@ func Rules() []Rule {
 	for _, r := range drill.OptionRules() { // package drill enforces these, because Go programs need them too
 		rule := Rule{Terms: []string{r.Option}, Needs: r.Needs, Excludes: r.Excludes, Reason: r.Reason}
 		if r.Option == "twice" {
-			rule.Only = Run // a plan has a cluster, and runs its complications once
+			rule.Only = Run // a plan always has a cluster, and ignores twice for complications
 		}
 		rules = append(rules, rule)
 	}

@@ -22,7 +22,7 @@ const objectTimeout = 2 * time.Minute
 func withObject(url string, do func(ctx context.Context, s store.Store, name string) error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), objectTimeout)
 	defer cancel()
-	// A manifest's value may end in a slash, after which the path goes on with another.
+	// Collapse double slashes, which occur if $(RESULTS) in a generated CronJob ends in a slash.
 	dir, name := path.Split(strings.ReplaceAll(strings.TrimPrefix(url, bucketScheme), "//", "/"))
 	if dir == "" || name == "" {
 		return hint.Add(fmt.Errorf("%s has no object name", url), "pass s3://BUCKET/PATH/FILE")
@@ -35,7 +35,7 @@ func withObject(url string, do func(ctx context.Context, s store.Store, name str
 	return do(ctx, s, name)
 }
 
-// checkObject writes a draft beside the object, and removes it.
+// checkObject tests write access by creating and removing a temporary object next to the target.
 func checkObject(url string) error {
 	return withObject(url, func(ctx context.Context, s store.Store, name string) error {
 		name += ".draft"
@@ -55,7 +55,8 @@ func readObject(url string) ([]byte, error) {
 	return text.Bytes(), err
 }
 
-// writeObject puts no empty object, because a drill that broke has no report.
+// writeObject uploads the output of write. It skips empty output, which occurs if an internal error left a drill without a
+// report.
 func writeObject(url string, write func(io.Writer) error) error {
 	var text bytes.Buffer
 	if err := write(&text); err != nil || text.Len() == 0 {

@@ -17,8 +17,8 @@ import (
 
 // File is an output file. Links are followed, and devices such as /dev/stdout are written to.
 type File struct {
-	Name string // begins each error: the flag with its dashes, or what the file is for
-	Path string // or s3://BUCKET/PATH; "": the file is not wanted
+	Name string // prefix for errors: the flag, such as "--html", or the file's purpose
+	Path string // a local path or s3://BUCKET/PATH; if empty, nothing is written
 }
 
 // Check returns an error if the file cannot be written.
@@ -87,7 +87,7 @@ func (f File) named(err error) error {
 	return fmt.Errorf("%s: %w", f.Name, err)
 }
 
-// target returns the file behind links, and the mode that it has or will have.
+// target resolves symbolic links, and returns the file's path and its current or future mode.
 func target(name string) (path string, mode fs.FileMode, err error) {
 	info, err := os.Stat(name)
 	switch {
@@ -98,7 +98,7 @@ func target(name string) (path string, mode fs.FileMode, err error) {
 		return "", 0, err
 	case info.IsDir():
 		return "", 0, fmt.Errorf("%s is a directory", name)
-	case !info.Mode().IsRegular(): // the link to a pipe names no file
+	case !info.Mode().IsRegular(): // a link to a pipe cannot be resolved to a path
 		return name, info.Mode(), nil
 	}
 	path, err = filepath.EvalSymlinks(name)

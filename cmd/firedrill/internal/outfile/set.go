@@ -47,7 +47,7 @@ func (s Set[T]) Write(result T) (err error) {
 	return err
 }
 
-// WriteBy is Write for another kind of result. It takes a function for the flag of each file, such as "--html".
+// WriteBy is like Write, but renders each file with the function that renders holds for its flag, such as "--html".
 func (s Set[T]) WriteBy(renders map[string]func(io.Writer) error) (err error) {
 	for _, f := range s.files {
 		err = errors.Join(err, f.Write(renders[f.Name]))

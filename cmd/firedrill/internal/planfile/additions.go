@@ -10,12 +10,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 )
 
-// Additions are keys that a plan should get.
+// Additions collects the keys that a dry run proposes to add to a plan.
 type Additions struct {
 	top, disasters yaml.Node
 }
 
-// Add adds a flag for a disaster. A switch has the value "".
+// Add proposes a flag as a key for a disaster. For a boolean flag, value is "".
 func (a *Additions) Add(d Disaster, f *pflag.Flag, value string) {
 	_, isList := f.Value.(pflag.SliceValue)
 	in := &a.top
@@ -37,7 +37,7 @@ func (a *Additions) Add(d Disaster, f *pflag.Flag, value string) {
 	}
 }
 
-// String returns the lines, or "" if there are none.
+// String returns the proposed keys as YAML, or "" if there are none.
 func (a *Additions) String() string {
 	all := yaml.Node{Kind: yaml.MappingNode, Content: slices.Clone(a.top.Content)}
 	if a.disasters.Content != nil {
@@ -49,7 +49,7 @@ func (a *Additions) String() string {
 	var lines strings.Builder
 	encoder := yaml.NewEncoder(&lines)
 	encoder.SetIndent(2)
-	_ = encoder.Encode(&all) // the nodes are valid, and a builder takes everything
+	_ = encoder.Encode(&all) // the nodes are valid, and writing to a strings.Builder cannot fail
 	return lines.String()
 }
 

@@ -18,7 +18,7 @@ const ClusterDir = "cluster"
 
 const schemaFile = "firedrill.schema.json"
 
-// Directory is the place of a new plan. Its methods overwrite nothing.
+// Directory is the directory in which `firedrill init` creates a plan. Its methods never overwrite a file.
 type Directory struct {
 	InRepository bool // whether it is in a Git repository
 
@@ -39,7 +39,7 @@ func NewDirectory(dir string, schema []byte) (*Directory, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Someone who removes the plan's directory to start again still has its workflow.
+	// Accept an identical workflow. It remains at the repository's root if the user deleted the plan's directory to start over.
 	existing, _ := os.ReadFile(filepath.Join(realDir, workflow))
 	if !bytes.Equal(existing, content) {
 		d.files[workflow] = content
@@ -62,7 +62,7 @@ func (d *Directory) CheckAbsent(names ...string) error {
 	return nil
 }
 
-// PathToCluster returns the path by which the plan names the directory of a cluster.
+// PathToCluster returns the path of a cluster directory relative to the plan.
 func (d *Directory) PathToCluster(cluster string) (string, error) {
 	realCluster, err := realPath(cluster)
 	if err != nil {
@@ -75,13 +75,13 @@ func (d *Directory) PathToCluster(cluster string) (string, error) {
 
 	relative, err := filepath.Rel(d.path, realCluster)
 	if filepath.IsLocal(relative) {
-		relative = "./" + relative // it may be called systemd
+		relative = "./" + relative // distinguish the path from a built-in cluster, such as systemd
 	}
 	return relative, err
 }
 
-// Write writes a plan with its schema and runbooks, and a workflow for it into the root of the repository. It returns their
-// paths from the directory. If one of the files exists, it writes nothing.
+// Write writes a plan with its schema and runbooks into the directory, and a workflow under the root of the repository. It
+// returns their paths relative to the directory. If any of the files exists, it writes nothing.
 func (d *Directory) Write(draft Draft) (names []string, err error) {
 	files, err := draft.files()
 	if err != nil {

@@ -24,7 +24,7 @@ type Draft struct {
 	Cluster        string // a built-in cluster, or a path from the plan's directory
 	HasEtcdVersion bool   // the cluster's files name a release of etcd
 	HasBackupJob   bool
-	Kubernetes     bool   // its drills need real nodes
+	Kubernetes     bool   // the drills require Kubernetes nodes
 	SampleBackup   string // the file for rehearsals; "": none
 	Runbooks       []Runbook
 	Omitted        []Omission

@@ -6,10 +6,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 )
 
-// Name is the usual name of the file.
+// Name is the default file name of a plan.
 const Name = "firedrill.yaml"
 
-// The keys that have keys below them. Package option lists the others.
+// The keys that contain nested sections. Package option lists all other keys.
 const (
 	disastersKey = "disasters"
 	policyKey    = "policy"
@@ -24,7 +24,8 @@ const Backups = "backups"
 // Exclude is the key for files that are not copied with a runbook.
 const Exclude = "exclude"
 
-// levels has the command that reads the keys of each level, and the advice for a key that belongs there.
+// levels lists, for each level of a plan, the command that reads it, and the error and hint for a key that was put at the wrong
+// level.
 var levels = []level{
 	{option.Top, option.Test, "applies to all disasters", "move it to the top of the file"},
 	{option.Disaster, option.Test, "must be set per disaster", "indent it under a disaster"},

@@ -24,7 +24,7 @@ type Plan struct {
 type Disaster struct {
 	Name     string
 	Place    string   // its file and line
-	Settings Settings // with those of the file's top
+	Settings Settings // includes the inherited top-level settings
 }
 
 // Settings are keys with their values.
@@ -36,7 +36,7 @@ type Setting struct {
 	Place    string
 	FromFlag bool // the values are not from the file
 
-	written []string // with the paths as the file has them
+	written []string // Values before relative paths were resolved
 }
 
 // Value returns the value of a key that takes only one, or "".
@@ -49,7 +49,7 @@ func (s Settings) Matching(matches func(option.Option) bool) Settings {
 	return some
 }
 
-// For returns the settings of the top or of a disaster that a command takes as its flags.
+// For returns the top-level or per-disaster settings that apply to a command's flags.
 func (s Settings) For(command option.Commands) Settings {
 	return s.Matching(func(o option.Option) bool { return o.Commands.Has(command) && !o.SkipsPlan.Has(command) })
 }
@@ -74,7 +74,7 @@ func (p Plan) Restore() (Disaster, bool) {
 	return d, found && loss == "snapshot"
 }
 
-// excludeBackups keeps the real backups off the hosts, even if they are next to a runbook.
+// excludeBackups adds the user's backups to the exclude list, so that they are not copied to the hosts with a runbook.
 func (s Settings) excludeBackups() {
 	location := s.Value(Backups)
 	if strings.TrimSpace(location) == "" || isRemote(location) {
@@ -90,7 +90,7 @@ func isRemote(location string) bool {
 	return strings.Contains(location, "://") || strings.HasPrefix(location, "rclone:")
 }
 
-// Digest identifies the disasters of a plan with the settings of their drills.
+// Digest returns a hash of the plan's disasters and their drill settings.
 func (p Plan) Digest() string {
 	sum := sha256.New()
 	for _, d := range p.Disasters {

@@ -21,7 +21,7 @@ import (
 // Reader reads a plan.
 type Reader struct {
 	Path      string
-	Disasters []string // the names that it may have
+	Disasters []string // the valid disaster names
 	Clusters  []string // the values of cluster that are not paths
 
 	// ValidateHazard returns an error for a wrong value of accept-hazard.
@@ -178,7 +178,8 @@ func (r Reader) values(e entry) (values []string, err error) {
 	return values, nil
 }
 
-// resolve returns a relative path as it is reached from the working directory.
+// resolve converts a path that is relative to the plan into a path that is valid in the working directory. Other values are
+// returned unchanged.
 func (r Reader) resolve(key, value string) string {
 	dir := filepath.Dir(r.Path)
 	isBuiltIn := key == "cluster" && slices.Contains(r.Clusters, value)
@@ -191,7 +192,7 @@ func (r Reader) resolve(key, value string) string {
 	}
 	value = filepath.Join(dir, value)
 	if key == "cluster" && filepath.IsLocal(value) {
-		return "./" + value // it may be called kubeadm
+		return "./" + value // distinguish the path from a built-in cluster, such as kubeadm
 	}
 	return value
 }

@@ -40,7 +40,7 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 	return append(text, '\n'), err
 }
 
-// properties returns the keys of a level that are among the flags, by all their names.
+// properties returns the schema of each key of a level that has a flag in flags, under its current and former names.
 func properties(flags *pflag.FlagSet, at option.Level) object {
 	all := object{}
 	for _, key := range option.PlanKeys(at) {

@@ -41,7 +41,7 @@ func setValue(yaml []byte, key, old, value string) []byte {
 // repositoryRoot returns the root of the Git repository that contains dir. Outside a repository it returns dir and false.
 func repositoryRoot(dir string) (root string, found bool) {
 	for root = dir; ; root = filepath.Dir(root) {
-		if _, err := os.Stat(filepath.Join(root, ".git")); err == nil { // a file in a worktree or a submodule
+		if _, err := os.Stat(filepath.Join(root, ".git")); err == nil { // .git is a file in worktrees and submodules
 			return root, true
 		}
 		if root == filepath.Dir(root) {

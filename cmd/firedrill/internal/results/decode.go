@@ -14,8 +14,8 @@ import (
 // ErrNone is returned for files without any result.
 var ErrNone = errors.New("there is no report in these files")
 
-// Drills decodes the reports of drills. A drill that is there twice is an error, because it must not count twice. So is a
-// report that accept refuses.
+// Drills decodes drill reports. It returns an error if accept rejects a report, or if a drill appears twice and would be
+// counted twice.
 func Drills(files []File, accept func(reports.Report) error) (drills []reports.Report, err error) {
 	positions := map[string]string{} // by the drill's ID
 	for _, f := range files {
@@ -69,7 +69,7 @@ func Documents(files []File) (all []document.Document, err error) {
 
 // Source decodes the files of one location as one point of a trend.
 func Source(location string, files []File) (trend.Source, error) {
-	if _, err := Documents(files); err != nil && !errors.Is(err, ErrNone) { // only this error names the damaged file
+	if _, err := Documents(files); err != nil && !errors.Is(err, ErrNone) { // unlike trend.Read, Documents names the invalid file
 		return trend.Source{}, err
 	}
 	var text []byte

@@ -23,7 +23,7 @@ const (
 	Report    = "report.json"
 	Rehearsal = "rehearsal.json"
 	Sweep     = sweep.ResultFile
-	Timeline  = "timeline.jsonl" // a run directory has it from the beginning, and Report only at the end
+	Timeline  = "timeline.jsonl" // created when a drill starts, whereas Report is written at the end
 )
 
 // RehearsalInfix stands between the time and the ID in the name of a stored rehearsal's directory.
@@ -35,8 +35,8 @@ type File struct {
 	Text []byte
 }
 
-// Read returns the files at these locations, each of them once. A bucket stands for all its JSON files, and a directory
-// for the files below it that have one of the names.
+// Read returns the files at the locations, without duplicates. It reads all JSON files from a bucket, and searches a directory
+// recursively for files with the given names.
 func Read(ctx context.Context, stdin io.Reader, locations []string, names ...string) ([]File, error) {
 	var files []File
 	seen := map[string]bool{}
@@ -55,7 +55,7 @@ func Read(ctx context.Context, stdin io.Reader, locations []string, names ...str
 		}
 		for _, path := range paths {
 			target, err := filepath.EvalSymlinks(path)
-			if err == nil && seen[target] { // the link latest leads to a run directory
+			if err == nil && seen[target] { // "latest" is a symbolic link to a run directory
 				continue
 			}
 			seen[target] = true
@@ -69,8 +69,8 @@ func Read(ctx context.Context, stdin io.Reader, locations []string, names ...str
 	return files, nil
 }
 
-// find returns a file itself, and searches a directory. It takes the first name that a directory has, and looks no
-// deeper. It skips latest, which CI stores as a copy of a run directory.
+// find returns location itself if it is a file. Otherwise it walks the tree, takes the first of names that exists in each
+// directory, and does not descend below a match. It skips "latest", which CI systems store as a copy of a run directory.
 func find(location string, names []string) (paths []string, err error) {
 	if info, err := os.Stat(location); err != nil || !info.IsDir() {
 		return []string{location}, nil // readFile reports the error
@@ -84,7 +84,7 @@ func find(location string, names []string) (paths []string, err error) {
 		}
 		for _, name := range names {
 			if name == Rehearsal && !strings.Contains(entry.Name(), RehearsalInfix) {
-				continue // a user's file of that name must not hide the results below it
+				continue // an unrelated rehearsal.json must not stop the search of subdirectories
 			}
 			if path := filepath.Join(dir, name); exists(path) {
 				paths = append(paths, path)
@@ -112,7 +112,7 @@ func readFile(stdin io.Reader, path string) ([]byte, error) {
 		return io.ReadAll(stdin)
 	case name == Timeline:
 		return nil, nil
-	case name == Sweep && exists(filepath.Join(dir, sweep.RunsFile)): // which has the runs of an unfinished sweep too
+	case name == Sweep && exists(filepath.Join(dir, sweep.RunsFile)): // RunsFile also covers an unfinished sweep
 		result, err := sweep.Read(dir)
 		if err != nil {
 			return nil, err

@@ -16,8 +16,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/process"
 )
 
-// EtcdBin is the value of --etcd-bin, with commas between: a directory for all hosts, HOST=DIR for single ones, and a
-// second directory for all hosts with the etcd that a scenario upgrades to.
+// EtcdBin is the value of --etcd-bin, as a comma-separated list. The first plain directory applies to all hosts, HOST=DIR
+// overrides it for one host, and a second plain directory contains the version to upgrade to.
 type EtcdBin string
 
 func (b *EtcdBin) String() string { return string(*b) }
@@ -59,7 +59,7 @@ type hostDir struct{ host, dir string }
 var onHost = lazyregexp.New(`^(m[1-9][0-9]*)=(.*)$`)
 
 func (b EtcdBin) parts() (parts []hostDir) {
-	if _, err := os.Stat(string(b)); err == nil { // a comma may be part of its name
+	if _, err := os.Stat(string(b)); err == nil { // the directory name may contain a comma
 		return []hostDir{{dir: string(b)}}
 	}
 	for part := range strings.SplitSeq(string(b), ",") {
@@ -81,7 +81,7 @@ func (b EtcdBin) Single() error {
 	return nil
 }
 
-// same returns an error unless all hosts get the same etcd, as real hosts do.
+// same returns an error unless all hosts get the same etcd, as --cluster requires.
 func (b EtcdBin) same() error {
 	if parts := b.parts(); len(parts) > 1 || parts[0].host != "" {
 		return hint.Add(fmt.Errorf("with --cluster all hosts must run the same etcd, but --etcd-bin is %s", b), "pass one directory")
@@ -89,8 +89,8 @@ func (b EtcdBin) same() error {
 	return nil
 }
 
-// options returns the settings of the process runtime. Without an upgrade the last directory for all hosts counts, because
-// a sweep of an earlier version may have stored two.
+// options returns the settings of the process runtime. Without an upgrade, the last plain directory wins, because a sweep from
+// an earlier firedrill release may have stored two.
 func (b EtcdBin) options(upgrade bool) process.Options {
 	on := map[string]string{}
 	o := process.Options{EtcdOn: &on}

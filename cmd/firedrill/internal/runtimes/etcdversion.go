@@ -67,14 +67,15 @@ func (o Options) Images() container.Options {
 // minorOfEtcd captures the minor version in a version of etcd, or in the tag of its image.
 var minorOfEtcd = lazyregexp.New(`(?:^|:v?)3\.(\d+)\.`)
 
-// etcdMinor returns the minor version of the real hosts' etcd: 5 for 3.5.21. It returns 0 if only a pull or a build would tell.
+// etcdMinor returns the minor version of etcd in the system containers: 5 for 3.5.21. It returns 0 if the version is unknown
+// until an image is pulled or built.
 func (o Options) etcdMinor() int {
 	named := embedded.Version
 	switch {
 	case o.Etcd.Version != "":
 		named = o.Etcd.Version
 	case o.EtcdBin != "":
-		minor, _ := minorIn(string(o.EtcdBin)) // it may run only on the hosts
+		minor, _ := minorIn(string(o.EtcdBin)) // the binary may be unable to run on this machine
 		return minor
 	case o.Image != "":
 		named = o.Image
@@ -93,7 +94,7 @@ func (o Options) hasDockerfile() bool {
 // numberIn returns the number that a pattern captures in a text, or 0.
 func numberIn(pattern *lazyregexp.Regexp, text string) (number int) {
 	if found := pattern.FindStringSubmatch(text); found != nil {
-		number, _ = strconv.Atoi(found[1]) // too many digits give the greatest number
+		number, _ = strconv.Atoi(found[1]) // on overflow, Atoi returns the largest int
 	}
 	return number
 }

@@ -9,12 +9,12 @@ import (
 
 var minorOfKubernetes = lazyregexp.New(`^v?1\.(\d+)\.`)
 
-// FitsKubeadm returns an error if real nodes cannot have this version of kubeadm, or not with their etcd. A version that is
-// not known fits.
+// FitsKubeadm returns an error if the Kubernetes nodes do not support this kubeadm version, or if it is incompatible with their
+// etcd. An unknown version is accepted.
 //
-// Up to 1.33 kubeadm gives etcd two --experimental-* flags, which etcd 3.7 has removed. From 1.36 on it writes their
-// successors, which came with etcd 3.6. 1.34 and 1.35 choose by the tag of etcd's image, which real nodes configure
-// (getEtcdCommand in cmd/kubeadm/app/phases/etcd/local.go of each version).
+// Up to 1.33, kubeadm passes etcd two --experimental-* flags that etcd 3.7 removed. From 1.36 on, it passes their replacements,
+// which were added in etcd 3.6. Versions 1.34 and 1.35 choose the flags from the tag of the etcd image, which firedrill sets on
+// the nodes (getEtcdCommand in cmd/kubeadm/app/phases/etcd/local.go of each version).
 //
 // From 1.38 on the kubelet needs the call RuntimeConfig, which came with containerd 2 (KEP-4033). Debian 12 has containerd 1.6.
 func (o Options) FitsKubeadm(version string) error {

@@ -37,12 +37,12 @@ type Options struct {
 
 	NoUserNamespace bool // see container.Options
 
-	Cluster   string    // of real hosts, see drill.Options; "": the runtime's own hosts
-	BaseImage string    // of real hosts
-	Progress  io.Writer // gets warnings, and the progress of building images; nil: nobody
+	Cluster   string    // --cluster, see drill.Options; if empty, no system containers are used
+	BaseImage string    // base image of the system containers
+	Progress  io.Writer // receives warnings and image build progress; may be nil
 }
 
-// Validate returns an error for a runtime or an etcd that the hosts cannot have, and for a server flag that etcd does not have.
+// Validate rejects an unsupported runtime or etcd, and any flag in etcdArgs that the built-in etcd would not accept.
 func (o Options) Validate(etcdArgs []string) error {
 	if o.Etcd.Version != "" {
 		if err := o.validateEtcd(); err != nil {
@@ -55,7 +55,7 @@ func (o Options) Validate(etcdArgs []string) error {
 	case o.Cluster != "" && o.EtcdBin != "":
 		return option.Refuse(o.EtcdBin.same(), "etcd-bin")
 	case o.EtcdBin != "", o.downloadsEtcd(), o.Image != "" && o.Runtime != "kubernetes":
-		return nil // the flags of another etcd are not known before it runs
+		return nil // only the flags of the built-in etcd are known in advance
 	}
 	return option.Refuse(checkEtcdArgs(etcdArgs), "etcd-arg")
 }
@@ -100,7 +100,7 @@ func (o Options) Choose(ctx context.Context) (name, why string) {
 	return "container", "because " + engine + " is available"
 }
 
-// CheckEngine returns an error if real hosts are asked for, and no Docker engine can run them.
+// CheckEngine returns an error if --cluster is set but no Docker engine can run system containers.
 func (o Options) CheckEngine(ctx context.Context) error {
 	if o.Cluster == "" {
 		return nil
@@ -114,7 +114,8 @@ func (o Options) CheckEngine(ctx context.Context) error {
 	return nil
 }
 
-// Engine returns a runtime for real hosts, or why no engine can run hosts. It waits for a busy engine, and creates nothing.
+// Engine returns a runtime for system containers, or an error if no Docker engine is usable. It waits for a busy engine, and
+// creates nothing.
 func (o Options) Engine(ctx context.Context) (*container.Runtime, error) {
 	return container.New(ctx, container.Options{BaseImage: cmp.Or(o.BaseImage, container.DefaultBaseImage)})
 }
@@ -130,7 +131,7 @@ func (o Options) Kubernetes(ctx context.Context) (*pods.Runtime, error) {
 	return pods.New(ctx, o.Pods)
 }
 
-// Supports returns an error if these parts of a host cannot be made to fail here.
+// Supports returns an error if the runtime cannot inject faults into these parts of a host.
 func (o Options) Supports(ctx context.Context, parts harness.Faultable) error {
 	if parts == (harness.Faultable{}) {
 		return nil
@@ -145,8 +146,8 @@ func (o Options) Supports(ctx context.Context, parts harness.Faultable) error {
 	return process.Supports(parts)
 }
 
-// New returns the runtime, and the reason of Choose. It begins to remove the leftovers of killed drills, and says so on
-// standard error.
+// New returns the runtime, and why it was chosen (see Choose). It also starts removing the leftovers of killed drills, and
+// reports that on standard error.
 func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err error) {
 	if err := embedded.Static(); err != nil {
 		return nil, "", err
@@ -158,7 +159,7 @@ func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err er
 	switch name {
 	case "container":
 		options := o.Images()
-		options.BaseImage = "" // it may be a default, which is for real hosts
+		options.BaseImage = "" // a configured base image applies only with --cluster
 		if o.Cluster != "" {
 			options.NoUserNamespace = o.NoUserNamespace
 			options.BaseImage = cmp.Or(o.BaseImage, container.DefaultBaseImage)
@@ -194,7 +195,7 @@ func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err er
 func Clean(ctx context.Context, warnings io.Writer) ([]string, error) {
 	lines, err := process.Sweep(ctx, "")
 	_, absent := container.Available(ctx)
-	if errors.Is(absent, container.ErrChosen) { // it may still run real hosts
+	if errors.Is(absent, container.ErrChosen) { // the engine may still have system containers
 		_, absent = Options{}.Engine(ctx)
 	}
 	if absent != nil && !errors.Is(absent, container.ErrUnfit) {

@@ -19,10 +19,11 @@ type connection struct {
 
 	channels atomic.Int64
 	sessions atomic.Int64
-	tunnels  sync.Map // has each open ssh.Channel to the wall as a key
+	tunnels  sync.Map // set of the open ssh.Channels to the dashboard
 }
 
-// open accepts a session or a tunnel to the wall, and refuses every other channel. Errors mean that the client is gone.
+// open accepts a session or a tunnel to the dashboard, and rejects every other channel. It ignores errors, which mean that the
+// client has disconnected.
 func (c *connection) open(request ssh.NewChannel) {
 	var serve func(ssh.Channel, <-chan *ssh.Request)
 	switch {
@@ -51,7 +52,8 @@ func (c *connection) open(request ssh.NewChannel) {
 	})
 }
 
-// serveSession runs a session. The last one closes the tunnels, because ssh does not exit while a browser keeps one open.
+// serveSession runs a session. When the last session ends, it closes the tunnels, because ssh does not exit while a browser
+// keeps a tunnel open.
 func (c *connection) serveSession(channel ssh.Channel, requests <-chan *ssh.Request) {
 	c.sessions.Add(1)
 	newSession(c.player, channel).serve(c.server, c.game, requests)

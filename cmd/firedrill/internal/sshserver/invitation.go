@@ -9,16 +9,17 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// localWallPort is the port on a player's own machine at which the invitation's command makes the wall appear.
+// localWallPort is the port on a player's machine that the invitation's ssh command forwards to the dashboard.
 const localWallPort = "8379"
 
-// WallURL is the wall's address for a player who has run the invitation's command.
+// WallURL is the dashboard's address for a player who has run the invitation's command.
 const WallURL = "http://localhost:" + localWallPort
 
 // Invitation returns the line to send to a player. It contains no secret.
 //
-// Each game day has a new host key. HostKeyAlias stores it under a name of its own (see ssh_config(5)), or ssh would refuse the
-// next game day at the same address. The explicit "localhost" keeps the wall private even if the player has set GatewayPorts.
+// Each game day has a new host key. HostKeyAlias stores the key under a unique name (see ssh_config(5)); otherwise ssh would
+// reject the next game day at the same address. The explicit "localhost" keeps the dashboard private even if the player has set
+// GatewayPorts.
 func (s *Server) Invitation(player string) string {
 	key := s.hostKey.PublicKey()
 	port := s.listener.Addr().(*net.TCPAddr).Port

@@ -26,7 +26,7 @@ const (
 	loginTimeout = 2 * time.Minute
 	// closeTimeout is how long sessions may take to print their last lines.
 	closeTimeout = 2 * time.Second
-	// acceptPause follows an error in accepting, such as a shortage of file descriptors.
+	// acceptPause is the delay after Accept fails, for example when file descriptors run out.
 	acceptPause = 100 * time.Millisecond
 )
 
@@ -34,9 +34,9 @@ const (
 type Game struct {
 	// Shell runs a player's shell, and returns its exit code. It must return when ctx ends.
 	Shell func(ctx context.Context, s *Session) int
-	// Wall answers the requests that come through the tunnel.
+	// Wall serves the dashboard through the ssh tunnel.
 	Wall http.Handler
-	// IsOver reports whether logins are refused.
+	// IsOver reports whether the game day has ended. New logins are then rejected.
 	IsOver func() bool
 }
 
@@ -69,7 +69,7 @@ func Listen(ctx context.Context, address string, players Players) (*Server, erro
 		return nil, fmt.Errorf("generate a host key: %w", err)
 	}
 
-	// Its default TCP keep-alive ends the sessions of a connection that has dropped silently.
+	// ListenConfig enables TCP keep-alive by default, which detects connections that have dropped silently.
 	var tcp net.ListenConfig
 	host = cmp.Or(host, "127.0.0.1")
 	listener, err := tcp.Listen(ctx, "tcp", net.JoinHostPort(host, port))
@@ -110,7 +110,8 @@ func (s *Server) Close() error {
 	}
 }
 
-// spawn starts a goroutine for which Close waits. Its panic does not end the game day.
+// spawn runs do in a goroutine that Close waits for. A panic is recovered and reported by Close, so that the game day
+// continues.
 func (s *Server) spawn(do func()) {
 	s.running.Go(func() {
 		if crash := crew.Caught(do); crash != nil {

@@ -83,7 +83,7 @@ func (s *Session) run(ctx context.Context, program func(context.Context, *Sessio
 	_, _ = s.channel.SendRequest("exit-status", false, ssh.Marshal(status)) // the client may be gone
 }
 
-// refuseCommand answers `ssh HOST COMMAND`, because only the lines of a shell are recorded.
+// refuseCommand rejects `ssh HOST COMMAND`, because only commands entered in a shell are recorded.
 func refuseCommand(_ context.Context, s *Session) int {
 	s.Say("firedrill: a game day offers only a shell\nhint: run ssh without a command, and type or pipe your commands into it")
 	return 1

@@ -12,13 +12,13 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// The only destination of `ssh -L`. It is a name for Game.Wall, and is never resolved or dialled.
+// The only destination that `ssh -L` may request. It identifies the dashboard (Game.Wall), and is never resolved or dialled.
 const (
 	wallHost = "wall"
 	wallPort = 80
 )
 
-// leadsToWall reports whether a channel asks for that destination. See RFC 4254, section 7.2.
+// leadsToWall reports whether a channel requests forwarding to the dashboard. See RFC 4254, section 7.2.
 func leadsToWall(request ssh.NewChannel) bool {
 	var to struct {
 		Host       string

@@ -1,3 +1,3 @@
-// Package starter returns the starter runbook for a cluster and a disaster. It joins the templates of package recovery and the
-// generator below harness, which may not import each other.
+// Package starter generates the starter runbook for a cluster and a disaster. It connects the templates in package recovery to
+// the generator under harness, because those packages cannot import each other.
 package starter

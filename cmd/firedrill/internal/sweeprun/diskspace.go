@@ -18,8 +18,8 @@ import (
 const (
 	// walBytes is how large the write-ahead log of a member may become.
 	walBytes = 128 << 20
-	// backupsAtOnce is how many backups exist at a time without a retention: two are taken
-	// before the strike, one more after it, and another may be in progress.
+	// backupsAtOnce is the maximum number of backups without a retention limit: two before the fault, one after it, and one in
+	// progress.
 	backupsAtOnce = 4
 )
 
@@ -43,10 +43,11 @@ func (s *Sweep) diskNeeds(hostsDir string) disks {
 	counted := map[dataKind]bool{}
 	for _, p := range s.points() {
 		largest = max(largest, p.Size)
-		// Each host has the snapshot and the database restored from it, one also the old database.
+		// Each host stores the snapshot and the restored database. One host also keeps its old database.
 		copies := 2*p.Members + 1
 		if s.isRunbook(p.Procedure) {
-			// Each real host also keeps its old data and the runbook's copy. The workstation and the backup job have one each.
+			// With a runbook, each host also keeps its old data and the runbook's copy of the snapshot. The workstation and the
+			// backup job have one copy each.
 			copies = 4*p.Members + 2
 		}
 		hosts = max(hosts, int64(copies)*int64(p.Size)+int64(p.Members)*walBytes)
@@ -78,7 +79,7 @@ func (s *Sweep) diskNeeds(hostsDir string) disks {
 	return disks
 }
 
-// disks are the needs of each disk, by its device number.
+// disks maps device numbers to the free and required space on each disk.
 type disks map[uint64]*disk
 
 type disk struct {
@@ -96,7 +97,7 @@ func (all disks) need(dir string, bytes int64, what string) {
 	}
 	var space unix.Statfs_t
 	if err != nil || unix.Statfs(at, &space) != nil {
-		return // unknown, so nothing is refused
+		return // the free space is unknown, so skip the check
 	}
 	number := uint64(device.Dev) //nolint:unconvert // macOS has another type
 	d := all[number]

@@ -11,8 +11,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
 )
 
-// measureDisk records the speed of the hosts' disk before the first drill. Only the engine may write to its own directory, so for
-// containers it measures the sweep's directory, and records whether that is the same disk. The disks of pods are elsewhere.
+// measureDisk records the speed of the hosts' disk before the first drill. Docker's data directory is not writable, so for
+// containers it measures the sweep's directory instead, and records whether both are on the same disk. It does nothing for
+// pods, whose disks are remote.
 func (s *Sweep) measureDisk(ctx context.Context, book *sweep.Book, rt harness.Runtime, hostsDir string) error {
 	containers, inContainers := rt.(*container.Runtime)
 	_, asProcesses := rt.(*process.Runtime)

@@ -61,7 +61,8 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 	return s.planJobs(recoveries)
 }
 
-// planJobs makes and validates the drill of each point. recoveries has the scenario of each procedure, and of the runbook.
+// planJobs creates and validates the drill for each configuration of the sweep. recoveries maps the names of the procedures and
+// the runbook to their scenarios.
 func (s *Sweep) planJobs(recoveries map[string]harness.Scenario) error {
 	s.jobs = map[policy.Point]batch.Job{}
 	for _, p := range s.points() {
@@ -83,7 +84,7 @@ func (s *Sweep) planJobs(recoveries map[string]harness.Scenario) error {
 	return nil
 }
 
-// points returns the combinations that are run.
+// points returns the configurations to run.
 func (s *Sweep) points() []policy.Point {
 	return policy.Result{Sweep: s.Plan.Sweep, Untried: s.Untried}.Points()
 }
@@ -99,8 +100,8 @@ func (s *Sweep) whyUnsuited(sc harness.Scenario, members int) string {
 	return ""
 }
 
-// addPolicy adds what only the drills of a sweep have: the policy's backups, compressed in time, the promise that no more is lost
-// than they explain, and a deadline for the database's size.
+// addPolicy applies the policy to a drill. It sets the backup schedule, sped up by the time scale, adds a check that the data
+// loss is consistent with that schedule, and adjusts the deadline to the database size.
 func (s *Sweep) addPolicy(j *batch.Job, p policy.Point) {
 	o := &j.Options
 	retention := s.Plan.Policy.Retention
@@ -119,7 +120,8 @@ func (s *Sweep) addPolicy(j *batch.Job, p policy.Point) {
 	o.Out = filepath.Join(s.Dir, "drills")
 }
 
-// runDrill runs the drill of a point with a seed. rt is the runtime of the procedures.
+// runDrill runs the drill of one configuration with a seed. rt is the runtime for documented procedures; a runbook uses
+// s.RealHosts.
 func (s *Sweep) runDrill(ctx context.Context, rt harness.Runtime, p policy.Point, seed int64) (reports.Report, error) {
 	if err := s.Snapshot.checkUnchanged(); err != nil {
 		return reports.Report{}, err

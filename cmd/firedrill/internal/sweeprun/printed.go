@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// PrintedRunbook returns a runbook without the values of its variables and its input, and without the passwords in its
-// arguments and placeholders. A sweep stores those, because it needs them when it is resumed.
+// PrintedRunbook returns a copy of r that is safe to print. It masks the values of --env and --input, and the passwords in
+// arguments and placeholders. The stored sweep keeps arguments and placeholders unmasked, because --resume needs them.
 func PrintedRunbook(r policy.Runbook) policy.Runbook {
 	r = WithoutValues(r)
 	r.Arg = WithoutPasswords(r.Arg)
@@ -29,8 +29,8 @@ func WithoutPasswords(args []string) []string {
 	return bastion.Masked(args)
 }
 
-// Printed returns a sweep as it may be printed. A sweep of an earlier version has the values of its variables and its input
-// in its plan, and its runs may quote them.
+// Printed returns a copy of a sweep's result with secrets masked. Earlier firedrill releases stored the values of --env and
+// --input, so those values are also masked wherever a run quotes them.
 func Printed(r policy.Result) policy.Result {
 	values := storedValues(r.Sweep.Runbook)
 	mask := func(text string) string { return drill.MaskValues(text, values) }
@@ -58,11 +58,11 @@ func Printed(r policy.Result) policy.Result {
 	return r
 }
 
-// PrintedReport returns the report of one of a sweep's drills without the values that the sweep has stored. A drill of an
-// earlier version masked only those that looked like passwords.
+// PrintedReport masks the sweep's stored --env and --input values in the report of one of its drills. Earlier firedrill
+// releases masked only the values that looked like passwords.
 func PrintedReport(report reports.Report, stored policy.Runbook) reports.Report {
 	values := storedValues(stored)
-	for _, line := range values.Input { // a short line is masked only here
+	for _, line := range values.Input { // MaskValues skips short lines
 		report.Rerun = strings.ReplaceAll(report.Rerun, "--input "+words.Quote(line)+" ", "--input "+words.Quote(hidden)+" ")
 	}
 	return drill.MaskValues(report, values)

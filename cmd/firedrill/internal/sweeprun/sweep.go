@@ -23,36 +23,36 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// Sweep is the drills of one policy. Call Choose first.
+// Sweep runs the series of drills that measures one backup policy. Call Choose before any other method.
 type Sweep struct {
 	Plan        policy.Plan
-	Snapshot    *Snapshot // nil: the data are generated
+	Snapshot    *Snapshot // nil if the data is generated
 	Hosts       runtimes.Options
 	EtcdArgs    []string
-	KeepBackups bool   // in the policy's store
-	Version     string // of firedrill
+	KeepBackups bool   // leave the drills' backups in the policy's store
+	Version     string // firedrill's version
 	Dir         string
-	Stored      *policy.Result // the sweep that Dir has already; nil: it is new
+	Stored      *policy.Result // the sweep in Dir that is being resumed; nil for a new sweep
 
 	Console *console.Console
-	// Job returns the drill that `firedrill run` makes of a scenario and the options in a plan with one point.
+	// Job builds a drill as `firedrill run` would, from a scenario and a plan with a single configuration.
 	Job      func(harness.Scenario, policy.Plan) (batch.Job, error)
 	Validate func(harness.Scenario, drill.Options) error
 	Drill    func(context.Context, harness.Runtime, harness.Scenario, drill.Options) (reports.Report, error)
 	Rerun    func(policy.Plan) string // returns the command that runs a plan on the same hosts
 
-	RealHosts     harness.Runtime // for the runbook
-	KubernetesBin string          // likewise
+	RealHosts     harness.Runtime // runtime of the runbook's drills (system containers)
+	KubernetesBin string          // Kubernetes binaries for the runbook's drills
 
 	Untried  []policy.Untried // set by Choose
 	jobs     map[policy.Point]batch.Job
 	datasets map[dataKind]datasetFile
 }
 
-// Run runs the missing drills. It returns the result so far with an error too, or nil if no drill was begun. The hint of
-// such an error names resume, the command that continues the sweep.
+// Run runs the remaining drills. On an error it also returns the partial result, or nil if no drill was started. resume is the
+// command line that continues the sweep, and is shown in the error's hint.
 func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *policy.Result, err error) {
-	hostsDir := "" // the engine decides where containers are
+	hostsDir := "" // unknown for containers, whose storage Docker manages
 	if rt.Name() == "process" {
 		hostsDir = os.TempDir()
 	}
@@ -101,7 +101,8 @@ func (s *Sweep) StoredPlan() policy.Plan {
 	return plan
 }
 
-// versions returns the versions of firedrill that have worked on the sweep, including this one. It warns if this one is new.
+// versions lists the firedrill versions that have worked on the sweep, including the running version. It warns if the sweep is
+// resumed by a different version.
 func (s *Sweep) versions() string {
 	if s.Stored == nil {
 		return s.Version
@@ -127,7 +128,7 @@ func (s *Sweep) runbookChecksum() (string, error) {
 	return fmt.Sprintf("%x", sha256.Sum256(text)), nil
 }
 
-// say prints a line of progress that stays.
+// say prints a progress line that later output does not overwrite.
 func (s *Sweep) say(line string) { s.replaceLine(harness.Printable(line) + "\n") }
 
 // replaceLine prints progress. On a terminal it replaces the line of showStage.

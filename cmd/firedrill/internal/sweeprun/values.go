@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// hidden stands for a value of --env, or for a line of --input.
+// hidden is the mask that replaces a value of --env or a line of --input.
 const hidden = "***"
 
 // WithoutValues returns a runbook as it is stored and printed: with a mask for each value of its variables, and for each
@@ -32,8 +32,8 @@ func WithoutValues(r policy.Runbook) policy.Runbook {
 	return r
 }
 
-// withoutValue turns NAME=VALUE into NAME=***. That differs from NAME, so that the environment, which may have a production
-// key under the same name, never replaces a value that was given.
+// withoutValue turns NAME=VALUE into NAME=***. It does not return a bare NAME, because a resumed sweep would then read the
+// value from the environment, which may hold a production key under that name.
 func withoutValue(entry string) string {
 	if name, value, _ := strings.Cut(entry, "="); value != "" {
 		return name + "=" + hidden
@@ -83,8 +83,8 @@ func nameOf(entry string) string {
 	return name
 }
 
-// CheckResumed returns an error if a runbook has other variables or another input than those of the stored sweep. It can
-// compare values only with a sweep of an earlier version, which has stored them. The error quotes no value.
+// CheckResumed returns an error if a runbook's variables or input differ from those of the stored sweep. Values are compared
+// only if an earlier firedrill release stored them unmasked. The error never contains a value.
 func CheckResumed(given, stored policy.Runbook) error {
 	var differences []string
 	is := variablesOf(given.Env)
@@ -150,8 +150,8 @@ func effective(env policy.Words) (entries []string) {
 	return entries
 }
 
-// WithAnyValues gives each variable without a value an empty one. With these the runbook of a finished sweep can be loaded,
-// whatever the environment has.
+// WithAnyValues turns each bare NAME into NAME=, so that the runbook of a finished sweep can be loaded even if the environment
+// does not set the variable.
 func WithAnyValues(env policy.Words) policy.Words {
 	env = slices.Clone(env)
 	for i, entry := range env {

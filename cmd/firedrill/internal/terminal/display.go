@@ -32,7 +32,7 @@ func Progress(style render.Style, prefix string, clock func() string, write func
 			return
 		}
 		if clock != nil && e.Kind == harness.ServiceEvent && e.Serving != nil && !*e.Serving {
-			e.Text = "etcd acknowledges no writes" // the original has a time on the other clock
+			e.Text = "etcd acknowledges no writes" // the original text has a time that does not match clock
 		}
 
 		line := style.Progress(e)

@@ -10,11 +10,11 @@ import (
 // terminal, which may be stopped or closed. Write never fails; End returns the first error.
 type NonBlockingWriter struct {
 	to    io.Writer
-	texts chan []byte // nil ends it
+	texts chan []byte // sending nil stops the goroutine
 	done  chan error
 }
 
-// maxWaiting is how many texts wait for a stopped terminal. More are dropped.
+// maxWaiting is the number of writes that are queued while the terminal is blocked. Further writes are dropped.
 const maxWaiting = 1 << 16
 
 // NewNonBlockingWriter starts a writer. The caller must End it.

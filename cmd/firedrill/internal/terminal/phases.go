@@ -20,7 +20,7 @@ func OnlyPhases(show func(harness.Event)) func(harness.Event) {
 	counts := map[harness.EventKind]int{}
 	var latest time.Duration
 	return func(e harness.Event) {
-		if e.At < latest { // the second time of a drill has begun
+		if e.At < latest { // the second drill of --twice has started
 			clear(counts)
 		}
 		latest = e.At

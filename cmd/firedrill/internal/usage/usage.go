@@ -31,7 +31,7 @@ func FlagError(c *cobra.Command, err error) error {
 	return hint.Add(err, "%s --help shows the valid values of each flag", c.CommandPath())
 }
 
-// Args accepts from minArgs to maxArgs arguments. The error for another number includes wants, such as "takes one argument".
+// Args accepts from minArgs to maxArgs arguments. wants describes that range in the error, as in "requires one argument".
 func Args(minArgs, maxArgs int, wants string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if len(args) < minArgs || len(args) > maxArgs {
