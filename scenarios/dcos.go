@@ -129,8 +129,9 @@ func dcosPodReplace() harness.Scenario {
 		Recover:  recovery.MemberReplace{Lost: "m3", AsVoter: true, From: source},
 		Promises: replaced(),
 		Hazards:  []harness.Check{check.LeaseTermsKept{}},
-		StandIns: []string{"dcos beta-kubernetes pod replace, which cleans up and relaunches a task: replaced by the steps in etcd's guide"},
-		Within:   60 * time.Second,
+		StandIns: []string{"dcos beta-kubernetes pod replace, which cleans up and relaunches a task: " +
+			"replaced by the steps in etcd's guide, which remove the member first"},
+		Within: 60 * time.Second,
 	}
 }
 

@@ -29,7 +29,7 @@ func Complicated(j Job, possible func(Job) error, say func(string, ...any)) (eac
 		j.Options.Complication = c
 		if err := possible(j); err != nil {
 			notTried[c] = words.FirstLine(drill.WhyUnsuited(err))
-			say("%s is skipped: %s", c, notTried[c])
+			say("%s is not tested: %s", c, notTried[c])
 			continue
 		}
 		each = append(each, j)

@@ -23,7 +23,7 @@ func (o Options) FitsKubeadm(version string) error {
 	switch {
 	case kubeadm == 0:
 	case kubeadm < 31:
-		return hint.Add(fmt.Errorf("Kubernetes nodes require Kubernetes 1.31 or later, got %s", version), "pass a later version, or omit --kubernetes")
+		return hint.Add(fmt.Errorf("the nodes require Kubernetes 1.31 or later, got %s", version), "pass a later version, or omit --kubernetes")
 	case kubeadm >= 38 && o.BaseImage == "" && !o.hasDockerfile():
 		return hint.Add(fmt.Errorf("the nodes cannot run Kubernetes %s, because it requires containerd 2, and Debian provides containerd 1", version),
 			"select Kubernetes 1.37 or earlier with --kubernetes-version, or an image that has containerd 2 with --base-image")

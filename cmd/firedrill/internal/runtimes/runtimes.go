@@ -172,7 +172,7 @@ func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err er
 		rt, err = o.Processes()
 	}
 	if err != nil && why != "" {
-		err = fmt.Errorf("use the %s runtime (%s): %w", name, why, err)
+		err = fmt.Errorf("cannot use the %s runtime (%s): %w", name, why, err)
 	}
 	if err != nil {
 		return nil, why, err

@@ -114,8 +114,8 @@ func (all disks) short() error {
 	var errs []error
 	for _, d := range all {
 		if d.free < d.need {
-			errs = append(errs, fmt.Errorf("the disk of %s has %s free, but about %s is required: %s", d.dir, policy.Size(d.free), policy.Size(d.need), strings.Join(d.uses,
-				", ")))
+			errs = append(errs, fmt.Errorf("the disk of %s has %s free, but about %s is required: %s",
+				d.dir, policy.Size(d.free), policy.Size(d.need), strings.Join(d.uses, ", ")))
 		}
 	}
 	return hint.Add(errors.Join(errs...), "reduce --sizes, --members or --retention-count, or use other disks with --out and TMPDIR")

@@ -38,8 +38,8 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 		case !slices.ContainsFunc(all, func(sc harness.Scenario) bool { return sc.Name == name }):
 			return usage.Unknown("procedure", name, restoring, "these scenarios restore a backup: "+strings.Join(restoring, ", "))
 		case !restores:
-			return hint.Add(fmt.Errorf("scenario %s does not restore a backup, so it cannot test a policy", name), "these scenarios restore a backup: %s", strings.Join(restoring,
-				", "))
+			return hint.Add(fmt.Errorf("scenario %s does not restore a backup, so it cannot test a policy", name),
+				"these scenarios restore a backup: %s", strings.Join(restoring, ", "))
 		}
 		for _, members := range s.Plan.Sweep.Members {
 			if u := (policy.Untried{Procedure: name, Members: members, Reason: s.whyUnsuited(sc, members)}); u.Reason != "" {
