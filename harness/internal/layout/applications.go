@@ -12,13 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Application is a program of the user's that keeps its state in etcd, as cluster.yaml has it.
+// Application is a user's program that keeps its state in etcd, as declared in cluster.yaml.
 type Application struct {
 	Name   string `yaml:"-"`
-	Prefix string // of its keys
+	Prefix string // the common prefix of its etcd keys
 	Host   string // any name of the node that runs the commands
 	Check  string // a command for sh, which succeeds while the application works
-	// BeforeStrike is a command for sh that runs once between the last backup and the strike; "": none.
+	// BeforeStrike is an optional sh command that runs once, after the last backup and before the fault is injected.
 	BeforeStrike string `yaml:"before-strike"`
 }
 
@@ -57,7 +57,8 @@ func (c *Cluster) validateApplication(app Application) error {
 		"the nodes are %s; add a node with hosts: {NAME: {etcd: false}}", words.And(nodes))
 }
 
-// lineOfApplication searches only below applications, because a host may have the same name.
+// lineOfApplication returns the line that declares an application, or 0. It searches only under the applications key, because a
+// host may have the same name.
 func lineOfApplication(top *yaml.Node, name string) int {
 	for pair := range slices.Chunk(top.Content, 2) {
 		if pair[0].Value == "applications" {

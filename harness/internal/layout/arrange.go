@@ -30,9 +30,9 @@ func (n *node) lists(other *node) bool {
 
 // arrange checks that the nodes are one cluster, orders them, and names their hosts.
 func arrange(nodes, others []*node) error {
-	nameHosts(nodes, others) // a dry run goes on after an error
+	nameHosts(nodes, others) // done first, because a dry run continues after an error
 	if slices.ContainsFunc(nodes, func(n *node) bool { return n.PeerURL == "" }) {
-		return nil // that URL is an obstacle already
+		return nil // the invalid peer URL has already been reported
 	}
 	if err := checkMembers(nodes); err != nil {
 		return err
@@ -43,7 +43,7 @@ func arrange(nodes, others []*node) error {
 	}
 	position := func(n *node) int { return slices.Index(strings.Split(initial, ","), n.entry()) }
 	slices.SortStableFunc(nodes, func(a, b *node) int { return position(a) - position(b) })
-	// A host that has the name m2 must be the drill's m2.
+	// If the user calls a host m2, the drill must also call it m2, so move it to that position.
 	for i := range nodes {
 		if at := slices.IndexFunc(nodes, func(n *node) bool { return n.isNamed(fmt.Sprint("m", i+1)) }); at >= 0 {
 			nodes[i], nodes[at] = nodes[at], nodes[i]
@@ -79,7 +79,7 @@ func checkNames(nodes []*node) error {
 	return nil
 }
 
-// prepareBirth sets Birth, if the nodes' settings cannot found the cluster.
+// prepareBirth sets Member.Birth to the overrides needed to bootstrap a new cluster, if the nodes' own settings cannot do so.
 func prepareBirth(nodes []*node, founder *node, initial string) {
 	birth := []string{"initial-cluster-state=new", "initial-cluster=" + initial, "initial-cluster-token=" + founder.config.Get("initial-cluster-token")}
 	for _, change := range birth {
@@ -109,10 +109,10 @@ func checkMembers(nodes []*node) error {
 	return errors.Join(errs...)
 }
 
-// initialCluster returns the list with which the nodes found their cluster, and the node whose token they use.
+// initialCluster returns the initial-cluster value that bootstraps the cluster, and the node whose cluster token all nodes use.
 //
-// No node need have that list, because etcd ignores the setting once it has data. `kubeadm upgrade` lists only the node
-// itself, and a node that joined before an old one left lists both.
+// It is possible that no node has the correct list, because etcd ignores the setting once it has data. `kubeadm upgrade` lists
+// only the node itself, and a node that joined before an old member left lists both.
 func initialCluster(nodes []*node) (founder *node, initial string, err error) {
 	var entries []string
 	for _, n := range nodes {
@@ -126,8 +126,9 @@ func initialCluster(nodes []*node) (founder *node, initial string, err error) {
 	return nodes[0], strings.Join(entries, ","), checkFormerMembers(nodes)
 }
 
-// checkFormerMembers notes the listed members that have no directory. It takes the directory for forgotten if all nodes
-// list the same members, so that nothing shows a change, or if the number of nodes is even.
+// checkFormerMembers adds a note about members that appear in initial-cluster but have no directory, assuming that they have
+// left the cluster. It returns an error if the user more likely forgot the directory: when all nodes list the same members, so
+// there is no sign of a membership change, or when the number of nodes is even.
 func checkFormerMembers(nodes []*node) error {
 	var names, former []string
 	changed := false

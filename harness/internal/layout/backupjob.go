@@ -17,15 +17,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// BackupJob is the user's own backup job, as cluster.yaml has it. It has one of Script, Cron, Timer and CronJob.
+// BackupJob is the user's own backup job, as declared in cluster.yaml. Exactly one of Script, Cron, Timer and CronJob is set.
 type BackupJob struct {
 	Script string // a command for sh
 	User   string // who runs Script
 	Cron   string // the path of a cron file
-	Lines  []int  // of the entries in Cron that belong to the job; nil: all do
+	Lines  []int  // the line numbers of the job's entries in Cron; nil means all entries
 	Timer  string // a unit
-	Path   string // the PATH of Script, and the default of Cron; "": that of the host
-	// Hosts are the nodes that run it; nil: all that have its file.
+	Path   string // the PATH for Script, and the default PATH for Cron; "" means the host's default
+	// Hosts are the nodes that run the job. Nil means all nodes that have the job's file.
 	Hosts []string
 	// Files are the locations of its backups: directories on any host, and s3://BUCKET/PREFIX.
 	Files []string
@@ -49,27 +49,27 @@ func (j *BackupJob) Name() string {
 	return program + j.Cron + j.Timer
 }
 
-// HostJob is the backup job as one host has it.
+// HostJob is the backup job's configuration on one host.
 type HostJob struct {
-	Entries  []crontab.Entry // of a script or a cron file
+	Entries  []crontab.Entry // set for a script or a cron file
 	Path     string          // the PATH of Entries, unless they set their own
-	SetsUser bool            // its cron sets USER
+	SetsUser bool            // the host's cron sets the USER variable
 	Timer    Timer
-	Service  string   // that its timer starts
-	Users    []string // who run it
-	Group    string   // of Service; "": the user's own
+	Service  string   // the unit that Timer starts
+	Users    []string // the users who run the job
+	Group    string   // the group that runs Service; "" means the user's primary group
 	Scripts  []File   // the shell scripts that its commands name
 	Logs     []string // the files to which its commands redirect their output
 	// SandboxPaths and BindTargets are those of Service: see Member.
 	SandboxPaths, BindTargets []string
-	// The command that starts it, with its file and line on the user's machine.
+	// Command starts the job. Place is its file and line on the user's machine.
 	Command, Place string
-	Commands       []JobCommand // all of them
+	Commands       []JobCommand // all of the job's commands
 }
 
 // JobCommand is a command that cron or systemd starts for the job.
 type JobCommand struct {
-	Text  string   // for a shell
+	Text  string   // in shell syntax
 	Env   []string // "name=value", from its cron file
 	Place string   // its file and line on the user's machine
 }
@@ -121,7 +121,7 @@ func (c *Cluster) readBackupJob(given settings, nodes []*node, files []File) err
 	return nil
 }
 
-// host returns an element of Hosts that can be changed.
+// host returns a pointer to the i-th host, in the order of Hosts.
 func (c *Cluster) host(i int) *Member {
 	if i < len(c.Members) {
 		return &c.Members[i]
@@ -129,7 +129,7 @@ func (c *Cluster) host(i int) *Member {
 	return &c.Others[i-len(c.Members)]
 }
 
-// complete checks that the keys go together, and fills in the defaults.
+// complete checks that the combination of keys is valid, and fills in the defaults.
 func (j *BackupJob) complete() error {
 	kinds := slices.DeleteFunc([]string{j.Script, j.Cron, j.Timer, cmp.Or(j.CronJob...)}, func(name string) bool { return name == "" })
 	switch {
@@ -211,7 +211,7 @@ func (n *node) readJob(job *BackupJob, f File, place string) (h *HostJob, err er
 	return h, nil
 }
 
-// scriptsIn returns the node's shell scripts whose names the commands have.
+// scriptsIn returns the node's shell scripts that the commands mention by name.
 func (n *node) scriptsIn(commands string) (scripts []File) {
 	for _, f := range n.Files {
 		if isShellScript(f.text()) && lazyregexp.New(`(^|[\s/'"])`+regexp.QuoteMeta(strings.ToValidUTF8(path.Base(f.Path), ""))+`[\s;'"]`).MatchString(commands) {
@@ -264,7 +264,8 @@ func (n *node) readCron(job *BackupJob, f File) (*HostJob, error) {
 	return h, nil
 }
 
-// checkWeekdays refuses a range that only cronie takes if the node has Debian's cron, and notes it if the cron is not known.
+// checkWeekdays looks for weekday ranges that only cronie supports. Such a range is an error if the node has Debian's cron, and
+// gets a note if the cron implementation is unknown.
 func (n *node) checkWeekdays(f File, entries []crontab.Entry) error {
 	const remedy = "write Sunday as 7, as in 1-7"
 	for _, e := range entries {
@@ -280,10 +281,10 @@ func (n *node) checkWeekdays(f File, entries []crontab.Entry) error {
 	return nil
 }
 
-// unitEscapes has the escapes of a unit's command that a shell lacks (systemd.service(5), "Command Lines").
+// unitEscapes undoes systemd's escapes, so that a shell can run a unit's command (systemd.service(5), "Command Lines").
 var unitEscapes = strings.NewReplacer("$$", "$", "%%", "%")
 
-// readTimer reads a timer and its service (systemd.timer(5), "Unit="), and returns the commands of that.
+// readTimer reads a timer and its service (systemd.timer(5), "Unit="). It also returns the service's commands, one per line.
 func (n *node) readTimer(name string) (h *HostJob, commands string, err error) {
 	timer, err := n.scratch().readService(name)
 	if err != nil {

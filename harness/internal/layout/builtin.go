@@ -25,15 +25,15 @@ var Builtins = []string{"systemd", "kubeadm", "docker"}
 //go:embed builtin
 var templates embed.FS
 
-// Variant is what a built-in cluster has for the sake of a disaster.
+// Variant holds the options for loading a cluster. Most of them adapt a built-in cluster to the needs of a disaster.
 type Variant struct {
-	Engine    Engine // has the images that a directory names; nil: they are not known
+	Engine    Engine // provides the images that a cluster directory refers to; if nil, images are not inspected
 	TLS       bool   // clients and peers need certificates
-	Addresses bool   // its URLs have addresses instead of names
-	Nodes     bool   // its hosts are real nodes, and so are those of a user's directory
+	Addresses bool   // etcd's URLs use IP addresses instead of names
+	Nodes     bool   // the hosts are Kubernetes nodes; this also applies to a user's directory
 }
 
-// at returns the name or the address in the URLs of a member, which counts from 0.
+// at returns the host name or address used in the URLs of the member with this zero-based index.
 func (v Variant) at(member int) string {
 	if v.Addresses {
 		return fmt.Sprint("192.0.2.", 11+member)

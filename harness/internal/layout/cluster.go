@@ -11,17 +11,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 )
 
-// Cluster describes the real hosts of a cluster.
+// Cluster describes the hosts that a drill creates for --cluster.
 type Cluster struct {
 	Name       string // "systemd", "kubeadm" or a directory, as the user gave it
 	Supervisor Supervisor
 	SSHUser    string // logs in on every host, and may use sudo
 	SSHPort    uint16
 	Backup     string // the path of the newest backup, on the workstation and on the hosts, or in a bucket
-	// Job takes the backups in the place of the drill's own job, so Backup has no effect; nil: the user names none.
+	// Job is the user's backup job, or nil. It replaces the drill's own job, so Backup then has no effect.
 	Job *BackupJob
 	S3  *S3 // nil: the drill has no buckets
-	// EtcdVersion is the version on the user's nodes, by cluster.yaml or else by the tag of a static Pod's image; "": not known.
+	// EtcdVersion is the version on the user's nodes, taken from cluster.yaml or else from the image's tag. It is "" if
+	// unknown.
 	EtcdVersion string
 	Auth        *Auth // nil: etcd has no authentication
 	// SettingsFile is cluster.yaml or cluster.yml, or "" if the directory has neither.
@@ -36,20 +37,22 @@ type Cluster struct {
 	Others   []Member // the hosts without etcd
 	// Applications are those that cluster.yaml declares.
 	Applications []Application
-	// Kubernetes is nil unless the hosts are real nodes.
+	// Kubernetes is nil unless the hosts are Kubernetes nodes.
 	Kubernetes *Kubernetes
 	// Dockerd is nil unless the hosts have Docker, to run etcd or as a tool.
 	Dockerd        *Dockerd
 	DockerWarnings []Warning
-	// LinkWarning names the links whose files the machines may need and do not get. It is empty if there are no such links.
+	// LinkWarning lists the symlinks that are not copied although the machines may need their targets. It is empty if there are
+	// none.
 	LinkWarning string
-	// Obstacles is nil unless a drill refuses the cluster, which then serves only a dry run.
+	// Obstacles lists the configuration problems that prevent a drill, or is nil. A cluster with problems can only be used for
+	// a dry run.
 	Obstacles *Obstacles
 	// Notes tell where the hosts differ from the user's nodes.
 	Notes   []string
 	LeftOut []userdir.Omitted // the user's files that no host gets
 
-	Engine Engine // of the Variant, and only for Load
+	Engine Engine // copied from the Variant; used only during Load
 }
 
 // Hosts returns the members, and then the hosts without etcd.
@@ -99,15 +102,15 @@ type Member struct {
 	BuiltImages   map[string]string
 	BuildContexts []string // the directories from which Compose can build images
 
-	Unit        string // that starts etcd or its container, such as etcd.service
-	Manifest    string // the path of etcd's static Pod, even if the host has only others. Kubelet only
-	Image       string // that the static Pod or the container names for etcd
+	Unit        string // the unit that starts etcd or its container, such as etcd.service
+	Manifest    string // the path of etcd's static Pod; also set on a host that has only other Pods. Kubelet only
+	Image       string // etcd's image, as specified by the static Pod or the container
 	Program     string // the path by which the unit starts etcd. Systemd only
-	User, Group string // own etcd's data and keys
+	User, Group string // the owner of etcd's data and keys
 	Dir         string // etcd's working directory. Systemd only
-	// Unenforced has the lines of the unit and its drop-ins that a real host may not enforce, as "FILE:LINE: TEXT".
+	// Unenforced lists the lines of the unit and its drop-ins that a system container might not enforce, as "FILE:LINE: TEXT".
 	Unenforced []string
-	// Sandboxing has the lines that only a host with a user namespace enforces, likewise.
+	// Sandboxing lists, in the same format, the lines that are enforced only on a host with a user namespace.
 	Sandboxing []string
 	// Prepared has further paths that must exist before etcd's unit or Pod can start. Directories end in a slash.
 	Prepared []string
@@ -115,28 +118,28 @@ type Member struct {
 	SandboxPaths []string
 	// BindTargets are the paths that the unit's BindPaths= makes writable. Systemd only
 	BindTargets []string
-	// StandIns has the node's units, such as kubelet.service, that run on the host without doing anything.
+	// StandIns lists the node's units, such as kubelet.service, that are replaced with stubs that do nothing.
 	StandIns []string
 	// Services has the node's other units that run all the time.
 	Services []Service
 	Idle     []string // the rest of its services, which the drill does not start
 	Job      *HostJob // nil: the user's backup job does not run here
 
-	// Components has the images of the control plane's static Pods in Files, by program. Real nodes only
+	// Components maps each control plane program to the image of its static Pod in Files. Kubernetes nodes only
 	Components map[string]string
 
-	Name               string   // of the member
+	Name               string   // the etcd member name
 	Flags              []string // etcd's settings from all sources, as "name=value"
-	Sources            []string // the files that tell them, below the cluster's directory
+	Sources            []string // the files that Flags were read from, relative to the cluster directory
 	DataDir            string
-	PeerURL, ClientURL string           // the first that it advertises
+	PeerURL, ClientURL string           // the first advertised URL of each kind
 	TLS                harness.TLSFiles // zero: none
 	// Clients has the paths at which the host gets clients' certificates: CA, ClientCert and ClientKey.
 	Clients []harness.TLSFiles
 	// OperatorKeys has the keys of Clients that cluster.yaml names. Every user may read them.
 	OperatorKeys []string
-	// Birth has the settings ("name=value") to change for the cluster's first start. The files of a running cluster
-	// often cannot found it, because they say that it exists.
+	// Birth lists the settings ("name=value") to override for the cluster's first start. Files copied from a running cluster
+	// often cannot bootstrap a new one, because they tell etcd to join an existing cluster.
 	Birth []string
 	// Settings has the origin of each setting that the files give.
 	Settings []Setting
@@ -146,7 +149,7 @@ type Member struct {
 
 // Setting is the origin of one of etcd's settings.
 type Setting struct {
-	Name  string // of its flag, without dashes
+	Name  string // the flag name, without leading dashes
 	Word  string // as it is written, such as --data-dir, ETCD_DATA_DIR or data-dir
 	Place string // its file and line, below the cluster's directory
 }
@@ -176,7 +179,7 @@ type File struct {
 	Path    string // absolute
 	Mode    fs.FileMode
 	Content []byte
-	From    string // below the cluster's directory
+	From    string // the source path, relative to the cluster directory
 	// RestIn is the cluster's directory if Content is only the start of a large file, or else "". See Whole.
 	RestIn string
 }

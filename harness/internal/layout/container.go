@@ -2,7 +2,7 @@ package layout
 
 import "strings"
 
-// DockerVolumes is the directory of Docker's named volumes. The files of a volume lie in NAME/_data.
+// DockerVolumes is the directory of Docker's named volumes. The files of a volume are in NAME/_data.
 const DockerVolumes = "/var/lib/docker/volumes"
 
 // ForwardedPort is the host's port by which the drill reaches an etcd whose client port is not published.
@@ -15,7 +15,7 @@ func (m Member) DialURL() string {
 	}
 	scheme, _, _ := strings.Cut(m.ClientURL, ":")
 	host, _ := hostAndPort(m.ClientURL)
-	if scheme == "http" { // with TLS, the certificate decides the name
+	if scheme == "http" { // with TLS, the host name must stay the one in the certificate
 		host = m.Hostname
 	}
 	return scheme + "://" + host + ":" + ForwardedPort
@@ -28,27 +28,28 @@ type Container struct {
 	Start string
 	// PartialStart replaces Start if some services of the project cannot run on a drill's host. It starts the other services.
 	PartialStart string
-	// ComposeCommand is a script that calls Compose for the project. The verb is to be appended. Compose only
+	// ComposeCommand is the shell command that calls Compose for the project. Callers append a subcommand, such as "up".
+	// Compose only
 	ComposeCommand string
 	// Create is a script for root that creates the project's containers and leaves them stopped. Compose only
 	Create  string
 	Source  string          // the path of the Compose file, the unit or the script that describes it
 	Compose *ComposeService // nil: `docker run` creates it
 	Volumes []string        // the full names of its named volumes
-	// Networks must exist before it is created, because the files only name them.
+	// Networks must exist before the container is created, because the user's files refer to them without creating them.
 	Networks []string
-	Images   []string // of all containers that its start needs
+	Images   []string // the images of all containers that are needed to start it
 	// Siblings has the names of the other containers that the drill starts for its Compose project.
 	Siblings []string
 	// DataMount is the host's directory that is mounted at or above etcd's data directory, if the image configures etcd.
 	DataMount string
-	// Image is the user's own image. It is nil if the drill's etcd stands in for it.
+	// Image is the user's own image. It is nil if the drill substitutes its own etcd.
 	Image *ImageConfig
 	// Launch is nil unless a program of the image gives etcd its settings.
 	Launch *Launch
 	// Provisional means that etcd's settings are assumed, because they depend on an image that was not read.
 	Provisional bool
-	// Unpublished is etcd's client port in the container, if the host does not have it at the advertised URL. The agent then
+	// Unpublished is etcd's client port in the container, if that port is not published at the advertised URL. The agent then
 	// forwards ForwardedPort to it.
 	Unpublished int
 	// EmptyReplacement means that a machine that replaces this host has no container, volume, network or data directory.
@@ -68,17 +69,18 @@ type ComposeService struct{ Project, Service string }
 
 // Dockerd describes the Docker engines of a cluster's hosts.
 type Dockerd struct {
-	// EtcdImages are the images of etcd that the files, the job or the runbook name. The drill's etcd stands in
-	// for those that the user's engine lacks.
+	// EtcdImages are the etcd images that the files, the job or the runbook refer to. If the user's engine lacks one, the drill
+	// substitutes its own etcd.
 	EtcdImages []string
-	// Images are the other images that they name. They come from the user's engine.
+	// Images are all other referenced images. They come from the user's engine.
 	Images []string
 }
 
 // Warning is a probable mistake in the files of a container, or a part of them that a drill leaves out.
 type Warning struct {
-	Problem              string // is followed by Subject
+	Problem              string // the start of a sentence that Subject completes
 	Subject, Place, Hint string
-	// Departs means that the drill runs something else than the user's nodes do, so its result must say so too.
+	// Departs means that the drill runs something different from the user's nodes, so the drill's result must include the
+	// warning.
 	Departs bool
 }

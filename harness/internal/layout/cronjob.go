@@ -22,7 +22,7 @@ import (
 // CronJob is a backup job that Kubernetes runs.
 type CronJob struct {
 	Manifests jobmanifest.Manifests
-	Interval  time.Duration // the longest between two runs
+	Interval  time.Duration // the longest time between two runs
 }
 
 // SuppliesCredentials reports whether the cluster's CronJob gets the credentials for its bucket only from the drill.
@@ -30,13 +30,13 @@ func (c *Cluster) SuppliesCredentials() bool {
 	return slices.ContainsFunc(c.Job.Files, harness.InS3) && !c.Job.InKubernetes.Manifests.SetsVariable("AWS_ACCESS_KEY_ID")
 }
 
-// besideCronJob are the kinds that a drill creates with the CronJob.
+// besideCronJob lists the kinds of Kubernetes objects that a drill creates along with the CronJob.
 var besideCronJob = strings.Fields(`Namespace Node ConfigMap Secret PersistentVolume PersistentVolumeClaim StorageClass PriorityClass
 	ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding`)
 
 var cronJobKind = lazyregexp.New(`(?m)^[^#\n]*\bkind"?: *["']?CronJob\b`)
 
-// recognizeCronJob moves the value of cron to cronjob if that file of a node is a CronJob.
+// recognizeCronJob moves the value of Cron to CronJob if it refers to a CronJob manifest rather than a cron file.
 func (j *BackupJob) recognizeCronJob(nodes []*node) {
 	for _, n := range nodes {
 		if f, ok := n.file(j.Cron); ok && j.CronJob == nil && !f.isScript() && cronJobKind.Match(f.Content) {
@@ -74,7 +74,7 @@ func (c *Cluster) readCronJob(job *BackupJob, files []File, place string) error 
 
 	c.Job = job
 	job.InKubernetes = &CronJob{Manifests: m, Interval: interval}
-	for i := range c.Members { // Kubernetes chooses among them
+	for i := range c.Members { // Kubernetes may schedule the job on any member's node
 		c.Members[i].Job = &HostJob{Users: []string{"root"}}
 	}
 	return errors.Join(errs...)
@@ -152,12 +152,12 @@ func (c *Cluster) checkCronJob(m jobmanifest.Manifests) error {
 	return nil
 }
 
-// IsOnVolume reports whether a path lies on the job's network storage. The job may be nil.
+// IsOnVolume reports whether a path is on the job's network storage. The job may be nil.
 func (j *BackupJob) IsOnVolume(name string) bool {
 	return j != nil && slices.ContainsFunc(slices.Collect(maps.Values(j.Volumes)), func(dir string) bool { return strings.HasPrefix(name+"/", path.Clean(dir)+"/") })
 }
 
-// checkReferences refuses a Pod that needs an object which the user's cluster has, and the manifests lack.
+// checkReferences returns an error if the job's Pod refers to an object, such as a Secret, that is missing from the manifests.
 func (j *BackupJob) checkReferences(m jobmanifest.Manifests) error {
 	var errs []error
 	for _, r := range m.References() {
@@ -176,7 +176,7 @@ func (j *BackupJob) checkReferences(m jobmanifest.Manifests) error {
 // keysOfLocalVolumes are the keys of the volumes that a kubelet makes without a driver or a server.
 var keysOfLocalVolumes = strings.Fields("name hostPath emptyDir configMap secret projected downwardAPI")
 
-// checkVolumes refuses a volume that the nodes cannot mount, unless the key volumes gives it a directory.
+// checkVolumes rejects a volume that the nodes cannot mount, unless backup-job.volumes maps it to a directory.
 func (j *BackupJob) checkVolumes(m jobmanifest.Manifests, place string) error {
 	for _, name := range slices.Sorted(maps.Keys(j.Volumes)) {
 		if v, ok := m.Volume(name); !ok || slices.Contains(v.Keys(), "emptyDir") {
@@ -204,9 +204,9 @@ func (j *BackupJob) checkVolumes(m jobmanifest.Manifests, place string) error {
 	return errors.Join(errs...)
 }
 
-// checkFiles refuses a location that is the path of a volume in a container, and of none on the node.
+// checkFiles rejects a backup location that is a mount path inside a container rather than a volume's path on the node.
 func (j *BackupJob) checkFiles(m jobmanifest.Manifests, place string) error {
-	onNode := map[string]string{} // by the path in a container
+	onNode := map[string]string{} // maps mount paths in containers to directories on the node
 	for _, c := range m.Containers() {
 		for _, mount := range c.Spec.At("volumeMounts").Items() {
 			name := mount.At("name").Text()

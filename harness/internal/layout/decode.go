@@ -17,8 +17,8 @@ import (
 // maxQuoted is how many characters of a key or a value an error quotes.
 const maxQuoted = 60
 
-// fitted returns the value of a key so that it decodes into a type: a single value becomes a list of one. It refuses
-// unknown keys, and values of another form. Each error begins with the line's number.
+// fitted normalizes the YAML value n of a key so that it decodes into type t: where t is a slice, a single value becomes a
+// one-element list. It rejects unknown keys and values of the wrong type. Each error begins with the line number.
 func fitted(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	switch kind := t.Kind(); {
 	case n.ShortTag() == "!!null":
@@ -106,7 +106,8 @@ func keyOfField(field reflect.StructField) string {
 	return cmp.Or(tag, strings.ToLower(field.Name))
 }
 
-// lineIn returns the first line at which a key at any depth below n has a value, or else the key's first line, or else 0.
+// lineIn searches n at any depth, and returns the first line where value appears under key. It falls back to the key's first
+// line, and then to 0.
 func lineIn(n *yaml.Node, key, value string) int {
 	var ofKey, ofValue int
 	var search func(n *yaml.Node, belowKey bool)

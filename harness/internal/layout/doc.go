@@ -1,2 +1,2 @@
-// Package layout reads the files of a cluster's nodes, and tells how its real hosts are laid out.
+// Package layout reads the configuration files of a cluster's nodes, and derives from them how to set up a drill's hosts.
 package layout

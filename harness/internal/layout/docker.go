@@ -19,13 +19,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// inDocker is an etcd in a container of Docker.
+// inDocker is the runner for an etcd that runs in a Docker container.
 type inDocker struct {
 	dockerconfig.Container
 	node    *node
-	call    shellscan.EngineCall // that creates it
-	caller  etcdconfig.Process   // of call
-	files   []File               // that call has read
+	call    shellscan.EngineCall // the command that creates the container
+	caller  etcdconfig.Process   // the process that runs call
+	files   []File               // the files that call reads
 	process etcdconfig.Process
 	err     error // why process is not known
 
@@ -35,7 +35,7 @@ type inDocker struct {
 	provisional bool
 }
 
-// follow finds the container's etcd. It reports whether the container is meant to run a member.
+// follow analyzes the container's command to find etcd's process. It reports whether the container is meant to run a member.
 func (d *inDocker) follow() bool {
 	args := slices.Concat(d.Entrypoint, d.Command)
 	isOfEtcd := hasEtcdsName(d.Image)
@@ -96,7 +96,7 @@ func (d *inDocker) hostname() string {
 
 func (d *inDocker) title() string { return cmp.Or(d.Service, d.Name, "the container") }
 
-// definition returns the file and the line that describe the container. The line is 0 if cluster.yaml does.
+// definition returns the file and line that define the container. The line is 0 if it is defined in cluster.yaml.
 func (d *inDocker) definition() (File, int) {
 	if d.File != "" {
 		f, _ := d.node.file(d.File)
@@ -119,7 +119,7 @@ func (d *inDocker) place() string {
 	return d.node.start
 }
 
-// adopt makes the container the member of its node.
+// adopt validates the container and records it as its node's etcd member.
 func (d *inDocker) adopt() error {
 	n := d.node
 	n.start = d.place()
@@ -160,7 +160,7 @@ func (d *inDocker) adopt() error {
 	return nil
 }
 
-// mountOf returns the mount that has a path of the container, or the zero value.
+// mountOf returns the innermost mount that contains a container path, or the zero value.
 func (d *inDocker) mountOf(inside string) (best dockerconfig.Mount) {
 	for _, m := range d.Mounts {
 		if strings.HasPrefix(inside+"/", m.Inside+"/") && len(m.Inside) > len(best.Inside) {
@@ -189,7 +189,8 @@ func (d *inDocker) onHost(inside string) (string, error) {
 	return inside, hint.Add(errors.New("which is not in a named volume or bind mount"), "such files are deleted with the container: mount a host directory or a named volume at that path")
 }
 
-// finish returns all obstacles at once.
+// finish completes the member from the container's ports, mounts and images. It returns all configuration problems, not only
+// the first.
 func (d *inDocker) finish() error {
 	n := d.node
 	obstacles := []error{d.checkKeys(), d.checkDataDir()}
@@ -248,7 +249,7 @@ func (d *inDocker) isPublished(advertised string, open []int) bool {
 	})
 }
 
-// reachClientPort leads the drill's clients through ForwardedPort if the advertised URL works only for other containers.
+// reachClientPort routes the drill's clients through ForwardedPort if the advertised URL works only for other containers.
 func (d *inDocker) reachClientPort() error {
 	const setting = "listen-client-urls"
 	n := d.node
@@ -276,7 +277,7 @@ func (d *inDocker) checkPeerPort() error {
 		"drills have no overlay network: in the copied file, publish the port and listen on 0.0.0.0, or use host networking")
 }
 
-// hostAndPort returns zero values for a URL without them.
+// hostAndPort returns the host and port of a URL. Missing parts are returned as zero values.
 func hostAndPort(text string) (string, int) {
 	u, err := url.Parse(text)
 	if err != nil {

@@ -27,10 +27,10 @@ func hasEtcdsName(image string) bool {
 // isBitnamis reports whether an image is Bitnami's, whose scripts configure, join and restore etcd.
 func isBitnamis(image string) bool { return strings.Contains(image, "bitnami") }
 
-// isEtcdImage reports whether the drill's etcd can stand for an image.
+// isEtcdImage reports whether an image is a plain etcd image, which the drill can replace with its own etcd.
 func isEtcdImage(image string) bool { return hasEtcdsName(image) && !isBitnamis(image) }
 
-// UseDocker gives the hosts Docker, with these images. It skips words that cannot be the name of an image.
+// UseDocker enables Docker on the hosts and adds these images. It skips invalid image names.
 func (c *Cluster) UseDocker(images ...string) {
 	if c.Dockerd == nil {
 		c.Dockerd = &Dockerd{}
@@ -47,7 +47,7 @@ func (c *Cluster) UseDocker(images ...string) {
 	}
 }
 
-// useEtcdImage gives the hosts Docker, with the drill's etcd as this image, whatever its name is.
+// useEtcdImage enables Docker on the hosts and registers an image as an etcd image, regardless of its name.
 func (c *Cluster) useEtcdImage(image string) {
 	c.UseDocker()
 	if !slices.Contains(c.Dockerd.EtcdImages, image) {
@@ -58,7 +58,7 @@ func (c *Cluster) useEtcdImage(image string) {
 // ofEngine matches Docker's own units, their drop-ins and its programs.
 var ofEngine = lazyregexp.New(`/systemd/system/docker\.(service|socket)(\.d/|$)|/(s?bin|cli-plugins)/docker(d|-compose)?$`)
 
-// leaveOutEngine takes the user's copy of Docker from the hosts, if they get the drill's.
+// leaveOutEngine removes the user's Docker units and binaries from the hosts' files if the drill provides its own Docker.
 func (c *Cluster) leaveOutEngine() {
 	if c.Dockerd == nil {
 		return
@@ -80,15 +80,15 @@ func (c *Cluster) leaveOutEngine() {
 	}
 }
 
-// useDockerForServices adds the images of the node's other units. Without Docker for etcd and without applications, such
-// units keep their stand-ins.
+// useDockerForServices adds the images used by the node's other units. If the cluster has neither Docker nor applications,
+// those units remain stubs.
 func (n *node) useDockerForServices() {
 	if n.cluster.Dockerd == nil && len(n.cluster.Applications) == 0 {
 		return
 	}
 	for _, s := range n.Services {
 		if other := n.scratch(); n.callsDocker(s.Unit) {
-			_ = other.readUnit(s.Unit) // it starts no etcd
+			_ = other.readUnit(s.Unit) // an error is expected, because the unit does not start etcd
 			n.cluster.UseDocker(other.created.images...)
 		}
 	}
@@ -101,7 +101,7 @@ func (n *node) getsWithDocker(name string) bool {
 
 func isReplacement(text string) bool { return slices.Contains([]string{"", "prepared", "empty"}, text) }
 
-// chooseReplacement applies the key replacement of cluster.yaml.
+// chooseReplacement applies the "replacement" setting of cluster.yaml.
 func (c *Cluster) chooseReplacement(given settings) {
 	for _, m := range c.Members {
 		if m.Container != nil {
@@ -121,12 +121,13 @@ func (c *Cluster) warn(w Warning) {
 // minorTag captures etcd's minor version in the name of an image.
 var minorTag = lazyregexp.New(`:v?(3\.\d+)[^/]*$`)
 
-// CanStandIn reports whether an etcd of this version may run under the name of an image. The tag must not name another minor
-// version. If the user has chosen the version by a flag, it also replaces the version of the nodes.
+// CanStandIn reports whether an etcd of this version can be substituted for an image. The image's tag must not specify a
+// different minor version. As an exception, a version that the user selected with a flag (isChosen) also replaces images of the
+// nodes' version.
 func (c *Cluster) CanStandIn(image, version string, isChosen bool) bool {
 	tag := minorTag.FindStringSubmatch(image)
 	isOfMember := slices.ContainsFunc(c.Members, func(m Member) bool { return m.Image == image })
-	if tag == nil && strings.Contains(image, "@") { // the digest pins a version that only the user can tell
+	if tag == nil && strings.Contains(image, "@") { // a digest does not reveal the version, so rely on what the user specified
 		return isOfMember && (isChosen || harness.MinorOf(c.EtcdVersion) == harness.MinorOf(version))
 	}
 	if tag == nil || harness.MinorOf(tag[1]) == harness.MinorOf(version) {

@@ -63,7 +63,8 @@ func (n *node) filesUnder(from, to string) (files []File) {
 	return files
 }
 
-// readImage completes etcd's process by the user's image. Without that image, the drill's etcd stands in for it if possible.
+// readImage completes etcd's command and environment from the user's image. If the image is missing, the drill substitutes its
+// own etcd where possible.
 func (d *inDocker) readImage() error {
 	n := d.node
 	if n.declared != nil {
@@ -128,7 +129,7 @@ func (d *inDocker) useImage(image *ImageConfig) {
 	d.follow()
 }
 
-// useLaunch takes etcd's process from a run of the entrypoint, which may be nil.
+// useLaunch sets etcd's process from an observed run of the entrypoint. It does nothing if launch is nil.
 func (d *inDocker) useLaunch(launch *Launch) {
 	if launch != nil {
 		d.launch = launch
@@ -163,7 +164,7 @@ func (d *inDocker) probeEntrypoint() error {
 	return nil
 }
 
-// assumeSettings fills in the settings that an unread image may give, so that the rest of the cluster can be checked.
+// assumeSettings guesses the settings of an image that could not be inspected, so that the rest of the cluster can be checked.
 func (d *inDocker) assumeSettings() {
 	p := d.process
 	if errors.Is(d.err, errEntrypoint) {
@@ -172,7 +173,7 @@ func (d *inDocker) assumeSettings() {
 			p.Args = append(p.Args, d.Command...)
 		}
 	} else if d.err != nil || d.filesLocateData() {
-		d.provisional = d.Build != nil || !isEtcdImage(d.Image) // its variables may add settings
+		d.provisional = d.Build != nil || !isEtcdImage(d.Image) // the image's environment may add settings
 		return
 	}
 
@@ -183,18 +184,18 @@ func (d *inDocker) assumeSettings() {
 	host := d.node.Hostname
 	flags := harness.ChangeFlags([]string{"name=" + host, "initial-advertise-peer-urls=http://" + host + ":2380"}, known.Flags()...)
 	if known.Lookup("name").Word == "" || known.Lookup("initial-advertise-peer-urls").Word == "" {
-		flags = append(flags, "initial-cluster=") // it would contradict the assumed settings
+		flags = append(flags, "initial-cluster=") // cleared, because its value would contradict the assumed settings
 	}
 	d.process = etcdconfig.Process{Args: []string{"etcd"}, Env: etcdconfig.Variables(flags)}
 	d.provisional = true
 	d.err = nil
 }
 
-// filesLocateData reports whether the files tell where etcd has its data, without the defaults of the image.
+// filesLocateData reports whether the node's files determine etcd's data directory without the image's defaults.
 func (d *inDocker) filesLocateData() bool {
 	config, err := readWithoutFile(d.process)
 	if err != nil || config.Lookup("data-dir").Word != "" {
-		return true // readConfig and readFlags report a mistake
+		return true // readConfig and readFlags report any error later
 	}
 	return d.mountOf(cmp.Or(config.File, config.Path("data-dir"))).Inside != ""
 }

@@ -20,7 +20,7 @@ func (d *inDocker) checkKeys() error {
 	return errors.Join(obstacles...)
 }
 
-// checkDataDir refuses a data directory that would have another path than on the user's nodes.
+// checkDataDir rejects a data directory whose path in a drill would differ from its path on the user's nodes.
 func (d *inDocker) checkDataDir() error {
 	n := d.node
 	if root, f := n.dockerRoot(); root != path.Dir(DockerVolumes) && strings.HasPrefix(n.DataDir, DockerVolumes) {
@@ -33,7 +33,8 @@ func (d *inDocker) checkDataDir() error {
 	return nil
 }
 
-// placeOf returns the first line from the container's definition on that has a word, because later services may have it too.
+// placeOf returns the file and line where a word first appears at or after the container's definition. Later occurrences may
+// belong to other services.
 func (d *inDocker) placeOf(word string) string {
 	f, from := d.definition()
 	for i, line := range strings.Split(f.text(), "\n") {
@@ -50,7 +51,7 @@ func (n *node) dockerRoot() (string, File) {
 		Root string `json:"data-root"`
 	}{path.Dir(DockerVolumes)}
 	f, _ := n.file("/etc/docker/daemon.json")
-	_ = json.Unmarshal(f.Content, &daemon) // then the default stays
+	_ = json.Unmarshal(f.Content, &daemon) // on error, the default is kept
 	return path.Clean(daemon.Root), f
 }
 

@@ -12,7 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// planServices finds the images of the project's other services. If a host cannot run some of them, the drill starts the rest.
+// planServices finds the images of the Compose project's other services, and decides which services to start. It skips those
+// that the host cannot run.
 func (d *inDocker) planServices() error {
 	n := d.node
 	for _, name := range d.Unset {
@@ -55,7 +56,7 @@ func (d *inDocker) planServices() error {
 	if d.call.Options.Has("--no-deps") {
 		services = "--no-deps " + services
 	}
-	networks := "" // the user's script creates these, but does not run here
+	networks := "" // commands that create the networks, because the user's script that normally does so is bypassed
 	for _, name := range d.External {
 		if !slices.Contains(c.Networks, name) {
 			networks += "docker network create " + quoted(name) + "; "
@@ -69,7 +70,8 @@ func (d *inDocker) planServices() error {
 	return errors.Join(obstacles...)
 }
 
-// warnOfPartialStart warns if Container.PartialStart replaces more than a call of Compose.
+// warnOfPartialStart warns if the user's start command does more than call Compose, because Container.PartialStart skips the
+// other steps.
 func (n *node) warnOfPartialStart() {
 	start := n.Container.Start
 	if start == "" || onlyCompose.MatchString(start) {
@@ -90,7 +92,7 @@ func (d *inDocker) servicesLeftOut() map[string]string {
 	reasons := map[string]string{}
 	others := slices.DeleteFunc(slices.Clone(d.project), func(s dockerconfig.Container) bool { return s.Service == d.Service })
 	for _, s := range others {
-		if why := d.node.whyCannotRun(s); why != "" && !s.Idle { // it also builds an idle service, which a runbook may use
+		if why := d.node.whyCannotRun(s); why != "" && !s.Idle { // called for idle services too, to build images that a runbook may use
 			reasons[s.Service] = why
 		}
 	}
@@ -139,7 +141,7 @@ func (n *node) readOtherContainers(given settings) {
 		return
 	}
 	reader := n.scratch()
-	_ = reader.follow([]string{"sh", "-c", n.DockerStart}, rootEnv) // it starts no etcd
+	_ = reader.follow([]string{"sh", "-c", n.DockerStart}, rootEnv) // an error is expected, because the command does not start etcd
 	n.cluster.UseDocker(reader.created.images...)
 	for _, c := range reader.created.all {
 		if why := n.whyCannotRun(c); why != "" && !c.Idle {

@@ -23,10 +23,10 @@ import (
 type creations struct {
 	etcds    []*inDocker
 	all      []dockerconfig.Container
-	images   []string // of all containers
+	images   []string // the images of all containers
 	started  []string // the images of those that are not idle
 	networks []string
-	err      error // of the first command that could not be read
+	err      error // the error from the first command that could not be analyzed
 }
 
 // engineCall returns the call of Docker or Compose in a command line, also behind sudo and the like.
@@ -134,7 +134,7 @@ func (n *node) adoptContainer() error {
 	return n.created.etcds[0].adopt()
 }
 
-// rootEnv has the variables of Container.Start.
+// rootEnv is the environment in which Container.Start runs.
 var rootEnv = []string{"HOME=/root", "USER=root"}
 
 // startCommand is `docker-start` of cluster.yaml.
@@ -163,7 +163,7 @@ func (s startCommand) read(n *node) error {
 
 func (s startCommand) isAbsent(n *node) bool { return !n.hasContainer(s) }
 
-// hasContainer reports whether a source creates a container of etcd, even a wrong one.
+// hasContainer reports whether a source creates an etcd container, even a misconfigured one.
 func (n *node) hasContainer(s source) bool {
 	other := n.scratch()
 	_ = s.read(other)
@@ -173,7 +173,7 @@ func (n *node) hasContainer(s source) bool {
 // composeFiles are Compose files with a default name, which no unit starts.
 type composeFiles []File
 
-// composeFiles returns the files in which Compose finds a project by itself, and that mention etcd.
+// composeFiles returns the node's files that have a default Compose file name and mention etcd.
 func (n *node) composeFiles() (files composeFiles) {
 	for _, name := range slices.Sorted(maps.Keys(n.files)) {
 		if f := n.files[name]; slices.Contains(dockerconfig.ComposeFiles, path.Base(name)) && strings.Contains(strings.ToLower(f.text()), "etcd") {
@@ -226,7 +226,7 @@ func quoted(word string) string {
 	return text
 }
 
-// containerFiles is a container as its scripts see it.
+// containerFiles presents a container's view of the node's files, for analyzing scripts that run inside the container.
 type containerFiles struct{ *inDocker }
 
 func (c containerFiles) IsScript(program string) bool {
@@ -258,7 +258,7 @@ func (containerFiles) Starts(etcdconfig.Process) {}
 
 // callsDocker reports whether a unit's command, or the script that it names, mentions Docker.
 func (n *node) callsDocker(unit string) bool {
-	s, _ := n.scratch().readService(unit) // a wrong unit has no lines
+	s, _ := n.scratch().readService(unit) // an invalid unit yields no settings
 	script, _ := n.file(s.script())
 	return strings.Contains(s.last("ExecStart").value+script.text(), "docker")
 }

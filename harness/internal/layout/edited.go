@@ -21,7 +21,7 @@ func (c *Cluster) FlagsAfterEdit(m Member, edited File) ([]string, error) {
 		return nil, err
 	}
 
-	edited.From = path.Join(m.Hostname, edited.Path) // a node's last file at a path counts
+	edited.From = path.Join(m.Hostname, edited.Path) // appended last, so it overrides the node's file at the same path
 	if _, err := other.read(append(files, edited)); len(other.Members) == 0 {
 		return nil, err
 	}

@@ -14,7 +14,8 @@ import (
 
 // Engine is the user's container engine, which has the images that the nodes' files name.
 type Engine interface {
-	// Find returns a reference to an image, or "" if the engine lacks it. It builds an image of dirs.
+	// Find returns a reference to an image, or "" if the engine lacks it. If dirs has a Dockerfile for the image, Find builds
+	// it.
 	Find(name string, dirs ImageDirs) (string, error)
 	// Build returns a reference to the image that a service builds. The paths of the files are relative to its context.
 	Build(name string, section dockerconfig.Build, files []File) (string, error)
@@ -29,13 +30,13 @@ var ErrNotBuilt = errors.New("the image is not built yet")
 
 // ImageConfig is the configuration of a user's image with etcd.
 type ImageConfig struct {
-	Ref                      string // in the user's engine
+	Ref                      string // the image's reference in the user's engine
 	Entrypoint, Command, Env []string
 	Dir                      string
 	User                     string // with a numeric ID
 	EtcdPath, EtcdVersion    string
-	// Unportable says why the hosts cannot take etcd's programs from the image, or is "". The drill's etcd then replaces its server,
-	// because the hosts' tools must have the server's version.
+	// Unportable is the reason why the hosts cannot use the image's etcd binaries, or "". If it is set, the drill's etcd
+	// replaces the server in the image, because the server must have the same version as the tools on the hosts.
 	Unportable string
 }
 
@@ -47,7 +48,8 @@ type Launch struct {
 	User     string // UID:GID
 }
 
-// With returns the etcd of a container with these variables. It assumes that the entrypoint passes a changed variable on.
+// With predicts the etcd process of a container with the environment env. It assumes that the entrypoint passes changed
+// variables through to etcd.
 func (l *Launch) With(env []string) etcdconfig.Process {
 	p := etcdconfig.Process{Args: []string{"etcd"}, Env: slices.Clone(l.Settings), Dir: l.Dir}
 	p.ReadFile = func(string) ([]byte, error) { return nil, errors.New("the entrypoint did not read this file before") }
@@ -65,8 +67,8 @@ func (l *Launch) With(env []string) etcdconfig.Process {
 	return p
 }
 
-// WithFlags returns a container's variables, followed by the flags of its command as etcd's variables.
-// The flags are the longest end of the command that etcd could parse, because earlier options may belong to a wrapper.
+// WithFlags returns a container's environment, followed by the flags of its command converted to ETCD_ variables. It uses the
+// longest suffix of argv that etcd could parse, because earlier options may belong to a wrapper.
 func WithFlags(env, argv []string) []string {
 	for i, arg := range argv {
 		if !strings.HasPrefix(arg, "--") || arg == "--" {

@@ -15,7 +15,7 @@ import (
 
 func (f File) isScript() bool { return bytes.HasPrefix(f.Content, []byte("#!")) }
 
-// isShim reports whether a file stands in the place of one of etcd's programs on a drill's host.
+// isShim reports whether a file is a wrapper script that firedrill installs in place of an etcd binary.
 func (f File) isShim() bool {
 	return f.isScript() && (bytes.Contains(f.Content, []byte("firedrill agent etcd")) || bytes.Contains(f.Content, []byte("firedrill record tool")))
 }
@@ -36,7 +36,8 @@ var splitUsr = lazyregexp.New(`^/(s?bin|lib|lib64)/`)
 // merged returns a path as Debian has it, where /bin and /lib are links into /usr.
 func merged(name string) string { return splitUsr.ReplaceAllString(path.Clean(name), "/usr$0") }
 
-// file returns a file of the node. On a running host, a program and the shim of etcd have no content.
+// file returns a file of the node. On a running host, Content is empty for shims and for files of 1 MiB or more, such as
+// binaries.
 func (n *node) file(name string) (File, bool) {
 	if n.fetch != nil {
 		n.fetch(name)
@@ -83,14 +84,14 @@ func (n *node) glob(pattern string) (files []File) {
 var (
 	hostsOwn = lazyregexp.New(`^/(\.firedrill(-boot)?|proc|sys|dev|run|var/run|etc/ssh|etc/pam\.d)/|` +
 		`^/etc/(passwd|group|g?shadow|sudoers|hosts|hostname|resolv\.conf|nsswitch\.conf|machine-id|fstab)$`)
-	// nodeUnit matches the units of a Kubernetes node, and their drop-ins. Its group is the unit.
+	// nodeUnit matches the units of a Kubernetes node, and their drop-ins. It captures the unit name.
 	nodeUnit    = lazyregexp.New(`/systemd/system/((?:kubelet|containerd|crio)\.service)(?:\.d/|$)`)
 	nodeProgram = lazyregexp.New(`/s?bin/(kubelet|crictl)$`)
 	etcdTool    = lazyregexp.New(`/etcd(ctl|utl)?$`)
 	enablement  = lazyregexp.New(`/systemd/system/[^/]+\.(wants|requires)/`)
 )
 
-// chooseFiles sets the files that the host gets, and the units that it imitates.
+// chooseFiles selects the files to copy to the host, and the units to replace with stubs.
 func (n *node) chooseFiles() {
 	for _, name := range slices.Sorted(maps.Keys(n.files)) {
 		f := n.files[name]
@@ -132,8 +133,8 @@ func (n *node) whyLeftOut(f File) string {
 	return ""
 }
 
-// isData reports whether a file is part of etcd's data, or may be a copy of them. Text beside them is not: RKE2 keeps
-// etcd's configuration file and the member's name there.
+// isData reports whether a file is part of etcd's data, or may be a copy of it. Other text files in the data directory do not
+// count, because RKE2 keeps etcd's configuration file and the member name there.
 func (n *node) isData(f File) bool {
 	in := func(dir string) bool { return strings.HasPrefix(f.Path, dir+"/") }
 	return in(n.DataDir+"/member") || in(n.onHost(n.config.WALDir())) || (in(n.DataDir) && f.isBinary())

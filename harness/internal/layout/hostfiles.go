@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// FilesOf returns the user's files of a host, or of the workstation for "".
+// FilesOf returns the user's files on a host, or on the workstation if host is "".
 func (c *Cluster) FilesOf(host string) []File {
 	for _, m := range c.Hosts() {
 		if m.Host == host {
@@ -16,8 +16,8 @@ func (c *Cluster) FilesOf(host string) []File {
 	return c.Workstation.Files
 }
 
-// DirsWith returns the directories of the hosts in which a relative path names one of the user's files, a directory above one,
-// a data directory or a location of the backup job. The path's leading ".." are ignored.
+// DirsWith returns the host directories from which a relative path resolves to a known path or one of its parents. Known paths
+// are the user's files, the data directories and the backup job's locations. Leading ".." elements are ignored.
 func (c *Cluster) DirsWith(relative string) (dirs []string) {
 	relative = path.Join("/", relative) + "/"
 	var known []string

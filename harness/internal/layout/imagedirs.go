@@ -13,10 +13,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// imagesDir has a directory for each image that a cluster's directory describes.
+// imagesDir is the subdirectory of a cluster directory that holds one build directory per image.
 const imagesDir = "images"
 
-// ImageDirs has the directories with the Dockerfiles of containers, by the names of their images.
+// ImageDirs maps image names to the directories that contain their Dockerfiles.
 type ImageDirs map[string]string
 
 // Of returns the directory of an image, or "". A name without a tag stands for every tag and digest.
@@ -27,7 +27,8 @@ func (d ImageDirs) Of(image string) string {
 	return cmp.Or(d[image], d[tagged], d[registry+repository])
 }
 
-// takeImageDirs reads the key images, and returns the files that belong to no image, also with an error.
+// takeImageDirs reads the "images" setting, and returns the files that do not belong to an image. The files are valid even if
+// there is an error.
 func (c *Cluster) takeImageDirs(given settings, files []File) ([]File, error) {
 	if len(given.Images) == 0 {
 		return files, nil
@@ -56,12 +57,13 @@ func EtcdVersionOf(image string) string {
 	return ""
 }
 
-// GetsOurEtcd reports whether a CronJob's image is made of the drill's etcd: a member runs it, or it is etcd's own and missing.
+// GetsOurEtcd reports whether the drill builds a CronJob's image from its own etcd. It does so for an image that a member runs,
+// and for a missing etcd image.
 func (c *Cluster) GetsOurEtcd(image string, isMissing bool) bool {
 	return (isMissing && isEtcdImage(image)) || slices.ContainsFunc(c.Members, func(m Member) bool { return m.Image == image })
 }
 
-// Builds reports whether a drill builds an image, for the key images or for a Compose project.
+// Builds reports whether a drill builds an image, for the "images" setting or for a Compose project.
 func (c *Cluster) Builds(image string) bool {
 	return c.ImageDirs.Of(image) != "" || slices.ContainsFunc(c.Hosts(), func(m Member) bool {
 		_, isBuilt := m.BuiltImages[image]

@@ -15,17 +15,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Kubernetes describes the control plane of real nodes.
+// Kubernetes describes the control plane of a cluster whose hosts are Kubernetes nodes.
 type Kubernetes struct {
-	Prefix        string // of the keys in etcd
+	Prefix        string // the prefix of Kubernetes' keys in etcd
 	ServiceSubnet string // "": kubeadm's default
 
-	// The drill sets these.
-	Programs    string   // their directory on this machine
+	// The following fields are set by the drill, not read from files.
+	Programs    string   // the directory of the Kubernetes binaries on this machine
 	ManagerArgs []string // more flags of kube-controller-manager
 }
 
-// kubeadm's defaults, which real nodes must have.
+// These are kubeadm's defaults, which a drill's Kubernetes nodes must use.
 const (
 	CertificatesDir = "/etc/kubernetes/pki"
 	APIServerPort   = "6443"
@@ -37,7 +37,7 @@ const DefaultPrefix = "/registry"
 // Components are the programs of the control plane.
 var Components = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler"}
 
-// ofRealNode matches the programs and the settings that real nodes get from firedrill or from kubeadm.
+// ofRealNode matches the binaries and configuration files that firedrill or kubeadm installs on Kubernetes nodes.
 var ofRealNode = lazyregexp.New(`/s?bin/(kubelet|kubeadm|kubectl|crictl|ctr|containerd|runc)$|^/(etc/containerd|etc/cni|var/lib/kubelet)/|` +
 	`^/etc/(crictl\.yaml|default/kubelet|kubernetes/[^/]+\.conf|kubernetes/pki/sa\.pub)$`)
 
@@ -70,7 +70,7 @@ func (c podContainer) isAlwaysPulled() bool {
 
 const withoutKubernetes = "omit --kubernetes, or use --cluster kubeadm or files from nodes set up by kubeadm"
 
-// readControlPlane reads the static Pods of a real node, and refuses a host that cannot be one.
+// readControlPlane reads the static Pods of a Kubernetes node. It returns an error if the host cannot run as such a node.
 func (n *node) readControlPlane() error {
 	switch {
 	case n.cluster.Kubernetes == nil:
@@ -90,7 +90,7 @@ func (n *node) readControlPlane() error {
 		var pod struct {
 			Spec struct{ Containers []podContainer }
 		}
-		_ = yaml.Unmarshal(f.Content, &pod) // a kubelet skips such a file too
+		_ = yaml.Unmarshal(f.Content, &pod) // the kubelet also skips invalid manifests
 		for _, c := range pod.Spec.Containers {
 			if err := n.readContainer(f, c); err != nil {
 				return err

@@ -14,20 +14,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// node is a Member while its files are read.
+// node builds a Member from one node's files, and holds the intermediate state.
 type node struct {
 	Member
 	cluster *Cluster
 	files   map[string]File // by Path
-	root    string          // the directory of a running host, which is read in the place of files; "": none
+	root    string          // if set, the root directory of a running host, which is read instead of files
 	fetch   func(string)    // adds the files that match a pattern to files. Survey only
 
 	process  etcdconfig.Process
 	pod      *staticpod.Pod // nil: etcd has no static Pod
 	runner   runner
-	declared *Container // as it was read before the drill. Running hosts only
-	created  creations  // by the commands that start etcd
-	service  service    // of etcd's unit
+	declared *Container // the container as it was read before the drill. Running hosts only
+	created  creations  // the containers created by the commands that start etcd
+	service  service    // the settings of etcd's unit
 	start    string     // the file and the line that start etcd
 	sources  []File     // in the order in which they were read
 	notes    []string
@@ -44,7 +44,7 @@ func (n *node) scratch() *node {
 	return &node{Member: Member{Hostname: n.Hostname}, cluster: n.cluster, files: n.files}
 }
 
-// onHost returns where a path of etcd's lies on the host.
+// onHost translates a path as etcd sees it into the path on the host.
 func (n *node) onHost(name string) string {
 	if name != "" {
 		name, _ = n.runner.onHost(name)
@@ -137,7 +137,7 @@ func (n *node) errorf(setting, format string, args ...any) error {
 	return fmt.Errorf("%s: %w", n.placeOf(n.config.Lookup(setting).Word), fmt.Errorf(format, args...))
 }
 
-// placeOf returns the last place in the sources that has a word, or else the place that starts etcd.
+// placeOf returns the FILE:LINE of a word's last occurrence in the sources, or else of the command that starts etcd.
 func (n *node) placeOf(word string) string {
 	for _, f := range slices.Backward(n.sources) {
 		if line := f.lineOf(word); line > 0 && word != "" {

@@ -43,7 +43,7 @@ func (c *Cluster) describeLinks(files []File, given settings) string {
 	files = slices.Clone(files)
 	for _, link := range links { // a node's directory may be a link, or have only links
 		files = append(files, File{From: link.Name + "/"})
-		entries, _ := os.ReadDir(filepath.Join(c.Name, link.Name)) // a link to a file has none
+		entries, _ := os.ReadDir(filepath.Join(c.Name, link.Name)) // empty for a symlink to a file
 		for _, entry := range entries {
 			files = append(files, File{From: path.Join(link.Name, entry.Name()) + "/"})
 		}
@@ -69,13 +69,15 @@ func (c *Cluster) describeLinks(files []File, given settings) string {
 }
 
 var (
-	// keyOrCertificate matches their usual paths. The content of a link's target is unknown.
+	// keyOrCertificate matches the usual paths of keys and certificates. Only the path can be checked, because a symlink's
+	// target is not read.
 	keyOrCertificate = lazyregexp.New(`\.(pem|crt|cer|key)$|^/etc/ssl/certs/`)
 	// inUnitDir matches the paths at which systemctl makes aliases, and masks units.
 	inUnitDir = lazyregexp.New(`/systemd/system/[^/]+$`)
 )
 
-// isNeedlessLink reports whether a host has its own file at the path of a link, or would not get the link's target either.
+// isNeedlessLink reports whether omitting a symlink is harmless, because the host has its own file at that path or the target
+// would not be copied anyway.
 func isNeedlessLink(name, target string) bool {
 	switch {
 	case hostsOwn.MatchString(name), hostsOwn.MatchString(name + "/"), enablement.MatchString(name), nodeUnit.MatchString(name), nodeProgram.MatchString(name):

@@ -19,13 +19,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Load reads a built-in cluster, or the directory of the user's. With 0 members, a built-in cluster has three, and a
-// directory has its own number. etcdArgs ("--name=value") are for built-in clusters only.
+// Load reads a built-in cluster or a user's cluster directory. If members is 0, a built-in cluster gets three members, and a
+// directory may have any number. etcdArgs ("--name=value") are for built-in clusters only.
 func Load(name string, members int, etcdArgs []string) (*Cluster, error) {
 	return Variant{}.Load(name, members, etcdArgs)
 }
 
-// Load is the function Load, with this variant of the built-in clusters.
+// Load is like the package-level Load, but applies the variant's options.
 func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, error) {
 	c := &Cluster{Name: name}
 	if v.Nodes {
@@ -39,7 +39,7 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 			return nil, err
 		}
 		c, err = c.read(files)
-		return c, refusal.Of(err, "etcd-arg", "members", "kubernetes") // only these change the built-in files
+		return c, refusal.Of(err, "etcd-arg", "members", "kubernetes") // only these flags can make the built-in files invalid
 	}
 	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || (err == nil && !info.IsDir()) {
 		return nil, hint.Add(fmt.Errorf("the cluster %q is neither built in nor a directory", name),
@@ -59,7 +59,8 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 	return c, err
 }
 
-// Of a file above maxKept bytes, only the start stays in memory. That tells its kind.
+// For a file larger than maxKept bytes, only the first startSize bytes are kept in memory, which is enough to detect the file
+// type.
 const (
 	maxKept   = 256 << 10
 	startSize = 16 << 10
@@ -108,7 +109,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	if c.LinkWarning != "" {
 		c.Notes = append(c.Notes, c.LinkWarning)
 		defer func() {
-			if err != nil { // the link may be the reason
+			if err != nil { // an omitted symlink may have caused the error
 				err = hint.Add(err, "%s", c.LinkWarning)
 			}
 		}()
@@ -176,7 +177,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	return c, nil
 }
 
-// shared is the directory with the files of all nodes.
+// shared is the directory whose files are copied to every node.
 const shared = "all"
 
 var (
@@ -184,8 +185,8 @@ var (
 	inAnyDir    = lazyregexp.New(`^[^./][^/]*/[^/]+/`)
 )
 
-// nodeDirs returns the directories of nodes: those that cluster.yaml lists, and those with a directory such as etc. If
-// there are none, any directory in them counts, because etcd's settings may lie in /data or /home.
+// nodeDirs returns the node directories: those listed in cluster.yaml, and those with a system subdirectory such as etc. If
+// there are none, it accepts directories with any subdirectory, because etcd's settings may be in /data or /home.
 func nodeDirs(files []File, given settings) []string {
 	dirs := slices.Collect(maps.Keys(given.Hosts))
 	for _, ofNode := range []*lazyregexp.Regexp{inSystemDir, inAnyDir} {
@@ -201,7 +202,7 @@ func nodeDirs(files []File, given settings) []string {
 	return dirs
 }
 
-// nodes sorts the files by node.
+// nodes groups the files by node.
 func (c *Cluster) nodes(files []File, given settings) (nodes []*node, err error) {
 	const form = "put each node's files under its host name, such as node-1/etc/systemd/system/etcd.service; `firedrill cluster new DIR` writes an example"
 	byDir := map[string]map[string]File{shared: {}}

@@ -41,7 +41,7 @@ func (n *node) noteIgnoredSettings() {
 	}
 }
 
-// refusal returns why a drill cannot have a setting, or "" if it can.
+// refusal returns why a drill does not support a setting, or "" if it does.
 func (n *node) refusal(name, value string) string {
 	switch {
 	case slices.Contains([]string{"discovery", "discovery-srv", "discovery-endpoints"}, name) && value != "":
@@ -56,7 +56,7 @@ func (n *node) refusal(name, value string) string {
 	return ""
 }
 
-// readFlags lists etcd's settings, with the paths that the host has.
+// readFlags records etcd's settings, translating their paths into host paths.
 func (n *node) readFlags() error {
 	var errs []error
 	n.Name = n.config.Get("name")
@@ -148,7 +148,8 @@ func (n *node) isNamed(name string) bool {
 	return name == n.Hostname || slices.Contains(n.Aliases, name)
 }
 
-// howToNest advises on all misplaced keys at once, because moving only the certificate would leave clients unauthenticated.
+// howToNest returns a hint on where to move the misplaced keys of etcd's configuration file. It covers all of them, because
+// moving only the certificate would leave clients unauthenticated.
 func howToNest(misplaced map[string]string) string {
 	bySection := map[string][]string{}
 	for _, key := range slices.Sorted(maps.Keys(misplaced)) {
@@ -188,7 +189,7 @@ func (n *node) readCertificates(given settings) error {
 		env[name] = n.onHost(value)
 	}
 	n.addClient(n.TLS, env["ETCDCTL_CACERT"], env["ETCDCTL_CERT"], env["ETCDCTL_KEY"])
-	// kubeadm keeps two more: kubernetes.io/docs/setup/best-practices/certificates, "Certificate paths".
+	// kubeadm has two more client certificates: kubernetes.io/docs/setup/best-practices/certificates, "Certificate paths".
 	if pki, ok := strings.CutSuffix(n.TLS.Cert, "/etcd/server.crt"); ok && strings.HasSuffix(pki, "/pki") {
 		for _, name := range []string{"/etcd/healthcheck-client", "/apiserver-etcd-client"} {
 			n.addClient(n.TLS, "", pki+name+".crt", pki+name+".key")

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// At returns the member at another address. URLs with a name stay as they are, and so do its files and flags.
+// At returns a copy of the member with a new IP address, which also replaces the old address in its URLs. URLs with a host
+// name, files and flags are unchanged.
 func (m Member) At(address netip.Addr) Member {
 	follow := strings.NewReplacer("//"+m.Address.String()+":", "//"+address.String()+":").Replace
 	m.Address = address

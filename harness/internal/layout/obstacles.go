@@ -6,17 +6,18 @@ import (
 	"strings"
 )
 
-// Obstacles is the error of a cluster's files that a drill cannot use. It lists every reason that was found.
+// Obstacles is an error that lists all configuration problems ("obstacles") that prevent a drill from using a cluster's files.
 type Obstacles struct {
 	List []error
-	// Cluster serves only a dry run. It is nil if the files do not tell how a member's etcd is started.
+	// Cluster is the partly valid cluster, for use in a dry run only. It is nil if the files do not show how a member's etcd is
+	// started.
 	Cluster *Cluster
 
-	hostnames  []string // of the nodes, whose equal obstacles are listed once
+	hostnames  []string // the nodes' names, used to merge a problem that several nodes share
 	ofSettings int      // how many obstacles, at the start of List, are mistakes in cluster.yaml
 }
 
-// Add adds the errors that are new. It splits those of errors.Join, and skips nil.
+// Add adds errors to the list, skipping nil and duplicates. It splits errors created by errors.Join.
 func (o *Obstacles) Add(errs ...error) {
 	for _, err := range errs {
 		if err == nil {

@@ -18,8 +18,8 @@ const maxOthers = 9
 
 const declareWithoutEtcd = "if %s does not run etcd, set `etcd: false` for it under `hosts` in " + settingsFile
 
-// readNodes reads the nodes that have an etcd, and returns those without one apart. With an error it returns nodes only if the
-// settings of every member are known.
+// readNodes reads the nodes, and splits them into etcd members and other hosts. If there is an error, it still returns the
+// nodes, provided that every member's settings are known.
 func readNodes(all []*node, given settings) (members, others []*node, err error) {
 	var errs []error
 	absent := map[*node]error{}
@@ -53,7 +53,7 @@ func readNodes(all []*node, given settings) (members, others []*node, err error)
 		switch err := absent[n]; {
 		case err == nil:
 		case len(members) == 0 || slices.ContainsFunc(members, n.isPeerOf):
-			errs = append(errs, err) // its files were forgotten
+			errs = append(errs, err) // the node should be a member, so the user forgot its files
 		case n.resembles(members[0]):
 			errs = append(errs, hint.Add(err, declareWithoutEtcd, n.Hostname))
 		}
@@ -74,7 +74,8 @@ func (n *node) hasOnlySharedSources() bool {
 	return !slices.ContainsFunc(n.Sources, func(name string) bool { return !strings.HasPrefix(name, shared+"/") })
 }
 
-// resembles reports whether the node has a part of a member's files. No initial cluster of kubeadm names the last node.
+// resembles reports whether the node has some of the files that a member has, and so is probably a member too. isPeerOf is not
+// enough, because with kubeadm no other node's initial-cluster lists the node that joined last.
 func (n *node) resembles(member *node) bool {
 	if dir := path.Dir(member.Manifest); member.Manifest != "" {
 		return len(n.glob(dir+"/*etcd*"))+len(n.glob(dir+"/kube-apiserver*")) > 0

@@ -9,19 +9,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// findUnitPaths sets Prepared from the output of the unit (systemd.exec(5), "StandardOutput=") and of its scripts.
+// findUnitPaths adds to Prepared the paths that the unit (systemd.exec(5), "StandardOutput=") and its scripts need for writing
+// their output.
 func (n *node) findUnitPaths() {
 	n.findSandboxPaths()
 	written := slices.Clone(n.writes)
 	for _, key := range []string{"StandardOutput", "StandardError"} {
-		value, _ := n.specified(n.service.last(key).value) // an unknown specifier is usually in the file's name
+		value, _ := n.specified(n.service.last(key).value) // an unknown specifier usually affects only the file name, not the directory
 		_, file, _ := strings.Cut(value, ":")
 		written = append(written, file)
 	}
 	for _, file := range written {
 		switch dir := path.Dir(file) + "/"; {
 		case !path.IsAbs(file), hostsOwn.MatchString(file), strings.Contains(dir, unknownOutput):
-		case dir == "/var/log/" && !strings.Contains(file, unknownOutput): // etcd's user cannot create it there
+		case dir == "/var/log/" && !strings.Contains(file, unknownOutput): // etcd's user cannot create files in /var/log
 			n.Prepared = append(n.Prepared, file)
 		default:
 			n.Prepared = append(n.Prepared, dir)
@@ -29,8 +30,8 @@ func (n *node) findUnitPaths() {
 	}
 }
 
-// findSandboxPaths sets SandboxPaths and BindTargets. Without the former, systemd cannot set up the unit's sandbox
-// (systemd.exec(5), "ReadWritePaths="). The user's nodes have them, because etcd runs there.
+// findSandboxPaths sets SandboxPaths and BindTargets. Unless the SandboxPaths exist, systemd cannot set up the unit's sandbox
+// (systemd.exec(5), "ReadWritePaths="). They must exist on the user's nodes, since etcd runs there.
 func (n *node) findSandboxPaths() {
 	for _, access := range []string{"ReadWrite", "ReadOnly", "Inaccessible"} {
 		for _, name := range slices.Concat(n.pathsOf(access+"Paths"), n.pathsOf(access+"Directories")) {

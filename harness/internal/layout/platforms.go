@@ -11,12 +11,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/dockerconfig"
 )
 
-// platform is a way to run etcd that a drill's hosts do not have.
+// platform describes how to recognize a way of running etcd that a drill's hosts do not support.
 type platform struct {
 	name     string
-	scenario string   // the documented procedure that is closest to its own
-	paths    []string // a part of the path of one of its files
-	words    []string // all are in one of its files
+	scenario string   // the scenario closest to the platform's own recovery procedure
+	paths    []string // a file belongs to the platform if its path contains any of these
+	words    []string // a file also belongs to the platform if its text contains all of these
 }
 
 var platforms = []platform{
@@ -39,7 +39,8 @@ func RefusePlatform(name, text string) error {
 	return nil
 }
 
-// blamePlatform returns the refusal of a platform in the place of err, unless the files have another etcd.
+// blamePlatform replaces err with a clearer error if the files belong to an unsupported platform. It keeps err if the files
+// also start etcd in a supported way.
 func (c *Cluster) blamePlatform(err error, files []File, given settings) error {
 	startsEtcd := func(f File) bool {
 		base := path.Base(f.From)
@@ -48,7 +49,7 @@ func (c *Cluster) blamePlatform(err error, files []File, given settings) error {
 	if given.Manifest != "" || given.DockerStart != "" || slices.ContainsFunc(files, startsEtcd) {
 		return err
 	}
-	for _, omitted := range c.LeftOut { // for their keys
+	for _, omitted := range c.LeftOut { // a platform's files may have been omitted because they contain keys
 		files = append(slices.Clip(files), File{From: omitted.Name})
 	}
 	for _, f := range files {

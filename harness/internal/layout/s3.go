@@ -15,7 +15,7 @@ import (
 type S3 struct {
 	Buckets   []string
 	Region    string
-	Endpoints []string // URLs of the user's own servers, beside Amazon's
+	Endpoints []string // URLs of the user's own servers, in addition to Amazon's
 	Profiles  []string // the names of aws's profiles, and of rclone's remotes
 }
 
@@ -44,7 +44,7 @@ func (s S3) Addresses() (addresses []netip.Addr) {
 	return addresses
 }
 
-// Names returns the host names among ServerNames, and the name of each bucket below each of them.
+// Names returns the host names among ServerNames, and BUCKET.HOST for each bucket and host name.
 func (s S3) Names() (names []string) {
 	for _, server := range slices.DeleteFunc(s.ServerNames(), IsAddress) {
 		names = append(names, server)
@@ -81,7 +81,7 @@ func isEndpoint(text string) bool {
 	return m != nil && (IsAddress(m[2]) || strings.ContainsFunc(m[2], unicode.IsLetter))
 }
 
-// readS3 sets the buckets: those of the key s3, and those in which backups lie.
+// readS3 sets c.S3 from the buckets in the "s3" setting and the buckets that hold backups.
 func (c *Cluster) readS3(given settings) error {
 	s3 := given.S3
 	locations := []string{given.Backup}

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// Service is a unit beside etcd's that runs all the time. A host that lacks its program runs a stand-in.
+// Service is a long-running unit other than etcd's. If the host lacks the unit's program, it runs a stub instead.
 type Service struct {
 	Unit    string
-	Program string   // that it starts; "": the unit is not among the files
-	DropIns []string // their names
+	Program string   // the program that the unit starts; "" if the unit is not among the files
+	DropIns []string // the file names of its drop-ins
 	// Dependencies has its lines that name etcd's unit or another service, such as "Requires=etcd.service".
 	Dependencies []string
 }
@@ -27,7 +27,8 @@ func (n *node) unitNames() (names []string) {
 	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 
-// chooseServices sets the services that the files have, and those that cluster.yaml lists. An empty list leaves out the former.
+// chooseServices selects the services to run: those listed in cluster.yaml, and the daemons found in the node's files. An
+// explicitly empty list in cluster.yaml turns off the search for daemons.
 func (n *node) chooseServices(given settings) {
 	own := given.Hosts[n.Hostname].Units
 	listed := slices.Concat(given.Units, own)
@@ -64,7 +65,7 @@ func (n *node) isDaemon(unit string) bool {
 	restart := s.last("Restart").value
 	kind := s.last("Type").value
 	if program, _ := n.file(s.program()); program.isScript() || debianProgram.MatchString(merged(s.program())) {
-		return restart == "always" && !hasTimer && !n.runsEtcd(unit) // it would really run, and may be a job that is retried
+		return restart == "always" && !hasTimer && !n.runsEtcd(unit) // be stricter: this program is not stubbed, and may be a job that restarts on failure
 	}
 	return ((restart != "" && restart != "no") || kind == "notify" || kind == "forking") && !hasTimer && !n.runsEtcd(unit)
 }

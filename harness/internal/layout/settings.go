@@ -24,7 +24,8 @@ const settingsFile = "cluster.yaml"
 
 func isSettingsFile(name string) bool { return name == settingsFile || name == "cluster.yml" }
 
-// settings is cluster.yaml. It has the facts that the nodes' files do not tell. Each exported field is a key.
+// settings is the content of cluster.yaml, which supplies what cannot be derived from the nodes' files. Each exported field is
+// a key.
 type settings struct {
 	SSHUser                string `yaml:"ssh-user"`
 	SSHPort                string `yaml:"ssh-port"`
@@ -53,10 +54,10 @@ type settings struct {
 	Applications map[string]Application
 
 	file File
-	top  yaml.Node // of file
+	top  yaml.Node // the root node of file
 }
 
-// HasSettings reports whether a file has a key of cluster.yaml. Other programs have files of that name too.
+// HasSettings reports whether a file contains any key of firedrill's cluster.yaml. Other programs use that file name too.
 func HasSettings(name string) bool {
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
 		return false
@@ -124,7 +125,7 @@ func isAuth(text string) bool { return text == "" || text == byPassword || text 
 
 func isService(name string) bool { return unitName.MatchString(name) && !notService.MatchString(name) }
 
-// decodeSettings returns the settings with these keys of a file, or all their mistakes. top may be nil.
+// decodeSettings decodes and validates top, a mapping with some or all keys of file. It returns every error. top may be nil.
 func (c *Cluster) decodeSettings(file File, top *yaml.Node) (settings, []error) {
 	s := settings{SSHUser: "ops", SSHPort: "22", Backup: "/var/backups/etcd/latest.db", file: file}
 	if top == nil {
@@ -143,7 +144,7 @@ func (c *Cluster) decodeSettings(file File, top *yaml.Node) (settings, []error) 
 		return s, []error{c.yamlError(file, err)}
 	}
 	if s.Job == nil && slices.ContainsFunc(top.Content, func(n *yaml.Node) bool { return n.Value == "backup-job" }) {
-		s.Job = &BackupJob{} // an empty key must not pass for no job
+		s.Job = &BackupJob{} // so that an empty backup-job is rejected, not ignored
 	}
 	return s, c.checkValues(s)
 }
@@ -175,8 +176,8 @@ func (c *Cluster) readSettings(files []File) (s settings, mistakes []error, err 
 	return s, mistakes[:min(len(mistakes), maxListed)], errors.Join(errs...)
 }
 
-// keepKeys returns a mapping of cluster.yaml without the keys that isValid refuses. That gets a file with one key of the top
-// level or of a host. parents are the keys that lead to the mapping.
+// keepKeys returns a mapping of cluster.yaml without its invalid keys. It tests each top-level key and each key of a host
+// separately, by calling isValid with a document that contains only that key. parents is the path of keys to the mapping.
 func keepKeys(n *yaml.Node, parents []*yaml.Node, isValid func(alone *yaml.Node) bool) *yaml.Node {
 	if n == nil || n.Kind != yaml.MappingNode {
 		return n
@@ -249,7 +250,7 @@ var (
 	yamlType = lazyregexp.New(`cannot unmarshal !!(.*) into .*`)
 )
 
-// yamlError puts the line of a YAML library's error behind the name of a node's file.
+// yamlError reformats a YAML library's error about a node's file as "FILE:LINE: problem".
 func (c *Cluster) yamlError(f File, err error) error {
 	found := yamlLine.FindStringSubmatch(err.Error())
 	if found == nil {

@@ -10,10 +10,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// sharedObstacle is the obstacle of one node that other nodes have too.
+// sharedObstacle is a configuration problem that several nodes have. It is reported once, with the first node's error.
 type sharedObstacle struct {
 	first  error
-	others []string // their host names
+	others []string // the host names of the other nodes
 }
 
 func (s *sharedObstacle) Error() string {
@@ -24,7 +24,8 @@ func (s *sharedObstacle) Error() string {
 
 func (s *sharedObstacle) Unwrap() error { return s.first }
 
-// addOnce adds an obstacle, or only its node if the list has the same obstacle of another node.
+// addOnce adds a problem to the list. If another node already has the same problem, it only adds this node's name to that
+// entry.
 func (o *Obstacles) addOnce(err error) {
 	host, pattern := o.withoutHost(err)
 	for i, old := range o.List {

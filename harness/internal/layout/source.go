@@ -15,15 +15,16 @@ import (
 type source interface {
 	// read sets the node's process and its runner.
 	read(*node) error
-	// isAbsent reports whether the node lacks the source, or has it for another program than etcd.
+	// isAbsent reports whether the node lacks the source, or the source starts a program other than etcd.
 	isAbsent(*node) bool
 }
 
-// runner has the rules of one Supervisor for reading a member.
+// runner implements the parts of reading a member that depend on its Supervisor.
 type runner interface {
-	// onHost returns where a path of etcd's lies on the host. The error is a clause that says why it lies nowhere.
+	// onHost translates a path as etcd sees it into the path on the host. If there is none, the error is a relative clause
+	// ("which is not in ...") that the caller appends to the path.
 	onHost(name string) (string, error)
-	// finish finds and checks the needs of etcd's start, once its settings are read.
+	// finish determines and checks the prerequisites for starting etcd. It is called after etcd's settings are read.
 	finish() error
 }
 
@@ -69,7 +70,7 @@ func (noSource) read(n *node) error {
 
 type unitSource struct {
 	name    string
-	guessed bool // it is merely the node's only unit
+	guessed bool // chosen only because the node has no other unit
 }
 
 func (s unitSource) read(n *node) error { return n.readUnit(s.name) }

@@ -28,21 +28,23 @@ type Supervision interface {
 	Supervisor() Supervisor
 	// String completes the words "etcd runs as".
 	String() string
-	// Units returns the units on which etcd depends. The first one restarts etcd, or the program that does.
+	// Units returns the units on which etcd depends. The first unit restarts etcd, or runs the program that restarts it.
 	Units() []string
-	// Role names the first unit in settings such as unit:Restart.
+	// Role returns the prefix that identifies the first of Units in setting names, such as "unit" in unit:Restart.
 	Role() string
 	// ManifestDir returns the directory of static Pods, or "" if the host runs none.
 	ManifestDir() string
-	// StopCommand tells people how the drill stops etcd.
+	// StopCommand describes how the drill stops etcd, for display.
 	StopCommand() string
-	// OnNewHost tells people the state of etcd on a host that replaces a lost one.
+	// OnNewHost describes the state of etcd on a replacement host, for display.
 	OnNewHost() string
-	// JournalCommand prints the supervisor's last lines about etcd. It is empty if only the node's kubelet has any.
+	// JournalCommand returns a command that prints the supervisor's latest log lines about etcd, or "" for a static Pod, about
+	// which only the kubelet logs.
 	JournalCommand() string
 }
 
-// Supervision returns that of Docker if etcd has a container, that of the kubelet for a host with static Pods, and else systemd's.
+// Supervision returns how the host runs etcd: under Docker if etcd has a container, under the kubelet if the host has static
+// Pods, and otherwise under systemd.
 func (m Member) Supervision() Supervision {
 	switch {
 	case m.Container != nil && m.Unit != "":
@@ -55,7 +57,7 @@ func (m Member) Supervision() Supervision {
 	return systemdUnit(m.Unit)
 }
 
-// Supervisor returns the supervisor of Supervision.
+// Supervisor returns the program that keeps the member's etcd running.
 func (m Member) Supervisor() Supervisor { return m.Supervision().Supervisor() }
 
 // HasKubelet reports whether the host runs static Pods.
@@ -77,7 +79,7 @@ func (systemdUnit) ManifestDir() string    { return "" }
 func (systemdUnit) OnNewHost() string      { return enabledButStopped }
 func (u systemdUnit) StopCommand() string  { return "systemctl stop " + string(u) }
 
-// JournalCommand leaves out etcd's usage, whose lines are empty or indented, and systemd's accounting.
+// JournalCommand filters out etcd's usage text, whose lines are empty or indented, and systemd's CPU accounting.
 func (u systemdUnit) JournalCommand() string {
 	return fmt.Sprintf("journalctl --output=cat --lines=500 --unit=%s | grep -v -e '^$' -e '^  ' -e ': Consumed .* CPU time'", words.Quote(string(u)))
 }
@@ -94,9 +96,9 @@ func (staticPod) OnNewHost() string      { return enabledButStopped }
 func (staticPod) StopCommand() string    { return "its Pod is stopped" }
 func (staticPod) JournalCommand() string { return "" }
 
-// restartPolicy is a container that dockerd alone keeps running.
+// restartPolicy is the Supervision of a container that has no unit, so only Docker's restart policy keeps it running.
 type restartPolicy struct {
-	isCreated bool // a new host has the container
+	isCreated bool // the container already exists on a replacement host
 }
 
 func (restartPolicy) Supervisor() Supervisor { return Docker }
@@ -113,12 +115,13 @@ func (r restartPolicy) OnNewHost() string {
 	return "it has etcd's image, but no container and no data"
 }
 
-// JournalCommand prints why a start has failed, by a request or at boot (restore in Docker's daemon/daemon.go).
+// JournalCommand selects dockerd's errors from starting a container, on request or at boot (see restore in Docker's
+// daemon/daemon.go).
 func (restartPolicy) JournalCommand() string {
 	return systemdUnit(DockerUnit).JournalCommand() + " | grep -e '/start returned error' -e 'failed to start container'"
 }
 
-// containerOfUnit is a container of Docker that a unit starts.
+// containerOfUnit is the Supervision of a Docker container that a systemd unit starts.
 type containerOfUnit struct{ systemdUnit }
 
 func (containerOfUnit) Supervisor() Supervisor { return Docker }

@@ -9,7 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 )
 
-// Survey reads a running node as Load reads its directory. So it collects the files that the directory needs.
+// Survey collects the files that a cluster directory needs from a running node. It runs the same analysis as Load, and fetches
+// each file when the analysis asks for it.
 type Survey struct {
 	hostname string
 	aliases  []string
@@ -61,8 +62,8 @@ func (s *Survey) node() *node {
 	return &node{Member: Member{Hostname: s.hostname, Aliases: s.aliases}, cluster: &Cluster{}, files: s.files, fetch: s.Add}
 }
 
-// AddEtcd collects the files of etcd's unit, static Pod or docker-start. It returns the member as far as they tell it. Load
-// reports their mistakes.
+// AddEtcd collects the files of etcd's unit, static Pod or docker-start, and returns as much of the member as they define. It
+// ignores errors in the files, which Load reports later.
 func (s *Survey) AddEtcd(unit, manifest, dockerStart string) Member {
 	n := s.node()
 	var start source = manifestSource(manifest)
@@ -95,13 +96,14 @@ func (s *Survey) CreatesEtcd(unit string) bool {
 	if lines, err := n.readService(unit); err == nil {
 		probe.Add(lines.script())
 	}
-	if n.callsDocker(unit) { // the variables of other units are not read
-		_ = n.readUnit(unit) // Load reports its mistakes
+	if n.callsDocker(unit) { // avoid fetching the environment files of unrelated units
+		_ = n.readUnit(unit) // Load reports any error later
 	}
 	return len(n.created.etcds) > 0
 }
 
-// AddUnit collects another unit with its drop-ins. If it runs scripts, it collects these and its environment files.
+// AddUnit collects a unit other than etcd's, with its drop-ins. If the unit runs scripts, AddUnit also collects the scripts and
+// the unit's environment files.
 func (s *Survey) AddUnit(unit string) {
 	n := s.node()
 	n.Unit = unit
@@ -132,7 +134,7 @@ func (s *Survey) addScripts(n *node) (found bool) {
 // IsHostsOwn reports whether the hosts of a drill have their own file at a path.
 func IsHostsOwn(name string) bool { return hostsOwn.MatchString(name) }
 
-// IsNodeName reports whether a node and its directory can have a name.
+// IsNodeName reports whether name is valid for a node and its directory.
 func IsNodeName(name string) bool {
 	return hostName.MatchString(name) && !slices.Contains([]string{shared, workstationDir, settingsFile, "localhost", "localhost.localdomain"}, name)
 }

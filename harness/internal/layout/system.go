@@ -10,12 +10,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// System has the facts about a node's operating system, as cluster.yaml has them. Where one is nil or "", a host keeps
-// that of the drill's Debian.
+// System describes a node's operating system, as declared in cluster.yaml. For a field that is nil or "", the host keeps the
+// default of the drill's Debian image.
 type System struct {
-	Tools    []string // the paths of etcd, etcdctl and etcdutl; empty: it has none
+	Tools    []string // the paths of etcd, etcdctl and etcdutl; empty but not nil if none is installed
 	Users    []string
-	Path     string // of a login
+	Path     string // the PATH of a login shell
 	SudoPath string `yaml:"sudo-path"`
 	Cron     string // Cronie or DebianCron
 	CronPath string `yaml:"cron-path"`
@@ -31,7 +31,7 @@ const (
 // croniePath is the PATH that cronie gives to a command: see load_entry in its src/entry.c.
 const croniePath = "/usr/bin:/bin:/usr/sbin:/sbin"
 
-// ToolDir has etcd's programs on a host whose System lists none.
+// ToolDir is where the etcd binaries are installed if System does not specify their paths.
 const ToolDir = "/usr/local/bin"
 
 var (
@@ -44,10 +44,10 @@ func IsToolPath(name string) bool {
 	return name != "" && toolPath.FindString(name) == name && name == path.Clean(name) && !hostsOwn.MatchString(name)
 }
 
-// IsSearchDir reports whether the PATH of a host can have a directory.
+// IsSearchDir reports whether dir is a valid entry in a host's PATH.
 func IsSearchDir(dir string) bool { return plainDir.MatchString(dir) }
 
-// IsUserName reports whether a host can have a user.
+// IsUserName reports whether name is a valid user name on a host.
 func IsUserName(name string) bool { return userName.MatchString(name) }
 
 func isSearchPath(list string) bool {
@@ -69,7 +69,7 @@ func (s System) validate(check func(key string, valid func(string) bool, noun st
 	check("sh", oneOf("bash", "dash"), "a supported shell: use bash or dash", s.Sh)
 }
 
-// or returns the facts of one node, and those of all nodes where it has none.
+// or returns one node's settings, with unset fields taken from the cluster-wide settings in all.
 func (s System) or(all System) System {
 	if s.Tools == nil {
 		s.Tools = all.Tools
@@ -85,7 +85,7 @@ func (s System) or(all System) System {
 	return s
 }
 
-// cronPath returns the PATH of a command of cron.
+// cronPath returns the PATH with which cron runs commands.
 func (s System) cronPath() string {
 	if s.Cron == Cronie {
 		return cmp.Or(s.CronPath, croniePath)
@@ -93,11 +93,11 @@ func (s System) cronPath() string {
 	return cmp.Or(s.CronPath, crontab.DefaultPath)
 }
 
-// ToolsNamedIn returns the paths of etcd's programs in a script.
+// ToolsNamedIn returns the paths of etcdctl and etcdutl that a script mentions.
 func ToolsNamedIn(f File) (names []string) {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(" \t\n\"'`=;|&()", r) }
 	for word := range strings.FieldsFuncSeq(f.text(), isSeparator) {
-		if IsToolPath(word) && path.Base(word) != "etcd" { // that is mostly a directory
+		if IsToolPath(word) && path.Base(word) != "etcd" { // a path that ends in /etcd is usually a directory
 			names = append(names, merged(word))
 		}
 	}
@@ -111,8 +111,8 @@ func (m Member) Wrappers() []File {
 	})
 }
 
-// Tools returns the paths at which a machine gets etcd's programs by its facts. Without facts, they are those that its
-// wrappers call. It leaves out the paths of the machine's own files.
+// Tools returns the paths at which to install the etcd binaries: System.Tools or, if that is nil, the paths that the Wrappers
+// call. It omits paths at which the user provides a file.
 func (m Member) Tools() (names []string) {
 	for _, name := range m.System.Tools {
 		names = append(names, merged(name))

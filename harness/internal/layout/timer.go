@@ -1,6 +1,6 @@
 package layout
 
-// Timer has the settings by which a timer elapses repeatedly (systemd.timer(5)).
+// Timer holds the settings that make a systemd timer fire repeatedly (systemd.timer(5)).
 type Timer struct {
 	Calendar    []string // OnCalendar=
 	AfterStart  []string // OnUnitActiveSec=
@@ -21,7 +21,7 @@ func timerOf(unit service) Timer {
 	}
 }
 
-// Lines returns the settings as a unit has them.
+// Lines returns the settings as KEY=VALUE lines of a unit file.
 func (t Timer) Lines() (lines []string) {
 	add := func(key string, values ...string) {
 		for _, value := range values {

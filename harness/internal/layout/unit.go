@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// UnitSettings returns the settings with which a unit would start etcd on the running host whose files lie below root. It
-// fails if the files do not tell them.
+// UnitSettings returns the settings with which a unit would start etcd on the running host whose file system is at root. It
+// fails if the settings cannot be derived from the files.
 func UnitSettings(root, unit, hostname string) (*etcdconfig.Config, error) {
 	n := &node{Member: Member{Hostname: hostname}, cluster: &Cluster{}, root: root}
 	if err := n.readUnit(unit); err != nil {
@@ -28,7 +28,7 @@ func UnitSettings(root, unit, hostname string) (*etcdconfig.Config, error) {
 	return n.config, nil
 }
 
-// inUnitDirs returns a name in each directory of units. The first has priority (systemd.unit(5), "Unit File Load Path").
+// inUnitDirs returns the path of name in each unit directory, highest priority first (systemd.unit(5), "Unit File Load Path").
 func inUnitDirs(name string) []string {
 	return []string{"/etc/systemd/system/" + name, "/usr/local/lib/systemd/system/" + name, "/usr/lib/systemd/system/" + name}
 }
@@ -143,12 +143,13 @@ func (n *node) readStart(env map[string]string) error {
 	return nil
 }
 
-// followPreparations looks for etcd's container in the unit's earlier commands, if the last only starts it or waits for it.
+// followPreparations looks for the command that creates etcd's container among all of the unit's start commands. It is used
+// when the last command only starts an existing container or waits for it.
 func (n *node) followPreparations(env map[string]string) {
 	for _, a := range slices.Concat(n.service["ExecStartPre"], n.service["ExecStart"]) {
-		line, _ := n.specified(a.value) // an unknown specifier may be in any other command
+		line, _ := n.specified(a.value) // an unknown specifier may belong to an unrelated command
 		if args, err := commandLine(line, env); err == nil {
-			_ = n.follow(args, assigned(env)) // only n.created counts
+			_ = n.follow(args, assigned(env)) // called only to update n.created
 		}
 	}
 }
@@ -160,7 +161,8 @@ func assigned(env map[string]string) (variables []string) {
 	return variables
 }
 
-// environment returns the variables of a service. Files override Environment=, wherever it stands (systemd.exec(5)).
+// environment returns the variables of a service. EnvironmentFile= overrides Environment=, regardless of their order
+// (systemd.exec(5)).
 func (n *node) environment(s service) (map[string]string, error) {
 	env := map[string]string{"USER": n.User}
 	if dirs := strings.Fields(s.last("StateDirectory").value); len(dirs) > 0 {

@@ -8,8 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 )
 
-// UnitFiles is UnitSettings that also returns the paths of the files that it has read. If they do not tell the settings,
-// config is nil, and the paths end with the file that is wrong.
+// UnitFiles is like UnitSettings, but also returns the paths of the files that it read. If the settings cannot be derived,
+// config is nil and the last path is the invalid file.
 func UnitFiles(root, unit, hostname string) (paths []string, config *etcdconfig.Config) {
 	n := &node{Member: Member{Hostname: hostname}, cluster: &Cluster{}, root: root}
 	if n.readUnit(unit) != nil || n.readConfig() != nil {
@@ -18,8 +18,8 @@ func UnitFiles(root, unit, hostname string) (paths []string, config *etcdconfig.
 	return n.Sources, n.config
 }
 
-// ContainerFiles is UnitFiles for an etcd in Docker. unit may be "". pod has Name, Argv, Env, Dir, Mounts and RestartPolicy of the
-// container that the files would create now.
+// ContainerFiles is like UnitFiles, for an etcd in Docker. unit may be "". pod describes the container that the files would
+// create now; only its Name, Argv, Env, Dir, Mounts and RestartPolicy are set.
 func ContainerFiles(root, hostname, unit string, c *Container) (paths []string, pod *staticpod.Pod, err error) {
 	n, err := readRunningHost(root, hostname, unit, c)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// debianUnit and debianProgram match the usual needs of a unit that every host of a drill meets.
+// debianUnit and debianProgram match common dependencies of a unit that exist on every host of a drill.
 var (
 	debianUnit    = lazyregexp.New(`^((network(-online|-pre)?|(local|remote)-fs|time-sync|nss-lookup|basic|sysinit|multi-user)\.target|(ssh|systemd-journald)\.(service|socket))$`)
 	debianProgram = lazyregexp.New(`^(/usr/(local/)?bin/)?((ba)?sh|cat|ch(grp|mod|own)|cp|curl|echo|env|etcd(ctl|utl)?|find|install|ionice|ln|logger|mkdir|mv|renice|rm|sed|sleep|systemctl|test|timeout|touch|true)$`)
@@ -27,7 +27,8 @@ var sandboxing = lazyregexp.New(`^(Private\w+|Protect\w+|(ReadOnly|Inaccessible)
 
 const missing = "%s is not among the copied files, so etcd does not start unless the host image provides it"
 
-// checkNeeds refuses a unit that cannot be enabled, and notes what its start needs beyond the files and Debian.
+// checkNeeds rejects a unit that cannot be enabled. It adds a note for each dependency that neither the user's files nor Debian
+// provide.
 func (n *node) checkNeeds() error {
 	note := func(a assignment, format string, args ...any) {
 		n.notes = append(n.notes, a.place+": "+fmt.Sprintf(format, args...))
@@ -85,7 +86,8 @@ func stoppingEngine(a assignment) string {
 	return ""
 }
 
-// checkEngine refuses a unit that stops a container and creates none. Its program only has etcd's name, like Kubespray's script.
+// checkEngine rejects a unit that stops a container but does not appear to create one. The unit's program is then probably a
+// wrapper script named etcd, as in Kubespray.
 func (n *node) checkEngine() error {
 	if n.Container != nil {
 		return nil
@@ -104,7 +106,8 @@ func (n *node) checkEngine() error {
 	return nil
 }
 
-// notePrefixes notes the programs before etcd that may fail on a drill's host. nice only warns.
+// notePrefixes adds a note for each wrapper around etcd, such as chrt, that may fail on a drill's host. nice needs no note,
+// because it only prints a warning.
 func (n *node) notePrefixes() {
 	for _, prefix := range n.prefixes {
 		var why string

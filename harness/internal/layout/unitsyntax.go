@@ -18,14 +18,14 @@ type assignment struct {
 // program returns the first word of a command. It keeps the "-" of a command that may fail.
 func (a assignment) program() string { return strings.Trim(strings.Fields(a.value)[0], `"'@:+!`) }
 
-// assignments returns those of a file (systemd.syntax(7)). go-systemd's reader tells no lines.
+// assignments parses a unit file (systemd.syntax(7)). It does not use go-systemd, whose parser reports no line numbers.
 func (c *Cluster) assignments(f File) (all []assignment) {
 	section := ""
 	joined := ""
 	first := 0
 	for i, line := range strings.Split(f.text()+"\n", "\n") {
 		if trimmed := strings.TrimSpace(line); strings.HasPrefix(trimmed, "#") || strings.HasPrefix(trimmed, ";") {
-			continue // also between continued lines
+			continue // comments may also appear between continuation lines
 		}
 		if joined == "" {
 			first = i + 1
@@ -46,7 +46,7 @@ func (c *Cluster) assignments(f File) (all []assignment) {
 	return all
 }
 
-// split splits a value into words, and removes their quotes. With escapes, it also replaces those of C.
+// split splits a value into words, and removes their quotes. If escapes is true, it also decodes C-style escapes.
 func split(value string, escapes bool) (words []string, err error) {
 	var word []byte
 	quote := byte(0)

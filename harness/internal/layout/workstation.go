@@ -7,11 +7,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 )
 
-// Workstation is what the workstation has beside our image.
+// Workstation describes what is added to firedrill's workstation image.
 type Workstation struct {
 	Files       []File
-	BuildDir    string // of the user's Dockerfile for it, or "" without one
-	Collections bool   // those of Debian's package ansible
+	BuildDir    string // the directory of the user's Dockerfile for the workstation, or ""
+	Collections bool   // install the Ansible collections of Debian's ansible package
 }
 
 // workstationDir has the workstation's files in a cluster's directory.

@@ -17,7 +17,8 @@ import (
 
 func isShellScript(text string) bool { return shellscan.IsShell(shellscan.Interpreter(text)) }
 
-// unknownOutput stands for the output of a program, because none is run.
+// unknownOutput is a placeholder for a program's output, which is unknown because scripts are analyzed without running
+// programs.
 const unknownOutput = "\x01"
 
 // follow sets the node's process from the command line of its unit.
@@ -30,7 +31,7 @@ func (n *node) follow(args, env []string) error {
 	return err
 }
 
-// scriptHost is a node as its scripts see it.
+// scriptHost presents a node's files and commands to etcdstart.Follow, which analyzes the node's scripts.
 type scriptHost struct{ node *node }
 
 func (h scriptHost) IsScript(program string) bool {
@@ -43,7 +44,8 @@ func (h scriptHost) ReadFile(name string) (string, error) {
 	return f.text(), err
 }
 
-// Stat finds the node's files and etcd's program. It takes any name in /var/lib for a directory.
+// Stat finds the node's files and the etcd binary. Except on a running host, it assumes that any entry of /var/lib is an
+// existing directory.
 func (h scriptHost) Stat(name string) (fs.FileInfo, error) {
 	switch f, ok := h.node.file(name); {
 	case h.node.root != "":
@@ -69,7 +71,7 @@ func (n *node) hasFilesIn(dir string) bool {
 
 func (h scriptHost) Starts(p etcdconfig.Process) { h.node.noteCreations(p) }
 
-// Output answers as a new host, whose Docker has no container yet.
+// Output simulates a command's output on a new host, where Docker has no containers yet.
 func (h scriptHost) Output(args []string) (string, bool) {
 	if call, ok := engineCall(args); ok && len(h.node.created.etcds) == 0 && slices.Contains([]string{"ps", "ls", "inspect", "start"}, call.Verb) {
 		return "", call.Verb == "ps" || call.Verb == "ls"
@@ -77,7 +79,7 @@ func (h scriptHost) Output(args []string) (string, bool) {
 	return h.printedName(args), true
 }
 
-// printedName knows the commands that print the host's name.
+// printedName returns the output of a command that prints the host name or domain, or unknownOutput for any other command.
 func (h scriptHost) printedName(args []string) string {
 	switch strings.Join(append([]string{path.Base(args[0])}, args[1:]...), " ") {
 	case "hostname", "uname -n", "cat /etc/hostname":
@@ -94,7 +96,8 @@ func (h scriptHost) printedName(args []string) string {
 	return unknownOutput
 }
 
-// fullName returns the host's name with its domain. A running host has it first in its line of /etc/hosts (hostname(1)).
+// fullName returns the fully qualified host name. On a running host, that is the first name on its line in /etc/hosts
+// (hostname(1)).
 func (h scriptHost) fullName() string {
 	h.node.needsDomain = true
 	if h.node.root != "" {
@@ -108,8 +111,8 @@ func (h scriptHost) fullName() string {
 	return h.node.FullName()
 }
 
-// learnDomain adds the host's full name from etcd's settings to its aliases, if a script has asked for it in vain. It
-// reports whether it did.
+// learnDomain looks for the fully qualified host name in etcd's URLs, if a script needed that name and it was unknown. It adds
+// the name to Aliases, and reports whether it found one.
 func (n *node) learnDomain() bool {
 	if !n.needsDomain || n.FullName() != n.Hostname {
 		return false

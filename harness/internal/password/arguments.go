@@ -8,11 +8,11 @@ import (
 
 // argumentRule says where some programs take a password among their arguments.
 type argumentRule struct {
-	programs string // patterns as in path.Match, with blanks between them
+	programs string // space-separated path.Match patterns
 	password reader
 }
 
-// reader returns the password in an argument, or "". before are the earlier arguments.
+// reader returns the password in arg, or "". The parameter before holds the preceding arguments.
 type reader func(before []string, arg string) string
 
 const minioClient = "mc mcli minio-*"
@@ -42,7 +42,7 @@ var (
 	}
 )
 
-// after reads the value of one of these flags.
+// after returns a reader for the argument that follows one of these flags.
 func after(flags ...string) reader {
 	return func(before []string, arg string) string {
 		if !slices.Contains(flags, previous(before, 1)) {
@@ -52,7 +52,7 @@ func after(flags ...string) reader {
 	}
 }
 
-// joinedTo reads a value that follows its flag without a blank.
+// joinedTo returns a reader for a value attached directly to its flag, as in -pSECRET.
 func joinedTo(flag string) reader {
 	return func(_ []string, arg string) string {
 		if !strings.HasPrefix(arg, flag) {
@@ -62,7 +62,7 @@ func joinedTo(flag string) reader {
 	}
 }
 
-// behind reads the password of a login, which follows the user's name and a separator.
+// behind returns a reader for the part of a login that follows the separator, as in USER:PASSWORD.
 func behind(separator string, login reader) reader {
 	return func(before []string, arg string) string {
 		_, password, _ := strings.Cut(login(before, arg), separator)
@@ -89,7 +89,7 @@ func secretAfterURL(before []string, arg string) string {
 	return arg
 }
 
-// wordAfterShare reads the second word of //HOST/SHARE PASSWORD. A variable in that place may hold flags.
+// wordAfterShare reads the second word of //HOST/SHARE PASSWORD. It ignores a variable in that position, which may hold flags.
 func wordAfterShare(before []string, arg string) string {
 	if !isShare(previous(before, 1)) || isFlag(arg) || strings.HasPrefix(arg, "$") {
 		return ""
@@ -111,7 +111,7 @@ func secondOperand(before []string, arg string) string {
 
 func isShare(arg string) bool { return strings.HasPrefix(arg, "//") || strings.HasPrefix(arg, `\\`) }
 
-// userWithoutPassword reads the word in -u WORD:, by which some services take a key.
+// userWithoutPassword reads KEY in "-u KEY:", because some services accept an API key as the user name.
 func userWithoutPassword(before []string, arg string) string {
 	login := strings.TrimPrefix(arg, "-u")
 	followsFlag := isFlag(previous(before, 1)) && (strings.HasSuffix(previous(before, 1), "u") || previous(before, 1) == "--user")
@@ -142,8 +142,9 @@ func (r argumentRule) isFor(word string) bool {
 	return false
 }
 
-// passwordsIn returns the passwords that a rule finds in a command of the file. It follows the command's words through
-// the text, and passes over a word that has quotes or backslashes within it there.
+// passwordsIn returns the passwords that a rule finds in one of the file's commands. To get their offsets, it searches the
+// source text for each parsed argument in turn. It skips an argument that is spelled differently in the source because of
+// embedded quotes or backslashes.
 func (f file) passwordsIn(c command, r argumentRule) (spans []span) {
 	at := c.start
 	skip := func(text string) bool {
@@ -184,8 +185,8 @@ func (f file) passwordArguments() (spans []span) {
 	return spans
 }
 
-// possibleArguments is passwordArguments for any word that names a program, such as in a string or behind a function of
-// the script. That word may as well be a host, a container or a directory.
+// possibleArguments is like passwordArguments, but accepts a program's name in any position, such as inside a string or after a
+// shell function. Its results are uncertain, because the word may instead name a host, a container or a directory.
 func (f file) possibleArguments(rules []argumentRule) (spans []span) {
 	for _, c := range f.looseCommands() {
 		for _, r := range rules {

@@ -7,8 +7,9 @@ var (
 	plainVariable = lazyregexp.New(`^\$(?:(\w+)|\{(\w+)\})$`)
 )
 
-// Code is Command for a command of a script, and still shows how values pass between commands. It keeps the brackets of
-// $(…), and a variable that the earlier commands set. Any other word with a dollar may be the password itself.
+// Code is like Command, but keeps visible how values flow between the commands of a script. It does not mask the delimiters of
+// $(…), or a variable that the earlier commands set. Any other password with a dollar sign is masked, because it may be literal
+// text.
 func (m *Masker) Code(command, earlier string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()

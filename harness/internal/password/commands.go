@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// command is a program with its arguments. Their text lies between two offsets of a file.
+// command is a program with its arguments. start and end are the offsets of its text in the file.
 type command struct {
 	argv       []string
 	start, end int
@@ -40,7 +40,7 @@ func (f file) commands() (commands []command) {
 
 // commandsBetween reads a part of the file as a shell script.
 func (f file) commandsBetween(start, end int) (commands []command) {
-	var lines []span // each with the lines that continue it
+	var lines []span // each span includes the line's continuation lines
 	for line := range strings.Lines(f.text[start:end] + "\n") {
 		lines = append(lines, span{start: start, end: min(end, start+len(line))})
 		start = lines[len(lines)-1].end
@@ -51,7 +51,7 @@ func (f file) commandsBetween(start, end int) (commands []command) {
 		}
 	}
 	line := func(number int) span { return lines[min(max(number, 1), len(lines))-1] }
-	runsArguments := map[string]bool{} // by the names of functions, such as retry
+	runsArguments := map[string]bool{} // the shell functions that run their arguments, such as retry
 	for _, call := range shellscan.Calls(f.text[lines[0].start:end]) {
 		c := command{argvOf(call), line(call.Line).start, line(call.Line + strings.Count(call.Text, "\n")).end}
 		c.start += max(0, strings.Index(f.text[c.start:c.end], call.Text))
@@ -78,9 +78,10 @@ func withoutNumbers(args []string) []string {
 
 func argvOf(call shellscan.Call) []string { return append([]string{call.Path}, call.Args...) }
 
-// commandsInLiterals returns the commands of a program: each string as a script, and each list of strings.
+// commandsInLiterals returns the commands in a non-shell program. It parses each string literal as a shell script, and each
+// list of strings as an argument list.
 func (f file) commandsInLiterals() (commands []command) {
-	lists := map[int]*command{} // by their brackets
+	lists := map[int]*command{} // keyed by the offset of the opening bracket
 	for _, l := range f.literals {
 		if f.text[l.start] == '#' {
 			continue

@@ -9,12 +9,12 @@ import (
 )
 
 var (
-	// ambiguousName matches the names whose value may be a secret's name or its file, and a flag with many meanings. It does
-	// not match a header, such as X-Auth-Token.
+	// ambiguousName matches names whose value may be a secret, or merely the name or path of one. It also matches the flag -u,
+	// which has many meanings. It does not match HTTP headers such as X-Auth-Token.
 	ambiguousName = lazyregexp.New(`(?i)(secret|(^|[^-]|^--.*)token|^-u)$`)
-	// plainName matches the name of an object or a file: words in small letters and digits.
+	// plainName matches the name of an object or a file: words of lowercase letters and digits.
 	plainName = lazyregexp.New(`^/?[a-z][a-z\d]+([-_./:]+[a-z\d]+)*/?$`)
-	// userBefore matches the text before the second part of a login or an owner. Its group is the user.
+	// userBefore matches the "USER:" of USER:PASSWORD or USER:GROUP, and captures the user.
 	userBefore = lazyregexp.New(`([\w.-]+)["']?:["']?$`)
 )
 
@@ -42,7 +42,7 @@ func (f file) mayBeOwner(s span) bool {
 	return user[1] == "system" || slices.Contains([]string{user[1], "root", "etcd", "wheel", "users", "nobody", "nogroup"}, f.value(s))
 }
 
-// commandBefore is before, with the earlier lines that a backslash continues.
+// commandBefore is like file.before, but includes earlier lines that end in a backslash.
 func (f file) commandBefore(s span) string {
 	start := s.start - len(f.before(s))
 	for strings.HasSuffix(f.text[:start], "\\\n") {
@@ -54,8 +54,9 @@ func (f file) commandBefore(s span) string {
 // passwordFile matches the name of a file that can only hold a password, unless it is a script.
 var passwordFile = lazyregexp.New(`(?i)(pass(word|wd|phrase)|(\b|_|pg)(pass|pwd?))(\.\w+)?$`)
 
-// isOneSecret reports whether all of a file is a secret. A line with a blank may be a command, and plain names or
-// several lines may list secrets.
+// isOneSecret reports whether a file's entire content is a secret. Text with spaces does not count, because it may be a
+// command. Unless the file is named like a password file, neither do plain names or multiple lines, which may only list the
+// names of secrets.
 func (f file) isOneSecret() bool {
 	text := strings.TrimSpace(f.text)
 	name := path.Base(f.path)

@@ -20,12 +20,12 @@ const (
 	program                 // any other script, such as one in Python
 )
 
-// file is a text file with secrets.
+// file is a text file that is searched for secrets.
 type file struct {
 	path, text string
 	language   language
-	shape      string    // of a shell script: see shapeOf
-	literals   []literal // of a program
+	shape      string    // shell scripts only: the result of shapeOf
+	literals   []literal // programs only: their strings and comments
 }
 
 var (
@@ -75,7 +75,8 @@ var (
 	otherColon = lazyregexp.New(`\b((docker|podman|nerdctl) +(run|exec)( +-\S+( +[^\s-]\S*)?)*|(rsync|rclone)\b[^|;&]*) +(-u +|--user[ =])["']?[\w.@-]+:$`)
 )
 
-// isLiteral reports whether a span has text of its own that can be a secret.
+// isLiteral reports whether a span contains literal text that could be a secret, rather than only placeholders or a public
+// value.
 func (f file) isLiteral(s span) bool {
 	value := f.value(s)
 	if !f.inSingleQuotes(s) {

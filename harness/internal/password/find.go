@@ -16,7 +16,8 @@ const (
 	whole
 )
 
-// span is a password in a text. If its kind is login, it is a login without a colon, such as a variable that holds one.
+// span is the byte range of a password in a text. If its kind is login, it covers a whole NAME:PASSWORD value that cannot be
+// split, such as a variable reference.
 type span struct {
 	start, end int
 	kind       kind
@@ -30,17 +31,17 @@ const (
 	flags = `(?:[\\"'\x00]*-(?:[^\s=]+=\S*` + gap + `|[^\s=]+` + gap + `(?:[^\s-]\S*` + gap + `)?))*`
 	// userName is the beginning of NAME:PASSWORD. It does not match the UID:GID of a container, or a format of date.
 	userName = `(?:\$\([^)\x00]*\)|[\pL_$<][^\s:;|&\x00]*|\{\{[^}]*\}\}|\d+[\pL_][\w.@-]*)["']?:`
-	// asking is a command that reads a password from its standard input. etcdctl does so for a user without one.
+	// asking matches a command that reads a password from its standard input. etcdctl does so if --user has no password.
 	asking = `(?:\buser\W+(?:add|passwd)\b|\bsudo\s+-\w*S|--password-stdin|--passphrase-fd[= ]0|\bchpasswd\b|` +
 		`(?:etcdctl|\$\{?\w*CTL)[^\n;|]*--user[= ]["']?[\w.@-]+["']?(?:\s|$))`
-	// rest is more of the same command.
+	// rest matches further text within the same command.
 	rest = `(?:[^\n;|&]|\\\n)*?`
 )
 
-// A rule finds the beginning of a value. Its pattern's last group is empty, and marks that place.
+// A rule finds the start of a value. The last capture group of its pattern is empty, and marks that offset.
 type rule struct {
-	cues    []string // a match contains one of them, if there are any; a search for these is much faster than the pattern
-	kind    kind     // none: the name in the pattern's first group decides
+	cues    []string // if set, the pattern is tried only on text that contains one of these, which is much faster
+	kind    kind     // if none, the kind is derived from the name in the first capture group
 	pattern *lazyregexp.Regexp
 }
 
@@ -64,24 +65,25 @@ var (
 		// A flag on a line of its own, in an array of bash or a folded text of YAML.
 		{[]string{"--"}, none, lazyregexp.New(`(?m)^[ \t]+(--[\w-]+)\n[ \t]+()[^\s-]`)},
 		{[]string{"curl"}, login, lazyregexp.New(`\bcurl\b` + rest + `\s\x00?-[fiksSLv]*u` + gap + `?()`)},
-		// The keys of JSON and Python, and of YAML. Words such as "Password:" and "PASS:" begin messages.
+		// Keys in JSON, Python and YAML. Words such as "Password:" and "PASS:" are excluded, because they usually start
+		// messages.
 		{[]string{`":`, `':`, ` :`}, none, lazyregexp.New(`["']([\w-]+)\\?["'] ?: *()\\?["']`)},
 		{[]string{": "}, none, lazyregexp.New(`(?m)^[ \t-]*([a-z][\w-]*|[A-Z]+_\w+):[ \t]+()`)},
 		{[]string{"PASSWORD: "}, whole, lazyregexp.New(`(?m)^[ \t]+PASSWORD: +()`)},
-		// etcdctl accepts abbreviations of both words.
+		// `etcdctl user add`, in which both subcommands may be abbreviated.
 		{[]string{":"}, login, lazyregexp.New(`\b(?:user|use|us|u)` + gap + flags + `[\\"'\x00]*(?:add|ad|a)` + gap + flags + `()[\\"'\x00]*` + userName)},
 		{[]string{"user"}, login, lazyregexp.New(`\buser` + gap + `add` + gap + `()["']?\$`)},
 		{[]string{"sshpass"}, whole, lazyregexp.New(`\bsshpass` + gap + `[\\"'\x00]*-p` + gap + `?()`)},
-		{[]string{"pass:"}, login, lazyregexp.New(`-pass(?:in|out|word)?` + gap + `()[\\"'\x00]*pass:`)}, // of openssl
+		{[]string{"pass:"}, login, lazyregexp.New(`-pass(?:in|out|word)?` + gap + `()[\\"'\x00]*pass:`)}, // openssl's syntax
 		{[]string{"aws_secret"}, whole, lazyregexp.New(`\bset` + gap + `\x00?aws_secret_access_key` + gap + `()`)},
-		// The input of a command that asks: from a pipe, a here-string and a here-document.
+		// The input of a command that asks for a password: from a pipe, a here-string or a here-document.
 		{asksCues, whole, lazyregexp.New(`\bcat *<<[^<\n|]+\|` + rest + asking + `[^\n]*\n[ \t]*()`)},
 		{asksCues, whole, lazyregexp.New(`\b(?:echo(?: +-[neE]+)*|printf(?: +\S*%s\S*)?|yes) +()[^\n|;]*(?:\\\n\s*)?\|\s*` + rest + asking)},
 		{asksCues, whole, lazyregexp.New(asking + rest + `<<< *()`)},
 		{asksCues, whole, lazyregexp.New(asking + `(?:` + rest + `[^<])?<<[^<\n]+\n[ \t]*()`)},
 	}
 
-	// enclosed are the rules for values that do not end as a word of a shell does. Their last group is the whole value.
+	// enclosed are the rules for values that do not end at a shell word boundary. Their last capture group is the whole value.
 	enclosed = []rule{
 		{[]string{"@"}, whole, lazyregexp.New(`://[^\s/:@\x00]*:([^\s/\x00]+)@`)},
 		// The credentials may follow a scheme, such as Bearer (RFC 9110, section 11.4).
@@ -91,7 +93,7 @@ var (
 		{[]string{": "}, none, lazyregexp.New(`[{,] *(\w+_\w+): +["']?([^{},"'\s\x00]+)`)},
 	}
 
-	// The names of flags, variables and keys, by their ends. etcd's --initial-cluster-token is no secret.
+	// These classify the names of flags, variables and keys by suffix. etcd's --initial-cluster-token is not a secret.
 	wholeName = lazyregexp.New(`(?i)(pass(word|wd|phrase)?|pwd?|secret|(secret|secret.access).key|(jwt|vault|bearer|api|access|session).token)` +
 		`(\d*|_(root|admin|etcd|old|new|prod))$`)
 	loginName = lazyregexp.New(`(?i)(user(name)?|auth|login|cred(ential)?s?|^-u)$`)
@@ -112,10 +114,10 @@ func (m *Masker) kindOf(name string) kind {
 	return m.variables[name]
 }
 
-// skips reports whether a name alone does not count.
+// skips reports whether a name is too ambiguous to identify a secret by itself.
 func (m *Masker) skips(name string) bool { return m.skipsAmbiguous && ambiguousName.MatchString(name) }
 
-// find returns the passwords that a text shows by their context.
+// find returns the passwords in a text that can be recognised by their context.
 func (m *Masker) find(text string) (spans []span) {
 	for _, r := range slices.Concat(rules, m.moreRules) {
 		for _, match := range r.matches(text) {
@@ -135,7 +137,7 @@ func (m *Masker) find(text string) (spans []span) {
 	return append(spans, m.findEnclosed(text)...)
 }
 
-// findEnclosed is find for the rules in enclosed.
+// findEnclosed is like find, but applies the enclosed rules.
 func (m *Masker) findEnclosed(text string) (spans []span) {
 	for _, r := range slices.Concat(enclosed, m.moreEnclosed) {
 		for _, match := range r.matches(text) {

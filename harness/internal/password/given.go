@@ -8,16 +8,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// LearnSecret remembers a value that is secret because of the way in which the user gave it, whatever it looks like.
-// name is the variable that holds it, or "" for a line of input.
+// LearnSecret remembers a value that the user passed as a secret, whether or not it looks like one. name is the variable that
+// holds it, or "" for a line of input.
 //
-// A value for which isJudged is true is masked only in NAME=VALUE, and does not make its variable a secret for IsSecret. So
-// commands show it, and are judged as if the runbook had spelled it out. A variable may also hold a part of a command.
+// A value that may matter when the drill is evaluated (see isJudged) is masked only in NAME=VALUE, and does not make IsSecret
+// true for its variable. It stays visible in commands, so they are evaluated as if the runbook had spelled the value out. The
+// same applies to a variable that holds part of a command.
 func (m *Masker) LearnSecret(name, value string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	// Output is masked line by line, so each line of a value must be known by itself.
+	// Output is masked line by line, so remember each line of the value separately.
 	for line := range strings.Lines(value) {
 		line = strings.TrimSpace(line)
 		isCommand := name != "" && isCommandPhrase(line)
@@ -35,7 +36,7 @@ func (m *Masker) LearnSecret(name, value string) {
 	}
 }
 
-// assignmentOf returns the rule that finds NAME=VALUE. Its group is the value.
+// assignmentOf returns a rule that matches NAME=VALUE and captures the value.
 func assignmentOf(name, value string) rule {
 	literal := regexp.QuoteMeta(strings.ToValidUTF8(value, "\uFFFD")) // a pattern must be valid UTF-8
 	pattern := lazyregexp.New(`\b` + regexp.QuoteMeta(name) + `=\\?["']?(` + literal + `)(?:[\s\\"';,]|$)`)
@@ -47,7 +48,7 @@ func spellings(text string) []string {
 	var encoded strings.Builder
 	encoder := json.NewEncoder(&encoded)
 	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(text) // every string can be encoded, and a Builder takes everything
+	_ = encoder.Encode(text) // encoding a string into a strings.Builder cannot fail
 
 	inJSON := strings.TrimSuffix(strings.TrimPrefix(encoded.String(), `"`), "\"\n")
 	return []string{text, strings.ReplaceAll(text, "'", `'\''`), inJSON}

@@ -9,33 +9,33 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// mask replaces a password.
+// mask is the text that replaces a password.
 const mask = "***"
 
-// Mask returns a text without the passwords that it shows by itself.
+// Mask masks the passwords in a text that can be recognised by their context.
 func Mask(text string) string { return new(Masker).Command(text) }
 
-// MaskArgs is Mask for the arguments of a command.
+// MaskArgs is like Mask, for the arguments of a command.
 func MaskArgs(args []string) []string { return new(Masker).Args(args) }
 
-// Masker also remembers the passwords in commands and the variables that hold them, and masks both wherever they appear
-// later. The zero value is ready for use, by several goroutines.
+// Masker masks passwords like Mask. It also remembers the passwords that it has seen in commands and the variables that hold
+// them, and masks them wherever they appear later. The zero value is ready to use. It is safe for concurrent use.
 type Masker struct {
 	mu        sync.Mutex
 	values    []string
-	variables map[string]kind // the names that hold a password, beside the usual names
+	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
-	givenNames  []string // the variables of LearnSecret whose values are masked everywhere
-	assignments []rule   // for its other variables
+	givenNames  []string // the variables passed to LearnSecret whose values are masked everywhere
+	assignments []rule   // match NAME=VALUE for the other variables passed to LearnSecret
 
-	moreRules, moreEnclosed []rule // beside rules and enclosed
+	moreRules, moreEnclosed []rule // applied in addition to the package's rules and enclosed
 	skipsAmbiguous          bool   // see ambiguousName
 }
 
 const (
 	minLearned = 6    // bytes; a shorter password, such as "root" or "etcd", is an ordinary word elsewhere
-	maxLearned = 1000 // passwords, and variables
-	// identifying is how many bytes identify a long password, so that it is also masked in a text that was cut within it.
+	maxLearned = 1000 // the limit on remembered passwords, and on remembered variables
+	// identifying is the length of the prefix that identifies a long password, so that a truncated copy is masked too.
 	identifying = 40
 )
 
@@ -61,7 +61,7 @@ func (m *Masker) Command(script string) string {
 	return m.replace(script)
 }
 
-// Args is Command for a list of arguments. An argument may be a script.
+// Args is like Command, for a list of arguments. An argument may be a script.
 func (m *Masker) Args(args []string) []string {
 	if len(args) == 0 {
 		return []string{}
@@ -71,7 +71,8 @@ func (m *Masker) Args(args []string) []string {
 	return strings.Split(line[1:len(line)-1], between)
 }
 
-// Input is Command for a command's standard input. If the command asks for a password, that is the first line.
+// Input is like Command, for a command's standard input. If the command asks for a password, the first line is treated as the
+// password.
 func (m *Masker) Input(command, input string) string {
 	first, _, _ := strings.Cut(input, "\n")
 	if first == "" || !asks.MatchString(command) {
@@ -116,7 +117,8 @@ var (
 	computed = lazyregexp.New("^\\\\?\\$|\\$[({]|\\{\\{|`")
 )
 
-// learn reads a script again after it has learned a variable, because the assignment comes before the use.
+// learn remembers the passwords in a script. It rescans whenever it finds a new password variable, because the variable is
+// assigned before the use that reveals its purpose.
 func (m *Masker) learn(script string) {
 	for known := -1; known < len(m.variables); {
 		known = len(m.variables)
@@ -135,7 +137,7 @@ func (m *Masker) learnPassword(value string, k kind) {
 			_, value, _ = strings.Cut(value, ":")
 		}
 	}
-	value, _, _ = strings.Cut(value, `\n`) // the format of printf
+	value, _, _ = strings.Cut(value, `\n`) // the value may be a printf format
 	if !computed.MatchString(value) {
 		m.learnValue(value)
 	}
@@ -164,7 +166,7 @@ func (m *Masker) remember(value string) {
 	}
 }
 
-// replace masks the passwords that the text shows by itself, and the known ones.
+// replace masks the passwords that are recognised by their context, and the remembered ones.
 func (m *Masker) replace(text string) string {
 	spans := slices.DeleteFunc(m.find(text), func(s span) bool { return s.kind != whole })
 	return m.replaceSpans(text, spans)
@@ -195,7 +197,7 @@ func (m *Masker) replaceSpans(text string, spans []span) string {
 	return masked.String() + text[done:]
 }
 
-// occurrences returns the places of a password in a text, and those of a long password's beginning.
+// occurrences returns the spans at which a password appears in a text, including truncated copies of a long password.
 func occurrences(text, value string) (spans []span) {
 	head := value[:min(len(value), identifying)]
 	for end := 0; ; {

@@ -8,9 +8,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// ordinaryWords are the words of at least minLearned bytes that firedrill looks for in commands and in messages when it
-// judges a drill. If "restore" were masked everywhere, no step would restore a snapshot, and the verdict could change. The
-// mask would not hide such a password either, because everybody can tell the word from its place.
+// ordinaryWords are the words of at least minLearned bytes that firedrill looks for in commands and messages when it evaluates
+// a drill. They are never masked globally. If the password "restore" were masked everywhere, no step would appear to restore a
+// snapshot, and the verdict could change. Masking would not hide such a password either, because the context gives the word
+// away.
 var ordinaryWords = slices.Concat(commandWords, messageWords)
 
 var commandWords = strings.Fields(`
@@ -38,8 +39,8 @@ func isInOrdinaryWord(text string) bool {
 	return slices.ContainsFunc(ordinaryWords, func(word string) bool { return strings.Contains(word, lower) })
 }
 
-// isJudged reports whether a value may be something that firedrill reads in a command when it judges a drill: an ordinary
-// word, a path, or a unit of systemd.
+// isJudged reports whether a value may be something that firedrill looks for in commands when it evaluates a drill: an ordinary
+// word, a path, or a systemd unit.
 func isJudged(value string) bool {
 	isPath := path.IsAbs(value) && isPlainName(value)
 	isUnit := unitName.MatchString(value) && randomLength(value) == 0

@@ -44,8 +44,8 @@ var (
 	lookup = lazyregexp.New(`(\w\[|ENV\{|\b(get|getenv|getpass)\(|\bhelp=)$`)
 )
 
-// loginStrings returns the strings of a program that follow loginCode on their line, or on the line of their bracket.
-// A function takes a password by its position, so the password has no name.
+// loginStrings returns the string literals that follow loginCode on the same line, or whose enclosing bracket does. This finds
+// passwords in positional arguments, which have no name to recognise them by.
 func (f file) loginStrings() (spans []span) {
 	logins := loginCode.FindAllStringIndex(f.text, -1)
 	followsLogin := func(at int) bool {

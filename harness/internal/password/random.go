@@ -3,7 +3,7 @@ package password
 import "github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 
 var (
-	// run matches a UUID, or enough letters and digits to tell whether they are random.
+	// run matches a UUID, or a sequence of letters and digits that is long enough to test for randomness.
 	run = lazyregexp.New(`[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|[[:alnum:]]{8,}`)
 	// syllable matches a word of a name in camel case, an abbreviation or a number.
 	syllable    = lazyregexp.New(`[A-Z]?[a-z]+|[A-Z]+|\d+`)
@@ -13,8 +13,8 @@ var (
 	consonants  = lazyregexp.New(`[b-df-hj-np-tv-xz]{5}|[B-DF-HJ-NP-TV-XZ]{5}`)
 )
 
-// isRandom reports whether a run was made by a generator. Names change between small letters, capitals and digits every
-// five characters or so, and random text every two. Entropy cannot tell them apart, because a run is too short.
+// isRandom reports whether a run of characters looks randomly generated. Names switch between lowercase, uppercase and digits
+// about every five characters, and random text about every two. Runs are too short to tell apart by entropy.
 func isRandom(run string) bool {
 	syllables := len(syllable.FindAllString(run, -1))
 	switch {

@@ -7,10 +7,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Redacted replaces a secret in a file. Unlike the mask, it is a plain word in a shell and in YAML.
+// Redacted replaces a secret in a file. Unlike "***", it has no special meaning in a shell or in YAML.
 const Redacted = "REDACTED"
 
-// Redaction is a file without its secrets. Its lines count from 1.
+// Redaction is the result of Redact. Line numbers start at 1.
 type Redaction struct {
 	Text     string
 	Replaced []int // the lines that had a secret
@@ -23,8 +23,8 @@ var (
 	structured = lazyregexp.New(`(?m)^\s*(export +)?["\w-]+( *= *[^=\s]|: )| /\w+/|^-----BEGIN CERT`)
 )
 
-// Redact removes the passwords and tokens of the file at a path. Unlike Mask, it leaves variables, paths and code alone.
-// It names the lines that it is not sure of. A file with the name of a secret may be replaced as a whole.
+// Redact removes passwords and tokens from text, the content of the file at path. Unlike Mask, it leaves variables, paths and
+// code alone. It reports uncertain lines as Suspect. If the file's name suggests a secret, its entire content may be replaced.
 func Redact(path, text string) Redaction {
 	f := newFile(path, text)
 	if f.isOneSecret() {
@@ -61,8 +61,8 @@ var (
 	obscured = lazyregexp.New(`^pass(word2?)? = [\w-]{22,}$`)
 )
 
-// standIn returns the replacement of a secret. Two programs refuse the plain word: `openssl enc -K` takes only hexadecimal
-// digits, and rclone needs at least 16 bytes in base64.
+// standIn returns the placeholder for a secret. This is Redacted, except for two programs that would reject it: `openssl enc
+// -K` accepts only hexadecimal digits, and rclone needs at least 16 bytes in base64.
 func (f file) standIn(s span) string {
 	switch value := f.value(s); {
 	case hexKey.MatchString(value) && strings.Contains(f.text, " -K "):

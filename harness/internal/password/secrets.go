@@ -29,12 +29,12 @@ var (
 	}
 
 	anyName = lazyregexp.New(`[\w-]+`)
-	// secretName matches further names of secrets, unless publicName does.
+	// secretName matches additional names of secrets. publicName matches the exceptions.
 	secretName = lazyregexp.New(`(?i)(token|(api|access|secret|account|application|azure.storage|enc|encrypt|encryption)[_-]?key|access.key.id|dsn|connection.string)$|` +
 		`webhook(_url)?$|pass(word|phrase)_`)
 	publicName = lazyregexp.New(`(?i)cluster.?token$|^(etcd_|-*)auth.token$|[_-](file|path|dir|ttl|name|command|cmd|length|prompt|stdin|fd)$|` +
 		`pass(word|phrase)_(env|var|source|type|mode|method|retries|timeout)$`)
-	// keyName matches the names that have a secret only if the value is random. In S3 and in etcd a key is a name.
+	// keyName matches names whose value is a secret only if it is random, because in S3 and etcd a "key" is just an identifier.
 	keyName = lazyregexp.New(`(?i)key$|(^|[_-])(secret|token|auth|creds?|credentials?|sas|pat)([_-]|$)`)
 	// publicKeyName matches the names whose random value is public or an ID, unless the file uses it as a password.
 	publicKeyName = lazyregexp.New(`(?i)gpg|pgp|kms|pub|sign|host`)
@@ -45,7 +45,7 @@ var (
 	settings = []*lazyregexp.Regexp{
 		lazyregexp.New(`(?m)^[ \t#]*(?:export +)?(\w+)=(` + quotedValue + `)`),
 		lazyregexp.New(`(?m)(?:^Environment=|" +)"(\w+)=([^"\n]*)`),
-		lazyregexp.New(`\bname"?: *["']?(\w+)["']?,?\s+"?value"?: *(` + quotedValue + `|[|>][+-]?\n.*|[^\n}]*)`), // of a container
+		lazyregexp.New(`\bname"?: *["']?(\w+)["']?,?\s+"?value"?: *(` + quotedValue + `|[|>][+-]?\n.*|[^\n}]*)`), // an env entry of a Kubernetes container
 	}
 	// lineSetting is like settings, for files other than scripts. There a value ends with its line, unless a command follows.
 	lineSetting = lazyregexp.New(`(?m)^[ \t#]*(\w[\w-]*)(?:=| += +|: +)([|>][+-]?\n.*|[^"'\n](?:\\\n|.)*)`)
@@ -57,7 +57,7 @@ var (
 	nextOption = lazyregexp.New(`,[a-z]\w+(=|,|$)`)
 )
 
-// replaceable returns the secrets without which the file still works.
+// replaceable returns the secrets that can be replaced without breaking the file.
 func (f file) replaceable(secrets []span) []span {
 	return slices.DeleteFunc(secrets, func(s span) bool { return !f.mayReplace(s) })
 }
@@ -66,7 +66,7 @@ func (f file) replaceable(secrets []span) []span {
 // text that the file needs.
 func (f file) secrets() (sure, unsure []span) {
 	arguments := f.passwordArguments()
-	unambiguous := map[int]bool{} // by their starts
+	unambiguous := map[int]bool{} // keyed by start offset
 	for _, s := range f.find(&Masker{skipsAmbiguous: true}, arguments, secretName.MatchString) {
 		unambiguous[s.start] = unambiguous[s.start] || s.kind == whole
 	}
@@ -85,7 +85,8 @@ func (f file) secrets() (sure, unsure []span) {
 	return sure, unsure
 }
 
-// named returns the values that have the name of a secret, the arguments, and the values of the variables in both.
+// named returns the values whose names indicate a secret, plus the given password arguments. Where either refers to a variable,
+// it also returns that variable's value.
 func (f file) named(arguments []span) []span {
 	spans := f.find(&Masker{}, arguments, secretName.MatchString)
 	isKey := func(name string) bool { return keyName.MatchString(name) && !publicKeyName.MatchString(name) }
@@ -102,13 +103,13 @@ func (f file) named(arguments []span) []span {
 	return spans
 }
 
-// isToken reports whether a value is long and random, and no name.
+// isToken reports whether a value is long and random, and does not look like a file or object name.
 func isToken(value string) bool {
 	return isLongRandom(value) && !nameValue.MatchString(value) && !strings.ContainsAny(value, "$ ")
 }
 
-// find is Masker.find for a whole file, with the rules for files. It adds the arguments, and follows the variables in them.
-// isSecret reports whether a further name has a secret.
+// find is like Masker.find, but searches a whole file with the additional rules for files. The result includes the given
+// password arguments and the values of variables that they refer to. isSecret identifies additional names of secrets.
 func (f file) find(m *Masker, arguments []span, isSecret func(name string) bool) []span {
 	m.moreRules = slices.Concat(fileRules, m.moreRules)
 	m.moreEnclosed = fileEnclosed

@@ -46,7 +46,8 @@ func (m *Masker) IsSecret(name, value string) bool {
 	return secretName.MatchString(name) || (keyName.MatchString(name) && isToken(value)) || hasToken(value)
 }
 
-// hasToken reports whether a value is a token, or has a URL with one. IDs and digests in hexadecimal, paths and lists are none.
+// hasToken reports whether a value is a token, or contains a URL with a token. Hexadecimal IDs and digests, paths and lists do
+// not count as tokens.
 func hasToken(value string) bool {
 	if !isLongRandom(value) {
 		return false

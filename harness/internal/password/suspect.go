@@ -9,16 +9,16 @@ import (
 )
 
 const (
-	// secretWord is a word that speaks of a secret.
+	// secretWord matches a word that suggests a secret.
 	secretWord = `(?i:pass(?:word|wd|phrase|code)|(?:\b|_)(?:pass|pwd?|pin|creds?)|secret|token|credentials?)`
-	// echo is a command that prints its argument. It marks the beginning of that.
+	// echo matches a command that prints its argument. Its empty capture group marks the start of the argument.
 	echo = `\b(?:echo(?: +-[neE]+)*|printf(?: +\S*%s\S*)?) +()`
-	// lastWord is a value after which no sentence goes on.
+	// lastWord matches a value that is not followed by more prose.
 	lastWord = `(?:"[^"\n]*"|'[^'\n]*'|[^\s"']+)(?:$|[ \t]+[-|;&>#(\\])`
 )
 
 var (
-	// doubtful are the rules for places that often have a secret, and often something else.
+	// doubtful are the rules for contexts that may or may not contain a secret.
 	doubtful = []rule{
 		// A value after the name of a secret, in a comment, a sentence or a command.
 		{nil, none, lazyregexp.New(`([\w-]+)["']?(?: *=>| *:=|:|>| for [\w .@-]+:) *()[^-?+]`)},
@@ -39,16 +39,16 @@ var (
 		{nil, whole, lazyregexp.New(echo + `(?:` + quotedValue + `|\S+) *(?:\|.*(?:crypt|gpg|openssl)|(?:>|\|.*tee ).*(?:` + secretWord + `|pass|key|netrc))`)},
 		{nil, whole, lazyregexp.New(`(?:<<<|[\s"'{;]send(?: +--)? ) *()["']`)},
 		{nil, whole, lazyregexp.New(`(?m)^[ \t]*user +\S+ +()\S+$`)},
-		// The address of a notification is often its only protection.
+		// The URL of a notification service is often its only credential.
 		{nil, whole, lazyregexp.New(`\b(?:ntfy\.\w+|hc-ping\.com|https?://\S*hooks?\b\S*)/()`)},
 	}
 	doubtfulName = lazyregexp.New(`(?i)` + secretWord + `|(^|[_-])(psk|enc|crypt|salt|phrase|unlock|community)([_-]|$)`)
-	// ordinary matches a value that is too short for a secret, a number, a flag, a path, a URL, or was replaced.
+	// ordinary matches values that are not suspect: very short ones, numbers, flags, paths, URLs and those already redacted.
 	ordinary = lazyregexp.New(`^(.{0,3}|\s.*|[\d:.]{0,5}|--?[a-z][a-z-]*(=.*)?|/[\w.-]*|\w+://.*|0+)$|` + Redacted)
-	// otherFlag matches the text before the value of a flag -p that is no password.
+	// otherFlag matches the -p flag of commands in which it does not take a password.
 	otherFlag = lazyregexp.New(`\b(read|mkdir|declare|show)( +-\w+)* +-p +["']?$`)
 
-	// publicData matches random text that is no secret: a certificate, a public key and a digest.
+	// publicData matches random-looking text that is not secret: certificates, public keys and digests.
 	publicData = lazyregexp.New(`-----BEGIN (CERTIFICATE|[A-Z ]*PUBLIC KEY( BLOCK)?)-----[\w\s+/=]*|` +
 		`\b(ssh-(rsa|ed25519)|ecdsa-sha2-\w+) +AAAA\S+|\bage1[a-z\d]{58}\b|\bsha256:[[:xdigit:]]{64}\b`)
 	// notLiteral matches the name of a variable, a format of date, and a replaced secret.
@@ -88,8 +88,9 @@ func (f file) suspectLines(removed []string) (lines []int) {
 // plainLine matches a line that is neither empty nor a comment, and names no path.
 var plainLine = lazyregexp.New(`^\s*[^\s#](?:\S|\s+[^\s/])*\s*$`)
 
-// mayBeAllSecret reports whether a file in which no secret was found has the name of a secret. A file without
-// structure may also be one line, or lie in a directory of secrets.
+// mayBeAllSecret reports whether a data file in which nothing was redacted may be a secret as a whole. That is the case if its
+// name suggests a secret, or if it is unstructured and either has a single line or is in a directory whose name suggests
+// secrets.
 func (f file) mayBeAllSecret() bool {
 	if f.language != data || strings.Contains(f.text, Redacted) {
 		return false

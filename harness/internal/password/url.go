@@ -8,15 +8,15 @@ import (
 )
 
 var (
-	// webURL matches a URL, and the variable that it is assigned to. Its groups are the user, and the path with the query.
+	// webURL matches a URL, and any variable that it is assigned to. It captures the user, and the path with the query.
 	webURL  = lazyregexp.New(`(?:\w+=["']?)?https?://(?:([^\s/:@"']+)@)?[^\s/"']*([^\s"'\\;|<>()` + "`" + `]*)`)
 	urlPart = lazyregexp.New(`[^/?&={}]+`)
-	// notification matches a word by which a URL shows that it takes notifications.
+	// notification matches words that identify the URL of a webhook or notification service.
 	notification = lazyregexp.New(`(?i)(^|[^a-z])((web)?hooks?|ping|push|heartbeat|bot|slack|discord|telegram)([^a-z]|$)`)
 )
 
-// inURLs returns the random parts of each URL with a long one. As the user, and in the address of a notification, they
-// are secrets. Elsewhere they may be IDs that the script needs.
+// inURLs returns the random-looking parts of each URL that contains a token. They are certainly secret in the user part and in
+// a notification URL. Elsewhere they are returned in unsure, because they may be IDs that the script needs.
 func (f file) inURLs() (sure, unsure []span) {
 	for _, match := range webURL.FindAllStringSubmatchIndex(f.text, -1) {
 		if user := (span{match[2], match[3], whole}); user.start >= 0 && isToken(f.value(user)) {

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// LearnVariables remembers the secrets among variables, given as NAME=VALUE. A value is a secret if Redact would replace
-// it in a file, or list it for its context or its name, or if a script that was learned before uses its variable as a password.
+// LearnVariables remembers the secrets among variables, given as NAME=VALUE. A value is secret if Redact would replace it in a
+// file, or would report it as suspect because of its context or name. It is also secret if a previously learned script uses the
+// variable as a password.
 func (m *Masker) LearnVariables(env []string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

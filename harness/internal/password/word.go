@@ -6,11 +6,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// argQuote encloses each argument of a list that is read as one text. No argument can contain it.
+// argQuote delimits each argument when an argument list is joined into one string. No argument can contain it.
 const argQuote = "\x00"
 
 const (
-	quotes     = `\"'` + argQuote // with the backslash, which escapes the quotes of a script in a script
+	quotes     = `\"'` + argQuote // includes the backslash, which escapes quotes in a nested script
 	wordEnds   = " \t\r\n;&|<>)"
 	quotedEnds = wordEnds + ",]}" // after a closing quote, as in a list
 )
@@ -31,7 +31,8 @@ func quoteBefore(before, name string) string {
 	return ""
 }
 
-// closing returns the quote that closes a run of quotes: its last one, escaped if that is.
+// closing returns the quote that closes a sequence of opening quotes. This is the last quote of the sequence, with its
+// backslash if it is an escaped double quote.
 func closing(run string) string {
 	if strings.HasSuffix(run, `\"`) {
 		return `\"`
@@ -39,11 +40,11 @@ func closing(run string) string {
 	return run[len(run)-1:]
 }
 
-// word returns the rest of the word at an offset, without the quotes at its ends. open is the quote that is open there, if
-// any. No word goes on beyond its argument, and only an argument beyond its line.
+// word returns the bounds of the rest of the word at an offset, without surrounding quotes. open is the quote that is open at
+// that offset, if any. A word never extends past an argQuote, and spans several lines only if it is delimited by argQuote.
 func word(text string, at int, open string) (start, end int) {
 	if open == "" && strings.HasPrefix(text[at:], argQuote) {
-		if at > 0 && text[at-1] != ' ' { // it closes the argument
+		if at > 0 && text[at-1] != ' ' { // this argQuote ends an argument
 			return at, at
 		}
 		at++

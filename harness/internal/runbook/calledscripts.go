@@ -11,11 +11,11 @@ import (
 
 // CalledScript is a shell script that a runbook starts or sources, or the installed runbook itself.
 type CalledScript struct {
-	Path   string // on the machines
-	Name   string // in places: the path from the root of the runbook's project to the user's file
+	Path   string // its path on the drill's machines
+	Name   string // shown in FILE:LINE locations: the user's file, relative to the root of the runbook's project
 	Source string
-	// Recovers says that it has steps of a recovery. A wrapper of etcdctl, or a stand-in for a missing program, does not, so
-	// its failure belongs to the line that calls it.
+	// Recovers is true if the script performs recovery steps. It is false for an etcdctl wrapper or a stub of a missing
+	// program, whose failures are attributed to the calling line.
 	Recovers bool
 }
 
@@ -43,7 +43,8 @@ func (r *Runbook) findScripts(c *layout.Cluster) {
 	}
 }
 
-// recovers reports whether a script changes something by a known program, and does not itself stand for one.
+// recovers reports whether a script changes something with a known program, and is not itself a wrapper or stub of such a
+// program.
 func recovers(script CalledScript) bool {
 	if slices.Contains([]string{"etcd", "etcdctl", "etcdutl", "kubectl", "kubeadm", "systemctl", "docker"}, path.Base(script.Path)) {
 		return false
@@ -55,7 +56,7 @@ func recovers(script CalledScript) bool {
 	})
 }
 
-// Read returns the file that a place names: one of Scripts, or a file of the runbook's project.
+// Read returns the content of the file named in a FILE:LINE location: one of Scripts, or a file of the runbook's project.
 func (r *Runbook) Read(name string) ([]byte, error) {
 	for _, script := range r.Scripts {
 		if script.Name == name && script.Recovers {

@@ -1,5 +1,5 @@
-// Package runbook reads a user's runbook for real hosts: its kind, its project, and the machines that it runs on. The packages
-// below it read pages and commands.
+// Package runbook reads a user's runbook for a drill with --cluster: its kind, its project, and the machines that it runs on.
+// Its subpackages parse Markdown runbooks and shell commands.
 //
-// It runs nothing, and imports nothing of a drill. Package workstation runs a runbook.
+// It runs nothing, and does not import the drill packages. Package workstation runs a runbook.
 package runbook

@@ -9,7 +9,7 @@ import (
 )
 
 var (
-	// runsContainer matches `docker run` in another language, also as a list of words.
+	// runsContainer matches `docker run` in a non-shell program, including as an argument list.
 	runsContainer = lazyregexp.New(`\bdocker["', ]+run\b`)
 	// taggedEtcd matches an image of etcd in any text, such as a Compose file that the runbook writes.
 	taggedEtcd = lazyregexp.New(`\b[a-z0-9][\w./:-]*etcd:(v?3\.[\w.-]*\w|latest)`)

@@ -34,8 +34,9 @@ func checkEnvironment(env []string) error {
 	return nil
 }
 
-// mayBeSecret reports whether an entry looks like a secret by itself, as after the slip --env "$TOKEN". It must not count as a
-// name, because names are printed and stored. The padding of base64 looks like an assignment.
+// mayBeSecret reports whether an --env entry looks like a bare secret, as when the user mistakenly writes --env "$TOKEN". Such
+// an entry must not be treated as a name, because names are printed and stored. A trailing "=" may be base64 padding rather
+// than an assignment.
 func mayBeSecret(entry string) bool {
 	name := strings.TrimRight(entry, "=")
 	if _, isSet := os.LookupEnv(name); isSet || strings.Contains(name, "=") {
@@ -45,12 +46,13 @@ func mayBeSecret(entry string) bool {
 		return password.LooksSecret(name)
 	}
 
-	// An empty variable such as MyEtcdHost1= has the form of base64 too, and its name may look like a chosen password.
+	// Be stricter here: an empty assignment such as MyEtcdHost1= is valid base64 too, and its name may resemble a human-chosen
+	// password.
 	return len(entry)%4 == 0 && password.LooksRandom(name)
 }
 
-// inheritVariables gives each variable without a value the one that it has in firedrill's environment. An empty value counts
-// as missing, because that is how GitHub Actions passes a secret that a job may not read.
+// inheritVariables fills in each --env NAME entry from firedrill's own environment. An empty value counts as missing, because
+// that is how GitHub Actions passes a secret that a job is not allowed to read.
 func (r *Runbook) inheritVariables() error {
 	names := r.Variables()
 	var env, missing []string

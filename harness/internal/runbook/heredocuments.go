@@ -7,8 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// runbookFile finds the here-documents and the open quotes of a script or a page. They often hold a script for a host, and
-// a diagnosis can then name one line of it.
+// runbookFile locates the continuation lines, here-documents and multi-line quoted strings of a runbook. The last two often
+// contain a script for a remote host, and their positions let a diagnosis point to a line within that script.
 func runbookFile(path, source string) harness.RunbookFile {
 	file := harness.RunbookFile{Path: path}
 	var command strings.Builder

@@ -11,13 +11,13 @@ import (
 // absoluteRoles matches the first directory of roles_path in ansible.cfg, if it is absolute.
 var absoluteRoles = lazyregexp.New(`(?m)^roles_path\s*[=:]\s*(/[^\s:]+)`)
 
-// Home returns the absolute path by which a project may name its own files: where its ansible.cfg expects its roles, or else
-// its path on this machine. It returns "" without an ansible.cfg.
+// Home returns the absolute path at which an Ansible project expects to be installed. This is the parent of an absolute
+// roles_path in ansible.cfg, or else the project's path on this machine. It returns "" if there is no ansible.cfg.
 func (r *Runbook) Home() string {
 	if !r.has("ansible.cfg") {
 		return ""
 	}
-	config, _ := r.Files.Read("ansible.cfg") // the copy reports the error
+	config, _ := r.Files.Read("ansible.cfg") // a read error is reported later, when the files are copied
 	if m := absoluteRoles.FindStringSubmatch(string(config)); m != nil && r.has(path.Base(m[1])) {
 		return path.Dir(path.Clean(m[1]))
 	}

@@ -12,13 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
-// Kind is a *Script, a *Playbook or a *Page. Its String is "script", "playbook" or "page".
+// Kind is the format of a runbook: a *Script, a *Playbook or a *Page (Markdown). Its String is "script", "playbook" or "page".
 type Kind interface {
 	fmt.Stringer
 
 	// read fills in the kind from a runbook whose project is known. It refuses options that are for another kind.
 	read(r *Runbook, c *layout.Cluster) error
-	// code returns the text in which the runbook may name files by their paths from its working directory.
+	// code returns the part of the source to search for paths relative to the working directory.
 	code(source string) string
 	usesAnsible(source string) bool
 	calls(start calls.Start, c *layout.Cluster) calls.Found
@@ -36,25 +36,27 @@ func KindOf(file string) Kind {
 	return &Script{}
 }
 
-// Preview has the words and the checks of a dry run that depend on the kind of runbook.
+// Preview holds the messages and checks of a dry run that depend on the kind of runbook.
 type Preview struct {
-	Runs        string    // as in "a script on m1"
-	Page        page.Page // its blocks, if it has any
-	Proposes    bool      // the dry run ends with the flags that it still needs
-	SyntaxCheck []string  // the command that checks it in the workstation's image, if there is one
-	RunsOnce    string    // the program whose command the drill runs once, without a terminal
+	Runs        string    // what runs where, as in "a script on m1"
+	Page        page.Page // the parsed blocks of a Markdown runbook
+	Proposes    bool      // the dry run ends by proposing the flags that the runbook still needs
+	SyntaxCheck []string  // the command that checks the runbook's syntax in the workstation's image, if any
+	RunsOnce    string    // a program such as watch, whose command the drill runs only once, without a terminal
 
-	// The hints for a command that needs a terminal, that never ends, and that only the hosts have. "": the usual one.
+	// The hints for a command that needs a terminal, never exits, or is installed only on the hosts. "" selects the default
+	// hint.
 	TerminalHint, EndlessHint, HostsHint string
 }
 
 // Preview returns the part of a dry run that depends on the kind of runbook.
 func (r *Runbook) Preview() Preview { return r.Kind.preview(r) }
 
-// Calls reads the runbook, and the scripts that it starts among its own files and those of the cluster.
+// Calls returns the commands in the runbook and in the scripts that it starts, which may be among its own files or the
+// cluster's.
 func (r *Runbook) Calls(c *layout.Cluster) calls.Found { return r.Kind.calls(r.start(), c) }
 
-// ProposedCalls is Calls for the blocks that run with the proposed flags.
+// ProposedCalls is like Calls, for the Markdown blocks that would run with the flags that the dry run proposes.
 func (r *Runbook) ProposedCalls(c *layout.Cluster) calls.Found {
 	return calls.OfPage(r.start(), c, r.Preview().Page.Proposed)
 }
@@ -68,7 +70,7 @@ func (r *Runbook) start() calls.Start {
 
 const useOn = "these programs are installed only on the hosts: use ssh, or pass --on HOST or --on each"
 
-// refusePageOptions returns an error if a runbook that is no page has the options of one.
+// refusePageOptions returns an error if any option is set that applies only to Markdown runbooks.
 func (r *Runbook) refusePageOptions() error {
 	if o := r.Options; len(o.Set) == 0 && o.Section == "" && !o.BareBlocks && !o.FollowText {
 		return nil

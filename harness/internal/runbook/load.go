@@ -20,7 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Options are drill.RunbookOptions.
+// Options mirrors drill.RunbookOptions, which documents the fields.
 type Options struct {
 	Args    []string
 	Input   []string
@@ -37,30 +37,31 @@ type Options struct {
 	MaskValues   bool
 }
 
-// Dir is the copy of a runbook's files on the machines.
+// Dir is the directory on the drill's machines to which a runbook's files are copied.
 const Dir = "/opt/runbook"
 
 // Runbook is a runbook that can be run on a cluster.
 type Runbook struct {
 	Kind    Kind
-	Name    string // among the files
+	Name    string // its relative path in Files
 	Source  string
 	Files   userdir.Copy // its project, or its own directory
 	File    harness.RunbookFile
-	Options Options  // each of its Env is NAME=VALUE
-	Hosts   []string // on which some of it runs; "" is the workstation
+	Options Options  // every Env entry has been expanded to NAME=VALUE
+	Hosts   []string // the hosts on which any part of it runs; "" is the workstation
 
-	// StartHosts are those of Hosts on which it is started. A page reaches the others by itself.
+	// StartHosts are the Hosts on which the runbook is started. A Markdown runbook may move on to the others in later steps.
 	StartHosts []string
-	// Installed is its path among the files of the machines on which it runs. If it is empty, the copy in Dir runs.
+	// Installed is the runbook's path if the cluster's files already install it on its machines. If it is empty, the copy in
+	// Dir runs.
 	Installed string
-	// Workdir is the absolute path of the directory in which it starts: see WorkdirOn.
+	// Workdir is the absolute path of the directory in which the runbook starts: see WorkdirOn.
 	Workdir string
 	// Scripts are the shell scripts that it starts or sources, as far as they are found without running it.
 	Scripts []CalledScript
-	// Values are those of its placeholders. A drill sets them before each recovery.
+	// Values holds the values of placeholders such as {backup}. A drill sets them before each recovery.
 	Values Values
-	// Refusal says which flags a page still needs. While it is not nil, the runbook serves only a dry run.
+	// Refusal says which flags a Markdown runbook still needs. If it is not nil, the runbook can only be used for a dry run.
 	Refusal error
 
 	inherited []string // the variables, as NAME=VALUE, whose values come from firedrill's environment
@@ -105,7 +106,7 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook
 	return r, nil
 }
 
-// checkFilledIn refuses the flags of a proposed command that still have page.FillIn.
+// checkFilledIn rejects flags that still contain the placeholder page.FillIn from a command that a dry run proposed.
 func checkFilledIn(o Options) error {
 	var open []string
 	note := func(flag, value string) {
@@ -130,8 +131,8 @@ func checkFilledIn(o Options) error {
 	return refusal.Of(hint.Add(fmt.Errorf("the placeholder %s is still in %s", page.FillIn, words.And(open)), "replace the placeholder with your value, or omit the flag"), first)
 }
 
-// LineAt returns the source line at a place such as "restore.sh:12", with its continuation lines. It returns "" for an
-// unknown place.
+// LineAt returns the source line at a location such as "restore.sh:12", with its continuation lines. It returns "" for an
+// unknown location.
 func (r *Runbook) LineAt(place string) string {
 	innermost, _, _ := strings.Cut(place, ",")
 	file, digits, _ := strings.Cut(innermost, ":")
@@ -139,7 +140,7 @@ func (r *Runbook) LineAt(place string) string {
 	if number < 1 {
 		return ""
 	}
-	source, _ := r.Read(file) // then it has no lines
+	source, _ := r.Read(file) // an unreadable file is treated as empty
 	lines := strings.SplitAfterN(string(source), "\n", number)
 	if len(lines) < number {
 		return ""
@@ -148,7 +149,7 @@ func (r *Runbook) LineAt(place string) string {
 	return line
 }
 
-// hostsOf returns the drill's names of the hosts that --on or a mark names. The workstation is "".
+// hostsOf returns the drill's names of the hosts that --on or an annotation selects. The workstation is "".
 func hostsOf(c *layout.Cluster, on string) (hosts []string, err error) {
 	var all []string
 	for _, m := range c.Members {

@@ -84,7 +84,8 @@ func (r *Runbook) nameOfClusterFile(c *layout.Cluster, f layout.File) string {
 	return name
 }
 
-// installedPath returns the path at which all machines of the runbook have it, or "". --project-root asks for a copy.
+// installedPath returns the path at which the runbook is already installed on all machines that run it, or "". It always
+// returns "" with --project-root, which requests a copy.
 func (r *Runbook) installedPath(c *layout.Cluster) (found string) {
 	if _, isPlaybook := r.Kind.(*Playbook); isPlaybook || r.Options.Root != "" {
 		return ""
@@ -103,9 +104,9 @@ func (r *Runbook) installedPath(c *layout.Cluster) (found string) {
 	return found
 }
 
-// isCompleteCopy reports whether a machine's file has the runbook's content. The machine must also have each file of the
-// project that the runbook names, directly or through another file, with the same content and at the same relative path.
-// A name may be computed, so any other file that both have must be the same too.
+// isCompleteCopy reports whether the machine's file f is an installed copy of the runbook, with all its dependencies. Each
+// project file that the runbook mentions, directly or through another file, must be on the machine with the same content and
+// relative path. Because file names may be computed, any other file that exists in both places must be identical too.
 func (r *Runbook) isCompleteCopy(f layout.File, all []layout.File) bool {
 	if string(f.Content) != r.Source {
 		return false
@@ -151,8 +152,8 @@ func hasPatternFor(text, name string) bool {
 	return dir != "." && strings.Contains(text, path.Base(dir)+"/*")
 }
 
-// WorkdirOn returns the directory in which the runbook starts on a host, or on the workstation for "". If a page runs on
-// both, Workdir is a directory of the hosts.
+// WorkdirOn returns the directory in which the runbook starts on a host, or on the workstation if host is "". If a Markdown
+// runbook runs on both, --workdir applies only to the hosts.
 func (r *Runbook) WorkdirOn(host string) string {
 	isForHosts := slices.ContainsFunc(r.Hosts, func(other string) bool { return other != "" })
 	if r.Options.Workdir == "" {
@@ -172,8 +173,8 @@ func (r *Runbook) command() string {
 	return cmp.Or(r.Installed, path.Join(Dir, r.Name))
 }
 
-// CallsWith is ProposedCalls with other values of --on and --workdir, so that a dry run can try them before it suggests them.
-// An empty value changes nothing.
+// CallsWith is like ProposedCalls with different values of --on and --workdir, so that a dry run can test values before
+// suggesting them. An empty value keeps the current option.
 func (r *Runbook) CallsWith(c *layout.Cluster, on, workdir string) calls.Found {
 	other := *r
 	other.Options.On = cmp.Or(on, r.Options.On)

@@ -15,10 +15,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Page is a Markdown page.
+// Page is the Kind of a Markdown runbook.
 type Page struct {
 	Parsed page.Page
-	Hosts  [][]string // of each step; "" is the workstation
+	Hosts  [][]string // the hosts that run each step; "" is the workstation
 }
 
 func (*Page) String() string { return "page" }
@@ -51,12 +51,13 @@ func (p *Page) read(r *Runbook, c *layout.Cluster) (err error) {
 	return nil
 }
 
-// newestBackup returns the value by which a page gets the file of the newest backup, or "" if that is in a bucket.
+// newestBackup returns the path of the newest backup, or the {backup} placeholder if the path is not known yet. It returns ""
+// if backups are in a bucket.
 func newestBackup(c *layout.Cluster) string {
 	switch {
 	case harness.InS3(c.BackupLocations()[0]):
 		return ""
-	case c.Job != nil, c.Obstacles != nil: // a job with an obstacle is not read
+	case c.Job != nil, c.Obstacles != nil: // c.Job may be nil only because the job is misconfigured
 		return Backup
 	}
 	return c.Backup

@@ -26,7 +26,8 @@ const (
 
 var (
 	placeholders = []string{Backup, BackupName, BackupDir, VictimAddress, VictimID, SurvivorAddress}
-	// placeholder also matches a misspelt one, a shell's ${backup} and Ansible's {{backup}}. The last two are left alone.
+	// placeholder matches placeholders, including misspelt ones. It also matches a shell's ${backup} and Ansible's {{backup}},
+	// so that they can be recognised and left alone.
 	placeholder = lazyregexp.New(`[${]?\{(?:backup|backup[_.](?:name|dir)|(?:backup-|victim[-_.]|survivor[-_.])[\w-]+)\}`)
 )
 
@@ -104,7 +105,7 @@ func (r *Runbook) Filled() *Runbook {
 	return &filled
 }
 
-// filled returns a copy of the page without the placeholders that --set has put into its steps.
+// filled returns a copy of the Markdown runbook in which the placeholders inserted by --set are replaced with their values.
 func (p *Page) filled(values Values) *Page {
 	filled := *p
 	filled.Parsed.Steps = nil

@@ -9,9 +9,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
-// Playbook is a playbook of Ansible.
+// Playbook is the Kind of an Ansible playbook.
 type Playbook struct {
-	Argv []string // runs it, before its arguments
+	Argv []string // the command that runs it, without the user's arguments
 }
 
 func (*Playbook) String() string { return "playbook" }

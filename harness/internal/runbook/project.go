@@ -15,7 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// findProject widens the runbook's files to those of its project, and sets its name among them.
+// findProject extends r.Files from the runbook's directory to its whole project if needed, and makes r.Name relative to the new
+// root.
 func (r *Runbook) findProject(omit []string) error {
 	if r.Options.Root != "" {
 		if err := r.widen(r.Options.Root, omit); err != nil {
@@ -85,7 +86,8 @@ func (r *Runbook) reachesUp(root string) bool {
 	})
 }
 
-// Neighbour returns a file beside the runbook that it names from there, or "". A program needs its ./ for that.
+// Neighbour returns a file next to the runbook that the runbook refers to by a relative path, or "". An executable with a bare
+// name counts only if it is written as ./NAME.
 func (r *Runbook) Neighbour() string {
 	neighbours := map[string]bool{}
 	for _, f := range r.Files.Files {
@@ -102,7 +104,7 @@ func (r *Runbook) Neighbour() string {
 	return ""
 }
 
-// UsesAnsible reports whether the runbook is a playbook, calls Ansible, or lies in a project of Ansible.
+// UsesAnsible reports whether the runbook is a playbook, calls Ansible, or is in an Ansible project.
 func (r *Runbook) UsesAnsible() bool {
 	return r.Kind.usesAnsible(r.Source) || r.has("ansible.cfg")
 }

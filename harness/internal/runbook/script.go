@@ -12,9 +12,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Script is a program in any language.
+// Script is the Kind of a runbook that is a program, in any language.
 type Script struct {
-	Argv []string // runs it, before its arguments
+	Argv []string // the command that runs it, without the user's arguments
 }
 
 func (*Script) String() string { return "script" }
@@ -33,7 +33,8 @@ func (s *Script) read(r *Runbook, _ *layout.Cluster) (err error) {
 	return nil
 }
 
-// otherDocuments are the extensions of the documents whose prose bash must not run.
+// otherDocuments are the extensions of unsupported document formats. They are rejected, because bash would otherwise run their
+// prose.
 var otherDocuments = strings.Fields(".adoc .asciidoc .docx .htm .html .ipynb .mdown .mkd .odt .org .pdf .rst .rtf .textile .wiki")
 
 func (*Script) code(source string) string { return comments.ReplaceAllString(source, "") }

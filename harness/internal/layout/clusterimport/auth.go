@@ -7,8 +7,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// findAuth asks etcd for a key without a login. With authentication and client-cert-auth, its gateway refuses any
-// certificate that has a name (accessController in server/embed/serve.go).
+// findAuth detects etcd's authentication method by requesting a key without logging in. With both authentication and
+// client-cert-auth enabled, etcd's gateway rejects any certificate that has a common name (accessController in
+// server/embed/serve.go).
 func (n *node) findAuth() {
 	switch answer := n.askEtcd(askAuth, askAuthTLS); {
 	case strings.Contains(answer, `"header"`):
@@ -24,10 +25,11 @@ func (n *node) findAuth() {
 	n.note("etcd has authentication enabled, but its users are unknown; adjust `auth: %s` and `passwords` in %s to match your runbook", n.auth, settingsFile)
 }
 
-// redactedLogin matches a login of etcdctl in a copy. Its group is the user.
+// redactedLogin matches an etcdctl login in a copied file, and captures the user.
 var redactedLogin = lazyregexp.New(`(?:ETCDCTL_USER=|--user[= ])["']?([\w.-]+):` + password.Redacted)
 
-// passwords returns root and the users of the copied files, with the password that the copies have.
+// passwords returns the etcd users for cluster.yaml: root, and the users in the copied files. Each gets the placeholder
+// password that replaced the real one in those files.
 func passwords(nodes []*node) map[string]string {
 	users := map[string]string{"root": password.Redacted}
 	for _, n := range nodes {

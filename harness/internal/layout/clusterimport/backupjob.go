@@ -28,9 +28,9 @@ var (
 
 	cronVariable   = lazyregexp.New(`^\s*\w+\s*=`)
 	periodicScript = lazyregexp.New(`^/etc/cron\.(hourly|daily|weekly)/`)
-	leftover       = lazyregexp.New(`^\.|~$|\.(dpkg-\w+|rpm\w+)$`) // of an editor or a package manager
+	leftover       = lazyregexp.New(`^\.|~$|\.(dpkg-\w+|rpm\w+)$`) // files left behind by an editor or a package manager
 
-	// cronDirs has the users' crontabs twice: Debian's cron keeps them in a subdirectory, and cronie does not.
+	// cronDirs lists two directories for users' crontabs: Debian's cron keeps them in a subdirectory, and cronie does not.
 	cronDirs = []string{"/etc/cron.d", "/etc/cron.hourly", "/etc/cron.daily", "/etc/cron.weekly", "/var/spool/cron", "/var/spool/cron/crontabs"}
 )
 

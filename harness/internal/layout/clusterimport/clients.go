@@ -21,8 +21,8 @@ var (
 	authority = lazyregexp.New(`\bca\b`)
 )
 
-// clients returns the further certificates beside etcd's whose keys the ssh user can read on every member. Other keys
-// are left out, because a drill lets every user read those of cluster.yaml.
+// clients returns the additional client certificates in etcd's certificate directory whose keys the ssh user can read on every
+// member. Other keys are omitted, because a drill makes the keys listed in cluster.yaml readable by every user.
 func clients(members []*node) (all []client) {
 	first := members[0]
 	hostname := lazyregexp.New(`\b` + regexp.QuoteMeta(first.hostname) + `\b`)
@@ -47,7 +47,8 @@ func clients(members []*node) (all []client) {
 	return all
 }
 
-// names reports whether the node's files name a certificate or a key, so that a drill issues it anyway.
+// names reports whether the node's configuration already refers to a certificate or key file, in which case a drill issues it
+// anyway.
 func (n *node) names(file string) bool {
 	return slices.ContainsFunc(n.member.Flags, func(flag string) bool { return strings.HasSuffix(flag, "="+file) }) ||
 		slices.ContainsFunc(n.member.Clients, func(c harness.TLSFiles) bool { return c.ClientKey == file })

@@ -9,10 +9,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// command is a line for a node's shell. Each <NAME> in it stands for one quoted word.
+// command is a shell command that the import may run on a node. Each <NAME> in it is a placeholder for one quoted word.
 type command struct {
 	line, purpose string
-	maySudo       bool // it is repeated with sudo if it lacks a permission
+	maySudo       bool // retry with sudo if permission is denied
 }
 
 const (
@@ -67,7 +67,7 @@ var (
 		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS, showLabels, showContainer,
 	}
 
-	// keyCues also finds the keys with which an API server encrypts Secrets.
+	// keyCues is a grep pattern for files that may contain a key, including the keys with which an API server encrypts Secrets.
 	keyCues     = strings.Join(append(userdir.KeyCues(), "EncryptionConfig"), "|")
 	placeholder = lazyregexp.New(`<[A-Z]+>`)
 )
@@ -83,7 +83,8 @@ func (c command) with(values ...string) string {
 
 var plainWord = lazyregexp.New(`^[\w/.:@-]+$`)
 
-// quote returns any text as one word of a shell. words.Quote is for display: it puts unprintable text in double quotes.
+// quote quotes any text as a single shell word. words.Quote is not suitable: it is meant for display, and puts unprintable text
+// in double quotes.
 func quote(word string) string {
 	if plainWord.MatchString(word) {
 		return word

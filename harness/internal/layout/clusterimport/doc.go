@@ -1,4 +1,4 @@
-// Package clusterimport makes the directory of a cluster from its running nodes, by the user's own ssh.
+// Package clusterimport creates a cluster directory from running nodes, using the user's own ssh client.
 //
-// The nodes are production machines. Only the commands of one table run on them, and none of these writes.
+// The nodes are production machines. Only the commands listed in commands.go run on them, and all of these are read-only.
 package clusterimport

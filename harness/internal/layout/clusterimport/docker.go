@@ -25,7 +25,8 @@ type container struct {
 // compose returns one of the labels that Compose gives its containers.
 func (c container) compose(label string) string { return c.labels["com.docker.compose."+label] }
 
-// inDocker returns the unit or the command that creates the node's container of etcd. ids are those with a process of etcd.
+// inDocker returns the unit or command that creates the node's etcd container. ids are the containers that have an etcd
+// process.
 func (n *node) inDocker(ids []string, units map[string]string) []supervised {
 	var found []container
 	var names []string
@@ -92,7 +93,7 @@ func (n *node) composeCommand(c container) string {
 	return command + " up -d " + quote(c.compose("service"))
 }
 
-// refusePlatform returns the error for nodes that run K3s, or nil.
+// refusePlatform returns an error if one of the units belongs to an unsupported platform, such as K3s.
 func refusePlatform(units map[string]string) error {
 	for _, unit := range sortedKeys(units) {
 		if err := layout.RefusePlatform(unit, ""); err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// readEtcd adds the files of the node's etcd, and finds the facts that they do not tell.
+// readEtcd collects the files of the node's etcd, and detects what cannot be derived from them, such as its version.
 func (n *node) readEtcd(units map[string]string) {
 	n.member = n.survey.AddEtcd(n.etcd.unit, n.etcd.manifest, n.etcd.dockerStart)
 	if n.member.Container != nil {
@@ -29,12 +29,13 @@ func (n *node) readEtcd(units map[string]string) {
 		n.compareDataDir()
 	}
 	if isPath(n.member.TLS.Cert) {
-		a, _ := n.shell.try(listReadable, path.Dir(n.member.TLS.Cert)) // it fails after one closed directory, too
+		a, _ := n.shell.try(listReadable, path.Dir(n.member.TLS.Cert)) // ignore the status: find fails if even one directory is inaccessible
 		n.readable = strings.Split(a.text(), "\n")
 	}
 }
 
-// askEtcd returns etcd's answer to one of two commands, which its URL chooses. It is "" if etcd does not answer.
+// askEtcd queries etcd with plain or withTLS, depending on the scheme of its client URL. It returns the response, or "" if
+// there is none.
 func (n *node) askEtcd(plain, withTLS command) string {
 	u, err := url.Parse(n.member.ClientURL)
 	if err != nil || u.Host == "" {
@@ -53,7 +54,7 @@ var versionIn = lazyregexp.New(`(?:"etcdserver":"|etcd Version: |:v?)(3\.\d+\.\d
 
 func (n *node) findVersion() {
 	found := versionIn.FindStringSubmatch(n.askEtcd(askVersion, askVersionTLS) + " " + n.member.Image)
-	if found == nil && n.files[n.member.Program].program { // a script might start etcd
+	if found == nil && n.files[n.member.Program].program { // run only a binary: a wrapper script might start the server
 		found = versionIn.FindStringSubmatch(n.shell.ask(showVersion, n.member.Program))
 	}
 	if found == nil {

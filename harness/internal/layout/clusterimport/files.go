@@ -16,15 +16,15 @@ import (
 
 const maxFileSize = 256 << 10
 
-// file is the result of a look at a path of a node.
+// file is the result of inspecting a path on a node.
 type file struct {
 	content  *layout.File // nil: it was not read
-	program  bool         // it is executable, and no script
+	program  bool         // it is an executable binary
 	replaced []int        // the lines that had a secret
 	suspect  []int        // the lines that still look secret
 }
 
-// status is the answer to showStatus.
+// status is the parsed output of showStatus.
 type status struct {
 	mode uint32
 	size int64
@@ -57,7 +57,7 @@ func (n *node) expand(pattern string) (names []string) {
 	return names
 }
 
-// fetch returns the files that match a pattern and may leave the node, without their secrets.
+// fetch returns the files that match a pattern and are safe to copy, with their secrets redacted.
 func (n *node) fetch(pattern string) (files []layout.File) {
 	for _, name := range n.expand(pattern) {
 		if _, known := n.files[name]; !known {
@@ -74,7 +74,8 @@ func (n *node) fetch(pattern string) (files []layout.File) {
 	return files
 }
 
-// read reads a file, or returns why it must stay. There is no reason for a missing file, a directory or a program.
+// read reads a file, or returns why it must not be copied. Missing files, directories and binaries are skipped without a
+// reason.
 func (n *node) read(name string) (f file, why string) {
 	if !isPath(name) {
 		return f, "its path is not plain text"

@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// supervised names the unit or the static Pod of etcd, or the command that creates its container.
+// supervised identifies how etcd is started: by a unit, a static Pod, or a command that creates its container.
 type supervised struct{ unit, manifest, dockerStart string }
 
 func (s supervised) String() string { return cmp.Or(s.unit, s.manifest, s.dockerStart) }
@@ -28,7 +28,8 @@ var manifestDirs = []string{path.Dir(harness.ManifestPath), "/var/lib/rancher/rk
 
 const nameEtcd = "specify etcd's unit with --unit, or its static Pod with --manifest"
 
-// findEtcd returns the supervisor of the node's etcd. A running unit comes first, and a stopped one last.
+// findEtcd determines how the node starts etcd. Unless the options specify this, it tries running units, static Pods, Docker
+// containers and finally a stopped etcd.service.
 func (n *node) findEtcd(o Options, units map[string]string) supervised {
 	if o.Unit != "" || o.Manifest != "" {
 		return n.ifPresent(supervised{unit: o.Unit, manifest: o.Manifest})
@@ -67,7 +68,7 @@ func (n *node) ifPresent(s supervised) supervised {
 	return supervised{}
 }
 
-// properties returns the answer to showUnit.
+// properties returns the properties of a unit that showUnit prints.
 func (n *node) properties(unit string) map[string]string {
 	values := map[string]string{}
 	for line := range strings.SplitSeq(n.shell.ask(showUnit, unit), "\n") {
@@ -103,7 +104,7 @@ func (n *node) runningUnits(units map[string]string) (found []supervised, contai
 	return found, containers, runs
 }
 
-// staticPods returns the manifests that run etcd. One with the usual name counts even if it is not understood.
+// staticPods returns the manifests that run etcd. A manifest with the usual file name is accepted without being parsed.
 func (n *node) staticPods() (found []supervised) {
 	for _, dir := range manifestDirs {
 		if usual := n.ifPresent(supervised{manifest: path.Join(dir, path.Base(harness.ManifestPath))}); usual.manifest != "" {

@@ -13,7 +13,7 @@ import (
 // findPeers asks etcd for its members, because kubeadm's manifests name only those that joined earlier.
 func (n *node) findPeers() {
 	var list struct{ Members []struct{ Name string } }
-	_ = json.Unmarshal([]byte(n.askEtcd(askMembers, askMembersTLS)), &list) // then it stays empty
+	_ = json.Unmarshal([]byte(n.askEtcd(askMembers, askMembersTLS)), &list) // on error, the list stays empty
 	for _, m := range list.Members {
 		n.peers = append(n.peers, m.Name)
 	}
@@ -34,7 +34,8 @@ func hasMemberList(members []*node) bool {
 	return slices.ContainsFunc(members, func(n *node) bool { return len(n.peers) > 0 })
 }
 
-// requireAll returns an error if a member was not imported, or if neither etcd nor its files can show that.
+// requireAll returns an error if a member was not imported, or if neither etcd nor its files provide a complete member list to
+// check against.
 func requireAll(members []*node) error {
 	const advice = "specify the host of every member, because a recovery that misses a member can split the cluster"
 	if missing := missingMembers(members); len(missing) > 0 {

@@ -16,27 +16,27 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// node has the facts and the files of one host.
+// node holds everything that the import has read from one host.
 type node struct {
 	shell  *shell
 	survey *layout.Survey
-	files  map[string]file // by path; the survey has those that are copied
+	files  map[string]file // all inspected files by path; only those in survey are copied
 	notes  []string
 	jobs   []backupJob
 
 	hostname, user string
 	aliases        []string
 	sshHost        string // as the user has typed it
-	address        string // by which ssh has reached it; "": none that a drill's host can have
+	address        string // the address that ssh connected to; "" if it cannot be used in a drill
 	port           int
 	system         system
 
-	etcd     supervised // zero: it has none
-	refusal  error      // of its platform, if no node has an etcd
+	etcd     supervised // zero if the node has no etcd
+	refusal  error      // the error for an unsupported platform; reported only if no node has etcd
 	member   layout.Member
 	version  string
-	auth     string   // as cluster.yaml has it
-	peers    []string // the names in its list of members
+	auth     string   // the value for "auth" in cluster.yaml
+	peers    []string // the member names that its etcd reports
 	readable []string // the files beside etcd's certificate that the ssh user can read
 }
 
@@ -46,7 +46,7 @@ func (n *node) note(format string, args ...any) {
 
 func (n *node) hasEtcd() bool { return n.etcd != supervised{} }
 
-// visit logs in on a host, and reads it.
+// visit logs in to a host, and collects its files and settings.
 func visit(ctx context.Context, host string, o Options) (*node, error) {
 	s, err := login(ctx, host, o)
 	if err != nil {
@@ -153,7 +153,7 @@ func (n *node) isSettled(name string) bool {
 	return seen && (f.content == nil || n.survey.Has(name))
 }
 
-// noteOthers names the scripts and the units that seem to belong to etcd, and that were not copied.
+// noteOthers adds a note that suggests --add for scripts and units that seem related to etcd but were not copied.
 func (n *node) noteOthers(units map[string]string) {
 	var flags []string
 	for _, dir := range []string{"/usr/local/bin", "/usr/local/sbin"} {

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Options are those of drill.ImportOptions.
+// Options mirrors drill.ImportOptions, which documents the fields.
 type Options struct {
 	Hosts, SSHArgs  []string
 	Dir             string
@@ -34,7 +34,7 @@ func (o Options) say(format string, args ...any) {
 
 var destination = lazyregexp.New(`^(ssh://)?[\w\[:][\w.@:%+\\\[\]-]*$`)
 
-// checked returns the options in their full form, or their first mistake.
+// checked validates the options and returns them normalized. It stops at the first error.
 func (o Options) checked() (Options, error) {
 	for _, host := range o.Hosts {
 		if !destination.MatchString(host) {
@@ -45,7 +45,7 @@ func (o Options) checked() (Options, error) {
 		o.Unit = strings.TrimSuffix(o.Unit, ".service") + ".service"
 	}
 	switch ssh, _ := shellscan.Unwrap(append([]string{"ssh"}, o.SSHArgs...)); {
-	case ssh.Host != "": // ssh would take it for the host
+	case ssh.Host != "": // ssh would treat this argument as the host
 		return o, hint.Add(fmt.Errorf("--ssh-arg %q is not an ssh option", ssh.Host), "for example: --ssh-arg=-p2222 or --ssh-arg=-oProxyJump=bastion")
 	case o.Unit != "" && o.Manifest != "":
 		return o, errors.New("--unit cannot be combined with --manifest")
@@ -63,7 +63,7 @@ func (o Options) checked() (Options, error) {
 	}
 	o.Dir = filepath.Clean(o.Dir)
 	if filepath.IsLocal(o.Dir) && o.Dir != "." {
-		o.Dir = "./" + o.Dir // it may be called systemd
+		o.Dir = "./" + o.Dir // so that it is not mistaken for a built-in cluster, such as systemd
 	}
 	return o, checkUnused(o.Dir)
 }

@@ -52,7 +52,7 @@ func describeJobs(proposals []string) string {
 
 var (
 	assignment = lazyregexp.New(`^\s*(?:export |readonly |local |Environment=)?(\w+)=(\S*)`)
-	// These two match the directories of a location, up to the first one with a computed name.
+	// bucketPrefix and snapshotDir match the directory part of a backup location, up to the first computed path element.
 	bucketPrefix = lazyregexp.New(`(s3://[\w.-]+(?:/[\w.-]+)*)(?:/|\s|$)`)
 	snapshotDir  = lazyregexp.New(`snapshot +save +((?:/[\w.-]+)+)/`)
 	fileInBucket = lazyregexp.New(`^(s3://.+)/[^/]+\.\w+$`)

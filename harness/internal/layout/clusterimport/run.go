@@ -14,8 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Run reads all hosts, writes the directory, and loads it as a drill would. If only the last fails, the directory stays.
-// Run returns a text for the user, which may come with an error.
+// Run reads all hosts, writes the cluster directory, and loads it as a drill would. If only loading fails, the directory is
+// kept. Run returns a summary for the user, which may be non-empty even if there is an error.
 func Run(ctx context.Context, o Options) (string, error) {
 	o, err := o.checked()
 	if err != nil {
@@ -79,7 +79,7 @@ func load(dir string, members []*node) (*layout.Cluster, error) {
 	return cluster, nil
 }
 
-// visitAll reads one host after the other, because ssh may ask questions.
+// visitAll reads the hosts one at a time, because ssh may prompt the user.
 func visitAll(ctx context.Context, o Options) (nodes []*node, err error) {
 	for _, host := range o.Hosts {
 		o.say("reading %s", host)

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
-// noteRedacted names each line of the copies in which a secret was replaced.
+// noteRedacted adds a note for each line of the copied files in which a secret was replaced.
 func (n *node) noteRedacted() {
 	for _, name := range sortedKeys(n.files) {
 		for _, line := range n.files[name].replaced {

@@ -58,7 +58,7 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 	return text.Bytes(), err
 }
 
-// common returns the first value that a node has, and notes the nodes with another.
+// common returns the first non-zero value of a setting among the nodes. It adds a note to each node that has a different value.
 func common[T comparable](nodes []*node, noun string, of func(*node) T) (first T) {
 	var unknown T
 	for _, n := range nodes {
@@ -70,7 +70,7 @@ func common[T comparable](nodes []*node, noun string, of func(*node) T) (first T
 	return first
 }
 
-// entry returns the node's entry in hosts. It lacks the names and the address that nodes share, as they do behind NAT.
+// entry returns the node's entry under "hosts". It omits names and addresses that several nodes share, as happens behind NAT.
 func (n *node) entry(nodes []*node) (h host) {
 	isShared := func(name string) bool {
 		return slices.ContainsFunc(nodes, func(other *node) bool {

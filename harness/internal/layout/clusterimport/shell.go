@@ -28,7 +28,7 @@ const (
 	maxCommands    = 3000 // for each host; a node needs about 100
 )
 
-// shell is one login on a node. After its first error it runs nothing more.
+// shell is an ssh session on a node. After its first error it runs no more commands.
 type shell struct {
 	host    string
 	options Options
@@ -36,7 +36,7 @@ type shell struct {
 	end     context.CancelFunc
 	input   io.WriteCloser
 	output  *os.File
-	parts   *bufio.Scanner // of the output, between marks
+	parts   *bufio.Scanner // splits the output at mark, a random delimiter
 	mark    string
 	count   int
 	err     error
@@ -55,12 +55,13 @@ func sshArgs(host string, o Options) []string {
 	return slices.Concat(o.SSHArgs, []string{"-T", "--", host, "env LC_ALL=C sh"})
 }
 
-// framed returns a line that prints a command's output, a mark, its exit status and its errors, and another mark.
+// framed wraps a command so that the shell prints its output, the delimiter mark, its exit status and standard error, and the
+// delimiter again.
 func framed(line, mark string) string {
 	return fmt.Sprintf(`{ e=$(%s 2>&1 >&3 </dev/null); } 3>&1; printf '%s%%s %%s%[2]s' "$?" "$e"`+"\n", line, mark)
 }
 
-// messages passes on the lines of ssh itself, which may ask the user to approve the login.
+// messages is an io.Writer that forwards ssh's own messages line by line, because they may ask the user to approve the login.
 type messages func(line string)
 
 func (say messages) Write(text []byte) (int, error) {
@@ -76,7 +77,7 @@ func login(ctx context.Context, host string, o Options) (*shell, error) {
 	if err := s.start(ctx); err != nil {
 		return nil, hint.Add(fmt.Errorf("start ssh: %w", err), "the import uses the ssh on your PATH")
 	}
-	if _, err := s.exchange(":", loginTimeout); err != nil { // its output is the greeting of the user's profile
+	if _, err := s.exchange(":", loginTimeout); err != nil { // discards any greeting that the user's profile prints
 		s.close()
 		return nil, hint.Add(fmt.Errorf("log in: %w (ssh: %s)", err, s.ssh.ProcessState),
 			"check that `ssh %s true` works; use USER@HOST for another user, and pass options with --ssh-arg", words.Quote(host))
@@ -199,7 +200,7 @@ func (s *shell) ask(c command, values ...string) string {
 	return ""
 }
 
-// need runs a command that must work, unless its file does not exist or grep counts nothing.
+// need runs a required command. A failure ends the session, unless the file does not exist or grep found no match.
 func (s *shell) need(c command, values ...string) answer {
 	a, line := s.try(c, values...)
 	if a.ok() || absent.MatchString(a.complaint) || (a.status == "1" && a.text() == "0") {

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// system is layout.System as an import writes it. A fact that was not seen is left out.
+// system is layout.System as an import writes it. Settings that could not be detected are omitted.
 type system struct {
 	Tools    *[]string `yaml:"tools,omitempty,flow"`
 	Users    []string  `yaml:"users,omitempty,flow"`
@@ -20,7 +20,8 @@ type system struct {
 	Sh       string    `yaml:"sh,omitempty"`
 }
 
-// readSystem finds the facts of the node's operating system. It comes after the files, because they may name tools.
+// readSystem detects the settings of the node's operating system. It must run after the files are collected, because they may
+// mention paths of etcd's tools.
 func (n *node) readSystem() {
 	s := &n.system
 	s.Users = slices.DeleteFunc(strings.Fields(n.shell.ask(listUsers)), func(name string) bool { return !layout.IsUserName(name) })
@@ -33,24 +34,24 @@ func (n *node) readSystem() {
 	switch sh := n.shell.ask(resolvePath, "/bin/sh"); path.Base(sh) {
 	case "bash", "dash":
 		s.Sh = path.Base(sh)
-	case ".": // it was not seen
+	case ".": // path.Base(""): /bin/sh could not be resolved
 	default:
 		n.note("sh is %s, but in a drill it is dash", sh)
 	}
 	n.findTools()
 }
 
-// searchPath returns a PATH without the directories that a host cannot have.
+// searchPath returns a PATH without the entries that are invalid on a drill's host.
 func searchPath(list string) string {
 	return strings.Join(slices.DeleteFunc(strings.Split(list, ":"), func(dir string) bool { return !layout.IsSearchDir(dir) }), ":")
 }
 
-// findCron tells the kind of the running cron by its name. With -P, both kinds pass on the PATH that systemd gave them:
-// see cron(8) of Ubuntu and of cronie.
+// findCron identifies the cron implementation by its process name. With -P, both implementations pass on the PATH that systemd
+// gave them: see cron(8) of Ubuntu and of cronie.
 func (n *node) findCron() {
 	kinds := map[string]string{"cron": layout.DebianCron, "crond": layout.Cronie}
 	line, _, _ := strings.Cut(n.shell.ask(showCron), "\n")
-	argv := strings.Fields(line) // after the PID
+	argv := strings.Fields(line) // the PID, then the command line
 	if len(argv) < 2 {
 		return
 	}
@@ -72,7 +73,7 @@ var usualToolDirs = []string{"/usr/local/sbin", layout.ToolDir, "/usr/sbin", "/u
 // with the name etcdctl or etcdutl.
 func (n *node) findTools() {
 	if a, _ := n.shell.try(listDir, "/usr/bin"); !a.ok() {
-		return // no tool would be seen
+		return // without directory listings, every tool would appear to be missing
 	}
 	dirs := slices.Concat(usualToolDirs, strings.Split(n.system.Path+":"+n.system.SudoPath, ":"), []string{path.Dir(n.member.Program)})
 	tools := []string{}
@@ -92,7 +93,7 @@ func (n *node) findTools() {
 	n.noteTools(tools)
 }
 
-// toolsIn returns etcd's programs in a directory, without the scripts that it copies.
+// toolsIn returns the etcd binaries in a directory. Wrapper scripts are copied instead of being returned.
 func (n *node) toolsIn(dir string) (tools []string) {
 	for name := range strings.SplitSeq(n.shell.ask(listDir, dir), "\n") {
 		name = path.Join(dir, name)
@@ -118,7 +119,7 @@ func (n *node) namedToolDirs() (dirs []string) {
 	return dirs
 }
 
-// noteTools notes the tools that a member's login does not find.
+// noteTools adds a note if etcdctl or etcdutl is not on a member's login PATH.
 func (n *node) noteTools(tools []string) {
 	if !n.hasEtcd() {
 		return
@@ -135,7 +136,7 @@ func (n *node) noteTools(tools []string) {
 	}
 }
 
-// commonSystem returns the facts that all nodes share, and leaves each node the rest.
+// commonSystem returns the settings that all nodes share, and clears them in each node.
 func commonSystem(nodes []*node) (all system) {
 	share(nodes, &all, func(s *system) **[]string { return &s.Tools })
 	share(nodes, &all, func(s *system) *[]string { return &s.Users })
@@ -147,7 +148,7 @@ func commonSystem(nodes []*node) (all system) {
 	return all
 }
 
-// share moves a fact from the nodes to all, if they agree on it.
+// share moves one field from the nodes to all, if it has the same value on every node.
 func share[T any](nodes []*node, all *system, fact func(*system) *T) {
 	first := *fact(&nodes[0].system)
 	if slices.ContainsFunc(nodes, func(n *node) bool { return !reflect.DeepEqual(*fact(&n.system), first) }) {

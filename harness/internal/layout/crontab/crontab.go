@@ -16,7 +16,7 @@ const DefaultPath = "/usr/bin:/bin"
 // SystemPath is the PATH of Debian's /etc/crontab, and so of the scripts in /etc/cron.daily.
 const SystemPath = "/usr/local/sbin:/usr/local/bin:/sbin:/bin:/usr/sbin:/usr/bin"
 
-// Entry is a command that cron runs again and again.
+// Entry is a scheduled command in a cron file.
 type Entry struct {
 	Line    int
 	User    string
@@ -34,8 +34,8 @@ var (
 	periodic = lazyregexp.New(`^/etc/cron\.(hourly|daily|weekly|monthly)/`)
 )
 
-// Parse returns the entries of the cron file at a path, in the order of the day, without those for @reboot.
-// An error begins with the line's number.
+// Parse returns the entries of a cron file, given its path and text. They are sorted by their first time of day, and exclude
+// @reboot entries. An error begins with the line number.
 func Parse(file, text string) (entries []Entry, err error) {
 	if m := periodic.FindStringSubmatch(file); m != nil {
 		when, err := parseSchedule("@" + m[1])
@@ -79,14 +79,14 @@ func Parse(file, text string) (entries []Entry, err error) {
 	return entries, nil
 }
 
-// Repeating returns the entries that cron starts again and again.
+// Repeating returns the entries that cron starts repeatedly, omitting those whose schedule never matches.
 func Repeating(entries []Entry) []Entry {
 	return slices.DeleteFunc(slices.Clone(entries), func(e Entry) bool { return LongestInterval([]Entry{e}) == 0 })
 }
 
 var percents = strings.NewReplacer(`\\`, `\`, `\%`, "%", "%", "\n")
 
-// Environment returns the variables of /etc/environment that reach a command. cron sets the others itself.
+// Environment returns the variables in /etc/environment that cron passes to a command. It omits those that cron sets itself.
 func Environment(text string) (env []string) {
 	for line := range strings.Lines(text) {
 		m := variable.FindStringSubmatch(strings.TrimPrefix(strings.TrimSpace(line), "export "))

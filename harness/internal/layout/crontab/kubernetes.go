@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// IntervalOfCronJob is LongestInterval for the schedule of a CronJob. Kubernetes reads that with ParseStandard of
-// github.com/robfig/cron/v3, which also takes "?", "@every 6h" and a step after a single value.
+// IntervalOfCronJob is like LongestInterval, for the schedule of a CronJob. Kubernetes parses schedules with ParseStandard of
+// github.com/robfig/cron/v3, which also accepts "?", "@every 6h" and a step after a single value.
 func IntervalOfCronJob(schedule string) (time.Duration, error) {
 	if span, ok := strings.CutPrefix(schedule, "@every "); ok {
 		return time.ParseDuration(span)
@@ -36,6 +36,6 @@ func IntervalOfCronJob(schedule string) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	s.eitherDay = !isAny[2] && !isAny[4] // a greater step makes a star an ordinary range (getRange)
+	s.eitherDay = !isAny[2] && !isAny[4] // robfig/cron treats */N with N > 1 as a range, not a wildcard (getRange)
 	return LongestInterval([]Entry{{Schedule: s}}), nil
 }

@@ -15,12 +15,13 @@ import (
 // Schedule says when cron starts a command. The zero value never starts it.
 type Schedule struct {
 	Text string // as it is written
-	// NeedsCronie: a range of weekdays ends at Sunday as 0, as in mon-sun. cronie takes that for 7 (get_range in its
-	// src/entry.c), and for Debian's cron the range is empty.
+	// NeedsCronie is true if a weekday range ends at 0 or sun, as in mon-sun. cronie treats that end as 7 (get_range in its
+	// src/entry.c), whereas Debian's cron treats the range as empty.
 	NeedsCronie bool
 
 	minutes, hours, days, months, weekdays set
-	// eitherDay: neither the day of the month nor the weekday begins with a star, so one match is enough (crontab(5)).
+	// eitherDay is true if neither the day of the month nor the weekday begins with an asterisk. A day then needs to match only
+	// one of them (crontab(5)).
 	eitherDay bool
 }
 
@@ -36,7 +37,7 @@ func (s set) first() int { return bits.TrailingZeros64(uint64(s)) }
 type field struct {
 	name      string
 	low, high int
-	names     string // of its values from low on, with spaces between them
+	names     string // the space-separated names of its values, starting at low
 }
 
 var fields = [...]field{
@@ -55,7 +56,7 @@ var nicknames = map[string]string{
 // wrapsToSunday matches a range of weekdays from a later day to the Sunday with the number 0.
 var wrapsToSunday = lazyregexp.New(`(?i)\b([1-6]|mon|tue|wed|thu|fri|sat)-(?:0|sun)(,|$)`)
 
-// parseSchedule reads five fields, or a nickname.
+// parseSchedule parses five fields, or a nickname such as @daily.
 func parseSchedule(text string) (Schedule, error) {
 	s := Schedule{Text: strings.Join(strings.Fields(text), " ")}
 	given := strings.Fields(text)
@@ -149,7 +150,7 @@ func (s Schedule) firstMinute() int { return 60*s.hours.first() + s.minutes.firs
 // LongestInterval returns the longest time between two starts by any of the entries, without daylight saving time. It
 // returns 0 if cron does not start them repeatedly, as on the 31st of February.
 func LongestInterval(entries []Entry) (longest time.Duration) {
-	const years = 9 // they have two leap days
+	const years = 9 // long enough to include two leap days
 	begin := time.Date(2023, time.January, 1, 0, 0, 0, 0, time.UTC)
 	end := begin.AddDate(years, 0, 0)
 	last := time.Duration(-1)

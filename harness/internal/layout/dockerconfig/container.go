@@ -15,16 +15,16 @@ import (
 type Container struct {
 	Name, Image         string
 	Entrypoint, Command []string // nil: the image's
-	Env                 []string // NAME=VALUE; the last of a name counts
+	Env                 []string // NAME=VALUE; later entries override earlier ones
 	Dir, User, Hostname string
 	Network             string   // "host" for the host's network
 	Restart             string   // its restart policy
 	External            []string // its networks that must exist already
-	Unavailable         []string // its flags or keys that limit CPUs, or need a registry or a log server
+	Unavailable         []string // flags or keys that a drill cannot support: they limit CPUs, or need a registry or a log server
 	Mounts              []Mount
 	Ports               []Port
 
-	// The other fields are Compose's.
+	// The remaining fields are set only for a Compose service.
 	Project, Service string
 	File             string // the first file that has the service
 	Line             int
@@ -45,17 +45,17 @@ type Build struct {
 type Mount struct {
 	Inside, HostPath, Volume string
 	MustExist                bool   // Docker does not create HostPath
-	Unsupported              string // the key because of which the host's path is not known, such as subpath
+	Unsupported              string // the unsupported key, such as subpath, that makes the host path unknown
 }
 
 // Port is a range of published TCP ports.
 type Port struct {
-	Address     string // of the host; "": all
+	Address     string // the host address; "" means all addresses
 	First, Last int    // on the host
 	Inside      int    // the container's port for First
 }
 
-// Caller is the surroundings of a command line.
+// Caller is the context in which a Docker command runs: its directory, environment and files.
 type Caller struct {
 	Dir      string
 	Env      []string // NAME=VALUE
@@ -66,7 +66,7 @@ type Caller struct {
 // Error is a mistake in a file.
 type Error struct {
 	File string
-	Line int // 0: Err may name it
+	Line int // 0 if unknown; Err may then include the line
 	Err  error
 }
 
@@ -91,7 +91,8 @@ func (c *Container) mount(m Mount) {
 	c.Mounts = append(slices.DeleteFunc(c.Mounts, func(old Mount) bool { return old.Inside == m.Inside }), m)
 }
 
-// noteUnavailable adds a flag or a key to Unavailable if its value needs more than a host without a network has.
+// noteUnavailable adds a flag or a key to Unavailable, unless its value works on a drill's offline host. A later value replaces
+// an earlier one.
 func (c *Container) noteUnavailable(word, value string) {
 	harmless := []string{"", "0", "missing", "never", "if_not_present", "journald", "json-file", "local", "none", "syslog"}
 	c.Unavailable = slices.DeleteFunc(c.Unavailable, func(old string) bool { return old == word })

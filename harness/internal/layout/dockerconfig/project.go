@@ -21,7 +21,7 @@ var (
 	overrideFiles = []string{"compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"}
 )
 
-// project is a project of Compose while its files are read.
+// project holds the state of a Compose project while its files are read.
 type project struct {
 	Caller
 	name, dir string
@@ -33,11 +33,11 @@ type project struct {
 // document is an interpolated Compose file.
 type document struct {
 	file string
-	dir  string // of its relative paths
+	dir  string // the base directory for its relative paths
 	top  *yaml.Node
 }
 
-// Services returns all services of the project of a command line of Compose.
+// Services returns all services of the project that a Compose command selects.
 func (by Caller) Services(call shellscan.EngineCall) (services []Container, err error) {
 	p := project{Caller: by, expansion: expansion{unset: map[string]bool{}}}
 	if err := p.load(call.Global); err != nil {
@@ -70,7 +70,7 @@ func (by Caller) Services(call shellscan.EngineCall) (services []Container, err 
 	return services, nil
 }
 
-// startDependencies clears Idle in the services that one depends on, also through others.
+// startDependencies clears Idle in all direct and indirect dependencies of a service.
 func startDependencies(of Container, services []Container) {
 	for i := range services {
 		if s := &services[i]; s.Idle && slices.Contains(of.DependsOn, s.Service) {
@@ -101,7 +101,7 @@ func (p *project) load(flags shellscan.Options) error {
 	name := cmp.Or(flags.Value("-p", "--project-name"), p.env.get(nameVariable), p.last("name").Value, path.Base(p.dir))
 	p.name = projectName(name)
 
-	// The files both give the name and use it, so they are read again.
+	// The files can both define the project name and interpolate it, so read them again now that it is known.
 	p.env = append(p.env, nameVariable+"="+p.name)
 	delete(p.expansion.unset, nameVariable)
 	return p.readDocuments(files)
@@ -181,7 +181,7 @@ func (p *project) readDocument(file, dir string) (document, error) {
 	return document{file: file, dir: dir, top: top}, err
 }
 
-// interpolated returns a copy, because aliases share their nodes.
+// interpolated returns a copy of n with its variables expanded. It does not modify n, because YAML aliases share nodes.
 func (p *project) interpolated(file string, n *yaml.Node) (_ *yaml.Node, err error) {
 	out := *n
 	if out.Value, err = p.expansion.interpolate(n.Value, p.env); err != nil {

@@ -11,14 +11,14 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// maxExtends ends services that extend each other.
+// maxExtends limits the use of "extends" for one service, to break cycles.
 const maxExtends = 8
 
 // service is a service while its definitions are merged (the Compose Specification, "Merge and override").
 type service struct {
 	Container
 	project      *project
-	ofFiles      variables // of env_file, which environment overrides
+	ofFiles      variables // the variables from "env_file", which "environment" overrides
 	profiles     []string
 	extended     int
 	deployPolicy string // it overrides Restart
@@ -62,7 +62,7 @@ func (s *service) merge(d document, definition *yaml.Node) error {
 	return nil
 }
 
-// errorAt gives an error the line of a node, unless it has a place.
+// errorAt adds the file and line of a YAML node to an error, unless the error already has a location.
 func (d document) errorAt(n *yaml.Node, err error) error {
 	if _, placed := errors.AsType[*Error](err); placed {
 		return err
@@ -89,7 +89,7 @@ func (s *service) extend(d document, base *yaml.Node) (err error) {
 	return s.merge(d, definition)
 }
 
-// reset empties a list of the earlier definitions.
+// reset clears the list that earlier definitions set for a key.
 func (s *service) reset(key string) {
 	switch key {
 	case "environment":
@@ -142,7 +142,7 @@ func (s *service) setBuild(section *yaml.Node, dir string) {
 	b.Dockerfile = cmp.Or(child(section, "dockerfile").Value, b.Dockerfile)
 	b.Target = cmp.Or(child(section, "target").Value, b.Target)
 
-	args := service{project: s.project} // they have the syntax of environment
+	args := service{project: s.project} // build args have the same syntax as "environment"
 	for _, item := range items(child(section, "args")) {
 		args.addVariables(item)
 	}
@@ -225,7 +225,7 @@ func (s *service) addVariables(item *yaml.Node) {
 func (s *service) addMount(m Mount) (err error) {
 	if m.Volume != "" {
 		if device := s.project.last("volumes", m.Volume, "driver_opts", "device").Value; path.IsAbs(device) {
-			m = Mount{Inside: m.Inside, HostPath: path.Clean(device), MustExist: true, Unsupported: m.Unsupported} // the volume is only a name for it
+			m = Mount{Inside: m.Inside, HostPath: path.Clean(device), MustExist: true, Unsupported: m.Unsupported} // the volume is an alias for this host directory
 		} else if m.Volume, err = s.project.volumeName(m.Volume); err != nil {
 			return err
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// variables are NAME=VALUE. The last of a name counts.
+// variables is a list of NAME=VALUE. Later entries override earlier ones.
 type variables []string
 
 func (all variables) lookup(name string) (string, bool) {
@@ -33,7 +33,7 @@ const (
 	maxExpanded = 16 << 20 // bytes of all expanded values of a project
 )
 
-// expansion has the results of all interpolations in a project.
+// expansion tracks the total size and the unset variables of all interpolations in a project.
 type expansion struct {
 	size  int
 	unset map[string]bool // the variables that were used without a value or a default

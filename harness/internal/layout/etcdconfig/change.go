@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// Change returns the arguments and the variables of an etcd that has these settings ("name=value") changed. If etcd has a
-// configuration file, they name the path copyAt instead, and the caller must write file there. Otherwise file is nil.
-// In a file it can change only texts, such as URLs and paths.
+// Change returns the arguments and environment that start etcd with the given settings ("name=value") changed. If etcd has a
+// configuration file, they point to copyAt instead, and the caller must write the returned file to that path. Otherwise file is
+// nil. In a configuration file, only string values such as URLs and paths can be changed.
 func (c *Config) Change(copyAt string, changes ...string) (args, env []string, file []byte) {
 	args = slices.Clone(c.process.Args)
 	env = slices.Clone(c.process.Env)

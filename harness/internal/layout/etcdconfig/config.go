@@ -14,7 +14,7 @@ import (
 // Process is how etcd is started.
 type Process struct {
 	Args []string // with the program first
-	Env  []string // NAME=VALUE; the last of a name counts
+	Env  []string // NAME=VALUE; later entries override earlier ones
 	Dir  string   // the working directory; "": the root
 	// ReadFile reads the configuration file. It gets an absolute path, as etcd sees it.
 	ReadFile func(string) ([]byte, error)
@@ -36,7 +36,7 @@ type Setting struct {
 	Value  string
 	Source Source
 	Word   string // its name in the source, such as --data-dir, ETCD_DATA_DIR or data-dir
-	arg    int    // of a flag: the index of the argument that ends with the value
+	arg    int    // for a flag, the index of the argument that contains the value
 }
 
 // Config has the settings of one etcd. They are named like its flags, without the dashes.
@@ -44,8 +44,8 @@ type Config struct {
 	File    string // the absolute path of the configuration file, or "" without one
 	process Process
 	given   map[string]Setting
-	fileSet Setting        // how the file was named
-	keys    map[string]any // of the file
+	fileSet Setting        // the flag or variable that specified File
+	keys    map[string]any // the decoded content of File
 }
 
 // ErrNoServer says that etcd prints its version or its help, or runs a gateway or a proxy.
@@ -53,7 +53,7 @@ var ErrNoServer = errors.New("these arguments do not start an etcd server")
 
 // Error says why etcd refuses to start.
 type Error struct {
-	Word string // the argument or the variable that is wrong; "": the configuration file is
+	Word string // the invalid argument or variable; "" if the error is in the configuration file
 	File string // the configuration file, if it is wrong
 	Err  error
 }
@@ -98,7 +98,7 @@ func Read(p Process) (*Config, error) {
 	return c, nil
 }
 
-// Of is the inverse of Flags. The last setting of a name counts.
+// Of is the inverse of Flags. If a setting is repeated, the last value wins.
 func Of(flags []string) *Config {
 	c := &Config{given: map[string]Setting{}}
 	for _, flag := range flags {
@@ -118,7 +118,7 @@ var booleans = strings.Fields(`auto-tls client-cert-auth debug discovery-insecur
 	initial-election-tick-advance memory-mlock peer-auto-tls peer-client-cert-auth peer-skip-client-san-verification pre-vote
 	socket-reuse-address socket-reuse-port strict-reconfig-check unsafe-no-fsync version h help`)
 
-// readFlags follows Go's package flag: one or two dashes, and the last flag of a name counts.
+// readFlags parses the arguments like Go's flag package: flags have one or two dashes, and the last value wins.
 func (c *Config) readFlags() error {
 	args := c.process.Args
 	if len(args) > 1 && (args[1] == "gateway" || args[1] == "grpc-proxy") {
@@ -154,8 +154,8 @@ func (c *Config) readFlags() error {
 	return nil
 }
 
-// Lookup returns a setting. It knows the defaults of the name, the data directory, the URLs and the initial cluster. An
-// etcd that listens on 0.0.0.0 advertises the address of its default route in the place of the default, localhost.
+// Lookup returns a setting. It knows the defaults of the name, the data directory, the URLs and the initial cluster. The
+// default URLs always use localhost, although a real etcd that listens on 0.0.0.0 advertises the address of its default route.
 func (c *Config) Lookup(name string) Setting {
 	if s := c.given[name]; s.Value != "" {
 		return s
@@ -181,7 +181,7 @@ func (c *Config) Lookup(name string) Setting {
 	return s
 }
 
-// Get returns the value of a setting; "": it has none.
+// Get returns the value of a setting, or "" if it has none.
 func (c *Config) Get(name string) string { return c.Lookup(name).Value }
 
 // Bool reports whether a setting is given as true.
@@ -201,7 +201,7 @@ func (c *Config) List(name string) (values []string) {
 	return values
 }
 
-// Path returns the value of a setting as an absolute path; "": it has none.
+// Path returns the value of a setting as an absolute path, or "" if it has none.
 func (c *Config) Path(name string) string { return c.absolute(c.Get(name)) }
 
 // WALDir returns the directory of the write-ahead log.

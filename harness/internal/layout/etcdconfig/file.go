@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// nested has the section and the key of the settings that the file keeps in a section. etcd ignores them at the top.
+// nested maps flag names to their section and key, for settings that are nested in the configuration file. etcd ignores these
+// settings at the top level.
 var nested = func() map[string][2]string {
 	const client, peer = "client-transport-security", "peer-transport-security"
 	keys := map[string][2]string{

@@ -18,7 +18,8 @@ var (
 	ErrUnknown = errors.New("which firedrill cannot analyze")
 )
 
-// Host is a host or a container as a script sees it. An error of a method ends the search, but for fs.ErrNotExist of Stat.
+// Host is a host or a container as a script sees it. Any error from its methods ends the analysis, except fs.ErrNotExist from
+// Stat.
 type Host interface {
 	// IsScript reports whether a program is a shell script that ReadFile can read.
 	IsScript(program string) bool
@@ -36,14 +37,14 @@ type Mode int
 const (
 	// Strict fails with ErrUnknown. It is for callers that start etcd without its script.
 	Strict Mode = iota
-	// Lenient assumes that they succeed. It is for scripts that a host really runs.
+	// Lenient assumes that unknown commands succeed. It is for scripts that a host really runs.
 	Lenient
 )
 
 // Start describes how etcd is started.
 type Start struct {
 	Etcd     etcdconfig.Process
-	Prefixes [][]string // the programs that run it, such as ionice, each with its options
+	Prefixes [][]string // the wrappers that run etcd, such as ionice, each with its options
 	Writes   []string   // the targets of the scripts' redirections. Lenient only
 	Detached bool       // a script does not wait for its background job. Strict only
 }
@@ -67,7 +68,7 @@ func Likely(args []string) bool {
 	return IsEtcd(p.Args[0]) || (shellscan.IsShell(p.Args[0]) && etcdInScript.MatchString(strings.Join(p.Args, " ")))
 }
 
-// maxScripts ends a script that runs itself again and again.
+// maxScripts limits how deeply scripts may call scripts, to stop infinite recursion.
 const maxScripts = 8
 
 // Follow returns the etcd that a process starts.
@@ -75,7 +76,7 @@ func Follow(p etcdconfig.Process, host Host, mode Mode) (Start, error) {
 	return follow(p, host, mode, 0)
 }
 
-// follow is Follow for a process that depth scripts have led to.
+// follow implements Follow. depth is the number of scripts that led to p.
 func follow(p etcdconfig.Process, host Host, mode Mode, depth int) (start Start, err error) {
 	for ; depth < maxScripts; depth++ {
 		var prefixes [][]string

@@ -8,8 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// withoutPrefixes returns the process that env and wrappers such as nice run, and their own words. It stops at a wrapper that
-// may change etcd's settings or its user in another way.
+// withoutPrefixes strips env and wrappers such as nice from a command. It returns the wrapped process, and each wrapper with
+// its options. It stops at any other wrapper, which might change etcd's settings or user.
 func withoutPrefixes(p etcdconfig.Process) (_ etcdconfig.Process, prefixes [][]string) {
 	for {
 		w, _ := shellscan.Unwrap(p.Args)

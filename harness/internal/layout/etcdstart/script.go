@@ -38,7 +38,7 @@ var (
 type scriptReader struct {
 	mode  Mode
 	depth int                     // how many scripts have led to this one
-	end   context.CancelCauseFunc // unlike an error, its cause leaves a subshell
+	end   context.CancelCauseFunc // stops the script; unlike a handler's error, this also works from a subshell
 
 	mu    sync.Mutex // the commands of a pipeline run at the same time
 	host  Host
@@ -46,7 +46,7 @@ type scriptReader struct {
 	next  etcdconfig.Process
 }
 
-// read returns the process with which the script goes on. p is the shell's.
+// read interprets the script in the shell process p, and returns the next process to follow: etcd or another script.
 func (r *scriptReader) read(script Script, p etcdconfig.Process) (etcdconfig.Process, error) {
 	parsed, err := r.parse(script, p.Dir)
 	if err != nil {
@@ -65,7 +65,7 @@ func (r *scriptReader) read(script Script, p etcdconfig.Process) (etcdconfig.Pro
 	ctx, cancel := context.WithTimeoutCause(context.Background(), scriptTimeout, fmt.Errorf("it runs a loop, %w", ErrUnknown))
 	defer cancel()
 	ctx, r.end = context.WithCancelCause(ctx)
-	_ = shell.Run(ctx, parsed) // only the start of etcd counts, which may be a background job
+	_ = shell.Run(ctx, parsed) // the status is irrelevant; the `wait` below catches an etcd started in the background
 	_ = shell.Run(ctx, &syntax.CallExpr{Args: []*syntax.Word{{Parts: []syntax.WordPart{&syntax.Lit{Value: "wait"}}}}})
 
 	r.mu.Lock()
@@ -77,7 +77,8 @@ func (r *scriptReader) read(script Script, p etcdconfig.Process) (etcdconfig.Pro
 	return r.next, nil
 }
 
-// parse parses the script. Strict drops redirections and puts all commands in sequence, so that no unknown one is overtaken.
+// parse parses the script. In Strict mode it drops redirections and makes pipelines and background jobs sequential, so that
+// etcd cannot start before an earlier unknown command is detected.
 func (r *scriptReader) parse(script Script, dir string) (parsed *syntax.File, err error) {
 	if script.File != "" {
 		if script.Text, err = r.host.ReadFile(absolute(dir, script.File)); err != nil {
@@ -154,7 +155,7 @@ func (r *scriptReader) call(ctx context.Context, args []string) ([]string, error
 	})
 }
 
-// exec stands in for every program.
+// exec is called instead of running an external program. It detects etcd, and simulates other programs.
 func (r *scriptReader) exec(ctx context.Context, args []string) error {
 	output, ok := "", true
 	err := r.step(ctx, func() error {
@@ -245,7 +246,8 @@ func (r *scriptReader) stat(ctx context.Context, name string, _ bool) (info fs.F
 	return info, errors.Join(ended, err)
 }
 
-// access answers -r, -w and -x. Lenient grants all, because the host has more programs than the user's files tell.
+// access implements the tests -r, -w and -x. In Lenient mode they always succeed, because the host has programs that are not
+// among the user's files.
 func (r *scriptReader) access(ctx context.Context, name string, _ interp.AccessMode) (err error) {
 	if r.mode == Strict {
 		_, err = r.stat(ctx, name, true)

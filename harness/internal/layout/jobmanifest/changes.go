@@ -4,10 +4,10 @@ import (
 	"slices"
 )
 
-// Change is a field of a CronJob that has no effect in a drill, or another one. Package cronjob makes these changes.
+// Change is a CronJob field that a drill ignores or overrides. Package cronjob makes these changes.
 type Change struct {
 	Field, Place string
-	// Limits says that Kubernetes may end or refuse the job because of the field, so that a drill can miss a failure.
+	// Limits is true if the field can make Kubernetes stop or reject the job. A drill would miss such a failure.
 	Limits bool
 }
 

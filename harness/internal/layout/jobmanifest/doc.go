@@ -1,3 +1,3 @@
-// Package jobmanifest reads the manifests of a CronJob and of the objects that it needs, and keeps their lines. The API server
-// validates them later.
+// Package jobmanifest reads the manifests of a CronJob and of the objects that it needs, and keeps their line numbers. It
+// leaves validation to the API server.
 package jobmanifest

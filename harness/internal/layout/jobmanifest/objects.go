@@ -47,10 +47,10 @@ func Parse(file string, content []byte) (objects []Object, err error) {
 	return objects, nil
 }
 
-// Fields returns the object for another cluster, so without the fields by which `kubectl get` ties it to its own. namespace is the
-// default, which kubectl drops for a kind without namespaces.
+// Fields returns the object in a form that can be applied to another cluster, without the cluster-specific fields that `kubectl
+// get` prints. namespace is used if the object has none; kubectl drops it for cluster-scoped kinds.
 func (o Object) Fields(namespace string) map[string]any {
-	fields := o.Top.plain().(map[string]any) // it has a kind
+	fields := o.Top.plain().(map[string]any) // an object with a kind is always a mapping
 	fields["metadata"] = map[string]any{"name": o.Name, "namespace": cmp.Or(o.Namespace, namespace), "labels": o.Top.At("metadata", "labels").plain()}
 	delete(fields, "status")
 	spec, _ := fields["spec"].(map[string]any)
@@ -66,7 +66,7 @@ func (o Object) SecretValues() (values []string) {
 	}
 	for _, key := range o.Top.At("data").Keys() {
 		encoded := o.Top.At("data", key).Text()
-		plain, _ := base64.StdEncoding.DecodeString(encoded) // the API server refuses a wrong one
+		plain, _ := base64.StdEncoding.DecodeString(encoded) // the API server rejects invalid base64 later
 		values = append(values, string(plain), encoded)
 	}
 	for _, key := range o.Top.At("stringData").Keys() {

@@ -9,16 +9,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Manifests are a CronJob and the objects beside it.
+// Manifests are a CronJob and its supporting objects.
 type Manifests struct {
 	CronJob Object
 	Others  []Object
 }
 
-// Namespace returns that of the CronJob.
+// Namespace returns the CronJob's namespace.
 func (m Manifests) Namespace() string { return cmp.Or(m.CronJob.Namespace, "default") }
 
-// Schedule returns that of the CronJob.
+// Schedule returns the CronJob's schedule.
 func (m Manifests) Schedule() Value { return m.CronJob.Top.At("spec", "schedule") }
 
 // Pod returns the spec of the CronJob's Pods.
@@ -77,7 +77,7 @@ func (m Manifests) References() (all []Reference) {
 			add(Secret, source.At("secretRef"), "name")
 		}
 	}
-	return slices.DeleteFunc(all, func(r Reference) bool { // each namespace has these
+	return slices.DeleteFunc(all, func(r Reference) bool { // these exist in every namespace
 		return (r.Kind == ServiceAccount && r.Name.Text() == "default") || r.Name.Text() == "kube-root-ca.crt"
 	})
 }
@@ -86,7 +86,7 @@ func (m Manifests) References() (all []Reference) {
 type Container struct {
 	Name, Image string
 	Spec        Value
-	Words       []Value // of its command and its args
+	Words       []Value // its command, followed by its args
 	Env         []string
 	Script      *Script // nil: the manifests have no shell script that its command runs
 }
@@ -94,7 +94,7 @@ type Container struct {
 // Script is a shell script in a container's command or in a ConfigMap.
 type Script struct {
 	Source Value
-	Path   string // in the container; "": it follows -c
+	Path   string // the path in the container; "" for an inline script after -c
 	Word   int    // the index of the script or of its path in Words; if it is not 0, the first word is a shell
 }
 
@@ -114,7 +114,8 @@ func (m Manifests) Containers() (all []Container) {
 	return all
 }
 
-// Command returns the container's words for a shell, and their place. Without words it returns the image.
+// Command returns the container's shell-quoted command line and its FILE:LINE. If there is no command, it returns the image
+// instead.
 func (c Container) Command() (text, place string) {
 	if len(c.Words) == 0 {
 		return c.Image, c.Spec.At("image").Place()
@@ -157,7 +158,7 @@ func (m Manifests) scriptOf(c Container) *Script {
 	return nil
 }
 
-// mounted returns the file of a ConfigMap that a word of a container names, or nil.
+// mounted returns the ConfigMap entry that is mounted at the path c.Words[word], or nil.
 func (m Manifests) mounted(c Container, word int) *Script {
 	file := c.Words[word].Text()
 	for _, mount := range c.Spec.At("volumeMounts").Items() {

@@ -2,7 +2,7 @@ package jobmanifest
 
 import "strings"
 
-// Masker is a password.Masker.
+// Masker is the part of password.Masker that TeachSecrets uses.
 type Masker interface {
 	Learn(script string)
 	LearnVariables(env []string)
@@ -20,7 +20,7 @@ func (m Manifests) TeachSecrets(masker Masker) {
 	}
 	for _, o := range m.Others {
 		for _, value := range o.SecretValues() {
-			masker.Learn(value) // it may be a file with several
+			masker.Learn(value) // the value may be a file that contains several passwords
 			masker.LearnVariables([]string{"PASSWORD=" + strings.TrimSpace(value)})
 		}
 		for _, key := range o.Top.At("data").Keys() {

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
 )
 
-// Value is a part of a manifest. A missing one is empty, and has the line of its parent.
+// Value is a YAML node of a manifest. A missing value is empty, and has its parent's line number.
 type Value struct {
 	File string // on the user's machine
 	node *yaml.Node
@@ -61,7 +61,8 @@ func (v Value) IsTrue() bool {
 // Place returns the file and the line.
 func (v Value) Place() string { return fmt.Sprint(v.File, ":", v.node.Line) }
 
-// LineInFile returns the file's line for a line of Text. Only a block after "|" keeps its lines.
+// LineInFile converts a line number within Text to a line number in the file. Only literal blocks ("|") preserve line breaks,
+// so for other scalars it returns the first line.
 func (v Value) LineInFile(line int) int {
 	if v.node.Style&yaml.LiteralStyle == 0 {
 		return v.node.Line

@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 )
 
-// follow gives the Pod the arguments and the variables of the etcd that its command starts. It is strict, because a host
-// starts that etcd without the script.
+// follow replaces the Pod's Argv and Env with those of the etcd process that its command starts. It uses Strict mode, because
+// the simulated kubelet starts etcd directly, without running the script.
 func (p *Pod) follow() error {
 	start, err := etcdstart.Follow(etcdconfig.Process{Args: p.Argv, Env: p.Env, Dir: p.Dir}, mountPoints(p.Mounts), etcdstart.Strict)
 	if err != nil {

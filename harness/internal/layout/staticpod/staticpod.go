@@ -23,7 +23,8 @@ type Pod struct {
 	Name, Namespace string
 	Labels          map[string]string
 	Images          map[string]string // by the names of its containers
-	// Identity is the manifest without comments, white space and the order of keys. Any other change restarts the Pod.
+	// Identity is the manifest in a canonical form that ignores comments, white space and key order. The Pod restarts when
+	// Identity changes.
 	Identity string
 	// RestartPolicy is "" if the manifest has none.
 	RestartPolicy string
@@ -35,14 +36,14 @@ type Pod struct {
 	Env       []string // NAME=VALUE
 	Dir       string   // its working directory
 	Mounts    []Mount
-	Probes    []url.URL // each HTTP probe whose failure makes a kubelet kill it; without a host, it goes to the Pod's address
-	Flaw      string    // a field with which it fails under a kubelet, such as "lacks hostNetwork: true, …"; "": none
+	Probes    []url.URL // the HTTP liveness and startup probes; an empty host means the Pod's address
+	Flaw      string    // why the Pod would fail under a real kubelet, such as "lacks hostNetwork: true, …", or ""
 }
 
 // Mount is a directory of the host that the container sees.
 type Mount struct {
 	Inside, OnHost string
-	HostPath, Type string // of its volume
+	HostPath, Type string // the path and type of its hostPath volume
 	ReadOnly       bool
 }
 
@@ -100,14 +101,14 @@ func (p probe) isSet() bool {
 	return p.HTTPGet != nil || p.Exec != nil || p.TCPSocket != nil || p.GRPC != nil
 }
 
-// ErrNoEtcd says that a Pod is another component's. Parse returns the Pod with it.
+// ErrNoEtcd means that a Pod runs something other than etcd. Parse returns the Pod along with this error.
 var ErrNoEtcd = errors.New("none of its containers has etcd as its command")
 
-// Parse reads a static-pod manifest, whose first container that starts etcd is its etcd. It refuses the common mistakes
-// that a kubelet would (pkg/kubelet/config/common.go). It ignores resources, security contexts and the image's content.
+// Parse reads a static Pod manifest, and describes the first container that starts etcd. It rejects the common mistakes that a
+// kubelet rejects (pkg/kubelet/config/common.go). It ignores resources, security contexts and the image's content.
 func Parse(text []byte) (Pod, error) {
 	var m manifest
-	canonical, err := yaml.YAMLToJSON(text) // unlike yaml.Unmarshal, it does not take a number for a text
+	canonical, err := yaml.YAMLToJSON(text) // unlike yaml.Unmarshal, this does not coerce numbers to strings
 	if err == nil {
 		err = json.Unmarshal(canonical, &m)
 	}
@@ -225,11 +226,11 @@ func (m manifest) mounts(c container) (mounts []Mount, err error) {
 	return mounts, nil
 }
 
-// ContainerRoot is where a container's own file system lies on the host. It is new each time
-// that the container is started.
+// ContainerRoot is the host directory that holds a container's own file system. It is recreated each time the container starts.
 const ContainerRoot = "/run/etcd-container"
 
-// OnHost is where a path of the container lies on the host, and by which mount; nil: by none.
+// OnHost translates a container path into a host path. It also returns the mount that contains the path, or nil if there is
+// none.
 func (p Pod) OnHost(inside string) (onHost string, by *Mount) {
 	inside = path.Join("/", inside)
 	best := Mount{Inside: "", OnHost: ContainerRoot}

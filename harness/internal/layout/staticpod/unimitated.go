@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 )
 
-// The fields of etcd's Pod that the imitated kubelet applies, or that do not matter to a static Pod on the host's network.
-// Every other field is a part that it ignores.
+// These are the fields of etcd's Pod that the simulated kubelet applies, or that do not matter to a static Pod on the host's
+// network. Unimitated reports every other field as ignored.
 var (
 	knownOfPod = strings.Fields(`containers initContainers volumes hostNetwork restartPolicy
 		affinity automountServiceAccountToken dnsPolicy enableServiceLinks imagePullSecrets nodeName nodeSelector
@@ -27,16 +27,16 @@ var (
 	knownOfMount  = strings.Fields("name mountPath subPath readOnly")
 )
 
-// acting are the ignored fields and types of volume that can do a part of a recovery (k8s.io/api/core/v1). Any other field only
-// restricts a Pod, or is misspelled, so that a real kubelet ignores it too.
+// acting lists the ignored fields and volume types that a recovery could rely on (k8s.io/api/core/v1). Any other ignored field
+// either only restricts the Pod, or is misspelled and would be ignored by a real kubelet too.
 var acting = strings.Fields(`dnsConfig envFrom hostAliases hostname lifecycle subPathExpr valueFrom volumeDevices
 	configMap csi downwardAPI fc flexVolume gitRepo iscsi nfs persistentVolumeClaim projected secret`)
 
-// fields are those of an object in a manifest.
+// fields is a decoded YAML mapping in a manifest.
 type fields = map[string]any
 
-// Unimitated returns the parts of a manifest that the imitated kubelet ignores, without their host, file and time. It returns
-// none for a manifest that no kubelet takes.
+// Unimitated returns the parts of a manifest that the simulated kubelet ignores. Their host, file and time are left unset. It
+// returns nil for a manifest that any kubelet would reject.
 func Unimitated(text []byte) []harness.ManifestPart {
 	var m manifest
 	var whole struct{ Spec fields }
@@ -87,7 +87,7 @@ func (i *ignored) addEtcdPod(etcd int) {
 
 func (i *ignored) addEtcdContainer(c fields) {
 	i.addFields("the field ", c, knownOfContainer)
-	if image := fmt.Sprint(c["image"]); strings.Contains(image, ":") { // it names a version, and the host runs its own etcd
+	if image := fmt.Sprint(c["image"]); strings.Contains(image, ":") { // the tag selects a version, but the host runs its own etcd
 		i.addFields("the field ", fields{"image": image}, nil)
 	}
 	for _, mount := range listOf(c, "volumeMounts") {
@@ -96,7 +96,7 @@ func (i *ignored) addEtcdContainer(c fields) {
 	for _, variable := range listOf(c, "env") {
 		i.addFields("the field env.", variable, []string{"name", "value"})
 	}
-	for _, name := range []string{"livenessProbe", "startupProbe"} { // an HTTP probe is compared with etcd's settings
+	for _, name := range []string{"livenessProbe", "startupProbe"} { // HTTP probes are not ignored: they are checked against etcd's settings
 		if probe, _ := c[name].(fields); probe != nil && probe["httpGet"] == nil {
 			i.addFields("the field ", fields{name: probe}, nil)
 		}
@@ -131,8 +131,8 @@ func (i *ignored) writesToHost(c fields) bool {
 	})
 }
 
-// actionOf returns a digest of the commands of containers, without their flags, because a recovery often edits those of the
-// API server. It returns "" if each command begins with a flag, and so cannot run.
+// actionOf returns a digest of the containers' commands. It omits their flags, because recoveries often edit the API server's
+// flags. It returns "" if every command begins with a flag, and so cannot run.
 func actionOf(containers ...fields) string {
 	var commands [][]string
 	for _, c := range containers {
@@ -165,7 +165,7 @@ func listOf(object fields, name string) (objects []fields) {
 	return objects
 }
 
-// digest stands for a value, which may hold a password.
+// digest returns a short hash to record instead of the value, which may contain a password.
 func digest(value any) string {
 	text, _ := json.Marshal(value) // it was decoded from JSON
 	return fmt.Sprintf("%.8x", sha256.Sum256(text))

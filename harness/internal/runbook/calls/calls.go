@@ -16,59 +16,59 @@ import (
 // Start is how a drill starts a runbook.
 type Start struct {
 	Files     userdir.Copy
-	Dir, Name string   // of its copy
+	Dir, Name string   // the directory of the runbook's copy, and its file name in that directory
 	Installed string   // its path on the machines; "": the copy runs
-	Workdir   string   // in which it starts; "": Dir
-	Args      []string // of --arg
-	On        string   // of --on
+	Workdir   string   // the working directory; "" means Dir
+	Args      []string // the values of --arg
+	On        string   // the value of --on
 	Variables []string // the names in --env
-	Values    []string // NAME=VALUE of those that may be expanded
+	Values    []string // the variables that may be expanded, as NAME=VALUE
 }
 
 // Found is the result of reading a runbook or a backup job.
 type Found struct {
 	Calls  []Call
 	Images []Image
-	Files  []File // that it starts, sources or includes
-	// Misplaced has the files that it looks for near its own directory, and that the hosts have elsewhere.
+	Files  []File // the files that it starts, sources or includes
+	// Misplaced lists the files that the runbook expects near its own directory, but that are elsewhere on the hosts.
 	Misplaced []Misplaced
 	Installs  map[string][]string // where the runbook copies or writes files, by their base names
-	Absent    []Call              // of a job: the files that it starts or sources by their paths, and that were not copied
+	Absent    []Call              // backup jobs only: calls that start or source, by path, a file that was not copied
 	Unread    []string            // files and blocks in another language, or with a syntax error
 }
 
 // File is a file that was read.
 type File struct {
 	Path, Text string
-	Name       string // the user's name of it
+	Name       string // the name shown to the user
 	From       string // its path inside the cluster's directory; "": it is a file of the runbook's project
 }
 
 // Misplaced is a file that is not in the directory in which a runbook looks for it.
 type Misplaced struct {
-	Name string   // relative to the working directory; "": the project of a call of Compose
-	Dirs []string // that have it
+	Name string   // relative to the working directory; "" means the Compose project that By needs
+	Dirs []string // the directories that do contain the file
 	By   Call
 }
 
 // Call is one call of a program.
 type Call struct {
 	Argv         []string // may contain shellscan.Unknown
-	OnHost       bool     // and not on the workstation
-	Image        string   // of the container in which it runs, or shellscan.Unknown; "": it runs in none
+	OnHost       bool     // it runs on a host rather than on the workstation
+	Image        string   // the image of the container that runs it, or shellscan.Unknown; "" outside a container
 	Guarded      bool     // it runs only if the program exists
-	Bounded      bool     // the runbook goes on even if it never ends
+	Bounded      bool     // the runbook continues even if the program never exits
 	SeeksEtcdutl bool     // the runbook has asked whether etcdutl exists
 	APIv2        bool     // ETCDCTL_API is 2
 
-	spans   []shellscan.Span // with the user's names of the files
+	spans   []shellscan.Span // its source lines, with file names as shown to the user
 	wrapped bool             // see shellscan.Shell.Wrapped
 }
 
 // Program returns the program's name without its directory.
 func (c Call) Program() string { return path.Base(c.Argv[0]) }
 
-// Place returns the file and line of the call that has most of these words. The last word counts most.
+// Place returns the FILE:LINE of the call's source line that best matches these words. Later words have more weight.
 func (c Call) Place(words ...string) (place string) {
 	best := -1
 	for _, span := range c.spans {
@@ -82,7 +82,7 @@ func (c Call) Place(words ...string) (place string) {
 	return place
 }
 
-// score rates a line for Place. The call's other words decide between equal lines.
+// score rates a line for Place. The call's other arguments break ties.
 func (c Call) score(line string, words []string) (score int) {
 	code, _, _ := strings.Cut(" "+line, " #")
 	has := strings.FieldsFunc(code, func(r rune) bool { return strings.ContainsRune(" \t\"'`=/;|&(){}[],", r) })
@@ -125,7 +125,8 @@ func OfScript(start Start, c *layout.Cluster, interpreter string) Found {
 	return r.found
 }
 
-// OfPage reads the blocks of the workstation in one shell, and those of the hosts in another.
+// OfPage finds the calls in a Markdown runbook. It analyzes the workstation's blocks in one shell, and the hosts' blocks in
+// another.
 func OfPage(start Start, c *layout.Cluster, steps []page.Step) Found {
 	r := newReader(start, c)
 	for _, onHost := range []bool{false, true} {

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// checkProject records a call of Compose that misses the project of etcd because of its working directory.
+// checkProject records a Compose call that will not find etcd's project, because it runs in the wrong directory.
 func (r *reader) checkProject(call shellscan.EngineCall, argv []string) {
 	etcd := r.cluster.Members[0].Container
 	if etcd == nil || etcd.Compose == nil || r.ofJob || r.task != nil {
@@ -22,7 +22,7 @@ func (r *reader) checkProject(call shellscan.EngineCall, argv []string) {
 	}
 }
 
-// missesProject reports whether a call of Compose finds no file, or takes the copy of the runbook for its project.
+// missesProject reports whether a Compose call finds no Compose file, or uses the runbook's copy as its project directory.
 func (r *reader) missesProject(call shellscan.EngineCall) bool {
 	file := call.Global.Value("-f", "--file")
 	if file == "" && r.namesProjectOtherwise(call) {
@@ -34,7 +34,7 @@ func (r *reader) missesProject(call shellscan.EngineCall) bool {
 		return false
 	case strings.HasPrefix(dir+"/", r.start.Dir+"/"):
 		return true
-	case dir != r.workdir() && dir != path.Dir(r.start.Dir): // the runbook has chosen it
+	case dir != r.workdir() && dir != path.Dir(r.start.Dir): // the runbook chose this directory explicitly
 		return false
 	case file != "":
 		return !r.mayExist(r.shell.Absolute(file))

@@ -1,4 +1,5 @@
-// Package calls lists the programs that a runbook or a backup job calls on real hosts, with their lines. It runs nothing.
+// Package calls lists the programs that a runbook or a backup job calls in a drill with --cluster, and their source lines. It
+// runs nothing.
 //
-// It reads every branch of a script, a page or a playbook, and leaves out commands that only a running runbook knows.
+// It reads every branch of a script, Markdown runbook or playbook, and omits commands that are known only at run time.
 package calls

@@ -16,7 +16,7 @@ type Image struct {
 	By   Call
 }
 
-// UseDocker gives the hosts Docker with the images of the calls, if these create a container.
+// UseDocker enables Docker on the hosts if any call creates a container, and adds the containers' images.
 func (f Found) UseDocker(c *layout.Cluster) {
 	for _, image := range f.Images {
 		c.UseDocker(image.Name)
@@ -65,11 +65,12 @@ func (r *reader) addImage(name string, argv []string) {
 func (r *reader) addInContainer(image string, argv []string) {
 	c := r.call(argv, append(r.shell.Spans(), r.task...))
 	c.Image = image
-	c.wrapped = true // no function of the shell stands for it
+	c.wrapped = true // inside a container, the name cannot refer to a shell function
 	r.found.Calls = append(r.found.Calls, c)
 }
 
-// imageOf returns the image that a call names, or that of the member whose container or service it names.
+// imageOf returns the image that a call specifies. If the call refers to a member's container or Compose service, it returns
+// that member's image.
 func (r *reader) imageOf(call shellscan.EngineCall) string {
 	if len(call.Operands) == 0 || call.Operands[0] == "" {
 		return shellscan.Unknown

@@ -24,11 +24,11 @@ func OfJob(host layout.Member, c *layout.Cluster) Found {
 	return r.found
 }
 
-// readJobCommand reads a command as a script that has only this line, at the line's place.
+// readJobCommand analyzes a command as a one-line script, padded with empty lines so that it keeps its original line number.
 func (r *reader) readJobCommand(command layout.JobCommand) {
 	colon := strings.LastIndex(command.Place, ":")
 	file := command.Place[:colon]
-	line, _ := strconv.Atoi(command.Place[colon+1:]) // layout has written it
+	line, _ := strconv.Atoi(command.Place[colon+1:]) // package layout always formats Place as FILE:LINE
 	text := strings.Repeat("\n", line-1)
 	for _, variable := range command.Env {
 		name, value, _ := strings.Cut(variable, "=")

@@ -23,10 +23,10 @@ type playbook struct {
 	tasks     []task
 }
 
-// scope is the surroundings of a task.
+// scope is the context in which a task is defined.
 type scope struct {
 	file   *shellscan.Script
-	dir    string // of the file
+	dir    string // the directory of file
 	base   string // the directory of the role, or else of the play
 	onHost bool
 }
@@ -123,7 +123,7 @@ func (p *playbook) role(s scope, entry *yaml.Node) {
 			p.variablesIn(f.Name)
 		}
 	}
-	if p.skipped.match(entry) { // its variables still count
+	if p.skipped.match(entry) { // a skipped role's variables still apply
 		return
 	}
 	meta, _ := p.load(s, names("meta", "main")...)

@@ -25,11 +25,11 @@ var builtins = strings.Fields(`. : [ alias bg bind break builtin caller cd comma
 // maxScriptBytes keeps programs and backups from being read as scripts.
 const maxScriptBytes = 1 << 20
 
-// reader collects the calls that its shell reads.
+// reader is a shellscan.Observer that collects the calls in a runbook or backup job.
 type reader struct {
 	found     Found
 	cluster   *layout.Cluster
-	ofJob     bool // it reads the backup job, and no runbook
+	ofJob     bool // it reads the backup job rather than a runbook
 	start     Start
 	hostFiles map[string]layout.File // of all hosts, by path
 	shown     map[string]string      // the user's name of each file that was read, by path
@@ -37,7 +37,7 @@ type reader struct {
 
 	shell     *shellscan.Shell
 	onHost    bool
-	block     *shellscan.Script // the current block of a page
+	block     *shellscan.Script // the current block of a Markdown runbook
 	blockLine int
 	task      []shellscan.Span // the current task of a playbook
 }
@@ -71,7 +71,8 @@ func (r *reader) inShell(onHost bool, read func()) {
 	if r.shell.Exhausted() {
 		r.unread("the end of " + r.start.Name)
 	}
-	// A trap may name a function before its definition, and a function may call itself.
+	// Drop calls that turned out to be shell functions: a trap may refer to a function before its definition, and a function
+	// may call itself.
 	programs := slices.DeleteFunc(r.found.Calls[before:], func(c Call) bool {
 		return r.shell.Defines(c.Argv[0]) && !c.wrapped
 	})
@@ -169,8 +170,9 @@ func (r *reader) noteDefaults(script string) {
 	}
 }
 
-// Inherited leaves a variable unset if the runbook has a default for it, because a drill passes only those of --env.
-// Any other is unknown. So are those of --env without Start.Values, because a warning must not quote a secret.
+// Inherited returns a variable's value in the runbook's environment. A drill passes only the variables of --env, so any other
+// variable for which the runbook has a default is unset. The remaining values are Unknown unless they are in Start.Values. That
+// includes those of --env, so that warnings cannot quote a secret.
 func (r *reader) Inherited(name string) (value string, set bool) {
 	for _, variable := range r.start.Values {
 		if value, ok := strings.CutPrefix(variable, name+"="); ok {
@@ -214,7 +216,7 @@ func (r *reader) Runs(argv []string) (follow bool) {
 		return false
 	case call.UsesDocker() && r.onHost:
 		r.docker(argv)
-	case call.Program == "crictl": // of a container's programs, only etcd's tools are known
+	case call.Program == "crictl": // inside a container, only etcd's tools are followed
 		if inner := shellscan.Of(argv); len(inner) == 1 && (inner[0].Program == "etcdctl" || inner[0].Program == "etcdutl") {
 			r.shell.Run(append([]string{inner[0].Program}, inner[0].Args...))
 		}
@@ -235,7 +237,7 @@ func (r *reader) Runs(argv []string) (follow bool) {
 }
 
 func (r *reader) add(argv []string, spans ...shellscan.Span) {
-	if len(spans) > 0 { // or else it is the command that starts the runbook
+	if len(spans) > 0 { // the command that starts the runbook has no spans, and is not recorded
 		r.found.Calls = append(r.found.Calls, r.call(argv, spans))
 	}
 }

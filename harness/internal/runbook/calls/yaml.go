@@ -50,7 +50,7 @@ func argument(args *yaml.Node, key string) string {
 	return field(args, key).Value
 }
 
-// lastLine returns the last line of a value that begins in a line, and whose key is in a column.
+// lastLine returns the last line of a YAML value, given its first line and the column of its key.
 func lastLine(file *shellscan.Script, first, column int) int {
 	lines := strings.Split(file.Text, "\n")
 	last := first
@@ -60,7 +60,8 @@ func lastLine(file *shellscan.Script, first, column int) int {
 	return last
 }
 
-// variables has the variables of a playbook. One with several values is unknown, because their precedence is not followed.
+// variables holds the variables of a playbook. A variable with conflicting definitions is Unknown, because Ansible's precedence
+// rules are not implemented.
 type variables map[string]string
 
 func (v variables) define(mapping *yaml.Node) {
@@ -89,7 +90,7 @@ func (v variables) override(args []string) {
 
 // expand replaces each {{ name }} by its value, and all other Jinja by shellscan.Unknown.
 func (v variables) expand(text string) string {
-	const maxDepth = 4 // of variables within each other
+	const maxDepth = 4 // how deeply variables may refer to other variables
 	for range maxDepth {
 		text = expression.ReplaceAllStringFunc(text, func(jinja string) string {
 			if value, ok := v[strings.Trim(jinja, "{} ")]; ok {

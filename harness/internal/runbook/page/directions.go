@@ -8,10 +8,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// direction is a comment or a sentence that says where some lines of a block are typed.
+// direction is a comment or a sentence that says on which hosts some lines of a block should run, such as "On m1:".
 type direction struct {
 	words Excerpt
-	place string // see Shell.On; "": it names no host of the cluster
+	place string // the hosts, as in Shell.On; "" if the text names no host of the cluster
 	first int    // the comment's line in the block, counted from 1; 0: it is a sentence before the block
 	lines []line
 }
@@ -38,11 +38,12 @@ var (
 	ownPlace  = lazyregexp.New(`(?i)\b(?:on|from) (?:your|the)(?: local| admin)? (?:workstation|laptop|bastion|jump ?host)\b`)
 	emphasis  = strings.NewReplacer("`", "", "*", "", "<", "", ">", "", "\n", " ")
 	listed    = lazyregexp.New(hostName)
-	// exclusion matches the words that turn a place around, as in "on all nodes except m1" and "never on m1".
+	// exclusion matches words that exclude hosts rather than select them, as in "on all nodes except m1" and "never on m1".
 	exclusion = lazyregexp.New(`(?i)\b(?:except|other than|apart from|` + machine + `,? but)\b|(?:\bnot|\bnever|n't)(?: [\w-]+){0,3} on\b|除了|不要`)
 )
 
-// directionIn reads a comment or a paragraph. Its last words on a place count. host returns the host that a word names, or "".
+// directionIn looks for a direction in a comment or a paragraph. If there are several, the last one wins. host returns the host
+// that a word names, or "".
 func directionIn(e Excerpt, host func(string) string) (d direction, ok bool) {
 	text := strings.TrimSpace(emphasis.Replace(e.Text))
 	last := -1
@@ -83,7 +84,8 @@ func hostsIn(list string, host func(string) string) string {
 	return strings.Join(hosts, ",")
 }
 
-// leadingDirection returns the nearest direction before a block. "On a healthy node" means the host that was given for those words before.
+// leadingDirection returns the nearest direction in the text before a block. A vague direction such as "on a healthy node" gets
+// its host from an earlier use of the same words, such as "on a healthy node (m1)".
 func leadingDirection(b block, host func(string) string) (nearest direction) {
 	for _, text := range b.leadIn {
 		d, ok := directionIn(text, host)
@@ -99,8 +101,8 @@ func leadingDirection(b block, host func(string) string) (nearest direction) {
 	return nearest
 }
 
-// directionsOf returns the directions for the lines of a block. A comment applies up to the next one that names a place, and the
-// block's lead-in up to the first.
+// directionsOf returns the directions for the lines of a block. The text before the block applies up to the first comment with
+// a direction, and each such comment applies up to the next.
 func directionsOf(b block, lines []line, host func(string) string) []direction {
 	all := []direction{leadingDirection(b, host)}
 	from := 0
@@ -123,12 +125,12 @@ func directionsOf(b block, lines []line, host func(string) string) []direction {
 	})
 }
 
-// travels reports whether a call reaches hosts by itself.
+// travels reports whether a call connects to other hosts by itself, as ssh and Ansible do.
 func travels(c shellscan.Call) bool {
 	return c.Host != "" || c.Program == "pdsh" || strings.HasPrefix(c.Program, "ansible")
 }
 
-// follow moves the lines, as a mark would.
+// follow assigns the direction's lines to its hosts, as an on= annotation would.
 func (d direction) follow() {
 	for i := range d.lines {
 		d.lines[i].mark.on = d.place

@@ -9,16 +9,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// entry is the lines that a shell reads before it runs anything, with the comments around them.
+// entry is one complete shell command in a block, which may span several lines, with the comments around it.
 type entry struct {
 	lines []line
-	first line // of its command
+	first line // the line on which the command starts
 	text  string
 	stmts []*syntax.Stmt // nil: text has a syntax error, which bash will report
 	calls []shellscan.Call
 }
 
-// entriesOf divides the lines of a block. Those from a syntax error on are one entry.
+// entriesOf splits the lines of a block into entries. Everything from a syntax error onwards becomes one entry.
 func entriesOf(lines []line) (entries []entry) {
 	var starts []int // indexes of lines
 	end := 0         // the index after the last statement
@@ -75,7 +75,7 @@ func (e entry) isOneCommand() bool {
 	return len(slices.DeleteFunc(slices.Clone(e.calls), func(c shellscan.Call) bool { return c.Substituted })) == 1
 }
 
-// startsJob reports whether the entry leaves a job that only its own shell can wait for.
+// startsJob reports whether the entry starts a background job, which only the same shell can wait for.
 func (e entry) startsJob() (starts bool) {
 	syntax.Walk(&syntax.File{Stmts: e.stmts}, func(node syntax.Node) bool {
 		if stmt, ok := node.(*syntax.Stmt); ok && stmt.Background {
@@ -86,7 +86,7 @@ func (e entry) startsJob() (starts bool) {
 	return starts
 }
 
-// setsErrexit reports whether the entry begins with `set -e` or `set +e`, and with which.
+// setsErrexit reports in ok whether the entry begins with `set -e` or `set +e`. on is true for `set -e`.
 func (e entry) setsErrexit() (on, ok bool) {
 	if len(e.calls) == 0 || e.calls[0].Outermost() != "set" {
 		return false, false
@@ -100,12 +100,14 @@ func (e entry) setsErrexit() (on, ok bool) {
 	return false, false
 }
 
-// needsLastShell reports whether the entry uses a state that only the shell of the line before has.
+// needsLastShell reports whether the entry uses $! or PIPESTATUS, and so must run in the same shell process as the previous
+// line.
 func (e entry) needsLastShell() bool {
 	return slices.ContainsFunc(shellscan.Variables(e.first.text), func(v shellscan.Variable) bool { return v.Name == "!" || v.Name == "PIPESTATUS" })
 }
 
-// innerMark returns a line inside the command at which a mark would move it or change its rule, or 0.
+// innerMark returns the number of a line in the middle of the command at which an annotation changes the host or the Rule, or
+// 0.
 func (e entry) innerMark() int {
 	for _, l := range e.lines {
 		if l.isCommand() && l.mark.first > e.first.mark.first && (l.mark.on != e.first.mark.on || l.mark.rule != e.first.mark.rule) {

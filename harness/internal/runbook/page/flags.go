@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// FillIn stands for a value that only the user knows.
+// FillIn is the placeholder in a proposed flag for a value that the user must supply.
 const FillIn = "FILL_IN"
 
 // Flag is a flag of `firedrill run`.
@@ -37,7 +37,7 @@ func (f Flag) String() string {
 	return "--" + f.Name + " " + words.Quote(f.Argument())
 }
 
-// flagOrder is the order in which flags are tried, because each changes the need for the later ones.
+// flagOrder is the order in which flags are proposed. Each flag can affect whether the later ones are needed.
 var flagOrder = []string{"bare-blocks", "set", "follow-text", "on", "section", "env"}
 
 // with returns the options after one more flag.
@@ -62,12 +62,13 @@ func (o Options) with(f Flag) Options {
 	return o
 }
 
-// maxReadings bounds how often a page is read again.
+// maxReadings limits how often Parse reparses a runbook.
 const maxReadings = 12
 
-// Parse reads a page. It reads it again with the flags that it needs, until it needs no more. name is for errors.
+// Parse parses a Markdown runbook. To find all flags that the runbook needs, it parses it repeatedly with the flags proposed so
+// far, until there are no new ones. name is used in errors.
 //
-// A page that lacks only flags is no error, but has a Refusal.
+// If the runbook cannot run, but additional flags would fix that, Parse sets Page.Refusal instead of returning an error.
 func Parse(name string, source []byte, o Options) (Page, error) {
 	for _, key := range slices.Sorted(maps.Keys(o.Set)) {
 		if strings.ContainsAny(key+o.Set[key], "\r\n") {
@@ -113,7 +114,7 @@ func Parse(name string, source []byte, o Options) (Page, error) {
 	return p, nil
 }
 
-// acceptingFillIn returns a function for Options.Host that takes a name with FillIn for a host.
+// acceptingFillIn wraps an Options.Host function so that it also accepts any name that contains FillIn.
 func acceptingFillIn(host func(string) string) func(string) string {
 	return func(name string) string {
 		if strings.Contains(name, FillIn) {
@@ -145,7 +146,7 @@ func isAmong(f Flag, flags []Flag) bool {
 	})
 }
 
-// flagsError is a refusal that the proposed flags mend.
+// flagsError is an error that the proposed flags would fix.
 type flagsError struct{ error }
 
 // NeedsFlags tells the command line that a dry run can go on.

@@ -18,7 +18,8 @@ var (
 	literalHost  = lazyregexp.New(`^(?:[\d.]+\.\d+|\d*[A-Za-z][\w.-]*)$`)
 )
 
-// proposeHosts proposes a member for each host that the page names and the cluster lacks. It refuses the logins to such hosts.
+// proposeHosts proposes --set to map each unknown host in the runbook to a cluster member. It records an error for each login
+// to an unknown host.
 func (n needs) proposeHosts(logins []Excerpt) {
 	unknown := slices.DeleteFunc(n.namedHosts(), func(host Excerpt) bool { return !n.isUnknown(host.Text) })
 	for _, login := range logins {
@@ -31,13 +32,14 @@ func (n needs) proposeHosts(logins []Excerpt) {
 	for _, host := range unknown {
 		f := n.set(host.Text, cmp.Or(members[host.Text], FillIn))
 		if host.Text == "etcd" {
-			f = Flag{} // it would also rename etcd's programs and files
+			f = Flag{} // --set etcd=... would also rename etcd's programs and files
 		}
 		n.page.proposeFlag(host.Line, "the cluster has no host", host.Text, "use --set NAME=HOST to replace a host name; the cluster's hosts are "+n.memberNames(), f)
 	}
 }
 
-// namedHosts returns the hosts of ssh and of etcd's URLs, and those of the prompts if there are several. For one, --on is the better flag.
+// namedHosts returns the hosts in ssh commands and etcd URLs. It includes the hosts in prompts only if there are several,
+// because a single one is better handled with --on.
 func (n needs) namedHosts() (hosts []Excerpt) {
 	if prompts := n.promptHosts(); len(prompts) > 1 {
 		hosts = prompts
@@ -51,8 +53,8 @@ func (n needs) namedHosts() (hosts []Excerpt) {
 	return hosts
 }
 
-// promptHosts returns the first prompt of each host, unless a mark or a login says where its lines run. An unknown host from which
-// the page calls ssh is the workstation.
+// promptHosts returns the first occurrence of each host in a prompt. It ignores lines whose host is set by an annotation or a
+// login. It also ignores an unknown host from which the runbook calls ssh, because that is the workstation.
 func (n needs) promptHosts() (hosts []Excerpt) {
 	seen := map[string]bool{"": true}
 	for _, c := range n.calls {
@@ -74,7 +76,8 @@ func (n needs) isUnknown(host string) bool {
 	return literalHost.MatchString(host) && n.options.Host(host) == "" && host != "localhost" && !address.IsLoopback() && !address.IsUnspecified()
 }
 
-// membersFor pairs the names with the members, and likewise the addresses, if the page has as many as there are members.
+// membersFor maps the runbook's host names to the members in sorted order, if there are exactly as many names as members. It
+// does the same for IP addresses.
 func (n needs) membersFor(hosts []Excerpt) map[string]string {
 	var names, addresses []string
 	for _, host := range hosts {
@@ -107,7 +110,7 @@ func (n needs) memberNames() string {
 	return words.And(names)
 }
 
-// proposeOn proposes --on for a page that would type a host's commands on the workstation.
+// proposeOn proposes --on if commands that are meant for a cluster host would run on the workstation.
 func (n needs) proposeOn() {
 	if n.options.On != "" {
 		return
@@ -127,8 +130,8 @@ func (n needs) proposeOn() {
 	}
 }
 
-// warnOfMovedPrompts warns if --on takes lines away from the host of their prompt, although it may be meant only for the lines
-// without one.
+// warnOfMovedPrompts warns if --on overrides the host shown in a line's prompt, when the user may have meant it only for lines
+// whose prompt shows no host.
 func (n needs) warnOfMovedPrompts() {
 	if !slices.ContainsFunc(n.calls, func(c typedCall) bool { return c.line.prompt.host == "" && n.needsMember(c.call) }) {
 		return
@@ -142,7 +145,7 @@ func (n needs) warnOfMovedPrompts() {
 	}
 }
 
-// needsMember reports whether a call acts on a service, on Docker or on a member's files, of its own machine.
+// needsMember reports whether a call must run on a member's host, because it acts on local services, Docker or etcd's files.
 func (n needs) needsMember(c shellscan.Call) bool {
 	if c.Host == "" && c.Function == "" && c.UsesDocker() {
 		return true

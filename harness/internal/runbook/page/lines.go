@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// line is a line of a block.
+// line is one line of a code block.
 type line struct {
-	number  int    // on the page
-	text    string // without its prompt; only a newline if it is not typed
-	comment string // the whole line if it is one, also among prompts
+	number  int    // the line number in the Markdown file
+	text    string // the text without its prompt; just a newline if the line does not run
+	comment string // the line's text if it is a comment, even in a block with prompts
 	prompt  prompt
 	mark    mark
-	pause   time.Duration // before it is typed
+	pause   time.Duration // how long to wait before running the line
 
-	standsIn bool // text is from a `run:` mark
+	standsIn bool // text comes from a `run:` annotation
 }
 
 func (l line) isCommand() bool { return isCommand(l.text) }
@@ -33,7 +33,8 @@ func textOf(lines []line) string {
 	return text.String()
 }
 
-// commandsOf returns the lines of a block as its prompts and marks leave them, and records those that do not run.
+// commandsOf returns the lines of a block after removing prompts and applying annotations. It records the lines that do not run
+// in p.Omitted.
 func (p *Page) commandsOf(b block) []line {
 	lines, output := cutPrompts(b)
 	switch {

@@ -17,23 +17,24 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// maxBytes is the size of the largest page.
+// maxBytes is the maximum size of a Markdown runbook.
 const maxBytes = 1 << 20
 
 var (
 	frontMatter = lazyregexp.New(`\A---\n[\w-]+:(?s:.*?)\n---\n`)
-	language    = lazyregexp.New(`^[{.\s]*([\w-]*)`) // also of {.bash} and bash{1,3}
+	language    = lazyregexp.New(`^[{.\s]*([\w-]*)`) // also handles {.bash} and bash{1,3}
 	comment     = lazyregexp.New(`(?s)<!--(.*?)(-->|\z)`)
 	markStart   = lazyregexp.New(`(?i)^[-\s]*firedrill(\s*:|\s+(on=|skip\b|run:))`)
 	openMark    = lazyregexp.New(`<!--\s*firedrill:`)
 	codeInHTML  = lazyregexp.New("(?m)^ *(```|~~~)|<pre[ >]")
 )
 
-// block is a code block or inline code with its marks, or the command of a mark for a step in prose.
+// block is a code block or inline code with its annotations. It can also be the command that a `run:` annotation supplies for a
+// step described in prose.
 type block struct {
-	line     int    // of the first line of text
+	line     int    // the line number at which text starts
 	text     string // ends in a newline
-	written  string // text before --set has changed it; "": the same
+	written  string // the original text, before --set was applied; "" means the same as text
 	language string
 	marks    marks
 	inline   bool
@@ -46,7 +47,7 @@ func (b block) isConsole() bool {
 	return slices.Contains([]string{"console", "shell-session", "shellsession", "sh-session", "bash-session", "terminal"}, b.language)
 }
 
-// isShell reports whether a block has commands. A block without a language has them if it has a mark.
+// isShell reports whether a block contains shell commands. A block without a language counts only if it is annotated.
 func (b block) isShell() bool {
 	return b.isConsole() || slices.Contains([]string{"bash", "sh", "shell", "shell-script", "shellscript"}, b.language) || (b.language == "" && b.marks.line() != 0)
 }
@@ -56,13 +57,13 @@ type heading struct {
 	title       string
 }
 
-// reader collects the blocks and headings of a page.
+// reader collects the code blocks and headings of a Markdown file.
 type reader struct {
 	name     string
 	source   []byte
 	blocks   []block
 	headings []heading
-	next     marks // for the next block
+	next     marks // the pending annotations for the next block
 	newlines []int // their offsets in the source
 }
 
@@ -111,7 +112,7 @@ func (r *reader) visit(node ast.Node) error {
 	case *ast.CodeSpan:
 		return r.inlineCode(n)
 	case *ast.Text:
-		// Markdown takes a comment in a paragraph for text, unless it ends there.
+		// The Markdown parser treats an HTML comment as plain text if it is not closed in the same paragraph.
 		if n.Parent().Kind() != ast.KindCodeSpan && openMark.Match(r.source[max(0, n.Segment.Start-1):n.Segment.Stop]) {
 			return r.badMark(r.lineAt(n.Segment.Start), "the annotation is not closed with --> in the same paragraph")
 		}
@@ -151,9 +152,10 @@ func (r *reader) code(node ast.Node, language string) error {
 // maxLeadIn is how many nodes before a block are read for its lead-in.
 const maxLeadIn = 60
 
-// leadIn returns the paragraphs before a block in its list items and its section, and the headings above it. The nearest is first.
+// leadIn returns the text that introduces a block, nearest first: the preceding paragraphs in its list items and section, and
+// the enclosing headings.
 func (r *reader) leadIn(node ast.Node) (texts []Excerpt) {
-	level := 0 // of the last heading among them
+	level := 0 // the level of the most recently added heading
 	for range maxLeadIn {
 		node = cmp.Or(node.PreviousSibling(), node.Parent())
 		if node == nil {
@@ -170,7 +172,7 @@ func (r *reader) leadIn(node ast.Node) (texts []Excerpt) {
 	return texts
 }
 
-// inlineCode keeps code without a mark too, for the proposals.
+// inlineCode adds a span of inline code. It keeps unannotated code too, so that a dry run can suggest annotating it.
 func (r *reader) inlineCode(span *ast.CodeSpan) error {
 	b := block{inline: true}
 	for child := span.FirstChild(); child != nil; child = child.NextSibling() {
@@ -187,7 +189,7 @@ func (r *reader) inlineCode(span *ast.CodeSpan) error {
 	return nil
 }
 
-// addMarked adds a block with the marks that wait for it.
+// addMarked adds a block, and attaches the pending annotations to it.
 func (r *reader) addMarked(b block) error {
 	b.marks = r.next
 	r.next = marks{}
@@ -207,7 +209,8 @@ func (r *reader) addMarked(b block) error {
 	return nil
 }
 
-// html reads the marks in a piece of HTML. It also keeps code that is in the HTML, because Markdown sees no block there.
+// html reads the annotations in a piece of HTML. It also records code inside the HTML, which the Markdown parser does not
+// report as a block.
 func (r *reader) html(line int, html string) error {
 	for _, at := range comment.FindAllStringSubmatchIndex(html, -1) {
 		body := html[at[2]:at[3]]
@@ -229,7 +232,7 @@ func (r *reader) html(line int, html string) error {
 	return nil
 }
 
-// mark reads the text of a comment that is meant as a mark.
+// mark parses and validates the annotation in an HTML comment.
 func (r *reader) mark(line int, comment string) error {
 	m, ok := parseMark(comment)
 	m.line = line
@@ -256,7 +259,7 @@ func (r *reader) mark(line int, comment string) error {
 	return r.addMarked(block{line: line, text: command + "\n", prose: true})
 }
 
-// dangling returns an error if a mark still waits for its block.
+// dangling returns an error if there is a pending annotation that has no block.
 func (r *reader) dangling() error {
 	switch {
 	case r.next.line() == 0:

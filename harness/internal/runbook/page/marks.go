@@ -11,17 +11,17 @@ import (
 const marksHint = "put <!-- firedrill: OPTIONS --> before a block; the options are on=HOST, on=each, on=workstation, lines=N-M, skip, may-fail, " +
 	"must-pass, root, prompt=#, inline, and run: COMMAND, which must come last"
 
-// mark is an HTML comment that says how to run the next block, or some of its lines.
+// mark is an annotation: an HTML comment that says how to run the next block, or some of its lines.
 type mark struct {
-	line        int // on the page
+	line        int // the line number in the Markdown file
 	first, last int // the lines of the block, counted from 1; 0: all
 	on          string
 	skip        bool
 	rule        Rule
-	root        bool   // the reader has become root
+	root        bool   // the operator is root from here on
 	hashPrompt  bool   // "# " is a prompt
-	inline      bool   // it is for the next inline code
-	run         string // the command in the place of the lines, or else of prose
+	inline      bool   // it applies to the next inline code
+	run         string // the command that replaces the selected lines or, without lines, a step in prose
 }
 
 var markWord = lazyregexp.New(`^(?s)(?:on=((?:<[^<>]+>|[\w.,:-])+)|lines?=([1-9]\d{0,5})(?:-(\d{1,6}))?|run:\s*(\S.*)|(\S+))(?:\s+|\z)`)
@@ -73,7 +73,7 @@ func (m *mark) setFlag(word string) (known bool) {
 	return true
 }
 
-// with returns the effect of two marks. The second one wins.
+// with merges two annotations. If they conflict, other wins.
 func (m mark) with(other mark) mark {
 	other.on = cmp.Or(other.on, m.on)
 	other.rule = cmp.Or(other.rule, m.rule)
@@ -88,13 +88,13 @@ func (m mark) with(other mark) mark {
 	return other
 }
 
-// marks are those before one block.
+// marks holds the annotations of one block.
 type marks struct {
 	whole   mark
 	ofLines []mark
 }
 
-// at returns the effect on a line of the block, counted from 1.
+// at returns the merged annotations that apply to a line of the block, counted from 1.
 func (all marks) at(line int) mark {
 	effect := all.whole
 	for _, m := range all.ofLines {
@@ -105,7 +105,7 @@ func (all marks) at(line int) mark {
 	return effect
 }
 
-// line returns the page's line of one of the marks, or 0 if there are none.
+// line returns the line number of one of the annotations, or 0 if there are none.
 func (all marks) line() int {
 	if len(all.ofLines) > 0 {
 		return all.ofLines[0].line

@@ -12,11 +12,11 @@ var (
 	mdxComments  = strings.NewReplacer("{/*", "<!--", "*/}", "-->")
 )
 
-// fromMDX returns a page in MDX as Markdown with the same line numbers. In MDX, a component such as <Tabs> may contain code
-// blocks, indentation makes no code block, and a comment is {/* … */}.
+// fromMDX converts MDX to Markdown with the same line numbers. In MDX, a component such as <Tabs> may contain code blocks,
+// indentation does not start a code block, and comments are written as {/* … */}.
 func fromMDX(page string) string {
 	var markdown strings.Builder
-	var fence, indent string // of the open code block
+	var fence, indent string // the fence and indentation of the current code block
 	for line := range strings.Lines(page) {
 		text := strings.TrimLeft(line, " \t")
 		switch opening := fenceLine.FindStringSubmatch(line); {

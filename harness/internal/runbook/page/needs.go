@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// needs finds the values that the commands of a page still need.
+// needs finds the values, hosts and variables that a Markdown runbook is missing, and proposes flags that supply them.
 type needs struct {
 	page    *Page
 	options Options
@@ -41,7 +41,7 @@ func newNeeds(p *Page, o Options, v *values, lines []line) needs {
 	return n
 }
 
-// set returns the flag that replaces a text, or none if --set cannot replace it.
+// set returns the --set flag that replaces a text, or the zero Flag if --set cannot replace it.
 func (n needs) set(text, value string) Flag {
 	if _, given := n.options.Set[text]; given || !strings.Contains(n.values.written, text) {
 		return Flag{}
@@ -49,12 +49,13 @@ func (n needs) set(text, value string) Flag {
 	return Flag{Name: "set", Key: text, Value: value}
 }
 
-// template matches the placeholders that a shell accepts. Its group is the name in braces.
+// template matches placeholders that are valid shell words, such as {{ NAME }} and YYYY-MM-DD. It captures the name in braces.
 var template = lazyregexp.New(`\{\{ *([A-Z][A-Z\d_]*) *\}\}|YYYY-?MM-?DD(?:[-_T]?HH-?MM(?:-?SS)?)?`)
 
 const valueHint = "to compute a value during the drill, pass --set 'NAME=$(COMMAND)'; to keep the text unchanged, pass --set 'NAME=<NAME>'"
 
-// proposeValues refuses each value of --set that has replaced nothing, and each placeholder without a value.
+// proposeValues proposes --set for placeholders. It records an error for each --set that matched nothing, and for each
+// placeholder without a value.
 func (n needs) proposeValues() {
 	p, v := n.page, n.values
 	for _, key := range slices.Sorted(maps.Keys(v.set)) {
@@ -66,7 +67,7 @@ func (n needs) proposeValues() {
 		p.refusals = append(p.refusals, hint.Add(fmt.Errorf("%s:%d: <%s> has no value", v.page, m.Line, m.Text), valueHint))
 	}
 	if n.proposeBackup() {
-		return // it may replace some of the placeholders
+		return // the proposed backup may already replace some of the placeholders
 	}
 	for _, m := range v.missing {
 		p.proposeFlag(m.Line, "these placeholders have no value:", "<"+m.Text+">", valueHint, n.set(m.Text, FillIn))
@@ -97,7 +98,8 @@ func (n needs) proposeBackup() (proposed bool) {
 	return proposed
 }
 
-// restoredFiles returns the snapshots that the page restores and does not write, so that the newest backup can stand for them.
+// restoredFiles returns the snapshots that the runbook restores but does not create. The newest backup can be substituted for
+// them.
 func (n needs) restoredFiles() (files []Excerpt) {
 	if n.options.Backup == "" {
 		return nil
@@ -128,7 +130,7 @@ func snapshotOf(c shellscan.Call) string {
 			return c.Args[i]
 		}
 		if !strings.Contains(c.Args[i], "=") {
-			i++ // its value
+			i++ // skip the flag's value
 		}
 	}
 	return ""

@@ -14,7 +14,7 @@ var (
 	// knownOutput matches the lines of etcdctl, kubectl and logs that cannot be commands.
 	knownOutput = lazyregexp.New(`^\s*(?:\+-{3}|\{"level":|\d{4}-\d\d-\d\d[ T]\d|[\da-f]{7,16}, |\S+:\d+(?:, | is (?:un)?healthy)|` +
 		`Member +[\da-f]+ |Snapshot saved |Finished defragmenting |(?:Error|Deprecated): |[A-Z]+ {2,}[A-Z]+\b|OK\s*$)`)
-	// furtherOutput matches the lines that may follow those: the rows of tables, and the settings after `member add`.
+	// furtherOutput matches lines that may follow knownOutput: table rows, and the settings that `member add` prints.
 	furtherOutput = lazyregexp.New(`^\s*(?:\||\S+ {2,}\S+ {2,}\S|ETCD_(?:NAME|INITIAL_\w+)="[^"]*"\s*$)`)
 )
 
@@ -28,7 +28,7 @@ func beginsWithCommand(text string) bool {
 	return false
 }
 
-// cutOutput returns the lines of a block that has no prompts, without the output that was pasted into it, and the first line of that.
+// cutOutput blanks the sample output in a block without prompts. It returns the resulting lines, and the first line of output.
 func cutOutput(b block) (lines []line, first Excerpt) {
 	var commands strings.Builder // since the last output
 	inOutput := false

@@ -19,9 +19,9 @@ const (
 	Each        = "each"
 )
 
-// Options are the user's flags, and the facts of the cluster.
+// Options holds the user's flags and a description of the cluster.
 type Options struct {
-	Sections   []string // none: the whole page
+	Sections   []string // empty means the whole runbook
 	Set        map[string]string
 	BareBlocks bool
 	FollowText bool
@@ -31,9 +31,9 @@ type Options struct {
 	SSHUser string
 	Backup  string // the path of the newest backup, or its placeholder; "": it is not a file
 	Members []Member
-	Host    func(name string) string // returns one name for all names of a host, or "" if the cluster has no such host
+	Host    func(name string) string // returns a host's canonical name, or "" if the cluster has no such host
 
-	proposedSections int // the first of Sections
+	proposedSections int // how many leading Sections were proposed rather than passed by the user
 }
 
 // Member is the host of a member.
@@ -43,47 +43,47 @@ type Member struct {
 	Paths   []string // the directories of its data and of its manifest
 }
 
-// Page is a page as it runs with the user's flags, and the further flags that it needs.
+// Page is a parsed Markdown runbook: the steps that run with the user's flags, and the additional Flags that it needs.
 type Page struct {
 	Steps   []Step
 	Omitted []Excerpt
-	Refusal error // why a drill refuses it without Flags
+	Refusal error // why it cannot run without Flags
 
 	Flags        []Flag
-	Proposals    []Proposal // the reasons for Flags, and the problems that remain with them
-	Proposed     []Step     // its steps with Flags
-	LaterRefusal error      // why a drill refuses it with Flags
+	Proposals    []Proposal // the reasons for Flags, and the problems that Flags do not fix
+	Proposed     []Step     // the steps that would run with Flags
+	LaterRefusal error      // why it could not run once Flags are added
 
-	refusals []error // of one reading
+	refusals []error // the errors from one call of parseOnce
 }
 
-// Step is the lines of a block that one shell gets in a row.
+// Step is a sequence of consecutive lines of a block that run in the same shell.
 type Step struct {
-	Line   int    // of the first line of Text
-	Text   string // has one line for each line of the page, and ends in a newline
+	Line   int    // the line number at which Text starts
+	Text   string // one line for each source line; ends in a newline
 	Shell  Shell
-	Parts  []Part // Text, divided
+	Parts  []Part // Text, split into parts
 	AtHome bool   // its first prompt shows the directory ~
 
-	NextStart int       // if its last change starts etcd: the index of the next such step, or 0
-	StandIns  []Excerpt // the commands in it that come from `run:` marks
+	NextStart int       // if the step's last change starts etcd, the index of the next step that does too; otherwise 0
+	StandIns  []Excerpt // the commands that come from `run:` annotations
 }
 
-// Shell is one bash on each of some machines.
+// Shell identifies a bash session on one or more machines.
 type Shell struct {
 	On    string // Workstation, Each, or hosts with commas between them
-	Login int    // counts the page's logins; 0: the machine's first shell
-	User  string // of a login
+	Login int    // the sequence number of the login that opened it; 0 for the machine's initial shell
+	User  string // the user of that login
 }
 
-// Part is lines that are typed alike.
+// Part is a group of lines in a Step that run together, with the same Rule and user.
 type Part struct {
 	Line      int
 	Text      string
 	Rule      Rule
-	Pause     time.Duration // before it is typed
-	AsSSHUser bool          // although the shell is root's
-	StartsJob bool          // by &
+	Pause     time.Duration // how long to wait before running it
+	AsSSHUser bool          // it runs as the ssh user, although the shell runs as root
+	StartsJob bool          // it starts a background job with &
 	Defines   bool          // it only defines a function
 	Login     *Login        // the shell that it opens
 
@@ -96,14 +96,14 @@ type Login struct {
 	Command shellscan.Login
 }
 
-// Excerpt is a text of the page.
+// Excerpt is a piece of the runbook's text, with its line number.
 type Excerpt struct {
 	Line   int
 	Text   string
 	Reason string // why it does not run
 }
 
-// parseOnce reads a page with one set of flags. It goes on after each refusal that a flag may mend.
+// parseOnce parses a runbook with one set of flags. It collects errors that a flag may fix in p.refusals, and continues.
 func parseOnce(name string, source []byte, o Options) (p Page, err error) {
 	blocks, headings, err := read(name, source)
 	if err != nil {
@@ -173,7 +173,7 @@ func (p *Page) omitWatchers() {
 	}
 }
 
-// leaveOut omits a block that no mark and no flag has excluded, and warns of it.
+// leaveOut omits a block that the user did not explicitly exclude, and adds a warning.
 func (p *Page) leaveOut(b block, reason string) {
 	p.omit(b.line, reason, firstLine(b))
 	p.propose(b.line, "these blocks do not run:", firstLine(b), "start command blocks with ```bash; put <!-- firedrill: skip --> before other blocks")
@@ -181,9 +181,9 @@ func (p *Page) leaveOut(b block, reason string) {
 
 func firstLine(b block) string { return words.FirstLine(strings.TrimSpace(cmp.Or(b.written, b.text))) }
 
-// choose returns the blocks that have commands, also those that a mark skips.
+// choose returns the blocks that contain commands, including those that an annotation skips.
 func (p *Page) choose(blocks []block, runsBare bool) (chosen []block) {
-	var bare []block // that --bare-blocks would run
+	var bare []block // the blocks that --bare-blocks would run
 	for _, b := range blocks {
 		if b.isConsole() && b.marks.line() == 0 && !slices.ContainsFunc(slices.Collect(strings.Lines(b.text)), anyPrompt.MatchString) {
 			b.language = "" // it may be commands or output

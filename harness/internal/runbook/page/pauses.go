@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	usualPause = 20 * time.Second // for a text without a time: the kubelet's fileCheckFrequency
+	usualPause = 20 * time.Second // used if the text gives no duration; the kubelet's fileCheckFrequency
 	maxPause   = time.Minute
 	// memberPause is longer than the 5 s for which etcd refuses to change its members after one has connected.
 	memberPause = 6 * time.Second
@@ -22,7 +22,7 @@ var (
 	duration = lazyregexp.New(`(\d{1,4}) ?(s|sec|second|min|minute)s?\b`)
 )
 
-// pause is a comment or a sentence that tells the reader to wait, although no command does.
+// pause is a comment or a sentence that tells the operator to wait, without a command that does the waiting.
 type pause struct {
 	words  Excerpt
 	before *line
@@ -40,11 +40,11 @@ func (p pause) length() time.Duration {
 	return min(time.Duration(n)*time.Second, maxPause)
 }
 
-// pauseReader finds the pauses between the commands of a page.
+// pauseReader finds the pauses between the commands of a runbook.
 type pauseReader struct {
 	found []pause
 	last  int     // the line of the last command
-	words Excerpt // that say to wait, and that no command has obeyed yet
+	words Excerpt // the pending instruction to wait, if any
 }
 
 func pausesIn(blocks []block, lines [][]line) []pause {
@@ -91,7 +91,7 @@ func (r *pauseReader) note(text Excerpt) {
 	}
 }
 
-// applyPauses gives the lines their pauses, or proposes that.
+// applyPauses sets the pause of each affected line if follow is true. Otherwise it proposes --follow-text.
 func (p *Page) applyPauses(pauses []pause, follow bool) {
 	for _, one := range pauses {
 		if follow {
@@ -106,7 +106,8 @@ func changesMembers(c shellscan.Call) bool {
 	return c.Is(shellscan.AddsMember, shellscan.RemovesMember, shellscan.ChangesMember)
 }
 
-// pauseBeforeMemberChanges gives a member that was started in an earlier step the time that a person's typing would.
+// pauseBeforeMemberChanges inserts a pause before the first membership change after a step that starts etcd. An operator would
+// take that long to type the command, which gives the member time to connect.
 func pauseBeforeMemberChanges(steps []Step) {
 	started := false
 	for _, step := range steps {

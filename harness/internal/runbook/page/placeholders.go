@@ -18,28 +18,29 @@ var (
 	commented = lazyregexp.New(`^((?:[^'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*\s)?#`)
 )
 
-// values puts the values of --set into a page, as a person would paste them.
+// values substitutes the values of --set into a runbook literally, as an operator would paste them.
 type values struct {
-	page    string // its name
-	written string // its blocks and marks
+	page    string // the runbook's file name
+	written string // the original text of its blocks and annotations
 	set     map[string]string
 	used    map[string]bool
-	texts   []spelling // the names that are no <NAME> of the page, the longest first
+	texts   []spelling // the --set names that are not <NAME> placeholders, longest first
 
 	missing []Excerpt         // the names of the placeholders without a value
-	fillIns map[string]string // by those names
+	fillIns map[string]string // maps each name in missing to its numberedFillIn
 }
 
-// spelling is the form in which a page has a name of --set.
+// spelling is the form in which a --set name appears in the runbook.
 type spelling struct {
 	name    string
 	pattern *regexp.Regexp
 }
 
-// assignment is the form of a line that sets a variable. Its group is kept.
+// assignment is the pattern for a line that sets a variable. Only the text after its capture group is replaced.
 const assignment = `(?m)((?:^|[$#] |export )[ \t]*%s=)(?:"[^"\n]*"|'[^'\n]*'|\$\(.*\)|\S)*`
 
-// newValues finds each name in the first of these forms that the blocks have: <NAME>, {{ NAME }}, NAME=, $NAME, and the name itself.
+// newValues determines how each --set name appears in the blocks. It uses the first form that occurs: <NAME>, {{ NAME }},
+// NAME=, $NAME, or the bare name.
 func newValues(page string, set map[string]string, blocks []block) *values {
 	v := &values{page: page, set: set, used: map[string]bool{}, fillIns: map[string]string{}}
 	var all strings.Builder
@@ -68,7 +69,8 @@ func newValues(page string, set map[string]string, blocks []block) *values {
 	return v
 }
 
-// replaceIn replaces the names that are no <NAME>. It comes before prompts are read, because it may rename their hosts.
+// replaceIn substitutes the names that are not <NAME> placeholders. It must run before prompts are parsed, because it may
+// rename the hosts in them.
 func (v *values) replaceIn(b block) block {
 	b.written = b.text
 	b.text = v.replace(b.text, v.texts)
@@ -78,7 +80,7 @@ func (v *values) replaceIn(b block) block {
 	return b
 }
 
-// replace never replaces a part of a value, or of a number.
+// replace substitutes each of the forms in text. It never matches inside a substituted value, or part of a number.
 func (v *values) replace(text string, forms []spelling) string {
 	if len(forms) == 0 {
 		return text
@@ -103,7 +105,7 @@ func isInNumber(text string, at int) bool {
 	return at > 0 && at < len(text) && strings.Trim(text[at-1:at+1], "0123456789") == ""
 }
 
-// fill replaces each <NAME> in the commands of a block and in their marks. One without a value gets a numbered FillIn.
+// fill substitutes each <NAME> in a block's commands and annotations. A placeholder without a value becomes a numbered FillIn.
 func (v *values) fill(lines []line) {
 	whole := textOf(lines)
 	for i := range lines {
@@ -140,10 +142,10 @@ func (v *values) fillLine(text string, number int, block string) string {
 	return filled.String() + text[done:]
 }
 
-// numberedFillIn returns the word in the place of a placeholder without a value, so that a dry run can read its command.
+// numberedFillIn returns the word that replaces a placeholder without a value, so that a dry run can still parse the command.
 func numberedFillIn(index int) string { return fmt.Sprintf("%s_%d_", FillIn, index+1) }
 
-// asWritten returns a word of a command with the placeholders in the place of their numbered FillIn.
+// asWritten turns each numbered FillIn in a word back into its original placeholder.
 func (v *values) asWritten(word string) string {
 	for key, fillIn := range v.fillIns {
 		word = strings.ReplaceAll(word, fillIn, "<"+key+">")
@@ -159,7 +161,8 @@ func needsValue(line string, at int) bool {
 	return !commented.MatchString(before) && !redirects && !strings.HasSuffix(before, "(?") && !strings.HasSuffix(before, "(?P")
 }
 
-// hostNames returns a function that gives the host that a word of the page stands for, or "".
+// hostNames returns a function that resolves a word of the runbook to a host, taking --set into account. The function returns
+// "" for other words.
 func (v *values) hostNames(host func(string) string) func(word string) string {
 	return func(word string) string {
 		if value := v.set[word]; host(value) != "" {

@@ -15,16 +15,16 @@ var (
 	anyPrompt  = lazyregexp.New(userPrompt.String() + "|" + rootPrompt.String())
 )
 
-// prompt is the text of a shell before a command.
+// prompt describes the shell prompt shown before a command.
 type prompt struct {
 	host string
 	root bool
 	home bool // it shows the directory ~
-	user bool // it names another user than root
+	user bool // it shows a user other than root
 }
 
-// promptOf returns the pattern of a block's prompts, or nil if it has none. Without a mark, "# " is a prompt only in a console
-// block that has no other prompts. Elsewhere it begins a comment.
+// promptOf returns the pattern of a block's prompts, or nil if it has none. Without the prompt=# annotation, "# " is a prompt
+// only in a console block that has no other prompts. Elsewhere it begins a comment.
 func promptOf(b block, lines []string) *lazyregexp.Regexp {
 	switch first := slices.IndexFunc(lines, isCommand); {
 	case b.marks.whole.hashPrompt:

@@ -8,13 +8,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// Proposal is a mark or a flag that a page may still need. It changes nothing in a drill.
+// Proposal suggests an annotation or a flag that a Markdown runbook may need. It is only advice, and does not affect a drill.
 type Proposal struct {
 	Line    int
 	Problem string // the beginning of a sentence, which Text ends
 	Text    string
 	Remedy  string
-	Flag    Flag // that mends it; zero: none does
+	Flag    Flag // the flag that fixes the problem, or zero
 }
 
 func (p *Page) propose(line int, problem, text, remedy string) {
@@ -30,7 +30,7 @@ func callsIn(text string) []shellscan.Call {
 	return shellscan.Calls(placeholder.ReplaceAllString(text, FillIn))
 }
 
-// isKnown reports whether the table of programs has a call's program.
+// isKnown reports whether package shellscan recognizes a call's program.
 func isKnown(c shellscan.Call) bool {
 	return !c.Unparsed && (c.Action != shellscan.Other || c.Subcommand != "")
 }
@@ -66,8 +66,8 @@ func callsOf(b block) []shellscan.Call {
 	return callsIn(textOf(lines))
 }
 
-// proposePrompt warns of a comment that is a command. A subcommand, a flag or a path tells one from a sentence such as
-// "find the member".
+// proposePrompt warns about a comment that looks like a command after a root prompt. A subcommand, a flag or a path
+// distinguishes a command from a sentence such as "find the member".
 func (p *Page) proposePrompt(number int, text string) {
 	comment, ok := strings.CutPrefix(text, "# ")
 	if !ok || !isKnownCommand(comment) {
@@ -94,7 +94,7 @@ func (p *Page) proposeForLines(lines []line) {
 
 var followText = Flag{Name: "follow-text"}
 
-// proposeDirections proposes to follow the directions whose lines run elsewhere.
+// proposeDirections proposes --follow-text for each direction whose lines would run on different hosts than it specifies.
 func (p *Page) proposeDirections(directions []direction, o Options) {
 	for _, d := range directions {
 		first := d.lines[slices.IndexFunc(d.lines, line.isCommand)].number

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// Rule says what follows when a part fails.
+// Rule says what happens when a Part fails.
 type Rule string
 
 // The rules.
@@ -21,7 +21,7 @@ const (
 	LeftOut      Rule = "is skipped, because it only watches until Ctrl-C"
 )
 
-// RepeatTimeout is how long a part is repeated.
+// RepeatTimeout is how long a failing part is retried.
 const RepeatTimeout = 90 * time.Second
 
 // applyRules gives each part its rule, and each step its text.
@@ -44,7 +44,8 @@ func applyRules(steps []Step) {
 	}
 }
 
-// linkStarts sets NextStart, unless a third machine changes something between the two steps.
+// linkStarts sets NextStart to link each step that starts etcd to the next such step. It does not link them if the first ends
+// with a test, or if a step in between changes something on a machine other than the second step's.
 func linkStarts(steps []Step) {
 	next := 0
 	for i, step := range slices.Backward(steps) {
@@ -60,7 +61,7 @@ func linkStarts(steps []Step) {
 	}
 }
 
-// endsWithTest reports whether a line after the step's last change must pass before its reader goes on.
+// endsWithTest reports whether the step's last change is followed by a check that must pass before the operator continues.
 func (s Step) endsWithTest() bool {
 	for _, part := range slices.Backward(s.Parts) {
 		if part.purpose == shellscan.Change {
@@ -92,13 +93,13 @@ func ruleOf(purpose shellscan.Purpose, afterChange, guards bool) Rule {
 		return MustPass
 	case purpose == shellscan.HealthTest && guards:
 		return RepeatedTest
-	case purpose == shellscan.Display, !afterChange: // at first a page looks at the disaster
+	case purpose == shellscan.Display, !afterChange: // before the first change, queries inspect the broken cluster and are expected to fail
 		return MayFail
 	}
 	return Repeated
 }
 
-// merge joins the neighbours that must pass, and that the same user types.
+// merge joins adjacent parts that must pass and run as the same user.
 func merge(parts []Part) (merged []Part) {
 	isPlain := func(p Part) bool { return p.Rule == MustPass && p.Login == nil && !p.Defines && !p.StartsJob }
 	for len(parts) > 0 {
@@ -122,7 +123,7 @@ func join(parts []Part) Part {
 	return joined
 }
 
-// Command returns the part's first line that is no comment.
+// Command returns the part's first line that is not blank or a comment.
 func (p Part) Command() Excerpt {
 	for i, text := range strings.Split(p.Text, "\n") {
 		if isCommand(text) {

@@ -66,7 +66,7 @@ func bounds(name string, headings []heading, section string) (from, to int, err 
 	return 0, 0, hint.Add(err, "select a part without a heading by line numbers, as in --section 40-95")
 }
 
-// letters returns a title's letters and digits in lower case, so that the anchor of a heading names it too.
+// letters returns a title's letters and digits in lower case, so that a heading can also be selected by its URL anchor.
 func letters(title string) string {
 	return strings.Join(strings.FieldsFunc(strings.ToLower(title), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), "")
 }

@@ -12,34 +12,35 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// typist follows a page from shell to shell.
+// typist turns code blocks into steps. It simulates an operator who types each line, and tracks which shell is current as
+// commands such as ssh, sudo -i and exit open and close shells.
 type typist struct {
 	name    string
 	options Options
 	steps   []Step
 
 	promptsMove bool
-	open        []session // the logins without an exit
+	open        []session // the logins that have not exited yet
 	logins      int
 	block       int
-	isRoot      bool // in the hosts' first shells
+	isRoot      bool // a root annotation has made the operator root in the hosts' initial shells
 	entries     int
-	errexit     map[Shell]bool    // the page has said `set -e`
-	sudo        map[string]bool   // sudo, and the page's functions that call it
+	errexit     map[Shell]bool    // the shells in which the runbook has run `set -e`
+	sudo        map[string]bool   // sudo, and the runbook's functions that call it
 	variables   map[string]string // the last value of each, for `ssh $HOST`
-	prompts     map[string]string // where each name that the cluster lacks was first seen in a prompt
+	prompts     map[string]string // maps each unknown host in a prompt to the Shell.On where it first appeared
 	unknown     []Excerpt         // the first login to each host that the cluster lacks
 }
 
-// session is a login.
+// session is a shell that a login has opened.
 type session struct {
 	shell Shell
 	block int
-	from  string // the place in the mark of the line that opened it
+	from  string // the on= annotation of the line that opened it
 }
 
-// typeAll returns the steps of the blocks. Their parts have a rule only if the page gives one. It also returns the first
-// login to each host that the cluster lacks.
+// typeAll converts the blocks into steps. A part gets a Rule here only if the runbook itself determines it; applyRules sets the
+// others. typeAll also returns the first login to each host that the cluster lacks.
 func typeAll(name string, blocks [][]line, o Options) (steps []Step, unknown []Excerpt, err error) {
 	t := typist{
 		name: name, errexit: map[Shell]bool{}, options: o, sudo: map[string]bool{"sudo": true},
@@ -50,7 +51,7 @@ func typeAll(name string, blocks [][]line, o Options) (steps []Step, unknown []E
 		hosts[o.Host(l.prompt.host)] = true
 	}
 	delete(hosts, "")
-	t.promptsMove = o.On == "" || len(hosts) > 1 // otherwise their one host is an example for those of --on
+	t.promptsMove = o.On == "" || len(hosts) > 1 // with --on, a single host in the prompts is only an example
 	for i, lines := range blocks {
 		t.block = i
 		if err := t.typeBlock(lines); err != nil {
@@ -108,7 +109,7 @@ func (t *typist) noteRoot(lines []line) {
 	t.isRoot = t.isRoot || slices.ContainsFunc(lines, func(l line) bool { return l.mark.root })
 }
 
-// placeOf returns the machines that a line's mark or prompt names, or "".
+// placeOf returns the machines that a line's annotation or prompt selects, or "".
 func (t *typist) placeOf(l line) string {
 	switch {
 	case l.mark.on != "":
@@ -119,7 +120,7 @@ func (t *typist) placeOf(l line) string {
 	return t.prompts[l.prompt.host]
 }
 
-// shellOf returns the shell that gets a line, and its index among the open logins, or -1.
+// shellOf returns the shell that runs a line, and its index among the open logins, or -1.
 func (t *typist) shellOf(l line) (at int, shell Shell) {
 	place := t.placeOf(l)
 	at = -1
@@ -145,7 +146,7 @@ func (o Options) isSame(a, b string) bool {
 	return cmp.Or(o.Host(a), a) == cmp.Or(o.Host(b), b)
 }
 
-// maxEntries bounds the files that the machines get for a page.
+// maxEntries limits the commands in a runbook, and so the number of files that are copied to the machines.
 const maxEntries = 2000
 
 func (t *typist) partOf(e entry, shell Shell) (part Part, err error) {

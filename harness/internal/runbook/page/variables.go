@@ -13,8 +13,8 @@ import (
 var ofLogin = lazyregexp.New(`^(\W|\d+|_|BASH\w*|COLUMNS|EPOCH\w+|E?UID|FUNCNAME|HOME|HOSTNAME|IFS|LANG|LINENO|LOGNAME|(OLD)?PWD|OPTARG|OPTIND|` +
 	`OSTYPE|PATH|PIPESTATUS|PPID|PS1|RANDOM|SECONDS|SHELL|SUDO_USER|TERM|USER)$`)
 
-// proposeVariables proposes a value for each variable that the page reads and that nothing sets. The workstation does not
-// have the variables of the hosts, and they do not have those of the workstation.
+// proposeVariables proposes a flag for each variable that the runbook reads but never sets. It checks the workstation and the
+// hosts separately, because they do not share variables.
 func (n needs) proposeVariables(outside []block) {
 	backups := map[string]bool{}
 	for _, file := range n.restoredFiles() {
@@ -35,7 +35,7 @@ func (n needs) proposeVariables(outside []block) {
 	}
 }
 
-// unsetVariables returns each use of such a variable on the hosts, or on the workstation.
+// unsetVariables returns each use of a variable that is never set, in the steps of the hosts or of the workstation.
 func (n needs) unsetVariables(onHosts bool) (unset []Excerpt) {
 	set := map[string]bool{}
 	for _, name := range n.options.Variables {

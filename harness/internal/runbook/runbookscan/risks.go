@@ -17,7 +17,7 @@ const (
 	changesMachine    = "changes this machine"
 )
 
-// programs are a risk with any arguments. The value says why.
+// programs maps each program that is risky with any arguments to the reason.
 var programs = byName(map[string]string{
 	reachesMachines: "ssh scp sftp sshpass autossh mosh tsh pssh pscp parallel-ssh parallel-scp pdsh pdcp clush " +
 		"ansible ansible-playbook ansible-pull ansible-runner ansible-navigator salt salt-call salt-ssh knife terraform tofu",
@@ -27,7 +27,7 @@ var programs = byName(map[string]string{
 	changesMachine:    "reboot shutdown poweroff halt iptables ip6tables nft",
 })
 
-// subcommands are the risky ones of programs that also have harmless uses, as `aws s3 cp`.
+// subcommands lists the risky subcommands of programs that also have harmless uses, such as `aws s3 cp`.
 var subcommands = map[string]struct{ names, reason string }{
 	"docker":         {containerVerbs, managesContainers},
 	"docker-compose": {containerVerbs, managesContainers},
@@ -65,7 +65,7 @@ var otherDataDir = lazyregexp.New(`^(/(?:data|mnt|opt|srv)[^/]*/(?:[^/]+/)?etcd(
 // remotePath matches HOST:PATH.
 var remotePath = lazyregexp.New(`^[^/]+:`)
 
-// judge reports a program that acts outside the drill with these arguments.
+// judge records a risk if a command acts outside the drill.
 func (s *scanner) judge(argv []string) {
 	name := filepath.Base(argv[0])
 	args := argv[1:]
@@ -97,7 +97,8 @@ func (s *scanner) judge(argv []string) {
 	}
 }
 
-// isFixed reports whether a value is known before the drill, whose addresses and directories are not.
+// isFixed reports whether a value is known before the drill starts. Such a value cannot refer to the drill, whose addresses and
+// directories are chosen at run time.
 func isFixed(value string) bool { return value != "" && !strings.Contains(value, shellscan.Unknown) }
 
 func (s *scanner) otherKubeconfig(args []string) bool {
@@ -105,7 +106,7 @@ func (s *scanner) otherKubeconfig(args []string) bool {
 	return isFixed(s.shell.Absolute(path)) && path != ""
 }
 
-// changes reports a program that writes to one of etcd's paths.
+// changes records a risk if any of the paths that a program writes to belongs to etcd.
 func (s *scanner) changes(program string, paths ...string) {
 	for _, path := range paths {
 		for _, prefix := range etcdPaths {
@@ -119,8 +120,8 @@ func (s *scanner) changes(program string, paths ...string) {
 	}
 }
 
-// changesBelow reports a program that changes all below a directory or pattern that has one of etcd's paths, as /var/lib/*.
-// "/" and "/*" do not count, because "$dir/*" becomes that where the assignment of dir was not followed.
+// changesBelow records a risk if a recursive change to a directory or pattern, such as /var/lib/*, covers one of etcd's paths.
+// It ignores "/" and "/*", because "$dir/*" expands to that when the analysis has missed the assignment of dir.
 func (s *scanner) changesBelow(program, pattern string) {
 	pattern = s.shell.Absolute(pattern)
 	for _, path := range etcdPaths {

@@ -30,11 +30,11 @@ type Risk struct {
 	File    string
 	Line    int
 	Command string // as it is written, so that no value of a variable is shown
-	Reason  string // as in "ssh reaches other machines"
+	Reason  string // such as "ssh connects to real machines"
 }
 
 const (
-	maxBytes = 1 << 20 // of each file
+	maxBytes = 1 << 20 // the most that is read from each file
 	maxShown = 100     // characters of a command, before "…"
 )
 
@@ -55,8 +55,8 @@ func File(path string, environment []string) Result {
 	}
 	s.shell.Start(&shellscan.Script{Path: path, Text: text})
 
-	// The risks of functions whose call was not seen count, to be safe. Their calls of firedrill count only if a computed
-	// command may lead there.
+	// To be safe, also report the risks in functions that are never seen to be called. Their calls of firedrill count only if
+	// the script has a computed command name, which might invoke them.
 	calls := s.found.CallsFiredrill
 	computed := s.shell.Computed()
 	s.shell.Uncalled()
@@ -101,7 +101,7 @@ func (s *scanner) Inherited(name string) (value string, set bool) {
 	return inherited.Str, inherited.IsSet() && !strings.HasPrefix(name, "FIREDRILL_") // the drill removes those
 }
 
-// Runs judges a command. It does not follow firedrill, whose arguments are for a drill's host.
+// Runs checks a command for risks. It does not follow calls of firedrill, whose arguments run on a drill's host.
 func (s *scanner) Runs(argv []string) (follow bool) {
 	name := filepath.Base(argv[0])
 	args := argv[1:]
@@ -116,17 +116,19 @@ func (s *scanner) Runs(argv []string) (follow bool) {
 	return false
 }
 
-// isFiredrill also knows the program by its arguments, if its name is computed or is that of a release's file.
+// isFiredrill reports whether a command runs firedrill. If the name is computed or looks like a release binary, the "host"
+// subcommand identifies it.
 func isFiredrill(name string, args []string) bool {
 	return name == "firedrill" || ((name == shellscan.Unknown || strings.HasPrefix(name, "firedrill-")) && len(args) > 1 && args[0] == "host")
 }
 
-// Writes judges a file that the shell itself changes.
+// Writes checks a file that the shell itself changes, for example by a redirection.
 func (s *scanner) Writes(by, path string) { s.changes(by, path) }
 
-// Skips searches a file that the shell cannot read. One with a syntax error runs up to the error.
+// Skips falls back to a keyword search for a file that cannot be parsed as shell. Even a script with a syntax error is a risk,
+// because it runs up to the error.
 func (s *scanner) Skips(file *shellscan.Script) {
-	if name := shellscan.Interpreter(file.Text); programs[name] != "" { // as ansible-playbook
+	if name := shellscan.Interpreter(file.Text); programs[name] != "" { // such as ansible-playbook
 		s.record(file, 1, name+" "+programs[name])
 	}
 	s.search(file)
@@ -149,7 +151,7 @@ func (s *scanner) record(file *shellscan.Script, line int, reason string) {
 
 // Kind returns "a page" or "a playbook" for a runbook that is one by its name or its #! line, and otherwise "".
 func Kind(path string) string {
-	text, _ := new(scanner).Read(path) // its name may tell all the same
+	text, _ := new(scanner).Read(path) // if the file is unreadable, its name may still identify the kind
 	kind := runbook.KindOf(path)
 	if _, isScript := kind.(*runbook.Script); !isScript {
 		return "a " + kind.String()

@@ -26,8 +26,8 @@ var (
 // ordinaryWords are names of programs that are also common in messages and as names of variables.
 var ordinaryWords = []string{"service", "salt", "knife", "reboot", "shutdown", "halt"}
 
-// search looks for words in a text that cannot be parsed. Words do not tell where a path is used, so etcd's paths count
-// only in a text that never names firedrill.
+// search looks for risky keywords in a file that cannot be parsed. Keywords do not show on which machine a path is used, so
+// etcd's paths count as risks only if the file never mentions firedrill.
 func (s *scanner) search(file *shellscan.Script) {
 	text := docstring.ReplaceAllStringFunc(file.Text, func(doc string) string { return strings.Repeat("\n", strings.Count(doc, "\n")) })
 	lines := strings.Split(text, "\n")

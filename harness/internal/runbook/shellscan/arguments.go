@@ -44,7 +44,7 @@ func Last(args []string) string {
 	return args[len(args)-1]
 }
 
-// replaced returns the arguments with a value in the place of a mark, as {}.
+// replaced returns the arguments with each occurrence of a placeholder, such as {}, replaced by value.
 func replaced(args []string, mark, value string) (out []string) {
 	for _, arg := range args {
 		out = append(out, strings.ReplaceAll(arg, mark, value))

@@ -7,8 +7,8 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// Assigned returns the variables that a text may set, in any branch. anyAt is the first line that may set others too, as source
-// does, or 0. A text with a syntax error may set any.
+// Assigned returns the variables that a script may set, in any branch. anyAt is the first line that may set arbitrary
+// variables, as `source` does, or 0 if there is none. For a script with a syntax error, anyAt is 1.
 func Assigned(text string) (names []string, anyAt int) {
 	file, err := Parse("", text)
 	if err != nil {

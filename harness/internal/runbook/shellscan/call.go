@@ -12,13 +12,13 @@ import (
 type Call struct {
 	Program    string   // without its directory. A computed name is as typed, like $CTL
 	Path       string   // the program as typed, with its directory
-	Subcommand string   // as "snapshot restore"; "" if the table has none for the program
+	Subcommand string   // such as "snapshot restore"; "" if the program has no known subcommands
 	Args       []string // all words after the program, without their quotes. Variables stay as typed
 	Action     Action
 	Sets       []string // the variables that it assigns
 	Document   string   // the here-document on its input
 
-	Line int    // within the text, from 1, also in a here-document or a quoted script
+	Line int    // the 1-based line in the whole text, even inside a here-document or a quoted script
 	Text string // its simple command as typed, without redirections
 	// Unparsed is true in a fragment or a text with a syntax error, of which a part may be missing.
 	Unparsed bool
@@ -26,14 +26,14 @@ type Call struct {
 	Setting
 }
 
-// Setting is the surroundings of a call.
+// Setting is the context in which a call runs: its wrappers, user, host, redirections and control flow.
 type Setting struct {
-	Wrappers  []string // the outermost is the first: ssh, sudo, bash
-	User      string   // "": the user who runs the text, or behind ssh the default user
+	Wrappers  []string // outermost first, such as ssh, sudo, bash
+	User      string   // "" means the user who runs the script, or ssh's default user
 	Host      string   // "": the machine that runs the text
-	Container string   // the container or pod behind exec, or the image or service behind run
-	Function  string   // the function in whose definition it stands
-	// FirstLine and LastLine are those of the text's own command that leads to the call, with its here-document.
+	Container string   // the container or Pod of an exec command, or the image or service of a run command
+	Function  string   // the enclosing shell function
+	// FirstLine and LastLine span the outermost command that contains the call, including its here-document.
 	FirstLine, LastLine int
 
 	Output      Output
@@ -43,7 +43,7 @@ type Setting struct {
 	Background  bool
 	Negated     bool // by !
 	Ignored     bool // its failure does not count, as before `|| true`
-	Condition   bool // its status is asked for, by if, while, until, && or ||
+	Condition   bool // its exit status is tested by if, while, until, && or ||
 	Awaited     bool // it is in the condition of a loop
 	Polls       bool // it is in a loop that ends as soon as a condition holds
 
@@ -76,7 +76,8 @@ func (c Call) Outermost() string {
 	return c.Program
 }
 
-// Operands returns the arguments after the subcommand that are not flags. A flag's separate value counts as one.
+// Operands returns the arguments after the subcommand that are not flags. A flag's value is included if it is a separate
+// argument.
 func (c Call) Operands() []string {
 	operands := Operands(c.Args)
 	if engine, ok := c.Engine(); ok {

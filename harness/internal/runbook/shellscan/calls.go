@@ -8,11 +8,11 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// maxRereads bounds the work for scripts within scripts, in multiples of the text.
+// maxRereads limits the bytes parsed, including nested scripts, to this multiple of the text's length.
 const maxRereads = 8
 
 // Calls returns the calls in a text, in the order in which they begin. It reads every branch and the body of every function
-// once, and gives no variable a value. Its time and memory are linear in the text.
+// once, and does not expand variables. It uses time and memory linear in the text's length.
 func Calls(text string) []Call {
 	r := reader{budget: maxRereads * len(text)}
 	r.script(source{text, 1}, scope{})
@@ -44,7 +44,7 @@ type scope struct {
 // simple is a simple command.
 type simple struct {
 	argv  []string
-	lines []int // of each word
+	lines []int // the line number of each word
 	text  string
 }
 
@@ -59,7 +59,7 @@ func (r *reader) add(c Call, line int, text string, in scope) {
 	r.calls = append(r.calls, c)
 }
 
-// giveUp stands for commands that are nested too deeply.
+// giveUp adds an unparsed placeholder call for commands that are nested too deeply to analyze.
 func (r *reader) giveUp(line int, in scope) {
 	in.unparsed = true
 	r.add(Call{}, line, "", in)
@@ -83,7 +83,7 @@ func (r *reader) list(s source, stmts []*syntax.Stmt, in scope) {
 }
 
 func (r *reader) statement(s source, stmt *syntax.Stmt, in scope) {
-	if int(stmt.Pos().Offset()) >= len(s.text) { // it completes a fragment
+	if int(stmt.Pos().Offset()) >= len(s.text) { // the statement was only appended to complete a fragment
 		return
 	}
 	if in.depth > maxDepth {
@@ -223,7 +223,7 @@ func (r *reader) compound(s source, cmd syntax.Command, in scope) {
 	}
 }
 
-// loop reads the body of a for loop, which polls if it may end early and without a failure.
+// loop reads the body of a for loop. If the body can leave the loop early with success, its calls are marked as Polls.
 func (r *reader) loop(s source, body []*syntax.Stmt, in scope) {
 	from := len(r.calls)
 	r.list(s, body, in)
@@ -329,7 +329,7 @@ func (r *reader) command(cmd simple, in scope) {
 		inner.input = nil
 		r.script(*in.input, inner)
 	}
-	isEmptyScript := (w.scriptAt > 0 || (w.ReadsInput && in.input != nil)) && !in.unparsed // and not one that was cut off
+	isEmptyScript := (w.scriptAt > 0 || (w.ReadsInput && in.input != nil)) && !in.unparsed // really empty, not truncated
 	if len(r.calls) == before && !isEmptyScript {
 		inner.Wrappers = in.Wrappers
 		r.program(cmd, w.ReadsInput, inner)
@@ -361,7 +361,7 @@ func (r *reader) program(cmd simple, opensShell bool, in scope) {
 	}
 }
 
-// behind returns the setting of a wrapper's command.
+// behind returns the Setting of the command that the wrapper w runs.
 func (s Setting) behind(w Wrapping) Setting {
 	s.Wrappers = append(slices.Clip(s.Wrappers), w.Name)
 	s.User = cmp.Or(w.User, s.User)

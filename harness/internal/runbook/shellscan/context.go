@@ -28,17 +28,18 @@ func (s *Shell) Spans() (spans []Span) {
 // Defines reports whether the script has defined a function or an alias so far.
 func (s *Shell) Defines(name string) bool { return len(s.functions[name]) > 0 }
 
-// Wrapped reports whether a wrapper such as sudo or `command` starts the current command, which is then no function.
+// Wrapped reports whether a wrapper such as sudo or `command` starts the current command, which therefore cannot be a shell
+// function.
 func (s *Shell) Wrapped() bool { return s.inWrapper }
 
-// Doubtful reports whether the current command lacks a word that another branch gives it, as `$tool restore` does after
-// `tool=""`. Such a command is read with that word too.
+// Doubtful reports whether the current command was expanded with an empty variable that has a value in another branch, such as
+// `$tool restore` after `tool=""`. The Shell also reports the command with the non-empty value.
 func (s *Shell) Doubtful() bool { return s.doubtful }
 
-// Sought reports whether the script has asked so far if a program exists.
+// Sought reports whether the script has already tested whether a program exists.
 func (s *Shell) Sought(program string) bool { return slices.Contains(s.sought, program) }
 
-// Guarded reports whether the current command depends on a condition that asks if a program exists.
+// Guarded reports whether the current command depends on a condition that tests whether a program exists.
 func (s *Shell) Guarded(program string) bool { return slices.Contains(s.guards, program) }
 
 // noteSought records the program that a command such as `command -v` asks for.
@@ -57,7 +58,7 @@ func (s *Shell) noteSought(name string, args []string) {
 	}
 }
 
-// condition reads a condition. The programs that it asks for are Guarded until leave is called.
+// condition analyzes a condition by calling read. The programs whose existence it tests are Guarded until leave is called.
 func (s *Shell) condition(read func()) (leave func()) {
 	outer := s.guards
 	from := len(s.sought)

@@ -1,8 +1,8 @@
-// Package shellscan reads shell commands without running them. It is the only package that does, and has the one table of
-// wrappers, such as sudo and ssh, and the one table of programs.
+// Package shellscan analyzes shell commands without running them. Other packages rely on it for this, so that there is only one
+// table of programs and one table of wrappers such as sudo and ssh.
 //
-// Calls turns a text into its calls as they are typed, each with its action, user and host.
+// Calls lists the commands in a text without expanding variables, each with its action, user and host.
 //
-// A Shell follows a whole script, and tells an Observer each command. It reads every branch, with the values of the variables,
-// the functions, and the scripts that are sourced or started. A value that only a running script knows is Unknown.
+// A Shell simulates a whole script, and reports each command to an Observer. It visits every branch, and follows variables,
+// functions, and scripts that are sourced or started. A value that is known only at run time is represented by Unknown.
 package shellscan

@@ -6,18 +6,19 @@ import (
 	"strings"
 )
 
-// EngineCall is a command line of Docker, of Compose or of a program with the same syntax, taken apart.
+// EngineCall is a parsed command line of Docker, Compose or a program with the same syntax.
 type EngineCall struct {
 	Engine  string // docker, podman or nerdctl
 	Compose bool
-	Verb    string  // as run, also for `docker container run`
+	Verb    string  // the subcommand, such as "run" for both `docker run` and `docker container run`
 	Global  Options // before the verb
 	Options Options // after the verb
 	// Operands follow the verb. For run, create and exec they are the image, the service or the container, and its command.
 	Operands []string
 }
 
-// The flags of Docker and Compose, by their --help. Most flags of `docker run` take a value, so its other flags are listed.
+// The flags of Docker and Compose, from their --help. globalValued and otherValued list flags that take a value. Most flags of
+// `docker run` do, so runSwitches lists those that do not.
 const (
 	globalValued = "-H -c -f -l -n -p --ansi --config --context --env-file --file --host --log-level --namespace --parallel --profile " +
 		"--progress --project-directory --project-name --tlscacert --tlscert --tlskey"
@@ -27,7 +28,7 @@ const (
 	otherValued = "-s -t --attach --exit-code-from --filter --format --no-attach --platform --pull --restart --scale --signal --time --timeout --wait-timeout"
 )
 
-// ReadEngineCall takes a command line apart. ok is false for any other program.
+// ReadEngineCall parses a container engine's command line. ok is false for any other program.
 func ReadEngineCall(argv []string) (c EngineCall, ok bool) {
 	c.Engine, c.Compose = strings.CutSuffix(path.Base(argv[0]), "-compose")
 	if !slices.Contains([]string{"docker", "podman", "nerdctl"}, c.Engine) {
@@ -69,7 +70,8 @@ func isComputed(word string) bool { return strings.IndexAny(word, "$`"+Unknown) 
 // Detached reports whether the call leaves its containers in the background.
 func (c EngineCall) Detached() bool { return c.Options.Has("-d", "--detach", "--wait") }
 
-// wrapping returns the command that exec or run waits for. ok is false for other calls, and if the image chooses the program.
+// wrapping returns the command that exec or a foreground run executes in the container. ok is false for other calls, and if the
+// image determines the program.
 func (c EngineCall) wrapping(argv []string) (_ Wrapping, ok bool) {
 	if len(c.Operands) == 0 || (c.Verb != "exec" && (c.Verb != "run" || c.Detached())) {
 		return Wrapping{}, false
@@ -86,7 +88,7 @@ func (c EngineCall) wrapping(argv []string) (_ Wrapping, ok bool) {
 	}, true
 }
 
-// Engine takes apart a call whose own program is Docker or Compose.
+// Engine parses a call whose own program is Docker or Compose.
 func (c Call) Engine() (EngineCall, bool) {
 	return ReadEngineCall(append([]string{c.Program}, c.Args...))
 }

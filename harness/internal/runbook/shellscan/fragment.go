@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// endings complete the head of a compound command, or a command that is cut off. Their own commands are not read.
+// endings are suffixes that may make a truncated command, or the head of a compound command, parse. Their dummy command x is
+// not reported.
 var endings = []string{"\ndo x; done", "\nx; done", "\nthen x; fi", "\nx; fi", "\nx; }", "\nesac", "\nx", `"`, `'`, ")", `)"`}
 
 var (
@@ -23,8 +24,8 @@ var (
 	outerSyntax = lazyregexp.New(`^\s*((el)(if )|(then|else|do|done) |[^\s()]+\) )|;;\s*$`)
 )
 
-// fragment reads a text that is no whole script. Traces and single lines have only the head of a loop, and evidence has texts
-// whose end is cut off.
+// fragment reads text that is not a complete script. For example, a trace or a single line may contain only the head of a loop,
+// and commands stored in evidence may be truncated.
 func (r *reader) fragment(s source, problem error, in scope) {
 	in.unparsed = true
 	in.login.indirect = true
@@ -32,7 +33,7 @@ func (r *reader) fragment(s source, problem error, in scope) {
 		r.list(s, file.Stmts, in)
 		return
 	}
-	read := 0 // lines
+	read := 0 // the number of lines read so far
 	for stmt, err := range Statements(s.text) {
 		if err != nil || !strings.Contains(s.text, "\n") {
 			break
@@ -47,7 +48,7 @@ func (r *reader) fragment(s source, problem error, in scope) {
 	}
 }
 
-// completed returns the syntax tree of a text with the first ending that fits, or nil.
+// completed parses text with each of the endings appended, and returns the first syntax tree that results, or nil.
 func completed(text string, problem error) *syntax.File {
 	candidates := endings
 	if e, ok := errors.AsType[syntax.ParseError](problem); ok && openDocument.MatchString(e.Text) {
@@ -63,7 +64,7 @@ func completed(text string, problem error) *syntax.File {
 	return nil
 }
 
-// line reads one line of a fragment. If nothing else helps, it splits the line at its blanks.
+// line reads one line of a fragment. If the line cannot be parsed, it is split at white space.
 func (r *reader) line(s source, in scope) {
 	file, err := Parse("", s.text)
 	if err != nil {
@@ -80,7 +81,7 @@ func (r *reader) line(s source, in scope) {
 // OpensDocument reports whether a line seems to begin a here-document. The line need not parse, and may have a prompt.
 func OpensDocument(line string) bool { return documentStart.MatchString(line) }
 
-// OpensQuote is OpensDocument for a quote that the line does not close.
+// OpensQuote reports whether a line seems to open a quote without closing it.
 func OpensQuote(line string) bool {
 	return strings.Count(line, `"`)%2 == 1 || strings.Count(line, "'")%2 == 1
 }

@@ -1,16 +1,16 @@
 package shellscan
 
-// Login is a shell that a command opens for a person to type in.
+// Login is an interactive shell that a command such as ssh or sudo -i opens.
 type Login struct {
 	Host           string // as typed after ssh; "": the same machine
-	User           string // "": the ssh user behind ssh, and otherwise the same user
+	User           string // "" means ssh's default user or, without ssh, the current user
 	KeepsDirectory bool
-	KeepsVariables bool // those that are exported
+	KeepsVariables bool // it inherits exported variables
 }
 
-// login is the effect of a call's surroundings on a shell that it opens.
+// login records how a call's wrappers and context affect a shell that the call opens.
 type login struct {
-	indirect       bool // nobody types in it: it is in a pipeline, a compound command or a container, or has a redirection
+	indirect       bool // the shell does not get the following lines: it is in a pipeline, a compound command or a container, or has a redirection
 	losesDirectory bool
 	losesVariables bool
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Option is one flag of a program, as -u for the second letter of -iu.
+// Option is one flag with its value. Combined short flags are split, so -iu yields -i and -u.
 type Option struct{ Flag, Value string }
 
 // Options are the flags of a command line, in their order.
@@ -27,7 +27,8 @@ func (all Options) Values(flags ...string) (values []string) {
 	return values
 }
 
-// read adds the flags in the first word. It returns the words from the last one that it has used.
+// read adds the flags in args[0], consuming args[1] if it is a flag's value. It returns args starting at the last word
+// consumed.
 func (all *Options) read(args []string, takesValue func(flag string) bool) []string {
 	flag, value, joined := strings.Cut(args[0], "=")
 	if letters := args[0][1:]; isShort(args[0]) && len(flag) != len("-v") {
@@ -47,7 +48,7 @@ func (all *Options) read(args []string, takesValue func(flag string) bool) []str
 	return args
 }
 
-// among returns a test for the words of a list, which has blanks between them.
+// among returns a function that reports whether a word is in a space-separated list.
 func among(list string) func(string) bool {
 	return func(word string) bool { return slices.Contains(strings.Fields(list), word) }
 }

@@ -79,10 +79,10 @@ func Variables(text string) (found []Variable) {
 // source is a text whose commands are read: the whole text, or a script within it.
 type source struct {
 	text string
-	line int // at which it begins in the whole text
+	line int // the line of the whole text at which it begins
 }
 
-// of returns a node as it is typed.
+// of returns the source text of a node.
 func (s source) of(node syntax.Node) string {
 	to := min(int(node.End().Offset()), len(s.text))
 	return s.text[min(int(node.Pos().Offset()), to):to]
@@ -90,7 +90,8 @@ func (s source) of(node syntax.Node) string {
 
 func (s source) lineOf(node syntax.Node) int { return s.line + int(node.Pos().Line()) - 1 }
 
-// These remove the backslashes that a shell removes. Continued lines stay, so that a quoted script keeps its numbers.
+// These remove the backslashes that a shell removes. They keep line continuations, so that a quoted script keeps its line
+// numbers.
 var (
 	inQuotes   = strings.NewReplacer(`\$`, `$`, "\\`", "`", `\\`, `\`, `\"`, `"`)
 	inDocument = strings.NewReplacer(`\$`, `$`, "\\`", "`", `\\`, `\`)

@@ -9,10 +9,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// row gives the action of some programs.
+// row is an entry of the programs table. It assigns an action to the calls that match it.
 type row struct {
-	programs    string // with blanks between them
-	subcommands string // with commas between them; "": any; "-": none. "user" includes "user add"
+	programs    string // space-separated
+	subcommands string // comma-separated; "" matches any, and "-" matches none. "user" also matches "user add"
 	when        func(args []string) bool
 	action      Action
 }
@@ -153,7 +153,7 @@ var programs = []row{
 	{"firedrill", "host certify", nil, Certifies},
 }
 
-// modules has the actions of the modules of ansible-core. Those of the others depend on their arguments.
+// modules lists the ansible-core modules that always have the same action. For other modules, see moduleArguments.
 var modules = map[Action]string{
 	Reads:      "add_host async_status debug fetch find gather_facts getent group_by include_role include_tasks include_vars package_facts ping set_fact set_stats setup slurp stat",
 	Verifies:   "assert",
@@ -183,8 +183,8 @@ var moduleArguments = []struct {
 
 const serviceModules = "service systemd systemd_service"
 
-// OfModule returns the call of one of Ansible's modules, as ansible.builtin.stat. Its arguments are NAME=VALUE. In the call
-// they are flags, except for the units and the files, which are operands.
+// OfModule returns the Call for an Ansible module, such as ansible.builtin.stat. args are NAME=VALUE. Units and files become
+// operands of the Call, and all other arguments become flags.
 func OfModule(module string, args ...string) Call {
 	c := Call{Program: module[strings.LastIndex(module, ".")+1:], Path: module, Line: 1, Text: strings.Join(append([]string{module}, args...), " ")}
 	for action, names := range modules {
@@ -211,7 +211,7 @@ func OfModule(module string, args ...string) Call {
 // program is the rows of one program.
 type program struct {
 	rows []row
-	// subcommands has each subcommand and its first words. The value is true if more words may follow.
+	// subcommands contains each subcommand and each of its word prefixes. The value is true if more words may follow.
 	subcommands map[string]bool
 }
 
@@ -237,7 +237,7 @@ var programsByName = sync.OnceValue(func() map[string]program {
 	return all
 })
 
-// Lookup returns the call of a command line's own program, which may be a wrapper.
+// Lookup classifies a command line by its first word, without looking through wrappers.
 func Lookup(argv []string) Call {
 	dir, name := path.Split(argv[0])
 	c := Call{Program: name, Path: argv[0], Args: argv[1:]}
@@ -271,8 +271,9 @@ func Lookup(argv []string) Call {
 	return c
 }
 
-// readAsEtcdctl finds a subcommand such as "member list" behind an unknown program, because runbooks call etcdctl by a
-// function, a variable or `docker run`. A program that gets several commands stays unknown.
+// readAsEtcdctl looks for an etcdctl subcommand such as "member list" in the arguments of an unknown program, because runbooks
+// often call etcdctl through a function, a variable or `docker run`. If the arguments contain several commands, the call stays
+// unknown.
 func (c *Call) readAsEtcdctl() {
 	if slices.ContainsFunc(c.Args, func(arg string) bool { return strings.ContainsAny(arg, ";&") }) {
 		return
@@ -334,7 +335,7 @@ func (r row) has(subcommand string) bool {
 	return false
 }
 
-// hasFlag returns a test for flags. A short one may stand among others, as in -sq.
+// hasFlag returns a function that reports whether arguments contain one of the flags. Short flags may be combined, as in -sq.
 func hasFlag(flags string) func([]string) bool {
 	return func(args []string) bool {
 		return slices.ContainsFunc(strings.Fields(flags), func(flag string) bool {
@@ -360,7 +361,7 @@ func entersNoPod(args []string) bool { return !hasWord("cp debug exec rsh run")(
 
 func isEmpty(args []string) bool { return len(args) == 0 }
 
-// isSettings reports whether source reads a file of settings, and no script.
+// isSettings reports whether the argument of `source` looks like a settings file rather than a script.
 func isSettings(args []string) bool {
 	return len(args) == 1 && (strings.HasPrefix(args[0], "/etc/") || path.Ext(args[0]) == ".env")
 }

@@ -22,10 +22,10 @@ func (c Call) purpose() Purpose {
 	case c.Unparsed:
 		return Change
 	case purpose == Preparation && slices.ContainsFunc(c.Args, func(arg string) bool { return strings.Contains(arg, "manifests") }):
-		return Change // the kubelet starts a pod for it
+		return Change // the kubelet starts a Pod for a file in its manifests directory
 	case c.Negated, c.Program == "systemctl" && hasFlag("-q --quiet")(c.Args):
 		return max(purpose, Guard)
-	case purpose == Query && c.Output == Piped: // an empty result may be the right one
+	case purpose == Query && c.Output == Piped: // a filter such as grep may fail on an empty result that is correct
 		return Display
 	}
 	return purpose

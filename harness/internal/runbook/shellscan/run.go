@@ -11,7 +11,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// Run reads a command that is not a function.
+// Run simulates a command that is not a shell function. Nothing is executed.
 func (s *Shell) Run(argv []string) {
 	if len(argv) == 0 {
 		return
@@ -43,7 +43,7 @@ func (s *Shell) Run(argv []string) {
 	s.output = Unknown
 }
 
-// builtin follows a command that changes the shell's state or prints nothing, and reports whether it is one.
+// builtin simulates a builtin that changes the shell's state or prints nothing. It returns false for any other command.
 func (s *Shell) builtin(name string, args []string) bool {
 	switch name {
 	case ":", "true", "false", "[", "test", "exit", "return":
@@ -95,7 +95,7 @@ func (s *Shell) builtin(name string, args []string) bool {
 	return true
 }
 
-// prints returns the output of the harmless commands by which scripts compute paths and commands.
+// prints simulates the output of harmless commands, such as echo and dirname, that scripts use to compute paths and commands.
 func (s *Shell) prints(name string, args []string) (output string, ok bool) {
 	operand := cmp.Or(Last(Operands(args)), Unknown)
 	switch {
@@ -115,7 +115,7 @@ func (s *Shell) prints(name string, args []string) (output string, ok bool) {
 		return filepath.Dir(operand), true
 	case name == "readlink" || name == "realpath":
 		if target, err := filepath.EvalSymlinks(s.Absolute(operand)); err == nil && strings.HasPrefix(operand, s.dir) {
-			return target, true // the runbook is a link, and its library lies beside the target
+			return target, true // the runbook may be a symlink, with its libraries next to the target
 		}
 		return s.Absolute(operand), true
 	case name == "which" || name == "type" || (name == "command" && len(args) > 0 && strings.EqualFold(args[0], "-v")):
@@ -174,7 +174,8 @@ func (s *Shell) readInput() {
 	}
 }
 
-// find reads the actions of find. Its output is a file in the last directory that it searches.
+// find simulates the -exec and -delete actions of find(1). The simulated output is one unknown file in the last directory
+// searched.
 func (s *Shell) find(args []string) {
 	found := Unknown
 	for _, dir := range args {

@@ -12,18 +12,18 @@ import (
 )
 
 const (
-	maxStatements = 100_000 // in all, because a function is read again for each call
-	maxDepth      = 40      // of functions and scripts within each other
+	maxStatements = 100_000 // the limit on statements visited; a function's body counts again for each call
+	maxDepth      = 40      // the limit on nested functions and scripts
 )
 
-// Observer gives a Shell its files and variables, and learns what the script does.
+// Observer supplies a Shell with files and environment variables, and is notified of what the script does.
 type Observer interface {
 	// Read returns the text of a file, by its absolute path.
 	Read(path string) (string, error)
 	// Inherited returns the value of a variable that the script has not set.
 	Inherited(name string) (value string, set bool)
-	// Runs is called for each command that is not a function and does not change the shell's state. With follow, the Shell
-	// goes on to the command that it wraps, or to the script that it starts.
+	// Runs is called for each command that is not a function and does not change the shell's state. If it returns true, the
+	// Shell continues into the wrapped command or the started script.
 	Runs(argv []string) (follow bool)
 	// Writes is called for the file of a redirection, and for the files that find deletes.
 	Writes(by, path string)
@@ -31,19 +31,19 @@ type Observer interface {
 	Skips(*Script)
 }
 
-// Shell is the state of the shell that would run a script.
+// Shell simulates a script without executing anything, and reports its commands to an Observer.
 type Shell struct {
 	observer  Observer
-	dir       string // of the first script
+	dir       string // the directory of the first script
 	variables variables
 	locals    variables              // values that the current function's `local` has hidden
-	functions map[string][]*function // each definition, because a branch may choose one
+	functions map[string][]*function // all definitions of each function, because branches may define it differently
 	printed   map[*syntax.CmdSubst]string
-	input     input  // of the current command
-	output    string // of the last command
+	input     input  // the standard input of the current command
+	output    string // the standard output of the last command
 
-	script     *Script   // that is being read; nil: a string, as that of sh -c
-	callers    []command // the current command is the last
+	script     *Script   // the file being read; nil for a string, such as the argument of sh -c
+	callers    []command // the call stack, ending with the current command
 	active     []string  // files that are being read
 	depth      int
 	statements int
@@ -62,7 +62,7 @@ type input struct{ text, file string }
 // Script is a file with its text.
 type Script struct{ Path, Text string }
 
-// command is a place in a script.
+// command is a syntax node together with the script that contains it.
 type command struct {
 	script *Script
 	node   syntax.Node
@@ -84,8 +84,9 @@ func (s *Shell) Start(file *Script, args ...string) {
 	}
 }
 
-// Remote reads the command of ssh, which has the current input and none of the variables. Without a command, the input
-// has the commands. Functions stay, because scripts send them along by `declare -f`.
+// Remote simulates a command that ssh runs on another host. The command inherits the current input, but no variables. If
+// command is empty, commands are read from the input. Functions remain defined, because scripts often send them along with
+// `declare -f`.
 func (s *Shell) Remote(command string) {
 	s.subshell(func() {
 		s.variables = variables{}
@@ -122,7 +123,7 @@ func (s *Shell) Source(file *Script) {
 	s.active = s.active[:len(s.active)-1]
 }
 
-// inline reads commands in a string. Their place is that of the command that has the string.
+// inline reads the commands in a string. They are attributed to the line of the command that contains the string.
 func (s *Shell) inline(text string) {
 	if parsed := parseAny(text); parsed != nil {
 		s.within(nil, parsed)
@@ -157,7 +158,7 @@ func (s *Shell) open(name string) *Script {
 	return &Script{path, text}
 }
 
-// Uncalled reads the functions whose call was not seen.
+// Uncalled analyzes the functions that have not been called so far.
 func (s *Shell) Uncalled() {
 	for _, name := range slices.Sorted(maps.Keys(s.functions)) {
 		for _, f := range s.functions[name] {
@@ -168,7 +169,7 @@ func (s *Shell) Uncalled() {
 	}
 }
 
-// Computed reports whether the name of a command was not known, so that it may be any function's.
+// Computed reports whether any command had an unknown name, and so might have called any function.
 func (s *Shell) Computed() bool { return s.computed }
 
 // Exhausted reports whether the script has too many commands to follow them all.
@@ -178,8 +179,8 @@ func (s *Shell) Exhausted() bool { return s.statements > maxStatements }
 // background, under timeout, or into a pipe.
 func (s *Shell) Bounded() bool { return s.bounded }
 
-// Place returns the place of the current command, or nil outside a script. The line is the innermost that names the
-// program, because `retry ssh m1` says more than the `"$@"` in retry.
+// Place returns the file and line of the current command, or nil outside a script. It picks the innermost caller whose line
+// mentions the program, because `retry ssh m1` is more informative than the `"$@"` inside retry.
 func (s *Shell) Place(program string) (file *Script, line int) {
 	if len(s.callers) == 0 {
 		return nil, 0

@@ -4,7 +4,7 @@ import (
 	"slices"
 )
 
-// Answers reports whether the exit status of a call may be an answer, and no failure.
+// Answers reports whether a call's nonzero exit status may simply mean "no", as with test or grep, rather than a failure.
 func (c Call) Answers() bool {
 	return c.Is(Probes, Asks) || slices.Contains([]string{"[", "[[", "((", "test", "grep", "ls", "getopts"}, c.Program)
 }
@@ -17,11 +17,11 @@ func (c Call) Computes() bool {
 // ComparesNumbers reports whether a test asks if a number is less or greater than another.
 func (c Call) ComparesNumbers() bool { return c.Is(Tests) && hasWord("-lt -le -gt -ge")(c.Args) }
 
-// TestsFile reports whether a test asks for a file.
+// TestsFile reports whether a call is a file test, such as [ -f FILE ].
 func (c Call) TestsFile() bool { return c.Is(Tests) && hasWord("-d -e -f -r -s -x")(c.Args) }
 
-// SeemsReadOnly reports whether a call that the table does not know has the whole word of a read-only subcommand, as in
-// `vault status`. The words after a wrapper belong to another program.
+// SeemsReadOnly reports whether an unknown command has an argument that usually names a read-only subcommand, as in `vault
+// status`. It is false for wrappers, whose arguments belong to another program.
 func (c Call) SeemsReadOnly() bool {
 	_, wraps := Unwrap(append([]string{c.Path}, c.Args...))
 	return c.Is(Other) && !wraps && hasWord("info list logs ls ps status version --list --status --version")(c.Args)

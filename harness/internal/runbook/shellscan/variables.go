@@ -12,13 +12,13 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// Unknown stands for text that is known only when the script runs. A shell reads it as an ordinary letter.
+// Unknown is a placeholder for text that is known only at run time. The shell parser treats it as an ordinary character.
 const Unknown = "\x01"
 
 const (
-	maxValues     = 32       // of one variable
-	maxFields     = 256      // of one word, as {1..1000}, and of an array
-	maxValueBytes = 64 << 10 // of one value
+	maxValues     = 32       // possible values per variable
+	maxFields     = 256      // fields per array or expanded word, such as {1..1000}
+	maxValueBytes = 64 << 10 // bytes per value
 )
 
 // variables has the values that each variable may have, one for each branch that set it. A value is a list, as an
@@ -37,7 +37,7 @@ func (v variables) of(name string) [][]string {
 	return [][]string{nil}
 }
 
-// with returns the values and one more, unless they have it.
+// with adds value to values, unless it is already present or maxValues is reached.
 func with(values [][]string, value []string) [][]string {
 	if len(values) == maxValues || slices.ContainsFunc(values, func(v []string) bool { return slices.Equal(v, value) }) {
 		return values
@@ -55,7 +55,8 @@ func (s *Shell) subshell(read func()) {
 	s.locals = locals
 }
 
-// maybe reads commands that may not run. Afterwards a variable has its old values and its new ones.
+// maybe analyzes commands that may or may not run. Afterwards, each variable's possible values include both the old and the new
+// ones.
 func (s *Shell) maybe(read func()) {
 	before := maps.Clone(s.variables)
 	read()
@@ -66,7 +67,7 @@ func (s *Shell) maybe(read func()) {
 	}
 }
 
-// choice is an environment in which each variable has its n-th value, or its last.
+// choice is an environment that picks one possible value for each variable: the n-th, or the last if there are fewer.
 type choice struct {
 	shell *Shell
 	n     int
@@ -74,7 +75,7 @@ type choice struct {
 	blank bool // a variable that was read is empty, and has other values
 }
 
-// choices calls read until each value of each variable that it reads was used once.
+// choices calls read repeatedly, until every possible value of every variable that read uses has been tried.
 func (s *Shell) choices(read func(*choice)) {
 	for n, more := 0, true; more; n++ {
 		c := &choice{shell: s, n: n}
@@ -114,7 +115,7 @@ func (c *choice) Get(name string) expand.Variable {
 		value = []string{strconv.Itoa(len(c.value("@")))}
 	case name == "BASH_SOURCE" && c.shell.script != nil:
 		value = []string{c.shell.script.Path}
-	case name != "IFS": // it is mostly set for one read, and restored in ways that are not followed
+	case name != "IFS": // IFS is ignored: scripts usually set it for one `read`, and restore it in ways that are not tracked
 		value = c.value(name)
 	}
 	switch {
@@ -135,7 +136,8 @@ func (c *choice) Set(name string, v expand.Variable) error {
 	return nil
 }
 
-// config has no way to read directories, so patterns stay as they are.
+// config returns the configuration for expanding words. It provides no access to directories, so glob patterns are not
+// expanded.
 func (c *choice) config() *expand.Config {
 	return &expand.Config{
 		Env: c,
@@ -176,8 +178,8 @@ func (c *choice) text(how func(*expand.Config, *syntax.Word) (string, error), wo
 	return text
 }
 
-// survives reports whether an expansion returned. Package expand panics at some that shells accept, as a pattern
-// that is not UTF-8.
+// survives runs an expansion, and returns false if it panics. Package expand panics on some input that shells accept, such as a
+// pattern that is not valid UTF-8.
 func survives(expansion func()) (ok bool) {
 	defer func() { ok = recover() == nil }()
 	expansion()
@@ -223,7 +225,7 @@ func (s *Shell) Latest(name string) string {
 	return strings.Join((&choice{shell: s}).value(name), " ")
 }
 
-// Absolute returns a path from the current directory, which is unknown until the script changes it.
+// Absolute resolves a path against the current directory, which is Unknown until the script changes it.
 func (s *Shell) Absolute(path string) string {
 	if filepath.IsAbs(path) || strings.HasPrefix(path, Unknown) {
 		return filepath.Clean(path)
@@ -231,5 +233,5 @@ func (s *Shell) Absolute(path string) string {
 	if whole := filepath.Join(s.Latest("PWD"), path); filepath.IsAbs(whole) || strings.HasPrefix(whole, Unknown) {
 		return whole
 	}
-	return Unknown + "/" + path // it leaves the unknown directory by ..
+	return Unknown + "/" + path // a leading ".." made Join drop the Unknown directory
 }

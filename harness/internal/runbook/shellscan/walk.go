@@ -174,7 +174,7 @@ func (s *Shell) simple(n *syntax.CallExpr) {
 		s.walk(word)
 	}
 	var commands [][]string
-	var blank []bool // for each command
+	var blank []bool // for each command, the value of choice.blank
 	s.choices(func(c *choice) {
 		commands = with(commands, c.fields(n.Args...))
 		if len(blank) < len(commands) {

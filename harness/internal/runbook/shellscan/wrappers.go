@@ -9,11 +9,11 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// wrapper is a program that runs the command in its arguments. Its lists have blanks between their words.
+// wrapper describes a program, such as sudo, that runs the command in its arguments. Its lists of flags are space-separated.
 type wrapper struct {
-	verb     string // the subcommand by which it does so
+	verb     string // the subcommand that runs a command, such as exec
 	valued   string // the flags that take a value
-	operands int    // before the command, as the duration of timeout
+	operands int    // the number of operands before the command, such as timeout's duration
 	kind     wrapperKind
 	never    string // the flags with which it runs no command
 	script   string // the flags whose value is a script
@@ -24,8 +24,8 @@ type wrapperKind int
 
 const (
 	plain     wrapperKind = iota
-	tuner                 // it changes neither the command's arguments, its variables nor its user
-	joiner                // it joins the command's words to a script
+	tuner                 // it leaves the command's arguments, environment and user unchanged
+	joiner                // it joins its arguments into a script
 	shell                 // it reads a string, a file or its input
 	sudoLike              // it runs the command as root, or as the user of a flag
 	suLike                // it starts a shell as root, or as the user in its operand
@@ -38,7 +38,7 @@ var (
 	podExec = wrapper{kind: container, verb: "exec", operands: 1, valued: "-c -n -s --container --namespace --context --kubeconfig --server --request-timeout"}
 )
 
-// wrappers is the table of wrappers. ReadEngineCall knows Docker and Compose.
+// wrappers is the table of wrappers. Docker and Compose are handled by ReadEngineCall instead.
 var wrappers = map[string]wrapper{
 	"builtin":  {},
 	"busybox":  {},
@@ -82,18 +82,18 @@ var wrappers = map[string]wrapper{
 	"k":      podExec, "kubectl": podExec, "oc": podExec,
 }
 
-// Wrapping is the call of a wrapper, taken apart. It runs at most one of Argv, Script, File and its input.
+// Wrapping is a parsed call of a wrapper. The wrapper runs at most one of Argv, Script, File and its standard input.
 type Wrapping struct {
 	Name string
 	Own  []string // the wrapper's words before the command, with its name
 	Options
-	Env []string // NAME=VALUE, of env and sudo
+	Env []string // the NAME=VALUE arguments of env and sudo
 
 	Argv       []string
 	Script     string
-	File       string   // of a shell
+	File       string   // the script file passed to a shell
 	ReadsInput bool     // a shell reads commands from its input
-	Params     []string // of a shell's script, from $1
+	Params     []string // a shell script's positional parameters, starting with $1
 
 	User, Host, Container string
 
@@ -101,13 +101,13 @@ type Wrapping struct {
 	scriptAt int // the index of the script's first word in the command line; 0: there is no script
 }
 
-// Tunes reports whether the wrapper changes neither the command's arguments, its variables nor its user, as nice.
+// Tunes reports whether the wrapper leaves the command's arguments, environment and user unchanged, as nice does.
 func (w Wrapping) Tunes() bool { return w.kind == tuner }
 
 // IsShell reports whether a program is a shell.
 func IsShell(program string) bool { return wrappers[path.Base(program)].kind == shell }
 
-// Unwrap takes the outermost wrapper off a command line. ok is false if its program is no wrapper.
+// Unwrap parses the outermost wrapper of a command line. ok is false if the program is not a wrapper.
 func Unwrap(argv []string) (_ Wrapping, ok bool) {
 	if len(argv) == 0 {
 		return Wrapping{}, false
@@ -150,7 +150,7 @@ func Unwrap(argv []string) (_ Wrapping, ok bool) {
 func (w *Wrapping) readOwn(row wrapper, argv []string) (operand string, rest []string, ok bool) {
 	verb := strings.Fields(row.verb)
 	operands := row.operands
-	ended := false // by --
+	ended := false // "--" has ended the flags
 	for rest = argv[1:]; len(rest) > 0; rest = rest[1:] {
 		switch arg := rest[0]; {
 		case arg == "--" && !ended:

@@ -1,6 +1,6 @@
-// Package starter fills the templates of the starter runbooks with the facts of a cluster.
+// Package starter generates starter runbooks by filling in templates with a cluster's configuration.
 //
-// The scripts run on production servers. So the package refuses a cluster whose files leave an essential fact open, and warns of
-// the risks that a script cannot check. The templates are in package recovery, which the harness may not import. The tests are
-// in cmd/firedrill/internal/starter, where the two meet.
+// The scripts run on production servers, so the package rejects a cluster whose files do not determine an essential setting,
+// and warns of risks that a script cannot check. The templates are in package recovery, which the harness must not import. The
+// tests are therefore in cmd/firedrill/internal/starter, which can import both.
 package starter

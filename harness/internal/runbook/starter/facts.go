@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// fact is a variable of a script that has a value for each host.
+// fact is a variable of the generated script that has a value for each host.
 type fact struct {
 	name string
 	of   func(member) string

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// checkCluster returns why the script does not fit the cluster as a whole, or nil.
+// checkCluster returns an error if the script does not support the cluster as a whole.
 func (s *site) checkCluster() error {
 	c := s.cluster
 	v := s.version()
@@ -35,7 +35,7 @@ func (s *site) checkCluster() error {
 	return nil
 }
 
-// checkMember returns why the script does not fit a host, or nil.
+// checkMember returns an error if the script does not support a host.
 func (s *site) checkMember(m member) error {
 	switch {
 	case m.Container != nil && m.Container.Provisional:
@@ -66,7 +66,7 @@ func (s *site) checkMember(m member) error {
 
 var (
 	localURL = lazyregexp.New(`//(localhost|127\.[\d.]+|0\.0\.0\.0):`)
-	// ownFileSystem matches the settings of a unit with which etcd's paths or user are not those of the host (systemd.exec(5)).
+	// ownFileSystem matches unit settings that make etcd's paths or user differ from the host's (systemd.exec(5)).
 	ownFileSystem = lazyregexp.New(`(?im)^\s*(DynamicUser\s*=\s*(1|y|t|on)|(RootDirectory|RootImage)\s*=\s*/).*`)
 )
 

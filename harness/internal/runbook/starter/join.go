@@ -13,7 +13,7 @@ import (
 const (
 	stateSetting   = "initial-cluster-state"
 	membersSetting = "initial-cluster"
-	// anchorSetting marks the place for a setting that is missing. Every member of a larger cluster has it.
+	// anchorSetting is the setting before which a missing setting is inserted. Every member of a multi-member cluster has it.
 	anchorSetting = "initial-advertise-peer-urls"
 )
 
@@ -23,7 +23,7 @@ type joinEdit struct {
 	rules rules
 }
 
-// rule is a command of sed -E. Its pattern means the same to package regexp.
+// rule is a `sed -E` command. Its pattern must have the same meaning in sed and in package regexp.
 type rule struct {
 	pattern     string
 	replacement string // with ${1} for a group; "": the line is deleted
@@ -100,10 +100,12 @@ func findJoinEdit(c *layout.Cluster, m member) (joinEdit, error) {
 	return joinEdit{}, errors.New("cannot make etcd join a running cluster by editing one file: set initial-cluster and initial-cluster-state in the same file")
 }
 
-// saysExisting is the test by which the script notices that a file has changed too much for its edit.
+// saysExisting mirrors the check with which the generated script verifies its edit, in case the file has changed since the
+// script was generated.
 var saysExisting = lazyregexp.New(`(?im)^[^#\n]*initial.cluster.state.*existing`)
 
-// candidates returns edits that set the state to existing, and the initial cluster to members unless that is empty.
+// candidates returns edits that may set initial-cluster-state to "existing" and, if members is not empty, initial-cluster to
+// members.
 func candidates(m member, text, members string) (all []rules) {
 	asFlag := func(name string) string { return name }
 	asVariable := func(name string) string { return "ETCD_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_")) }
@@ -131,7 +133,8 @@ func candidates(m member, text, members string) (all []rules) {
 	return all
 }
 
-// insertions returns edits that add the state before the anchor: on a line in the same style, or within a command line.
+// insertions returns edits that insert the state setting before the anchor setting, either on its own line in the same style or
+// within a command line.
 func insertions(state, anchor string) (edits []rules) {
 	for _, start := range []string{`[- ]*`, `\s*export `, `\s*Environment="?`, `[- ]*"-*`, `\s*-+en?v? "?`} {
 		for _, end := range []string{"", `"`, ` \`, `" \`, `",`} {

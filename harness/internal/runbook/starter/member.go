@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// member is a host as a script sees it.
+// member is a cluster member, with the additional details that the generated script needs.
 type member struct {
 	layout.Member
 	sshHost string
@@ -51,7 +51,7 @@ func pathOnNode(f layout.File) string {
 	return "/" + below
 }
 
-// walDir returns "" if the write-ahead log is at its default place.
+// walDir returns the directory of the write-ahead log, or "" if it is the default.
 func (m member) walDir() string {
 	if dir := m.setting("wal-dir"); dir != path.Join(m.DataDir, "member/wal") {
 		return dir
@@ -69,7 +69,8 @@ func (m member) volume() string {
 	return name
 }
 
-// knowsOwner reports whether the host can name etcd's user. A container's user may come from its image.
+// knowsOwner reports whether etcd's user can be passed to chown on the host. A container's user name may exist only in its
+// image.
 func (m member) knowsOwner() bool {
 	return m.Supervisor() == layout.Systemd || isNumber(m.User)
 }
@@ -87,8 +88,8 @@ func (m member) owner() string {
 	return m.User + ":" + m.Group
 }
 
-// toolPath returns the command for etcdctl or etcdutl, or "" if the node lacks it. It avoids the user's wrappers, because etcdctl
-// refuses a flag that a variable sets too.
+// toolPath returns the command for etcdctl or etcdutl, or "" if the node lacks it. It avoids the user's wrapper scripts,
+// because they may set ETCDCTL_ variables, and etcdctl rejects a flag whose variable is also set.
 func (m member) toolPath(tool string) string {
 	for _, name := range m.Tools() {
 		if path.Base(name) == tool {
@@ -112,7 +113,8 @@ func (m member) hasShortPath() bool {
 
 // client returns a certificate on the node with which a client can connect.
 func (m member) client(auth *layout.Auth) harness.TLSFiles {
-	// Those of cluster.yaml come first. They may exist only on a workstation, but they are the likeliest to name an administrator.
+	// m.Clients starts with the certificates from cluster.yaml. They may exist only on a workstation, so prefer them only if
+	// etcd authenticates by certificate, because they are the most likely to identify an administrator.
 	namesUser := auth != nil && auth.ByCertificate
 	for _, c := range m.Clients {
 		if namesUser || !slices.Contains(m.OperatorKeys, c.ClientKey) {
@@ -123,7 +125,7 @@ func (m member) client(auth *layout.Auth) harness.TLSFiles {
 		return m.Clients[0]
 	}
 
-	// Unlike a server's certificate, a peer's must also be valid for a client.
+	// Prefer the peer certificate: unlike a server certificate, it must also be valid for client authentication.
 	if m.TLS.PeerCert != "" && m.setting("peer-trusted-ca-file") == m.TLS.CA {
 		return harness.TLSFiles{CA: m.TLS.CA, ClientCert: m.TLS.PeerCert, ClientKey: m.TLS.PeerKey}
 	}

@@ -14,7 +14,8 @@ const factsLine = "\n@FACTS@\n"
 // lineWidth is the length above which warnings and arrays are wrapped.
 const lineWidth = 130
 
-// render returns the script. The facts go in last, so that none of their values is mistaken for a part of the template.
+// render returns the script. The variable declarations are inserted last, so that their values cannot be mistaken for template
+// text.
 func (s *site) render(templates fs.FS) (string, error) {
 	t, err := template.New("").Funcs(template.FuncMap{"quote": quote, "wrap": wrap}).ParseFS(templates, "starter/*.tmpl")
 	if err != nil {
@@ -43,7 +44,7 @@ func (s *site) render(templates fs.FS) (string, error) {
 
 var plainWord = lazyregexp.New(`^[\w@./:-]+$`)
 
-// quote returns a value as bash reads it back. Unlike words.Quote, it is also safe for characters that cannot be printed.
+// quote quotes a value for bash if necessary. Unlike words.Quote, it is also safe for unprintable characters.
 func quote(value string) string {
 	if plainWord.MatchString(value) {
 		return value
@@ -51,7 +52,8 @@ func quote(value string) string {
 	return alwaysQuote(value)
 }
 
-// alwaysQuote is for assignments, where ShellCheck takes a bare word such as admin for a forgotten command substitution.
+// alwaysQuote quotes even a plain word. It is used in assignments, where ShellCheck would mistake a bare word such as admin for
+// a forgotten command substitution.
 func alwaysQuote(value string) string {
 	return "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
 }

@@ -10,17 +10,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// site is the data of a template. Its exported fields choose the parts of the script.
+// site describes the user's cluster to a template. Its exported fields select which parts of the script are generated.
 type site struct {
 	setup
 
 	Joins          bool   // the script adds a member to a running cluster, instead of starting a new cluster
-	Tool           string // the one program of etcd that the script calls
-	SearchesImages bool   // a node of Kubernetes lacks Tool
+	Tool           string // the etcd tool that the script calls: etcdctl or etcdutl
+	SearchesImages bool   // a Kubernetes node lacks Tool, so the script takes it from etcd's image
 	HasPeers       bool
 	HasWALDir      bool
 	HasDependents  bool
-	KnowsOwner     bool // or else new data get the owner of the data directory
+	KnowsOwner     bool // etcd's user is known; otherwise new data gets the owner of the data directory
 	NeedsSudo      bool
 	NeedsPath      bool // sudo's PATH may lack crictl or docker
 	NeedsPassword  bool
@@ -39,13 +39,13 @@ type site struct {
 type setup struct {
 	InPod, InDocker     bool
 	HasUnit, HasCompose bool
-	FindsContainer      bool // by its name or by Compose's labels
-	HasVolume           bool // the data are in a named volume
-	IsUnpublished       bool // only the container's own address has the client port
-	HasTLS              bool // for clients
+	FindsContainer      bool // the container can be identified by its name or Compose labels
+	HasVolume           bool // the data is in a named volume
+	IsUnpublished       bool // the client port is reachable only at the container's own address
+	HasTLS              bool // clients connect with TLS
 }
 
-// newSite returns the site for one script, or the reason why that script does not fit.
+// newSite returns the template data for one script, or an error if the script does not support the cluster.
 func newSite(c *layout.Cluster, file string) (*site, error) {
 	s := &site{file: file, cluster: c, Joins: file == replaceFile, HasPeers: len(c.Members) > 1, NeedsSudo: c.SSHUser != "root"}
 	for _, m := range c.Members {
@@ -89,7 +89,7 @@ func (s *site) readBackups() {
 	}
 }
 
-// chooseTool prefers a program that all nodes have. In etcd 3.5, etcdctl can still do the work of etcdutl.
+// chooseTool sets Tool, preferring a program that all nodes have. In etcd 3.5, etcdctl can still do the work of etcdutl.
 func (s *site) chooseTool() error {
 	candidates := []string{"etcdutl"}
 	switch {

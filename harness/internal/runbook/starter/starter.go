@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// Runbook is a script for the workstation, and the keys with which a plan tests it.
+// Runbook is a generated script that runs on the workstation, with the plan settings needed to test it.
 type Runbook struct {
 	File, Script     string
 	Args, Input, Env []string
@@ -26,7 +26,7 @@ const (
 	replaceFile = "replace-member.sh"
 )
 
-// unfitError is the reason why no template fits.
+// unfitError explains why no template supports the cluster or the disaster.
 type unfitError struct{ error }
 
 func (unfitError) Is(target error) bool { return target == errors.ErrUnsupported }
