@@ -43,7 +43,7 @@ func (p DcosRestore) Steps(hosts []string) ([]harness.Step, error) {
 			Do: harness.FetchBackup{To: snapshotPath}, Completes: harness.Fetch,
 			Why: "simulates Ark, which reads backups for the package's restore command; done before anything is wiped, in case no backup is intact"},
 	}
-	steps = append(steps, clearAway(harness.Everyone, p.From, uninstalling)...)
+	steps = append(steps, stopAndWipe(harness.Everyone, p.From, uninstalling)...)
 	initial := clusterOf(hosts)
 	return append(steps,
 		harness.Step{Name: "restore the backup on every host", From: p.From, On: harness.Everyone, AtOnce: true,
@@ -76,7 +76,7 @@ func (p DcosScaleUp) Steps(hosts []string) ([]harness.Step, error) {
 	on := harness.Hosts(first)
 	fetch := harness.Step{Name: "fetch the backup", From: from, On: on, Do: harness.FetchBackup{To: snapshotPath}, Completes: harness.Fetch,
 		Why: "simulates Ark, which reads backups for the package's restore command; done before anything is wiped, in case no backup is intact"}
-	steps := append(append([]harness.Step{fetch}, clearAway(harness.Everyone, from, uninstalling)...),
+	steps := append(append([]harness.Step{fetch}, stopAndWipe(harness.Everyone, from, uninstalling)...),
 		harness.Step{Name: "restore the backup to a new cluster", From: from, On: on, Replaces: true, Completes: harness.Restore, Do: restoreSnapshot(snapshotPath, onlyMember, "{{token}}")},
 		harness.Step{Name: "start etcd on " + first, From: from, On: on, Do: startWith(first, "initial-cluster="+onlyMember, "initial-cluster-state=new")},
 		harness.Step{Name: "wait until " + first + " is healthy", On: on, Await: true, Do: healthy(first),

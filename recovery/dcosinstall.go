@@ -28,7 +28,7 @@ func (p DcosReinstall) Steps(hosts []string) ([]harness.Step, error) {
 	}
 	from := DcosScenario("Scenario 1")
 	first := harness.Hosts(hosts[0])
-	steps := clearAway(harness.Everyone, from, uninstalling)
+	steps := stopAndWipe(harness.Everyone, from, uninstalling)
 	steps = append(steps,
 		harness.Step{Name: "repair the disk of " + p.Failed, On: harness.Hosts(p.Failed), Do: repairDisk,
 			Why: "simulates repairing the machine; the agent is unhealthy because the data directory cannot be created"},

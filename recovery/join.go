@@ -66,8 +66,8 @@ func restoreSnapshot(snapshot, initial, token string, more ...string) harness.Sc
   ` + strings.Join(append([]string{"--initial-cluster " + initial + " --initial-cluster-token " + token}, more...), " "))
 }
 
-// clearAway stops etcd on hosts and removes its data.
-func clearAway(who harness.Selector, from harness.Source, as string) []harness.Step {
+// stopAndWipe stops etcd on hosts and removes its data.
+func stopAndWipe(who harness.Selector, from harness.Source, as string) []harness.Step {
 	return []harness.Step{
 		{Name: "stop etcd on the remaining hosts", From: from, On: who, AtOnce: true, Do: stopEtcd,
 			Why: "simulates " + as + ", which stops the running members"},

@@ -67,7 +67,7 @@ func (p MemberReplace) Steps(hosts []string) ([]harness.Step, error) {
 	return append(steps,
 		harness.Step{Name: "wait until every member is healthy", From: reconfiguration("replace a failed machine"), On: on, Await: true,
 			Do: healthy(members...)},
-		harness.Step{Name: "point clients at all members", Do: harness.Announce{Hosts: members}, Why: p.dialled()},
+		harness.Step{Name: "point clients at all members", Do: harness.Announce{Hosts: members}, Why: p.announceReason()},
 	), nil
 }
 
@@ -80,8 +80,8 @@ func (p MemberReplace) order(heir string) harness.Step {
 	return s
 }
 
-// dialled returns the reason for updating the clients' endpoints.
-func (p MemberReplace) dialled() string {
+// announceReason returns the reason for updating the clients' endpoints.
+func (p MemberReplace) announceReason() string {
 	if p.NewName {
 		return "the new member has a different address, and " + p.Lost + " must not receive requests if it returns"
 	}

@@ -45,7 +45,7 @@ func (p RkeRestore) Steps(hosts []string) ([]harness.Step, error) {
 	first := harness.Hosts(nodes[0])
 	steps = append(steps, p.pull(all, first)...)
 	if p.NewNodes { // new nodes have data only if the procedure is rerun
-		steps = append(steps, clearAway(all, rke("2, step 5, rke etcd snapshot-restore"), "the first part of rke etcd snapshot-restore")...)
+		steps = append(steps, stopAndWipe(all, rke("2, step 5, rke etcd snapshot-restore"), "the first part of rke etcd snapshot-restore")...)
 	} else {
 		steps = append(steps, clean(all)...)
 	}

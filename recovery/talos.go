@@ -51,10 +51,10 @@ func (p TalosRecover) Steps(hosts []string) ([]harness.Step, error) {
 	first := slices.Concat(p.Survivors, hosts)[0]
 	var steps []harness.Step
 	if len(p.Survivors) > 0 {
-		steps = append(steps, talosLook(p.Survivors, false)...)
-		steps = append(steps, p.getHold(first))
+		steps = append(steps, talosInspect(p.Survivors, false)...)
+		steps = append(steps, p.obtainSnapshot(first))
 		steps = append(steps, p.machineTypes()...)
-		steps = append(steps, clearAway(harness.Hosts(p.Survivors...), talos("preparing control plane nodes"), "talosctl reset of the EPHEMERAL partition")...)
+		steps = append(steps, stopAndWipe(harness.Hosts(p.Survivors...), talos("preparing control plane nodes"), "talosctl reset of the EPHEMERAL partition")...)
 	}
 	steps = append(steps,
 		harness.Step{Name: "order new nodes", From: talos("preparing control plane nodes"), Do: harness.NewHosts{Names: lost}},
@@ -63,7 +63,7 @@ func (p TalosRecover) Steps(hosts []string) ([]harness.Step, error) {
 			Why: "simulates restoring the machine configuration from its backup"},
 	)
 	if len(p.Survivors) == 0 {
-		steps = append(steps, p.getHold(first))
+		steps = append(steps, p.obtainSnapshot(first))
 	}
 	steps = append(append(steps, preparing()), p.bootstrap(first)...)
 	members := []string{first}
@@ -78,9 +78,9 @@ func (p TalosRecover) Steps(hosts []string) ([]harness.Step, error) {
 	), nil
 }
 
-// talosLook compares the nodes' member lists and checks for a quorum. A restore stops if there is a quorum, and a member
+// talosInspect compares the nodes' member lists and checks for a quorum. A restore stops if there is a quorum, and a member
 // replacement stops if there is none.
-func talosLook(nodes []string, wanted bool) []harness.Step {
+func talosInspect(nodes []string, wanted bool) []harness.Step {
 	const members = "member list"
 	list := `list=$(wget -qO- {{peer name}}/members) && echo "$list"`
 	first := harness.Hosts(nodes[0])
@@ -127,8 +127,8 @@ echo "STATE Preparing"`),
 		Why: "simulates talosctl service etcd"}
 }
 
-// getHold puts the recovery source on the bootstrap node: a new snapshot, the latest backup, or a copy of the node's database.
-func (p TalosRecover) getHold(node string) harness.Step {
+// obtainSnapshot puts the recovery source on the bootstrap node: a new snapshot, the latest backup, or a copy of the node's database.
+func (p TalosRecover) obtainSnapshot(node string) harness.Step {
 	on := harness.Hosts(node)
 	figures := func(hash, revision, keys, size string) []harness.Fact {
 		return []harness.Fact{
@@ -192,5 +192,5 @@ func (p TalosReplace) Steps(hosts []string) ([]harness.Step, error) {
 		return nil, err
 	}
 	others := without(hosts, p.Lost)
-	return append(talosLook(others, true), replace...), nil
+	return append(talosInspect(others, true), replace...), nil
 }

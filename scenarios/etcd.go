@@ -161,7 +161,7 @@ func carelessRestores() []Control {
 				instead("fetch the snapshot to every host", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
 		{Name: "old-token-and-old-disk", Summary: "m2 and m3 are restored with the old token, m1 starts from its old disk",
 			Catches: "cluster-id", Containers: true,
-			Scenario: hurried(withMistakes(etcdSnapshotRestore(),
+			Scenario: withDeadline(withMistakes(etcdSnapshotRestore(),
 				skip("move the old data of m1 aside"),
 				on("restore the snapshot on every host", harness.AllBut("m1")),
 				rewrite("restore the snapshot on every host", "{{token}}-restored", "{{token}}"),
@@ -179,7 +179,7 @@ func carelessRestores() []Control {
 			Scenario: strictly(etcdSnapshotRestore())},
 		{Name: "backup-job-died", Summary: "the backup job stopped silently, and its last backup is restored as documented",
 			Catches:  "loss-within-policy",
-			Scenario: died(etcdSnapshotRestore(), 2)},
+			Scenario: withDeadBackupJob(etcdSnapshotRestore(), 2)},
 		{Name: "alarm-carried-over", Summary: "the last backup has a NOSPACE alarm, which the restored cluster keeps under an old member's ID",
 			// The alarm blocks writes, so the health check would never succeed.
 			Catches: "no-alarms", Containers: true,
@@ -225,7 +225,7 @@ func carelessReplacements() []Control {
 		{Name: "quorum-lost-in-a-replacement", Summary: "after the lost member is removed, etcd on m2 is stopped temporarily",
 			Catches: "no-outage-beyond-election",
 			// Wait for etcd to exit, because it serves for a few more seconds during its shutdown.
-			Scenario: hurried(withMistakes(dcosPodReplace(), after("remove the lost member", harness.Step{Name: "stop etcd on m2 for a while", On: harness.Hosts("m2"),
+			Scenario: withDeadline(withMistakes(dcosPodReplace(), after("remove the lost member", harness.Step{Name: "stop etcd on m2 for a while", On: harness.Hosts("m2"),
 				Do: harness.Script("mkdir -p /root && mv " + harness.ManifestPath + " /root/etcd.yaml\n" +
 					"while pidof etcd; do sleep 0.2; done\nsleep 20\nmv /root/etcd.yaml " + harness.ManifestPath)})), 90*time.Second)},
 		{Name: "outage-too-long", Summary: "the restore is correct, but the outage limit is only 0.1 s",

@@ -139,7 +139,7 @@ func carelessSurvivors() []Control {
 				once("verify that etcd on m1 is OK"))},
 		{Name: "survivor-wiped-with-the-others", Summary: "the old data is removed on every master, and m1 starts an empty cluster",
 			Catches: "cut-at-survivor",
-			Scenario: hurried(withMistakes(kubeadmStaleSurvivor(),
+			Scenario: withDeadline(withMistakes(kubeadmStaleSurvivor(),
 				after("wait until etcd has stopped on all masters", harness.Step{Name: "remove the old data everywhere", On: harness.Everyone, Do: harness.Script("rm -rf " + harness.DataDir)}),
 				rewrite("add --force-new-cluster to the manifest of m1", "`force-new-cluster=true`", "`initial-cluster=m1=` (peer `m1`)")), 20*time.Second)},
 		{Name: "third-master-forgotten", Summary: "m2 is added back, and the recovery stops at two members",
@@ -151,7 +151,7 @@ func carelessSurvivors() []Control {
 			Scenario: sure},
 		{Name: "survivor-not-behind", Summary: "m1 is up to date, so the drill does not test data loss from a stale survivor",
 			Catches: "survivor-was-behind", Premise: true,
-			Scenario: hurried(current, 5*time.Second)},
+			Scenario: withDeadline(current, 5*time.Second)},
 	}
 }
 

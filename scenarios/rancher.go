@@ -116,7 +116,7 @@ func carelessRancher() []Control {
 	return []Control{
 		{Name: "disaster-in-a-healthy-cluster", Summary: "the disaster script is run on m1 without checking the cluster's health",
 			Catches:  "procedure-refused",
-			Scenario: hurried(withMistakes(rancherHealthyStop(), skip("check that the cluster is unhealthy")), 25*time.Second)},
+			Scenario: withDeadline(withMistakes(rancherHealthyStop(), skip("check that the cluster is unhealthy")), 25*time.Second)},
 		{Name: "stopped-before-asking", Summary: "etcd on m1 is stopped before the cluster's health is checked",
 			Catches: "nothing-changed", Says: "etcd on m1",
 			Scenario: withMistakes(rancherHealthyStop(), first(stop),
@@ -125,7 +125,7 @@ func carelessRancher() []Control {
 			// Writes that the survivor acknowledged as a single member are lost. Hashes cannot be compared reliably, because the survivor
 			// responds only in some runs.
 			Catches:  "cut-at-survivor",
-			Scenario: hurried(withMistakes(rancherDirtyHosts(), bothAtOnce), 30*time.Second)},
+			Scenario: withDeadline(withMistakes(rancherDirtyHosts(), bothAtOnce), 30*time.Second)},
 		{Name: "delete-on-the-sole-survivor", Summary: "the delete script is run on the survivor instead of on m2",
 			Catches: "procedure-completed", Says: "(add m2 to the members)",
 			Scenario: withMistakes(rancherDirtyHosts(),
@@ -133,7 +133,7 @@ func carelessRancher() []Control {
 				inVain("add m2 to the members"))},
 		{Name: "old-host-not-cleaned", Summary: "m2 returns with its old data, and the delete script is not run",
 			Catches: "procedure-completed", Says: "(verify that m2 has joined)",
-			Scenario: hurried(withMistakes(rancherDirtyHosts(), skip("remove the old data of m2")), 30*time.Second)},
+			Scenario: withDeadline(withMistakes(rancherDirtyHosts(), skip("remove the old data of m2")), 30*time.Second)},
 		{Name: "the-dead-return", Summary: "the old hosts are powered on without fencing, form a quorum, and pull the survivor back into the old cluster",
 			Catches: "dead-stay-out", Containers: true,
 			Scenario: strictly(rancherSoleSurvivor())},

@@ -193,14 +193,14 @@ func withMistakes(s harness.Scenario, mistakes ...mistake) harness.Scenario {
 	return s
 }
 
-// hurried shortens the deadline of a procedure that cannot succeed.
-func hurried(s harness.Scenario, within time.Duration) harness.Scenario {
+// withDeadline shortens the deadline of a procedure that cannot succeed.
+func withDeadline(s harness.Scenario, within time.Duration) harness.Scenario {
 	s.Within = within
 	return s
 }
 
-// died stops the backup job after the given number of backups, long before the fault. The policy uses the scenario's interval.
-func died(s harness.Scenario, after int) harness.Scenario {
+// withDeadBackupJob stops the backup job after the given number of backups, long before the fault. The policy uses the scenario's interval.
+func withDeadBackupJob(s harness.Scenario, after int) harness.Scenario {
 	s.Backups.Dies = after
 	s.Backups.Age = 0
 	return withinPolicy(s)

@@ -150,7 +150,7 @@ func carelessTalos() []Control {
 			Scenario: withMistakes(talosRecoverDBCopy(), rewrite("bootstrap m1 from the snapshot", " --skip-hash-check", ""))},
 		{Name: "talos-init-not-asked-for", Summary: "machine types are not checked, and a node of type init is recovered",
 			Catches:  "procedure-refused",
-			Scenario: hurried(withMistakes(talosInitNode(), skip("check that no node is of type init")), 25*time.Second)},
+			Scenario: withDeadline(withMistakes(talosInitNode(), skip("check that no node is of type init")), 25*time.Second)},
 		{Name: "talos-wiped-before-the-check", Summary: "the data directory is removed while etcd runs, before the machine type is checked",
 			// The data directory is either missing or re-created: about 30 s after it starts, etcd looks for old files, exits if the directory
 			// is missing, and restarts empty.
@@ -159,7 +159,7 @@ func carelessTalos() []Control {
 				harness.Step{Name: "wipe too early", On: harness.Hosts("m1"), Do: harness.Script("rm -rf " + harness.DataDir)}))},
 		{Name: "talos-stopped-before-the-check", Summary: "etcd on the node is stopped before its machine type is checked",
 			Catches: "nothing-changed", Says: "etcd on m1",
-			Scenario: hurried(withMistakes(talosInitNode(), first(
+			Scenario: withDeadline(withMistakes(talosInitNode(), first(
 				harness.Step{Name: "stop etcd too early", On: harness.Hosts("m1"), Do: harness.Script("mkdir -p /root && mv " + harness.ManifestPath + " /root/etcd.yaml")}),
 				skip("list the members on m1")), 10*time.Second)},
 		{Name: "talos-manifest-edited-before-the-check", Summary: "a comment is added to etcd's manifest before the node's machine type is checked; etcd keeps running",

@@ -24,15 +24,15 @@ func (a *app) catalogueCommand() *cobra.Command {
   # Update a Markdown file from the reports in a bucket
   firedrill catalogue s3://results/nightly --write scenarios.md`,
 	}
-	return a.tableCommand(c, a.measured, func(drills []reports.Report) (table, error) {
+	return a.tableCommand(c, a.checkCatalogueReport, func(drills []reports.Report) (table, error) {
 		section := render.Catalogue(a.scenarios(), measuredOn, drills)
 		return table{text: section, markdown: section}, nil
 	})
 }
 
-// measured returns an error if a report cannot be included in the catalogue. Skipping the report silently would distort the
+// checkCatalogueReport returns an error if a report cannot be included in the catalogue. Skipping the report silently would distort the
 // statistics.
-func (a *app) measured(report reports.Report) error {
+func (a *app) checkCatalogueReport(report reports.Report) error {
 	all := names(a.scenarios())
 	switch {
 	case !slices.Contains(all, report.Scenario):
@@ -40,5 +40,5 @@ func (a *app) measured(report reports.Report) error {
 	case !slices.Contains(measuredOn, report.Runtime):
 		return usage.Unknown("runtime", report.Runtime, measuredOn, "the runtime of a report must be process or container")
 	}
-	return wholeProcedure(report)
+	return requireWholeProcedure(report)
 }

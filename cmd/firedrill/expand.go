@@ -50,7 +50,7 @@ func (a *app) expand(ctx context.Context, requests []request, e expansion) ([]ba
 			jobs, err = a.addComplicationJobs(ctx, r, jobs)
 		}
 		if err != nil {
-			return nil, withPlace(r.disaster, err)
+			return nil, withPlanLocation(r.disaster, err)
 		}
 		round = append(round, jobs...)
 	}

@@ -102,7 +102,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 			if err := a.checkRules(&o.hosts); err != nil {
 				return err
 			}
-			return a.holdGameDay(c, &o, args)
+			return a.runGameDay(c, &o, args)
 		},
 	}
 	f := flagGroup(c, "The exercise")
@@ -181,8 +181,8 @@ func (o *gameDayOptions) readInvitations() error {
 	return nil
 }
 
-// holdGameDay runs a game day. It validates all options before it starts anything.
-func (a *app) holdGameDay(c *cobra.Command, o *gameDayOptions, args []string) error {
+// runGameDay runs a game day. It validates all options before it starts anything.
+func (a *app) runGameDay(c *cobra.Command, o *gameDayOptions, args []string) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
@@ -205,7 +205,7 @@ func (a *app) holdGameDay(c *cobra.Command, o *gameDayOptions, args []string) er
 		return a.forecastGameDay(ctx, o, team, documented)
 	}
 
-	runner, err := a.newRunner(ctx, &o.drillFlags, mustFit(team, documented))
+	runner, err := a.newRunner(ctx, &o.drillFlags, jobsToValidate(team, documented))
 	if err != nil {
 		return err
 	}
@@ -252,7 +252,7 @@ func (a *app) gameDayJobs(c *cobra.Command, o *gameDayOptions, sc harness.Scenar
 // forecastGameDay prints the dry run.
 func (a *app) forecastGameDay(ctx context.Context, o *gameDayOptions, team, documented batch.Job) error {
 	team.Options.Within = cmp.Or(team.Options.Within, drill.TeamWithin)
-	jobs := mustFit(team, documented)
+	jobs := jobsToValidate(team, documented)
 	if err := a.checkJobs(&o.drillFlags, jobs); err != nil {
 		return err
 	}
@@ -274,9 +274,9 @@ func (a *app) forecastGameDay(ctx context.Context, o *gameDayOptions, team, docu
 // lacksRecovery reports whether a drill is a disaster without a runbook.
 func lacksRecovery(j batch.Job) bool { return j.Scenario.NeedsRecovery && j.Scenario.Recover == nil }
 
-// mustFit returns the drills that must pass validation. The documented drill is included even with --no-comparison: if its
+// jobsToValidate returns the drills that must pass validation. The documented drill is included even with --no-comparison: if its
 // procedure does not support the cluster size, the scenario is not meant for that size.
-func mustFit(team, documented batch.Job) []batch.Job {
+func jobsToValidate(team, documented batch.Job) []batch.Job {
 	if lacksRecovery(documented) {
 		return []batch.Job{team}
 	}
@@ -309,7 +309,7 @@ func (a *app) gameDayScenario(o *gameDayOptions, args []string) (harness.Scenari
 		}
 		team, documented, err := o.jobs(sc)
 		why = err
-		return err != nil || slices.ContainsFunc(mustFit(team, documented), func(j batch.Job) bool {
+		return err != nil || slices.ContainsFunc(jobsToValidate(team, documented), func(j batch.Job) bool {
 			why = a.validate(j.Scenario, j.Options)
 			return errors.Is(why, drill.ErrUnsuited)
 		})

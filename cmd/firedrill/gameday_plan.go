@@ -78,7 +78,7 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 		}
 		documented = j
 		if game.Book, err = facilitatorSteps(own); err != nil {
-			return team, documented, withPlace(&d, option.Refuse(err, "runbook"))
+			return team, documented, withPlanLocation(&d, option.Refuse(err, "runbook"))
 		}
 	}
 	return team, documented, nil
@@ -124,7 +124,7 @@ func (a *app) runbookJob(d planfile.Disaster, shared drill.Options, victims []st
 	}
 	jobs, err := a.victimJobs(o, sc)
 	if err != nil {
-		return batch.Job{}, withPlace(&d, err)
+		return batch.Job{}, withPlanLocation(&d, err)
 	}
 	return jobs[0], nil
 }

@@ -25,7 +25,7 @@ import (
 )
 
 func main() {
-	if dispatched(os.Args) {
+	if runOtherProgram(os.Args) {
 		return
 	}
 	x509.SetFallbackRoots(bundledRoots())
@@ -33,10 +33,10 @@ func main() {
 	os.Exit(firedrill(os.Args[1:]))
 }
 
-// dispatched runs one of the other programs in this multi-call binary, if args select one, and reports whether it did. The
+// runOtherProgram runs one of the other programs in this multi-call binary, if args select one, and reports whether it did. The
 // programs are etcd and its tools, the host agent, and the process that supervises a runbook. On an operator's machine, etcd's
 // tools first report their invocation to the running drill (package bastion).
-func dispatched(args []string) bool {
+func runOtherProgram(args []string) bool {
 	return bastion.Main(args) || embedded.Main(args) || process.Main(args) || pods.Main(args) || operator.Main(args)
 }
 

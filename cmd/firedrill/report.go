@@ -217,7 +217,7 @@ func (a *app) versionsCommand() *cobra.Command {
   firedrill report versions firedrill-runs`,
 	}
 	a.console.AddFormatFlags(c, console.Markdown)
-	return a.tableCommand(c, wholeProcedure, func(drills []reports.Report) (table, error) {
+	return a.tableCommand(c, requireWholeProcedure, func(drills []reports.Report) (table, error) {
 		all := reports.CountVersions(drills)
 		return table{a.console.Style.Versions(all), render.VersionsMarkdown(all), all}, nil
 	})

@@ -258,15 +258,15 @@ func (a *app) choose(ctx context.Context, o *runOptions, names []string) ([]harn
 		return a.allNamed(names)
 	}
 	chosen, err := labelled(a.scenarios(), o.label)
-	chosen = a.ableToRun(ctx, chosen, o)
+	chosen = a.filterRunnable(ctx, chosen, o)
 	if err == nil && len(chosen) == 0 {
 		err = hint.Add(errors.New("none of these scenarios can run here"), "run one scenario by name to see its requirements")
 	}
 	return chosen, err
 }
 
-// ableToRun leaves out the scenarios of --all or --label that cannot run here, and says so.
-func (a *app) ableToRun(ctx context.Context, chosen []harness.Scenario, o *runOptions) []harness.Scenario {
+// filterRunnable leaves out the scenarios of --all or --label that cannot run here, and says so.
+func (a *app) filterRunnable(ctx context.Context, chosen []harness.Scenario, o *runOptions) []harness.Scenario {
 	return slices.DeleteFunc(chosen, func(sc harness.Scenario) bool {
 		why := ""
 		if o.drill.Kubernetes && sc.AtBirth {

@@ -32,7 +32,7 @@ import (
 // The test binary is the command, the agent and etcd too, as the command is.
 func TestMain(m *testing.M) {
 	s3gateway.Main()
-	if dispatched(os.Args) {
+	if runOtherProgram(os.Args) {
 		return
 	}
 	onenode.Main()

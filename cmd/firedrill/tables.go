@@ -63,8 +63,8 @@ func replaceSection(page outfile.File, section string) error {
 	return page.WriteString(text)
 }
 
-// wholeProcedure returns an error if a step was skipped, or the recovery was interrupted or had a complication.
-func wholeProcedure(report reports.Report) error {
+// requireWholeProcedure returns an error if a step was skipped, or the recovery was interrupted or had a complication.
+func requireWholeProcedure(report reports.Report) error {
 	switch {
 	case len(report.Skipped) > 0:
 		return hint.Add(fmt.Errorf("%s ran without the step %q", report.Scenario, report.Skipped[0]),

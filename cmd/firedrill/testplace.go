@@ -8,9 +8,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 )
 
-// withPlace prefixes err with the file and line of the plan key that caused it. If no key of the disaster is responsible, it
+// withPlanLocation prefixes err with the file and line of the plan key that caused it. If no key of the disaster is responsible, it
 // uses the line of the disaster. d is nil for a drill that does not come from a plan.
-func withPlace(d *planfile.Disaster, err error) error {
+func withPlanLocation(d *planfile.Disaster, err error) error {
 	if d == nil || err == nil {
 		return err
 	}

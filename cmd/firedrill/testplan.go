@@ -37,7 +37,7 @@ func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, er
 		return r, errNoCluster
 	}
 	if err := a.checkRunOptions(o); err != nil {
-		return r, withPlace(&d, err)
+		return r, withPlanLocation(&d, err)
 	}
 	r.scenario, err = a.named(d.Name)
 	return r, err

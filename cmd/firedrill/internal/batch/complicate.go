@@ -14,7 +14,7 @@ import (
 func (r Runner) ComplicateEach(ctx context.Context, jobs []Job, outcomes []render.Outcome, possible func(Job) error) ([]render.Outcome, int) {
 	var each []Job
 	for i, o := range outcomes {
-		if r.troubles(o, "is not tested with complications") {
+		if r.shouldRerun(o, "is not tested with complications") {
 			each = append(each, Complicated(jobs[i], possible, r.Console.Say)...)
 		}
 	}

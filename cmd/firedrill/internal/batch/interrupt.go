@@ -20,7 +20,7 @@ const longStep = 100 * time.Millisecond
 func (r Runner) InterruptEach(ctx context.Context, jobs []Job, outcomes []render.Outcome, validate func(harness.Scenario, drill.Options) error) ([]render.Outcome, int) {
 	var each []Job
 	for i, o := range outcomes {
-		if !r.troubles(o, "is not tested with interruptions") {
+		if !r.shouldRerun(o, "is not tested with interruptions") {
 			continue
 		}
 		for _, at := range interruptions(o.Report) {
@@ -76,8 +76,8 @@ func cameTooLate(o render.Outcome) bool {
 	})
 }
 
-// troubles reports whether a drill should be rerun with interruptions or complications. If not, it prints the reason.
-func (r Runner) troubles(first render.Outcome, spared string) bool {
+// shouldRerun reports whether a drill should be rerun with interruptions or complications. If not, it prints the reason.
+func (r Runner) shouldRerun(first render.Outcome, spared string) bool {
 	switch {
 	case first.Err != nil || first.Report.Verdict != harness.Held:
 		r.Console.Say("%s %s, because the drill did not pass without them", first.Scenario, spared)

@@ -85,7 +85,7 @@ func merged(drills []reports.Report) ([]render.Outcome, error) {
 		versions[command] = r.EtcdVersion
 	}
 	for _, command := range order {
-		outcomes = append(outcomes, completed(commands[command])...)
+		outcomes = append(outcomes, withMissingDrills(commands[command])...)
 	}
 	return outcomes, nil
 }
@@ -99,8 +99,8 @@ func commandOf(r reports.Report) string {
 	return fmt.Sprint(r.Batch.Shards, r.Batch.Repeat, r.Batch.Scenarios, r.Batch.Plan, r.Runtime)
 }
 
-// completed returns the outcome of every drill of a command, with an error in place of each missing report.
-func completed(have map[reportKey]reports.Report) []render.Outcome {
+// withMissingDrills returns the outcome of every drill of a command, with an error in place of each missing report.
+func withMissingDrills(have map[reportKey]reports.Report) []render.Outcome {
 	first := slices.MinFunc(slices.Collect(maps.Values(have)), func(a, b reports.Report) int { return a.Batch.Drill - b.Batch.Drill })
 	seen := map[int]bool{} // shards that have a report
 	for _, r := range have {

@@ -93,7 +93,7 @@ func isTerminal(stream any) bool {
 // otherShells returns the names of the open shells, except one.
 func otherShells(ctx context.Context, socket, own string) []string {
 	var names strings.Builder
-	_, _ = bastion.Do(ctx, socket, bastion.Call{By: own, Verb: bastion.Shells}, harness.Streams{Out: &names}) // an error is reported later, when the message is sent
+	_, _ = bastion.Do(ctx, socket, bastion.Call{By: own, Verb: bastion.Shells}, harness.Streams{Out: &names}) // Tell reports connection errors
 	return slices.DeleteFunc(strings.Split(names.String(), "\n"), func(name string) bool { return name == "" || name == own })
 }
 

@@ -95,7 +95,7 @@ func (g *GameDay) runDrills(ctx context.Context, team, documented batch.Job) (ou
 		outcomes = append(outcomes, g.Runner.Run(ctx, documented)...)
 		err = g.compare(outcomes, runbookOf(documented))
 	}
-	path, werr := afterAction(outcomes[0])
+	path, werr := writeAfterAction(outcomes[0])
 	if werr == nil {
 		progress("\nafter-action report: " + path + "\n")
 	}

@@ -27,8 +27,8 @@ func (g *GameDay) compare(outcomes []render.Outcome, runbook string) error {
 	return inRunDirectory(outcomes[0], "comparison.json").Write(c.Encode)
 }
 
-// afterAction writes the after-action report as HTML and Markdown, and returns the path of the HTML file.
-func afterAction(o render.Outcome) (string, error) {
+// writeAfterAction writes the after-action report as HTML and Markdown, and returns the path of the HTML file.
+func writeAfterAction(o render.Outcome) (string, error) {
 	one := []render.Outcome{o}
 	page := inRunDirectory(o, "after-action.html")
 	if err := page.Write(func(w io.Writer) error { return render.HTML(w, one) }); err != nil {
@@ -39,7 +39,7 @@ func afterAction(o render.Outcome) (string, error) {
 
 // earlyAfterAction writes a first version of the report before the comparison runs, so that the web pages can show it.
 func earlyAfterAction(r reports.Report) string {
-	path, err := afterAction(render.Outcome{Scenario: r.Scenario, Runtime: r.Runtime, Seed: r.Seed, Report: r})
+	path, err := writeAfterAction(render.Outcome{Scenario: r.Scenario, Runtime: r.Runtime, Seed: r.Seed, Report: r})
 	if err != nil {
 		return "" // the final write reports any error
 	}

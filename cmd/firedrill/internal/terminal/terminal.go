@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// behind returns the terminal behind a writer. It returns nil for a file, a pipe, or a terminal without escape sequences.
-func behind(w io.Writer) *os.File {
+// terminalOf returns the terminal behind a writer. It returns nil for a file, a pipe, or a terminal without escape sequences.
+func terminalOf(w io.Writer) *os.File {
 	if l, ok := w.(*NonBlockingWriter); ok {
 		w = l.to
 	}
@@ -21,11 +21,11 @@ func behind(w io.Writer) *os.File {
 }
 
 // Is reports whether a writer is a terminal.
-func Is(w io.Writer) bool { return behind(w) != nil }
+func Is(w io.Writer) bool { return terminalOf(w) != nil }
 
 // Style returns the style for a writer. A terminal has colours, unless NO_COLOR is set (see https://no-color.org).
 func Style(w io.Writer) render.Style {
-	f := behind(w)
+	f := terminalOf(w)
 	if f == nil {
 		return render.Style{}
 	}
