@@ -225,7 +225,8 @@ func carelessReplacements() []Control {
 		{Name: "quorum-lost-in-a-replacement", Summary: "after the lost member is removed, etcd on m2 is stopped temporarily",
 			Catches: "no-outage-beyond-election",
 			// Wait for etcd to exit, because it serves for a few more seconds during its shutdown.
-			Scenario: withDeadline(withMistakes(dcosPodReplace(), after("remove the lost member", harness.Step{Name: "stop etcd on m2 for a while", On: harness.Hosts("m2"),
+			Scenario: withDeadline(withMistakes(dcosPodReplace(), after("remove the lost member", harness.Step{Name: "stop etcd on m2 for a while",
+				On: harness.Hosts("m2"),
 				Do: harness.Script("mkdir -p /root && mv " + harness.ManifestPath + " /root/etcd.yaml\n" +
 					"while pidof etcd; do sleep 0.2; done\nsleep 20\nmv /root/etcd.yaml " + harness.ManifestPath)})), 90*time.Second)},
 		{Name: "outage-too-long", Summary: "the restore is correct, but the outage limit is only 0.1 s",
