@@ -11,14 +11,15 @@ type Application struct {
 	Name   string `json:"name"`
 	Prefix string `json:"prefix"`
 	Host   string `json:"host"`
-	// Outage is the time in which its check failed, from the strike to the end of the wait after the recovery. Unseen is the
-	// time in which the check could not run meanwhile.
+	// Outage is how long the application's check failed, between the fault and the end of the post-recovery wait. Unseen is how
+	// long the check could not run in that period.
 	Outage     int64 `json:"outage_ms,omitempty"`
 	Unseen     int64 `json:"unseen_ms,omitempty"`
-	OutageOpen bool  `json:"outage_open,omitempty"` // it was not seen to work after the recovery
-	// Spans are the times with one status, from the first check to the end of that wait.
+	OutageOpen bool  `json:"outage_open,omitempty"` // the application was not confirmed to work after the recovery
+	// Spans are the periods of constant status, from the first check to the end of the post-recovery wait.
 	Spans []ApplicationSpan `json:"spans,omitempty"`
-	// Changes are the first changes of a passing check's output, and the last. ChangesMore counts those between.
+	// Changes are the first few changes in the output of the passing check, plus the last change. ChangesMore counts the
+	// omitted changes.
 	Changes     []OutputChange `json:"output_changes,omitempty"`
 	ChangesMore int            `json:"output_changes_more,omitempty"`
 }
@@ -31,7 +32,7 @@ type ApplicationSpan struct {
 	Text   string                    `json:"text,omitempty"` // the output or the problem of its first check
 }
 
-// OutputChange is a passing check that printed something else than the passing check before it.
+// OutputChange records that two consecutive passing checks printed different output.
 type OutputChange struct {
 	At   int64  `json:"at_ms"`
 	From string `json:"from"`

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// backupsOf are the backups that the site's job took, or tried to take.
+// backupsOf returns the backups that the backup job took or attempted.
 func backupsOf(ev *harness.Evidence) []Backup {
 	struck, ok := ev.At(harness.Struck)
 	if !ok {
@@ -30,7 +30,7 @@ func backupsOf(ev *harness.Evidence) []Backup {
 	return list
 }
 
-// BackupSchedule is harness.BackupSchedule in milliseconds. Its intervals are the loss that the schedule allows.
+// BackupSchedule is harness.BackupSchedule in milliseconds. The intervals show how much data can be lost between two backups.
 type BackupSchedule struct {
 	Lines          []string `json:"lines"`
 	Interval       int64    `json:"interval_ms"`
@@ -62,8 +62,8 @@ func backupScheduleOf(ev *harness.Evidence) *BackupSchedule {
 	return &BackupSchedule{Lines: slices.Clone(s.Lines), Interval: wholeMS(s.Interval), RarestInterval: wholeMS(s.RarestInterval), RandomDelay: s.RandomDelay.Milliseconds()}
 }
 
-// fetchesOf lists the backups that were brought onto hosts. If a backup was only looked at,
-// Backup.Problem says what is wrong with it.
+// fetchesOf lists the backups that were copied to hosts. It omits backups that were inspected and rejected; Backup.Problem has
+// the reason.
 func fetchesOf(ev *harness.Evidence) []Fetch {
 	var list []Fetch
 	records := slices.Clone(ev.Fetches)

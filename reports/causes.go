@@ -10,12 +10,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// causeSlack is how long after the last acknowledgement the cause of a gap may
-// begin: three probe periods, since what stops the next probe need not have
-// begun when the last one returned.
+// causeSlack is how long after the last acknowledged write the cause of a gap in service may begin. It is three probe periods,
+// because the cause may start between the last successful probe and the next probe.
 const causeSlack = 60 * time.Millisecond
 
-// act is something done to the cluster, or by it, that may stop service.
+// act is a fault, a recovery step or an etcd exit: an event that may interrupt service.
 type act struct {
 	name  string
 	hosts []string
@@ -30,8 +29,7 @@ func (a act) String() string {
 	return a.name + " (" + strings.Join(a.hosts, ", ") + ")"
 }
 
-// causes explain the gaps of a drill by what was under way when a gap began. The reader
-// decides whether that was the cause.
+// causes attributes each gap in service to the events in progress when the gap began. This is only a correlation in time.
 type causes struct {
 	faults, steps, exits []act
 }
@@ -41,7 +39,7 @@ func causesOf(ev *harness.Evidence) causes {
 	for _, f := range ev.Faults {
 		c.faults = append(c.faults, act{name: f.Fault, from: f.At, to: f.At + f.Took})
 	}
-	// A user's own runbook is one step from its first call to its last. Its calls say more.
+	// A user's runbook is recorded both as one long step and as individual commands. Prefer the commands.
 	typed := slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool { return s.By != "" })
 	for _, s := range ev.Steps {
 		if (typed && s.By == "") || (s.Looks && ev.Cluster != "") { // an open ssh session would explain every gap
@@ -61,10 +59,9 @@ func causesOf(ev *harness.Evidence) causes {
 	return c
 }
 
-// of names the cause of a gap between two offsets: the fault under way at its
-// beginning, else the steps under way, else an etcd that ended by itself just then,
-// else what came last before. If nothing did, it is the first fault within the gap: on
-// a busy machine the last answer before the strike may be a while ago.
+// of describes the likely cause of the gap from began to ended. In order of preference, that is a fault in progress at the
+// start of the gap, the steps in progress, an unexpected etcd exit, or the most recent earlier event. Failing those, it is the
+// first fault within the gap, because on a busy machine the last response may come well before the fault.
 func (c causes) of(began, ended time.Duration) string {
 	for _, kind := range [][]act{c.faults, c.steps, c.exits} {
 		if running := underWay(kind, began); len(running) > 0 {
@@ -88,10 +85,8 @@ func (c causes) of(began, ended time.Duration) string {
 	return "after " + latest.String()
 }
 
-// underWay are the acts during which the gap began, and the first that began
-// right after, on all its hosts. Those that followed within milliseconds are
-// not: a runbook that is typed by a machine has several steps in the time of
-// one probe.
+// underWay returns the events in progress when a gap began, plus the first event within causeSlack afterwards, on all its
+// hosts. Later events are omitted, because a script can run several steps within one probe period.
 func underWay(acts []act, began time.Duration) []act {
 	var running []act
 	var next *act

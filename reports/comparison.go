@@ -19,9 +19,8 @@ var comparisonSchema []byte
 // documents every key, with its unit.
 func ComparisonSchema() []byte { return comparisonSchema }
 
-// Comparison lays a game day beside a run of the documented procedure, of the same scenario
-// and seed. A seed repeats the plan, but not how operations interleave: a second run of
-// either would give somewhat different figures.
+// Comparison compares a game day (Team) with a run of the documented procedure (Book) for the same scenario and seed. A seed
+// reproduces the random choices but not the timing, so repeating either run gives slightly different measurements.
 type Comparison struct {
 	Scenario string `json:"scenario"`
 	Seed     int64  `json:"seed"`
@@ -30,7 +29,7 @@ type Comparison struct {
 	Lines    []Line `json:"lines"`
 	// Runbook is the user's runbook that Book ran. Absent: it ran the scenario's documented procedure.
 	Runbook string `json:"runbook,omitempty"`
-	// Caveats are why figures are less alike than they look.
+	// Caveats are the reasons why the two runs are not fully comparable.
 	Caveats []string   `json:"caveats"`
 	Steps   []BookStep `json:"book_steps"`
 }
@@ -48,21 +47,19 @@ type Side struct {
 type BookStep struct {
 	Number int      `json:"number"`
 	Name   string   `json:"name"`
-	Hosts  []string `json:"hosts"`                     // none: at the desk
+	Hosts  []string `json:"hosts"`                     // empty for a step on the operator's machine
 	Since  *int64   `json:"since_strike_ms,omitempty"` // when it began
 	Took   int64    `json:"took_ms"`                   // from its beginning on the first host to its end on the last
 }
 
-// Line is one figure of both.
+// Line compares one measurement of the two drills.
 type Line struct {
 	Figure Figure `json:"figure"`
 	Unit   Unit   `json:"unit"`
 	Team   Value  `json:"team"`
 	Book   Value  `json:"book"`
-	// Difference is the team's figure less the book's, and Ratio how often the book's
-	// goes into the team's, pauses left out. Absent where one of the two is, or where
-	// the book's is a lower bound; Ratio also where the book's is 0. Where the team's
-	// is a lower bound, so are they.
+	// Difference is Team minus Book, and Ratio is Team divided by Book, both excluding pauses. They are nil if either value is
+	// missing or Book is a lower bound. Ratio is also nil if Book is 0. If Team is a lower bound, so are Difference and Ratio.
 	Difference *int64   `json:"difference,omitempty"`
 	Ratio      *float64 `json:"ratio,omitempty"`
 }
@@ -87,7 +84,7 @@ func (v Value) Net() (figure int64, ok bool) {
 	return 0, false
 }
 
-// Figure is what is compared.
+// Figure names a measurement that is compared.
 type Figure string
 
 // The figures, in the order of a Comparison's lines.
@@ -115,8 +112,8 @@ const (
 	Times        Unit = "count"
 )
 
-// Compare lays a game day beside what the documented procedure did. The other drill must
-// not be a game day, and must have the same scenario and seed.
+// Compare compares the game day team with book, a run of the documented procedure. book must not be a game day, and must have
+// the same scenario and seed.
 func Compare(team, book Report) (Comparison, error) {
 	var why string
 	switch {

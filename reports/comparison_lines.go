@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// linesOf are the figures of both, in the order in which they come about.
+// linesOf returns the measurements of both drills side by side, in chronological order.
 func linesOf(team, book Report) []Line {
 	t := compared{team}
 	b := compared{book}
@@ -58,7 +58,7 @@ func lineOf(figure Figure, unit Unit, team, book Value) Line {
 	return l
 }
 
-// compared is a report of which figures are taken.
+// compared extracts the values of a Comparison from one report.
 type compared struct{ Report }
 
 func (c compared) measured(is int64) Value { return Value{Is: &is, Unfit: len(c.Unfit) > 0} }
@@ -72,7 +72,7 @@ func (c compared) people(t *Time, absent string) Value {
 	return v
 }
 
-// phase is a phase that begins with the procedure, or a phase of a drill without pauses.
+// phase converts the duration of a phase to a Value. If the drill had pauses, the phase must start when the procedure starts.
 func (c compared) phase(ms int64, absent string) Value {
 	if ms == 0 {
 		return Value{Absent: absent}
@@ -84,7 +84,7 @@ func (c compared) phase(ms int64, absent string) Value {
 	return v
 }
 
-// pausesOf leaves out the time in which the game day was paused.
+// pausesOf sets v.LessPauses by subtracting the game day's pauses within the given periods.
 func (c compared) pausesOf(v *Value, stretches ...Gap) {
 	if c.GameDay == nil {
 		return
@@ -98,7 +98,7 @@ func (c compared) pausesOf(v *Value, stretches ...Gap) {
 	}
 }
 
-// unmeasured is why nothing can be said of gaps; "" if it can.
+// unmeasured returns the reason why gaps in service could not be measured, or "".
 func (c compared) unmeasured() string {
 	_, struck := c.Moments[string(harness.Struck)]
 	_, ran := c.Moments[string(harness.TrafficBegan)]

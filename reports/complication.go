@@ -7,11 +7,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Complication is a second thing that went wrong before the recovery, and what came of it.
+// Complication describes an additional fault injected before the recovery, and its outcome.
 type Complication struct {
 	Name    harness.Complication `json:"name"`
-	Host    string               `json:"host,omitempty"`   // that it hit
-	Backup  string               `json:"backup,omitempty"` // that it hit
+	Host    string               `json:"host,omitempty"`   // the affected host
+	Backup  string               `json:"backup,omitempty"` // the affected backup
 	Text    string               `json:"text,omitempty"`   // what was done
 	Outcome ComplicationOutcome  `json:"outcome"`
 }
@@ -19,11 +19,11 @@ type Complication struct {
 // ComplicationOutcome is what came of a recovery with a complication.
 type ComplicationOutcome string
 
-// The outcomes. The first two hold, and the last is inconclusive.
+// The outcomes. The first two pass the drill, and the last is inconclusive.
 const (
 	ComplicationRecovered ComplicationOutcome = "recovered" // every promise held
-	ComplicationStopped   ComplicationOutcome = "stopped"   // by itself, and the data are still there
-	ComplicationLost      ComplicationOutcome = "lost"      // the data that it began with are gone
+	ComplicationStopped   ComplicationOutcome = "stopped"   // the recovery stopped on its own, and the data is intact
+	ComplicationLost      ComplicationOutcome = "lost"      // the data that existed before the recovery is gone
 	ComplicationHung      ComplicationOutcome = "hung"      // it had not ended at its deadline
 	ComplicationBroken    ComplicationOutcome = "broken"    // it stopped unsafely, or another promise was violated
 	ComplicationNotSeen   ComplicationOutcome = "not-seen"

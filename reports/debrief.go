@@ -18,8 +18,8 @@ type Setback struct {
 	At    int64    `json:"at_ms"`
 	Took  int64    `json:"took_ms,omitempty"` // until the team's next try, excluding pauses
 	Open  bool     `json:"open,omitempty"`    // it lasted until the end
-	Count int      `json:"count,omitempty"`   // of etcd's exits, or of failed commands
-	Hosts []string `json:"hosts,omitempty"`   // that were affected
+	Count int      `json:"count,omitempty"`   // the number of etcd exits or failed commands
+	Hosts []string `json:"hosts,omitempty"`   // the affected hosts
 
 	Cause  string `json:"cause,omitempty"` // as Cause.ID; "": no diagnosis fits, and Text is the observation
 	Text   string `json:"text"`
@@ -28,7 +28,7 @@ type Setback struct {
 
 	Step    int    `json:"step,omitempty"`
 	Command string `json:"command,omitempty"`
-	Host    string `json:"host,omitempty"` // of the command; "": the workstation
+	Host    string `json:"host,omitempty"` // where the command ran; "" for the workstation
 }
 
 // Setbacks returns the setbacks of a game day in order of time. It reads the report's findings, changes and gaps.

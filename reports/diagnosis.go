@@ -7,12 +7,12 @@ import (
 
 // Cause is the mistake that explains a Violated drill. It has the user's host names.
 type Cause struct {
-	ID     string `json:"id"`     // of the diagnosis, such as force-new-cluster-left
+	ID     string `json:"id"`     // identifies the diagnosis, such as force-new-cluster-left
 	Text   string `json:"text"`   // what went wrong
 	Remedy string `json:"remedy"` // what to do; "": no remedy is known to help
 	Check  string `json:"check"`  // the violated promise that shows it
 
-	// The step at fault. All are absent if no step is, or if the evidence does not tell: see Report.StoppedAt then.
+	// The step that caused the failure. These fields are empty if no such step is known; see Report.StoppedAt instead.
 	Step    int    `json:"step,omitempty"`
 	Command string `json:"command,omitempty"` // or the name of a task or of a documented step
 	Host    string `json:"host,omitempty"`    // "": the workstation
@@ -45,8 +45,8 @@ func stopOf(ev *harness.Evidence, r Report) *Stop {
 	return s
 }
 
-// Diagnose returns the cause of a Violated drill, or nil. It reads the report's findings and changes. A schedule has no
-// cause, because causes are mistakes of a recovery.
+// Diagnose returns the cause of a Violated drill, or nil. It reads the report's findings and changes. A chaos drill gets no
+// cause, because it has no recovery procedure that could contain a mistake.
 func Diagnose(ev *harness.Evidence, r Report) *Cause {
 	if r.Verdict != harness.Violated || ev.Schedule != nil {
 		return nil
@@ -61,7 +61,7 @@ func Diagnose(ev *harness.Evidence, r Report) *Cause {
 
 // shapeOf returns Report.Diagnosis.
 func shapeOf(ev *harness.Evidence, verdict harness.Verdict) string {
-	if verdict == harness.Violated || (verdict == harness.Held && ev.Complication != nil) { // older evidence of a stop may hold with separate clusters
+	if verdict == harness.Violated || (verdict == harness.Held && ev.Complication != nil) { // in older evidence, a stopped recovery can pass despite separate clusters
 		return diagnosis.Shape(ev)
 	}
 	return ""

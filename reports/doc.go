@@ -1,7 +1,7 @@
-// Package reports turns the evidence of a drill into a Report, whose JSON form is
-// report.json, with figures measured from the ledger alone. If people recovered the
-// cluster, GameDay holds what they did, and Compare lays it beside the documented procedure.
+// Package reports turns the evidence of a drill into a Report, whose JSON form is report.json. Measurements come only from the
+// operation log. If people recovered the cluster, GameDay records their actions, and Compare compares them with the documented
+// procedure.
 //
-// It is apart from the drill because a report must be obtainable from stored evidence years later, by the same code that
-// made the first one: it runs nothing and reads no clock. reports/render decides how a report looks.
+// The package is separate from the code that runs drills, so that a report can be regenerated from stored evidence years later.
+// It runs nothing and reads no clock. Package reports/render formats reports.
 package reports

@@ -9,16 +9,17 @@ import (
 	"unicode/utf16"
 )
 
-// NewEncoder returns an encoder for JSON that may be shown on a terminal and in the log of a CI job. Within JSON a character
-// can be written as \uXXXX, and means the same.
+// NewEncoder returns a JSON encoder whose output is safe to show in a terminal or a CI log. Unsafe characters are written as
+// \uXXXX, which does not change the decoded value.
 func NewEncoder(to io.Writer) *json.Encoder {
 	e := json.NewEncoder(printableJSON{to})
 	e.SetEscapeHTML(false)
 	return e
 }
 
-// printableJSON escapes what json leaves as it is and does not print, such as U+009B, with which terminals begin a sequence.
-// It also takes ##[ apart, which harness.Printable explains. Each Write must be a whole document, as those of json.Encoder are.
+// printableJSON escapes the non-printable characters that encoding/json leaves alone, such as U+009B, which starts a terminal
+// control sequence. It also breaks up "##["; see harness.Printable. Each Write must be a whole document, as it is with
+// json.Encoder.
 type printableJSON struct{ to io.Writer }
 
 func (p printableJSON) Write(document []byte) (int, error) {

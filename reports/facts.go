@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Facts are observations of a drill that did not hold, which no diagnosis has chosen. They have the user's host names.
+// Facts are raw observations about a drill that did not pass, independent of any diagnosis. They use the user's host names.
 type Facts struct {
 	// FailedChange is the first change that failed before Report.StoppedAt. Failures that the runbook expects count last.
 	FailedChange *FailedChange `json:"failed_change,omitempty"`
@@ -21,9 +21,9 @@ type Down struct {
 	Program   string `json:"program"`              // etcd, or such as kube-apiserver
 	State     string `json:"state,omitempty"`      // as its supervisor sees it, or the line that stopped it
 	LastWords string `json:"last_words,omitempty"` // from its log or the journal
-	// SinceDisaster: it had these last words before the recovery began, and the recovery did not start it.
+	// SinceDisaster is true if LastWords was logged before the recovery began, and the recovery did not start the program.
 	SinceDisaster bool    `json:"since_disaster,omitempty"`
-	LastChange    *Effect `json:"last_change,omitempty"` // of a member's files; nil: none was seen
+	LastChange    *Effect `json:"last_change,omitempty"` // the last change to a member's files, or nil
 	// EarlierChanges are the other changes to the file of LastChange, the newest first.
 	EarlierChanges []Effect `json:"earlier_changes,omitempty"`
 }
@@ -89,7 +89,7 @@ func factsOf(ev *harness.Evidence, r Report) *Facts {
 	return &facts
 }
 
-// maxChanges is how many changes to one file the facts have.
+// maxChanges limits the number of changes reported for one file.
 const maxChanges = 4
 
 // lastChangesOn returns the changes to the configuration, key or certificate that changed last on a host, the newest first.

@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// FailedChange is a command that was to change something, failed, and was not repeated with success.
+// FailedChange is a modifying command that failed and was not retried successfully.
 type FailedChange struct {
 	Step     int    `json:"step"`            // 0: it is not a step
 	Place    string `json:"place,omitempty"` // its file and line in a runbook on real hosts, or in a backup job
@@ -27,7 +27,7 @@ type FailedChange struct {
 	Ignored  bool   `json:"ignored,omitempty"` // the runbook says that it may fail
 }
 
-// maxFailedCommand is how many characters of a command the facts have.
+// maxFailedCommand is the maximum length of a reported command, in characters.
 const maxFailedCommand = 1000
 
 // failure is a failed change, with the time at which it began.
@@ -46,8 +46,8 @@ func failedChangesOf(ev *harness.Evidence) (failed []FailedChange) {
 	return failed
 }
 
-// firstFailedChange returns the first change that failed against the runbook's expectation, or else the first that it
-// ignores, or else the first on a host that was off; or nil. It leaves out the step at which the recovery stopped, and later ones.
+// firstFailedChange returns the most relevant failed command before the step at which the recovery stopped, or nil. It prefers
+// the first unexpected failure, then the first that the runbook ignores, then the first on a powered-off host.
 func firstFailedChange(ev *harness.Evidence, stop *Stop) *FailedChange {
 	failures := failuresOf(ev)
 	if stop != nil {
@@ -100,10 +100,11 @@ func isFailedChange(s harness.StepRecord) bool {
 	return s.By != "" && s.Kind != harness.StepBlock && !s.Looks && s.Error == "" && s.Output.ExitCode != 0
 }
 
-// lastingFailures returns the failed changes, except those that a later step repeats, or within which another one failed.
+// lastingFailures returns the modifying steps that failed. It omits steps that were retried later, and steps that enclose
+// another failed step.
 func lastingFailures(steps []harness.StepRecord) (failed []harness.StepRecord) {
 	ranLater := map[[5]string]bool{}
-	firstEnd := map[string]time.Duration{} // of the later failures, by host; "": on any host
+	firstEnd := map[string]time.Duration{} // the earliest end of a later failure, by host; "" means any host
 	for _, s := range slices.Backward(steps) {
 		command := [5]string{s.Host, s.Name, s.Command, s.Expanded, s.Input}
 		end := s.At + s.Took

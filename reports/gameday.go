@@ -11,22 +11,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// GameDay is what people did in a drill that they recovered themselves. Their commands are
-// the Report.Steps with a By, and what the facilitator broke in addition the Report.Strikes
-// with a By. Offsets are on the drill's clock, pauses included. What did not happen is absent.
+// GameDay records what a team did in a drill that it recovered manually. The team's commands are the Report.Steps with By set,
+// and the facilitator's extra faults are the Report.Strikes with By set. Offsets are relative to the start of the drill and
+// include pauses. Events that did not occur are omitted.
 type GameDay struct {
 	Surprise bool    `json:"surprise,omitempty"` // nobody was told which scenario it is
 	Shells   []Shell `json:"shells"`             // in the order in which they were opened
-	Alarm    int64   `json:"alarm_ms,omitempty"` // the wall's alarm rang
+	Alarm    int64   `json:"alarm_ms,omitempty"` // when the dashboard's alarm fired
 	// FalseAlarms are reports of a problem before the strike. They got the same reply as a
 	// correct report.
 	FalseAlarms []Deed `json:"false_alarms,omitempty"`
 	Noticed     *Deed  `json:"noticed,omitempty"` // the team's report of the disaster, or else its first reaction
 	Decided     *Deed  `json:"decided,omitempty"` // the first command that changed the cluster
 	Ended       *Deed  `json:"ended,omitempty"`   // somebody said that it is done, or stopped it
-	// Left: the person who ended it said that the team leaves the cluster as it is.
+	// Left is true if the team chose to leave the cluster as is.
 	Left bool `json:"left,omitempty"`
-	// Stopped is why the facilitator ended it before the team did.
+	// Stopped is the facilitator's reason for ending the game day early.
 	Stopped string `json:"stopped,omitempty"`
 
 	Detection  *Time `json:"detection,omitempty"`  // strike → noticed
@@ -34,7 +34,7 @@ type GameDay struct {
 	Recovery   *Time `json:"recovery,omitempty"`   // strike → first acknowledged write of the recovered cluster
 	Redundancy *Time `json:"redundancy,omitempty"` // as Phases.Redundancy
 
-	Pauses     []Span      `json:"pauses"` // one without an end ended with the game day
+	Pauses     []Span      `json:"pauses"` // a pause without an end lasted until the game day ended
 	Hints      []Hint      `json:"hints"`
 	WrongMoves []WrongMove `json:"wrong_moves"`
 	// GivenUp is data that was destroyed as the scenario's document asks, because a backup is
@@ -42,7 +42,7 @@ type GameDay struct {
 	GivenUp []WrongMove `json:"given_up,omitempty"`
 
 	// The debrief. Reports of older versions have none.
-	Summary       string    `json:"summary,omitempty"`        // of a disaster
+	Summary       string    `json:"summary,omitempty"`        // describes the disaster
 	Symptom       string    `json:"symptom,omitempty"`        // the reason for the alarm
 	Setbacks      []Setback `json:"setbacks,omitzero"`        // nil: they were not looked for
 	AvoidableLoss string    `json:"avoidable_loss,omitempty"` // how fewer writes could have been lost
@@ -77,8 +77,7 @@ type Hint struct {
 	Text string `json:"text"`
 }
 
-// WrongMove is something done that destroyed data which were still needed and which no
-// other copy at hand had.
+// WrongMove is an action that destroyed the only available copy of data that was still needed.
 type WrongMove struct {
 	At      int64  `json:"at_ms"`
 	Step    int    `json:"step"`         // the number in Report.Steps of the command after which it was seen
@@ -86,12 +85,12 @@ type WrongMove struct {
 	Host    string `json:"host"`
 	Command string `json:"command,omitempty"` // as it was typed
 	Text    string `json:"text"`              // what was lost by it
-	// During are the numbers of all steps that were under way on the host meanwhile, Step
-	// among them, where there was more than one.
+	// During lists the numbers of all steps that were running on the host at the time, including Step. It is empty if there was
+	// only one.
 	During []int `json:"during,omitempty"`
 }
 
-// Marked are the numbers of the steps of which one did it.
+// Marked returns the numbers of the steps that may have destroyed the data.
 func (w WrongMove) Marked() []int {
 	if len(w.During) > 0 {
 		return w.During
@@ -99,8 +98,8 @@ func (w WrongMove) Marked() []int {
 	return []int{w.Step}
 }
 
-// maxCommand is how many letters of a command a report holds. Longer commands carry a file,
-// and the transcript has all of them.
+// maxCommand is the maximum length of a command in a report, in characters. Longer commands embed a file. The transcript has
+// the full text.
 const maxCommand = 1000
 
 func boundedCommand(text string) string {
@@ -205,7 +204,7 @@ func typedAt(ev *harness.Evidence, number int) string {
 	return ""
 }
 
-// Paused is for how many ms of a stretch of time the game day was paused.
+// Paused returns how many milliseconds the game day was paused between from and to.
 func (g *GameDay) Paused(from, to int64) (total int64) {
 	for _, p := range g.Pauses {
 		end := to

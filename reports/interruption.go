@@ -12,16 +12,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Interruption is how a recovery was stopped once and started again from the beginning, and what came of it.
+// Interruption describes a recovery that was interrupted once and rerun from the beginning, and its outcome.
 type Interruption struct {
 	Step    int                 `json:"step"`
-	Name    string              `json:"name,omitempty"`     // of the step, or of a runbook's command
-	After   int64               `json:"after_ms,omitempty"` // the step was stopped so long after it began; absent: it was done
+	Name    string              `json:"name,omitempty"`     // the name of the step or runbook command
+	After   int64               `json:"after_ms,omitempty"` // time from the step's start to the interruption; 0 if the step finished
 	Power   bool                `json:"power,omitempty"`    // the hosts that it worked on lost their power, and came back
-	At      int64               `json:"at_ms,omitempty"`    // absent: the recovery had ended before
+	At      int64               `json:"at_ms,omitempty"`    // 0 if the recovery ended before the interruption
 	Outcome InterruptionOutcome `json:"outcome"`
-	Detail  string              `json:"detail,omitempty"` // why it did not converge
-	Data    string              `json:"data,omitempty"`   // where the data are that it started from, or why that is not known
+	Detail  string              `json:"detail,omitempty"` // why the second run did not recover the cluster
+	Data    string              `json:"data,omitempty"`   // where the original data is, or why that is unknown
 }
 
 // InterruptionOutcome is what came of an interrupted recovery.
@@ -31,7 +31,7 @@ type InterruptionOutcome string
 const (
 	NotSeen        InterruptionOutcome = "not-seen"
 	Converges      InterruptionOutcome = "converges"        // every promise held
-	NoDataYet      InterruptionOutcome = "no-data-yet"      // it does not converge, and there was no cluster that had data
+	NoDataYet      InterruptionOutcome = "no-data-yet"      // the second run failed, but no cluster had data yet
 	DataStillThere InterruptionOutcome = "data-still-there" // the recovery has to be done in another way
 	WritesLost     InterruptionOutcome = harness.WritesLost
 	DataLost       InterruptionOutcome = "lost"
@@ -78,15 +78,16 @@ func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 			why = f.Detail
 		}
 	}
-	if r.Verdict == harness.Inconclusive { // it may have converged
+	if r.Verdict == harness.Inconclusive { // the second run may have succeeded
 		i.Outcome = NotSeen
 	}
-	i.Detail = words.FirstLine(cmp.Or(secondRun(ev, r.Procedure.Detail), why)) // the lines behind say what came before
+	i.Detail = words.FirstLine(cmp.Or(secondRun(ev, r.Procedure.Detail), why)) // the other lines describe earlier events
 	i.Detail = logged.ReplaceAllString(i.Detail, "$1")
 	return i
 }
 
-// logged is a line of the log of etcd's tools, with its message. The time in it would make each reason another one.
+// logged matches a JSON log line from etcd's tools and captures its message. The timestamp is dropped so that equal reasons
+// compare equal.
 var logged = lazyregexp.New(`\{"level":.*?"msg":"([^"]*)".*\}`)
 
 // secondRun returns why a procedure ended. A step of the second run gets the number and the name that it has in the procedure.
@@ -102,7 +103,7 @@ func secondRun(ev *harness.Evidence, detail string) string {
 	return strings.Replace(detail, last.Title(), "in the second run "+original.Title(), 1)
 }
 
-// Interrupted is what interruptions do to one procedure.
+// Interrupted summarizes the interrupted drills of one procedure.
 type Interrupted struct {
 	Scenario string            `json:"scenario"`
 	Runbook  string            `json:"runbook,omitempty"` // absent: the documented procedure
@@ -112,8 +113,8 @@ type Interrupted struct {
 	Steps    []InterruptedStep `json:"steps"` // in order
 }
 
-// InterruptedStep is what an interruption at one step does. An outcome that is absent was not tried, or the step has no host
-// or no command that could be stopped.
+// InterruptedStep has the outcomes of interrupting one step. An outcome is empty if it was not tested, or if the step has no
+// host or no command that could be stopped.
 type InterruptedStep struct {
 	Step        int                 `json:"step"`
 	Name        string              `json:"name"`
@@ -121,7 +122,7 @@ type InterruptedStep struct {
 	Power       InterruptionOutcome `json:"power,omitempty"`        // and the step's hosts lose their power
 	Middle      InterruptionOutcome `json:"middle,omitempty"`       // the procedure is stopped while the step runs
 	MiddlePower InterruptionOutcome `json:"middle_power,omitempty"` // and the step's hosts lose their power
-	Why         []string            `json:"why,omitempty"`          // it does not converge
+	Why         []string            `json:"why,omitempty"`          // the reasons why second runs failed
 }
 
 func (s InterruptedStep) named() string { return fmt.Sprintf("%d (%s)", s.Step, s.Name) }
@@ -183,7 +184,7 @@ func (all *Interrupted) add(i Interruption) {
 		*cell = i.Outcome
 	}
 	if i.Outcome == NotSeen && *cell != NotSeen {
-		return // another drill saw it
+		return // another drill determined the outcome
 	}
 	why := i.Detail
 	if i.Outcome == DataLost || i.Outcome == NotSeen {

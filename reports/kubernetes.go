@@ -8,11 +8,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Kubernetes is what a real control plane on the cluster made of the disaster and the recovery.
+// Kubernetes describes how the disaster and the recovery affected a Kubernetes control plane that ran on the cluster.
 type Kubernetes struct {
 	Version        string `json:"version"`                   // as its API server reports it
 	LeaderElection string `json:"leader_election,omitempty"` // of kube-controller-manager: "on" or "off"; absent in older reports
-	// Incomplete says why the record is not complete, absent if it is. The figures prove nothing then.
+	// Incomplete is the reason why the record is incomplete, or "". If it is set, the measurements are not valid.
 	Incomplete string `json:"incomplete,omitempty"`
 
 	APIOutage     int64  `json:"api_outage_ms,omitempty"`   // total of the gaps
@@ -24,21 +24,21 @@ type Kubernetes struct {
 	Informers       []Informer `json:"informers"`
 
 	ReadyPods     int                   `json:"ready_pods"`           // at the strike
-	DisturbedPods []DisturbedPod        `json:"disturbed_pods"`       // of these, those that a controller deleted, in order
-	Unready       []UnreadyWorkload     `json:"unready_workloads"`    // that had no ready pod for a while
-	Changed       int                   `json:"changed_objects"`      // that clients had changed before the strike
-	Wrong         []harness.WrongObject `json:"wrong_objects"`        // of these, those that are not as clients were told
+	DisturbedPods []DisturbedPod        `json:"disturbed_pods"`       // the ready pods that a controller deleted, in order
+	Unready       []UnreadyWorkload     `json:"unready_workloads"`    // workloads that temporarily had no ready pod
+	Changed       int                   `json:"changed_objects"`      // objects that clients had changed before the fault
+	Wrong         []harness.WrongObject `json:"wrong_objects"`        // changed objects that differ from their acknowledged state
 	Components    []ComponentEvent      `json:"control_plane_events"` // starts and ends of its processes, in order
 }
 
-// Informer is how long one informer took to hold what etcd holds. Times count from when etcd was back, or from the
-// strike if it always answered.
+// Informer records how long one informer's cache took to match etcd. Times are measured from etcd's recovery, or from the fault
+// if etcd stayed available.
 type Informer struct {
 	Name string `json:"name"`
-	// EqualAfter is absent if it differed when it was compared last, or was not compared.
+	// EqualAfter is nil if the cache differed at the last comparison, or was never compared.
 	EqualAfter    *int64   `json:"equal_after_ms,omitempty"`
 	ComparedAfter int64    `json:"compared_after_ms,omitempty"` // when it was compared last; absent: it was not
-	Differ        int      `json:"differing_objects,omitempty"` // then
+	Differ        int      `json:"differing_objects,omitempty"` // objects that differed at the last comparison
 	Differing     []string `json:"differing,omitempty"`         // the first few of them
 }
 
@@ -69,8 +69,8 @@ func (k *Kubernetes) PodsSeen() bool {
 	return k.Incomplete == "" && (len(k.DisturbedPods) > 0 || (k.ReadyPods > 0 && k.ControllersBack > 0))
 }
 
-// InformersEqual returns how long after etcd was back every informer held what etcd holds. If one did not, or was not
-// compared, it returns how long that was looked for, and atLeast.
+// InformersEqual returns how long after etcd's recovery all informer caches matched etcd. If a cache never matched or was not
+// compared, after is the observation time and atLeast is true.
 func (k *Kubernetes) InformersEqual() (after int64, atLeast bool) {
 	for _, i := range k.Informers {
 		if i.EqualAfter == nil {

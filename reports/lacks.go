@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/diagnosis"
 )
 
-// Lack is something that the runbook asked for at one place, and that the drill's machines do not have.
+// Lack is a missing dependency: something that a line of the runbook needs and the drill's machines do not have.
 type Lack struct {
 	Kind   harness.LackKind `json:"kind"`
 	Name   string           `json:"name"`
@@ -25,8 +25,8 @@ type Lack struct {
 	Remedy string           `json:"remedy"`            // how to add it
 }
 
-// lacksOf returns the lacks of a drill, the fatal ones first. Hosts share an entry. The workstation has its own, because
-// its remedy differs.
+// lacksOf returns the missing dependencies of a drill, fatal ones first. Entries for different hosts are merged. The
+// workstation gets a separate entry, because its remedy differs.
 func lacksOf(r Report, runbook harness.RunbookFile) []Lack {
 	var all, fatal, tolerated []Lack
 	for _, seen := range r.Runbook.Lacks {

@@ -1,13 +1,13 @@
 package reports
 
-// Machine is what something was measured on, as far as its kernel tells.
+// Machine describes the machine that ran a measurement, as reported by its kernel.
 type Machine struct {
 	CPUs   int    `json:"cpus"`
 	Model  string `json:"cpu_model,omitempty"`
 	Memory int64  `json:"memory_bytes,omitempty"`
 	OS     string `json:"os"` // "linux/amd64"
 	Kernel string `json:"kernel,omitempty"`
-	Disk   string `json:"disk,omitempty"` // file system that the hosts lie on
+	Disk   string `json:"disk,omitempty"` // the file system that stores the hosts
 }
 
 // DiskSpeed is the measured speed of a disk.

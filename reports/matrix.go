@@ -6,14 +6,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// VersionTally is what the drills of one scenario on one version of etcd came to.
+// VersionTally counts the verdicts of one scenario on one etcd version.
 type VersionTally struct {
 	Scenario string `json:"scenario"`
-	Etcd     string `json:"etcd_version"` // that the cluster began with; with the hosts, if they ran several
+	Etcd     string `json:"etcd_version"` // the initial version; lists the hosts if their versions differed
 	Drills   int    `json:"drills"`
 	Held     int    `json:"held"`
 	Violated int    `json:"violated"`
-	// Checks are those that kept a drill from holding.
+	// Checks names the checks that kept a drill from passing.
 	Checks []string `json:"checks,omitempty"`
 }
 

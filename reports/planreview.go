@@ -1,17 +1,18 @@
 package reports
 
-// PlanReview is the result of reading a cluster and a runbook before a drill on real hosts.
+// PlanReview is the result of statically checking a cluster and a runbook before a drill in system containers.
 type PlanReview struct {
-	Summary   []PlanFact    `json:"summary,omitempty"` // of the plan's parts, in a few lines
+	Summary   []PlanFact    `json:"summary,omitempty"` // a short summary of the plan
 	Warnings  []PlanWarning `json:"warnings,omitempty"`
 	Unchecked []string      `json:"not_checked,omitempty"` // each with its reason
-	Proposal  *PlanProposal `json:"proposal,omitempty"`    // of a page
+	Proposal  *PlanProposal `json:"proposal,omitempty"`    // only for a Markdown runbook
 }
 
-// PlanProposal has the flags that a page still needs. FILL_IN stands for a value that only the user knows.
+// PlanProposal has the flags that a Markdown runbook still needs. FILL_IN is a placeholder for a value that only the user
+// knows.
 type PlanProposal struct {
 	Flags    []PlanFlag `json:"flags,omitempty"`
-	Required bool       `json:"required,omitempty"` // a drill refuses the page without them
+	Required bool       `json:"required,omitempty"` // the runbook cannot run without these flags
 	Command  string     `json:"command,omitempty"`  // the user's command with these flags; absent for the drills of a plan
 }
 

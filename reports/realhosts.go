@@ -108,7 +108,8 @@ func (r Report) userText() string {
 	return strings.Join(append(lines, output), "\n")
 }
 
-// PlanPart is how a drill on real hosts understands the cluster, one host or the runbook. Its facts are shown in order.
+// PlanPart describes how a drill in system containers interprets the cluster, one host or the runbook. Facts are in display
+// order.
 type PlanPart struct {
 	Kind  string     `json:"kind"` // cluster, host or runbook
 	Name  string     `json:"name"` // of a runbook: its directory

@@ -25,9 +25,8 @@ var rehearsalSchema []byte
 // rehearse --json` prints. It documents every key, with its unit.
 func RehearsalSchema() []byte { return rehearsalSchema }
 
-// Rehearsal is what came of restoring one snapshot into a throw-away cluster.
-// What did not occur or was not seen is absent, never 0. No value of any key is
-// in it, and no key: only what many keys begin with.
+// Rehearsal is the result of restoring one snapshot into a temporary cluster. Values that were not observed are omitted, never
+// 0. It contains no etcd keys or values, only common key prefixes.
 type Rehearsal struct {
 	Schema      int             `json:"schema"`
 	Kind        string          `json:"kind"` // RehearsalKind, so that documents can be told apart
@@ -42,23 +41,22 @@ type Rehearsal struct {
 	Limits *RehearsalLimits `json:"limits,omitempty"` // absent in reports of older versions
 
 	Source   RehearsedSource `json:"source"`
-	Snapshot *RehearsedFile  `json:"snapshot,omitempty"` // what the file says of itself; absent if it is not a snapshot
+	Snapshot *RehearsedFile  `json:"snapshot,omitempty"` // nil if the file is not a snapshot
 	Phases   RehearsalPhases `json:"phases_ms"`
 	Hosts    []RehearsedHost `json:"hosts"`
-	Cluster  string          `json:"cluster_id,omitempty"` // hexadecimal, of the throw-away cluster, where all told one
+	Cluster  string          `json:"cluster_id,omitempty"` // the temporary cluster's ID in hex, if all members reported one
 	Keys     *int64          `json:"keys,omitempty"`       // at the snapshot's revision
 	Census   *Census         `json:"census,omitempty"`     // absent if it was not wanted or could not be taken
 	// OnlyEvents is set if the snapshot has Events of Kubernetes and no other data.
 	OnlyEvents bool `json:"only_events,omitempty"`
-	// Encryption are the keys that values need which a Kubernetes API server encrypted.
+	// Encryption lists the keys needed to read values that a Kubernetes API server encrypted.
 	Encryption []RehearsedEncryption `json:"encryption,omitempty"`
 	Kubernetes *RehearsedKubernetes  `json:"kubernetes,omitempty"` // absent unless an API server was asked
 	Findings   []harness.Finding     `json:"findings"`
 	// Notes say what was done differently than on a plain cluster, and why.
 	Notes   []string `json:"notes,omitempty"`
 	Machine Machine  `json:"machine"`
-	// PeakMemory is what firedrill itself had resident at most, etcd not counted;
-	// absent if the kernel does not say.
+	// PeakMemory is firedrill's peak resident memory, excluding etcd. It is 0 if the kernel does not report it.
 	PeakMemory int64 `json:"peak_memory_bytes,omitempty"`
 }
 
@@ -71,23 +69,23 @@ type RehearsalLimits struct {
 	Member         string `json:"member,omitempty"`
 	Verify         string `json:"verify,omitempty"`
 	SkipHashCheck  bool   `json:"skip_hash_check,omitempty"`
-	// KeyChecksums stand for the expected prefixes, because a prefix can be a whole key.
+	// KeyChecksums are checksums of the expected prefixes. The prefixes are not stored, because a prefix can be a whole key.
 	KeyChecksums []string `json:"key_checksums,omitempty"`
 }
 
 // RehearsedSource is where the snapshot came from.
 type RehearsedSource struct {
-	Location string     `json:"location"`         // as it was given, without credentials: there never are any in it
+	Location string     `json:"location"`         // as the user passed it; never contains credentials
 	Object   string     `json:"object,omitempty"` // the file or object that was chosen, where a directory or prefix was given
 	Bytes    int64      `json:"bytes,omitempty"`
 	SHA256   string     `json:"sha256,omitempty"` // of the whole file, in hex
-	Packed   string     `json:"packed,omitempty"` // its wrappings from the outside in, as in "gzip, tar"; Bytes are of what they hold
+	Packed   string     `json:"packed,omitempty"` // enclosing formats, outermost first, as in "gzip, tar"; Bytes is the extracted size
 	Taken    *time.Time `json:"taken,omitempty"`  // when it was last modified, which a copy or a touch renews
-	Age      *int64     `json:"age_s,omitempty"`  // at the start; negative: it is of the future
+	Age      *int64     `json:"age_s,omitempty"`  // at the start of the rehearsal; negative if Taken is in the future
 	Deltas   int        `json:"deltas,omitempty"` // Gardener's deltas that follow the snapshot; they are not applied
 }
 
-// RehearsedFile is what the snapshot says of itself.
+// RehearsedFile is the metadata stored in the snapshot.
 type RehearsedFile struct {
 	Revision       int64    `json:"revision"`
 	Compacted      int64    `json:"compact_revision,omitempty"`
@@ -96,7 +94,7 @@ type RehearsedFile struct {
 	Auth           bool     `json:"auth,omitempty"`
 	Leases         int      `json:"leases,omitempty"`
 	Alarms         []string `json:"alarms,omitempty"`
-	TakenOf        []string `json:"taken_of,omitempty"` // names of the members of the cluster that it was taken of
+	TakenOf        []string `json:"taken_of,omitempty"` // the member names of the source cluster
 	// Renewed is the latest time at which a Lease of Kubernetes was renewed, which tells the age of the content.
 	Renewed *time.Time `json:"renewed,omitempty"`
 }
@@ -125,8 +123,7 @@ type RehearsedResource struct {
 	Reason     string `json:"reason,omitempty"` // why objects are unreadable or were not tried
 }
 
-// RehearsalPhases are how long parts took, in milliseconds. 0 stands for a part
-// that did not come to its end and is not encoded. Parts overlap.
+// RehearsalPhases has the duration of each phase in milliseconds. Unfinished phases are 0 and are not encoded. Phases overlap.
 type RehearsalPhases struct {
 	Fetch   int64 `json:"fetch,omitempty"`   // until the last byte is on our disk
 	Verify  int64 `json:"verify,omitempty"`  // its checksum, after the last byte
@@ -159,15 +156,14 @@ type RehearsedHost struct {
 	Problem  string `json:"problem,omitempty"`
 }
 
-// Census counts keys by their prefix up to a "/". The prefixes are as long as about twenty of
-// them allow.
+// Census counts keys by prefix. Prefixes end at a "/", and are made as long as possible within a limit of about twenty rows.
 type Census struct {
 	Keys     int64       `json:"keys"`
 	Bytes    int64       `json:"bytes"` // of keys and values
 	Prefixes []CensusRow `json:"prefixes"`
 }
 
-// CensusRow is the keys of one prefix that no longer prefix in the census has.
+// CensusRow counts the keys with one prefix, excluding keys that are counted under a longer prefix.
 type CensusRow struct {
 	Prefix string `json:"prefix"` // bytes that do not print are escaped as in Go; "": keys without a common prefix
 	Others int    `json:"others,omitempty"`

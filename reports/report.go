@@ -15,10 +15,9 @@ import (
 // the old form would misread the new one; new keys alone do not raise it.
 const SchemaVersion = 1
 
-// Report is what came of one drill. Its JSON form is report.json, described
-// key by key in schema.json. Figures are whole milliseconds, their unit last in
-// the name; offsets count from the drill's start. What did not occur or was not
-// seen is absent, never 0.
+// Report is the result of one drill. Its JSON form is report.json, documented in schema.json. Durations are whole milliseconds,
+// and JSON keys end in their unit. Offsets are relative to the start of the drill. Values that do not apply or were not
+// observed are omitted, never 0.
 type Report struct {
 	Schema      int             `json:"schema"`
 	Drill       string          `json:"drill"`
@@ -30,8 +29,8 @@ type Report struct {
 	Strict      bool            `json:"strict,omitempty"`
 	Started     time.Time       `json:"started"`
 	CPUs        int             `json:"cpus,omitempty"`          // of the machine; absent in reports of older versions
-	EtcdArgs    []string        `json:"etcd_args,omitempty"`     // server flags of every member beyond those that make it one, without dashes
-	Dataset     int64           `json:"dataset_bytes,omitempty"` // of keys and values that were there before the traffic; absent in reports of older versions
+	EtcdArgs    []string        `json:"etcd_args,omitempty"`     // additional server flags of every member, without dashes
+	Dataset     int64           `json:"dataset_bytes,omitempty"` // size of the preloaded keys and values; absent in older reports
 	Traffic     *Traffic        `json:"traffic,omitempty"`       // absent in reports of older versions
 	Keeping     harness.Keeping `json:"keeping,omitempty"`       // where backups were kept; absent in reports of older versions
 	Verdict     harness.Verdict `json:"verdict"`
@@ -44,29 +43,30 @@ type Report struct {
 	// VersionMismatch is nil unless the drill ran another minor version of etcd than the user's nodes.
 	VersionMismatch *VersionMismatch `json:"version_mismatch,omitempty"`
 
-	Cluster   string     `json:"cluster,omitempty"` // of real hosts: systemd, kubeadm or a directory
+	Cluster   string     `json:"cluster,omitempty"` // the value of --cluster: systemd, kubeadm or a directory
 	RealHosts []RealHost `json:"real_hosts,omitempty"`
 
 	Faults    []string          `json:"faults"`
 	Procedure Procedure         `json:"procedure"`
 	Steps     []Step            `json:"steps"`
-	Skipped   []string          `json:"skipped_steps,omitempty"` // names of those that were left out on request, to see what they protect from
-	StepsMore int               `json:"steps_more,omitempty"`    // that were made by hand beside those in Steps, which are very many
+	Skipped   []string          `json:"skipped_steps,omitempty"` // steps that the user skipped, to see why they are needed
+	StepsMore int               `json:"steps_more,omitempty"`    // the number of manual steps that did not fit in Steps
 	Findings  []harness.Finding `json:"findings"`
 
-	// Runbook has the notes on a manual recovery on real hosts, and the parts of a page that did not run as written.
+	// Runbook has the notes on a manual recovery in system containers, and the parts of a Markdown runbook that did not run as
+	// written.
 	Runbook harness.RunbookRecord `json:"runbook,omitzero"`
 
 	Facts   *Facts   `json:"facts,omitempty"`   // of a drill that did not hold; nil: it has none, or the report is of an older version
 	Sources []Source `json:"sources,omitempty"` // the files of a runbook on real hosts; absent in reports of older versions
 
-	// Lacks are the lacks of Runbook, merged and described. The fatal ones come first.
+	// Lacks are the runbook's missing dependencies, merged across hosts. Fatal ones come first.
 	Lacks []Lack `json:"lacks,omitempty"`
 
 	// Changes are the settings, users and roles that the recovery changed; nil: they are not known, as in reports of older versions.
 	Changes []harness.Change `json:"changes,omitzero"`
 
-	FailedChanges  []FailedChange  `json:"failed_changes,omitempty"`  // of a runbook that completed all the same
+	FailedChanges  []FailedChange  `json:"failed_changes,omitempty"`  // set if the runbook completed despite them
 	BackupSchedule *BackupSchedule `json:"backup_schedule,omitempty"` // nil: neither cron nor a timer starts a job of the user's
 	UserJob        *UserJob        `json:"user_job,omitempty"`        // nil: no backup job of the user's ran, or the report is of an older version
 
@@ -75,15 +75,15 @@ type Report struct {
 	Interruption *Interruption `json:"interruption,omitempty"` // nil: the recovery was not interrupted
 	Complication *Complication `json:"complication,omitempty"` // nil: the drill had none
 
-	Schedule *harness.ScheduleRecord `json:"schedule,omitempty"` // nil: the drill played none
+	Schedule *harness.ScheduleRecord `json:"schedule,omitempty"` // nil unless this is a chaos drill
 
-	Occurrence harness.Occurrence `json:"occurrence,omitempty"` // absent unless the disaster was to strike twice
+	Occurrence harness.Occurrence `json:"occurrence,omitempty"` // set only with --twice
 
 	// What a timeline is drawn from. Absent in reports of older versions.
 	Moments map[string]int64 `json:"moments_ms,omitempty"` // offset of each harness.Mark that occurred
 	Strikes []Strike         `json:"strikes,omitempty"`    // Faults, with their times
 	Tracks  []Track          `json:"tracks,omitempty"`     // every host there ever was, in order of name, m2 before m10
-	Backups []Backup         `json:"backups,omitempty"`    // that the site's backup job took, in order
+	Backups []Backup         `json:"backups,omitempty"`    // taken by the backup job, in order
 	Fetches []Fetch          `json:"fetches,omitempty"`    // of backups onto hosts, in order
 
 	Listed *Listed `json:"listed,omitempty"` // nil: it was not asked for, or the report is of an older version
@@ -93,10 +93,10 @@ type Report struct {
 	OutageOpen      bool   `json:"outage_open,omitempty"`       // service was not back when watching ended: the outage is at least this long
 	StockOutage     int64  `json:"stock_outage_ms,omitempty"`   // the same outage as a client with stock settings saw it
 	StockOutageOpen bool   `json:"stock_outage_open,omitempty"` // that client was not back when traffic ended
-	// OutageUnmeasured says why no outage could be measured, absent if it could: then
-	// gaps and outages that are absent mean nothing.
+	// OutageUnmeasured is the reason why the outage could not be measured, or "". If it is set, empty Gaps do not imply that
+	// service was available.
 	OutageUnmeasured string `json:"outage_unmeasured,omitempty"`
-	Loss             *Loss  `json:"loss,omitempty"` // absent when no cut was found
+	Loss             *Loss  `json:"loss,omitempty"` // nil if the data matches no point in the write history
 
 	MembersBefore   []string          `json:"members_before"` // names, sorted
 	MembersAfter    []string          `json:"members_after"`
@@ -109,13 +109,13 @@ type Report struct {
 	ClusterIDBefore string            `json:"cluster_id_before,omitempty"` // hexadecimal
 	ClusterIDAfter  string            `json:"cluster_id_after,omitempty"`
 
-	// Delay is the time that a busy machine lost during the outage, if the figures count nevertheless. They include it.
+	// Delay is the time lost to machine load during the outage, if the measurements are still usable. The measurements include
+	// it.
 	Delay int64 `json:"delay_ms,omitempty"`
-	// Unfit says why figures are not to be compared or quoted. Verdicts on data
-	// do not suffer from it.
+	// Unfit lists the reasons why the timings are unreliable. Verdicts about data are not affected.
 	Unfit     []string `json:"unfit,omitempty"`
-	Directory string   `json:"directory,omitempty"` // where the evidence lies
-	Picture   string   `json:"picture,omitempty"`   // the page with the operations for which etcd's own model finds no order
+	Directory string   `json:"directory,omitempty"` // the evidence directory
+	Picture   string   `json:"picture,omitempty"`   // the HTML diagram of the non-linearizable operations
 	Rerun     string   `json:"rerun,omitempty"`     // the command that runs this drill again
 
 	Inputs *harness.Inputs `json:"inputs,omitempty"` // absent in reports of older versions
@@ -123,7 +123,7 @@ type Report struct {
 
 	Batch *harness.Batch `json:"batch,omitempty"` // which of several drills it is; nil: the only one, or the report is of an older version
 
-	GameDay    *GameDay    `json:"game_day,omitempty"`   // nil: no people recovered it
+	GameDay    *GameDay    `json:"game_day,omitempty"`   // nil unless a team performed the recovery
 	Kubernetes *Kubernetes `json:"kubernetes,omitempty"` // nil: none ran on the cluster, or the report is of an older version
 
 	Applications []Application        `json:"applications,omitempty"` // that cluster.yaml declares
@@ -150,16 +150,15 @@ type Phases struct {
 	OutageSpan int64 `json:"outage_span,omitempty"`
 	OutageOwn  int64 `json:"outage_own,omitempty"` // firedrill's own part of Outage
 	Redundancy int64 `json:"redundancy,omitempty"`
-	// FirstAck is from the procedure's beginning to the first acknowledged write
-	// probe of the cluster that it made; Recovered the same from the strike. Where
-	// history was replaced that is the first of the new history, by the recovered
-	// cluster; otherwise it is the end of the first gap that ended once the procedure
-	// had begun. Absent: there was none.
+	// FirstAck is the time from the start of the procedure to the first probe write that the recovered cluster acknowledged.
+	// Recovered is measured from the fault to the same write. If history was replaced, that write is the first of the new
+	// history. Otherwise it is the write that ended the first gap to close after the procedure began. Both are 0 if there was
+	// no such write.
 	FirstAck  int64 `json:"first_ack,omitempty"`
 	Recovered int64 `json:"recovered,omitempty"`
 }
 
-// Strike is one fault as it struck.
+// Strike is one injected fault.
 type Strike struct {
 	Fault string   `json:"fault"`
 	By    string   `json:"by,omitempty"` // the facilitator of a game day; absent: the scenario's own
@@ -173,7 +172,7 @@ type Strike struct {
 type Track struct {
 	Host  string `json:"host"`
 	Power []Span `json:"power"` // the machine was there and on
-	Etcd  []Span `json:"etcd"`  // an etcd process ran; whether it served is another question
+	Etcd  []Span `json:"etcd"`  // an etcd process was running, though not necessarily serving
 }
 
 // Span is a stretch of time.
@@ -201,8 +200,7 @@ type Backup struct {
 	Problem  string `json:"problem,omitempty"` // why it was not kept, or was passed over when it was fetched
 }
 
-// Listed is the linearizable member list that was asked for while quorum was seen to be
-// lost.
+// Listed records the linearizable member list request that was sent while quorum was lost.
 type Listed struct {
 	At       int64 `json:"at_ms"`
 	Took     int64 `json:"took_ms"` // until it was answered, or given up
@@ -215,7 +213,7 @@ type Fetch struct {
 	Host   string `json:"host"`
 	At     int64  `json:"at_ms"`
 	Fetch  int64  `json:"fetch_ms"`  // out of the store, and onto the host
-	Verify int64  `json:"verify_ms"` // between the two
+	Verify int64  `json:"verify_ms"` // between the download and the copy to the host
 	Bytes  int64  `json:"bytes"`
 }
 
@@ -259,7 +257,7 @@ type Step struct {
 	ExitCode int    `json:"exit_code"`
 	Looks    bool   `json:"looks,omitempty"`  // it was typed by hand, and changed nothing
 	Place    string `json:"place,omitempty"`  // its file and line in a runbook on real hosts
-	Change   int    `json:"change,omitempty"` // the step of an interruption that stops a runbook after it; absent: it does not count
+	Change   int    `json:"change,omitempty"` // the --interrupt number that stops the runbook after this step, or 0
 	// Phase is the part of the recovery that this step completes, if any.
 	Phase string `json:"phase,omitempty"`
 	// Command is what was typed, and Error why it was not run to its end: the exit
@@ -270,8 +268,8 @@ type Step struct {
 	ExitUnknown bool `json:"exit_unknown,omitempty"`
 }
 
-// New writes the report of a drill. loss is nil when no cut was found. The
-// caller fills in Directory, which the evidence cannot know.
+// New builds the report of a drill. loss is nil if the data matches no point in the write history. The caller sets Directory,
+// which is not in the evidence.
 func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t Timings) Report {
 	r := Report{
 		Schema:      SchemaVersion,
@@ -406,9 +404,8 @@ func procedureOf(p harness.ProcedureRecord) Procedure {
 	return out
 }
 
-// membership sums up what the members told of themselves: every member that
-// any of them believes in, so that a ghost in one member's list is seen. The
-// cluster's ID is the first heard; that they agree is a check's business.
+// membership returns the union of all members' member lists, so that a stale entry in a single list is visible. cluster is the
+// first cluster ID reported; a separate check verifies that the IDs agree.
 func membership(views []harness.MemberView) (names []string, ids map[string]string, cluster string) {
 	ids = map[string]string{}
 	for _, v := range views {

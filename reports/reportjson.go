@@ -38,9 +38,8 @@ func decode(d *json.Decoder) (Report, error) {
 	return r, nil
 }
 
-// DecodeAll reads one report after the other, one a line as --json prints them or indented
-// as in report.json, and calls take with the line that it begins on. It ends at the first
-// error, and names the line in it.
+// DecodeAll reads a sequence of reports, either one per line or indented, and calls take with each report and its first line
+// number. It stops at the first error, and adds the line number to it.
 func DecodeAll(from io.Reader, take func(line int, r Report) error) error {
 	text, err := io.ReadAll(from)
 	if err != nil {
@@ -55,8 +54,8 @@ func DecodeAll(from io.Reader, take func(line int, r Report) error) error {
 	})
 }
 
-// Documents calls take for each JSON value, with a decoder that stands before it and the
-// line that it begins on. It ends at the first error, and names the line in it.
+// Documents calls take for each JSON value in text, with its first line number and a decoder positioned at the value. It stops
+// at the first error, and adds the line number to it.
 func Documents(text []byte, take func(line int, d *json.Decoder) error) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	line, counted := 1, 0

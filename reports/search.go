@@ -11,12 +11,12 @@ import (
 // SearchSchema is the value of Search.Schema.
 const SearchSchema = 1
 
-// Search is the result of `firedrill chaos`. It only counts the drills that held.
+// Search is the result of `firedrill chaos`, which runs random schedules of faults. Drills that passed are counted, not listed.
 type Search struct {
 	Schema      int             `json:"search_schema"`
 	Verdict     harness.Verdict `json:"verdict"`
 	Runtime     string          `json:"runtime"`
-	Cluster     string          `json:"cluster,omitempty"` // of real hosts
+	Cluster     string          `json:"cluster,omitempty"` // the value of --cluster
 	EtcdVersion string          `json:"etcd_version"`
 	Firedrill   string          `json:"firedrill_version"`
 	Seed        int64           `json:"seed"` // of the first schedule of the first shard
@@ -36,7 +36,7 @@ type Search struct {
 	Sizes map[int]int `json:"held_by_members,omitempty"`
 	// Aged counts the schedules that held on an aged cluster.
 	Aged int `json:"held_aged,omitempty"`
-	// Kinds counts the events of all schedules that held, and Overlaps their faults that struck in the middle of an operation.
+	// Kinds counts the events of all passing schedules. Overlaps counts their faults that were injected during an operation.
 	Kinds    []KindTally `json:"kinds"`
 	Overlaps int         `json:"overlaps"`
 
@@ -56,7 +56,7 @@ type KindTally struct {
 	Missed     string `json:"missed,omitempty"`     // why the first event without effect had none
 }
 
-// SearchViolation is a violated schedule, as far as it was shrunk.
+// SearchViolation is a failing schedule, reduced to as few events as the search could manage.
 type SearchViolation struct {
 	Check    string   `json:"check"`
 	Detail   string   `json:"detail"`
@@ -75,7 +75,7 @@ type SearchViolation struct {
 	Report     Report   `json:"report"`               // of a violated drill of Events; its Rerun replays them
 }
 
-// OtherViolation is a violated drill that a search met beside the one that it shrank.
+// OtherViolation is an additional failing drill, whose schedule the search did not shrink.
 type OtherViolation struct {
 	Check     string `json:"check"`
 	Directory string `json:"directory"`

@@ -14,7 +14,7 @@ import (
 
 // Source is a file of a runbook, with the observations of its lines. It has the user's host names.
 type Source struct {
-	Name  string       `json:"name"`          // as in places
+	Name  string       `json:"name"`          // the file name, as in "restore.sh:12"
 	Text  string       `json:"text"`          // with passwords masked
 	Cut   bool         `json:"cut,omitempty"` // the file has more lines
 	Lines []SourceLine `json:"lines,omitempty"`
@@ -23,7 +23,7 @@ type Source struct {
 // SourceLine is a line of a runbook that was seen to run.
 type SourceLine struct {
 	Line    int        `json:"line"`
-	Took    int64      `json:"took_ms,omitempty"` // in all its rounds
+	Took    int64      `json:"took_ms,omitempty"` // the total of all executions
 	Exits   []LineExit `json:"exits,omitempty"`
 	Effects []Effect   `json:"effects,omitempty"`
 }
@@ -38,7 +38,7 @@ type LineExit struct {
 // sourceLines are the lines of a runbook that were seen to run, by file and number.
 type sourceLines map[string]map[int]*SourceLine
 
-// at returns the lines of a place: its own, and those that called it.
+// at returns the source lines in the call stack of a runbook location.
 func (all sourceLines) at(place string) (lines []*SourceLine) {
 	for frame := range strings.SplitSeq(place, ", called from ") {
 		colon := strings.LastIndex(frame, ":")
@@ -51,7 +51,7 @@ func (all sourceLines) at(place string) (lines []*SourceLine) {
 	return lines
 }
 
-// exit records the result of a place's latest run on a host.
+// exit records the latest result of a runbook location on a host.
 func (all sourceLines) exit(place string, exit LineExit) {
 	for _, l := range all.at(place) {
 		if i := slices.IndexFunc(l.Exits, func(e LineExit) bool { return e.Host == exit.Host }); i >= 0 {
@@ -98,7 +98,7 @@ func (all sourceLines) addExits(ev *harness.Evidence, r Report) {
 	for _, l := range ev.FailedLines {
 		all.exit(l.Place, LineExit{"", harness.StepFailed, l.ExitCode})
 	}
-	for _, f := range failuresOf(ev) { // a later command of the same line must not hide one
+	for _, f := range failuresOf(ev) { // a later success on the same line must not hide a failure
 		exit := LineExit{r.WithHostNames(f.Host), harness.StepFailed, f.ExitCode}
 		if f.Ignored {
 			exit.Outcome = harness.StepIgnored

@@ -8,14 +8,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
-// Tally is what several drills of one scenario on one runtime came to. Verdicts
-// and hazards are of all of them; figures only of those that measured what the
-// scenario is about on a machine that could.
+// Tally summarizes several drills of one scenario on one runtime. Verdicts and hazards cover all drills. Measurements cover
+// only drills whose preconditions were met and whose timing is reliable.
 type Tally struct {
 	Drills int
-	Held   int // hazards not counted, whether or not --strict did
+	Held   int // drills that passed, ignoring hazards even with --strict
 	Unfit  int // the machine was too busy, or the outage could not be measured: no figures
-	Unmet  int // fit, but a premise was not met: the times are of another disaster
+	Unmet  int // timing is reliable, but a precondition was not met
 	Timed  int // the rest: drills with figures
 
 	Outage     Median // ms; a drill without a gap counts as 0
@@ -27,33 +26,32 @@ type Tally struct {
 	hazards map[string]HazardTally
 }
 
-// Median is the figure in the middle; of an even number, the lower of the two
-// there, as in statistics.Median.
+// Median is the median of a measurement. For an even count it is the lower middle value, as in statistics.Median.
 type Median struct {
 	Value   int64
 	Most    int64 // the greatest, which a median of 0 must not hide
-	Of      int   // how many there were; 0: no figure
-	AtLeast bool  // Value is a lower bound: some of the figures up to it are
+	Of      int   // the sample size
+	AtLeast bool  // Value is only a lower bound
 }
 
-// LossMedian is the loss in the middle, by writes and then by the time they span.
+// LossMedian is the median data loss, ordered by the number of writes and then by the period that they span.
 type LossMedian struct {
 	Loss
 	Most    int64 // writes that were lost at most
 	Of      int
-	Unknown int // drills where no cut was found
+	Unknown int // drills whose loss could not be determined
 }
 
-// KubernetesTally is what Kubernetes made of the drills that have a complete record of it.
-// Pods and objects count on a busy machine too.
+// KubernetesTally summarizes the impact on Kubernetes, over the drills with a complete record. Pods and objects are counted
+// even if the machine was overloaded.
 type KubernetesTally struct {
 	Drills    int
 	Outage    Median // ms without a successful write through the API server
-	Informers Median // ms from when etcd was back until every informer held what etcd holds
+	Informers Median // ms from etcd's recovery until all informer caches matched etcd
 	Watched   int    // drills that saw whether healthy pods were deleted
-	Disturbed int    // of these, those in which some were
-	Pods      Median // that were deleted in each of those
-	Wrong     Median // objects that are not as clients were told
+	Disturbed int    // drills in which healthy pods were deleted
+	Pods      Median // deleted pods per Disturbed drill
+	Wrong     Median // objects that differ from their acknowledged state
 }
 
 // HazardTally is how often a hazard was met.
@@ -130,7 +128,7 @@ func unmetPremise(f harness.Finding) bool {
 	return f.Kind == harness.Premise && f.Verdict != harness.Held
 }
 
-// kubernetesFigures are those of several drills.
+// kubernetesFigures collects the Kubernetes measurements of several drills.
 type kubernetesFigures struct {
 	drills, watched                 int
 	outages, informers, pods, wrong []bound
@@ -192,14 +190,14 @@ func (h *HazardTally) count(outcome string) {
 	h.Outcomes[outcome]++
 }
 
-// bound is a figure, or a lower bound of one that had not ended.
+// bound is a measured value, or a lower bound if atLeast is set.
 type bound struct {
 	value   int64
 	atLeast bool
 }
 
-// median takes lower bounds for what they are: the true median is no less than
-// that of the bounds, and equals it where all bounds lie above.
+// median returns the median of values that may be lower bounds. The result is exact if all lower bounds are above it, and is
+// otherwise a lower bound itself.
 func median(figures []bound) Median {
 	if len(figures) == 0 {
 		return Median{}

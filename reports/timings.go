@@ -16,7 +16,7 @@ type Timings struct {
 	Restore    time.Duration // procedure begun → data directories are ready
 	Redundancy time.Duration // procedure begun (strike, if nobody did anything) → every expected voter healthy and equal
 	FirstAck   time.Duration // procedure begun → first acknowledged write of the cluster that it made; see Phases.FirstAck
-	Recovered  time.Duration // strike → the same
+	Recovered  time.Duration // fault → first acknowledged write of the recovered cluster
 
 	// Outage is the total of Gaps. OutageSpan runs from the last
 	// acknowledgement before the first gap to the first after the last. Both
@@ -36,8 +36,7 @@ type Timings struct {
 	Unfit []string // why the figures are not to be relied upon
 }
 
-// Silence is a gap, and its cause. Offsets are whole milliseconds so that totals
-// add up as printed.
+// Silence is a gap in service, with its cause. Offsets are whole milliseconds so that the printed totals add up.
 type Silence struct {
 	From  time.Duration // Return of the last acknowledgement before it
 	To    time.Duration // Return of the first after it; if Open, the end of watching
@@ -48,10 +47,9 @@ type Silence struct {
 // Length is how long it lasted.
 func (s Silence) Length() time.Duration { return s.To - s.From }
 
-// Measure measures a drill. Outage is by the probes alone, from the strike
-// until the drill had settled; trials lie outside. Where traffic began only after
-// the strike there is no outage, see Timings.Unmeasured. It reads the ledger once, in
-// bounded memory. A damaged ledger is an error.
+// Measure computes the timings of a drill. The outage is based only on the probes, from the fault until service was stable, and
+// excludes the post-recovery tests. If traffic began after the fault, no outage is measured; see Timings.Unmeasured. Measure
+// reads the operation log once, in bounded memory. A damaged log is an error.
 func Measure(ev *harness.Evidence) (Timings, error) {
 	t := phases(ev)
 	seen, err := outage.Of(ev)
@@ -111,8 +109,8 @@ func phases(ev *harness.Evidence) Timings {
 	return t
 }
 
-// firstBack is when service was first back once the procedure had begun, after a
-// gap; 0: it never was, or it had not gone.
+// firstBack returns the end of the first gap that closed after the procedure began. It returns 0 if service never returned or
+// was never lost.
 func firstBack(ev *harness.Evidence, gaps []Silence) time.Duration {
 	began, ok := ev.At(harness.ProcedureBegan)
 	for _, g := range gaps {
@@ -123,7 +121,7 @@ func firstBack(ev *harness.Evidence, gaps []Silence) time.Duration {
 	return 0
 }
 
-// back sets how long it took until then. 0 means never.
+// back sets FirstAck and Recovered from then, the time at which service returned. 0 means never.
 func (t *Timings) back(ev *harness.Evidence, then time.Duration) {
 	if then == 0 {
 		return

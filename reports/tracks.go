@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// event is something that begins or ends a span of a host.
+// event is a state change of a host or of its etcd.
 type event struct {
 	at    time.Duration
 	power *bool // it went on or off
@@ -49,7 +49,7 @@ func tracksOf(ev *harness.Evidence) []Track {
 	return tracks
 }
 
-// trackOf draws one host. When its power goes, its etcd ends too, without a record.
+// trackOf converts a host's events to uptime spans. A power-off also ends etcd's span, although no exit is recorded.
 func trackOf(host string, events []event) Track {
 	power := []Span{}
 	etcd := []Span{}

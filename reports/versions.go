@@ -44,7 +44,7 @@ func (r Report) Etcd() string {
 	return cmp.Or(spread(all), r.EtcdVersion)
 }
 
-// spread names each version with its hosts; without them if there is only one.
+// spread lists each version with its hosts. If there is only one version, the hosts are omitted.
 func spread(versions map[string]string) string {
 	hosts := map[string][]string{}
 	for host, version := range versions {

@@ -15,11 +15,11 @@ type Document struct {
 	Rehearsal *reports.Rehearsal
 	Sweep     *policy.Result
 
-	File string // from which it was read; Read leaves this to its caller
+	File string // the source file; set by the caller of Read
 }
 
-// Read calls take for each result in a text, one after the other. Any other document is an error. It ends at the first
-// error, and names the line in it.
+// Read calls take for each result in text, in order. Any other JSON document is an error. Read stops at the first error, and
+// adds the line number to it.
 func Read(text []byte, take func(Document) error) error {
 	return reports.Documents(text, func(_ int, d *json.Decoder) error {
 		var one json.RawMessage
@@ -34,8 +34,8 @@ func Read(text []byte, take func(Document) error) error {
 	})
 }
 
-// decode goes by what a document says that it is. A drill's report says nothing, and an older version's of a rehearsal
-// has its ID by that name.
+// decode chooses the result type from the document's "kind" key. Drill reports have no kind. Neither do rehearsal reports from
+// older versions, which are recognized by their "rehearsal" key.
 func decode(text json.RawMessage) (Document, error) {
 	var head struct {
 		Kind      string `json:"kind"`
@@ -58,7 +58,7 @@ func decode(text json.RawMessage) (Document, error) {
 	return Document{Drill: &r}, err
 }
 
-// ID tells results apart.
+// ID returns a string that uniquely identifies the result.
 func (d Document) ID() string {
 	switch {
 	case d.Rehearsal != nil:

@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// command returns the quoted words that carry out an action on the host at, or at the desk if at is "". An action whose
-// text is a command of firedrill needs no case of its own.
+// command returns the quoted shell words that perform an action on the host at, or on the operator's machine if at is "".
+// Actions that are already firedrill commands need no special case.
 func (o *writer) command(do harness.Action, at string) ([]string, error) {
 	text, err := o.desk.Render(do.String(), at)
 	if err != nil {
@@ -53,13 +53,11 @@ func (o *writer) command(do harness.Action, at string) ([]string, error) {
 	return words(strings.Fields(text)...), nil
 }
 
-// manifested is a script that writes a static-pod manifest by here-document, and
-// moves it to where etcd is run from if it ends so.
+// manifested matches a script that writes a static pod manifest from a here-document, and optionally moves it into place.
 var manifested = lazyregexp.New(`(?s)^cat > (\S+) <<'EOF'\n(.*)EOF(\nmv (\S+) (\S+))?$`)
 
-// script is what runs a script on a host: firedrill's own command where it writes a
-// manifest, whose other flags only firedrill knows; the command itself where it is
-// one; else a shell.
+// script returns the command that runs a script on a host. A script that writes a manifest becomes a firedrill command, because
+// only firedrill knows the other flags. A single command runs directly, and anything else runs in a shell.
 func (o *writer) script(text, at string) []string {
 	if m := manifested.FindStringSubmatch(text); m != nil && (m[3] == "" || (m[4] == m[1] && m[5] == harness.ManifestPath)) {
 		command := []string{"firedrill", "host", "start", at}
@@ -81,10 +79,9 @@ func (o *writer) script(text, at string) []string {
 	return append(exec, "sh -c "+script(text))
 }
 
-// oneCommand is the words of a script that is one command and needs no shell; nil if
-// it is more.
+// oneCommand returns the arguments of a script that is a single command and needs no shell, or else nil.
 func oneCommand(text string) []string {
-	// Expansions would be read as such: they become letters meanwhile.
+	// Hide expansions behind placeholders, so that the parser treats them as literals.
 	var expansions []string
 	covered := expansion.ReplaceAllStringFunc(text, func(found string) string {
 		expansions = append(expansions, found)
@@ -101,7 +98,7 @@ func oneCommand(text string) []string {
 	}
 	var argv []string
 	for _, word := range call.Args {
-		literal := word.Lit() // "" if there is more to it
+		literal := word.Lit() // "" unless the word is a plain literal
 		if literal == "" || strings.ContainsAny(literal, `\*?[~`) {
 			return nil
 		}

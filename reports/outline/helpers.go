@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// head says what the runbook is for and where it comes from.
+// head returns the script's header, which states its purpose and source.
 func (o *writer) head() string {
 	sc := o.scenario
 	var b strings.Builder
@@ -38,7 +38,7 @@ func listed(title string, texts []string) string {
 	return out
 }
 
-// helpers are the functions that the steps call, each where one does.
+// helpers returns the definitions of the shell functions that the steps use.
 func (o *writer) helpers() string {
 	var b strings.Builder
 	if o.needs["until_ok"] {
@@ -52,7 +52,7 @@ func (o *writer) helpers() string {
 	return b.String()
 }
 
-// helpers are in the order in which they are shown.
+// helpers lists the available shell functions, in output order.
 var helpers = []struct{ name, text string }{
 	{"step", `step() { echo "== $*"; }
 `},

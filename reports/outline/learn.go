@@ -8,20 +8,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// everything is the pattern of a fact that is all that was printed, which a shell's
-// command substitution is already.
+// everything is the pattern that captures a command's whole output. Command substitution does that without sed.
 const everything = `(?s)^(.*?)\s*$`
 
 var (
 	classes = strings.NewReplacer(`\d`, "[0-9]", `\w`, "[0-9A-Z_a-z]", `\s`, "[[:space:]]", "/", `\/`)
-	// foreign is what POSIX does not have, or reads in another way: flags, lazy
-	// repetitions, choices and other escaped letters.
+	// foreign matches syntax that POSIX lacks or interprets differently: flags, lazy repetition, alternation and other letter
+	// escapes.
 	foreign = lazyregexp.New(`\(\?|[*+?]\?|\||\\[0-9A-Za-z]`)
 )
 
-// extended is a fact's pattern as a POSIX extended regular expression for one whole line,
-// as sed takes it between slashes. The fact must be its only group. Before it must stand
-// the beginning of the line or a text, so that sed finds where it begins.
+// extended converts a harness.Fact pattern to a POSIX extended regular expression that matches a whole line, for use in sed.
+// The pattern must have exactly one group, preceded by ^ or literal text so that sed can find its start.
 func extended(pattern string) (string, error) {
 	if _, err := regexp.Compile(pattern); err != nil {
 		return "", err

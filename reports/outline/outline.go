@@ -10,9 +10,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Runbook is the procedure of a scenario, for a cluster born on these hosts, as a
-// POSIX sh script. An error says what of it cannot be typed: who leads is known only
-// to a running cluster, and a program of the user's own is a runbook already.
+// Runbook returns a scenario's procedure as a POSIX sh script, for a cluster that starts on hosts. It returns an error for
+// steps that cannot be scripted, such as a step on the leader, which is known only at run time, or one that is already the
+// user's own runbook.
 func Runbook(sc harness.Scenario, hosts []string) (string, error) {
 	var steps []harness.Step
 	if sc.Recover != nil {
@@ -40,19 +40,19 @@ func Runbook(sc harness.Scenario, hosts []string) (string, error) {
 // writer writes one runbook.
 type writer struct {
 	scenario harness.Scenario
-	born     []string // the hosts at the cluster's birth
-	hosts    []string // those that there are at the step that is written
+	born     []string // the cluster's initial hosts
+	hosts    []string // the hosts that exist at the current step
 	desk     *harness.Desk
-	used     map[string]bool   // facts that some step needs
-	facts    map[string]string // variables of the facts that were learnt, by fact
-	needs    map[string]bool   // helpers
+	used     map[string]bool   // the captured values (harness.Fact) that some step uses
+	facts    map[string]string // the shell variable of each captured value
+	needs    map[string]bool   // the shell helper functions in use
 }
 
 // anyHost stands for the host of a loop where harness.Desk needs a name.
 const anyHost = open + "$host" + shut
 
-// deskOf is a desk on which everything that only a drill knows is an expansion of
-// the shell's, and no etcd has flags but those that a step changes.
+// deskOf returns the context for rendering commands. Values known only at run time become shell expansions, and etcd has only
+// the flags that steps change.
 func deskOf(sc harness.Scenario, hosts []string) *harness.Desk {
 	d := &harness.Desk{
 		Token: open + "$FIREDRILL_CLUSTER_TOKEN" + shut, TLS: sc.Given.TLS,
@@ -74,8 +74,7 @@ func noteDown(d *harness.Desk, host string) {
 
 func underscored(host string) string { return strings.ReplaceAll(host, "-", "_") }
 
-// usedFacts are the facts that the steps' texts need. What is merely learnt is left
-// out of a script.
+// usedFacts returns the captured values that some step refers to. The script does not capture the others.
 func usedFacts(steps []harness.Step) map[string]bool {
 	used := map[string]bool{}
 	for _, step := range steps {
@@ -90,7 +89,7 @@ func usedFacts(steps []harness.Step) map[string]bool {
 	return used
 }
 
-// step is one step: what it is for, and its command on each of its hosts.
+// step returns the script for one step: its comments, and its command on each host.
 func (o *writer) step(number int, step harness.Step) (string, error) {
 	var b strings.Builder
 	o.needs["step"] = true
@@ -130,7 +129,7 @@ func (o *writer) step(number int, step harness.Step) (string, error) {
 	return b.String(), nil
 }
 
-// on is the step's hosts; none: it is the desk's.
+// on returns the step's hosts, or none if it runs on the operator's machine.
 func (o *writer) on(step harness.Step) ([]string, error) {
 	if step.On.NeedsLeader() {
 		return nil, fmt.Errorf("the step runs on %s, but the leader is known only in a running cluster", step.On)
@@ -138,7 +137,7 @@ func (o *writer) on(step harness.Step) ([]string, error) {
 	return step.On.Select(o.hosts, "")
 }
 
-// arrive takes hosts that a step orders into account.
+// arrive registers the hosts that a step creates.
 func (o *writer) arrive(step harness.Step) {
 	ordered, ok := step.Do.(harness.NewHosts)
 	if !ok {
@@ -170,7 +169,8 @@ func remarks(step harness.Step) []string {
 	return lines
 }
 
-// body is a step's command on one host, or at the desk, and what is done with it.
+// body returns a step's command on the host at ("" for the operator's machine), with its retries, output capture and error
+// handling.
 func (o *writer) body(step harness.Step, at string) (string, error) {
 	words, err := o.command(step.Do, at)
 	if err != nil {
@@ -186,7 +186,7 @@ func (o *writer) body(step harness.Step, at string) (string, error) {
 	case len(learns) > 0 && (at == anyHost || at == ""):
 		return "", fmt.Errorf("the %s must be read on one host, but the step runs on several", learns[0].Name)
 	case fetches && len(learns) > 0:
-		// What the backup's taking printed is what firedrill noted down.
+		// Use the status that firedrill recorded when the backup was taken.
 		o.needs["saved"] = true
 		after, err := o.learn(learns)
 		return line("", words, "") + "said=$(saved \"$BACKUP\")\n" + after, err
@@ -203,7 +203,7 @@ func (o *writer) body(step harness.Step, at string) (string, error) {
 	return line("", words, ""), nil
 }
 
-// learn takes facts out of what a step printed, into variables.
+// learn returns shell code that extracts values from a step's output into variables.
 func (o *writer) learn(facts []harness.Fact) (string, error) {
 	text := "printf '%s\\n' \"$said\"\n"
 	for _, f := range facts {
@@ -229,7 +229,7 @@ func (o *writer) learn(facts []harness.Fact) (string, error) {
 	return text, nil
 }
 
-// variable is a name that a shell takes, in lower case.
+// variable converts a name to a lower-case shell variable name.
 func variable(fact string) string {
 	var b strings.Builder
 	for _, c := range strings.ToLower(fact) {
@@ -243,6 +243,5 @@ func variable(fact string) string {
 	return b.String()
 }
 
-// timeout is how long one thing is waited for, in whole seconds: as long as the
-// procedure has, whose deadline ends the runbook in any case.
+// timeout returns the timeout of each wait, in seconds. It equals the procedure's deadline, which stops the runbook anyway.
 func (o *writer) timeout() int { return max(1, int(math.Ceil(o.scenario.Within.Seconds()))) }

@@ -8,7 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Between these, which no text has, stands an expansion of the shell's.
+// open and shut delimit a shell expansion within a string. They are private-use characters, so ordinary text never contains
+// them.
 const (
 	open = "\ue000"
 	shut = "\ue001"
@@ -21,12 +22,12 @@ func inner(found string) string { return strings.TrimSuffix(strings.TrimPrefix(f
 // words quotes each text as one word.
 func words(texts ...string) []string { return lists.Map(texts, word) }
 
-// assigned is the name of an option whose value follows, which needs no quotes.
+// assigned matches the "--name=" prefix of an option, which needs no quotes.
 var assigned = lazyregexp.New(`^--[a-z-]+=`)
 
 var plain = lazyregexp.New(`^[A-Za-z0-9_./:=,@%+-]+$`)
 
-// word is a text as one word of the shell's.
+// word quotes text as one shell word.
 func word(text string) string {
 	switch {
 	case expansion.MatchString(text):
@@ -38,8 +39,8 @@ func word(text string) string {
 	return single(text)
 }
 
-// script is a script as one word: in single quotes, with expansions in double ones
-// between them, or in double quotes, whichever needs fewer signs.
+// script quotes a script as one shell word. It returns the shorter of two forms: all in double quotes, or in single quotes with
+// only the expansions double-quoted.
 func script(text string) string {
 	inSingle := ""
 	for _, part := range parts(text) {
@@ -101,10 +102,10 @@ func continuesName(text string) bool {
 	return c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
 }
 
-// width is how many columns comments and commands have, where they can be broken.
+// width is the column at which comments and commands are wrapped.
 const width = 100
 
-// line is a command in its frame, broken before options where it is too long.
+// line joins before, words and after into a command. Long commands are wrapped before an option.
 func line(before string, words []string, after string) string {
 	out := before
 	column := utf8.RuneCountInString(before)
@@ -130,8 +131,7 @@ func line(before string, words []string, after string) string {
 	return out + after + "\n"
 }
 
-// indented sets a command four columns further right, but not the lines that are
-// within quotes, where every sign counts.
+// indented indents a command by four columns, except inside quotes, where whitespace is significant.
 func indented(text string) string {
 	var out strings.Builder
 	out.WriteString("    ")
@@ -154,7 +154,7 @@ func indented(text string) string {
 	return out.String()
 }
 
-// comment is a remark, folded; one that begins with a dash hangs from it.
+// comment formats text as a wrapped shell comment. List items get a hanging indent.
 func comment(text string) string {
 	margin := "#"
 	if strings.HasPrefix(text, "- ") {

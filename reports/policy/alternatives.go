@@ -9,9 +9,8 @@ import (
 
 const day = Duration(24 * time.Hour)
 
-// alternatives computes this policy, one of half as many snapshots and one of
-// twice as many, by what the longest backup took at the largest size that was
-// measured. None without such figures.
+// alternatives computes the results of this policy, and of policies with half and twice as many snapshots. It uses the longest
+// backup at the largest measured size, and returns nothing if no backup was measured.
 func (r Result) alternatives() []Alternative {
 	var largest Size
 	for _, run := range lists.Filter(r.Runs, Run.measured) {
@@ -72,7 +71,7 @@ func (r Result) alternative(name string, interval Duration, bytes, backup, late 
 		a.Detail = "all snapshots are kept, so storage grows without limit"
 	case a.Count == 1:
 		a.Detail = "only the newest snapshot is kept"
-	default: // the newest may be of just now
+	default: // the newest snapshot may have just been taken
 		a.Detail = fmt.Sprintf("the retained snapshots cover at least %s", (Duration(a.Count-1) * interval).Words())
 	}
 	if a.MeetsRPO != nil && *a.MeetsRPO && lossOf(milliseconds(interval), late) > milliseconds(r.Policy.Targets.RPO) {
@@ -81,8 +80,8 @@ func (r Result) alternative(name string, interval Duration, bytes, backup, late 
 	return a
 }
 
-// keeps is how many snapshots a retention keeps at this interval; 0: all of them.
-// One of exactly that age is kept.
+// keeps returns how many snapshots are retained at this interval, or 0 for all. A snapshot exactly at the age limit is
+// retained.
 func (t Retention) keeps(interval Duration) int {
 	keeps := t.Count
 	if t.Age > 0 {

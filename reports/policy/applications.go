@@ -10,7 +10,8 @@ import (
 type ApplicationOutage struct {
 	Name   string `json:"name"`
 	Outage int64  `json:"outage_ms"`
-	// AtLeast: it was not seen to come back, or its check could not run for a while.
+	// AtLeast is true if Outage is a lower bound: no recovery was observed, or the application's check could not run for a
+	// while.
 	AtLeast bool `json:"at_least,omitempty"`
 }
 

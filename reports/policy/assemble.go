@@ -8,14 +8,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
-// MinRuns is how many runs of each point must count before a target is called
-// held. Below it one more run may show anything.
+// MinRuns is the number of counted runs that each configuration needs before a target can pass. Fewer runs are not
+// representative.
 const MinRuns = 3
 
-// Assemble counts runs: it fills in everything of a result that follows from its
-// plan and from them. What the sweep ran on is the caller's to have filled in. Of
-// several runs with the same point and number the last counts, for a run that the
-// harness broke is made again.
+// Assemble fills in every field of the result that is derived from the plan and the runs. The caller sets the fields that
+// describe the environment. If several runs have the same configuration and number, the last is used, because a run is repeated
+// after an internal error.
 func (r Result) Assemble(runs []Run) Result {
 	r.Schema = SchemaVersion
 	r.Kind = Kind
@@ -102,7 +101,7 @@ func summarise(p Point, runs []Run) Summary {
 	return s
 }
 
-// SpreadOf says how figures are spread, as far as their number allows.
+// SpreadOf summarizes the distribution of a sample. It omits statistics for which the sample is too small.
 func SpreadOf(figures []int64) Spread {
 	s := Spread{Of: len(figures)}
 	if s.Of == 0 {

@@ -62,7 +62,7 @@ func Decode(text []byte) (Result, error) {
 			return Result{}, fmt.Errorf("read a sweep: run %d: %w", i+1, err)
 		}
 	}
-	r.Lines = r.lines() // they follow from the runs, and a table needs them to fit each other
+	r.Lines = r.lines() // recomputed from the runs, because tables need consistent lines
 	return r, nil
 }
 

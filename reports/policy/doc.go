@@ -1,5 +1,5 @@
-// Package policy holds a snapshot policy and what drills show about it: how long until a
-// cluster serves again, how much is lost, and whether that is what the policy promised.
+// Package policy defines a snapshot policy and evaluates it from drills: how long recovery takes, how much data is lost, and
+// whether the policy's targets are met.
 //
 //	Plan     what a policy file holds: a Policy and a Sweep
 //	Policy   what its owner decided: how often, how many are kept, where, how they are verified, and the targets
@@ -8,9 +8,8 @@
 //	Run      one drill of a point, reduced to figures
 //	Result   all runs, and what follows from them; its JSON form is what `firedrill policy` keeps
 //
-// Measured and computed figures are kept apart: a Run is a drill, a Summary counts runs, a
-// Fit is a line through them, and an Alternative is arithmetic on both. Every output says
-// which is which.
+// Measured and computed values are kept separate: a Run is one drill, a Summary aggregates runs, a Fit is a linear fit through
+// them, and an Alternative is calculated from both. Every output labels which values are computed.
 //
 // It runs nothing and reads no clock. harness/sweep runs the drills, cmd/firedrill connects
 // both, and reports/render shows the result. Plan.NewRun reduces a drill to a Run from its

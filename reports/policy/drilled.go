@@ -7,8 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Backup is one backup that a drill's job took, or tried to take. What did not occur
-// is absent.
+// Backup is one backup that a drill's backup job took or attempted. Phases that did not occur are 0.
 type Backup struct {
 	Name     string `json:"name"`
 	Snapshot int64  `json:"snapshot_ms,omitempty"` // saved on its host, and pulled off it
@@ -16,29 +15,26 @@ type Backup struct {
 	Upload   int64  `json:"upload_ms,omitempty"`
 	Bytes    int64  `json:"bytes,omitempty"`
 	Keys     int64  `json:"keys,omitempty"`
-	// Completed: it was kept before the strike, whether or not it was removed or passed
-	// over since.
+	// Completed is true if the backup was stored before the fault, even if it was later removed or skipped.
 	Completed bool `json:"completed"`
-	// UnderWay is how long it had been under way when disaster struck. Absent: it was not.
+	// UnderWay is how long the backup had been running at the time of the fault, or 0.
 	UnderWay int64  `json:"under_way_ms,omitempty"`
 	Restored bool   `json:"restored,omitempty"` // the one that was fetched last
 	Problem  string `json:"problem,omitempty"`  // why it was not kept, or was passed over when it was fetched
 }
 
-// HostTimes is what one host needed of the backup that was restored. What did not
-// occur there is absent.
+// HostTimes has one host's timings for the restored backup. Phases that did not occur on the host are 0.
 type HostTimes struct {
 	Host    string `json:"host"`
-	Fetch   int64  `json:"fetch_ms,omitempty"`  // out of the store and onto it
-	Verify  int64  `json:"verify_ms,omitempty"` // between the two
+	Fetch   int64  `json:"fetch_ms,omitempty"`  // from the store to the host
+	Verify  int64  `json:"verify_ms,omitempty"` // between the download and the copy to the host
 	Restore int64  `json:"restore_ms,omitempty"`
 }
 
-// LongestBackup is how long the longest of the run's backups took, until it could be
-// restored: what a policy loses beyond its interval, whichever of them was restored. 0:
-// it was not seen how long any took. One that disaster met under way counts for as long
-// as it had taken, up to twice the longest, as check.LossWithinPolicy has it; what it took
-// from then on is no longer the policy's alone.
+// LongestBackup returns the longest time that any of the run's backups took to become restorable, or 0 if unknown. A policy can
+// lose this much in addition to its interval, whichever backup was restored. As in check.LossWithinPolicy, a backup in progress
+// at the fault counts with its elapsed time, up to twice the longest completed backup. Time after the fault is not attributed
+// to the policy.
 func (r Run) LongestBackup() int64 {
 	var longest, underWay int64
 	for _, b := range r.Backups {
@@ -68,7 +64,7 @@ func backupsOf(r reports.Report) []Backup {
 			Completed: b.Kept, Restored: b.Name != "" && b.Name == restored,
 		}
 		switch before := len(r.Strikes) == 0 || b.At+b.Took <= r.Strikes[0].At; {
-		case before && b.Removed > 0: // by the retention, which had kept it until then
+		case before && b.Removed > 0: // it was stored until the retention policy removed it
 			is.Completed = true
 		case !before && !b.Kept:
 			is.UnderWay = max(r.Strikes[0].At-b.At, 0)
@@ -78,8 +74,7 @@ func backupsOf(r reports.Report) []Backup {
 	return list
 }
 
-// hostsOf are the hosts onto which the backup was brought or on which something was
-// restored, m2 before m10.
+// hostsOf returns the timings of each host that received the backup or ran a restore, in natural order (m2 before m10).
 func hostsOf(r reports.Report) []HostTimes {
 	var hosts []HostTimes
 	of := func(name string) *HostTimes {
@@ -92,7 +87,7 @@ func hostsOf(r reports.Report) []HostTimes {
 	}
 	restored := restoredOf(r)
 	for _, f := range r.Fetches {
-		if f.Backup == restored && r.Cluster == "" { // a runbook fetches it in its own lines
+		if f.Backup == restored && r.Cluster == "" { // a runbook fetches the backup itself
 			h := of(f.Host)
 			h.Fetch = max(h.Fetch, f.Fetch)
 			h.Verify = max(h.Verify, f.Verify)
@@ -109,8 +104,7 @@ func hostsOf(r reports.Report) []HostTimes {
 	return hosts
 }
 
-// newestAge is how old the newest backup was that could be restored, at the strike;
-// 0: there was none.
+// newestAge returns the age of the newest restorable backup at the time of the fault, or 0 if there was none.
 func newestAge(r reports.Report) int64 {
 	var age int64
 	for _, b := range r.Backups {

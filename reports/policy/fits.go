@@ -11,10 +11,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
-// MinSizes is how many sizes a line needs: through two points there always is one.
+// MinSizes is the number of database sizes required for a linear fit. Two sizes would always fit perfectly.
 const MinSizes = 3
 
-// minGrowthRuns is how many runs a size needs for a growth per GiB, because one run cannot tell growth from chance.
+// minGrowthRuns is the number of runs per size required to report growth per GiB. One run cannot distinguish growth from noise.
 const minGrowthRuns = 2
 
 // minR2 is the share of the variance that a line must explain.
@@ -31,8 +31,8 @@ func (r Result) Refitted() Result {
 	return r
 }
 
-// fit draws a line through each phase over the size of the database, for each
-// procedure, number of members and value size.
+// fit computes a linear fit of each phase's duration against the database size, for each procedure, cluster size and value
+// size.
 func (r *Result) fit() {
 	r.Fits = []Fit{}
 	r.Unfitted = nil

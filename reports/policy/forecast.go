@@ -5,29 +5,29 @@ import (
 	"time"
 )
 
-// Forecast is what a sweep would do, before anything is started.
+// Forecast is the dry-run estimate of a sweep.
 type Forecast struct {
 	Plan
-	Runtime  string    `json:"runtime"` // and why, if nobody chose it
+	Runtime  string    `json:"runtime"` // includes the reason if it was chosen automatically
 	EtcdArgs []string  `json:"etcd_args,omitempty"`
 	Untried  []Untried `json:"untried,omitempty"`
 	Drills   int       `json:"drills"`
-	Strike   int64     `json:"until_strike_ms"`      // what a drill waits for its backups before it breaks anything, on average
-	Takes    int64     `json:"takes_ms"`             // all drills, about
+	Strike   int64     `json:"until_strike_ms"`      // the average wait for backups before the fault
+	Takes    int64     `json:"takes_ms"`             // the estimated duration of all drills
 	Disk     Size      `json:"disk_bytes,omitempty"` // the estimated space for the data, the backups and the hosts of the largest drill
 	Warnings Problems  `json:"warnings,omitempty"`
 }
 
-// What a drill needs besides waiting for backups, as seen in sweeps on two cores: the figures of an estimate, which
-// is good to a factor of two.
+// The time that a drill takes in addition to waiting for backups. These estimates come from sweeps on two cores, and are
+// accurate to a factor of two.
 const (
 	drillTakes  = 25 * time.Second
-	hostsTake   = 35 * time.Second // more on real hosts
-	nodesTake   = 4 * time.Minute  // more on real nodes
+	hostsTake   = 35 * time.Second // extra time in system containers
+	nodesTake   = 4 * time.Minute  // extra time on Kubernetes nodes
 	gibiteTakes = 90 * time.Second // for each GiB of the database
 )
 
-// Forecast estimates a sweep without these combinations.
+// Forecast estimates the sweep, excluding the configurations in untried.
 func (p Plan) Forecast(untried []Untried) Forecast {
 	f := Forecast{Plan: p, Untried: untried, Warnings: p.Warnings()}
 	// Two backups are taken, the first at once, and the strike comes at any moment of the interval after the second.
@@ -82,7 +82,7 @@ func (p Plan) SuitableTimeScale() float64 {
 	return float64(max(1, interval/least))
 }
 
-// Warnings are what a valid plan's owner may not expect.
+// Warnings returns the settings that are valid but may surprise the user.
 func (p Plan) Warnings() Problems {
 	var all Problems
 	if p.Sweep.Runs < MinRuns {

@@ -7,12 +7,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// leftOut reports whether a run was made and its figures are not counted, because the
-// machine was too busy or the drill was inconclusive. Such a run proves nothing good, but a
-// target that it missed, or was not seen to keep, is not held.
+// leftOut reports whether a completed run is excluded from the statistics, because the machine was overloaded or the drill was
+// inconclusive. Such a run cannot make a target pass. It does prevent a pass if it missed the target or was not confirmed to
+// meet it.
 func (r Run) leftOut() bool { return r.made() && !r.Counts() }
 
-// causes says why runs are left out: one cause of all, or how many have each.
+// causes explains why runs were excluded, with counts if the reasons differ.
 func causes(out []Run) string {
 	const busy, inconclusive = "because the machine was too busy", "because the drill was inconclusive"
 	n := lists.Count(out, func(run Run) bool { return len(run.Unfit) > 0 })
@@ -25,12 +25,12 @@ func causes(out []Run) string {
 	return fmt.Sprintf("%d %s, %d %s", n, busy, len(out)-n, inconclusive)
 }
 
-// recoveries is what runs show of recovering.
+// recoveries summarizes the recovery times of a set of runs.
 type recoveries struct {
-	longest int64 // that a run took, or had no service when watching ended
-	open    bool  // the latter
+	longest int64 // the longest recovery, or downtime until monitoring ended
+	open    bool  // longest is from a run that had not recovered
 	unseen  int   // runs that were not seen to recover
-	without int64 // for how long at least one of these had no service; 0: it is not known
+	without int64 // the longest downtime among those runs, as a lower bound; 0 if unknown
 }
 
 func recoveriesOf(runs []Run) recoveries {

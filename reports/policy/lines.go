@@ -18,14 +18,14 @@ type LineTime struct {
 	Took    int64  `json:"took_ms"`
 }
 
-// Line is a line of the runbook over the sizes of a sweep.
+// Line has the timings of one runbook line at each database size of a sweep.
 type Line struct {
 	Members   int    `json:"members"`
 	ValueSize int    `json:"value_size"`
 	Place     string `json:"place"`
 	Command   string `json:"command"`
 	Sleep     string `json:"sleep,omitempty"`
-	// Sizes are those with a run that counts, the smallest first. Took has the median of each.
+	// Sizes lists the database sizes that have a counted run, in ascending order. Took has the median time for each size.
 	Sizes []Size  `json:"sizes_bytes"`
 	Took  []int64 `json:"took_ms"`
 	// PerGiB is computed from the smallest and the largest size. Absent: the line was not seen to grow.
@@ -98,7 +98,7 @@ func lineOver(runs []Run, l LineTime) Line {
 	return line
 }
 
-// preparation says how much of the drill's own time the figures leave out; "" if none.
+// preparation returns a note on the harness overhead that the measurements exclude, or "".
 func (r Result) preparation() string {
 	var longest int64
 	for _, run := range r.Runs {

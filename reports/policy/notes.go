@@ -60,7 +60,7 @@ func (r Result) quotas() (notes []string) {
 	return notes
 }
 
-// unexercised says that the policy has a retention, and no drill tested it.
+// unexercised returns a note if the policy has a retention rule that no drill tested, or "".
 func (r Result) unexercised() string {
 	if r.Policy.Retention == (Retention{}) || len(r.Runs) == 0 || slices.ContainsFunc(r.Runs, func(run Run) bool { return run.Removed > 0 }) {
 		return ""

@@ -11,14 +11,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Plan is what a policy file holds: a policy, and over what it is tried.
+// Plan is the content of a policy file: a backup policy, and the sweep of drills that tests it.
 type Plan struct {
 	Policy Policy `json:"policy"`
 	Sweep  Sweep  `json:"sweep"`
 }
 
-// Defaults is the plan that files and flags change. Interval, sizes and procedures
-// have no default.
+// Defaults returns the plan that policy files and flags start from. The interval, sizes and procedures have no default.
 func Defaults() Plan {
 	return Plan{
 		Policy: Policy{Name: "unnamed", Verify: VerifyTrailer},
@@ -28,10 +27,10 @@ func Defaults() Plan {
 
 // Problem is something wrong with a plan.
 type Problem struct {
-	Line int    `json:"-"`   // of the file; 0: it is not of one line
+	Line int    `json:"-"`   // in the file; 0 if not specific to a line
 	Key  string `json:"key"` // as "sweep.sizes"; "": the whole file
 	Text string `json:"text"`
-	// Known are the keys that could have been meant by one that there is not.
+	// Known lists the valid keys, if the problem is an unknown key.
 	Known []string `json:"-"`
 }
 
@@ -68,10 +67,9 @@ func (p Problems) orNil() error {
 }
 
 const (
-	// shortest is an interval below which no backup job could keep up; as a drill
-	// has it, compressed.
+	// shortest is the minimum backup interval after time scaling. No backup job could keep up with a shorter one.
 	shortest = 100 * time.Millisecond
-	// maxRuns is more than anybody waits for, and bounds what a slip can order.
+	// maxRuns limits the size of a sweep, to guard against typos.
 	maxRuns = 10_000
 )
 
@@ -139,7 +137,7 @@ func (s Sweep) validate(wrong *Problems) {
 	}
 }
 
-// each judges every value of a list, of which there must be at least one, each once.
+// each validates a list: it must be non-empty, have no duplicates, and contain only values that satisfy good.
 func each[T comparable](wrong *Problems, key string, values []T, what string, good func(T) bool) {
 	if len(values) == 0 {
 		wrong.say(key, "missing: expected a list %s", what)

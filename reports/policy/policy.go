@@ -30,16 +30,16 @@ type Verify string
 // fetched to be restored, and passed over if it is damaged.
 const (
 	VerifyTrailer Verify = "trailer" // the SHA-256 that etcd appended is computed again
-	VerifyNone    Verify = "none"    // kept as it came
+	VerifyNone    Verify = "none"    // stored without verification
 )
 
-// Targets are what the policy's owner promised others. Zero: none.
+// Targets are the recovery objectives. Zero means not set.
 type Targets struct {
 	RTO Duration `json:"rto,omitempty"` // from the strike to the first acknowledged write of the recovered cluster
-	RPO Duration `json:"rpo,omitempty"` // time whose acknowledged writes may be lost
+	RPO Duration `json:"rpo,omitempty"` // the longest period of acknowledged writes that may be lost
 }
 
-// Sweep is over what a policy is tried: every combination is a Point.
+// Sweep lists the parameters with which a policy is tested. Each combination of them is a Point.
 type Sweep struct {
 	Sizes      []Size   `json:"sizes"`       // of the database, before the strike
 	ValueSizes []int    `json:"value_sizes"` // bytes
@@ -47,34 +47,33 @@ type Sweep struct {
 	Procedures []string `json:"procedures"`  // names of scenarios that restore a snapshot
 	Runs       int      `json:"runs"`        // drills of each point, from 1
 	Seed       int64    `json:"seed"`        // of the first run; each has its own
-	// TimeScale compresses the policy's interval and ages: 60 makes a minute of
-	// each hour's policy. From 1. What etcd and the disk need is not compressed.
+	// TimeScale is the factor by which drills shorten the policy's interval and retention age: 60 turns an hour into a minute.
+	// The minimum is 1. etcd and the disk still run at normal speed.
 	TimeScale float64 `json:"time_scale"`
-	// Within is how long a procedure may take. 0: as Limit has it.
+	// Within is the procedure's deadline. If it is 0, Plan.Limit computes one.
 	Within  Duration `json:"within,omitempty"`
 	Writers int      `json:"writers,omitempty"` // 0: the scenario's own
 	Rate    int      `json:"rate,omitempty"`    // writes per second, all writers together; 0: the scenario's own
 	// PreloadFrom is the user's snapshot, from which every drill starts. Sizes then has only its size. "": generated data.
 	PreloadFrom string `json:"preload_from,omitempty"`
 
-	Runbook Runbook `json:"runbook,omitzero"` // is measured beside the Procedures
+	Runbook Runbook `json:"runbook,omitzero"` // measured in addition to Procedures
 }
 
-// Point is one combination of a sweep.
+// Point is one configuration of a sweep.
 type Point struct {
-	Size      Size   `json:"size_bytes"` // aimed at; a Run tells what it was
+	Size      Size   `json:"size_bytes"` // the target size; Run.DatabaseBytes has the actual size
 	ValueSize int    `json:"value_size"`
 	Members   int    `json:"members"`
 	Procedure string `json:"procedure"`
 }
 
-// slowestRestore is what a procedure is given for the database's size, in bytes per
-// second: it is fetched, read, restored and loaded, on a disk that all hosts share.
+// slowestRestore is the throughput assumed for deadlines, in bytes per second. It is low because the database is fetched, read,
+// restored and loaded on a disk that all hosts share.
 const slowestRestore = 4 << 20
 
-// Limit is how long the procedure of a drill may take, of which a scenario says that it
-// should take no longer than usual. A restore that is slow is to be measured and held
-// against the RTO, so that it may take at least as long.
+// Limit returns the deadline of a drill's procedure. usual is the scenario's own deadline. By default the result is at least
+// the RTO, so that a slow restore is measured and compared with the RTO instead of being cut short.
 func (p Plan) Limit(usual time.Duration, size Size) time.Duration {
 	if p.Sweep.Within > 0 {
 		return time.Duration(p.Sweep.Within)
@@ -82,7 +81,7 @@ func (p Plan) Limit(usual time.Duration, size Size) time.Duration {
 	return max(usual, time.Duration(p.Policy.Targets.RTO)) + time.Duration(size/slowestRestore)*time.Second
 }
 
-// Scaled is a time of the policy, compressed as in the drills of this sweep.
+// Scaled returns d divided by the time scale.
 func (s Sweep) Scaled(d Duration) time.Duration {
 	if s.TimeScale <= 1 {
 		return time.Duration(d)
@@ -90,9 +89,7 @@ func (s Sweep) Scaled(d Duration) time.Duration {
 	return time.Duration(float64(d) / s.TimeScale)
 }
 
-// Points lists the combinations, sizes innermost so that a reader of a sweep that
-// was cut short has whole curves: for each procedure, members and value size,
-// every size.
+// Points lists the configurations. Sizes vary fastest, so that an interrupted sweep still has complete curves over all sizes.
 func (s Sweep) Points() []Point {
 	var points []Point
 	for _, procedure := range s.Recoveries() {

@@ -39,8 +39,7 @@ func (p *Plan) Read(text []byte) error {
 	return wrong.orNil()
 }
 
-// readSection reads a mapping into a struct, key by key, so that one slip does not
-// hide the next.
+// readSection reads a mapping into a struct key by key, so that one error does not hide the next.
 func readSection(wrong *Problems, at string, section *yaml.Node, into reflect.Value) {
 	known := map[string]reflect.Value{}
 	var names []string
@@ -83,7 +82,7 @@ func keyOf(f reflect.StructField) string {
 
 func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 	if n.ShortTag() == "!!null" {
-		if n.Value == "" && strings.HasPrefix(key, "policy.targets.") { // as a template leaves it for an unset variable
+		if n.Value == "" && strings.HasPrefix(key, "policy.targets.") { // typically an unset template variable
 			wrong.at(n.Line, key, "the value is empty, so nothing would be checked: set a value, or remove the key")
 		}
 		return // as if it were not there
@@ -110,8 +109,8 @@ func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 	}
 }
 
-// readWord reads a value as it was typed, in a file or as a flag. YAML's own idea of it is not asked: there 010 is 8,
-// and 1:30 is 90.
+// readWord parses a value from its literal text, in a file or a flag. It bypasses YAML's conversions, which read 010 as 8 and
+// 1:30 as 90.
 func readWord(wrong *Problems, line int, key, word string, into reflect.Value) {
 	if kind := into.Type(); (kind == reflect.TypeFor[Size]() || kind.Kind() == reflect.Float64) && thousands.MatchString(word) {
 		wrong.at(line, key, "%s is ambiguous, because the dot could be a thousands separator: remove the dot, or use one decimal place", word)
@@ -130,7 +129,7 @@ func readWord(wrong *Problems, line int, key, word string, into reflect.Value) {
 	}
 }
 
-// thousands finds 14.400 and 1.024MiB.
+// thousands matches numbers whose dot may be a thousands separator, such as 14.400 and 1.024MiB.
 var thousands = lazyregexp.New(`^[0-9]{1,3}\.([0-9]{2}0|[0-9]{3}\D.*)$`)
 
 // emptyDatabase is the size of an etcd database without keys, in bytes.
@@ -175,8 +174,7 @@ func (f field) text() string {
 	return strings.Join(items, ",")
 }
 
-// exactly is a value as Set reads it back. A size is printed in bytes where its
-// usual form is rounded.
+// exactly formats a value so that Set reads it back unchanged. A size is printed in bytes if its usual form would be rounded.
 func exactly(value any) string {
 	if size, ok := value.(Size); ok {
 		if again, err := ParseSize(size.String()); err != nil || again != size {
@@ -186,7 +184,7 @@ func exactly(value any) string {
 	return fmt.Sprint(value)
 }
 
-// fieldsOf lists every value of a plan in the order of its types.
+// fieldsOf lists every value of a plan, in declaration order.
 func fieldsOf(p *Plan) []field {
 	var all []field
 	var walk func(at string, v reflect.Value)
@@ -242,7 +240,7 @@ func (p *Plan) Set(key, value string) error {
 	return wrong.orNil()
 }
 
-// typed is a typed word as JSON: the number that is wanted, or the text.
+// typed converts user input to JSON: a bare value if t expects one, and otherwise a string.
 func typed(word string, t reflect.Type) json.RawMessage {
 	text := reflect.PointerTo(t).Implements(reflect.TypeFor[interface{ UnmarshalText([]byte) error }]())
 	if !text && t != reflect.TypeFor[Size]() && t.Kind() != reflect.String && word != "null" && json.Valid([]byte(word)) {
@@ -252,8 +250,7 @@ func typed(word string, t reflect.Type) json.RawMessage {
 	return quoted
 }
 
-// Get returns the value of a key of Keys as Set takes it; "" for a key that there
-// is not.
+// Get returns the value of a key in the form that Set accepts, or "" for an unknown key.
 func (p Plan) Get(key string) string {
 	if f := fieldOf(&p, key); f != nil {
 		return f.text()

@@ -14,8 +14,7 @@ import (
 // old form would misread the new one.
 const SchemaVersion = 1
 
-// Result is what a sweep came to. Its JSON form is sweep.json, described key by
-// key in schema.json of this package.
+// Result is the outcome of a sweep. Its JSON form is sweep.json, documented in this package's schema.json.
 type Result struct {
 	Schema    int             `json:"schema"`
 	Kind      string          `json:"kind"` // Kind, so that files can be told apart
@@ -26,7 +25,7 @@ type Result struct {
 	Runtime   string          `json:"runtime"`
 	Etcd      string          `json:"etcd_version"`
 	Machine   reports.Machine `json:"machine"`
-	Image     string          `json:"image,omitempty"`     // that etcd was taken from, on the container runtime
+	Image     string          `json:"image,omitempty"`     // etcd's image, on the container runtime
 	EtcdBin   string          `json:"etcd_bin,omitempty"`  // directory that etcd was taken from, on the process runtime
 	EtcdArgs  []string        `json:"etcd_args,omitempty"` // more server flags of every member
 	Policy    Policy          `json:"policy"`
@@ -41,14 +40,14 @@ type Result struct {
 	OwnData *OwnData `json:"own_data,omitempty"`
 	// DiskSpeed was measured when the sweep began. It is nil for hosts in pods, and in sweeps of older versions.
 	DiskSpeed *reports.DiskSpeed `json:"disk_speed,omitempty"`
-	// Untried are combinations of the sweep for which there is no drill. They are not points.
+	// Untried lists the combinations that have no drill. Points excludes them.
 	Untried []Untried `json:"untried,omitempty"`
 
 	Runs         []Run         `json:"runs"`
 	Summaries    []Summary     `json:"summaries"`          // measured: one for each point that was run
 	Fits         []Fit         `json:"fits"`               // computed: each phase over database size
-	Unfitted     []string      `json:"unfitted,omitempty"` // where there is no line, and why
-	Targets      []Verdict     `json:"targets"`            // what was wanted, and what was seen or computed
+	Unfitted     []string      `json:"unfitted,omitempty"` // the missing linear fits, with reasons
+	Targets      []Verdict     `json:"targets"`            // each target with its result
 	Alternatives []Alternative `json:"alternatives"`       // computed: the next cheaper and the next safer policy
 	Lines        []Line        `json:"lines,omitempty"`    // measured: where the runbook spends its time
 }
@@ -78,18 +77,18 @@ func (r Result) Points() []Point {
 	})
 }
 
-// Summary is what the runs of one point came to.
+// Summary aggregates the runs of one configuration.
 type Summary struct {
 	Point
 	Runs    int `json:"runs"`
 	Held    int `json:"held"`
 	Counted int `json:"counted"`            // runs with figures
-	LeftOut int `json:"left_out,omitempty"` // made, but on a machine that was too busy, or inconclusive: no spread below has their figures
-	// LeftOutMS is the longest that one of these took to recover, or had no service when
-	// watching ended. Absent: neither was seen.
+	LeftOut int `json:"left_out,omitempty"` // runs excluded from the statistics: overloaded or inconclusive
+	// LeftOutMS is the longest recovery time among the excluded runs, or their longest downtime until monitoring ended. It is 0
+	// if unknown.
 	LeftOutMS int64 `json:"left_out_worst_ms,omitempty"`
-	// Unrecovered are those counted that were not seen to recover, of which Recovered has
-	// nothing, and UnrecoveredMS for how long at least one of them had no service.
+	// Unrecovered is the number of counted runs with no observed recovery; Recovered excludes them. UnrecoveredMS is a lower
+	// bound of their longest downtime.
 	Unrecovered   int   `json:"unrecovered,omitempty"`
 	UnrecoveredMS int64 `json:"unrecovered_worst_ms,omitempty"`
 	Exceeded      int   `json:"exceeded"` // runs that lost more than the policy can explain
@@ -103,49 +102,46 @@ type Summary struct {
 	Applications []ApplicationSummary `json:"applications,omitempty"` // that cluster.yaml declares
 }
 
-// Spread is how figures are spread. What their number does not allow to say is absent.
+// Spread summarizes the distribution of a sample. Statistics for which the sample is too small are omitted.
 type Spread struct {
-	Of    int   `json:"of"` // how many figures; 0: none, and nothing below means anything
+	Of    int   `json:"of"` // the sample size; if 0, the other fields are meaningless
 	P50   int64 `json:"p50"`
 	Worst int64 `json:"worst"`
 	// P95 is absent below 20 figures: too few runs.
 	P95 *int64 `json:"p95,omitempty"`
-	// Low and High enclose the true median with at least Confidence (of 1); absent
-	// where so few figures reach no such confidence.
+	// Low and High are a confidence interval for the median, with a confidence of at least Confidence (0 to 1). They are nil if
+	// the sample is too small.
 	Low        *int64  `json:"low,omitempty"`
 	High       *int64  `json:"high,omitempty"`
 	Confidence float64 `json:"confidence,omitempty"`
 }
 
-// Fit is a straight line through a phase's figures over the database's size:
-// computed, not measured. It holds between the sizes that were measured.
+// Fit is a linear fit of a phase's duration against the database size. It is valid only between the measured sizes.
 type Fit struct {
 	Procedure string  `json:"procedure"`
 	Members   int     `json:"members"`
 	ValueSize int     `json:"value_size"`
 	Phase     Phase   `json:"phase"`
-	Fixed     float64 `json:"fixed_ms"`     // at no size
-	PerGiB    float64 `json:"ms_per_gib"`   // for each GiB more
+	Fixed     float64 `json:"fixed_ms"`     // the intercept
+	PerGiB    float64 `json:"ms_per_gib"`   // the slope
 	R2        float64 `json:"r_squared"`    //
-	Residual  float64 `json:"residual_ms"`  // standard deviation of what the line leaves
-	Worst     float64 `json:"worst_off_ms"` // greatest distance of a figure from the line
-	Figures   int     `json:"figures"`      // how many it is drawn through
+	Residual  float64 `json:"residual_ms"`  // standard deviation of the residuals
+	Worst     float64 `json:"worst_off_ms"` // the largest absolute residual
+	Figures   int     `json:"figures"`      // the number of measurements
 	From      int64   `json:"from_bytes"`   // least and greatest size that was measured
 	To        int64   `json:"to_bytes"`
 }
 
-// Verdict is one target against what was seen or computed.
+// Verdict is the result for one target.
 type Verdict struct {
 	Target string `json:"target"` // "rto", "rpo", "backup-schedule", "loss-bound", "every drill held"
-	// Wanted is what the policy's owner promised. For loss-bound it is the largest expected loss
-	// in the run that came closest to it (computed).
+	// Wanted is the target value. For loss-bound, it is the maximum expected loss of the run that came closest to that limit.
 	Wanted int64 `json:"wanted_ms,omitempty"`
-	// Worst is what was seen; of rpo, the most that the policy can lose (computed),
-	// because a drill's interval may be compressed; of loss-bound, what that run lost,
-	// or how old its newest backup was.
+	// Worst is the worst measured value. For rpo, it is the computed maximum loss, because drills may use a shortened interval.
+	// For loss-bound, it is the loss or the newest backup's age in the run that Wanted refers to.
 	Worst   int64           `json:"worst_ms,omitempty"`
-	AtLeast bool            `json:"at_least,omitempty"` // of rto: that run was not back when watching ended
-	Verdict harness.Verdict `json:"verdict"`            // what was not seen is never Held
+	AtLeast bool            `json:"at_least,omitempty"` // for rto: the run had not recovered when monitoring ended
+	Verdict harness.Verdict `json:"verdict"`            // never Held without an observation
 	Detail  string          `json:"detail"`
 }
 

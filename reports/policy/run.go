@@ -13,10 +13,8 @@ import (
 // Phase is a part of backing up or recovering that is timed.
 type Phase string
 
-// The phases, in the order in which they occur. Snapshot to Upload are of the
-// backup that was restored. Fetch, VerifyFetched and RestoreHost are of the
-// slowest host; Ack and Redundancy count from the procedure's beginning, Outage
-// from the strike.
+// The phases, in chronological order. Snapshot to Upload refer to the restored backup. Fetch, VerifyFetched and RestoreHost
+// refer to the slowest host. Ack and Redundancy are measured from the start of the procedure, and Outage from the fault.
 const (
 	Snapshot      Phase = "snapshot"       // etcdctl snapshot save, and the file pulled off its host
 	VerifyTaken   Phase = "verify_taken"   // by the backup job
@@ -61,26 +59,25 @@ type Run struct {
 	Directory string          `json:"directory,omitempty"` // of the evidence
 	Took      int64           `json:"took_ms"`             // the whole drill
 	Verdict   harness.Verdict `json:"verdict"`
-	// Broke: the harness broke, so that nothing below was measured.
+	// Broke is the internal error with which firedrill failed. If it is set, nothing below was measured.
 	Broke  string          `json:"broke,omitempty"`
-	Failed []string        `json:"failed,omitempty"` // checks of promises that were not Held
-	Unfit  []string        `json:"unfit,omitempty"`  // why figures are not to be counted
+	Failed []string        `json:"failed,omitempty"` // the checks that did not pass, excluding hazards
+	Unfit  []string        `json:"unfit,omitempty"`  // why the timings are unreliable
 	Phases map[Phase]int64 `json:"phases_ms,omitempty"`
 
-	EtcdArgs []string    `json:"etcd_args,omitempty"`       // server flags that members had, the sweep's and what the size asked for
-	Backups  []Backup    `json:"backups,omitempty"`         // all that the job took or tried to take, in order; absent in runs of older versions too
-	Hosts    []HostTimes `json:"hosts,omitempty"`           // what Fetch, VerifyFetched and RestoreHost are the slowest of; likewise
-	Removed  int         `json:"backups_removed,omitempty"` // that the retention removed
+	EtcdArgs []string    `json:"etcd_args,omitempty"`       // the members' server flags, including any required by the database size
+	Backups  []Backup    `json:"backups,omitempty"`         // all attempted backups, in order; absent in older runs
+	Hosts    []HostTimes `json:"hosts,omitempty"`           // per-host timings; absent in older runs
+	Removed  int         `json:"backups_removed,omitempty"` // backups removed by the retention policy
 
 	DatabaseBytes int64 `json:"database_bytes,omitempty"` // of the snapshot that was restored
 	Keys          int64 `json:"keys,omitempty"`
 	// Recovered is the time from the strike to the first acknowledged write of the
 	// recovered cluster, which is compared with the RTO. Absent: never seen.
 	Recovered int64 `json:"recovered_ms,omitempty"`
-	// Unrecovered is for how long at least there was no service, which was not back when
-	// watching ended. Absent: it was.
+	// Unrecovered is a lower bound of the downtime, if service was still down when monitoring ended. Otherwise it is 0.
 	Unrecovered int64 `json:"unrecovered_ms,omitempty"`
-	Loss        *Loss `json:"loss,omitempty"` // absent: no consistent cut was found
+	Loss        *Loss `json:"loss,omitempty"` // nil if the loss could not be determined
 
 	Applications []ApplicationOutage `json:"applications,omitempty"` // that cluster.yaml declares
 
@@ -90,9 +87,9 @@ type Run struct {
 	UserJob *reports.UserJob `json:"user_job,omitempty"`
 
 	Lines []LineTime `json:"lines,omitempty"` // of a runbook
-	// Prepared is the drill's own time before a runbook began. Recovered, Unrecovered and Outage are without it.
+	// Prepared is the harness overhead before a runbook began. Recovered, Unrecovered and Outage exclude it.
 	Prepared int64 `json:"prepared_ms,omitempty"`
-	// Own is the drill's own time that these figures still include, such as the strike. It does not count against the RTO.
+	// Own is the harness overhead that those times still include, such as fault injection. It does not count against the RTO.
 	Own int64 `json:"own_ms,omitempty"`
 	// Delay is the time that a busy machine lost during the outage. Missing the RTO by no more than this is inconclusive.
 	Delay int64 `json:"delay_ms,omitempty"`
@@ -102,22 +99,19 @@ type Run struct {
 	ProcedureTook int64 `json:"procedure_ms,omitempty"`
 }
 
-// Loss is what a run lost, beside what the policy says it may lose at most.
+// Loss is a run's data loss, with the maximum that the policy allows.
 type Loss struct {
 	AckedWrites int64 `json:"acked_writes"`
 	LostWrites  int64 `json:"lost_writes"`
 	LostMS      int64 `json:"lost_ms"` // from the first lost acknowledgement to the last
-	// AgeMS is how old the newest backup that could be restored was at the strike,
-	// from its beginning. It shows a job that stopped even where nobody wrote much.
-	// Absent: no such backup was seen.
+	// AgeMS is the age of the newest restorable backup at the time of the fault, measured from the backup's start. It reveals a
+	// stalled backup job even if there were few writes. It is 0 if there was no such backup.
 	AgeMS int64 `json:"backup_age_ms,omitempty"`
-	// BoundMS is the largest expected loss, as check.LossWithinPolicy has it:
-	// interval (compressed) + snapshot with its verification + upload of this very
-	// run, and what strike and machine took besides.
+	// BoundMS is the maximum expected loss, as defined by check.LossWithinPolicy: the scaled interval, plus this run's
+	// snapshot, verification and upload times, plus fault injection and machine delays.
 	BoundMS int64 `json:"bound_ms"`
-	// Verdict is what that check found, which knows when a figure above the bound
-	// proves nothing: Violated is a violation, also if there are no targets. Absent: no
-	// check judged it, and every loss above the bound is a violation.
+	// Verdict is the result of check.LossWithinPolicy, which can find an excess inconclusive. Violated fails the sweep even
+	// without targets. If Verdict is nil, the check did not run, and any loss above BoundMS is a violation.
 	Verdict *harness.Verdict `json:"verdict,omitempty"`
 }
 
@@ -138,9 +132,8 @@ func (r Run) Counts() bool {
 	return r.made() && len(r.Unfit) == 0 && r.Verdict != harness.Inconclusive
 }
 
-// NewRun reduces a drill's report to what a sweep counts. It took so long, from the
-// first host to the last thing torn down. The backup that was restored is the one
-// that was fetched last; of a drill that fetched none, nothing of backups is known.
+// NewRun extracts a sweep's measurements from a drill's report. took is the duration of the whole drill, including setup and
+// teardown. The last backup fetched is taken to be the restored one; if none was fetched, the backup phases are unknown.
 func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Duration) Run {
 	run := Run{
 		Point: point, Number: number, Seed: r.Seed, Started: r.Started, Drill: r.Drill, Directory: r.Directory,
@@ -197,10 +190,10 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 	return run
 }
 
-// bounding is the name of check.LossWithinPolicy, which no report may import.
+// bounding is the name of check.LossWithinPolicy. The reports packages must not import package check.
 const bounding = "loss-within-policy"
 
-// note keeps what occurred.
+// note records the duration of a phase, if it is positive.
 func (r *Run) note(phase Phase, ms int64) {
 	if ms > 0 {
 		r.Phases[phase] = ms

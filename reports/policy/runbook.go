@@ -42,7 +42,7 @@ func (r Runbook) Name() string {
 	if name := filepath.Base(r.File); strings.Contains(name, ".") {
 		return name
 	}
-	return "./" + filepath.Base(r.File) // it may have the name of a scenario
+	return "./" + filepath.Base(r.File) // avoid a clash with a scenario's name
 }
 
 // Recoveries returns the Procedures, and then the runbook's name.

@@ -37,7 +37,7 @@ func (r Result) Verdict() harness.Verdict {
 	return verdict
 }
 
-// made reports whether a run came to its end. One that the harness broke is made again.
+// made reports whether a run completed without an internal error. Other runs are repeated.
 func (r Run) made() bool { return r.Broke == "" }
 
 func (r Run) held() bool { return r.made() && r.Verdict == harness.Held }
@@ -60,8 +60,8 @@ func (r Result) judge() []Verdict {
 	return append(verdicts, bound, r.judgeDrills())
 }
 
-// missing says why the runs are not enough to call a target held, or returns "" if they are.
-// Every run that counts must have the figure.
+// missing explains why there are not enough runs for a target to pass, or returns "". Every run that satisfies counts must also
+// satisfy has.
 func (r Result) missing(counts, has func(Run) bool) string {
 	if !r.Finished {
 		return fmt.Sprintf("%d of %d runs were completed", lists.Count(r.Runs, Run.made), r.Planned)
@@ -98,7 +98,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 			unseen++
 		}
 		if run.Recovered == 0 && run.Unrecovered-run.Own <= wanted {
-			continue // it was not watched for so long
+			continue // monitoring ended before the RTO was reached
 		}
 		took := max(run.Recovered, run.Unrecovered)
 		if took > v.Worst || (took == v.Worst && run.Recovered == 0) {
@@ -147,8 +147,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	return v
 }
 
-// judgeBound holds each run's loss against the largest expected loss. That a
-// machine was too busy, or that a drill did not hold, excuses none.
+// judgeBound compares each run's loss with its maximum expected loss. Overloaded and failed runs are included.
 func (r Result) judgeBound() Verdict {
 	v := Verdict{Target: TargetBound}
 	seen := 0
@@ -192,16 +191,15 @@ func (r Result) judgeBound() Verdict {
 	return v
 }
 
-// judgeRPO holds the most that the policy can lose in production against the
-// target. That is arithmetic, for a drill's interval may be compressed, and no
-// strike comes at the worst moment by chance; it stands on runs that kept the bound,
-// and on the longest of all their backups, whichever was restored.
+// judgeRPO compares the policy's worst-case loss in production with the target. That loss is computed, because drills may
+// shorten the interval and rarely inject the fault at the worst moment. The computation requires that all runs stayed within
+// their expected loss, and uses the longest backup, whether or not it was restored.
 func (r Result) judgeRPO(wanted int64, bound Verdict) Verdict {
 	v := Verdict{Target: TargetRPO, Wanted: wanted}
 	backup := r.longestBackup()
 	shortest, longest := r.intervals()
 	var late, seen int64
-	hidden := 0 // left out, without a backup that shows how long one takes
+	hidden := 0 // excluded runs whose backup duration is unknown
 	for _, run := range r.Runs {
 		if run.Loss != nil {
 			seen = max(seen, run.Loss.LostMS)
@@ -257,8 +255,7 @@ func (r Result) judgeRPO(wanted int64, bound Verdict) Verdict {
 	return v
 }
 
-// olderRuns says where a figure may be missing because an older firedrill kept the run,
-// which told of no backup but the one that was restored.
+// olderRuns returns an explanatory suffix if some runs are from an older firedrill, which recorded only the restored backup.
 func (r Result) olderRuns() string {
 	old := func(run Run) bool { return len(run.Backups) == 0 && run.Phases[Snapshot] > 0 }
 	if !slices.ContainsFunc(r.Runs, old) {

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Duration is a time as people write it, "30m" or "12h".
+// Duration is a time.Duration with a short text form, such as "30m" or "12h".
 type Duration time.Duration
 
 // String leaves out zero parts: "24h", not "24h0m0s".
@@ -27,8 +27,8 @@ func (d Duration) String() string {
 	return text
 }
 
-// Words is it as people say it, without the parts that are zero: "24 h", "1 h 30 min",
-// "1.5 s". From three days on, it counts days, as the result of a drill does.
+// Words formats d for people, omitting zero parts: "24 h", "1 h 30 min", "1.5 s". From three days on it uses days, as drill
+// reports do.
 func (d Duration) Words() string {
 	left := time.Duration(d)
 	if left < time.Second {
@@ -99,7 +99,7 @@ func (s Size) String() string { return words.Bytes(int64(s)) }
 
 // ParseSize reads "256MiB", "4 GiB" or "1048576".
 func ParseSize(text string) (Size, error) {
-	if strings.Contains(text, ",") { // which ParseBytes leaves out, so that 1,5GiB would be 15 GiB
+	if strings.Contains(text, ",") { // ParseBytes ignores commas, and would read 1,5GiB as 15 GiB
 		return 0, fmt.Errorf("%q has a comma: write 1.5GiB", text)
 	}
 	n, err := humanize.ParseBytes(text)

@@ -8,5 +8,6 @@
 //
 // Text is as wide as the terminal. Elsewhere it has at most Width columns, except for commands, paths and wide tables.
 //
-// Text from people, programs and files stays text: each exported function makes it printable, and each writer escapes it.
+// Untrusted text is never interpreted as markup or control codes: each exported function makes it printable, and each writer
+// escapes it.
 package render

@@ -9,13 +9,12 @@ import (
 	"github.com/prometheus/common/expfmt"
 )
 
-// exposition is metrics in the making, all gauges of firedrill's in one subsystem,
-// all with the same label first, which says what they are of. They are written in
-// Prometheus' text format, for the textfile collector of a node exporter. Times
-// are seconds, as is usual there; what was not seen has no series.
+// exposition collects gauges and writes them in the Prometheus text format, for node_exporter's textfile collector. All gauges
+// share one subsystem, and a first label that identifies their subject. Times are in seconds. Values that were not observed
+// have no series.
 type exposition struct {
 	subsystem string // "policy": metrics begin with firedrill_policy_
-	label, of string // of all metrics
+	label, of string // the name and value of the shared label
 	gauges    map[string]*prometheus.GaugeVec
 	all       *prometheus.Registry
 	errs      []error

@@ -48,9 +48,9 @@ func inWorkspace(file string) string {
 	return filepath.Clean(file)
 }
 
-// GitHubAnnotations writes a workflow command of GitHub Actions for each drill that did not hold. They stand on the
-// page of the pull request, at the runbook's line if the cause or the facts have one. If there are more than GitHub shows,
-// the last names the others.
+// GitHubAnnotations writes a GitHub Actions error annotation for each drill that did not pass. Annotations appear on the pull
+// request, at the runbook line if one is known. If there are more than GitHub shows, the last annotation lists the remaining
+// drills.
 func GitHubAnnotations(w io.Writer, drills []Outcome) error {
 	var all []annotation
 	outcomes := legibleOutcomes(drills)

@@ -26,7 +26,7 @@ var templates = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Funcs(funcs).ParseFS(templateFiles, "html/*.tmpl"))
 })
 
-// writePage is the writer of HTML. The templates in html/sections.tmpl print a result, and those in html/pages.tmpl frame it.
+// writePage writes an HTML report. html/sections.tmpl renders a result, and html/pages.tmpl has the surrounding page.
 func writePage(w io.Writer, name, title string, content any) error {
 	err := templates().ExecuteTemplate(w, name, map[string]any{
 		"Title": title, "Content": content,
@@ -38,7 +38,7 @@ func writePage(w io.Writer, name, title string, content any) error {
 	return nil
 }
 
-// tone returns the class for the word of a verdict.
+// tone returns the CSS class for a verdict.
 func tone(word string) string {
 	if word == harness.Held.String() || word == harness.Violated.String() {
 		return word

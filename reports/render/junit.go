@@ -107,7 +107,7 @@ func notTried(o Outcome, class string) (cases []junitCase) {
 	return cases
 }
 
-// repetition is which run of its scenario a drill is, from 1. A shard may have the second alone.
+// repetition returns which repetition of its scenario a drill is, from 1. A shard may contain only later repetitions.
 func repetition(o Outcome) int {
 	if b := o.Report.Batch; b != nil {
 		return b.Repetition(b.Drill)

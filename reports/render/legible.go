@@ -7,8 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// legible returns a copy in which every text is printable. Names, commands, keys, file names and error messages come from
-// people and programs, and a report may have them in any field. So each function that shows something begins with this.
+// legible returns a deep copy of shown in which every string is printable. Any field of a report can contain untrusted text,
+// such as names, commands, keys or errors, so every rendering function calls legible first.
 func legible[T any](shown T) T {
 	makeLegible(reflect.ValueOf(&shown).Elem())
 	return shown

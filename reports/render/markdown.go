@@ -14,7 +14,7 @@ import (
 // MarkdownLimit is the most bytes that Markdown returns. A comment on a pull request holds that, with some room to spare.
 const MarkdownLimit = 60_000
 
-// The most letters of one text in limited Markdown.
+// The maximum lengths, in characters, of single texts in size-limited Markdown.
 const (
 	longestName     = 40
 	longestCommand  = 200
@@ -26,7 +26,7 @@ const (
 // markdownRoom keeps the facts of a drill to a small part of the limit.
 var markdownRoom = sections.Room{Letters: longestSentence, DiffLetters: longestCommand, DiffLines: 12, Down: 7, Changes: 3}
 
-// markdownWriter is the writer of Markdown.
+// markdownWriter renders a result as Markdown.
 type markdownWriter struct {
 	limit  int  // bytes of the whole result; 0: nothing is left out or cut
 	room   int  // bytes of each table or list, if there is a limit

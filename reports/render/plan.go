@@ -41,7 +41,7 @@ func (s Style) SweepPlan(f policy.Forecast) string {
 		if value == policy.Defaults().Get(key) && slices.Contains([]string{"", "0", "0s"}, value) {
 			value = "not set"
 		}
-		if section == "sweep" { // which has lists
+		if section == "sweep" { // only this section has lists
 			value = strings.ReplaceAll(value, ",", ", ")
 		}
 		planLine(&b, name, value+planUnits[key])
@@ -76,7 +76,7 @@ type DrillsPlan struct {
 	Runtime string         `json:"runtime"`
 	Drills  []PlannedDrill `json:"drills"`
 	Skipped []string       `json:"skipped,omitempty"` // steps of the procedure that are left out
-	Takes   int64          `json:"takes_ms"`          // about
+	Takes   int64          `json:"takes_ms"`          // an estimate
 
 	RealHosts []reports.PlanPart `json:"real_hosts,omitempty"` // with --cluster
 
@@ -90,14 +90,14 @@ type PlannedDrill struct {
 	Scenario string `json:"scenario"`
 	Members  int    `json:"members"`
 	Seed     int64  `json:"seed"`
-	Within   int64  `json:"within_ms"` // deadline of the procedure; 0: nobody does anything
+	Within   int64  `json:"within_ms"` // the procedure's deadline; 0 if there is no procedure
 	// Victims are the hosts of --victim, with commas between them; absent: the scenario's own.
 	Victims string `json:"victims,omitempty"`
 	// Interrupt is where the recovery is interrupted; absent: nowhere.
 	Interrupt string `json:"interrupt,omitempty"`
-	// Complication goes wrong as well; absent: none.
+	// Complication is the additional fault, if any.
 	Complication string `json:"complication,omitempty"`
-	// Twice: if it holds, it runs a second time on the same hosts.
+	// Twice is true if the drill is repeated on the same hosts after it passes.
 	Twice bool `json:"twice,omitempty"`
 	// Title names the drill as its result will; "": the other fields name it.
 	Title string `json:"-"`
@@ -121,19 +121,19 @@ func (d PlannedDrill) title() string {
 	return title
 }
 
-// planFold says how much of a plan gives way to its warnings. Each includes those before it.
+// planFold is how much of a plan is omitted to make room for its warnings. Each level includes the previous levels.
 type planFold int
 
 const (
 	foldNothing planFold = iota
-	foldChecks           // they are only counted
+	foldChecks           // checks are counted, not listed
 	foldItems            // a warning is one sentence, with the place of its first item
-	foldSummary          // it is left out
-	foldRuntime          // it is left out, with the time
+	foldSummary          // the summary is omitted
+	foldRuntime          // the runtime and the time estimate are omitted
 )
 
-// DrillsPlan shows the drills in a table, their checks, and the warnings. A brief one only summarizes real hosts. If it has
-// warnings, it is folded until it fits a screen.
+// DrillsPlan formats the drills, their checks and the warnings. With s.Brief, the hosts are only summarized, and a plan with
+// warnings is shortened until it fits a screen.
 func (s Style) DrillsPlan(p DrillsPlan) string {
 	text := s.foldedPlan(p, foldNothing)
 	if !s.Brief || len(p.Warnings) == 0 {
@@ -219,10 +219,10 @@ type RehearsalPlan struct {
 	Bytes      int64     `json:"bytes,omitempty"`
 	PassedOver []string  `json:"passed_over,omitempty"` // newer files that are not snapshots
 	Deltas     int       `json:"deltas,omitempty"`      // of Gardener, which follow the snapshot
-	Notes      []string  `json:"notes,omitempty"`       // on the choice
+	Notes      []string  `json:"notes,omitempty"`       // how the snapshot was chosen
 	Members    int       `json:"members"`
 	Runtime    string    `json:"runtime"`
-	Takes      int64     `json:"takes_ms"` // about
+	Takes      int64     `json:"takes_ms"` // an estimate
 }
 
 // RehearsalPlan shows the snapshot that would be taken.
@@ -260,7 +260,7 @@ func planLine(b *strings.Builder, name, value string) {
 	fmt.Fprintf(b, "    %-*s%s\n", planColumn-4, name, plainLine(value))
 }
 
-// plainLine is a text on one line, in which nothing is hidden.
+// plainLine returns text on one line, with hidden whitespace and control characters made visible.
 func plainLine(text string) string {
 	if strings.TrimSpace(text) != text || strings.ContainsAny(text, "\n\t") {
 		text = strconv.Quote(text)

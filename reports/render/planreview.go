@@ -14,10 +14,10 @@ import (
 
 // The limits of a brief plan.
 const (
-	maxPlanRows   = 25 // with warnings
-	maxPlanValues = 3  // of one fact
-	maxPlanItems  = 10 // that all warnings together show with a place
-	maxPlanNames  = 8  // that one warning shows beyond those
+	maxPlanRows   = 25 // rows of a plan that has warnings
+	maxPlanValues = 3  // values per fact
+	maxPlanItems  = 10 // items shown with a location, across all warnings
+	maxPlanNames  = 8  // further items per warning, shown by name only
 )
 
 const warningColumn = 11
@@ -73,7 +73,7 @@ func (s Style) planChecks(b *strings.Builder, p DrillsPlan) {
 	}
 }
 
-// rowsOf returns the numbers that some of p.Drills have in the table, where a second time has a row of its own.
+// rowsOf converts drill numbers to table row numbers. A drill with --twice has two rows.
 func (p DrillsPlan) rowsOf(drills []int) (rows []string) {
 	var drillOfRow []int
 	for i, d := range p.Drills {

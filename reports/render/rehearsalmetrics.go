@@ -16,10 +16,9 @@ import (
 
 const lastSuccess = "last_success_timestamp_seconds"
 
-// RehearsalMetrics writes a rehearsal in Prometheus' text format. Every metric has
-// the label source, the location that was rehearsed. before is what the file held
-// until now: the time of the last success is taken from it where this rehearsal
-// did not hold, so that an alert can say for how long none has.
+// RehearsalMetrics writes a rehearsal in the Prometheus text format. Every metric has the label "source", the backup's
+// location. before is the previous content of the metrics file. If this rehearsal did not pass, the time of the last success is
+// carried over from before, so that alerts can use it.
 func RehearsalMetrics(w io.Writer, r reports.Rehearsal, before []byte) error {
 	m := newExposition("rehearsal", "source", readable(r.Source.Location))
 	m.lastRun(r.Started, r.Held(), before)
@@ -61,7 +60,7 @@ func RehearsalMetrics(w io.Writer, r reports.Rehearsal, before []byte) error {
 	return m.write(w)
 }
 
-// BrokenRehearsalMetrics writes of a rehearsal that came to no verdict.
+// BrokenRehearsalMetrics writes the metrics of a rehearsal that ended without a verdict.
 func BrokenRehearsalMetrics(w io.Writer, source string, began time.Time, before []byte) error {
 	m := newExposition("rehearsal", "source", readable(source))
 	m.lastRun(began, false, before)
@@ -69,7 +68,7 @@ func BrokenRehearsalMetrics(w io.Writer, source string, began time.Time, before 
 	return m.write(w)
 }
 
-// readable is text as a label's value must be, valid UTF-8.
+// readable converts text to valid UTF-8, as label values require.
 func readable(text string) string { return strings.ToValidUTF8(text, "\uFFFD") }
 
 func unixSeconds(t time.Time) float64 { return inSeconds(t.UnixMilli()) }

@@ -22,8 +22,8 @@ type Outcome struct {
 	Seed     int64
 	Took     time.Duration // wall clock, provisioning and teardown included
 	Report   reports.Report
-	Err      error // the harness broke: Report is not to be read
-	// Comparison lays a game day beside the documented procedure; nil if that was not run.
+	Err      error // an internal error; Report is then invalid
+	// Comparison compares a game day with the documented procedure. It is nil if that procedure was not run.
 	Comparison *reports.Comparison
 }
 
@@ -183,7 +183,7 @@ func Catalogue(all []harness.Scenario, runtimes []string, drills []reports.Repor
 // Record is the input of RecordHTML.
 type Record struct {
 	Exercises  []document.Document
-	Operator   string            // who ran those whose report does not say; "": not known
+	Operator   string            // the operator of exercises whose report names none; may be ""
 	Procedures map[string]string // the document that each scenario follows, by its name
 }
 

@@ -14,7 +14,7 @@ const screenRows = 24
 // heldRows is the height of a held drill's result in a log. With its progress, such a drill takes at most 40 lines.
 const heldRows = 19
 
-// fittedHeld returns the longest result of a held drill that has room. Its verdict comes after the details.
+// fittedHeld returns the most detailed result of a passed drill that fits the screen. The verdict comes after the details.
 func (s Style) fittedHeld(r reports.Report) string {
 	room := heldRows
 	if s.Width > 0 {
@@ -39,8 +39,8 @@ func (s Style) height(text string) int {
 	return s.rows(text)
 }
 
-// fitted returns a result that fits a screen. Its last section has the evidence, and stays. The others stay if they have room,
-// earlier ones first.
+// fitted formats a result to fit a screen. The last section, which has the evidence path, is always kept. Other sections are
+// kept in order if they fit.
 func (s Style) fitted(r sections.Result) string {
 	details := r.Sections[:len(r.Sections)-1]
 	r.Sections = r.Sections[len(r.Sections)-1:]
@@ -74,7 +74,7 @@ func (s Style) fittedHeader(whole sections.Result) (r sections.Result) {
 	fits := func() bool { return s.height(s.text(r)) <= screenRows }
 	row := max(s.width()-2-factWidth, narrowest)
 	for _, layout := range screenLayouts {
-		const slack = 8 // letters that folding loses in a row
+		const slack = 8 // characters per row lost to word wrapping
 		r = whole.Shortened(sections.Room{
 			Letters: layout.rows * (row - slack), DiffLetters: row, DiffLines: layout.diffLines, Down: layout.down, Changes: layout.changes,
 		})

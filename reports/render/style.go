@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
-// Width is how wide text is at most, in columns, where it does not go to a terminal.
+// Width is the maximum width of text, in columns, when the output is not a terminal.
 const Width = 100
 
 // Style describes the reader's terminal. The zero Style is plain text, for files and pipes.
@@ -72,13 +72,13 @@ func fold(text string, width int) []string {
 	return lines
 }
 
-// narrowest is how many columns a folded text has at least.
+// narrowest is the minimum width of wrapped text, in columns.
 const narrowest = 30
 
 // visible counts the columns that a text needs on a terminal: wide letters need two, and colours none.
 func visible(text string) int { return displaywidth.Options{ControlSequences: true}.String(text) }
 
-// hang returns a label, and a text that is folded and begins at column indent. On a narrow terminal the text is below the label.
+// hang returns a label followed by text, wrapped with a hanging indent. On a narrow terminal the text starts below the label.
 func (s Style) hang(label string, indent int, text string) string {
 	var b strings.Builder
 	if s.Width > 0 && s.Width-indent < min(narrowest, visible(text)) {

@@ -12,15 +12,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// SweepCSV writes every run of a sweep, a line each under a line of names. What was
-// not seen is empty. Times are whole milliseconds. snapshot_ms to upload_ms are of the
-// backup that was restored, and longest_backup_ms is all three of the longest there was;
-// fetch_ms to restore_ms are of the slowest host: sweep.json has every backup and host.
-// unrecovered_ms is for how long at least there was no service where it was not back when
-// the drill ended. Pairs of procedure and members that were not tried have no runs, and
-// so no line. Text that a spreadsheet would take for a formula begins with an apostrophe.
-// Each declared application has a column, which is empty unless its whole outage was seen.
-// A last column has the version of etcd on the user's nodes, if the drills ran another.
+// SweepCSV writes a header and one row per run. Times are whole milliseconds, and unobserved values are empty. snapshot_ms to
+// upload_ms refer to the restored backup, and longest_backup_ms is their sum for the longest backup. fetch_ms to restore_ms
+// refer to the slowest host; sweep.json has every backup and host. unrecovered_ms is a lower bound of the downtime, if service
+// was still down at the end. Untested combinations of procedure and cluster size have no rows. Text that a spreadsheet would
+// treat as a formula is prefixed with an apostrophe. Each declared application has a column, which is empty unless its whole
+// outage was observed. If the drills ran a different etcd version than the user's nodes, a last column has the nodes' version.
 func SweepCSV(to io.Writer, r policy.Result) error {
 	r = legible(r)
 	header := []string{
@@ -94,7 +91,7 @@ func csvLine(r policy.Result, run policy.Run) []string {
 	return append(line, "", "", "", "", "", "", csvText(run.Drill), seen(run.LongestBackup()))
 }
 
-// csvText is text that no spreadsheet takes for a formula: see "CSV injection" at OWASP.
+// csvText escapes text that a spreadsheet would treat as a formula: see "CSV injection" at OWASP.
 func csvText(text string) string {
 	if text != "" && strings.ContainsAny(text[:1], "=+-@\t\r\n") {
 		return "'" + text
@@ -102,7 +99,7 @@ func csvText(text string) string {
 	return text
 }
 
-// seen is a figure that is 0 where it was not seen.
+// seen formats n, or returns "" for 0, which means not observed.
 func seen(n int64) string {
 	if n == 0 {
 		return ""

@@ -15,7 +15,7 @@ const (
 	findingWidth = 13
 )
 
-// text is the writer of text.
+// text renders a result as plain text.
 func (s Style) text(r sections.Result) string {
 	blocks := []string{s.header(r)}
 	indent := 2

@@ -7,7 +7,7 @@ import (
 	"golang.org/x/perf/benchmath"
 )
 
-// Alpha is how likely a difference may be chance and still be called one.
+// Alpha is the significance level: a difference is significant if its p-value is below Alpha.
 const Alpha = 0.05
 
 // Comparison is the result of comparing two samples.
@@ -15,11 +15,10 @@ type Comparison struct {
 	Before, After float64 // medians
 	// Ratio is After over Before, the size of the difference; 0 where Before is 0.
 	Ratio float64
-	// P is how likely ranks as different as these, or more, are by chance alone,
-	// by the two-sided Mann-Whitney U test: exact unless there are many figures.
+	// P is the p-value of the two-sided Mann-Whitney U test. It is exact unless the samples are large.
 	P float64
-	// Least is the P of as many figures that are quite apart. Where it is not below
-	// Alpha there are too few, and P says nothing.
+	// Least is the smallest p-value possible with these sample sizes. Unless it is below Alpha, the samples are too small for P
+	// to be meaningful.
 	Least float64
 }
 
@@ -32,7 +31,7 @@ func Compare(before, after []float64) Comparison {
 	if c.Before != 0 {
 		c.Ratio = c.After / c.Before
 	}
-	// As different as they could be: all of one below all of the other.
+	// The p-value is smallest when the samples do not overlap.
 	apart := make([]float64, len(before)+len(after))
 	for i := range apart {
 		apart[i] = float64(i)
@@ -43,14 +42,13 @@ func Compare(before, after []float64) Comparison {
 
 func chance(a, b []float64) float64 {
 	sample := func(figures []float64) *benchmath.Sample {
-		return benchmath.NewSample(slices.Clone(figures), &benchmath.DefaultThresholds) // which sorts them
+		return benchmath.NewSample(slices.Clone(figures), &benchmath.DefaultThresholds) // NewSample sorts its argument
 	}
 	return benchmath.AssumeNothing.Compare(sample(a), sample(b)).P
 }
 
-// Adjust raises the P of several comparisons, in their order, so that of those
-// that are still below Alpha no more than that part is chance to be expected
-// (Benjamini and Hochberg): of twenty comparisons one shows a difference by chance.
+// Adjust applies the Benjamini-Hochberg correction to p-values, and returns them in the same order. This limits the false
+// discovery rate to Alpha. Without it, one in twenty comparisons would be significant by chance.
 func Adjust(p []float64) []float64 {
 	order := make([]int, len(p))
 	for i := range order {

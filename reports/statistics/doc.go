@@ -1,11 +1,8 @@
-// Package statistics computes what a number of figures can say, and no more: their median
-// and how sure it is, their 95th percentile, a line through them, and whether two sets of
-// them differ.
-// This package is for firedrill's own use.
+// Package statistics computes medians with confidence intervals, 95th percentiles, linear fits and two-sample significance
+// tests. This package is for firedrill's own use.
 //
-// The figures are times whose distribution is unknown, so nothing here assumes that they
-// are normal: quantiles are figures that were measured, intervals and tests go by rank. The
-// mathematics is that of gonum, montanaflynn/stats and Go's own benchmark tools.
+// The samples are durations with an unknown distribution, so nothing assumes normality: quantiles are measured values, and
+// intervals and tests are rank-based. The algorithms come from gonum, montanaflynn/stats and Go's benchmark tools.
 //
 // It is apart so that policies and trends count in the same way, and so that its results can be compared with published
 // ones.

@@ -7,19 +7,17 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// Line is the straight line that leaves the least squares.
+// Line is a least-squares linear fit.
 type Line struct {
-	Fixed float64 // at x = 0
-	Slope float64 // for each x more
-	// R2 is the part of the variance that the line explains, of 1; 1 where there
-	// is no variance.
+	Fixed float64 // the intercept
+	Slope float64 // the increase per unit of x
+	// R2 is the fraction of the variance that the line explains. It is 1 if there is no variance.
 	R2       float64
-	Residual float64 // standard deviation of what it leaves, with n−2 degrees of freedom
-	Worst    float64 // greatest distance of a figure from it
+	Residual float64 // standard deviation of the residuals, with n−2 degrees of freedom
+	Worst    float64 // the largest absolute residual
 }
 
-// FitLine draws a line through figures. ok is false for fewer than three of them, and where
-// all x are the same.
+// FitLine fits a line to the points (x, y). ok is false if there are fewer than three points, or all x are equal.
 func FitLine(x, y []float64) (l Line, ok bool) {
 	if len(x) != len(y) || len(x) < 3 || floats.Min(x) == floats.Max(x) {
 		return Line{}, false

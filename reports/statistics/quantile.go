@@ -8,24 +8,20 @@ import (
 )
 
 const (
-	// EnoughForP95 is how many figures a 95th percentile needs. With fewer it would be the
-	// worst figure under another name.
+	// EnoughForP95 is the minimum sample size for a 95th percentile. In a smaller sample, it would equal the maximum.
 	EnoughForP95 = 20
-	// Level is the confidence that an interval for the median has at least. From
-	// five figures on there is one that has it: from the least to the greatest,
-	// with 93.75 %.
+	// Level is the minimum confidence of an interval for the median. Five values are enough: their full range has a confidence
+	// of 93.75%.
 	Level = 0.9
 )
 
-// Median is the least figure that at least half of the figures do not exceed: one
-// that was measured. There must be at least one figure.
+// Median returns the nearest-rank median, which is always one of the values. The sample must not be empty.
 func Median(figures []float64) float64 { return Middle(slices.Sorted(slices.Values(figures))) }
 
 // Middle returns the median of sorted values of any type. Of an even number, that is the lower of the two in the middle.
 func Middle[T any](sorted []T) T { return sorted[(len(sorted)-1)/2] }
 
-// P95 is the least figure that at least 95 % of the figures do not exceed; ok is
-// false where they are fewer than EnoughForP95.
+// P95 returns the nearest-rank 95th percentile. ok is false if there are fewer than EnoughForP95 values.
 func P95(figures []float64) (p95 float64, ok bool) {
 	if len(figures) < EnoughForP95 {
 		return 0, false
@@ -41,16 +37,15 @@ func percentile(figures []float64, percent float64) float64 {
 	return figure
 }
 
-// Interval encloses the true median, of which the figures are a sample.
+// Interval is a confidence interval for the median.
 type Interval struct {
 	Low, High  float64
-	Confidence float64 // that it does, of 1
+	Confidence float64 // from 0 to 1
 }
 
-// MedianInterval is the narrowest interval, from one figure to another and as far
-// from the least as from the greatest, that encloses the true median with at
-// least this confidence. It assumes nothing of how figures are distributed: each
-// is as likely above the median as below it. ok is false where they are too few.
+// MedianInterval returns the narrowest interval between symmetric ranks that contains the true median with at least the given
+// confidence. It assumes only that each value is equally likely to be above or below the median. ok is false if the sample is
+// too small.
 func MedianInterval(figures []float64, confidence float64) (i Interval, ok bool) {
 	n := len(figures)
 	// atMost is how likely at most k figures are below the median: the binomial distribution function.

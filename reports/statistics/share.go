@@ -6,20 +6,18 @@ import (
 	"gonum.org/v1/gonum/stat/combin"
 )
 
-// Share is a part of a number of runs.
+// Share is a proportion: Have runs out of Of.
 type Share struct{ Have, Of int }
 
-// CompareShares holds two shares against each other by Fisher's exact test. P is how
-// likely shares as different as these, or more, are by chance alone, twice the tail on
-// the side where they differ; Least is the P of shares as different as they could be
-// with so many in all. Where Least is not below Alpha there are too few, and P says
-// nothing.
+// CompareShares compares two proportions with Fisher's exact test. p is the two-sided p-value, computed as twice the smaller
+// tail. least is the smallest p-value possible with these totals. Unless least is below Alpha, the samples are too small for p
+// to be meaningful.
 func CompareShares(before, after Share) (p, least float64) {
 	have := before.Have + after.Have
 	of := before.Of + after.Of
 	low := max(0, have-before.Of)
 	high := min(have, after.Of)
-	// exactly is how likely chance puts so many of all that have it into after.
+	// exactly returns the hypergeometric probability that after.Have is n.
 	exactly := func(n int) float64 {
 		return math.Exp(choices(have, n) + choices(of-have, after.Of-n) - choices(of, after.Of))
 	}
@@ -35,5 +33,5 @@ func CompareShares(before, after Share) (p, least float64) {
 	return min(1, 2*min(fewer, more)), min(1, 2*min(exactly(low), exactly(high)))
 }
 
-// choices is the logarithm of how many ways there are to choose so many.
+// choices returns the logarithm of the binomial coefficient C(of, n).
 func choices(of, n int) float64 { return combin.LogGeneralizedBinomial(float64(of), float64(n)) }

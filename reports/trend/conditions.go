@@ -15,11 +15,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// conditions are those under which a file's runs were made, with every value that occurred.
+// conditions describes the environment of a file's runs. It maps each condition to all values that occurred.
 type conditions map[condition][]string
 
-// condition is one of them: what it is called, and of which scenario it is, if it is not
-// of all. A file may hold drills of scenarios that are never alike in it.
+// condition identifies one property of the environment. what is its name. of is the scenario that it applies to, or "" for all,
+// because scenarios in one file can use different settings.
 type condition struct{ what, of string }
 
 func (c condition) String() string {
@@ -116,14 +116,14 @@ func (c conditions) drill(r reports.Report) {
 	}
 }
 
-// kept are the kinds of stores in words.
+// kept describes each kind of backup store.
 var kept = map[harness.Keeping]string{
 	harness.KeptInOwn:       "each drill's own directory",
 	harness.KeptInDirectory: "a directory shared by all drills",
 	harness.KeptInS3:        "S3",
 }
 
-// flags are a list of etcd's flags as they are typed; a drill's report has no dashes.
+// flags formats etcd flags with their leading dashes, which drill reports omit.
 func flags(args []string) string {
 	if len(args) == 0 {
 		return "none"
@@ -139,8 +139,7 @@ func ownOr(n int, unit string) string {
 	return fmt.Sprint(n) + unit
 }
 
-// differences lists the conditions that differ between two files. A change may come from
-// them, and not from restoring.
+// differences lists the conditions that differ between two files, and so might explain a change in restore time.
 func differences(first, last Source) []string {
 	both := slices.SortedFunc(maps.Keys(first.under), func(a, b condition) int {
 		return cmp.Or(cmp.Compare(slices.Index(told, a.what), slices.Index(told, b.what)), cmp.Compare(a.of, b.of))

@@ -1,6 +1,5 @@
-// Package trend compares past reports and says whether restoring takes a different time
-// than before. It uses a test instead of judging by eye.
-// This package is for firedrill's own use.
+// Package trend compares past reports, and uses statistical tests to determine whether restore times have changed. This package
+// is for firedrill's own use.
 //
 //	Source   one file with its runs
 //	Subject  what runs must have in common to be compared

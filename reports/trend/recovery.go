@@ -10,12 +10,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
-// Recovery is how many runs of a subject recovered at all. Its rows hold only the times of
-// runs that did. If more runs fail than before, these times are no good news.
+// Recovery counts how many runs of a subject recovered. The subject's Rows contain only the times of successful runs, so good
+// times are misleading if more runs fail than before.
 type Recovery struct {
 	Subject
-	Counted     []int  `json:"counted"`     // of each source, in their order
-	Unrecovered []int  `json:"unrecovered"` // of these
+	Counted     []int  `json:"counted"`     // counted runs per source
+	Unrecovered []int  `json:"unrecovered"` // counted runs that did not recover, per source
 	Change      Change `json:"change"`      // from the first source to the last
 	// P and Adjusted are as a row's, by Fisher's exact test. They are 1 if there are too few
 	// runs for any difference.
@@ -49,24 +49,23 @@ func recoveryOf(sources []Source, subject Subject) (r Recovery, seen bool) {
 	return r, seen
 }
 
-// ends are what did not recover in the first source and in the last.
+// ends returns the proportion of unrecovered runs in the first and the last source.
 func (r Recovery) ends() (first, last statistics.Share) {
 	n := len(r.Counted)
 	return statistics.Share{Have: r.Unrecovered[0], Of: r.Counted[0]}, statistics.Share{Have: r.Unrecovered[n-1], Of: r.Counted[n-1]}
 }
 
-// more compares the part that did not recover in the last source with that in the first.
+// more returns +1, 0 or -1 if the last source's failure rate is above, equal to or below the first source's.
 func (r Recovery) more() int {
 	first, last := r.ends()
 	return cmp.Compare(last.Have*first.Of, first.Have*last.Of)
 }
 
-// failsMore reports whether a greater part of the last source's runs did not recover than
-// of the first one's, even if by chance.
+// failsMore reports whether the failure rate rose, even insignificantly.
 func (r Recovery) failsMore() bool { return r.Change != NotInBoth && r.more() > 0 }
 
-// says is the change by an adjusted P. If no run recovers any more, that needs no test. If
-// fewer recover, even by chance, the result is never Unchanged.
+// says classifies the change, given the adjusted p-value. Going from no failures to only failures needs no test. If the failure
+// rate rose at all, the result is never Unchanged.
 func (r Recovery) says(adjusted float64) Change {
 	first, last := r.ends()
 	switch more := r.more(); {
@@ -82,7 +81,7 @@ func (r Recovery) says(adjusted float64) Change {
 	return Unchanged
 }
 
-// shadow takes back that times are unchanged or faster if fewer runs recovered.
+// shadow changes Unchanged and Faster rows to TooFew if their subject's failure rate rose.
 func (t *Trend) shadow() {
 	for _, r := range t.Recoveries {
 		if !r.failsMore() {
@@ -96,18 +95,16 @@ func (t *Trend) shadow() {
 	}
 }
 
-// sweptUnrecovered reports whether a run of a sweep, whose strikes take service away and
-// whose procedures replace history, never brought it back or had lost it again at the
-// end.
+// sweptUnrecovered reports whether a sweep's run never restored service, or had lost it again at the end. In a sweep, the fault
+// always interrupts service and the procedure always replaces history.
 func sweptUnrecovered(run policy.Run) bool {
 	_, acked := run.Phases[policy.Ack]
 	_, ended := run.Phases[policy.Outage]
 	return run.Verdict == harness.Violated && (run.Unrecovered > 0 || !ended || (!acked && run.Recovered == 0))
 }
 
-// drillUnrecovered reports the same of any drill. If a procedure refused as it should,
-// nothing had to recover. If no client lost service, or service came back without the
-// procedure, it counts whether every member was healthy again.
+// drillUnrecovered reports whether a drill failed to recover. A procedure that correctly refused to run is not a failure. If no
+// client lost service, or service returned without the procedure, the result depends on whether all members became healthy.
 func drillUnrecovered(r reports.Report) bool {
 	_, replaced := r.Moments[string(harness.HistoryReplaced)]
 	switch {
@@ -126,12 +123,10 @@ func drillUnrecovered(r reports.Report) bool {
 // completed is the outcome of a procedure that went to its end, as a report has it.
 const completed = "completed"
 
-// restoring are the promises of a rehearsal that are broken where the file was not
-// restored. That it is too old, or holds too little, is another matter.
+// restoring lists the rehearsal checks that fail if the file cannot be restored. Checks of its age or content are not included.
 var restoring = []string{"snapshot-whole", "format-known", "restored-everywhere", "members-serve", "members-agree", "hashes-equal", "takes-writes", "within-rto"}
 
-// rehearsalUnrecovered reports whether a file was seen not to be restored. A rehearsal that
-// could not see it does not count.
+// rehearsalUnrecovered reports whether a rehearsal's restore definitely failed. An inconclusive rehearsal does not count.
 func rehearsalUnrecovered(r reports.Rehearsal) bool {
 	return r.Phases.Recovered == 0 && slices.ContainsFunc(r.Findings, func(f harness.Finding) bool {
 		return f.Verdict == harness.Violated && slices.Contains(restoring, f.Check)

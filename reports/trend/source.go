@@ -19,8 +19,8 @@ type Source struct {
 	Etcd      string    `json:"etcd_version"`
 	CPUs      int       `json:"cpus,omitempty"`
 	Runs      int       `json:"runs"`
-	Counted   int       `json:"counted"` // neither broken, unfit nor inconclusive
-	// Unrecovered are those of Counted that did not recover, and so have no figure of it.
+	Counted   int       `json:"counted"` // runs without an internal error, unreliable timing or an inconclusive verdict
+	// Unrecovered is the number of counted runs that did not recover, and so have no recovery time.
 	Unrecovered int `json:"unrecovered"`
 
 	figures  map[Subject]map[policy.Phase][]float64
@@ -80,7 +80,7 @@ func (s *Source) rehearsal(r reports.Rehearsal) {
 	s.under.machine(r.Machine)
 	run := policy.Run{Started: r.Started, Verdict: r.Verdict, Phases: map[policy.Phase]int64{}}
 	unrecovered := rehearsalUnrecovered(r)
-	if r.Phases.Recovered == 0 { // what was not restored everywhere has no time of restoring
+	if r.Phases.Recovered == 0 { // an incomplete restore has no restore time
 		if !unrecovered {
 			run.Verdict = harness.Inconclusive
 		}

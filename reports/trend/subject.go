@@ -11,24 +11,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// Subject is what can be compared: the same drill on the same kind of host, of a
-// database of about the same size, or rehearsals there of backups of about the same
+// Subject identifies a group of comparable runs: the same drill, or rehearsals, on the same runtime and with a similar database
 // size.
 type Subject struct {
 	Kind      Kind        `json:"kind"`
-	Procedure string      `json:"procedure,omitempty"` // or any scenario; "": of rehearsals
+	Procedure string      `json:"procedure,omitempty"` // the procedure or scenario; "" for rehearsals
 	Runtime   string      `json:"runtime"`
 	Members   int         `json:"members"`
-	Size      policy.Size `json:"size_bytes,omitempty"` // of a sweep, aimed at; of rehearsals, see sizeClass; of other drills, see drilled
-	ValueSize int         `json:"value_size,omitempty"` // of a sweep
+	Size      policy.Size `json:"size_bytes,omitempty"` // a sweep's target size; otherwise see sizeClass and drilled
+	ValueSize int         `json:"value_size,omitempty"` // only for sweeps
 
 	// Each of these is set only if one source has this drill with several values of it.
-	Cluster string `json:"cluster,omitempty"` // of a drill on real hosts
-	Runbook string `json:"runbook,omitempty"` // of a drill
+	Cluster string `json:"cluster,omitempty"` // the value of --cluster
+	Runbook string `json:"runbook,omitempty"` // only for drills
 	Etcd    string `json:"etcd_version,omitempty"`
 }
 
-// Kind is what a subject's figures were measured in.
+// Kind says whether a subject's runs are drills or rehearsals.
 type Kind string
 
 // The kinds.
@@ -51,8 +50,8 @@ func (k Kind) phases() []policy.Phase {
 	return []policy.Phase{policy.RestoreHost, policy.Ack, policy.Outage}
 }
 
-// sizeClass is the power of two that a backup is no smaller than: it grows from night
-// to night, and what takes longer because there is more is no change of restoring.
+// sizeClass rounds a backup's size down to a power of two. Backups grow over time, and a restore that is slower only because
+// there is more data is not a regression.
 func sizeClass(bytes int64) policy.Size {
 	if bytes < 1 {
 		return 0
@@ -60,8 +59,8 @@ func sizeClass(bytes int64) policy.Size {
 	return policy.Size(1) << (bits.Len64(uint64(bytes)) - 1)
 }
 
-// smallest is the least class of a drill's database. What is smaller is restored in
-// next to no time, and differs in size from drill to drill by what the traffic wrote.
+// smallest is the smallest size class for drills. Smaller databases restore almost instantly, and their size varies with the
+// test traffic.
 const smallest policy.Size = 4 << 20
 
 // drilled is the subject of a drill that was not part of a sweep. The size of its database is

@@ -13,24 +13,24 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
-// Change is what the test says of a row, and of all rows together.
+// Change is the result of the significance test for a row, or for the whole trend.
 type Change string
 
 // The changes. The change of a whole trend is the first in worst that any row or recovery has.
 const (
-	Unchanged Change = "unchanged" // no difference beyond chance was seen; there may be one
+	Unchanged Change = "unchanged" // no significant difference
 	Faster    Change = "faster"
 	Slower    Change = "slower"
 	TooFew    Change = "too few runs" // too few to distinguish any difference from chance
 	NotInBoth Change = "not in both"  // the first source or the last has no figure of it
 
-	// What only recoveries are: see Recovery.
-	NoLonger  Change = "no longer recovers"  // not one run of the last source did, and every one of the first
-	LessOften Change = "recovers less often" // beyond chance
+	// These values apply only to a Recovery, not to a Row.
+	NoLonger  Change = "no longer recovers"  // all runs recovered in the first source, and none in the last
+	LessOften Change = "recovers less often" // significantly
 	MoreOften Change = "recovers more often"
 )
 
-// worst lists the changes that say something of all together, the worst first.
+// worst lists the values that Trend.Change can have, worst first.
 var worst = []Change{NoLonger, LessOften, Slower, TooFew, Faster, MoreOften, Unchanged}
 
 // Worse reports whether it is a change for the worse.
@@ -40,17 +40,16 @@ func (c Change) Worse() bool { return c == NoLonger || c == LessOften || c == Sl
 type Row struct {
 	Subject
 	Phase   policy.Phase    `json:"phase"`
-	Figures []policy.Spread `json:"figures_ms"` // of each source, in their order; one of none was not in it
+	Figures []policy.Spread `json:"figures_ms"` // one per source; Of is 0 if the source has no data
 	Change  Change          `json:"change"`     // from the first source to the last
 	// Ratio is the median of the last over that of the first; 0 where one is missing.
 	Ratio float64 `json:"ratio,omitempty"`
-	// P is how likely so great a difference is by chance, and Adjusted the same in
-	// view of how many rows were looked at. 1 where there were too few runs for any
+	// P is the p-value, and Adjusted is P corrected for the number of rows. Both are 1 if there were too few runs to detect any
 	// difference.
 	P        float64 `json:"p"`
 	Adjusted float64 `json:"p_adjusted"`
 
-	least float64 // P of as many runs that are quite apart
+	least float64 // the smallest p-value possible with this many runs
 }
 
 // SchemaVersion is the value of Trend.Schema. It is raised when a reader of the old
@@ -80,8 +79,7 @@ type Trend struct {
 	Differences []string `json:"differences,omitempty"`
 }
 
-// Compare lays sources side by side, in the order that they are given, and holds
-// the last against the first.
+// Compare tabulates the sources in the given order, and tests the last against the first.
 func Compare(sources []Source) Trend {
 	t := Trend{Schema: SchemaVersion, Kind: DocumentKind, Sources: sources, Recoveries: []Recovery{}, Rows: []Row{}}
 	sources = matched(sources)
@@ -132,7 +130,7 @@ func rowOf(sources []Source, subject Subject, phase policy.Phase) (r Row, seen b
 // look is one result of a test, before it is adjusted for the number of results.
 type look struct {
 	p     float64
-	worse bool // as it seems
+	worse bool // the direction of the difference, significant or not
 	take  func(adjusted float64, of int)
 }
 
@@ -170,7 +168,7 @@ func (t *Trend) judge() {
 	t.shadow()
 	t.Change = TooFew
 	for _, c := range worst {
-		// That as many recover as did says nothing of how long it takes.
+		// An unchanged failure rate says nothing about restore times.
 		recovers := c != Unchanged && slices.ContainsFunc(t.Recoveries, func(r Recovery) bool { return r.Change == c })
 		if recovers || slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Change == c }) {
 			t.Change = c
@@ -198,8 +196,8 @@ func adjust(looks []look) {
 	}
 }
 
-// says is the change by an adjusted P, of a number of rows. If even the least possible P would
-// not be significant among them, a difference counts as too few runs.
+// says classifies the change, given the p-value adjusted over a number of rows. If even the smallest possible p-value would be
+// insignificant after adjustment, a difference is reported as TooFew.
 func (r Row) says(adjusted float64, of int) Change {
 	switch {
 	case adjusted >= statistics.Alpha && r.P < statistics.Alpha && r.least*float64(of) >= statistics.Alpha:

@@ -34,7 +34,8 @@ func applicationDownAfterReboot(d *drill) *mistake {
 		"Check that the application starts at boot with the files that the recovery left, and that it reconnects to etcd.")
 }
 
-// failedApplication blames an application only if etcd itself is sound. format takes its name and its problem.
+// failedApplication blames an application only if etcd itself is healthy. The arguments of format are the application's name
+// and its error.
 func (d *drill) failedApplication(stage harness.ApplicationStage, format, remedy string) *mistake {
 	if d.violated(broken) != nil {
 		return nil

@@ -21,7 +21,7 @@ func lineOfJob(f *harness.JobFailure) *line {
 	return wholeStep(&harness.StepRecord{Host: f.Host, Command: f.Command, Place: fmt.Sprint(path.Base(f.File), ":", f.Line)})
 }
 
-// locateInJob sets the file of a cause whose line is the job's, and so not among the runbook's files.
+// locateInJob sets c.File and c.Line if the cause is in the backup job rather than in the runbook.
 func (d *drill) locateInJob(c *Cause) {
 	if d.BackupJob == nil {
 		return
@@ -32,7 +32,7 @@ func (d *drill) locateInJob(c *Cause) {
 	}
 }
 
-// jobFailure returns the failure of the user's job before the strike, or a zero one.
+// jobFailure returns the failure of the user's backup job before the fault, or an empty JobFailure.
 func (d *drill) jobFailure() *harness.JobFailure {
 	return cmp.Or(cmp.Or(d.BackupJob, &harness.BackupJobRecord{}).Failure, &harness.JobFailure{})
 }
@@ -62,7 +62,7 @@ func jobHidesFailure(d *drill) *mistake {
 
 func jobLeavesNoBackup(d *drill) *mistake {
 	f := d.jobFailure()
-	if f.Unscheduled && f.File != "" { // only a CronJob has a line then
+	if f.Unscheduled && f.File != "" { // of the unscheduled jobs, only a CronJob has a source line
 		return &mistake{"The backup job " + f.Problem + ".", "Correct the manifest, and check the CronJob in your cluster.", lineOfJob(f)}
 	}
 	if f.Unscheduled {
@@ -109,7 +109,7 @@ func (d *drill) hostsWhereJobSkipped() (hosts []string) {
 	return slices.Compact(slices.Sorted(slices.Values(hosts)))
 }
 
-// endingWith returns the end of a sentence that may quote a message.
+// endingWith returns ": " and the quoted message, or "." if message is empty.
 func endingWith(message string) string {
 	if message == "" {
 		return "."
@@ -120,7 +120,7 @@ func endingWith(message string) string {
 // pausesJob passes the calls by which a recovery keeps the backup job from running.
 var pausesJob = all(either(stops, does(harness.ActionDisable), removes, edits), either(mentions(".timer"), mentions("cron")))
 
-// pausesCronJob passes the calls of kubectl that do the same, from any machine.
+// pausesCronJob matches the kubectl calls that suspend or delete a CronJob, from any machine.
 var pausesCronJob = either(mentions("suspend"), all(mentions("delete"), mentions("cronjob")))
 
 func jobBrokenByRecovery(d *drill) *mistake {
@@ -152,15 +152,15 @@ func backupsLost(d *drill) *mistake {
 }
 
 var (
-	// The messages of etcdutl, and of the programs that unpack, for a file of another format.
+	// These match the errors that etcdutl and archive tools print for a file in the wrong format.
 	notASnapshot = lazyregexp.New(`invalid database|snapshot missing hash|expected sha256|file size too small`)
 	notAnArchive = lazyregexp.New(`not in gzip format|not look like a tar|File format not recognized|unknown suffix`)
 	// notThere matches the messages of coreutils, etcdutl and S3's clients for a missing file.
 	notThere = lazyregexp.New(`(?i)no such file|does not exist|NoSuchKey`)
 )
 
-// failedOnBackup returns the job's newest file that the disaster left, and the output of the command that failed. A
-// complication explains such a failure by itself.
+// failedOnBackup returns the newest backup file that survived the disaster, and the output of the failed command. It returns
+// nil if the drill had a complication, which already explains the failure.
 func (d *drill) failedOnBackup() (newest *harness.BackupFile, output string) {
 	if d.BackupJob == nil || d.failure == nil || d.Complication != nil {
 		return nil, ""

@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// line is a call of a step. If the call is not known, it stands for the whole step, and has only a place and a text.
+// line is one program invocation (a call) within a recovery step. If a step's calls are unknown, one line represents the whole
+// step, and has only a source location and a text.
 type line struct {
 	harness.StepCall
 	step *harness.StepRecord
@@ -46,7 +47,7 @@ func wholeStep(s *harness.StepRecord) *line {
 	return &line{harness.StepCall{Step: s.Number, Host: s.Host, Place: s.Place, Text: cmp.Or(s.Expanded, s.Command), Action: harness.ActionChange}, s}
 }
 
-// test chooses among calls.
+// test is a predicate that selects calls.
 type test func(*line) bool
 
 // The calls that several diagnoses look for.
@@ -77,7 +78,7 @@ func stops(l *line) bool {
 	return l.Action == harness.ActionStop || (l.Action == harness.ActionDisable && has("--now")(l))
 }
 
-// triesEdit passes a call that writes into a file, and a sed that lacks -i for that.
+// triesEdit matches a call that writes to a file, or a sed that may have been meant to but lacks -i.
 func triesEdit(l *line) bool {
 	return edits(l) || l.Writes != nil || (l.Program == "sed" && !has("-n")(l))
 }
@@ -166,7 +167,8 @@ func empties(dir string) test {
 	}
 }
 
-// lastOf returns the last line that passes the first test which any line passes, or nil.
+// lastOf tries the tests in order, and returns the last line that matches the first successful test. It returns nil if none
+// matches.
 func lastOf(lines []*line, tests ...test) *line {
 	for _, t := range tests {
 		if l := last(lines, t); l != nil {

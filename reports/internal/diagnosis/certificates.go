@@ -20,7 +20,8 @@ var (
 	setsNames = mentions("subjectAltName")
 )
 
-// issuer returns the line that made a certificate. If one line of the runbook has the wrong part, it is that line.
+// issuer returns the line to blame for a flawed certificate. part matches the calls that set the flawed property. If exactly
+// one runbook line matches, issuer returns it; otherwise it returns the line that created the file.
 func (d *drill) issuer(host, file string, part test) *line {
 	parts := lists.Filter(d.on(host), all(part, not(certifies)))
 	if parts == nil {
@@ -39,7 +40,7 @@ func certificateFlawed(d *drill) *mistake {
 	if flawed == nil {
 		return nil
 	}
-	// A flaw that the recovery made comes before one that it left.
+	// Prefer a flaw that the recovery introduced to an expiry that it failed to fix.
 	c := *cmp.Or(lists.Find(flawed, func(c harness.FlawedCertificate) bool { return c.Flaw != harness.FlawExpired }), &flawed[0])
 	alike := lists.Filter(flawed, func(o harness.FlawedCertificate) bool { return o.Flaw == c.Flaw })
 	files := lists.Distinct(lists.Filter(alike, func(o harness.FlawedCertificate) bool { return o.Host == c.Host }), func(o harness.FlawedCertificate) string { return path.Base(o.Path) })
@@ -76,7 +77,7 @@ func certificateFlawed(d *drill) *mistake {
 	}
 }
 
-// certificateRefused covers certificates whose files agree with each other.
+// certificateRefused detects unusable or expiring certificates whose files are consistent with each other.
 func certificateRefused(d *drill) *mistake {
 	const day = 24 * time.Hour
 	for _, c := range d.CertificatesAfter {

@@ -8,10 +8,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// clientWarning matches the warning in which etcdctl tells why a request failed. Its last line only says that time ran out.
+// clientWarning matches the etcdctl warning that gives the real reason for a failed request. etcdctl's final error reports only
+// a timeout.
 var clientWarning = lazyregexp.New(`(?m)^.*retrying of unary invoker failed.*$`)
 
-// connectionErrors are errors of Go's crypto/x509, crypto/tls and net, and of gRPC. A text may use the pattern's group.
+// connectionErrors explains errors from crypto/x509, crypto/tls, net and gRPC. In text, $1 is the pattern's capture group.
 var connectionErrors = []struct {
 	pattern      *lazyregexp.Regexp
 	text, remedy string

@@ -48,7 +48,8 @@ func componentStopped(d *drill) *mistake {
 	return m
 }
 
-// parkedManifest returns the removal of a manifest that did not come back, or nil. Copies of etcd's do not count.
+// parkedManifest returns the removal of a static pod manifest that was never put back, or nil. It ignores etcd's manifest and
+// its copies.
 func (d *drill) parkedManifest(host string) *harness.StepEffect {
 	return last(d.Effects, func(e harness.StepEffect) bool {
 		return e.Host == host && inManifests(e) && !strings.Contains(path.Base(e.Name), "etcd") && d.effectOn(host, e.Name).Change == harness.ChangeRemoved

@@ -9,7 +9,7 @@ import (
 
 const keepDataFiles = "Do not delete files in etcd's data directory. A member that has lost such a file must be replaced or restored."
 
-// dataFilesDeleted fits a member that exits, if the last change to its data removed some of their files.
+// dataFilesDeleted detects a member that cannot start because files were deleted from its data directory.
 func dataFilesDeleted(d *drill) *mistake {
 	for _, host := range d.Hosts {
 		e := d.effect(host, harness.ObjectData, harness.ChangeModified, harness.ChangeRemoved, harness.ChangeReplaced, harness.ChangeCreated)

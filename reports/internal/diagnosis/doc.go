@@ -1,8 +1,8 @@
 // Package diagnosis names the mistake that explains a violated drill, the line that made it, and its remedy.
 //
-// A diagnosis is a pure function over evidence and verdicts, and never changes a verdict. It decides by fields, by the calls
-// of the steps, and by the messages of etcd and its tools. It may quote a command or firedrill's own sentences, but never
-// decides by their text.
+// A diagnosis is a pure function of the evidence and the findings, and never changes a verdict. It relies on structured fields,
+// on the parsed program calls of each step, and on messages from etcd and its tools. It may quote a command or one of
+// firedrill's own messages, but must not base a decision on their text.
 //
 // [Setbacks] applies the same diagnoses to earlier moments of a game day.
 //

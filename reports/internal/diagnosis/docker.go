@@ -14,13 +14,14 @@ import (
 
 func byDocker(l *line) bool { return l != nil && l.Docker }
 
-// createsContainer passes the calls that give a container its settings. A start or a restart keeps those that it has.
+// createsContainer matches the calls that apply new settings to a container. Starting or restarting a container keeps its old
+// settings.
 var createsContainer = all(byDocker, runs("up", "run", "create"))
 
 const recreate = "A restarted container keeps its old settings. Recreate the container after the edit, for example with docker compose up -d."
 
-// dataDirIn returns the data directory of a host's etcd, or "". In Docker it is the host's path, because the setting is the
-// container's.
+// dataDirIn returns the data directory of a host's etcd, or "". With Docker it returns the path on the host, because etcd's
+// data-dir setting is a path inside the container.
 func dataDirIn(s harness.Settings, host string) string {
 	dir := setting(s, host, "data-dir")
 	seen := s.Hosts[host]
@@ -83,7 +84,7 @@ func (d *drill) forcedContainer(host string) *mistake {
 	}
 }
 
-// containerNotSupervised fits restart policies with which the next boot starts no etcd, or two.
+// containerNotSupervised detects restart policies under which a reboot would start either no etcd or two.
 func containerNotSupervised(d *drill) *mistake {
 	if h := d.withProblem(harness.ProblemRestartPolicy); h != nil {
 		if d.neverStartedAtBoot(h.Host) {
@@ -105,8 +106,8 @@ func containerNotSupervised(d *drill) *mistake {
 	return nil
 }
 
-// runnerInContainer returns the first line of the failed step that gives Docker a program to run, or nil. A shell has no call of
-// its own, so it is found in the line around its commands.
+// runnerInContainer returns the first line of the failed step that runs program in a Docker container, or nil. Shells are not
+// recorded as calls, so a shell is found by searching the input line that contains its commands.
 func (d *drill) runnerInContainer(program string) *line {
 	for _, l := range lists.Filter(d.callsOf(d.failure.Step, d.failure.Host), byDocker) {
 		if l.Program == path.Base(program) {

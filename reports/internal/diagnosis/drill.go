@@ -12,12 +12,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// drill is the evidence, with the questions that several diagnoses ask of it.
+// drill wraps the evidence of a drill with the queries that the diagnoses share.
 type drill struct {
 	*harness.Evidence
 	findings []harness.Finding
 	changes  []harness.Change
-	began    time.Duration // of the recovery
+	began    time.Duration // when the recovery began
 	lines    []*line
 	failure  *failure // nil: the recovery did not fail, or the evidence does not say where
 }
@@ -80,7 +80,8 @@ func supervised(s harness.HostStart) bool { return !s.ByHand }
 func asked(s harness.HostStart) bool      { return !s.Unasked }
 func forced(s harness.HostStart) bool     { return s.Forced }
 
-// origin returns the start at which a host's member got its present data. If there was none, Data is OwnData.
+// origin returns the etcd start at which a host's member first used its current data. If the data was never replaced, Data is
+// OwnData.
 func (d *drill) origin(host string) harness.HostStart {
 	s := d.lastStart(host, func(s harness.HostStart) bool {
 		return !s.ByHand && (s.Data == harness.NoData || s.Data == harness.OtherData)
@@ -103,14 +104,15 @@ func (d *drill) runs(host string) bool {
 	return d.serves(host) || (start != nil && start.At > d.Gone[host] && (exit == nil || exit.At < start.At))
 }
 
-// lastWords returns etcd's reason for its exit, if a host's etcd does not stay up since the recovery last started it.
+// lastWords returns etcd's exit message, if a host's etcd has failed to stay up since the recovery last started it. Otherwise
+// it returns "".
 func (d *drill) lastWords(host string) string {
 	exit := d.lastExit(host)
 	start := d.lastStart(host, asked)
 	if exit == nil || start == nil || exit.Asked || exit.Signal != "" || exit.At < max(start.At, d.restoredAt(host)) || viewOf(d.After, host).MemberID != 0 {
 		return ""
 	}
-	return strings.TrimPrefix(exit.Words, "discovery failed: ") // etcd says so of every error at its start
+	return strings.TrimPrefix(exit.Words, "discovery failed: ") // etcd adds this prefix to every startup error
 }
 
 // restoredAt returns when a host's etcd first started from restored data, or 0.
@@ -186,7 +188,7 @@ func (d *drill) dataDir(host string) string {
 	return cmp.Or(dataDirIn(d.Settings.After, host), dataDirIn(d.Settings.Before, host), harness.DataDir)
 }
 
-// maxQuote is how many characters of another program's message a cause has.
+// maxQuote is the maximum length of another program's message quoted in a cause, in characters.
 const maxQuote = 130
 
 // quote returns a message as the end of a sentence.

@@ -74,10 +74,10 @@ var exitReasons = []struct {
 // aSetting matches the setting in etcd's complaint about a flag or a variable.
 var aSetting = lazyregexp.New(`(?: --?|ETCD_)([A-Za-z][\w-]+)`)
 
-// etcdExits fits an exit whose reason it can explain, or trace to a line.
+// etcdExits detects an etcd exit that has a known reason or can be traced to a line.
 func etcdExits(d *drill) *mistake {
 	hosts := d.hosts(func(h string) bool { return d.lastWords(h) != "" })
-	if hosts == nil || len(d.lines) == 0 { // without a step, the exits are the disaster's
+	if hosts == nil || len(d.lines) == 0 { // if no step ran, the disaster caused the exits
 		return nil
 	}
 	host := hosts[0]

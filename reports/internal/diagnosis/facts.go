@@ -6,13 +6,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// EffectPlaces returns a function that gives the place of the line which had an effect; "" if that is not known.
+// EffectPlaces returns a function that maps an effect to the runbook location that caused it, or to "" if that is unknown.
 func EffectPlaces(ev *harness.Evidence) func(harness.StepEffect) string {
 	d := newDrill(ev, nil, nil)
 	return func(e harness.StepEffect) string { return d.locate(d.editor(&e)).Place }
 }
 
-// MadeAnew reports whether a data directory has another owner or mode only because a restore, a move or a copy has made it anew.
+// MadeAnew reports whether a data directory's owner or mode changed only because a restore, a move or a copy recreated it.
 func MadeAnew(ev *harness.Evidence, e harness.StepEffect) bool {
 	if e.Object != harness.ObjectData || (e.Change != harness.ChangeOwner && e.Change != harness.ChangeMode) {
 		return false

@@ -22,7 +22,7 @@ type failure struct {
 // Messages of etcd's tools, of systemd, of Ansible and of the shell.
 var (
 	toolError = lazyregexp.New(`(?m)^Error: .*`)
-	// unavailable matches an error that only shows the state of etcd, and misused one of the command itself.
+	// unavailable matches errors caused by the state of etcd. misused matches errors caused by a mistake in the command.
 	unavailable = lazyregexp.New(`deadline exceeded|unhealthy cluster|connection refused|etcdserver: |Unable to (re)?start service|` + jobFailed.String())
 	misused     = lazyregexp.New(`unknown (shorthand )?(flag|command)|(?i:no such file)|not found|unbound variable|syntax error|conflicting environment|^(mv|cp|rm|sed|chown|chmod|mkdir): |^Failed to `)
 	jobFailed   = lazyregexp.New(`Job for \S+ failed|journalctl -x`)
@@ -47,7 +47,8 @@ func StopOf(ev *harness.Evidence) *Stop {
 		return nil
 	}
 	c := d.locate(d.failure.line)
-	// A loop on the workstation that waits for a host has made no step there. Its last step was on another host.
+	// The runbook timed out in a workstation loop that was waiting for a host. The loop recorded no step on that host, so the
+	// last step is from another host and must not be reported.
 	given, step := d.Procedure.Failure, d.failure.step
 	if d.Procedure.TimedOut && step.Kind == harness.StepCommand && step.Outcome == harness.StepSucceeded && given.Command != step.Command {
 		c.Step = 0
@@ -91,8 +92,9 @@ func (d *drill) failedLine(f harness.StepFailure) *line {
 	return l
 }
 
-// placeWithoutSource returns the place of a failed line in evidence of older versions, in which a tool on the workstation has
-// none. given is the place of the failure. If another command stands there, its function has only passed the line on.
+// placeWithoutSource returns the location of a failed line for evidence from older versions, which recorded no location for
+// tools on the workstation. given is the location of the failure. If a different command is there, it is in a wrapper function,
+// and the caller's location is returned.
 func (d *drill) placeWithoutSource(l *line, given string) string {
 	same := func(c harness.StepCall) bool { return c.Program == l.Program }
 	gaveUp := l.Place != "" && d.gaveUp()
@@ -128,7 +130,7 @@ func (d *drill) printerOf(message string, s *harness.StepRecord) *line {
 	return lines[0]
 }
 
-// idles passes the calls by which a script counts, pauses, shows a log and gives up.
+// idles matches calls that do no real work, such as counting, sleeping, showing a log or exiting.
 func idles(l *line) bool {
 	return !changes(l) && !queries(l) && (l.Action != harness.ActionRead || !failed(l))
 }
@@ -141,8 +143,8 @@ func (d *drill) lastBeforeFailure(t test) *line {
 	return lastOf(d.lines, t)
 }
 
-// lastTry returns the command after which a script gave up, or nil. It is the last one that did more than idle, if that failed
-// or asked for etcd's state. Otherwise it is a test that failed since.
+// lastTry returns the command that made a script give up, or nil. That is the last command that did real work, if it failed or
+// queried etcd's state. Otherwise it is a shell test that failed afterwards.
 func (d *drill) lastTry() *failure {
 	given := d.Procedure.Failure
 	counts := func(l *line) bool {
@@ -163,7 +165,7 @@ func (d *drill) lastTry() *failure {
 	case local != nil && given.Host == "" && (work == nil || local.At > work.step.At):
 		try = local.StepFailure
 		try.Output = cmp.Or(try.Output, given.Output)
-	case work != nil && queries(work): // the script has not accepted its answer
+	case work != nil && queries(work): // the query succeeded, but the script rejected the result
 		try.Step = work.Step
 		try.Host = work.Host
 	default:
@@ -172,8 +174,8 @@ func (d *drill) lastTry() *failure {
 	return &failure{d.failedLine(try), try.Output, try.ExitCode}
 }
 
-// gaveUpWaiting reports whether a script ended right after it had started etcd or asked for its state. Its own test may
-// be no step, as a grep or a curl on the workstation.
+// gaveUpWaiting reports whether a script exited right after starting etcd or querying its state. The script's own test may not
+// be recorded as a step, for example grep or curl on the workstation.
 func (d *drill) gaveUpWaiting() bool {
 	l := d.lastBeforeFailure(not(idles))
 	f := d.failure

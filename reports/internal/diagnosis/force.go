@@ -11,7 +11,8 @@ import (
 
 const forceNewCluster = "force-new-cluster"
 
-// forcer returns the line that set force-new-cluster on a host, or nil. It is the first, because a later one may try to remove it.
+// forcer returns the line that set force-new-cluster on a host, or nil. It picks the first line that names the setting, because
+// later lines may be trying to remove it.
 func (d *drill) forcer(host string) *line {
 	return cmp.Or(firstOf(d.on(host), all(changes, naming(forceNewCluster))), d.setter(host, forceNewCluster))
 }

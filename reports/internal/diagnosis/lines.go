@@ -16,7 +16,7 @@ func (d *drill) on(host string) []*line {
 	return lists.Filter(d.lines, func(l *line) bool { return l.Host == host })
 }
 
-// before returns the lines that ran before one, on its host; none if it is nil.
+// before returns the lines that ran before l on the same host. l may be nil.
 func (d *drill) before(l *line) []*line {
 	if l == nil {
 		return nil
@@ -28,7 +28,7 @@ func (d *drill) before(l *line) []*line {
 	return lists.Filter(lines, func(other *line) bool { return other.step.At < l.step.At })
 }
 
-// after returns the lines that ran after one, on its host; none if it is nil.
+// after returns the lines that ran after l on the same host. l may be nil.
 func (d *drill) after(l *line) []*line {
 	if l == nil {
 		return nil
@@ -49,7 +49,8 @@ func (d *drill) callsOf(step int, host string) []*line {
 	return lines
 }
 
-// within returns the line of a step that passes a test, or else its only call or change, or else the step as a whole.
+// within picks one line of a step: the line that matches the tests, or else the only call, or else the only modifying call, or
+// else the whole step.
 func (d *drill) within(step int, host string, tests ...test) *line {
 	lines := d.callsOf(step, host)
 	switch l := lastOf(lines, tests...); {
@@ -94,7 +95,7 @@ func (d *drill) addedBy(host, text string) *line {
 	}), all(changes, triesEdit, mentions(text)))
 }
 
-// lineOf returns the line that had an effect, which may be nil. The tests choose among the calls of its step.
+// lineOf returns the line that caused e, or nil if e is nil. The tests choose among the calls of e's step.
 func (d *drill) lineOf(e *harness.StepEffect, tests ...test) *line {
 	if e == nil {
 		return nil
@@ -103,7 +104,7 @@ func (d *drill) lineOf(e *harness.StepEffect, tests ...test) *line {
 	return d.within(e.Step, e.Host, append(tests, all(able, mentions(e.Name)), all(able, mentions(path.Base(e.Name))), able)...)
 }
 
-// ableTo passes the known calls that can have an effect.
+// ableTo matches the kinds of call that could have caused e.
 func ableTo(e harness.StepEffect) test {
 	switch {
 	case e.Change == harness.ChangeOwner:
@@ -156,8 +157,8 @@ func (d *drill) filler(host string) *line {
 	return cmp.Or(d.lineOf(d.effectOn(host, dir, harness.ChangeCreated, harness.ChangeReplaced), puts), lastOf(d.on(host), puts), d.restoreOn(host))
 }
 
-// during returns the line that started or stopped a host's etcd at a moment, or nil. It is the last one that passes the test or
-// changed etcd's manifest. Without one it is the program or task that ran then.
+// during returns the line that started or stopped a host's etcd at the given time, or nil. That is the last line that matches t
+// or changed etcd's manifest, or else the program or task that was running at the time.
 func (d *drill) during(host string, at time.Duration, t test) *line {
 	lines := lists.Filter(d.on(host), func(l *line) bool { return l.step.At <= at })
 	changesManifest := all(changes, mentions("manifests"))

@@ -14,7 +14,7 @@ import (
 
 // adder returns the line that added a host's member, or nil.
 func (d *drill) adder(host string) *line {
-	if d.documented() { // its steps have no effects
+	if d.documented() { // documented procedures record no effects
 		return lastOf(d.lines, all(addsMember, not(failed), has(host)))
 	}
 	return d.lineOf(d.effect(host, harness.ObjectMember, harness.ChangeAdded))

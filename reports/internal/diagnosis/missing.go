@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// fileNotMade fits a command that did not find a file, although an earlier line was to make it. If the recovery went on, the
-// command must have been on the way of the data.
+// fileNotMade detects a command that could not find a file that an earlier line should have created. If the recovery continued,
+// only commands that restore or move etcd's data are considered.
 func fileNotMade(d *drill) *mistake {
 	for _, l := range d.lines {
 		ended := d.failure != nil && d.failure.line == l
@@ -32,8 +32,8 @@ func fileNotMade(d *drill) *mistake {
 	return nil
 }
 
-// makerOf returns the only line before another that can have been meant to create a file, or nil. A line that missed the file
-// too has only read it.
+// makerOf returns the only line before reader that could have been meant to create file, or nil. Lines that also failed to find
+// the file are treated as readers.
 func (d *drill) makerOf(file string, reader *line) *line {
 	if file == "" {
 		return nil

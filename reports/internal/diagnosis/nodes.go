@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// brokenNode returns the first node with a problem, or nil, and the words for the moment at which it was seen.
+// brokenNode returns the first node with a problem, or nil, and a sentence opening that says when the problem was observed.
 func (d *drill) brokenNode(has func(harness.NodeView) bool) (_ *harness.NodeView, when string) {
 	for _, view := range d.Nodes {
 		n := lists.Find(view.Nodes, has)

@@ -66,8 +66,8 @@ func (d *drill) ranThrough(host string, from, to time.Duration) bool {
 	return !slices.ContainsFunc(d.Exits, exited) && !slices.ContainsFunc(d.Power, poweredOff)
 }
 
-// focus limits a drill from asOf to one host and the others that match, because the team may be halfway through its work on
-// the rest.
+// focus restricts a drill returned by asOf to host and the other hosts that match. The team may still be working on the
+// remaining hosts.
 func (d *drill) focus(host string, match func(host string) bool) {
 	others := d.hosts(func(h string) bool { return h != host && match(h) })
 	d.Hosts = append([]string{host}, others...)
@@ -80,8 +80,8 @@ func (d *drill) focus(host string, match func(host string) bool) {
 	}
 }
 
-// explain returns the first of these diagnoses that fits, or else the observation. ids has spaces between the names.
-// Their checks need not be violated, so none of them may read its finding.
+// explain returns the first matching diagnosis among the space-separated ids, or else observed. The diagnoses run even if their
+// checks passed, so they must not read their findings.
 func (d *drill) explain(ids string, observed mistake) Cause {
 	for _, r := range table {
 		if !isAmong(r.id, ids) {

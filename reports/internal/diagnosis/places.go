@@ -13,13 +13,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// calledFrom separates the frames of a place.
+// calledFrom separates the stack frames of a runbook location (a "place"), as in "lib.sh:3, called from restore.sh:12".
 const calledFrom = ", called from "
 
-// maxCommand is how many characters of a command a cause has.
+// maxCommand is the maximum length of a command in a cause, in characters.
 const maxCommand = 200
 
-// locate returns a cause that has only the step of a line. It is zero if the line is nil.
+// locate returns a Cause with only the step, command and location of l set. It returns the zero Cause if l is nil.
 func (d *drill) locate(l *line) (c Cause) {
 	if l == nil {
 		return c
@@ -53,8 +53,8 @@ func splitFrame(frame string) (file string, number int) {
 	return frame[:max(at, 0)], number
 }
 
-// ownFrame returns the frame of a line's place in which its call is written. A function such as `retry` only passes it on.
-// If the source does not tell, it is the innermost frame that is not in a helper.
+// ownFrame returns the stack frame in which l's call is actually written, skipping wrappers such as `retry`. If the source does
+// not show this, it returns the innermost frame outside a helper function.
 func (d *drill) ownFrame(l *line) string {
 	frames := strings.Split(l.Place, calledFrom)
 	firstWord, _, _ := strings.Cut(l.Text, " ")

@@ -18,10 +18,11 @@ const (
 // correctCommand is the remedy for a command that failed, after which the runbook went on.
 const correctCommand = "Correct this command, and make the runbook exit if the command fails."
 
-// repairedInPlace are the checks of the disasters that a new member does not end, such as an exceeded quota.
+// repairedInPlace lists the checks for disasters that replacing a member does not fix, such as an exceeded quota.
 const repairedInPlace = "space-freed faults-healed"
 
-// helpful returns the remedy of a mistake if it can help, or else another one, or "". check is the finding that shows it.
+// helpful returns m's remedy if it can work in this drill, or else a different remedy or "". check is the failed check that
+// revealed m.
 func (d *drill) helpful(m *mistake, check string) string {
 	restored := lastOf(d.lines, restores) != nil || slices.ContainsFunc(d.Hosts, d.restored)
 	beganAnew := restored || slices.ContainsFunc(d.Hosts, d.wasForced)
@@ -44,7 +45,8 @@ func (d *drill) helpful(m *mistake, check string) string {
 	return m.remedy
 }
 
-// keptQuorum reports whether the disaster spared the keys and a majority of the members, so that the cluster must go on.
+// keptQuorum reports whether the keys and a majority of the members survived the disaster, so that the existing cluster must be
+// kept.
 func (d *drill) keptQuorum() bool {
 	_, lost := d.At(harness.QuorumLost)
 	struck := lists.Count(d.BornHosts, d.struck)
@@ -56,8 +58,8 @@ func (d *drill) hasQuorum() bool {
 	return d.keptQuorum() || slices.ContainsFunc(d.Hosts, d.serves) || lastOf(d.lines, all(changesMembers, not(failed))) != nil
 }
 
-// unlessTried returns a mistake as it is if tried is nil. Otherwise the runbook follows its remedy already, by that line. The
-// line is at fault then, because its effect is missing.
+// unlessTried avoids recommending something that the runbook already does. tried is the line that attempted m's remedy. If
+// tried is nil, m is returned unchanged. Otherwise the result blames that line, because it did not have the intended effect.
 func (d *drill) unlessTried(m *mistake, tried *line) *mistake {
 	if tried == nil {
 		return m
@@ -72,8 +74,8 @@ func (d *drill) unlessTried(m *mistake, tried *line) *mistake {
 	return &mistake{m.text, remedy, tried}
 }
 
-// repeatedInVain returns a failed line if repeating it does not help, because the runbook did, or because its error lasts.
-// It returns nil for any other.
+// repeatedInVain returns l if it failed and a retry would not help, because the runbook already retried it or the error is
+// permanent. Otherwise it returns nil.
 func (d *drill) repeatedInVain(l *line) *line {
 	if l == nil || !failed(l) {
 		return nil

@@ -14,7 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// restoreOn returns the last snapshot restore on a host, or nil. One in a script of the host shows only by its log.
+// restoreOn returns the last snapshot restore on a host, or nil. A restore inside a script on the host is recognized by its log
+// output.
 func (d *drill) restoreOn(host string) *line {
 	lines := d.on(host)
 	if l := lastOf(lines, restores); l != nil {
@@ -87,7 +88,7 @@ func (d *drill) restoreError(l *line) (why, remedy string) {
 	return "", ""
 }
 
-// dataNotRemoved fits a restore that found the old data in its way, although an earlier line was to remove them.
+// dataNotRemoved detects a restore that was blocked by old data that an earlier line should have removed.
 func dataNotRemoved(d *drill) *mistake {
 	for _, host := range d.hosts(d.hasOldData) {
 		restore := d.restoreOn(host)
@@ -118,7 +119,8 @@ func futileRemoval(lines []*line, dir, consequence string) *mistake {
 	return m
 }
 
-// restoreFailed leaves a restore that ended the recovery to its own error, unless that needs a remedy.
+// restoreFailed detects a failed restore. If the restore ended the recovery and there is no remedy to add, its own error is
+// explanation enough, and the result is noDiagnosis.
 func restoreFailed(d *drill) *mistake {
 	for _, host := range d.Hosts {
 		l := d.restoreOn(host)
@@ -143,7 +145,8 @@ func restoreFailed(d *drill) *mistake {
 	return nil
 }
 
-// failedStop returns the last stop before a restore, if it failed and etcd ran on; or nil.
+// failedStop returns the last attempt to stop etcd before a restore, if the attempt failed and etcd kept running. Otherwise it
+// returns nil.
 func (d *drill) failedStop(restore *line) *line {
 	stop := lastOf(d.before(restore), all(stops, mentions("etcd")))
 	start := d.lastStartBefore(restore.Host, restore.step.At)
@@ -159,7 +162,7 @@ func (d *drill) failedStop(restore *line) *line {
 	return stop
 }
 
-// ranOn returns the mistake of a restore under an etcd that still ran.
+// ranOn returns the mistake of restoring while etcd was still running.
 func (d *drill) ranOn(text string, restore *line) *mistake {
 	if l := d.kubeletStopper(restore.Host); l != nil {
 		return &mistake{text, moveManifestFirst, l}
@@ -182,7 +185,7 @@ func startedDuringRestore(d *drill) *mistake {
 	return nil
 }
 
-// lostRace fits a restore that found the data directory in its way, because an etcd wrote there after it had been emptied.
+// lostRace detects a restore that failed because a running etcd wrote to the data directory after it had been emptied.
 func (d *drill) lostRace(host string) *mistake {
 	restore := d.restoreOn(host)
 	if why, _ := d.restoreError(restore); !inTheWay.MatchString(why) {

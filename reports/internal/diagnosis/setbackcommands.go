@@ -23,7 +23,7 @@ const (
 
 // Exit statuses of the shell.
 const (
-	exitNotFound    = 127 // a slip of the finger, or a program that only the drill's hosts lack
+	exitNotFound    = 127 // a typo, or a program that only the drill's hosts lack
 	exitInterrupted = 130
 	exitSuspended   = 148
 )
@@ -51,7 +51,8 @@ func (d *drill) isScripted(s *harness.StepRecord) bool {
 	})
 }
 
-// runsScript passes a call of a script or a playbook. It does not pass tmux or an editor, during which people type other lines.
+// runsScript matches a call of a script or a playbook. It excludes tmux and editors, during which people type unrelated
+// commands.
 func runsScript(l *line) bool {
 	interprets := isAmong(l.Program, "sh bash python3 make ansible-playbook") && len(l.Operands) > 0
 	return interprets || strings.HasPrefix(l.Text, "./") || isAmong(path.Ext(l.Program), ".sh .py")
@@ -68,7 +69,7 @@ func metLimitOfDrill(l *line) bool {
 
 // failedCommands returns a setback for each failed command that the known setbacks do not account for.
 func (d *drill) failedCommands(known []Setback) (found []Setback) {
-	for _, step := range slices.Backward(d.teamSteps()) { // a script comes after its commands
+	for _, step := range slices.Backward(d.teamSteps()) { // in reverse, so that a script is visited after its commands
 		l := d.failedCall(step)
 		if l == nil || d.isScripted(step) || metLimitOfDrill(l) {
 			continue
@@ -114,7 +115,8 @@ func (d *drill) failedCall(step *harness.StepRecord) *line {
 	return cmp.Or(d.printerOf(words.ErrorIn(printed(step)), step), d.within(step.Number, step.Host))
 }
 
-// failureOf explains a failed call. It returns nil for a part of the investigation, and for a call that only came too early.
+// failureOf explains a failed call. It returns nil for commands that only investigated the problem, and for calls that were
+// merely too early.
 func (d *drill) failureOf(l *line) *Setback {
 	step := l.step
 	message := words.ErrorIn(printed(step))

@@ -64,7 +64,8 @@ func (d *drill) disruptor(at time.Duration) *line {
 	return lastOf(d.lines, all(recent, not(failed), either(stops, changesMembers, does(harness.ActionFirewall))))
 }
 
-// wasCompleteAt reports whether all members served at a moment, and were not restored afterwards. A restore needs an outage.
+// wasCompleteAt reports whether all members were serving at the given time, and none was restored afterwards. A later restore
+// would justify an outage.
 func (d *drill) wasCompleteAt(at time.Duration) bool {
 	serving := lists.Count(d.asOf(at-time.Second).After, func(v harness.MemberView) bool { return v.Serves })
 	restoredLater := slices.ContainsFunc(d.Hosts, func(h string) bool { return d.restoredAt(h) > at })
@@ -132,7 +133,7 @@ func (d *drill) strayMember(e harness.StepEffect) *Setback {
 	}
 
 	past := d.asOf(e.At)
-	past.After = []harness.MemberView{{Members: []harness.Member{{PeerURLs: strings.Split(e.After, ",")}}}} // no poll may have seen it
+	past.After = []harness.MemberView{{Members: []harness.Member{{PeerURLs: strings.Split(e.After, ",")}}}} // polling may have missed this member
 	cause := past.explain("peer-url-wrong", mistake{})
 	if cause.ID == "" {
 		return nil

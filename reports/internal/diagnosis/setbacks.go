@@ -15,10 +15,10 @@ import (
 type Setback struct {
 	Cause
 	Kind     Kind
-	Hosts    []string // that were affected
+	Hosts    []string // the affected hosts
 	From, To time.Duration
 	Open     bool // it lasted until the end
-	Count    int  // of etcd's exits, or of failed commands
+	Count    int  // the number of etcd exits or failed commands
 
 	vague bool // it may be only a consequence of another setback at the same time
 }
@@ -39,8 +39,8 @@ const (
 
 // Setbacks returns the setbacks of a team's recovery, in order of time.
 //
-// An unfinished recovery is not a mistake, so the table of diagnoses is not asked at every moment. A setback begins with an
-// observation, such as an exit of etcd. The rows that can explain that observation then get the evidence as it was at that time.
+// An unfinished recovery is not a mistake, so the diagnoses are not evaluated continuously. Each setback starts from an
+// observation, such as an etcd exit. The diagnoses that could explain it then run on the evidence as it was at that time.
 func Setbacks(ev *harness.Evidence, findings []harness.Finding, changes []harness.Change, outages []Outage) []Setback {
 	if _, began := ev.At(harness.ProcedureBegan); !began || ev.GameDay == nil {
 		return nil
@@ -100,7 +100,7 @@ func merged(found []Setback) (distinct []Setback) {
 			first.To = max(first.To, s.To)
 			first.Open = first.Open || s.Open
 			first.Hosts = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Hosts, s.Hosts))))
-		case KindOutage, KindExits: // it has the more telling cost
+		case KindOutage, KindExits: // these kinds show the cost more clearly
 			*first = s
 		}
 	}

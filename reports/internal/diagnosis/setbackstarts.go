@@ -20,13 +20,13 @@ const (
 	ofSilence  = ofDiscard + "peer-url-wrong other-cluster quorum-not-regained"
 )
 
-// startupTime is how long a member may take to serve, or to get over an exit by itself, before that counts as a setback.
+// startupTime is how long a member may take to serve, or to recover from an exit on its own, before that counts as a setback.
 const startupTime = 5 * time.Second
 
 // attempt is a start of etcd that the team brought about, with the automatic restarts that followed it.
 type attempt struct {
 	harness.HostStart
-	changed time.Duration // the team next changed the host's files or the members; at most until
+	changed time.Duration // when the team next changed the host's files or the membership; no later than until
 	until   time.Duration // the attempt was ended from outside
 	next    time.Duration // the next attempt on this host began, or the recovery ended
 }
@@ -54,8 +54,9 @@ func (d *drill) attempts() (all []attempt) {
 	return all
 }
 
-// restartsOnChange reports whether an automatic restart was the first to find a change by the team. Until the team has tried a
-// start, only a change of the data counts: an etcd that has been failing since the disaster also finds half-edited settings.
+// restartsOnChange reports whether s is the first automatic restart after a change by the team. Until the team has tried to
+// start etcd, only data changes count, because an etcd that has been crash-looping since the disaster also picks up half-edited
+// settings.
 func (d *drill) restartsOnChange(s harness.HostStart, tried bool) bool {
 	before := cmp.Or(d.lastStartBefore(s.Host, s.At), &harness.HostStart{})
 	return slices.ContainsFunc(d.Effects, func(e harness.StepEffect) bool {
@@ -92,7 +93,7 @@ func (d *drill) nextChange(a attempt) time.Duration {
 	return a.until
 }
 
-// failedStarts returns a setback for each attempt that did not bring the recovery forward.
+// failedStarts returns a setback for each attempt that made no progress.
 func (d *drill) failedStarts() (found []Setback) {
 	for _, a := range d.attempts() {
 		for _, judge := range []func(attempt) *Setback{d.exitsOf, d.silenceOf, d.discardOf, d.flawOf} {
@@ -105,7 +106,7 @@ func (d *drill) failedStarts() (found []Setback) {
 	return found
 }
 
-// commandOf returns the line that brought an attempt about.
+// commandOf returns the line that triggered an attempt.
 func (d *drill) commandOf(a attempt) *line {
 	if a.Unasked {
 		return d.lineOf(last(d.Effects, func(e harness.StepEffect) bool { return e.Host == a.Host && e.At < a.At }))
@@ -125,7 +126,7 @@ func (d *drill) exitsOf(a attempt) *Setback {
 	served := d.servedAt(a.Host, restart.At)
 	recovered := restart.At > exits[len(exits)-1].At && served < a.until
 	if recovered && restart.At < a.changed && len(exits) == 1 {
-		return nil // as when a new member asks a peer that has not yet applied its addition
+		return nil // transient, as when a peer has not yet applied the member add
 	}
 
 	past := d.asOf(a.changed)

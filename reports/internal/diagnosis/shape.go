@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Shape names a wrong result in which every member looks healthy: several clusters, or an empty one. It returns "" for
-// any other.
+// Shape describes a failed recovery in which every member looks healthy: it left several clusters, or an empty cluster.
+// Otherwise Shape returns "".
 func Shape(ev *harness.Evidence) string {
 	d := newDrill(ev, nil, nil)
 	return cmp.Or(separateClusters(d), emptyCluster(d), &mistake{}).text
@@ -53,7 +53,7 @@ func separateClusters(d *drill) *mistake {
 	return m
 }
 
-// emptyCluster fits if all serving members last began without data, and one of them founded a cluster.
+// emptyCluster detects that all serving members last started without data, and that one of them bootstrapped a new cluster.
 func emptyCluster(d *drill) *mistake {
 	serving := lists.Filter(d.After, func(v harness.MemberView) bool { return v.Serves })
 	founder := ""
@@ -128,7 +128,7 @@ func notFenced(d *drill) *mistake {
 	}
 }
 
-// survivorWiped fits the removal of the data from which the new cluster had begun, before another member had them.
+// survivorWiped detects that the data from which the new cluster started was removed before another member had a copy.
 func survivorWiped(d *drill) *mistake {
 	founders := d.hosts(func(h string) bool { return d.restored(h) || d.wasForced(h) })
 	if len(founders) != 1 || d.runs(founders[0]) || slices.ContainsFunc(d.Hosts, d.serves) {

@@ -22,7 +22,7 @@ func (d *drill) hostNamed(name string) string {
 	return ""
 }
 
-// listedHosts returns the hosts of a text that names one in each line, or nil.
+// listedHosts parses text as a list with one host per line. It returns nil if any line names no host.
 func (d *drill) listedHosts(text string) (hosts []string) {
 	for one := range strings.Lines(text) {
 		names := strings.FieldsFunc(one, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",=@", r) })
@@ -40,7 +40,7 @@ func readsInput(l *line) bool {
 	return l.Action == harness.ActionWrite || l.Program == "cat" || l.Program == "read"
 }
 
-// loopInputRead fits an ssh in `while read host`, which passes the rest of the list to its command.
+// loopInputRead detects an ssh inside `while read host` that consumed the rest of the host list from standard input.
 func loopInputRead(d *drill) *mistake {
 	for _, s := range d.Steps {
 		skipped := d.listedHosts(s.Input)
@@ -82,7 +82,7 @@ func valueEmpty(d *drill) *mistake {
 	}
 	flags := emptyFlags(l)
 	if !missesValue.MatchString(f.output) && !slices.ContainsFunc(flags, func(flag string) bool { return strings.Contains(f.output, flag) }) {
-		return nil // an empty value may be meant
+		return nil // the empty value may be intentional
 	}
 	m := &mistake{
 		fmt.Sprintf("A command got an empty value for %s, and failed: %s", words.And(flags), quote(f.output)),

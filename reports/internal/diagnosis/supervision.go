@@ -71,8 +71,8 @@ func manifestNotBack(d *drill) *mistake {
 	return nil
 }
 
-// leftDown reports whether a host's etcd does not run although the cluster needs it. After a failure that counts only for a
-// host that was ready to start, because the recovery may not have got to the others.
+// leftDown reports whether a host's etcd is down although the cluster needs it. If the recovery failed, only hosts that were
+// ready to start count, because the recovery may not have reached the others.
 func (d *drill) leftDown(host string) bool {
 	if d.runs(host) || (d.members() != nil && d.memberOn(host) == nil) {
 		return false
@@ -168,7 +168,7 @@ func (d *drill) kubeletStopper(host string) *line { return lastOf(d.on(host), st
 
 const moveManifestFirst = "Stopping the kubelet leaves etcd running: move the manifest away while the kubelet runs, and wait until etcd has exited."
 
-// waitsForExit fits a recovery that waits in vain for etcd's container to go.
+// waitsForExit detects a recovery that waits for etcd's container to exit after stopping only the kubelet.
 func waitsForExit(d *drill) *mistake {
 	if !d.failedWaiting() {
 		return nil

@@ -18,8 +18,8 @@ type mistake struct {
 	line         *line // nil: no line is at fault, or the evidence does not tell
 }
 
-// noDiagnosis ends the search. Something failed for a reason that only its own error tells, and later rows would name a
-// consequence.
+// noDiagnosis stops the search without a cause. A diagnosis returns it when only a command's own error explains the failure,
+// and later rows would report a mere consequence.
 var noDiagnosis = &mistake{}
 
 // stage says how far a recovery must have come for a diagnosis to apply. A runbook that stops at a typo leaves much undone,
@@ -28,8 +28,8 @@ type stage int
 
 const (
 	anyStage  stage = iota
-	waited          // it changed something, and failed while it waited for etcd
-	completed       // it ran to its end
+	waited          // the recovery changed something, then failed while waiting for etcd
+	completed       // the recovery ran to its end
 )
 
 // row is one diagnosis. It applies only if one of its checks is violated.
@@ -50,7 +50,7 @@ const (
 	broken       = notServing + wrongMembers + wrongData + " replicas-agree cluster-id "
 )
 
-// table has all diagnoses. The first that fits is the cause, so a mistake comes before its consequences.
+// table lists all diagnoses. The first match is the cause, so each mistake must be listed before its consequences.
 var table = []row{
 	{"backup-job-path", anyStage, "backup-job-delivers", jobOffPath},
 	{"backup-job-hides-failure", anyStage, "backup-job-delivers", jobHidesFailure},

@@ -130,7 +130,8 @@ func (d *drill) advertisedBefore(member, clientURL string) bool {
 	})
 }
 
-// endpointsMissing fits a healthy cluster whose clients know too few of its members. On real hosts they learn them by themselves.
+// endpointsMissing detects a healthy cluster whose clients have too few endpoints. It does not apply in system containers,
+// where clients discover the members themselves.
 func endpointsMissing(d *drill) *mistake {
 	known := d.Procedure.Announced
 	if d.Cluster != "" || !d.allServe() || len(known) >= len(d.Hosts) {

@@ -11,19 +11,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Drill identifies a drill. The seed, the limits, and the runbook's content and arguments are not part of it, so a corrected
-// runbook repeats the drill that it failed.
+// Drill identifies a drill. The seed, the limits, and the runbook's content and arguments are not part of the identity, so a
+// run with a corrected runbook counts as a repeat of the failed drill.
 type Drill struct {
 	Scenario     string
 	Victims      string // such as "db-1 is lost"; empty if the disaster has only one choice
 	Complication harness.Complication
-	Interruption string // continues the title
+	Interruption string // appended to the title
 	SecondTime   bool
 	Schedule     string // the events that a schedule played
 
-	Cluster    string // of real hosts: a built-in cluster or a directory
+	Cluster    string // the value of --cluster: a built-in cluster or a directory
 	Kubernetes bool
-	Data       string // with which the cluster began, unless it is the scenario's own
+	Data       string // the initial data; "" for the scenario's default
 	EtcdFlags  string // of --etcd-arg
 	Runbook    string // its path, with the chosen sections of a Markdown runbook
 	Skipped    string // the steps of a documented procedure that were left out
@@ -98,7 +98,7 @@ func runbookOf(r reports.Report, inputs harness.Inputs) string {
 	return runbook
 }
 
-// dataOf leaves out the name of a snapshot, because each night has another one.
+// dataOf describes the initial data. It omits a snapshot's name, which changes with each nightly backup.
 func dataOf(inputs harness.Inputs) string {
 	if inputs.OwnSnapshot {
 		return "your own snapshot"

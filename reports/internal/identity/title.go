@@ -29,7 +29,8 @@ func (d Drill) titleWith(details string) string {
 	return title
 }
 
-// interrupted leaves out the time within the step, because `--interrupt every-step` chooses another one in each run.
+// interrupted describes an interruption for the title. It omits the time within the step, which `--interrupt every-step` varies
+// between runs.
 func interrupted(i reports.Interruption) string {
 	when := "at"
 	if i.After > 0 {

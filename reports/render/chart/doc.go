@@ -1,16 +1,13 @@
-// Package chart draws figures as SVG for an HTML page: a timeline, bars that add up, dots
-// over a line, and clouds of points with the lines computed through them.
+// Package chart draws SVG charts for HTML reports: timelines, stacked bars, strip plots, and scatter plots with fitted lines.
 // This package is for firedrill's own use.
 //
-// It is apart from render because it knows no drill. It is given names, colours by what they stand for, and numbers, which
-// are milliseconds unless a field says otherwise. It measures no text.
+// It is separate from package render because it knows nothing about drills. Callers pass labels, semantic colours (Paint) and
+// numbers, which are milliseconds unless stated otherwise. Text is not measured.
 //
-// Horizontal places are per cent of the width and everything else is in pixels, so that
-// letters stay legible on a narrow screen. What must not collide is laid out for two
-// widths, and the style sheet shows the one that fits.
+// Horizontal positions are percentages of the width and everything else is in pixels, so that text stays legible on a narrow
+// screen. Labels that could overlap are laid out for two widths, and the style sheet shows the layout that fits.
 //
-// Colours, dashes and dark mode are in the style sheet (CSS). No meaning is in a colour
-// alone: stretches have patterns (Patterns, once in a page), points have shapes, every bar
-// and point has a title, and every picture a title and a description. All text is escaped
-// here.
+// Colours, dashes and dark mode are defined in CSS. Colour alone never carries meaning: bars have fill patterns (include
+// Patterns once per page), points have shapes, both have titles, and every chart has a title and a description. This package
+// escapes all text.
 package chart

@@ -1,13 +1,13 @@
 package chart
 
-// Pair is two bars on one scale, one above the other: a cell of a table, whose other
-// cells tell the same in figures. It has no axis and no words.
+// Pair is a small chart of two bars on one scale, one above the other. It goes in a table cell next to the numbers, so it has
+// no axis or labels.
 type Pair struct {
-	Scale        Scale // of all pairs that are to be compared
+	Scale        Scale // shared by all pairs that are compared
 	Upper, Lower []Part
 }
 
-// SVG draws it. It is hidden from those who hear the table.
+// SVG renders the chart. It is hidden from screen readers.
 func (p Pair) SVG() string {
 	const bar, between, edge = 9, 4, 1
 	var c canvas

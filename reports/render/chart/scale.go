@@ -8,20 +8,19 @@ import (
 	"strconv"
 )
 
-// Scale is where numbers lie on an axis. It is made by Linear or Fitting.
+// Scale maps values to positions on an axis. Create one with Linear or Fitting.
 type Scale struct {
 	lo, hi float64
 	log    bool
 }
 
-// logFrom is the ratio of the greatest to the least positive number from which an
-// even axis would press most of them into its corner.
+// logFrom is the ratio of the largest to the smallest positive value at which Fitting switches to a logarithmic scale.
 const logFrom = 200
 
-// zeroShare is how much of a logarithmic axis is left to zero, in per cent.
+// zeroShare is the percentage of a logarithmic axis that is reserved for zero.
 const zeroShare = 8
 
-// Linear is an even scale from 0 to the greatest of these, and some more.
+// Linear returns a linear scale from 0 to slightly above the largest value.
 func Linear(values ...float64) Scale {
 	hi := 0.0
 	for _, v := range values {
@@ -32,8 +31,8 @@ func Linear(values ...float64) Scale {
 	return Scale{hi: cmp.Or(hi, 1) * 1.08}
 }
 
-// Fitting is an even scale from 0, or a logarithmic one where the numbers are too
-// far apart for that: zero then has a place of its own at the left.
+// Fitting returns a linear scale from 0, or a logarithmic scale if the values are too far apart. A logarithmic scale shows zero
+// at its left edge.
 func Fitting(values ...float64) Scale {
 	s := Linear(values...)
 	least := math.Inf(1)
@@ -48,7 +47,7 @@ func Fitting(values ...float64) Scale {
 	return s
 }
 
-// between is an even scale of a stretch of time.
+// between returns a linear scale for a time range.
 func between(from, to int64) Scale {
 	return Scale{lo: float64(from), hi: float64(max(to, from+1))}
 }
@@ -56,7 +55,7 @@ func between(from, to int64) Scale {
 // Logarithmic reports whether the scale is logarithmic, which a picture must say.
 func (s Scale) Logarithmic() bool { return s.log }
 
-// at is the place of a number in per cent; what lies outside is at the edge.
+// at returns the position of v as a percentage, clamped to the axis.
 func (s Scale) at(v float64) float64 {
 	var share float64
 	switch {
@@ -72,8 +71,7 @@ func (s Scale) at(v float64) float64 {
 	return 100 * math.Min(math.Max(share, 0), 1)
 }
 
-// steps are distances between ticks that people like, in milliseconds up to a day;
-// beyond, days.
+// steps are round tick intervals in milliseconds. Longer intervals are multiples of a day.
 var steps = []float64{
 	1, 2, 5, 10, 20, 50, 100, 200, 500, 1e3, 2e3, 5e3, 10e3, 15e3, 30e3, 60e3, 120e3, 300e3, 600e3, 900e3, 1800e3,
 	3600e3, 2 * 3600e3, 6 * 3600e3, 12 * 3600e3,
@@ -108,7 +106,7 @@ func (s Scale) decades(n int) []float64 {
 	return out
 }
 
-// roundUp is the next of 1, 2, 5, 10, 20, 50 …
+// roundUp rounds v up to the next of 1, 2, 5, 10, 20, 50 …
 func roundUp(v float64) float64 {
 	if v <= 1 {
 		return 1
@@ -122,7 +120,7 @@ func roundUp(v float64) float64 {
 	return 10 * power
 }
 
-// clock names a tick of a timeline: seconds, and nothing else.
+// clock formats a timeline tick as seconds, without a unit.
 func clock(ms float64) string {
 	if ms == 0 { // it may be a negative zero
 		return "0"
@@ -130,8 +128,7 @@ func clock(ms float64) string {
 	return strconv.FormatFloat(ms/1000, 'f', -1, 64)
 }
 
-// Time names milliseconds as people say them: 0, 250 ms, 1.5 s, 2 min, 6 h, 3 d. It is
-// for round numbers: of others it keeps three figures.
+// Time formats milliseconds with at most three significant digits: 0, 250 ms, 1.5 s, 2 min, 6 h, 3 d.
 func Time(ms float64) string {
 	if ms == 0 {
 		return "0"
@@ -147,14 +144,13 @@ func Time(ms float64) string {
 	return fmt.Sprintf("%s ms", strconv.FormatFloat(figures(ms), 'f', -1, 64))
 }
 
-// figures keeps the first three figures of a number other than 0.
+// figures rounds a non-zero number to three significant digits.
 func figures(v float64) float64 {
 	unit := math.Pow(10, 2-math.Floor(math.Log10(math.Abs(v))))
 	return math.Round(v*unit) / unit
 }
 
-// axis draws ticks with their names below, and lines through the picture from top
-// to bottom. Every second name is left out where there is little room.
+// axis draws labelled ticks and vertical grid lines. Every second label is hidden on narrow screens.
 func (c *canvas) axis(s Scale, top, bottom float64, name func(float64) string) {
 	for i, v := range s.ticks(9) {
 		x := s.at(v)
@@ -168,5 +164,5 @@ func (c *canvas) axis(s Scale, top, bottom float64, name func(float64) string) {
 	c.line("axis", 0, bottom, 100, bottom, "")
 }
 
-// axisHeight is the room for the names of ticks.
+// axisHeight is the height of the tick labels, in pixels.
 const axisHeight = 22

@@ -1,16 +1,15 @@
 package chart
 
-// Scatter shows figures over a size, and the lines computed through them, dashed so
-// that nobody takes them for measured.
+// Scatter is a scatter plot of durations against size. Fitted lines are dashed, to distinguish them from measurements.
 type Scatter struct {
 	Heading
 	X      Scale                // bytes
 	Ticks  []float64            // on X, where something was measured
-	Name   func(float64) string // of a tick
+	Name   func(float64) string // formats a tick label
 	Clouds []Cloud
 }
 
-// Cloud is figures of one kind.
+// Cloud is one data series.
 type Cloud struct {
 	Paint  Paint // one of Series
 	Points []XY
@@ -23,14 +22,13 @@ type XY struct {
 	Title string
 }
 
-// Segment is a computed line from one place to another.
+// Segment is a fitted line between two points.
 type Segment struct {
 	FromX, FromY, ToX, ToY float64
 	Title                  string
 }
 
-// little is the width in pixels for which ticks are laid out: these pictures stand
-// side by side.
+// little is the width in pixels for which ticks are laid out. It is small because scatter plots are shown side by side.
 const little = 170
 
 // SVG draws it.

@@ -1,9 +1,9 @@
 package chart
 
-// Stack shows wholes made of parts, a bar for each, one below the other.
+// Stack is a horizontal stacked bar chart.
 type Stack struct {
 	Heading
-	Scale Scale // of all stacks that are to be compared
+	Scale Scale // shared by all stacks that are compared
 	Rows  []Whole
 }
 
@@ -11,18 +11,18 @@ type Stack struct {
 type Whole struct {
 	Name  string
 	Parts []Part
-	Worst float64 // the greatest whole that was measured; 0: not shown
-	Note  string  // in words at the bar's end
+	Worst float64 // the largest measured total; 0 hides it
+	Note  string  // the label at the end of the bar
 }
 
-// Part is a part of a bar, as long as it lasted.
+// Part is one segment of a bar.
 type Part struct {
 	Paint Paint
 	MS    float64
 	Title string
 }
 
-// StackScale is the scale on which all of these find room, their notes too.
+// StackScale returns a scale that fits all the bars and their notes.
 func StackScale(all []Whole) Scale {
 	most := 0.0
 	for _, w := range all {

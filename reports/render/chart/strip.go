@@ -6,11 +6,10 @@ import (
 	"slices"
 )
 
-// Strip shows figures as dots over a line, a row for each group of them: nothing is
-// averaged away.
+// Strip is a strip plot: it shows every measurement as a dot, with one row per group.
 type Strip struct {
 	Heading
-	Scale  Scale // of all strips that are to be compared
+	Scale  Scale // shared by all strips that are compared
 	Rows   []Row
 	Limits []Limit
 }
@@ -20,26 +19,26 @@ type Row struct {
 	Name   string
 	Dots   []Dot
 	Median *float64  // nil: not shown
-	Bounds []float64 // the most that each figure might have been
+	Bounds []float64 // the expected maximum of each measurement
 }
 
 // Dot is one figure.
 type Dot struct {
 	MS        float64
 	Title     string
-	Exceeds   bool // it is greater than it may be
-	Uncounted bool // it was seen, and is not relied upon
-	Open      bool // it had not ended: it is longer than that
+	Exceeds   bool // the value exceeds its bound
+	Uncounted bool // the value is excluded from the statistics
+	Open      bool // the value is a lower bound
 }
 
-// Limit is what was promised, a line through all rows.
+// Limit is a target value, drawn as a line across all rows.
 type Limit struct {
 	MS   float64
 	Name string
 }
 
-// StripScale is a scale for these rows and limits. A limit that lies far beyond all
-// dots is left out of it, or nothing else would be seen.
+// StripScale returns a scale for the rows and limits. It ignores limits far beyond all dots, which would squeeze the dots
+// together.
 func StripScale(rows []Row, limits []Limit) Scale {
 	var values []float64
 	for _, r := range rows {
@@ -92,8 +91,7 @@ func (k Strip) SVG() string {
 	return c.close()
 }
 
-// limit is a line where there is room on the scale, and words at its edge where
-// there is none.
+// limit draws a limit as a line, or as a label at the edge if it is off the scale.
 func (k Strip) limit(c *canvas, l Limit, bottom float64) {
 	x := k.Scale.at(l.MS)
 	switch {
@@ -108,7 +106,7 @@ func (k Strip) limit(c *canvas, l Limit, bottom float64) {
 	c.line(string(Target), x, 2, x, bottom, l.Name)
 }
 
-// dots draws figures, those that would hide each other above and below.
+// dots draws the dots of a row, and offsets overlapping dots vertically.
 func (k Strip) dots(c *canvas, dots []Dot, middle float64) {
 	const near = 1.6 // per cent
 	sorted := slices.SortedStableFunc(slices.Values(dots), func(a, b Dot) int { return cmp.Compare(a.MS, b.MS) })
@@ -122,7 +120,7 @@ func (k Strip) dots(c *canvas, dots []Dot, middle float64) {
 			last = x
 			together = 0
 		}
-		// 0, one up, one down, two up …; a crowd does not leave its row.
+		// Alternate above and below the middle, staying within the row.
 		away := float64((together + 1) / 2 * 5)
 		if together%2 == 1 {
 			away = -away

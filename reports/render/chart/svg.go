@@ -15,14 +15,12 @@ import (
 //go:embed chart.css
 var CSS string
 
-// Patterns is a picture of no size that defines what stretches are filled with.
-// It belongs into a page once, before any other picture.
+// Patterns is an invisible SVG that defines the fill patterns. Include it once per page, before any chart.
 //
 //go:embed patterns.svg
 var Patterns string
 
-// PeopleCSS and PeoplePatterns are what pictures of people need beside CSS and
-// Patterns: pages without them are spared both.
+// PeopleCSS and PeoplePatterns extend CSS and Patterns for game day charts. Other pages do not need them.
 var (
 	//go:embed people.css
 	PeopleCSS string
@@ -30,59 +28,58 @@ var (
 	PeoplePatterns string
 )
 
-// Heading is what a picture is called. Title and Description are for those who
-// cannot see it, and Title for those who point at it.
+// Heading labels a chart. Title and Description are for screen readers, and Title is also the tooltip.
 type Heading struct {
 	ID          string // unique in the page: letters, digits and hyphens
 	Title       string
 	Description string // what it shows, with the figures that matter
 }
 
-// Paint is what a mark stands for; the style sheet gives it colour and pattern.
+// Paint is the meaning of a chart element. The style sheet maps it to a colour and a pattern.
 type Paint string
 
 // The paints.
 const (
 	Serving Paint = "serving"  // writes are acknowledged
-	Gap     Paint = "gap"      // none is
+	Gap     Paint = "gap"      // no write is acknowledged
 	Strike  Paint = "strike"   // the disaster
 	Working Paint = "working"  // the procedure is under way
 	Step    Paint = "step"     // one of its steps
 	Failed  Paint = "failed"   // a step that ended badly, a figure beyond its bound
 	Powered Paint = "powered"  // a host is on
-	Etcd    Paint = "etcd"     // and etcd runs on it
-	Backup  Paint = "backup"   // is taken, and kept
-	Dropped Paint = "dropped"  // is taken, and not kept
-	Fetched Paint = "fetched"  // a backup comes back
-	Moment  Paint = "moment"   // something was seen
-	Median  Paint = "median"   // half of the figures lie below
-	Bound   Paint = "bound"    // a figure may be this great at most
-	Target  Paint = "target"   // somebody promised this
+	Etcd    Paint = "etcd"     // etcd is running on a host
+	Backup  Paint = "backup"   // a backup that was kept
+	Dropped Paint = "dropped"  // a backup that was not kept
+	Fetched Paint = "fetched"  // a backup is copied to a host
+	Moment  Paint = "moment"   // an observed event
+	Median  Paint = "median"   // the median of a row
+	Bound   Paint = "bound"    // the expected maximum
+	Target  Paint = "target"   // an RTO or RPO
 	PhaseA  Paint = "phase-a"  // parts of a whole, in the order in which they occur
 	PhaseB  Paint = "phase-b"  //
 	PhaseC  Paint = "phase-c"  //
 	PhaseD  Paint = "phase-d"  //
 	PhaseE  Paint = "phase-e"  //
-	SeriesA Paint = "series-a" // one of several clouds of points
+	SeriesA Paint = "series-a" // the data series of a scatter plot
 	SeriesB Paint = "series-b" //
 	SeriesC Paint = "series-c" //
 	SeriesD Paint = "series-d" //
 	Worst   Paint = "worst"    // the greatest figure
-	Paused  Paint = "paused"   // people stood still
+	Paused  Paint = "paused"   // the game day is paused
 	Shell   Paint = "shell"    // somebody is at a shell
 	Wrong   Paint = "wrong"    // a wrong move
 	Advice  Paint = "advice"   // a hint was given
 
 	Deleted Paint = "deleted" // a controller deletes a healthy pod
-	Changed Paint = "changed" // the output of an application's check
-	Started Paint = "started" // a process of Kubernetes' control plane
-	Ended   Paint = "ended"   // the same
+	Changed Paint = "changed" // an application's check output changes
+	Started Paint = "started" // a Kubernetes control plane process starts
+	Ended   Paint = "ended"   // a Kubernetes control plane process exits
 
-	Uncounted Paint = "uncounted" // a figure that is not relied upon
-	Unended   Paint = "unended"   // the true figure is greater
+	Uncounted Paint = "uncounted" // a value excluded from the statistics
+	Unended   Paint = "unended"   // a lower bound
 )
 
-// Series are the paints of clouds, in order; a fifth cloud is painted as the first.
+// Series returns the paint of the nth data series. The paints repeat after four.
 func Series(n int) Paint {
 	return [...]Paint{SeriesA, SeriesB, SeriesC, SeriesD}[n%4]
 }
@@ -131,13 +128,13 @@ func (c *canvas) text(class string, x, y float64, text string) {
 		html.EscapeString(text) + "</text>\n")
 }
 
-// beside is text that begins or, with class end, ends some pixels beside x.
+// beside draws text offset from x by a number of pixels. With the class "end", the text ends there.
 func (c *canvas) beside(class string, x, y, pixels float64, text string) {
 	c.b.WriteString(`<text class="` + html.EscapeString(class) + `" x="` + percent(x) + `" y="` + number(y) +
 		`" dx="` + number(pixels) + `">` + html.EscapeString(text) + "</text>\n")
 }
 
-// name is text in the margin at the left, cut to what fits there.
+// name draws a label in the left margin, shortened to fit.
 func (c *canvas) name(y float64, text string) {
 	c.b.WriteString(`<text class="name end" x="-8" y="` + number(y) + `">`)
 	if short := cut(text); short != text {
@@ -151,7 +148,7 @@ func (c *canvas) name(y float64, text string) {
 // nameWidth is how many letters the margin at the left holds.
 const nameWidth = 9
 
-// cut leaves out the middle, where names differ least.
+// cut shortens a label by removing its middle, where names differ least.
 func cut(text string) string {
 	letters := []rune(text)
 	if len(letters) <= nameWidth {
@@ -182,9 +179,9 @@ var shapes = map[Paint]string{
 // shape is a circle for paints without one of their own.
 func (p Paint) shape() string { return cmp.Or(shapes[p], circle) }
 
-// mark is a small shape at a place.
+// mark draws a marker at (x, y).
 func (c *canvas) mark(p Paint, x, y float64, title string) {
-	// An inner picture of no size moves by per cent, which a path cannot.
+	// A path cannot be positioned in percent, so wrap it in a nested svg element.
 	c.b.WriteString(`<svg class="mark" x="` + percent(x) + `" y="` + number(y) + `"><path class="` +
 		html.EscapeString(string(p)) + `" d="` + p.shape() + `"`)
 	c.titled("path", title)
@@ -200,7 +197,7 @@ func number(v float64) string {
 
 func percent(v float64) string { return number(v) + "%" }
 
-// identifier is a text as the value of an id attribute that others refer to.
+// identifier converts text to a valid id attribute.
 func identifier(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '-' || ('0' <= r && r <= '9') || ('a' <= r && r <= 'z') || ('A' <= r && r <= 'Z') {

@@ -5,20 +5,20 @@ import (
 	"html"
 )
 
-// Form is how a paint appears in a picture.
+// Form is the shape in which a Paint is drawn.
 type Form int
 
 // The forms.
 const (
-	AsBar  Form = iota // a stretch
-	AsBand             // a stretch through all lanes
-	AsLine             // a place
+	AsBar  Form = iota // a period of time
+	AsBand             // a period shaded across all lanes
+	AsLine             // a vertical line
 	AsMark             // a point
 	AsFit              // a computed line
 	AsHost             // a host with etcd in it
 )
 
-// Swatch is a piece of a picture for its legend, without words.
+// Swatch returns the small SVG sample for a legend entry.
 func Swatch(form Form, p Paint) string {
 	class := html.EscapeString(string(p))
 	var inner string
@@ -32,7 +32,7 @@ func Swatch(form Form, p Paint) string {
 	case AsMark:
 		x, y := 11, 7
 		if p == Strike {
-			// A flag flies from its pole.
+			// The flag shape's origin is its top left corner, not its centre.
 			x = 6
 			y = 2
 		}

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Timeline shows what happened when, to scale, a lane for each thing that lasted.
-// Times are milliseconds; what lies before From or after To is cut off.
+// Timeline is a chart of events over time, with one horizontal lane per subject. Times are milliseconds. Anything before From
+// or after To is clipped.
 type Timeline struct {
 	Heading
 	From, To int64
@@ -26,7 +26,7 @@ type Lane struct {
 	Points []Point
 }
 
-// Point is something in a lane that did not last.
+// Point is an instantaneous event in a lane.
 type Point struct {
 	At    int64
 	Paint Paint
@@ -41,7 +41,7 @@ type Bar struct {
 	Title    string
 }
 
-// Key is a moment, with the letter or number by which it is found in the text.
+// Key is a moment, labelled with the letter or number by which the text refers to it.
 type Key struct {
 	At    int64
 	Key   string
@@ -61,8 +61,7 @@ const (
 	narrow = 240
 )
 
-// inset makes some stretches slimmer than their lane, in pixels at each side: what
-// is within something is seen to be.
+// inset is the vertical padding of some bars, in pixels, so that they appear nested inside the bar behind them.
 var inset = map[Paint]float64{Etcd: 5, Working: 0, Shell: 0, Step: 3, Failed: 3}
 
 // SVG draws it.
@@ -106,7 +105,7 @@ func (l Lane) height() float64 {
 	return laneHeight
 }
 
-// place is where a bar lies, in per cent, if any of it is to be seen.
+// place returns a bar's position and width as percentages. ok is false if the bar is not visible.
 func (t Timeline) place(s Scale, b Bar) (x, width float64, ok bool) {
 	if b.To < t.From || b.From > t.To || b.To < b.From {
 		return 0, 0, false
@@ -181,14 +180,13 @@ func (t Timeline) flags(c *canvas, s Scale, bottom float64) {
 	}
 }
 
-// placed is a key and where its middle lies, in per cent.
+// placed is a label with the position of its centre, as a percentage.
 type placed struct {
 	x   float64
 	key string
 }
 
-// keys writes those keys that do not run into the one before: more on a wide
-// picture than on a narrow one.
+// keys draws the labels that do not overlap their predecessor, separately for wide and narrow screens.
 func (c *canvas) keys(keys []placed, y float64) {
 	onWide := fitting(keys, wide)
 	onNarrow := fitting(keys, narrow)

@@ -15,7 +15,7 @@ import (
 // maxQuotedOutput is how many characters of a check's output a headline quotes.
 const maxQuotedOutput = 40
 
-// endedWithoutApplication reports whether an application that did not work ended a drill before its strike.
+// endedWithoutApplication reports whether the drill ended before the fault because an application did not work.
 func endedWithoutApplication(r reports.Report) bool {
 	worked := finding(r, "applications-worked")
 	return worked != nil && worked.Verdict != harness.Held
@@ -136,7 +136,7 @@ func (c course) application(app reports.Application) chart.Lane {
 	return lane
 }
 
-// applicationEvents returns the events of those lanes.
+// applicationEvents returns the timeline events of all applications.
 func (c course) applicationEvents() (all []event) {
 	for _, app := range c.Applications {
 		for _, s := range app.Spans {
@@ -149,7 +149,7 @@ func (c course) applicationEvents() (all []event) {
 	return all
 }
 
-// withApplications extends the entries of a legend whose paints the applications' lanes use too.
+// withApplications extends a legend entry if the application lanes use the same paint.
 func (c course) withApplications(entry LegendEntry) LegendEntry {
 	if len(c.Applications) > 0 {
 		entry.Text += map[chart.Paint]string{chart.Serving: ", or an application works", chart.Gap: ", or an application's check fails"}[entry.Paint]

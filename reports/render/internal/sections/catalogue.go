@@ -67,7 +67,7 @@ func (c catalogue) provenance() (s Section) {
 	return s
 }
 
-// measuredOnce returns the number of scenarios that have figures, but on no runtime from more than one drill.
+// measuredOnce returns the number of measured scenarios that have at most one timed drill on each runtime.
 func (c catalogue) measuredOnce() int {
 	return lists.Count(c.all, func(sc harness.Scenario) bool {
 		most := 0
@@ -151,7 +151,7 @@ func sortedList(set map[string]bool) string {
 	return Escape(words.And(slices.Sorted(maps.Keys(set))))
 }
 
-// backups says how often the sites' backup jobs run.
+// backups describes the backup intervals of the scenarios.
 func (c catalogue) backups() string {
 	every := map[string]bool{}
 	for _, sc := range c.all {

@@ -34,7 +34,7 @@ func (c catalogue) hazards() Section {
 	return s
 }
 
-// hazardRow returns the row of a scenario. A drill without a finding for a hazard counts as "not judged".
+// hazardRow returns the row of a scenario. A drill without a finding for a hazard counts as "not evaluated".
 func (c catalogue) hazardRow(sc harness.Scenario) []string {
 	tally := reports.Count(lists.Filter(c.drills, func(r reports.Report) bool { return r.Scenario == sc.Name }))
 	var present, absent, unjudged []string

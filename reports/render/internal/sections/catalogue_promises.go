@@ -25,7 +25,7 @@ func (c catalogue) promises() Section {
 
 func checkName(check harness.Check) string { return code(check.Name()) }
 
-// usual returns the promises that more than half of the scenarios make.
+// usual returns the checks that more than half of the scenarios require.
 func (c catalogue) usual() []string {
 	var names []string
 	makes := map[string]int{}

@@ -9,9 +9,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Cause continues a result's sentence, if that names the cause of the verdict.
+// Cause has the location and remedy for the cause that Result.Sentence describes.
 type Cause struct {
-	Line   Observation // without a subject and a quote if no step is known to have brought it about
+	Line   Observation // Subject and Quote are empty if the responsible step is unknown
 	Remedy string
 }
 
@@ -41,7 +41,7 @@ func (r Result) Reason() string {
 	return strings.Join(parts, " ")
 }
 
-// point gives the tools of CI a line, unless they have one.
+// point sets the source location for CI annotations, unless one is already set.
 func (r *Result) point(file string, line int) {
 	if r.File == "" {
 		r.File = file
@@ -49,7 +49,7 @@ func (r *Result) point(file string, line int) {
 	}
 }
 
-// explain puts the cause of a drill's verdict into its header, the facts, and the finding that shows it.
+// explain adds the cause, the observations and the decisive finding to a drill's header.
 func explain(result *Result, r reports.Report) {
 	decisive := decisiveOf(r)
 	result.Because = because(r.Verdict, decisive)
@@ -100,7 +100,7 @@ func otherFindings(r reports.Report, decisive *harness.Finding) string {
 	for i, f := range r.Findings {
 		switch {
 		case &r.Findings[i] == decisive || !f.CountsAsPromise(r.Strict) || f.Verdict == harness.Held:
-		case f.Verdict == harness.Violated && r.Verdict == harness.Violated: // without its premise, a violation proves nothing
+		case f.Verdict == harness.Violated && r.Verdict == harness.Violated: // a violation counts only if the preconditions were met
 			violated = append(violated, f.Check)
 		default:
 			unjudged++

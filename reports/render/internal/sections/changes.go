@@ -38,7 +38,7 @@ func changesOf(r reports.Report, out Output) Section {
 	return t.compact()
 }
 
-// clipped shortens two values. Long lists lose the items that both begin with, so that their difference shows.
+// clipped shortens two values. It drops the common leading items of long lists, so that the difference stays visible.
 func clipped(before, after string) (string, string) {
 	omitted := ""
 	for max(len(before), len(after)) > widestValue {

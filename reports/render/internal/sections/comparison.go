@@ -102,7 +102,7 @@ func signedAmount(n int64, unit reports.Unit) string {
 	return amount(0, unit)
 }
 
-// times is a ratio to three figures or so.
+// times formats a ratio with about three significant digits.
 func times(ratio float64) string {
 	switch {
 	case ratio >= 100:

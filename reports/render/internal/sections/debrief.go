@@ -71,13 +71,13 @@ func (c course) whatBroke() (sentences []string) {
 // teamTime returns the time from the fault to an offset, excluding pauses.
 func (c course) teamTime(at int64) int64 { return max(at-c.struck-c.GameDay.Paused(c.struck, at), 0) }
 
-// teamClock formats an offset as the wall's clock showed it.
+// teamClock formats an offset as the dashboard's clock showed it.
 func (c course) teamClock(at int64) string {
 	seconds := c.teamTime(at) / 1000
 	return fmt.Sprintf("%d:%02d", seconds/60, seconds%60)
 }
 
-// longGap is the shortest gap in service, in milliseconds, that is more than an election.
+// longGap is the length, in milliseconds, from which a gap in service cannot be explained by a leader election.
 const longGap = 3000
 
 // lastOutageEnd returns the time from the fault until service was back for good, or 0. A team may cause further outages.
@@ -183,7 +183,8 @@ func (c course) lessons() Section {
 	lessons = lists.Distinct(lessons, func(text string) string { return text })
 	lessons = lessons[:min(len(lessons), maxLessons)]
 
-	// Published procedures add voters to a cluster of one, so this is not a setback. Only this lesson explains it, so it is never cut.
+	// Published procedures add voting members to a single-member cluster, so this is not a setback. Nothing else explains the
+	// resulting outage, so this lesson is exempt from maxLessons.
 	if g := lists.Find(c.Gaps, c.followsNewVoter); g != nil {
 		lessons = append(lessons, fmt.Sprintf("Writes stopped for %s after member add. A new voting member counts towards quorum even before it starts; "+
 			"add it with --learner, and promote it afterwards.", roughly(g.MS)))
@@ -225,7 +226,7 @@ func (c course) setbacks(out Output) Section {
 		if s.Check != "" || s.Kind == diagnosis.KindDataLoss {
 			f.Tone = harness.Violated.String()
 		}
-		if out == Markdown { // it does not escape advice, and a remedy may quote the user's paths
+		if out == Markdown { // the Markdown writer does not escape Todo, which may quote the user's paths
 			f.Detail = strings.TrimSpace(s.Text + " " + s.Remedy)
 			f.Todo = ""
 		}

@@ -110,7 +110,7 @@ func hostsOf(runtime, cluster string) string {
 	return "on " + runtime
 }
 
-// evidenceOf says which real host is which, where the evidence is, and how to run the drill again.
+// evidenceOf returns the section with the mapping of host names, the evidence directory, and the command that reruns the drill.
 func evidenceOf(r reports.Report, out Output) Section {
 	var hosts []string
 	for _, h := range r.RealHosts {

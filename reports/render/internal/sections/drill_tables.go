@@ -29,8 +29,8 @@ func (c course) gaps() Section {
 }
 
 const (
-	shortGap     = 1000 // ms: shorter gaps are summed up
-	fewShortGaps = 3    // unless there are no more than these
+	shortGap     = 1000 // ms; shorter gaps are merged into one row
+	fewShortGaps = 3    // up to this many short gaps still get their own rows
 )
 
 // byLength separates the gaps that get a row each from the short ones.

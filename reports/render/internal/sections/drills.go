@@ -52,7 +52,7 @@ func Drills(drills []Outcome, out Output) Result {
 		index.Note = words.Count(plannedCount(drills), "drill") + ": " + countsOf(drills)
 		return Result{Sections: []Section{index, kubernetes, troubles, victims, failuresOf(drills)}}
 	}
-	var each Section // the held come last, because Markdown may have no room for all
+	var each Section // passed drills come last, because Markdown may be truncated
 	titles := Titles(drills)
 	reservations := map[int]string{}
 	for _, i := range worstFirst(drills) {
@@ -139,7 +139,8 @@ func WithoutRunbook(drills []Outcome) (disasters []string) {
 
 func drillID(i int) string { return fmt.Sprintf("drill-%d", i+1) }
 
-// plannedCount returns the number of drills as a dry run counts them: a second time counts even if it was not tried.
+// plannedCount returns the number of drills as a dry run counts them. The second drill of --twice counts even if it was
+// skipped.
 func plannedCount(drills []Outcome) int {
 	return len(drills) + lists.Count(drills, Outcome.LacksSecondTime)
 }

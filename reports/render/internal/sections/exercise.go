@@ -17,22 +17,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// exercise is one entry of a record. An empty field was not recorded.
+// exercise is one entry in the audit record: a drill, game day, rehearsal or sweep. An empty field was not recorded.
 type exercise struct {
-	ID         string // on the page
+	ID         string // the HTML anchor
 	Kind       string
 	Subject    string             // the drill's title, the snapshot or the policy
 	Drill      *identity.Drill    // nil: it is neither a drill nor a game day
 	Report     *reports.Report    // of that drill
 	Sweep      *policy.Result     // nil: it is not a policy measurement
 	Rehearsal  *reports.Rehearsal // nil: it is not a rehearsal
-	Scope      string             // of a policy: the sizes, the cluster and the version that a repetition must have too
+	Scope      string             // for a sweep: the sizes, cluster and version that a repeat must match
 	Reference  string             // ID of the drill or rehearsal
 	Started    time.Time
 	Verdict    string
 	Operator   string
 	Followed   string // document, runbook or program
-	Failure    string // that was simulated
+	Failure    string // the simulated failure
 	Backup     fetchedBackup
 	RTO, RPO   objective
 	Checks     string
@@ -43,7 +43,7 @@ type exercise struct {
 	Strict     bool     // hazards count as promises, unless they are accepted
 	Notes      []string // caveats of the figures
 	Why        string   // the finding that decided
-	Repeated   string   // when the same exercise held later; "": it is open
+	Repeated   string   // the date of a later successful repeat; "" if still open
 }
 
 // Unheld returns the findings that did not hold. Hazards are among them, because an auditor wants to know them.
@@ -69,8 +69,8 @@ func (e exercise) Unheld() (unheld []Finding) {
 	return unheld
 }
 
-// settledBy reports whether a later exercise was the same, and everything held in it that did not in this one.
-// A missed limit stays open if the later exercise has relaxed it.
+// settledBy reports whether later repeats e and passed every check that e did not pass. A missed limit stays open if later
+// relaxed it.
 func (e exercise) settledBy(later exercise) bool {
 	if e.Started.IsZero() || later.Verdict != harness.Held.String() || !later.repeats(e) {
 		return false
@@ -115,7 +115,7 @@ func (e exercise) repeats(earlier exercise) bool {
 type fetchedBackup struct {
 	Name, Taken, Revision, Checksum, Content string
 
-	Alone bool // the name says it all: it is not one backup
+	Alone bool // Name does not refer to a single backup, so the other fields are hidden
 }
 
 // objective is a recovery time or a recovery point, with its target.
@@ -138,10 +138,10 @@ func (e exercise) Facts() []Fact {
 	return facts
 }
 
-// Day is when it began.
+// Day returns the start date.
 func (e exercise) Day() string { return recordedTime(e.Started, time.DateOnly) }
 
-// Time is Day with the time.
+// Time returns the start date and time.
 func (e exercise) Time() string { return recordedTime(e.Started, minutes) }
 
 const minutes = "2006-01-02 15:04 UTC"
@@ -173,7 +173,7 @@ func rehearsalExercise(r reports.Rehearsal) exercise {
 	if dated {
 		e.Backup.Taken = "last modified " + recordedTime(*r.Source.Taken, minutes)
 	}
-	if r.Phases.Recovered > 0 { // how old a backup is that does not restore is no recovery point
+	if r.Phases.Recovered > 0 { // a backup's age is a recovery point only if it can be restored
 		e.RTO.Reached = human(r.Phases.Recovered)
 		e.RPO.Reached = ""
 		switch {
@@ -358,7 +358,8 @@ func pointReached(l *reports.Loss) string {
 	return words.Count(l.LostWrites, "write") + " lost"
 }
 
-// sweepScope leaves out the size of the user's own snapshot, because each night has another one.
+// sweepScope returns the settings that a repeat of the sweep must match. It omits the size of a user's snapshot, which changes
+// with each nightly backup.
 func sweepScope(r policy.Result) string {
 	data := fmt.Sprint(r.Sweep.Sizes, r.Sweep.ValueSizes)
 	if r.OwnData != nil {

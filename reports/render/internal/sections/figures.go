@@ -23,7 +23,7 @@ func figuresOf(r reports.Report) []Figure {
 		return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because the cluster did not start"}}}
 	}
 	figures := slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r.BackupSchedule))
-	if r.Schedule != nil { // it has no strike and no recovery from which the other figures could count
+	if r.Schedule != nil { // a chaos drill has no single fault or recovery to measure from
 		return figures
 	}
 	add := func(name string, ms int64, notes ...string) {
@@ -116,8 +116,8 @@ func redundancyOf(r reports.Report) Figure {
 	return Figure{Name: "Redundancy", Value: human(ms), Notes: []string{"after " + zero + ": all members healthy and in sync"}}
 }
 
-// sinceStrike converts a phase that counts from the procedure's beginning, and names the moment from which the result counts.
-// 0 stays 0. Reports of older versions lack the moments for that.
+// sinceStrike converts a time measured from the start of the procedure to one measured from the fault. 0 stays 0. zero names
+// the reference point, which remains the procedure for older reports that lack the timestamps.
 func sinceStrike(r reports.Report, phase int64) (ms int64, zero string) {
 	struck, wasStruck := r.Moments[string(harness.Struck)]
 	began, hasBegun := r.Moments[string(harness.ProcedureBegan)]

@@ -24,8 +24,8 @@ var findingKinds = []struct {
 // maxOffending is how many offending operations Markdown lists for a finding.
 const maxOffending = 5
 
-// findingsOf returns a section for each kind of finding. Findings that did not hold come first.
-// A screen and Markdown only count those that held. Documents fold the promises besides a decisive finding.
+// findingsOf returns a section for each kind of finding, with failures first. Screen and Markdown output only count the passed
+// checks. If one finding decided the verdict, HTML and Markdown hide the other required checks.
 func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *harness.Finding) []Section {
 	short := out == Screen || out == Markdown
 	var sections []Section
@@ -77,7 +77,7 @@ func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *h
 	return append(sections, Section{Note: strings.Join(counts, "; ")})
 }
 
-// foldedBeside leaves only the decisive finding in a section. A page keeps the others behind one line.
+// foldedBeside keeps only the decisive finding in a section. HTML keeps the others in a collapsed subsection.
 func foldedBeside(s Section, decisive harness.Finding, out Output) Section {
 	isDecisive := func(f Finding) bool { return f.Check == decisive.Check && f.Detail == decisive.Detail }
 	if out == HTML {
@@ -160,7 +160,7 @@ func inherentOf(findings []harness.Finding, strict bool, out Output) []Section {
 	return []Section{s}
 }
 
-// findingWord returns the word for a verdict. A hazard is present or absent, because nobody promised it.
+// findingWord returns the word for a verdict. Hazards are not requirements, so they are "present" or "absent".
 func findingWord(kind harness.FindingKind, v harness.Verdict) string {
 	if kind == harness.Hazard {
 		return [...]string{harness.Inconclusive: "unknown", harness.Held: "absent", harness.Violated: "present"}[v]

@@ -148,10 +148,10 @@ func (c course) times() Section {
 	return t.compact()
 }
 
-// withCommand puts the command of a deed, if it has one, before a remark.
+// withCommand prefixes remark with the command of d, if any.
 func withCommand(d *reports.Deed, remark string) string {
 	command := oneLine(d.Command, 60)
-	if d.Host != "" && !strings.HasPrefix(command, "firedrill ") { // which names its host
+	if d.Host != "" && !strings.HasPrefix(command, "firedrill ") { // firedrill commands already name their host
 		command = "on " + oneLine(d.Host, 60) + ": " + command
 	}
 	if command != "" && remark != "" {
@@ -289,7 +289,7 @@ func (c course) announcements() Section {
 	return told
 }
 
-// until is the end of a pause or a shell, if it is known: most end with the game day.
+// until returns the end time of a pause or a shell. If end is nil, that is the end of the game day.
 func (c course) until(end *int64) int64 {
 	switch {
 	case end != nil:
@@ -303,7 +303,7 @@ func (c course) until(end *int64) int64 {
 	return c.end
 }
 
-// ended says how it ended, and by whom.
+// ended describes how the game day ended, and who ended it.
 func (c course) ended() string {
 	g := c.GameDay
 	switch {

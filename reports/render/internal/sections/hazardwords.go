@@ -36,8 +36,8 @@ func hazardRemedy(check string) string {
 	return strings.ToLower(first[:1]) + first[1:]
 }
 
-// revisionHazards are also present if etcd starts from the wrong data, although the runbook restores with --bump-revision.
-// So their remedy waits until no promise is violated.
+// revisionHazards also appear if etcd starts from the wrong data, even though the runbook passes --bump-revision. Their remedy
+// could then mislead, so it is shown only if no required check failed.
 var revisionHazards = []string{"revisions-unique", "watcher-informed", "informers-current"}
 
 // inherentHazards are the hazards that etcd has regardless of the procedure. Each text fits beside its check in 80 columns.

@@ -100,7 +100,7 @@ func violationSentence(decisive *harness.Finding) string {
 	return "The drill failed in strict mode because it found a hazard that you have not accepted."
 }
 
-// endedWithoutBackup reports whether the user's backup job ended a drill before its strike, so that it has no figures.
+// endedWithoutBackup reports whether the drill ended before the fault because the user's backup job produced no backup.
 func endedWithoutBackup(r reports.Report) bool {
 	job := finding(r, "backup-job-delivers")
 	return job != nil && job.Verdict != harness.Held
@@ -158,7 +158,7 @@ func decisive(verdict harness.Verdict, findings []harness.Finding, strict bool) 
 	return because(verdict, decisiveFinding(verdict, findings, strict))
 }
 
-// decisiveFinding returns nil if the verdict is held, or if nothing was promised.
+// decisiveFinding returns the finding that decided the verdict. It returns nil if the drill passed or has no required checks.
 func decisiveFinding(verdict harness.Verdict, findings []harness.Finding, strict bool) (first *harness.Finding) {
 	if verdict == harness.Held {
 		return nil

@@ -39,7 +39,7 @@ func apiOutageOf(k *reports.Kubernetes) Figure {
 	return f
 }
 
-// informerNames are the informers as people speak of them.
+// informerNames maps informers to their display names.
 var informerNames = map[string]string{harness.InformerClient: "a client that was not restarted"}
 
 func informersOf(k *reports.Kubernetes) Figure {
@@ -188,7 +188,7 @@ func podWords(d reports.DisturbedPod) string {
 	return fmt.Sprintf("%s deletes %s of %s, which was healthy", d.By, d.Pod, d.Workload)
 }
 
-// kubernetesEvents returns the events of that lane.
+// kubernetesEvents returns the timeline events of the Kubernetes lane.
 func (c course) kubernetesEvents(brief bool) []event {
 	if c.Kubernetes == nil {
 		return nil

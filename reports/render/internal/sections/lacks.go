@@ -9,10 +9,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// maxLacks is how many names a header lists, and how many places for each.
+// maxLacks limits the missing dependencies listed in a header, and the locations listed for each.
 const maxLacks = 3
 
-// explainLacks puts the things that the drill's machines lack into a header. One that made the drill inconclusive is its cause.
+// explainLacks adds the missing dependencies to a header. If one of them made the drill inconclusive, it is shown as the cause.
 func explainLacks(result *Result, r reports.Report) {
 	lacks := r.Lacks
 	if len(lacks) > 0 && lacks[0].Fatal && r.Verdict == harness.Inconclusive {
@@ -22,7 +22,7 @@ func explainLacks(result *Result, r reports.Report) {
 			result.Sentence = l.Text + " The runbook continued without this dependency, and did not pass. If the command is optional, append `|| true`."
 		}
 		result.Cause = &Cause{Line: Observation{Name: nameWhere, Subject: l.Place}, Remedy: l.Remedy}
-		if l.File != "" { // rather than the line of a fact
+		if l.File != "" { // overrides the location of an observation
 			result.File = l.File
 			result.Line = l.Line
 		}
@@ -38,7 +38,7 @@ func explainLacks(result *Result, r reports.Report) {
 	}
 }
 
-// lacksOf lists each lack with its remedy, unless the header has said all.
+// lacksOf lists each missing dependency with its remedy, unless the header already covers them all.
 func lacksOf(r reports.Report, header Result) Section {
 	s := Section{Title: "Missing dependencies"}
 	if header.NeverRan != "" {

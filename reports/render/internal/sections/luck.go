@@ -31,7 +31,7 @@ func caveatsOf(r reports.Report) (text string) {
 	return text
 }
 
-// Reservations names the facts that qualify a held result beyond its sentence, in one line, or returns "".
+// Reservations returns one line with the caveats of a passed drill that its headline does not mention, or "".
 func Reservations(result Result, r reports.Report) string {
 	var hazards, accepted, parts []string
 	for _, f := range r.Findings {
@@ -53,7 +53,7 @@ func Reservations(result Result, r reports.Report) string {
 	add(result.NeverRan != "", "never ran: "+words.Clip(result.NeverRan, maxScreenLacks))
 	add(len(hazards) > 0, "hazards: "+strings.Join(hazards, ", "))
 	add(len(accepted) > 0, "accepted hazards: "+strings.Join(accepted, ", "))
-	if r.Complication != nil { // its sentence is about the complication alone
+	if r.Complication != nil { // the headline then mentions only the complication
 		add(len(r.FailedChanges) > 0, words.Count(len(r.FailedChanges), "failed change"))
 	}
 	ofDrill := drillNotes(r.Runbook)
@@ -74,7 +74,8 @@ func Reservations(result Result, r reports.Report) string {
 // maxFailedChanges is how many failed changes a screen lists.
 const maxFailedChanges = 5
 
-// failedChangesOf lists the failed changes of a held drill. A violated one has the first among its facts.
+// failedChangesOf lists the modifying commands that failed in a passed drill. A failed drill shows the first of them in its
+// header instead.
 func failedChangesOf(r reports.Report, out Output) Section {
 	s := Section{Title: "Failed changes"}
 	if r.Verdict != harness.Held {

@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Observation is a line of a runbook or a group of hosts, with its evidence.
+// Observation is one entry in the header of a failed drill: a runbook line or a group of hosts, and what happened there.
 type Observation struct {
 	Name    string   // such as "stopped at"
 	Subject string   // "restore.sh:12 on db-1"
@@ -42,7 +42,7 @@ func withColon(first, second string) string {
 	return first + ": " + second
 }
 
-// observe puts the facts of a drill that did not hold into its header, without those that the cause has said.
+// observe adds the observations of a drill that did not pass to its header, except those that the cause already states.
 func observe(result *Result, r reports.Report) {
 	if r.Verdict == harness.Held {
 		return
@@ -80,7 +80,7 @@ func repeatsFacts(f harness.Finding, r reports.Report) bool {
 		(r.Facts != nil && slices.ContainsFunc(r.Facts.Down, func(d reports.Down) bool { return quotes(words.FirstLine(f.Detail), d.LastWords) }))
 }
 
-// header is a result's header while it gets its facts.
+// header builds the observations of a result's header.
 type header struct {
 	*Result
 	cause *reports.Cause
@@ -111,7 +111,8 @@ func (h header) resultOf(ending, output string) string {
 	return withColon(ending, h.unsaid(output))
 }
 
-// addCommand adds a command that failed. If it is the cause's, on the same host, it completes the cause's line instead.
+// addCommand adds a failed command. If the cause blames the same command on the same host, the details are merged into the
+// cause's line instead.
 func (h header) addCommand(name, place string, step int, host, command, result string) {
 	o := Observation{Name: name, Subject: where(place, step, host), Quote: words.FirstLine(command), Result: result}
 	if c := h.cause; c != nil && h.Cause.Line.Result == "" && (isAt(place, c.Place) || (place == "" && step > 0 && step == c.Step)) {
@@ -129,7 +130,7 @@ func (h header) addCommand(name, place string, step int, host, command, result s
 	h.Observations = append(h.Observations, o)
 }
 
-// isAt reports whether a place is a line, or was called from it.
+// isAt reports whether the runbook location place is line, or has line in its call stack.
 func isAt(place, line string) bool {
 	return line != "" && (place == line || slices.Contains(strings.Split(place, ", called from "), line))
 }
@@ -158,7 +159,7 @@ func stopWords(s reports.Stop) string {
 	return fmt.Sprintf("exit status %d", s.ExitCode)
 }
 
-// downRank puts first the members with last words that the recovery brought about.
+// downRank is a sort key that puts members first if the recovery made them exit with an error message.
 func downRank(d reports.Down) int {
 	switch {
 	case d.SinceDisaster:
@@ -229,7 +230,7 @@ func groupEffects(effects []reports.Effect) (groups []effectGroup) {
 // effectWords returns the words before the name of an effect's object, such as "removed a member".
 func effectWords(e reports.Effect) string {
 	switch {
-	case e.Change == harness.ChangeMode && e.Before == e.After: // by a directory above, or a file within
+	case e.Change == harness.ChangeMode && e.Before == e.After: // the mode of a parent directory or a contained file changed
 		return "changed the effective permissions"
 	case e.Change == harness.ChangeMode, e.Change == harness.ChangeOwner:
 		return fmt.Sprintf("changed the %s from %s to %s", e.Change, e.Before, e.After)

@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// overviewOf returns the table with which a page of several drills begins. It has the disasters and their variations:
-// first those that were violated, and last those that were not drilled. reservations has those of each drill that held.
+// overviewOf returns the table at the top of an HTML report with several drills. Failed drills come first, and untested
+// disasters last. reservations has the caveats of each passed drill, by index.
 func overviewOf(drills []Outcome, reservations map[int]string) Section {
 	t := Section{Class: "overview", Columns: []Column{
 		{"drill", HeadingCell}, {"verdict", VerdictCell}, {"outcome", TextCell},
@@ -72,7 +72,7 @@ func worstFirst(drills []Outcome) []int {
 // maxOutcomeLetters keeps the reason in a row of the overview to a few lines.
 const maxOutcomeLetters = 140
 
-// outcomeCell says what came of a complication, and why a drill did not hold, or with which reservations it did.
+// outcomeCell describes the outcome of a complication, and either why the drill did not pass or its caveats.
 func outcomeCell(o Outcome, reservations string) string {
 	if o.Err != nil {
 		return words.Clip(words.FirstLine(o.Err.Error()), maxOutcomeLetters)

@@ -32,7 +32,7 @@ func drillNotes(r harness.RunbookRecord) (texts []string) {
 	return texts
 }
 
-// pageOf returns the parts of a page that did not run as they are written.
+// pageOf returns the parts of a Markdown runbook that did not run as written.
 func pageOf(r harness.RunbookRecord) []Section {
 	return []Section{
 		pageParts("Failed, but the runbook continued", r.Tolerated), pageParts("Repeated", r.Repeated),

@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// The most letters of the texts of a header on a screen. Together they leave room for the evidence, at 80 columns.
+// The maximum lengths of a header's texts on a screen, in characters. At 80 columns, they leave room for the evidence path.
 const (
 	maxScreenSentence = 290
 	maxScreenRemedy   = 230
@@ -71,7 +71,7 @@ func HeldOnScreen(report reports.Report) []Result {
 	results := []Result{whole}
 	for _, details := range [][]Section{{notes, figures}, {notes, mainFigures}, {mainFigures}, nil} {
 		short := whole
-		short.But = Reservations(Result{}, r) // the header has the others
+		short.But = Reservations(Result{}, r) // the header already shows the other caveats
 		short.Sections = slices.Concat(details, []Section{evidence})
 		results = append(results, short)
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Search returns the sections of a search: its violations, or else the things that it tried and did not try. A page also has
-// the drill of each violation.
+// Search returns the sections for the result of `firedrill chaos`: the failing schedules, or else what was and was not tested.
+// HTML also includes the drill of each failure.
 func Search(s reports.Search, out Output) Result {
 	result := Result{
 		ID: "search", Verdict: s.Verdict.String(), Tone: s.Verdict.String(), Title: "chaos", Sentence: searchSentence(s),

@@ -26,19 +26,19 @@ type Result struct {
 	Title         string
 	Setting       string        // continues the title: "on process, etcd 3.7.3"
 	Sentence      string        // the outcome, for a reader who does not know etcd
-	Cause         *Cause        // nil: the sentence names none
+	Cause         *Cause        // nil if no cause is known
 	Observations  []Observation // the facts of a violated drill
-	File          string        // with Line, the place for the tools of CI; "": it is not known
+	File          string        // with Line, the location for CI annotations; "" if unknown
 	Line          int
 	Because       string   // the finding that decided a verdict other than held
 	Others        string   // the other promises that did not hold, in one line
 	OtherEtcd     string   // the versions of the drill and of the user's nodes, if they differ
 	NeverRan      string   // the commands of a runbook that the drill's machines could not run
 	NotVaried     string   // the variations of a disaster that were not tried
-	Remarks       []string // left out of text
+	Remarks       []string // shown only in HTML and Markdown
 	Sections      []Section
-	Folded        bool   // a page shows only its verdict, its title and its sentence until it is opened
-	But           string // the reservations that a folded result shows too
+	Folded        bool   // HTML shows only the verdict, title and sentence until expanded
+	But           string // caveats, shown even when the result is collapsed
 	Markup        bool   // the sections are written in Markdown, and are escaped already
 }
 
@@ -58,14 +58,14 @@ type Section struct {
 	Figures    []Figure
 	Warnings   []Fact
 	Facts      []Fact
-	Verbatim   []Fact // paths and commands, which are never folded
+	Verbatim   []Fact // paths and commands, which are never wrapped
 	Link       Fact   // the path of another page; only on a page
 	Note       string
 	Sections   []Section
 	Results    []Result
 
 	Class string // on a page: "columns", "debrief", "folded", "computed", "conditions", "overview" or "small-pictures"
-	// Appendix folds a top-level section in HTML and Markdown. A page prints it only if the reader has opened it.
+	// Appendix collapses a top-level section in HTML and Markdown. It appears in print only if the reader has expanded it.
 	Appendix bool
 }
 
@@ -82,8 +82,8 @@ type Fact struct{ Name, Value string }
 // Figure is a measured value. A page shows it as a card.
 type Figure struct {
 	Name, Value string
-	Class       string   // of the card's value: "none" for words, "bad", both or neither
-	Notes       []string // continue the value
+	Class       string   // CSS classes of the value: "none" if it is not a number, "bad", both or neither
+	Notes       []string // text that follows the value
 }
 
 // Line returns the value, followed by the notes.
@@ -127,14 +127,14 @@ type Column struct {
 	Kind Kind
 }
 
-// Kind is the content of a column. It decides alignment, folding and escaping, and is the class of the cells on a page.
+// Kind is the type of a column's content. It determines alignment, wrapping and escaping, and is the cells' CSS class.
 type Kind string
 
 // The kinds of column.
 const (
 	HeadingCell Kind = "heading" // the subject of the row
 	NumberCell  Kind = "n"
-	WordCell    Kind = "keep" // never folded
+	WordCell    Kind = "keep" // never wrapped
 	TextCell    Kind = "said" // sentences
 	NameCell    Kind = "whom" // names of people
 	CommandCell Kind = "typed"

@@ -8,16 +8,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Room is the space for the observations of a header.
+// Room has the size limits for the observations in a header.
 type Room struct {
-	Letters     int // of a subject with its quote, and of a result
-	DiffLetters int // of a line of a diff
+	Letters     int // characters of a subject with its quote, and of a result
+	DiffLetters int // characters per diff line
 	DiffLines   int
 	Down        int // groups of hosts, at least 1
 	Changes     int // at least 1
 }
 
-// Shortened returns a result whose observations fit a room.
+// Shortened returns r with its observations shortened to the limits in room.
 func (r Result) Shortened(room Room) Result {
 	if r.Cause != nil {
 		r.Cause = &Cause{Line: r.Cause.Line.Shortened(room), Remedy: r.Cause.Remedy}
@@ -42,7 +42,7 @@ func (r Result) Shortened(room Room) Result {
 	return r
 }
 
-// Shortened returns an observation that fits a room.
+// Shortened returns o shortened to the limits in room.
 func (o Observation) Shortened(room Room) Observation {
 	o.Subject = words.Clip(o.Subject, room.Letters)
 	o.Quote = words.ClipMiddle(o.Quote, max(room.Letters-len([]rune(o.Subject)), room.Letters/2))
@@ -65,7 +65,7 @@ func clipToDifference(line string, others []string, limit int) string {
 	letters := []rune(line)
 	differs := 0
 	for _, other := range others {
-		same := 1 // after the mark
+		same := 1 // skip the leading + or -
 		theirs := []rune(other)
 		for same < min(len(letters), len(theirs)) && letters[same] == theirs[same] {
 			same++

@@ -14,7 +14,7 @@ import (
 type SourceLine struct {
 	Number  int
 	Text    string
-	Mark    string // "at fault", "stopped here" or ""
+	Mark    string // "caused the failure", "stopped here" or ""
 	Took    string
 	Exits   []SourceExit
 	Effects []Observation
@@ -29,7 +29,8 @@ type SourceExit struct {
 // effectRoom keeps a line's effects from pushing the next line out of sight.
 var effectRoom = Room{Letters: 300, DiffLetters: 120, DiffLines: 4}
 
-// sourcesOf returns the files of a runbook. Those of a held drill are folded, and so are further files without a mark.
+// sourcesOf returns the runbook's source files. All files are collapsed if the drill passed. Otherwise only the first file and
+// files with a marked line are expanded.
 func sourcesOf(r reports.Report) (s Section) {
 	for i, source := range r.Sources {
 		file := Section{Title: source.Name, Source: sourceLines(r, source)}

@@ -13,9 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// Sweep returns the sections of a sweep. The summary has the answer, its conditions, the targets and the restore times, and fits
-// two printed pages. Documents fold the details, and a screen has only the runbook's slowest lines of them.
-// worst is nil if that run's report was not found.
+// Sweep returns the sections of a sweep. The summary has the conclusion, its conditions, the targets and the restore times, and
+// fits two printed pages. HTML and Markdown collapse the details, and Screen replaces them with the runbook's slowest lines.
+// worst is the report of the slowest run, or nil if it was not found.
 func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 	groups := groupsOf(r)
 	summary := []Section{{Title: "Conditions", Facts: sweepConditions(r), Class: "conditions"}, targetsOf(r), restoreTimes(r)}
@@ -58,7 +58,7 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 		details[i].Appendix = true
 	}
 	all := slices.Concat(summary, details)
-	if out <= Text { // it ends with the answer, so the most important sections come last
+	if out <= Text { // text ends with the conclusion, so the most important sections come last
 		slices.Reverse(summary)
 		all = slices.Concat(details, summary)
 	}

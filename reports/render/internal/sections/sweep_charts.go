@@ -42,14 +42,14 @@ func usedLegend(legend []LegendEntry, pictures []Picture) []LegendEntry {
 	return lists.Filter(legend, func(e LegendEntry) bool { return used[e.Paint] })
 }
 
-// stacks are phases on top of each other, a bar for each size of the database.
+// stacks defines a stacked bar chart of phases, with one bar per database size.
 type stacks struct {
 	id, title, text string
 	parts           []part
 }
 
-// part is the median of a phase. One that counts from the procedure's beginning is
-// shown without the parts before it.
+// part is one segment of a bar: the median of a phase. If fromBegin is set, the phase is measured from the start of the
+// procedure, so the earlier segments are subtracted.
 type part struct {
 	paint     chart.Paint
 	text      string
@@ -129,17 +129,17 @@ func (k stacks) bar(p measuredPoint) chart.Whole {
 		bar.Note = human(int64(total))
 	}
 	if k.id == recoveryStacks.id && len(bar.Parts) > 0 && p.summary.Unrecovered > 0 && p.summary.Recovered.Of == 0 {
-		bar.Note = beyond(int64(total)) // its parts are whole, and it is not
+		bar.Note = beyond(int64(total)) // these phases finished, but the recovery did not
 	}
 	return bar
 }
 
-// spreadOf shows one figure of every run as a dot.
+// spreadOf defines a strip plot that shows one measurement of every run as a dot.
 type spreadOf struct {
 	id, title, text string
 	figure          func(policy.Run) (ms int64, seen bool)
 	median          func(policy.Summary) policy.Spread
-	bounds          bool // those of the runs' losses
+	bounds          bool // also draw each run's maximum expected loss
 	target          policy.Duration
 }
 

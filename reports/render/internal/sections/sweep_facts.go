@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// joined is facts within a sentence, without those that have no value.
+// joined formats facts as one semicolon-separated line, omitting empty and zero values.
 func joined(facts ...Fact) string {
 	var parts []string
 	for _, f := range facts {
@@ -106,7 +106,8 @@ func ranOn(r policy.Result) string {
 	)
 }
 
-// scaleWords is in every output, because a compressed figure does not hold for production.
+// scaleWords explains the time scale. Every output includes it, because losses measured with a shortened interval do not apply
+// to production.
 func scaleWords(r policy.Result) string {
 	if r.Sweep.TimeScale <= 1 {
 		return "the drills used the policy's backup interval"
@@ -116,8 +117,8 @@ func scaleWords(r policy.Result) string {
 		r.Policy.Interval.Words(), span(r.Sweep.Scaled(r.Policy.Interval).Round(time.Millisecond)))
 }
 
-// targetFigures returns a target and the figure that it is compared with.
-// The bound of a loss has figures only if it is violated, because they are in the compressed time of one drill.
+// targetFigures formats a target and its result. loss-bound shows numbers only if it is violated, because they reflect one
+// drill's shortened interval.
 func targetFigures(t policy.Verdict) string {
 	wanted := span((time.Duration(t.Wanted) * time.Millisecond).Round(time.Second))
 	switch {
@@ -137,7 +138,7 @@ func targetFigures(t policy.Verdict) string {
 	return "target " + wanted + ", worst run " + lasting(t.Worst)
 }
 
-// lasting shows a time as policies have them, of hours and days too.
+// lasting formats a duration in milliseconds that may be hours or days long.
 func lasting(ms int64) string {
 	d := time.Duration(ms) * time.Millisecond
 	if d < 10*time.Minute {
@@ -146,9 +147,8 @@ func lasting(ms int64) string {
 	return span(d.Round(time.Second))
 }
 
-// span is a chosen time as people say it.
+// span formats a configured duration for people.
 func span(d time.Duration) string { return policy.Duration(d).Words() }
 
-// Unseen reports whether there is no figure for a target. For the bound of a loss, 0 is a
-// figure: nothing was lost.
+// Unseen reports whether a target has no measurement. For loss-bound, 0 is a valid measurement: nothing was lost.
 func Unseen(t policy.Verdict) bool { return t.Worst == 0 && t.Target != policy.TargetBound }

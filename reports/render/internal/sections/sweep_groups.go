@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// group is the points that differ in nothing but the size of the database. A line is fitted through them.
+// group is a set of configurations that differ only in database size. Each linear fit covers one group.
 type group struct {
 	policy.Point // of its first point
 	points       []measuredPoint

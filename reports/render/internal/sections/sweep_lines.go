@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// The table of lines has those that take this share of the time at some size, and so many characters of each.
+// The table of runbook lines lists those that take at least minLineShare of the time at some size. Commands are cut to
+// maxLineCommand characters.
 const (
 	minLineShare   = 0.02
 	maxLineCommand = 56

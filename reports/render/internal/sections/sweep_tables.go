@@ -117,7 +117,7 @@ func applicationFigure(a policy.ApplicationSummary) string {
 	return "outage of " + a.Name
 }
 
-// beyond is a time that had not ended.
+// beyond formats a duration as a lower bound.
 func beyond(ms int64) string { return "> " + human(ms) }
 
 func p95(s policy.Spread, show func(int64) string) string {

@@ -72,7 +72,7 @@ func (c course) chart(id, title string, from, to int64) chart.Timeline {
 	return t
 }
 
-// description tells the picture in words for people who cannot see it.
+// description describes the chart for screen readers.
 func (c course) description() string {
 	said := lists.Map(c.events(true).Rows, func(event Row) string { return event.Cells[0] + ": " + event.Cells[2] })
 	return strings.Join(said, "; ")

@@ -8,16 +8,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// course is a report, with the times that its pictures and tables share.
+// course is a report together with the timeline data that its charts and tables share.
 type course struct {
 	reports.Report
 	end    int64    // the latest time in the report
-	struck int64    // -1 where it is not known
+	struck int64    // the time of the fault, or -1 if unknown
 	marks  []moment // in order of time
 }
 
-// moment is a harness.Mark that occurred, or something that people did, with its
-// letter in the picture.
+// moment is a milestone of the drill (a harness.Mark) or of the team. key is the letter that labels it in the chart.
 type moment struct {
 	mark harness.Mark
 	at   int64
@@ -69,7 +68,7 @@ func (c course) lastActivity() int64 {
 	return last
 }
 
-// letter is a to z, and then aa.
+// letter returns the ith label in the sequence a … z, aa, ab ….
 func letter(i int) string {
 	const letters = "abcdefghijklmnopqrstuvwxyz"
 	if i < len(letters) {

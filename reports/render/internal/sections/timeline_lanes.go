@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
-// service is when writes were acknowledged, while there was traffic.
+// service returns the timeline lane that shows when writes were acknowledged.
 func (c course) service() chart.Lane {
 	lane := chart.Lane{Name: "service"}
 	began, ok := c.at(harness.TrafficBegan)
@@ -28,7 +28,7 @@ func (c course) service() chart.Lane {
 	return lane
 }
 
-// steps are the procedure, one bar for each step however many hosts it is on.
+// steps returns the timeline lane of the procedure, with one bar per step across all its hosts.
 func (c course) steps() chart.Lane {
 	lane := chart.Lane{Name: "steps"}
 	began, ok := c.at(harness.ProcedureBegan)

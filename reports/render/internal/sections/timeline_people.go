@@ -36,7 +36,7 @@ func peopleMoments(g *reports.GameDay) []moment {
 	return all
 }
 
-// peopleEvents are the events of a game day that have no letter.
+// peopleEvents returns a game day's pauses, hints and wrong moves, which have no letter in the chart.
 func (c course) peopleEvents() []event {
 	var all []event
 	for _, p := range c.GameDay.Pauses {

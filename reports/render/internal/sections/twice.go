@@ -6,7 +6,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/identity"
 )
 
-// SecondTime follows the name of a drill that ran on the hosts of another.
+// SecondTime is the title suffix of the second drill of --twice, which reuses the hosts of the first.
 const SecondTime = identity.SecondTime
 
 // timeOf returns SecondTime for the second of two drills, and "" for any other.
@@ -17,7 +17,7 @@ func timeOf(r reports.Report) string {
 	return ""
 }
 
-// LacksSecondTime reports whether a drill was to be followed by a second one, but did not hold.
+// LacksSecondTime reports whether the second drill of --twice was skipped because this drill did not pass.
 func (o Outcome) LacksSecondTime() bool {
 	return o.Report.Occurrence == harness.FirstTime && (o.Err != nil || o.Report.Verdict != harness.Held)
 }

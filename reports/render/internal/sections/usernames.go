@@ -81,8 +81,8 @@ func editEach[T any](list *[]T, change func(*T)) {
 	}
 }
 
-// backupFileNames replaces the drill's names of backups by the names of their files on real hosts. A backup that never was a
-// file there gets its number.
+// backupFileNames replaces the drill's internal backup names with their file names on the hosts. A backup without such a file
+// is shown by its number.
 func backupFileNames(backups []reports.Backup) *strings.Replacer {
 	var pairs []string
 	if slices.ContainsFunc(backups, func(b reports.Backup) bool { return b.File != "" }) {
@@ -93,8 +93,8 @@ func backupFileNames(backups []reports.Backup) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-// usedFetches returns the fetches of the backups that a recovery is known to have used. Real hosts are offered the newest backup before every
-// recovery, and the report has that as a fetch without a host.
+// usedFetches returns the fetches of the backups that the recovery is known to have used. In system containers, the newest
+// backup is made available before every recovery, and the report records that as a fetch without a host.
 func usedFetches(r reports.Report) []reports.Fetch {
 	if len(r.Fetches) == 0 || r.Fetches[0].Host != "" {
 		return r.Fetches

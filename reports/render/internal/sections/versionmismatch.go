@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// otherEtcd returns the line beside the verdict of a drill on another etcd than that of the user's nodes, or "" for nil.
+// otherEtcd returns the warning that the drill ran a different etcd version than the user's nodes, or "" if m is nil.
 func otherEtcd(m *reports.VersionMismatch) string {
 	if m == nil {
 		return ""
@@ -15,7 +15,7 @@ func otherEtcd(m *reports.VersionMismatch) string {
 	return m.String() + "; pass --etcd-version nodes"
 }
 
-// explainVersion puts another version of etcd into a header. A difference that made the drill inconclusive is its cause.
+// explainVersion adds a version mismatch to a header. If the mismatch made the drill inconclusive, it is shown as the cause.
 func explainVersion(result *Result, r reports.Report) {
 	m := r.VersionMismatch
 	if m == nil || m.Difference == "" {
