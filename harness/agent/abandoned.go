@@ -12,15 +12,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// stopIfAbandoned calls stop when the watchdog expires, unless the host is kept. It returns when the agent is closed, at the
-// latest.
+// stopIfAbandoned calls stop when the harness has stopped sending heartbeats, unless the host is to be kept after the drill. It
+// returns no later than when the agent is closed.
 func (a *Agent) stopIfAbandoned(stop func()) {
 	expired := a.watchdog.Wait(a.power)
 	if !expired || watchdog.IsKept() {
 		return
 	}
 
-	// The session ends first, so that a suspended harness never receives the exit of etcd as an observation.
+	// Close the session first, so that a harness that was only suspended does not record etcd's exit as part of the drill.
 	if mux := a.session.Load(); mux != nil {
 		_ = mux.Close() // it always succeeds
 	}
@@ -28,8 +28,8 @@ func (a *Agent) stopIfAbandoned(stop func()) {
 	stop()
 }
 
-// checkStartedByBoot returns an error unless the boot of a real host has started this process. On any other machine
-// stopRealHost must never run.
+// checkStartedByBoot returns an error unless a system container started this process at boot. It guards stopRealHost, which
+// must never run on any other machine.
 func checkStartedByBoot() error {
 	if os.Getppid() != 1 || os.Args[0] != realhost.Program {
 		return errors.New("this agent can only be started by a drill's container at boot")
@@ -40,9 +40,9 @@ func checkStartedByBoot() error {
 // powerOffSignal is SIGRTMIN+14, on which systemd powers off without stopping its units: see "Signals" in systemd(1).
 const powerOffSignal = syscall.Signal(34 + 14)
 
-// stopRealHost kills all processes of a real host or the workstation, and exits. The first process of a PID namespace cannot
-// be killed from inside. So the agent asks systemd to power off, before it can restart etcd. The first process of the workstation
-// starts nothing, and ignores the signal.
+// stopRealHost kills all processes of a system container (a host or the workstation), and exits. PID 1 cannot be killed from
+// inside its namespace, so the agent first asks systemd to power off, which keeps systemd from restarting etcd. On the
+// workstation, PID 1 starts nothing and ignores the signal.
 func stopRealHost() {
 	_ = syscall.Kill(1, powerOffSignal)   // the other processes must end in any case
 	_ = syscall.Kill(-1, syscall.SIGKILL) // it fails if there are none

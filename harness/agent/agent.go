@@ -32,24 +32,23 @@ import (
 // LogPath is where etcd's log is kept on a host. At 32 MiB the file is renamed to LogPath + ".1", in place of the older one.
 const LogPath = "/var/log/etcd.log"
 
-// ServeOptions say how an agent runs its host. The zero value is complete.
+// ServeOptions configures an agent. The zero value is valid.
 type ServeOptions struct {
 	Host    string        // the host's name, for messages
 	Grace   time.Duration // between SIGTERM and SIGKILL when etcd is to stop; 0: 10 s
 	BackOff BackOff
-	// Listing is how long an etcd runs on whose manifest has become invalid; 0: 20 s, after which a
-	// kubelet lists the directory anew (its fileCheckFrequency).
+	// Listing is how long etcd keeps running after its manifest has become invalid. The default is 20 s, the interval at which
+	// a kubelet rereads the manifest directory (fileCheckFrequency).
 	Listing time.Duration
 }
 
-// BackOff says how long the agent waits before it starts an etcd again
-// that ended without being asked to, whatever its exit status. The first
-// restart is immediate; the nth after it waits First doubled n-1 times, at most
-// Most. A run of Reset or longer starts the count anew. Zeros: 0.2 s, 5 s, 10 s.
+// BackOff sets the delay before the agent restarts an etcd that exited on its own, with any status. The first restart is
+// immediate. The second waits for First, and the delay then doubles up to Most. The sequence starts over once etcd has run for
+// Reset. The defaults are 0.2 s, 5 s and 10 s.
 type BackOff struct{ First, Most, Reset time.Duration }
 
-// Agent is the host's side. Run supervises etcd for the agent's whole life;
-// Serve answers one session, and sessions may come and go meanwhile.
+// Agent runs on a host and executes the harness's requests. Run supervises etcd for the lifetime of the agent. Serve handles
+// one session, which is a connection from the harness; sessions may open and close while Run is active.
 type Agent struct {
 	opt        ServeOptions
 	parent     *Parent
@@ -60,10 +59,10 @@ type Agent struct {
 	files      inspect.Host
 	exec       func(ctx context.Context, argv []string, s harness.Streams) int
 	dial       realboot.Dial
-	session    atomic.Pointer[yamux.Session] // the latest
+	session    atomic.Pointer[yamux.Session] // the most recent session
 	watchdog   watchdog.Watchdog
 
-	power    context.Context // ends with Close
+	power    context.Context // cancelled by Close
 	powerOff context.CancelFunc
 
 	mu   sync.Mutex
@@ -72,7 +71,7 @@ type Agent struct {
 
 // supervisor keeps etcd running, or watches the program that does. It records what happens in a lifecycle.History.
 type supervisor interface {
-	// Run works until ctx ends, and then lets etcd stop in order. If power ends, it returns at once.
+	// Run supervises etcd until ctx is done, and then lets etcd shut down gracefully. If power is done, Run returns at once.
 	Run(ctx, power context.Context)
 	// BeginWrite announces a request that may change how etcd runs. end returns when the history shows the change.
 	BeginWrite(context.Context) (end func(), err error)
@@ -84,7 +83,7 @@ type supervisor interface {
 	StreamLog(context.Context, io.Writer)
 }
 
-// New returns an agent for the machine it is called on: its root is "/".
+// New returns an agent that manages the machine it runs on, with "/" as the root directory.
 func New(opt ServeOptions) *Agent {
 	a := newAgent(opt)
 	k := kubelet.New(a.kubeletConfig())
@@ -123,7 +122,7 @@ func (a *Agent) kubeletConfig() kubelet.Config {
 
 var errClosed = errors.New("the agent is closed")
 
-// enter counts work that Close has to wait for.
+// enter registers work that Close must wait for. It fails if the agent is closed.
 func (a *Agent) enter() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -145,8 +144,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	return nil
 }
 
-// Close kills etcd and all that sessions have started, and returns when
-// nothing of the agent is left.
+// Close kills etcd and every process that sessions have started, and waits until all of the agent's work has finished.
 func (a *Agent) Close() {
 	a.mu.Lock()
 	closed := a.power.Err() != nil
@@ -158,9 +156,8 @@ func (a *Agent) Close() {
 	}
 }
 
-// Serve answers a session until it ends, which is not an error, or ctx does. It
-// owns the session and closes it. What the session's requests have started is
-// ended with it; etcd is not.
+// Serve handles requests until the session ends or ctx is done; neither is an error. It then closes the session and stops the
+// processes that the requests started, except etcd.
 func (a *Agent) Serve(ctx context.Context, session io.ReadWriteCloser) error {
 	if err := a.enter(); err != nil {
 		return errors.Join(err, session.Close())
@@ -207,12 +204,13 @@ func (a *Agent) answer(ctx context.Context, stream *yamux.Stream) {
 	case req.Verb == verbDial:
 		a.dialFor(ctx, stream, req.Address)
 	default:
-		// It fails only if nobody listens any more.
+		// Serve fails only if the client has disconnected.
 		_ = relay.Serve(ctx, stream, func(ctx context.Context, s harness.Streams) (int, error) { return a.do(ctx, req, s) })
 	}
 }
 
-// do carries out a request that has an end. The code is a command's exit status, or else the errno of err.
+// do executes any request other than the long-lived watch, log and dial. code is a command's exit status, or else the errno of
+// err.
 func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code int, err error) {
 	switch req.Verb {
 	case verbRun, verbExec, verbUpload, verbUploadTree, verbStartEtcd, verbStopEtcd:

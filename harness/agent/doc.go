@@ -1,26 +1,26 @@
-// Package agent is the program that runs on a host, and the client to it.
-// This package is for firedrill's own use.
+// Package agent implements the program that runs on each host of a drill, and its client. This package is for firedrill's own
+// use.
 //
-// On the host, the Agent answers requests. Its kubelet (internal/kubelet) runs etcd from the manifest at
-// harness.ManifestPath, and its shell (internal/shell) runs scripts and commands. The agent itself transfers files. Its
-// root is that of its chroot or container, so paths in steps, flags and manifests mean the host's.
+// On the host, Agent serves requests. A simulated kubelet (internal/kubelet) runs etcd from the manifest at
+// harness.ManifestPath, a built-in shell (internal/shell) runs scripts and commands, and the agent itself transfers files. The
+// agent runs inside the host's chroot or container, so paths in steps, flags and manifests refer to the host's file system.
 //
-// On our side, Host is that machine for its whole life. It implements harness.Host over any
-// Power, which is all that a runtime has to provide:
+// In the harness, Host represents that machine from creation to destruction. It implements harness.Host on top of Power, the
+// only interface that a runtime has to provide:
 //
 //	runtime ── Power ──▶ NewHost ══ session ══▶ Agent ──▶ etcd
 //
-// A session is any byte stream: a process's standard streams, or an attached exec and a
-// socket inside a container (RunOnSocket, Attach). It needs no port and no token, and works
-// through a remote engine. It begins with one line of text, so that an engine's error
-// message is quoted and not taken for a protocol. Then yamux multiplexes it: each request is
-// a stream, with the input and output of harness/relay.
+// A session is the connection between Host and Agent. It can be any byte stream: a process's standard streams, or a docker exec
+// that is relayed to a socket in the container (RunOnSocket, Attach). It needs no port or token, and works through a remote
+// container engine. It begins with a line of text, so that an error message from the engine can be reported instead of being
+// parsed as protocol data. After that, yamux multiplexes the session: each request is one stream, with input and output framed
+// by harness/relay.
 //
 // The harness sends a heartbeat through the session. Without it an agent stops its host: see harness/internal/host/watchdog.
 //
-// On a real host (realhost.Host) the same agent has another supervisor: internal/systemd, which watches an etcd that it
-// does not start. Its session also carries connections to the host (Dial) and calls from it (HandleCalls).
+// In a system container (realhost.Host), the agent uses another supervisor, such as internal/systemd, which observes etcd but
+// does not start it. There the session also carries connections to the host (Dial) and from the host (HandleCalls).
 //
-// The package is apart from the runtimes because they all use it. It does not import them, the
-// ledger, or an etcd client: whether etcd serves is for clients to say.
+// The package is separate from the runtimes because they all use it. It imports no runtime, operation log or etcd client: only
+// the drill's clients determine whether etcd is available.
 package agent

@@ -2,6 +2,6 @@
 
 package agent
 
-// Main would run the agent, which needs Linux: hosts are chroots or containers.
-// What remains elsewhere is the client to agents on Linux.
+// Main does nothing on this platform. The agent requires Linux, because hosts are chroots or containers. Only the client side
+// of the package is available here.
 func Main([]string) (status int, ran bool) { return 0, false }

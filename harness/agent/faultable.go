@@ -28,21 +28,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// A runtime sets one of these in the environment of an agent whose host has faultable parts.
+// A runtime puts one of these in the agent's environment if the host must support network or disk faults.
 const (
-	// FaultableContainer: the host has a network of its own, and the device of FUSE if it needs that.
+	// FaultableContainer means that the host has its own network namespace and, if needed, the FUSE device.
 	FaultableContainer = child.FaultableVariable + "=container"
-	// FaultableChroot: descriptor 3 is a socket, which answers a line with both ends of a connection by a line with the
-	// address of its sender, or "?". Descriptor 4 is the device of FUSE.
+	// FaultableChroot means that the agent inherits two descriptors. Descriptor 3 is a socket for identifying who opened a
+	// connection: the agent writes a line with both endpoints, and the runtime replies with the sender's address, or "?".
+	// Descriptor 4 is the FUSE device.
 	FaultableChroot = child.FaultableVariable + "=chroot"
 )
 
-// faultable is the network and the file system of a host. Both are set up when the first conditions arrive, and etcd does not
-// start before.
+// faultable injects network and disk faults on a host. It is set up when the harness first sends conditions, and etcd does not
+// start until then.
 type faultable struct {
 	ready   chan struct{}
 	setUp   sync.Once
-	problem error // of setting up
+	problem error // why the setup failed
 
 	parent *Parent
 	fuse   func() (*os.File, error)
@@ -50,10 +51,10 @@ type faultable struct {
 	dir    string // where the disk is mounted
 	disk   atomic.Pointer[disk.Disk]
 
-	newShapers func() ([]*linkfault.Shaper, error) // nil: the host cannot have any
+	newShapers func() ([]*linkfault.Shaper, error) // nil if the host does not support traffic shaping
 	shapers    []*linkfault.Shaper
 	relay      network.Relay
-	relayed    bool // the network can fail, and there are no shapers
+	relayed    bool // network faults use the proxy, because there are no shapers
 }
 
 func newFaultable(parent *Parent) *faultable {
@@ -87,7 +88,7 @@ func askForSender(runtime io.ReadWriter) func(net.Conn) (string, error) {
 	}
 }
 
-// apply puts conditions in force.
+// apply activates the faults in c, replacing the previous ones.
 func (f *faultable) apply(c conditions) error {
 	first := false
 	f.setUp.Do(func() {
@@ -119,7 +120,7 @@ func (f *faultable) apply(c conditions) error {
 	return nil
 }
 
-// setUpNetwork prefers shapers to the relay, because they leave etcd its ports.
+// setUpNetwork prefers kernel traffic shaping to the proxy (f.relay), which has to take over etcd's ports.
 func (f *faultable) setUpNetwork() {
 	if f.newShapers != nil {
 		var err error
@@ -144,7 +145,7 @@ func (f *faultable) mountOwn() (*disk.Disk, error) {
 		return nil, err
 	}
 	go func() {
-		// The agent ends with its file system, so that the drill does not blame etcd for what follows.
+		// Exit with the FUSE server, so that the drill does not blame etcd for the resulting I/O errors.
 		fmt.Fprintln(os.Stderr, "firedrill agent: the FUSE server exited:", server.Wait())
 		os.Exit(1)
 	}()
@@ -170,11 +171,11 @@ func (f *faultable) measure(out io.Writer) error {
 	return errors.Join(err, json.NewEncoder(out).Encode(space))
 }
 
-// innerPorts is added to the ports of an etcd that is behind the relay.
+// innerPorts is the offset added to etcd's port numbers when the proxy listens on the original ports.
 const innerPorts = 20000
 
-// forward is a lifecycle.Forward, which also applies realhost.OverridesPath. It leaves settings that etcd refuses as they
-// are, so that etcd says what is wrong with them.
+// forward implements lifecycle.Forward: it moves etcd behind the proxy if needed, and applies the settings in
+// realhost.OverridesPath. Invalid settings are passed on unchanged, so that etcd reports the error itself.
 func (f *faultable) forward(p etcdconfig.Process) (args, env []string, closePorts func()) {
 	return f.forwardIn("", p)
 }
@@ -186,7 +187,7 @@ func (f *faultable) forwardIn(root string, p etcdconfig.Process) (args, env []st
 		return p.Args, p.Env, func() {}
 	}
 	var ports []io.Closer
-	overrides, _ := os.ReadFile(realhost.OverridesPath) // mostly there are none
+	overrides, _ := os.ReadFile(realhost.OverridesPath) // the file usually does not exist
 	changes := strings.FieldsFunc(string(overrides), func(c rune) bool { return c == '\n' })
 	for _, name := range []string{"listen-peer-urls", "listen-client-urls"} {
 		if f.relayed && config.Lookup(name).Source != etcdconfig.Default {
@@ -225,7 +226,8 @@ func copyConfig(original, to string, content []byte) error {
 	return os.Chown(to, int(owner.Uid), int(owner.Gid))
 }
 
-// forwardURLs leaves a URL as it is if the relay cannot listen there, so that etcd says what is wrong with it.
+// forwardURLs starts a proxy on each URL, and returns the URLs on which etcd must listen instead. If the proxy cannot listen on
+// a URL, the URL is left unchanged, so that etcd reports the error itself.
 func (f *faultable) forwardURLs(urls []string, ports *[]io.Closer) string {
 	for i, text := range urls {
 		u, err := url.Parse(text)

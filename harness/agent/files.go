@@ -37,8 +37,8 @@ func transfer(ctx context.Context, req request, s harness.Streams) error {
 	return zipTree(ctx, path, s.Out)
 }
 
-// writeFile writes a file by rename, so that a reader sees the whole content or the old one.
-// It does not sync: a host's power cut kills its processes and not the kernel.
+// writeFile replaces a file atomically by renaming. It does not sync, because a simulated power failure kills only processes,
+// and the kernel's page cache survives.
 func writeFile(path string, mode fs.FileMode, content io.Reader) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
@@ -62,7 +62,7 @@ func writeFile(path string, mode fs.FileMode, content io.Reader) error {
 	return nil
 }
 
-// keepOwner gives a draft the owner of the file that it replaces, because etcd may run as that user.
+// keepOwner gives the temporary file draft the owner of the file that it replaces, because etcd may run as that user.
 func keepOwner(path string, draft *os.File) {
 	var old syscall.Stat_t
 	if syscall.Stat(path, &old) == nil {
@@ -105,12 +105,13 @@ func unpackInto(dir string, r io.Reader) error {
 	if err := files.Unpack(root, r, nil); err != nil {
 		return fmt.Errorf("extract into %s: %w", dir, err)
 	}
-	// The end of an archive comes before the end of its stream.
+	// Drain the input that follows the end-of-archive marker.
 	_, err = io.Copy(io.Discard, r)
 	return err
 }
 
-// zipTree writes dir as a tar stream, without its zeros and compressed, because an engine carries bytes slowly.
+// zipTree writes dir as a tar stream. It elides runs of zeros and compresses the rest, because transfers through the container
+// engine are slow.
 func zipTree(ctx context.Context, dir string, w io.Writer) error {
 	buffered := bufio.NewWriterSize(w, 64<<10) // gzip writes 240 bytes at a time
 	zipped, err := gzip.NewWriterLevel(buffered, gzip.BestSpeed)

@@ -22,26 +22,23 @@ import (
 // errReleased is returned by the methods of a Host after Close.
 var errReleased = errors.New("the connection to the host was closed")
 
-// Host is a machine for its whole life: power and place from a runtime, all
-// else through the machine's agent. It implements harness.Host; its methods may
-// be called from several goroutines.
+// Host is the harness's handle to one machine, from creation to destruction. A runtime provides power control and addresses;
+// all other operations go through the machine's agent. Host implements harness.Host and is safe for concurrent use.
 //
-// Power changes hands one at a time. While the host is off its methods return
-// an error that wraps harness.ErrHostOff, once it is destroyed
-// harness.ErrHostGone, and harness.ErrAgentLost when the session ended by
-// itself, until the host is powered off and on again.
+// Power operations are serialized. Errors wrap harness.ErrHostOff while the host is off, and harness.ErrHostGone once it is
+// destroyed. If the session ends unexpectedly, they wrap harness.ErrAgentLost until the host is power-cycled.
 type Host struct {
 	spec      harness.HostSpec
 	power     Power
 	fullUntil atomic.Int64                   // see IsFull; in Unix seconds
-	rack      *impairments                   // nil: it has no faultable parts
+	rack      *impairments                   // nil if the host supports no network or disk faults
 	calls     atomic.Pointer[func(net.Conn)] // see realhost.Host.HandleCalls
 
 	switching sync.Mutex // held while power changes
 	telling   sync.Mutex // held while an event is delivered
 
 	mu      sync.Mutex
-	link    *link // nil: see down
+	link    *link // nil while disconnected
 	down    error // why there is no session
 	lost    chan struct{}
 	latest  lifecycle.Status
@@ -56,9 +53,8 @@ var (
 	_ optional.SlowdownMeter = (*Host)(nil)
 )
 
-// NewHost powers a machine on and returns once its agent has answered. From then on
-// spec.Event is called for everything that happens on the host, also for what happened
-// before, and etcd's log goes to spec.Log. If it fails, the machine is powered off again.
+// NewHost powers a machine on and returns once its agent has responded. spec.Event then receives every event on the host,
+// including earlier ones, and spec.Log receives etcd's log. If NewHost fails, it powers the machine off again.
 func NewHost(ctx context.Context, spec harness.HostSpec, power Power) (*Host, error) {
 	h := &Host{spec: spec, power: power, down: harness.ErrHostOff, changed: make(chan struct{})}
 	if err := h.PowerOn(ctx); err != nil {
@@ -130,7 +126,7 @@ func (h *Host) powerOn(ctx context.Context) error {
 		h.lost = lost
 	})
 	h.tell(harness.HostEvent{Kind: harness.HostPowered})
-	// They fail only with the session, of which guard tells.
+	// These calls fail only if the session has ended, which guard reports.
 	_ = l.follow(ctx, verbWatch, func(r io.Reader) { h.surely(func() { h.readStatus(l, r) }) })
 	_ = l.follow(ctx, verbLog, func(r io.Reader) { h.surely(func() { h.readLog(r) }) })
 	l.pumps.Go(func() { h.acceptCalls(l) })
@@ -142,7 +138,7 @@ func (h *Host) powerOn(ctx context.Context) error {
 		return nil
 	}
 	if err := h.rack.change(ctx, func() {}); err != nil {
-		_ = l.mux.Close() // an agent without its conditions runs nothing, and etcd must not be blamed for that
+		_ = l.mux.Close() // the agent will not start etcd without conditions, and the drill must not blame etcd for that
 		return fmt.Errorf("%w: %w", harness.ErrAgentLost, err)
 	}
 	return nil
@@ -171,8 +167,8 @@ func (h *Host) guard(l *link) {
 	}
 }
 
-// surely runs the caller's code: spec.Event, or spec.Log's Write. If that panics, nobody
-// learns any more what happens on the host. So its session ends, and Close returns the panic.
+// surely runs a function that calls spec.Event or writes to spec.Log, and recovers from a panic. Events would be lost after a
+// panic, so it then closes the session, and Close returns the panic as an error.
 func (h *Host) surely(do func()) {
 	err := crew.Caught(do)
 	if err == nil {
@@ -185,7 +181,7 @@ func (h *Host) surely(do func()) {
 	l := h.link
 	h.mu.Unlock()
 	if l != nil {
-		_ = l.mux.Close() // it always succeeds; guard tells
+		_ = l.mux.Close() // it always succeeds; guard reports the lost session
 	}
 }
 
@@ -195,7 +191,7 @@ func (h *Host) crashed() error {
 	return h.crash
 }
 
-// PowerOff is as pulling the plug: nothing is flushed. It is nil if the host is off already.
+// PowerOff simulates a power failure: nothing is flushed. It returns nil if the host is already off.
 func (h *Host) PowerOff(ctx context.Context) error {
 	h.switching.Lock()
 	defer h.switching.Unlock()
@@ -208,7 +204,7 @@ func (h *Host) PowerOff(ctx context.Context) error {
 	return h.end(ctx, "power off", h.power.PowerOff, harness.ErrHostOff, harness.HostEvent{Kind: harness.HostUnpowered})
 }
 
-// Destroy removes the machine and its disk. It is nil if it is gone already.
+// Destroy removes the machine and its disk. It returns nil if the host is already destroyed.
 func (h *Host) Destroy(ctx context.Context) error {
 	h.switching.Lock()
 	defer h.switching.Unlock()
@@ -218,7 +214,7 @@ func (h *Host) Destroy(ctx context.Context) error {
 	return h.end(ctx, "destroy", h.power.Destroy, harness.ErrHostGone, harness.HostEvent{Kind: harness.HostDestroyed})
 }
 
-// end ends the machine's life, and returns when everything from it has arrived.
+// end powers off or destroys the machine with the given function, and waits for its remaining events and log output.
 func (h *Host) end(ctx context.Context, verb string, end func(context.Context) error, state error, event harness.HostEvent) error {
 	l, lost := h.detach(harness.ErrHostOff)
 	err := end(ctx)
@@ -234,7 +230,7 @@ func (h *Host) end(ctx context.Context, verb string, end func(context.Context) e
 	return h.crashed()
 }
 
-// drainLimit is how long the rest of the log of a host without power may take to arrive.
+// drainLimit is how long to wait for remaining log output after a power-off.
 const drainLimit = time.Second
 
 // drain lets the session end by itself, so that what etcd had logged arrives.
@@ -249,7 +245,7 @@ func (h *Host) drain(ctx context.Context, l *link) {
 	}
 }
 
-// forget ends a session and waits for what followed it.
+// forget closes a session and waits for the goroutines that serve it.
 func forget(l *link, lost <-chan struct{}) {
 	if l != nil {
 		l.close()
@@ -259,9 +255,9 @@ func forget(l *link, lost <-chan struct{}) {
 	}
 }
 
-// Close releases the session without touching the machine, which may then
-// live on (a container, for 20 seconds unless its rack keeps it) or not (a process, whose
-// lifeline the session is). The error is a panic in what spec.Event or spec.Log did.
+// Close closes the session without powering the machine off. A container keeps running for 20 seconds, or longer if its rack
+// keeps it. A host of the process runtime exits with its session. Close returns an error only if spec.Event or spec.Log
+// panicked.
 func (h *Host) Close() error {
 	h.switching.Lock()
 	defer h.switching.Unlock()
@@ -290,7 +286,7 @@ func (h *Host) set(change func()) {
 	h.wake()
 }
 
-// wake is called with mu held.
+// wake notifies the goroutines that wait on h.changed. The caller holds mu.
 func (h *Host) wake() {
 	close(h.changed)
 	h.changed = make(chan struct{})
@@ -311,13 +307,13 @@ func (h *Host) readStatus(l *link, r io.Reader) {
 	for all := json.NewDecoder(r); ; {
 		var n lifecycle.Status
 		if err := all.Decode(&n); err != nil {
-			return // the session ended; guard tells
+			return // the session ended, which guard reports
 		}
 		h.learn(n)
 		switch {
 		case n.Event == nil:
 		case n.Event.Kind == harness.HostUnpowered:
-			go h.finishShutdown(l, *n.Event) // it waits for this goroutine
+			go h.finishShutdown(l, *n.Event) // a direct call would deadlock, because it waits for this goroutine
 		default:
 			h.tell(*n.Event)
 		}
@@ -342,8 +338,7 @@ func (h *Host) readLog(r io.Reader) {
 	if _, err := io.Copy(w, r); err == nil {
 		return
 	}
-	// The session ended, or the log's reader is broken. In that case what comes
-	// is thrown away, so that nothing waits for a reader that will not read.
+	// Either the session ended or writing to spec.Log failed. Discard further output, so that the sender does not block.
 	_, _ = io.Copy(io.Discard, r)
 }
 

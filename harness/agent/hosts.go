@@ -14,33 +14,31 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 )
 
-// errRackClosed is returned for hosts that are wanted after Close.
+// errRackClosed is returned when a host is requested after Close.
 var errRackClosed = errors.New("the drill's hosts have been shut down")
 
-// Hosts is the hosts of one rack, by name, each in a place P: the addresses
-// that a runtime gave it. A name keeps its place when its host is destroyed, so
-// that a new host of the old name stands where the old one stood. Hosts of
-// different names come up in parallel. The zero value is ready for use.
+// Hosts tracks the hosts of one drill by name. Each name has a place of type P, which holds the addresses that the runtime
+// assigned. The place outlives the host, so a replacement with the same name gets the same addresses. Hosts with different
+// names can be provisioned in parallel. The zero value is ready for use.
 type Hosts[P any] struct {
 	mu     sync.Mutex
 	closed bool
 	slots  map[string]*slot[P]
-	taken  int // places that were ever made
+	taken  int // number of places allocated so far
 
 	impairments impairments
 }
 
-// slot is where a host stands. Its mutex is held while a host is put there.
+// slot holds the place and the current host for one name. Its mutex is held during provisioning.
 type slot[P any] struct {
 	place P
 	mu    sync.Mutex
-	host  *Host // nil: none came up yet
+	host  *Host // nil until a host has started
 }
 
-// Provision puts a host into its name's place. For a new name, find makes the
-// place, told how many there are; it is not called twice at a time. build
-// returns the host powered on, or leaves nothing behind. It is an error if there
-// is a host of this name that was not destroyed.
+// Provision creates a host. If the name is new, it calls find with the number of places allocated so far to allocate another;
+// calls to find are serialized. build must return a running host, or clean up after its failure. Provision fails if a host with
+// this name exists and has not been destroyed.
 func (r *Hosts[P]) Provision(ctx context.Context, spec harness.HostSpec, find func(taken int) (P, error), build func(P) (*Host, error)) (harness.Host, error) {
 	host, err := r.provision(ctx, spec.Name, find, build)
 	if err != nil {
@@ -62,7 +60,7 @@ func (r *Hosts[P]) provision(ctx context.Context, name string, find func(int) (P
 	if s.host != nil && !s.host.gone() {
 		return nil, errors.New("a host with this name already exists")
 	}
-	if r.isClosed() { // while we waited for our turn
+	if r.isClosed() { // Close may have been called while we waited for the lock
 		return nil, errRackClosed
 	}
 	if ctx.Err() != nil {
@@ -74,7 +72,7 @@ func (r *Hosts[P]) provision(ctx context.Context, name string, find func(int) (P
 	}
 	if host.spec.Faultable != (harness.Faultable{}) {
 		host.rack = &r.impairments
-		if err := host.Heal(ctx); err != nil { // the others learn its address, and it learns their faults
+		if err := host.Heal(ctx); err != nil { // sends all current addresses and faults to every host
 			return nil, errors.Join(err, host.Destroy(context.WithoutCancel(ctx)))
 		}
 	}
@@ -109,7 +107,7 @@ func (r *Hosts[P]) isClosed() bool {
 	return r.closed
 }
 
-// Place is where a host of this name stands, or stood.
+// Place returns the addresses assigned to a name, even if its host has been destroyed.
 func (r *Hosts[P]) Place(name string) (place P, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -119,9 +117,8 @@ func (r *Hosts[P]) Place(name string) (place P, ok bool) {
 	return place, false
 }
 
-// Close ends every host, all at once, and releases the sessions to them. There
-// are no new hosts from here on. again is true if it was called before: nothing
-// was done then. places are all that were ever found, for their giving back.
+// Close calls end for all hosts in parallel, closes their sessions, and prevents further provisioning. It returns the places so
+// that the caller can release them. Later calls do nothing, and set again to true.
 func (r *Hosts[P]) Close(end func(*Host) error) (places []P, again bool, err error) {
 	r.mu.Lock()
 	if r.closed {

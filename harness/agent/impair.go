@@ -18,7 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
-// conditions are what an agent needs to know of the impairments in its rack.
+// conditions describes the active network and disk faults to one agent.
 type conditions struct {
 	Parts   harness.Faultable
 	Address string
@@ -26,9 +26,10 @@ type conditions struct {
 	Disk    harness.DiskFault
 }
 
-// impairments are those of all hosts of a rack. They are kept on our side, because they outlast a reboot.
+// impairments holds the active network and disk faults of all hosts in a drill. The harness stores them, because they must
+// survive a host's reboot.
 type impairments struct {
-	mu sync.Mutex // also held while they are sent, so that no agent gets older ones last
+	mu sync.Mutex // also held while sending, so that agents receive updates in order
 	of map[*Host][]harness.Impairment
 }
 
@@ -48,8 +49,9 @@ func (h *Host) Impair(ctx context.Context, i harness.Impairment) error {
 	return h.rack.change(ctx, func() { h.rack.of[h] = append(h.rack.of[h], i) })
 }
 
-// IsFull reports whether an impairment explains that etcd found no space: it limits the host's file system, or did so a
-// moment ago, because etcd's log arrives late. It explains nothing if the real disk is full too.
+// IsFull reports whether an injected fault explains a "no space" error from etcd. That is the case while a fault limits the
+// host's disk space, and shortly afterwards, because etcd's log arrives late. IsFull returns false if the real disk is also
+// full.
 func (h *Host) IsFull() bool {
 	if time.Now().Unix() >= h.fullUntil.Load() {
 		return false
@@ -60,10 +62,10 @@ func (h *Host) IsFull() bool {
 	return err != nil || space.RealFree >= walSegment
 }
 
-// walSegment is the most that etcd asks of a disk at once, in bytes.
+// walSegment is the size in bytes of a write-ahead log segment, etcd's largest single allocation.
 const walSegment = 64_000_000
 
-// DiskSpace measures the disk that can fail.
+// DiskSpace returns the usage of the host's fault-injection file system.
 func (h *Host) DiskSpace(ctx context.Context) (space diskspace.Usage, err error) {
 	var text bytes.Buffer
 	if _, err := h.ask(ctx, "measure the disk of", request{Verb: verbDiskSpace}, harness.Streams{Out: &text}); err != nil {
@@ -82,7 +84,7 @@ func (h *Host) Heal(ctx context.Context) error {
 	return h.rack.change(ctx, func() { h.rack.of[h] = nil })
 }
 
-// Impairments returns those that are in force.
+// Impairments returns the host's active impairments.
 func (h *Host) Impairments() []harness.Impairment {
 	if h.rack == nil {
 		return nil
@@ -92,8 +94,8 @@ func (h *Host) Impairments() []harness.Impairment {
 	return slices.Clone(h.rack.of[h])
 }
 
-// change changes the impairments, and sends them to every host that is on. It goes on if the caller hangs up, because
-// hosts must not disagree about a link.
+// change modifies the impairments and sends the result to every running host. It ignores the cancellation of ctx, because all
+// hosts must agree on the state of each link.
 func (r *impairments) change(ctx context.Context, change func()) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()

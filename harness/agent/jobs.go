@@ -22,8 +22,8 @@ type jobs struct {
 // maxCommand is how many characters of a command are reported.
 const maxCommand = 200
 
-// keep lets a command's background jobs run on. done is closed when they have ended, and end ends them. They count as
-// running until etcd's state shows their effect.
+// keep tracks the background jobs that a command left running. done is closed when they have exited, and end stops them. They
+// are reported as running until etcd's state reflects their effects.
 func (j *jobs) keep(command string, done <-chan struct{}, end func()) {
 	command = words.Clip(command, maxCommand)
 	j.change(func() { j.left = append(j.left, command) })

@@ -20,11 +20,12 @@ import (
 // link is one session with an agent, as the client sees it.
 type link struct {
 	mux   *yamux.Session
-	pumps sync.WaitGroup // read etcd's status and log
-	cut   atomic.Bool    // the session was ended because the agent took nothing in
+	pumps sync.WaitGroup // the goroutines that read from the agent
+	cut   atomic.Bool    // the session was closed because the agent stopped reading
 }
 
-// shakeHands makes a link of a session. It closes the session if it fails.
+// shakeHands performs the handshake on a session, and checks that the agent is from the same build. It closes the session on
+// failure.
 func shakeHands(ctx context.Context, session io.ReadWriteCloser) (*link, error) {
 	forget := context.AfterFunc(ctx, func() { _ = session.Close() })
 	defer forget()
@@ -54,14 +55,12 @@ func shakeHands(ctx context.Context, session io.ReadWriteCloser) (*link, error) 
 // errNoReply means that the link broke before the agent replied.
 var errNoReply = errors.New("the session ended before the agent replied")
 
-// cutLimit is how long a request may hold on after ctx has ended. An agent that
-// takes nothing in (a frozen one, with the pipe to it full) holds up whatever
-// writes to the session, the closing of a stream included, and yamux gives up
-// after muxConfig's hour. It is longer than relay.HangUpLimit: an agent that merely
-// does not reply costs the request and not the session.
+// cutLimit is how long a cancelled request may stay blocked before the session is closed. If the agent is frozen and the pipe
+// to it is full, every write blocks, including the one that closes a stream, and yamux times out only after an hour (see
+// muxConfig). cutLimit is longer than relay.HangUpLimit, so that an agent that reads but does not reply fails only the request.
 const cutLimit = 2 * relay.HangUpLimit
 
-// limit ends the session if a request is not over cutLimit after ctx has ended.
+// limit closes the session unless over is called within cutLimit after ctx is done.
 func (l *link) limit(ctx context.Context) (over func()) {
 	done := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
@@ -75,11 +74,10 @@ func (l *link) limit(ctx context.Context) (over func()) {
 	return func() { stop(); close(done) }
 }
 
-// ask makes one request, with these streams, and returns the code with which it ended.
-// When ctx ends, it hangs up, and the agent has relay.HangUpLimit to end what it does. If the agent
-// does not even read that, the session is given up.
+// ask sends one request with the given streams, and returns its result code. When ctx is done, ask cancels the request, and the
+// agent has relay.HangUpLimit to stop. If the agent does not even read the cancellation, the session is closed.
 func (l *link) ask(ctx context.Context, req request, s harness.Streams) (code int, err error) {
-	defer l.limit(ctx)() // the last to be undone: closing the stream may hang too
+	defer l.limit(ctx)() // runs last, because closing the stream may also block
 	stream, err := l.open(req)
 	if err != nil {
 		return 0, l.blame(ctx, err)
@@ -91,7 +89,7 @@ func (l *link) ask(ctx context.Context, req request, s harness.Streams) (code in
 		return code, nil
 	case !errors.As(err, &told):
 		return code, l.blame(ctx, err)
-	case req.Verb == verbRun, req.Verb == verbExec: // a command has no error, unless the agent or its session ends
+	case req.Verb == verbRun, req.Verb == verbExec: // commands return an error only if the agent or the session ends
 		return code, l.blame(ctx, errNoReply)
 	}
 	return code, remoteError{text: told.Text, errno: syscall.Errno(code)}
@@ -110,7 +108,7 @@ func (l *link) open(req request) (*yamux.Stream, error) {
 	return stream, nil
 }
 
-// blame returns why a request broke off.
+// blame returns the underlying cause of a failed request.
 func (l *link) blame(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil && l.cut.Load():
@@ -123,8 +121,8 @@ func (l *link) blame(ctx context.Context, err error) error {
 	return err
 }
 
-// follow makes a request that has no end, and has its stream read by read. ctx
-// bounds the making alone.
+// follow starts a streaming request, and calls read with the stream in a new goroutine. ctx applies only to sending the
+// request.
 func (l *link) follow(ctx context.Context, verb verb, read func(io.Reader)) error {
 	defer l.limit(ctx)()
 	stream, err := l.open(request{Verb: verb})

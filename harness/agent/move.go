@@ -7,8 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Move assigns a new place to a host, which must be off. move gets the number of places used so far, so that it does not
-// reuse one. It never runs at the same time as Provision's find.
+// Move assigns new addresses (a place) to a host, which must be off. The move function receives the number of places allocated
+// so far, so that it can choose an unused one. It never runs concurrently with Provision's find function.
 func (r *Hosts[P]) Move(name string, move func(old P, taken int) (P, error)) error {
 	if err := r.move(name, move); err != nil {
 		return fmt.Errorf("give %s a new address: %w", name, err)

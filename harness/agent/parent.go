@@ -6,17 +6,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 )
 
-// Parent is the thread that processes are started from which must die with us.
-// The kernel sends a parent-death signal when the *thread* that forked ends, not
-// the process, and the Go runtime ends idle threads as it likes: a child forked
-// from an arbitrary thread could be killed in the middle of its work. A locked
-// thread ends with its goroutine, so a Parent is closed last.
+// Parent is a dedicated OS thread for starting child processes that must die with this process. The kernel sends the
+// parent-death signal when the forking thread exits, not the process. The Go runtime may terminate other threads, so a child
+// forked from an arbitrary thread could be killed early. Closing a Parent ends its thread, so close it last.
 type Parent struct {
 	jobs chan func()
 	done chan struct{}
 }
 
-// NewParent makes one. The caller closes it.
+// NewParent starts the thread. The caller must call Close.
 func NewParent() *Parent {
 	p := &Parent{jobs: make(chan func()), done: make(chan struct{})}
 	go func() {
@@ -29,16 +27,15 @@ func NewParent() *Parent {
 	return p
 }
 
-// Start runs start, which starts a process, on the parent's thread. A panic in
-// it is the error.
+// Start calls start, which starts a process, on the Parent's thread. A panic is returned as an error.
 func (p *Parent) Start(start func() error) error {
 	ended := make(chan error)
 	p.jobs <- func() { ended <- crew.Surely(start) }
 	return <-ended
 }
 
-// Close ends the thread, and with it every process it started. (Not if it is
-// the process's first thread, which the Go runtime only parks.)
+// Close ends the thread, which kills every process that it started. The exception is a Parent that runs on the main thread,
+// which the Go runtime parks instead of terminating.
 func (p *Parent) Close() {
 	close(p.jobs)
 	<-p.done

@@ -7,18 +7,16 @@ import (
 	"os"
 )
 
-// Placer is a Power whose disk is in our reach, so that a file need not go through the
-// session to the agent.
+// Placer is implemented by a Power whose file system the harness can access directly, so that files need not be uploaded
+// through the agent.
 type Placer interface {
-	// Place puts the file at a path of the host, in place of what is there, as a
-	// link to it where that can be had, else as a copy. The file is read from its
-	// beginning, and not changed but for its mode and number of links.
+	// Place puts file at path on the host, replacing any existing file. It creates a hard link if possible, and otherwise
+	// copies the whole file. Only the source's mode and link count may change.
 	Place(ctx context.Context, path string, mode fs.FileMode, file *os.File) error
 }
 
-// Place puts a file of ours on the host, as Upload does. Where the host's disk is in our
-// reach it takes no time, but then both may be the same file, and a write to one changes
-// the other. So it is for files that only we use.
+// Place is like Upload, but creates a hard link if the harness can access the host's file system. A write on the host may
+// therefore modify the source, so use Place only for files that are private to firedrill.
 func (h *Host) Place(ctx context.Context, path string, mode fs.FileMode, file *os.File) error {
 	if p, ok := h.power.(Placer); ok {
 		if l, why := h.session(); l == nil {
@@ -33,6 +31,6 @@ func (h *Host) Place(ctx context.Context, path string, mode fs.FileMode, file *o
 	if err != nil {
 		return h.wrap("place "+path+" on", err)
 	}
-	// A reader of its own: the same file may be on its way to other hosts.
+	// Use an independent offset, because the same file may be uploaded to other hosts concurrently.
 	return h.Upload(ctx, path, mode, io.NewSectionReader(file, 0, info.Size()))
 }

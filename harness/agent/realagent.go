@@ -32,13 +32,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// runReal is the whole life of the agent of a real host or the workstation. It ends with the host's power.
+// runReal is the agent's main function in a system container (a host or the workstation). It runs until the host is powered
+// off.
 func runReal(of realhost.Boot) error {
 	if err := checkStartedByBoot(); err != nil {
 		return err
 	}
 	unix.Umask(0o022)
-	runtime.GOMAXPROCS(1) // it passes each request of a client on, and waking a second thread costs more than that
+	runtime.GOMAXPROCS(1) // relaying a client request costs less than waking a second thread
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
 	calls, err := listenForAll(realhost.BastionSocket)
@@ -82,10 +83,11 @@ func runReal(of realhost.Boot) error {
 	return accept(a.power, handover.Listener{Listener: sessions}, a)
 }
 
-// kubeletSocket is for root alone, like containerd's, because the agent's umask lets nobody else write to it.
+// kubeletSocket is the simulated kubelet's socket. The agent's umask restricts it to root, like containerd's socket.
 const kubeletSocket = realhost.RunDir + "/kubelet.sock"
 
-// newRealKubelet returns the kubelet of a real host. It answers its units and crictl for the life of the process.
+// newRealKubelet returns the simulated kubelet for a system container. It serves the stub units and crictl until the process
+// exits.
 func newRealKubelet(config kubelet.Config, of realhost.Boot) *kubelet.Kubelet {
 	listener, err := listen(kubeletSocket)
 	if err != nil {
@@ -96,7 +98,7 @@ func newRealKubelet(config kubelet.Config, of realhost.Boot) *kubelet.Kubelet {
 	return k
 }
 
-// onNode completes the configuration for a real host.
+// onNode completes the kubelet configuration for a system container.
 func onNode(config kubelet.Config, of realhost.Boot) kubelet.Config {
 	_, later := os.Stat(realhost.FirstBootPath)
 	config.ManifestDir = path.Dir(cmp.Or(of.Manifest, harness.ManifestPath))
@@ -104,7 +106,7 @@ func onNode(config kubelet.Config, of realhost.Boot) kubelet.Config {
 	return config
 }
 
-// balanceAPIServers makes this machine the control-plane endpoint of real nodes, if there are any.
+// balanceAPIServers makes this machine the control-plane endpoint of the Kubernetes nodes, if there are any.
 func balanceAPIServers(ctx context.Context, nodes []string) error {
 	if nodes == nil {
 		return nil
@@ -121,12 +123,12 @@ func balanceAPIServers(ctx context.Context, nodes []string) error {
 	return nil
 }
 
-// inheritedDisk returns the disk that the boot has mounted. Its server's streams are the descriptors 3 and 4.
+// inheritedDisk connects to the FUSE server that was started at boot, through the inherited descriptors 3 and 4.
 func inheritedDisk() (*disk.Disk, error) {
 	syscall.CloseOnExec(3)
 	syscall.CloseOnExec(4)
 	go func() {
-		// The agent ends with its file system, so that the drill does not blame etcd for what follows.
+		// Exit with the FUSE server, so that the drill does not blame etcd for the resulting I/O errors.
 		for hangUp := []unix.PollFd{{Fd: 4}}; hangUp[0].Revents == 0; {
 			_, _ = unix.Poll(hangUp, -1) // it fails when a signal arrives
 		}
@@ -147,7 +149,7 @@ func listenForAll(socket string) (net.Listener, error) {
 	return listener, os.Chmod(socket, 0o666)
 }
 
-// forwardCall passes a connection on to the session, as a stream.
+// forwardCall tunnels a local connection to the harness, as a new stream of the session.
 func (a *Agent) forwardCall(call net.Conn) {
 	if mux := a.session.Load(); mux != nil {
 		if stream, err := mux.OpenStream(); err == nil {
@@ -168,11 +170,11 @@ func (a *Agent) dialFor(ctx context.Context, stream net.Conn, address string) {
 	realhost.Join(conn, stream)
 }
 
-// shutdownLimit is how long a host that has shut down waits for its etcd, and for a session to cut its power.
+// shutdownLimit is how long the agent waits after a shutdown for etcd to exit, and for the harness to power the host off.
 const shutdownLimit = 30 * time.Second
 
-// runUntilShutdown runs the supervisor until process 1 sends its last SIGTERM, and reports that the host has shut down.
-// It ignores the signals of others.
+// runUntilShutdown runs the supervisor until systemd sends the final SIGTERM of a shutdown, and then reports the shutdown to
+// the harness. Signals at any other time are ignored.
 func (a *Agent) runUntilShutdown(signals <-chan os.Signal) {
 	up, shutDown := context.WithCancel(a.power)
 	event := &harness.HostEvent{Kind: harness.HostUnpowered, Text: shutsDown}
@@ -190,7 +192,7 @@ func (a *Agent) runUntilShutdown(signals <-chan os.Signal) {
 	}()
 	a.supervisor.Run(up, a.power)
 	<-up.Done()
-	_ = a.faultable.sync() // a disk that fails loses its cache
+	_ = a.faultable.sync() // under a disk fault, unsynced data is lost
 	a.history.Record(nil, event)
 	<-a.power.Done()
 	os.Exit(0)
@@ -209,5 +211,5 @@ func (noEtcd) Signal(context.Context, syscall.Signal) error { return errNoEtcd }
 func (noEtcd) StartEtcd(context.Context) error              { return errNoEtcd }
 func (noEtcd) StopEtcd(context.Context) error               { return errNoEtcd }
 
-// refresher is a supervisor that must be asked before its history is up to date.
+// refresher is a supervisor whose history may be stale until Refresh is called.
 type refresher interface{ Refresh(context.Context) }

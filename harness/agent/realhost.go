@@ -48,7 +48,7 @@ func (h *Host) acceptCalls(l *link) {
 	}
 }
 
-// Dial connects to a TCP address of the host, through its agent. ctx bounds the dialling alone.
+// Dial connects to a TCP address on the host, through its agent. ctx applies only to establishing the connection.
 func (h *Host) Dial(ctx context.Context, address string) (net.Conn, error) {
 	doing := "connect to " + address + " on"
 	l, why := h.session()

@@ -21,18 +21,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// realMain runs the modes of `firedrill agent` on real hosts. Package shim has run two more before main.
+// realMain runs the modes of `firedrill agent` in system containers. Package shim handles two more modes, before main runs.
 //
 //	boot                  the container's entrypoint
 //	boot-inside           the first process of a host with a user namespace
-//	probe                 an entrypoint that tries whether a host can have a user namespace
+//	probe                 an entrypoint that tests whether a host can have a user namespace
 //	power-off             cuts the power of such a host
 //	erase                 also removes its disk
 //	real                  the agent
 //	enter …               what an engine's exec runs: a command, or the relay to the agent
 //	kubelet, containerd   the programs of these units, which ignore their arguments
 //	crictl …
-//	runc …                the runc of a real node, and of Docker
+//	runc …                the runc wrapper for Kubernetes nodes and Docker hosts
 func realMain(mode string, args []string) (status int, ran bool) {
 	var err error
 	switch mode {
@@ -80,8 +80,8 @@ func bootReal(b realhost.Boot) error {
 	return realboot.Run(b)
 }
 
-// enter becomes a command on the machine, without the capabilities that an engine's exec has. Without a command, it relays
-// to the agent.
+// enter executes a command on the machine, without the extra capabilities that docker exec grants. If argv is empty, it
+// connects the standard streams to the agent instead.
 func enter(b realhost.Boot, argv []string) error {
 	if b.UserNamespace && len(argv) > 0 {
 		return realboot.Enter(argv)

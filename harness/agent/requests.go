@@ -47,9 +47,8 @@ func (h *Host) whyNoReply(l *link) error {
 	return harness.ErrAgentLost
 }
 
-// Run runs a POSIX sh script on the host, in its root directory. The shell and
-// the commands are the agent's own (see internal/shell), then programs of the host.
-// What the script leaves running in the background is ended with it.
+// Run runs a POSIX sh script in the host's root directory, using the agent's shell (see internal/shell). Built-in commands take
+// precedence over the host's programs. Background jobs are killed when the script ends.
 func (h *Host) Run(ctx context.Context, script string) (harness.Output, error) {
 	began := time.Now()
 	var stdout, stderr relay.Clip
@@ -62,14 +61,12 @@ func (h *Host) Run(ctx context.Context, script string) (harness.Output, error) {
 	}, err
 }
 
-// Exec runs one command on the host, in its root directory: argv is its words, as
-// a script would find them in "$@". It is one of the shell's own, one of the agent's
-// (see internal/shell), or a program of the host, in this order. What a script leaves
-// running in the background goes on: see harness.EtcdState.LeftRunning.
+// Exec runs the command argv in the host's root directory. The command is looked up among the shell's builtins, then the
+// agent's commands (see internal/shell), then the host's programs. Background jobs keep running: see
+// harness.EtcdState.LeftRunning.
 //
-// When ctx ends, the agent has a few seconds to end the command and to report its code, which
-// is 0 otherwise. A command that fails is not an error: it has an exit status and its
-// standard error.
+// When ctx is done, the agent has a few seconds to stop the command and report its exit status; if it does not, code is 0. A
+// nonzero exit status is not an error.
 func (h *Host) Exec(ctx context.Context, argv []string, s harness.Streams) (code int, err error) {
 	if len(argv) == 0 {
 		return 0, h.wrap("run a command on", errors.New("no command specified"))
@@ -99,9 +96,8 @@ func (h *Host) Download(ctx context.Context, path string, w io.Writer) error {
 	return err
 }
 
-// DownloadTree writes dir as a tar stream, names relative to dir. On error,
-// what was written is not the whole tree. etcd may be at work in dir: files
-// that vanish meanwhile are left out, files that grow are cut.
+// DownloadTree writes dir as a tar stream, with names relative to dir. On error, the output is incomplete. etcd may be writing
+// to dir: files that disappear are omitted, and files that grow are truncated.
 func (h *Host) DownloadTree(ctx context.Context, dir string, w io.Writer) error {
 	doing := "download the directory " + dir + " from"
 	zipped, received := io.Pipe()
@@ -127,9 +123,8 @@ func unzip(w io.Writer, r io.Reader) error {
 	return restoreZeros(w, zipped)
 }
 
-// Signal sends a signal to the etcd process. It is an error if none runs. With
-// SIGSTOP or SIGCONT it returns when etcd is seen paused or running on; with
-// any other signal when it was sent.
+// Signal sends a signal to etcd, and fails if etcd is not running. For SIGSTOP and SIGCONT it waits until etcd has paused or
+// resumed.
 func (h *Host) Signal(ctx context.Context, sig syscall.Signal) error {
 	_, err := h.ask(ctx, fmt.Sprintf("send signal %q to etcd on", sig), request{Verb: verbSignal, Signal: int(sig)}, harness.Streams{})
 	return err
@@ -150,7 +145,7 @@ func (h *Host) Etcd(ctx context.Context) (harness.EtcdState, error) {
 	return n.State, nil
 }
 
-// Slowdown returns how many times longer than its CPU time a short computation takes on the host.
+// Slowdown returns the ratio of elapsed time to CPU time for a short computation on the host.
 func (h *Host) Slowdown(ctx context.Context) (factor int, err error) {
 	var text bytes.Buffer
 	if _, err := h.ask(ctx, "measure the slowdown of", request{Verb: verbSlowdown}, harness.Streams{Out: &text}); err != nil {
@@ -159,11 +154,8 @@ func (h *Host) Slowdown(ctx context.Context) (factor int, err error) {
 	return strconv.Atoi(text.String())
 }
 
-// AwaitEtcd waits until etcd's state satisfies cond. It sees every state that
-// is current when it looks, the first as of after the call began, but of several
-// in quick succession perhaps only the last: conditions on what only ever grows
-// (Starts, Exits) cannot be missed. What a script or an upload that has returned
-// did to the manifest is in the state already.
+// AwaitEtcd waits until etcd's state satisfies cond. It begins with a fresh state, which reflects the manifest changes of all
+// completed scripts and uploads. It may skip short-lived states, but a condition on a counter (Starts, Exits) cannot be missed.
 func (h *Host) AwaitEtcd(ctx context.Context, what string, cond func(harness.EtcdState) bool) (harness.EtcdState, error) {
 	doing := "await " + what + " on"
 	if _, err := h.Etcd(ctx); err != nil && ctx.Err() == nil {

@@ -23,9 +23,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// RunOnStdio is the whole life of an agent whose session is its standard input
-// and output. When the session ends, so does the host: all that runs on it is
-// killed, and RunOnStdio returns nil. When ctx ends, etcd is stopped in order first.
+// RunOnStdio runs an agent that serves one session on standard input and output. When the session ends, it kills all of the
+// host's processes and returns nil. When ctx is done, it first stops etcd gracefully.
 func RunOnStdio(ctx context.Context, opt ServeOptions) error {
 	unix.Umask(0o022)
 	emptyVolatile(lifecycle.Volatile...)
@@ -37,7 +36,7 @@ func RunOnStdio(ctx context.Context, opt ServeOptions) error {
 	defer a.Close()
 	var work sync.WaitGroup
 	work.Go(func() {
-		_ = a.Run(ctx) // it refuses only a closed agent
+		_ = a.Run(ctx) // it fails only if the agent is closed
 		if ctx.Err() != nil {
 			_ = session.Close()
 		}
@@ -55,10 +54,9 @@ func (s stream) Read(p []byte) (int, error)  { return s.in.Read(p) }
 func (s stream) Write(p []byte) (int, error) { return s.out.Write(p) }
 func (s stream) Close() error                { return errors.Join(s.in.Close(), s.out.Close()) }
 
-// stdio takes the standard streams as a session. They are moved to other
-// descriptors: nothing that is printed by mistake may get into the session, and
-// a write to a *standard output* that is closed would end us with SIGPIPE. They
-// are made non-blocking, so that closing them unblocks a reader.
+// stdio returns standard input and output as a session. It moves them to other descriptors, so that stray output cannot corrupt
+// the session, and because a write to a broken descriptor 1 would kill the process with SIGPIPE. They are made non-blocking, so
+// that closing them unblocks a reader.
 func stdio() (stream, error) {
 	var moved [2]*os.File
 	for fd := range moved {
@@ -82,11 +80,9 @@ func stdio() (stream, error) {
 	return stream{in: moved[0], out: moved[1]}, nil
 }
 
-// RunOnSocket is the whole life of an agent that outlives its sessions: a
-// container's main process, which is reached through a Unix socket. One
-// session is served at a time; a new one takes the place of the old. It ends
-// when ctx does: etcd is stopped in order, then all else is killed. It also ends, and
-// kills everything at once, if the harness is silent for 20 seconds and has not kept the host.
+// RunOnSocket runs an agent as a container's main process, accepting sessions on a Unix socket. A new session replaces the
+// previous one. When ctx is done, it stops etcd gracefully and then kills all other processes. If the harness sends no
+// heartbeat for 20 seconds and has not asked to keep the host, it kills everything at once and returns.
 func RunOnSocket(ctx context.Context, path string, opt ServeOptions) error {
 	unix.Umask(0o022)
 	emptyVolatile(lifecycle.Volatile...)
@@ -100,7 +96,7 @@ func RunOnSocket(ctx context.Context, path string, opt ServeOptions) error {
 	defer stop()
 	var work sync.WaitGroup
 	work.Go(func() {
-		_ = a.Run(ctx) // it refuses only a closed agent
+		_ = a.Run(ctx) // it fails only if the agent is closed
 		_ = listener.Close()
 		stop()
 	})
@@ -118,7 +114,7 @@ func listen(path string) (net.Listener, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}
-	// The disk outlives power cuts, and so does a socket's name on it.
+	// Remove a stale socket from before a power failure.
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
 	}
@@ -161,9 +157,8 @@ func relayStdio(conn *net.UnixConn) error {
 		_, _ = io.Copy(conn, os.Stdin)
 		_ = conn.CloseWrite()
 	}()
-	// The process ends with this; the other direction may wait on a silent
-	// standard input for ever. Not through os.File.ReadFrom: it splices, and turns in a
-	// circle for as long as a pipe that blocks is full (internal/poll, splicePump).
+	// Do not wait for the other direction, which may block on standard input forever. The wrapper hides os.File.ReadFrom, whose
+	// splice loop spins while a blocking pipe is full (internal/poll, splicePump).
 	_, err := io.Copy(struct{ io.Writer }{os.Stdout}, conn)
 	return err
 }
@@ -192,7 +187,7 @@ func dial(path string, limit time.Duration) (conn *net.UnixConn, err error) {
 //	firedrill agent attach PATH        relay the standard streams to that socket
 //	firedrill agent disk DIR           the file system of a disk that can fail
 //
-// SIGTERM and SIGINT stop etcd in order and then the agent. Real hosts have more modes: see realMain.
+// SIGTERM and SIGINT stop etcd gracefully, and then the agent. System containers have more modes: see realMain.
 func Main(args []string) (status int, ran bool) {
 	if len(args) < 3 || args[1] != "agent" {
 		return 0, false

@@ -17,7 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// superviseReal gives the agent of a real host or of the workstation its supervisor.
+// superviseReal sets up the supervisor that matches how a system container runs etcd.
 func (a *Agent) superviseReal(of realhost.Boot) error {
 	switch of.Supervisor {
 	case layout.Systemd:
@@ -32,7 +32,7 @@ func (a *Agent) superviseReal(of realhost.Boot) error {
 	return balanceAPIServers(a.power, of.Nodes)
 }
 
-// setSupervisor also begins the search for etcds that the supervisor does not know.
+// setSupervisor installs s, and starts scanning for etcd processes that s does not know.
 func (a *Agent) setSupervisor(s supervisor, history *lifecycle.History, knows func(pid int) bool) {
 	a.supervisor = s
 	a.history = history

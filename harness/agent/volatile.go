@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// emptyVolatile empties directories, because a machine loses them with its power. It leaves other file systems that an
-// engine has mounted in them. Every runtime makes the directory of ownProgram, so a machine without it keeps its files.
+// emptyVolatile empties directories such as /tmp, as a reboot would. It skips file systems that are mounted inside them. As a
+// safeguard, it does nothing unless the directory of ownProgram exists, which every runtime creates on a drill's hosts.
 func emptyVolatile(dirs ...string) {
 	if _, err := os.Stat(path.Dir(ownProgram)); err != nil {
 		return

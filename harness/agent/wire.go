@@ -23,10 +23,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
-// A request is a stream of its own. It begins with a 32-bit big-endian length and that
-// many bytes of JSON. The rest is a relay's: files and their trees are its input or its
-// output. Only etcd's status and log, which have no end, and a dialled connection follow the request as they are. A stream
-// that the agent opens is a connection to realhost.BastionSocket.
+// Each request uses its own yamux stream, which begins with a 32-bit big-endian length and that many bytes of JSON. The rest of
+// the stream uses the framing of package relay, with files and archives as input or output. The exceptions are watch, log and
+// dial, whose data follows unframed. A stream that the agent opens carries a connection to realhost.BastionSocket.
 const (
 	greeting   = "firedrill agent, protocol 3"
 	maxGreeted = 512 // bytes of the first line that are read at most
@@ -96,7 +95,7 @@ func readRequest(r io.Reader) (req request, err error) {
 	return req, json.NewDecoder(io.LimitReader(r, int64(size))).Decode(&req)
 }
 
-// readGreeting reads the first line of a session. Its error quotes anything but the greeting.
+// readGreeting reads the first line of a session. If the line is not the expected greeting, the error quotes it.
 func readGreeting(r io.Reader) error {
 	// One byte at a time: what follows the line belongs to the session.
 	line, err := bufio.NewReaderSize(io.LimitReader(oneByte{r}, maxGreeted), 16).ReadString('\n')
@@ -147,8 +146,8 @@ func build() string {
 	return text
 }
 
-// muxConfig is how both sides multiplex. Nothing times out on its own: an agent
-// starved by a busy machine is slow, not lost, and its death ends the stream.
+// muxConfig returns the yamux configuration for both sides. Timeouts are effectively disabled, so that a slow agent on an
+// overloaded machine is not considered lost. An agent that dies closes the stream anyway.
 func muxConfig() *yamux.Config {
 	config := yamux.DefaultConfig()
 	config.EnableKeepAlive = false
@@ -168,8 +167,8 @@ func harnessMuxConfig() *yamux.Config {
 	return config
 }
 
-// wholeFrames sends the header and the body of a small frame in one write. yamux writes them apart, and each write wakes
-// every process of the engine that carries the session. The header is described in yamux's spec.md.
+// wholeFrames combines the header and the body of a small frame into one write. yamux writes them separately, and each write
+// wakes every container engine process that relays the session. The header is described in yamux's spec.md.
 type wholeFrames struct {
 	io.ReadWriteCloser
 	frame  []byte // a header, then its body

@@ -7,10 +7,11 @@ import (
 	"io"
 )
 
-// etcd reserves 128 MB of zeros for its log, and to compress them takes longer than all of its data. So a tree is sent as
-// runs: a count of zeros and a count of other bytes, each of 32 bits and big-endian, and then those bytes.
+// etcd preallocates 128 MB of zeros for its write-ahead log, and compressing them takes longer than compressing the real data.
+// Directory archives are therefore run-length encoded first. Each run has a count of zeros and a count of literal bytes, both
+// 32-bit big-endian, followed by the literal bytes.
 
-// zeroBlock is the longest write that is compared with zeros at once.
+// zeroBlock is compared with the input, one block at a time, to detect zeros.
 var zeroBlock [32 << 10]byte
 
 // zeroElider writes a stream as runs.
@@ -45,7 +46,7 @@ func (e *zeroElider) run(data []byte) error {
 	return err
 }
 
-// restoreZeros copies the stream that a zeroElider was given.
+// restoreZeros decodes the output of a zeroElider into w.
 func restoreZeros(w io.Writer, runs io.Reader) error {
 	buffer := make([]byte, len(zeroBlock))
 	for {

@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// HasBaseImage reports whether the engine has the base image of real hosts, and fails if a drill would refuse that image.
-// It pulls nothing.
+// HasBaseImage reports whether the engine has the base image for system containers, without pulling it. It returns an error if
+// a drill would reject that image.
 func (r *Runtime) HasBaseImage(ctx context.Context) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
@@ -32,5 +32,5 @@ func (r *Runtime) HasBaseImage(ctx context.Context) (bool, error) {
 }
 
 func baseImageError(ref string, err error) error {
-	return hint.Add(fmt.Errorf("use the base image %s: %w", ref, err), "pass another Debian 12 image with --base-image")
+	return hint.Add(fmt.Errorf("cannot use the base image %s: %w", ref, err), "pass another Debian 12 image with --base-image")
 }

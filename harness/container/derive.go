@@ -31,7 +31,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// derivedRepository holds images that are somebody's etcd image and our agent.
+// derivedRepository is the repository name for images that combine the user's choice of etcd with firedrill's agent.
 const derivedRepository = "firedrill-host-on"
 
 // neededPrograms are the programs that an image must hold for drills. etcdutl is not among
@@ -39,18 +39,17 @@ const derivedRepository = "firedrill-host-on"
 var neededPrograms = []string{"etcd", "etcdctl"}
 
 const (
-	// pullLimit bounds a pull as a whole, pullSilence its longest silence: a
-	// registry that cannot be reached often says nothing at all.
+	// pullLimit is the timeout for a whole pull, and pullSilence the timeout for a pull that makes no progress. An unreachable
+	// registry often hangs instead of failing.
 	pullLimit   = 10 * time.Minute
 	pullSilence = 30 * time.Second
 )
 
-// ensureDerivedImage returns the tag of an image that is ref and, beside its
-// own programs, our agent.
+// ensureDerivedImage returns the tag of an image that adds the agent to the image ref, creating it if needed.
 func (e *engine) ensureDerivedImage(ctx context.Context, ref string) (string, error) {
 	tag, err := e.derive(ctx, ref)
 	if err != nil {
-		return "", fmt.Errorf("use the image %s: %w", ref, err)
+		return "", fmt.Errorf("cannot use the image %s: %w", ref, err)
 	}
 	return tag, nil
 }
@@ -82,7 +81,7 @@ func expectPlatform(image client.ImageInspectResult) error {
 	return nil
 }
 
-// find looks for an image here, and then where its name says that it is.
+// find inspects an image, and pulls it first if the engine does not have it.
 func (e *engine) find(ctx context.Context, ref string) (client.ImageInspectResult, error) {
 	image, err := e.api.ImageInspect(ctx, ref)
 	if !errdefs.IsNotFound(err) {
@@ -114,7 +113,7 @@ func (e *engine) pull(ctx context.Context, ref string) error {
 	return because(silent, errors.Join(progressError(heard), answer.Close()))
 }
 
-// because prefers why a context ended to what that broke.
+// because returns err, but replaces a non-nil err with the context's cause if ctx is done.
 func because(ctx context.Context, err error) error {
 	if err != nil && context.Cause(ctx) != nil {
 		return context.Cause(ctx)
@@ -126,8 +125,8 @@ type readerFunc func([]byte) (int, error)
 
 func (f readerFunc) Read(p []byte) (int, error) { return f(p) }
 
-// credentials are those of `docker login` for the image's registry. Without any it is "":
-// most images are public, and the registry says so if this one is not.
+// credentials returns the encoded `docker login` credentials for the image's registry, or "" if there are none. That is not an
+// error: most images are public, and otherwise the registry rejects the pull.
 func credentials(ref string) string {
 	name, err := reference.ParseNormalizedNamed(ref)
 	if err != nil {
@@ -159,7 +158,7 @@ func dockerConfig() (config dockercfg.Config, err error) {
 	} else {
 		config, err = dockercfg.LoadDefaultConfig()
 	}
-	for key, login := range config.AuthConfigs { // which may be URLs
+	for key, login := range config.AuthConfigs { // a key may be a URL instead of a host name
 		if at, err := url.Parse(key); err == nil && at.Host != "" && at.Path == "" {
 			config.AuthConfigs[at.Host] = login
 		}
@@ -167,8 +166,8 @@ func dockerConfig() (config dockercfg.Config, err error) {
 	return config, err
 }
 
-// inject makes the image, through a container that is never started: no builder
-// is needed, and no shell in the image. Until it is tagged it is nobody's.
+// inject copies the agent into a container that is never started, and commits the container as tag. This requires neither an
+// image builder nor a shell in the image. The result is not used until it has the tag.
 func (e *engine) inject(ctx context.Context, from client.ImageInspectResult, tag string) error {
 	return e.withContainer(ctx, from.ID, []string{agentPath}, func(id string) error {
 		if err := e.expectPrograms(ctx, id, from); err != nil {
@@ -181,8 +180,8 @@ func (e *engine) inject(ctx context.Context, from client.ImageInspectResult, tag
 	})
 }
 
-// withContainer creates a container without a network, calls use, and removes the container. It belongs to a drill
-// of its own, so that it is swept if we are killed.
+// withContainer creates a container without a network, calls use, and removes the container. The container gets its own drill
+// ID and lock, so that Sweep removes it if this process is killed.
 func (e *engine) withContainer(ctx context.Context, image string, entrypoint []string, use func(id string) error, rights ...func(*container.HostConfig)) error {
 	return e.withConfigured(ctx, image, entrypoint, func(c *container.Config) { c.User = "0:0" }, use, rights...)
 }
@@ -209,7 +208,7 @@ func (e *engine) withConfigured(ctx context.Context, image string, entrypoint []
 	defer cancel()
 	made, err := e.provider.CreateContainer(making, testcontainers.ContainerRequest{
 		Name: ourName(drill), Image: image, Entrypoint: entrypoint, Labels: labels(base, drill),
-		ExposedPorts:   []string{etcdPort.String()}, // without any, the library reads the image's configuration, which may be nil
+		ExposedPorts:   []string{etcdPort.String()}, // otherwise testcontainers reads the image's configuration, which may be nil
 		ConfigModifier: configure,
 		HostConfigModifier: func(h *container.HostConfig) {
 			h.NetworkMode = network.NetworkNone
@@ -227,12 +226,12 @@ func (e *engine) withConfigured(ctx context.Context, image string, entrypoint []
 // commitTimeout is long, because some storage drivers compare every file, and Ansible's collections have very many.
 const commitTimeout = 10 * time.Minute
 
-// commit makes an image of a container. When ctx ends it goes on for makingLimit: see unbroken.
+// commit creates an image from a container. After ctx is done, it continues for up to makingLimit: see unbroken.
 func (e *engine) commit(ctx context.Context, id, tag string) error {
 	making, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(makingLimit, cancel) })()
-	// The container's labels would become the image's, and the image is no drill's.
+	// Clear the labels that the image would inherit from the container, because an image belongs to no drill.
 	none := map[string]string{imageLabel: "derived", drillLabel: "", ownerLabel: "", machineLabel: "", mountsLabel: ""}
 	_, err := e.api.ContainerCommit(making, id, client.ContainerCommitOptions{
 		Reference: tag, NoPause: true, Config: &container.Config{Entrypoint: []string{agentPath}, Labels: none},
@@ -250,7 +249,7 @@ func (e *engine) putAgent(ctx context.Context, id string) error {
 	return nil
 }
 
-// expectPrograms looks for etcd where the agent will.
+// expectPrograms checks that neededPrograms exist in the directories that the agent will search.
 func (e *engine) expectPrograms(ctx context.Context, id string, image client.ImageInspectResult) error {
 	dirs := searchDirs(image)
 	for _, program := range neededPrograms {
@@ -277,7 +276,7 @@ func (e *engine) lookPath(ctx context.Context, id string, dirs []string, program
 	return "", ctx.Err()
 }
 
-// searchDirs are ours, and then those of the image's own PATH.
+// searchDirs returns the directories in ourPath, followed by those in the image's PATH.
 func searchDirs(image client.ImageInspectResult) []string {
 	dirs := strings.Split(strings.TrimPrefix(ourPath, "PATH="), ":")
 	if image.Config == nil {

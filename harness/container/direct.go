@@ -22,8 +22,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// directSocket is the drill's end of realhost.DirectSocket. It spares an exec for each switch of the power, and three relaying
-// processes for each request of a client.
+// directSocket connects to a container through a bind-mounted Unix socket (realhost.DirectSocket) instead of docker exec. This
+// saves an exec for each power operation, and three relay processes for each client request.
 type directSocket struct {
 	dir       string
 	firstDial sync.Once
@@ -34,7 +34,7 @@ func socketsDir(of *owner.Owner) string { return filepath.Join(of.Dir(), ownerdi
 
 // createDirect is like create, and gives the container a direct socket if the engine can mount a directory of ours.
 func (k *rack) createDirect(ctx context.Context, host string, address netip.Addr, r request) (*machine, error) {
-	if !k.runtime.engine.isHere(ctx) { // a socket does not lead into a virtual machine
+	if !k.runtime.engine.isHere(ctx) { // the engine may run in a VM, which a Unix socket cannot reach
 		return k.create(ctx, host, address, r)
 	}
 	if err := os.MkdirAll(socketsDir(k.owner), 0o700); err != nil {
@@ -95,7 +95,7 @@ func (d *directSocket) call(ctx context.Context, mode string) (net.Conn, error) 
 	return conn, nil
 }
 
-// dial names the directory by a descriptor, because the path of a socket has at most 107 bytes.
+// dial connects through /proc/self/fd, because a socket path is limited to 107 bytes.
 func (d *directSocket) dial() (net.Conn, error) {
 	dir, err := os.Open(d.dir)
 	if err != nil {

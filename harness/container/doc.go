@@ -1,28 +1,27 @@
-// Package container makes hosts out of containers. A container is a host for its whole
-// life, and its first process is the agent.
+// Package container is the runtime that runs a drill's hosts as containers. By default, each host is one container whose main
+// process is firedrill's agent.
 //
-// The image is our own executable and nothing else. We make it and load it into the
-// engine, so no registry is needed. An image of the user's choice gets our executable
-// beside its own programs.
+// The default image contains only the firedrill executable. It is generated and loaded into the container engine, so no
+// registry is needed. If the user chooses an image, the executable is added to that image.
 //
-// A rack is a network with its own subnet. Each host name keeps one address there, and
-// one port on 127.0.0.1 by which the harness reaches its etcd, because an engine would
-// choose new ones whenever a host restarts. A host's agent is reached by an attached exec
-// and a socket within the container: no port, no token.
+// A rack is the set of one drill's hosts, on a network with its own subnet. Each host name has a fixed IP address, and a fixed
+// port on 127.0.0.1 through which the harness reaches its etcd; the engine would otherwise assign new ones at each restart. The
+// harness reaches the agent through docker exec and a socket inside the container, which requires no port or token.
 //
-// Real hosts have systemd as their first process, after harness/agent/internal/boot. Their network is closed, and carries
-// only a tunnel among them. The harness reaches their etcd through the agent. Shared volumes hold our executable and the
-// template of their disks. Their containers can outlive them: see ReuseContainers.
+// System containers ("real hosts" in identifiers) run systemd, started by harness/agent/internal/boot. Their network is closed,
+// meaning that even the engine's machine has no route to it, and carries only a tunnel between them. The harness reaches their
+// etcd through the agent. Shared volumes hold the firedrill executable and a template of the root file system. A container can
+// be reused for a later host: see ReuseContainers.
 //
 // A drill that starts from the user's snapshot gets a private rack (see BuildPrivate). Its network is closed too,
 // and its loopback ports accept only this user.
 //
-// Everything that we make for a drill has the drill's ID as a label, and a lock says whether the
-// drill lives (see harness/owner). Sweep removes what dead drills left, and RemoveKilled, when a
-// drill begins, what killed ones left.
+// Every resource of a drill is labelled with the drill's ID, and a lock file shows whether the drill is still running (see
+// harness/owner). Sweep removes the resources of drills that are no longer running. RemoveKilled does the same for killed
+// drills, when a new drill starts.
 //
 // Networks and containers are created by testcontainers-go, one of the libraries that the
 // project is built on. The engine's client does what the library does not offer.
 //
-// It is apart because it is the only package that speaks to an engine.
+// This is the only package through which the harness uses the user's container engine.
 package container

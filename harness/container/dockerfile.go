@@ -44,7 +44,8 @@ func ourContext(role string) ([]byte, error) {
 	return content.Bytes(), err
 }
 
-// buildOurs returns the tag of the image that our Dockerfile for a role makes of the base image. Messages call it what.
+// buildOurs builds firedrill's Dockerfile for a role, such as "host", on a base image, and returns the tag. The parameter what
+// names the image in messages.
 func (r *Runtime) buildOurs(ctx context.Context, role, what, baseID string) (string, error) {
 	content, err := ourContext(role)
 	if err != nil {
@@ -58,7 +59,7 @@ func (r *Runtime) buildOurs(ctx context.Context, role, what, baseID string) (str
 	return tag, nil
 }
 
-// buildTheirs returns the tag of the image that the Dockerfile in dir makes of one of our images.
+// buildTheirs builds the user's Dockerfile in dir on firedrill's image ours, and returns the tag.
 func (r *Runtime) buildTheirs(ctx context.Context, dir, ours string) (string, error) {
 	name := filepath.Join(dir, "Dockerfile")
 	files, err := userdir.List(dir)
@@ -75,7 +76,7 @@ func (r *Runtime) buildTheirs(ctx context.Context, dir, ours string) (string, er
 	return r.buildFiles(ctx, "cluster", name, ours, files)
 }
 
-// buildFiles is build for a directory of the user's.
+// buildFiles is like build, with a user's directory as the build context.
 func (r *Runtime) buildFiles(ctx context.Context, role, what, base string, files userdir.Copy) (string, error) {
 	var content bytes.Buffer
 	if err := files.WriteTar(&content); err != nil {
@@ -110,7 +111,8 @@ func foreignBase(dockerfile []byte) int {
 	return foreign
 }
 
-// build returns the tag of the image that a build context makes of a base, and builds it unless the engine has it.
+// build builds an image from a base image and a build context (a tar archive), unless the engine already has it. It returns the
+// tag.
 func (r *Runtime) build(ctx context.Context, role, what, base string, content []byte) (string, error) {
 	return r.buildSection(ctx, role, what, base, content, dockerconfig.Build{})
 }
@@ -139,7 +141,7 @@ func (r *Runtime) buildSection(ctx context.Context, role, what, base string, con
 	}
 	from := testcontainers.FromDockerfile{ContextArchive: bytes.NewReader(content), Dockerfile: section.Dockerfile, BuildArgs: args, BuildLogWriter: log}
 	request := &testcontainers.ContainerRequest{FromDockerfile: from}
-	if role == containerRole { // the others inherit the label
+	if role == containerRole { // images of other roles get the label from firedrill's Dockerfiles
 		request.Labels = map[string]string{imageLabel: "built"}
 	}
 	if _, err := r.engine.provider.BuildImage(ctx, buildRequest{request, tag, section.Target}); err != nil {
@@ -154,7 +156,7 @@ type buildLog struct {
 	progress io.Writer
 	shown    time.Time
 	last     []string        // each begins with a line break
-	masker   password.Masker // knows the build arguments
+	masker   password.Masker // masks secrets from the build arguments
 }
 
 // mask returns a text of the build without passwords.

@@ -21,17 +21,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// ErrChosen is wrapped by errors about an engine of the user's choice that cannot run hosts, whether it answers or not.
+// ErrChosen is wrapped by errors that reject the container engine that the user selected, whether or not it is reachable.
 var ErrChosen = errors.New("the chosen Docker engine cannot be used")
 
-// endpoint is where an engine may be.
+// endpoint is a candidate address for a container engine.
 type endpoint struct {
 	host   string // as in DOCKER_HOST
-	choice string // what the user chose it by; "": the user chose none
+	choice string // the setting that selected it; "" for a default
 	certs  string // the directory of its certificates; "": those of DOCKER_CERT_PATH, if any
 }
 
-// endpoints lists where an engine may be. If the user chose one for the docker command, it is that one alone.
+// endpoints returns the addresses to try. If the user has selected an engine for the docker command, only that address is
+// returned.
 func endpoints() ([]endpoint, error) {
 	chosen, err := chosenEndpoint()
 	if err != nil {
@@ -41,7 +42,7 @@ func endpoints() ([]endpoint, error) {
 		return []endpoint{chosen}, chosen.validate()
 	}
 	sockets := []string{"/var/run/docker.sock"}
-	// Those of an engine that runs as an ordinary user.
+	// Add the sockets of rootless engines.
 	if dir := os.Getenv("XDG_RUNTIME_DIR"); dir != "" {
 		sockets = append(sockets, filepath.Join(dir, "docker.sock"))
 	}
@@ -68,7 +69,7 @@ func chosenEndpoint() (endpoint, error) {
 	name := os.Getenv(contextVariable)
 	choice := contextVariable
 	if name == "" {
-		// The docker command too goes on without a configuration that it cannot read.
+		// Like the docker command, ignore an unreadable configuration.
 		config, _ := dockercfg.LoadDefaultConfig()
 		name = config.CurrentContext
 		choice = "docker context use"
@@ -123,7 +124,7 @@ func readContext(name string) (endpoint, error) {
 	return e, nil
 }
 
-// options are how the client reaches the endpoint.
+// options returns the client options for connecting to the endpoint.
 func (e endpoint) options() []client.Opt {
 	options := []client.Opt{client.FromEnv, client.WithHost(e.host)}
 	if e.certs != "" {

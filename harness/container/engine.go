@@ -17,13 +17,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// How long an engine may take to say what it is.
+// Timeouts for an engine to report its version.
 const (
-	answerLimit    = 2 * time.Second  // where something else will do
-	connectTimeout = 30 * time.Second // where it has to be: a busy one takes seconds
+	answerLimit    = 2 * time.Second  // when there is a fallback
+	connectTimeout = 30 * time.Second // when the engine is required; a busy one takes seconds
 )
 
-// engine is a container engine that answered.
+// engine is a connection to a container engine, such as Docker or Podman.
 type engine struct {
 	host    string // as in DOCKER_HOST
 	api     *client.Client
@@ -44,18 +44,16 @@ func (e *engine) String() string {
 
 func (e *engine) close() error { return e.api.Close() }
 
-// makingLimit bounds the making of one thing.
+// makingLimit is the timeout for creating one resource, such as a container or a network.
 const makingLimit = time.Minute
 
-// unbroken is a context for making something, which goes on when ctx ends: an
-// engine that is not listened to any more makes it all the same, a moment after
-// we looked whether there was anything to remove.
+// unbroken returns a context for creating a resource that ignores the cancellation of ctx. The engine completes a request even
+// if the client disconnects, so a cancelled request could create the resource after cleanup has looked for it.
 func unbroken(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), makingLimit)
 }
 
-// Available returns, within two seconds, the engine that can run containers, or why no
-// engine can.
+// Available returns the name and version of a usable container engine, or an error if it finds none within two seconds.
 func Available(ctx context.Context) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
@@ -69,7 +67,7 @@ func Available(ctx context.Context) (string, error) {
 	return e.String(), nil
 }
 
-// offerProcesses adds the process runtime as a hint to an error about the engine, unless the hosts must be real ones.
+// offerProcesses adds a hint to use the process runtime, unless the options require system containers.
 func (o Options) offerProcesses(err error) error {
 	if o.onlyRealHosts() {
 		return err
@@ -103,7 +101,7 @@ func connect(ctx context.Context, limit time.Duration) (*engine, error) {
 func ask(ctx context.Context, at endpoint) (*engine, error) {
 	api, err := client.New(at.options()...)
 	if err != nil {
-		return nil, fmt.Errorf("use the engine at %s: %w", at.host, err)
+		return nil, fmt.Errorf("cannot use the engine at %s: %w", at.host, err)
 	}
 	version, err := api.ServerVersion(ctx, client.ServerVersionOptions{})
 	if client.IsErrConnectionFailed(err) {

@@ -47,7 +47,8 @@ umask 0
 { printf '%s\0' "$uid:$gid" "$PWD" $# "$@"; cat /proc/$$/environ; } >` + probeDir + `/call
 `
 
-// Probe implements layout.Engine. The container gets none of the mounts, privileges or namespaces that the user's files name.
+// Probe implements layout.Engine. It runs the container's entrypoint with a stub etcd, to find out which settings etcd would
+// get. The container gets none of the mounts, privileges or namespaces that the user's files specify.
 func (i *imageReader) Probe(image *layout.ImageConfig, c dockerconfig.Container, mounted []layout.File) (launch *layout.Launch, err error) {
 	e := i.runtime.engine
 	argv := slices.Concat(c.Entrypoint, c.Command)
@@ -69,7 +70,7 @@ func (i *imageReader) Probe(image *layout.ImageConfig, c dockerconfig.Container,
 		}
 		call := etcdconfig.Process{Args: argv, Env: c.Env, Dir: c.Dir}
 		user := c.User
-		if path.Base(argv[0]) != "etcd" { // otherwise only its configuration file is unknown, and the image may have no shell
+		if path.Base(argv[0]) != "etcd" { // skip the stub if the arguments are known, since the image may have no shell
 			if call, user, err = e.awaitEtcdCall(i.ctx, id, c.Env); err != nil {
 				return err
 			}

@@ -10,7 +10,8 @@ import (
 	"io"
 )
 
-// ensureImageWithEtcd returns the tag of an image that is ours, with the etcd of a directory in the place of our own.
+// ensureImageWithEtcd returns the tag of a variant of the default host image, in which the binaries in dir replace the built-in
+// etcd.
 func (e *engine) ensureImageWithEtcd(ctx context.Context, dir string) (string, error) {
 	own, err := e.ensureOwnImage(ctx)
 	if err != nil {
@@ -26,7 +27,7 @@ func (e *engine) ensureImageWithEtcd(ctx context.Context, dir string) (string, e
 	}
 	return tag, e.withContainer(ctx, own, []string{agentPath}, func(id string) error {
 		if err := e.unpack(ctx, id, "/usr/local/bin", etcd.writeFiles); err != nil {
-			return fmt.Errorf("install etcd from %s on the hosts: %w", dir, err)
+			return fmt.Errorf("cannot install etcd from %s on the hosts: %w", dir, err)
 		}
 		return e.commit(ctx, id, tag)
 	})

@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// Supports returns why hosts cannot have these parts on this machine, nil if they can.
+// Supports returns an error if this machine cannot inject the kinds of faults that parts selects.
 func Supports(parts harness.Faultable) error {
 	if _, err := os.Stat(disk.Device); parts.Disk && err != nil && !engineIsApart() {
 		return hint.Add(fmt.Errorf("disk faults require FUSE: %w", err), "modprobe fuse")
@@ -23,7 +23,8 @@ func Supports(parts harness.Faultable) error {
 	return nil
 }
 
-// engineIsApart reports whether the engine runs outside our container or machine. It then reports a missing device itself.
+// engineIsApart reports whether the engine runs outside firedrill's container or machine. Its devices then cannot be checked
+// from here, and the engine itself reports a missing one.
 func engineIsApart() bool {
 	if !mayBeApartFromEngine() {
 		return false
@@ -32,7 +33,7 @@ func engineIsApart() bool {
 	return err != nil
 }
 
-// faultableEnv returns the environment that tells an agent that its host has faultable parts.
+// faultableEnv returns the environment variables that enable network and disk faults in the agent.
 func faultableEnv(parts harness.Faultable) []string {
 	if parts == (harness.Faultable{}) {
 		return nil
@@ -40,7 +41,7 @@ func faultableEnv(parts harness.Faultable) []string {
 	return []string{agent.FaultableContainer}
 }
 
-// equip adds the privileges that faultable parts need. Only a disk needs any: those to mount it.
+// equip grants the privileges that fault injection requires. Only disk faults require any, to mount a FUSE file system.
 func equip(h *container.HostConfig, parts harness.Faultable) {
 	if parts.Disk {
 		h.CapAdd = []string{"SYS_ADMIN"}

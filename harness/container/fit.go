@@ -19,13 +19,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// ErrUnfit is wrapped by errors about an engine that answers and cannot run our hosts. Sweep can still use it.
+// ErrUnfit is wrapped by errors about an engine that is reachable but cannot run hosts. Sweep can still use such an engine.
 var ErrUnfit = errors.New("the Docker engine cannot run hosts")
 
 const portsHint = "run firedrill on the engine's machine and network (docker run --network host); drills with --cluster do not require this"
 
-// fitEngine returns an engine that can run the hosts of these options. Real hosts need only the engine's API. Other hosts
-// publish their ports on the engine's 127.0.0.1, which must be ours.
+// fitEngine connects to an engine and checks that it can run hosts with these options. System containers need only the engine's
+// API. Other hosts publish ports on the engine's 127.0.0.1, which this process must be able to reach.
 func (o Options) fitEngine(ctx context.Context, limit time.Duration) (*engine, error) {
 	needsPorts := !o.onlyRealHosts()
 	if host := remoteEngine(); needsPorts && host != "" {
@@ -59,7 +59,8 @@ func (e *engine) checkPlatform() error {
 	if e.version.Os == runtime.GOOS && e.version.Arch == runtime.GOARCH {
 		return nil
 	}
-	return hint.Add(fmt.Errorf("%w: %s runs %s/%s, but the firedrill binary, which also runs on the hosts, is for %s/%s", ErrUnfit, e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH),
+	return hint.Add(fmt.Errorf("%w: %s runs %s/%s, but the firedrill binary, which also runs on the hosts, is for %s/%s",
+		ErrUnfit, e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH),
 		"use a firedrill built for %s/%s", e.version.Os, e.version.Arch)
 }
 
@@ -75,10 +76,11 @@ func (e *engine) checkPorts(ctx context.Context) error {
 	case runsInContainer():
 		return hint.Add(fmt.Errorf("%w: firedrill runs in a container, and cannot reach the ports that %s publishes", ErrUnfit, e.host), portsHint)
 	}
-	return nil // an engine in a virtual machine or of an ordinary user, which forwards ports to us
+	return nil // a rootless engine, or one in a VM, forwards its ports to this machine
 }
 
-// mayBeApartFromEngine reports whether the engine may have other files and devices than ours. A container may also have its own engine.
+// mayBeApartFromEngine reports whether the engine may see different files and devices than this process. The result is not
+// definite, because firedrill and the engine may run in the same container.
 func mayBeApartFromEngine() bool { return runsInContainer() || remoteEngine() != "" }
 
 // runsInContainer reports whether firedrill runs in a container of Docker or Podman.
@@ -89,9 +91,9 @@ func runsInContainer() bool {
 	})
 }
 
-// isHere reports whether the engine's bridge is an interface of ours: then its
-// 127.0.0.1 is ours too. A container on that bridge has an address of the same
-// subnet, but not the bridge.
+// isHere reports whether the engine shares this process's network namespace, and thus its 127.0.0.1. It looks for the engine's
+// bridge among the local interfaces. Comparing subnets would not be enough, because a container on that bridge is in the same
+// subnet.
 func (e *engine) isHere(ctx context.Context) bool {
 	const nameOption = "com.docker.network.bridge.name"
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)

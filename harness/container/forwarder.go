@@ -16,15 +16,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// forwarder carries connections from a loopback port to a host's etcd, through the agent's session, because an engine
-// publishes no ports of a closed network. As with a published port, a host that is off refuses connections, and a host
-// whose etcd is down closes them at once.
+// forwarder proxies connections from a loopback port to a host's etcd through the agent, because the engine does not publish
+// ports on an isolated network. It behaves like a published port: connections are refused while the host is off, and closed at
+// once while etcd is down.
 type forwarder struct {
 	ownUserOnly bool // close the connections of other users
 
 	host     atomic.Pointer[dialer] // nil: its agent has not answered yet
 	refusals atomic.Int64           // counts the connections that etcd has refused
-	down     atomic.Bool            // it has refused the last one
+	down     atomic.Bool            // the last connection attempt failed
 	dialling sync.Mutex             // held by the one client that tries while etcd is down
 }
 
@@ -64,8 +64,8 @@ func (f *forwarder) listen(ctx context.Context, from, to string) (stop func(), e
 // redialPause is the least time between two attempts to reach an etcd that is down.
 const redialPause = 20 * time.Millisecond
 
-// dial connects to etcd, or returns nil. While etcd is down, clients retry every few milliseconds, and would take the CPU
-// from the host. So one of them tries at a time, and those that wait share its refusal.
+// dial connects to etcd, or returns nil. While etcd is down, clients retry every few milliseconds, which would overload the
+// host. Only one attempt is therefore made at a time, and if it fails, all waiting callers fail too.
 func (f *forwarder) dial(ctx context.Context, to string) net.Conn {
 	if before := f.refusals.Load(); f.down.Load() {
 		f.dialling.Lock()
@@ -89,8 +89,8 @@ func (f *forwarder) dial(ctx context.Context, to string) net.Conn {
 // maxRedialPauses bounds a pause, because a program that the agent does not know may listen at etcd's port.
 const maxRedialPauses = 5
 
-// pauseDialling waits for redialPause, and longer while the host has no process of etcd. That does not lengthen an outage,
-// because etcd reports its start before it listens.
+// pauseDialling waits for redialPause, or longer while no etcd process is running. The longer wait does not inflate the
+// measured outage, because etcd's start is reported before etcd listens.
 func (f *forwarder) pauseDialling(ctx context.Context) {
 	for range maxRedialPauses {
 		_ = wait.For(ctx, redialPause)
@@ -112,7 +112,8 @@ func (s forwardingSession) Close() error {
 	return s.WriteCloser.Close()
 }
 
-// abortBoot closes a session and powers the machine off, also when ctx has ended. It returns why, joined with its own errors.
+// abortBoot closes a session and powers the machine off, even if ctx is done. It returns the given error, joined with any
+// cleanup errors.
 func (m *machine) abortBoot(ctx context.Context, session io.Closer, why error) error {
 	off, cancel := closing(ctx)
 	defer cancel()

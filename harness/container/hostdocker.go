@@ -22,8 +22,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// fillDocker gives the dockerd of a new host its images, and etcd's volumes. The user's command creates the containers of the
-// cluster's first hosts.
+// fillDocker loads the images and creates etcd's volumes in a new host's Docker. It creates containers only on replacement
+// hosts; on the original hosts, the user's start command does that.
 func (k *realRack) fillDocker(ctx context.Context, h realhost.Host, m layout.Member) error {
 	if k.cluster.Dockerd == nil || m.Host == realhost.Workstation {
 		return nil
@@ -46,7 +46,8 @@ func (k *realRack) fillDocker(ctx context.Context, h realhost.Host, m layout.Mem
 	return err
 }
 
-// giveImages loads the images of the user's engine. A missing one becomes a lack if something needs it.
+// giveImages copies images from the user's engine into the host's Docker. An absent image is reported as a missing dependency
+// only if something uses it later.
 func (k *realRack) giveImages(ctx context.Context, h realhost.Host, m layout.Member) error {
 	d := k.cluster.Dockerd
 	var missing []string
@@ -85,7 +86,8 @@ func (k *realRack) imageFor(ctx context.Context, m layout.Member, name string) (
 	return k.runtime.saveImage(ctx, k.cluster.ImageDirs, name, loadableName(name))
 }
 
-// giveStandIns loads the drill's etcd under the names of etcd's images, except for the tags of another minor version.
+// giveStandIns loads substitute images that run the drill's etcd, under the names of the missing etcd images. It skips tags of
+// a different minor version.
 func (k *realRack) giveStandIns(ctx context.Context, h realhost.Host, m layout.Member, names []string) error {
 	out, err := h.Run(ctx, realhost.PrintEtcdVersion)
 	if err != nil {
@@ -129,12 +131,13 @@ func (o Options) checkReplacedServer(of *layout.Cluster, m layout.Member, versio
 	}
 
 	reason := cmp.Or(image.Unportable, "another member's image needs the drill's etcd")
-	err := fmt.Errorf("the drill must replace the server in the image %s (%s), but etcd %s cannot replace a different or unknown minor version", m.Image, reason, version)
+	err := fmt.Errorf("the drill must replace the server in the image %s (%s), but etcd %s cannot replace a different or unknown minor version",
+		m.Image, reason, version)
 	return hint.Add(err, "pass --etcd-version %s to run the image's version; to test another version on purpose, pass --etcd-version %s",
 		cmp.Or(image.EtcdVersion, "VERSION"), version)
 }
 
-// loadImages waits for dockerd through its socket.
+// loadImages runs docker load on a host. Socket activation makes the command wait until dockerd is ready.
 func loadImages(ctx context.Context, h harness.Host, archive io.Reader) error {
 	const load = "/usr/bin/docker load --quiet || { journalctl --output=cat --lines=5 --unit=docker >&2; exit 1; }"
 	var output strings.Builder

@@ -24,17 +24,16 @@ import (
 )
 
 const (
-	// Where a host has its agent and the agent's socket: apart from its disk's
-	// ordinary places, so that an image's own files and runbooks do not meet them.
+	// The agent and its socket have their own directory, so that they do not collide with an image's files or with runbooks.
 	agentDir   = "/.firedrill"
 	agentPath  = agentDir + "/firedrill"
 	socketPath = agentDir + "/agent.sock"
-	// ourRepository holds the images that are our binary alone.
+	// ourRepository is the repository name for images that contain only the firedrill binary.
 	ourRepository = "firedrill-host"
 	ourPath       = "PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin"
 )
 
-// ourDirs are the directories of our image, and ourNames those of our binary.
+// ourDirs lists the directories in the default image, and ourNames the hard links to the firedrill binary.
 var (
 	ourDirs = []tar.Header{
 		{Name: ".firedrill/", Mode: 0o755}, {Name: "etc/", Mode: 0o755}, {Name: "root/", Mode: 0o700}, {Name: "run/", Mode: 0o755},
@@ -44,7 +43,7 @@ var (
 	ourNames = []string{"usr/local/bin/firedrill", "usr/local/bin/etcd", "usr/local/bin/etcdctl", "usr/local/bin/etcdutl"}
 )
 
-// ownExecutable is the program that runs, even if its path leads to another file by now.
+// ownExecutable refers to the running binary, even if its file has since been replaced.
 const ownExecutable = "/proc/self/exe"
 
 // describeOwnImage returns the image of our binary. It reads the whole binary once.
@@ -121,7 +120,7 @@ func copyInto(out *tar.Writer, header tar.Header, source string) error {
 	return err
 }
 
-// agentFiles writes the files that put the agent back on a disk.
+// agentFiles writes a tar archive that installs the agent.
 func agentFiles(w io.Writer) error {
 	out := tar.NewWriter(w)
 	dir := ourDirs[0]
@@ -162,8 +161,8 @@ func (e *engine) ensureOwnImage(ctx context.Context) (string, error) {
 	return image.Tag, err
 }
 
-// useAgain reports whether there is such an image, and protects it from pruneImages. It also tags the image anew, because
-// other users cannot see our records, and Docker's classic store notes the time of that.
+// useAgain reports whether an image exists, and protects it from pruneImages. It also retags the image, which updates
+// LastTagTime in Docker's classic store, because other users cannot see the record that holdImage keeps.
 func (e *engine) useAgain(ctx context.Context, tag string) (bool, error) {
 	holdImage(tag)
 	_, err := e.api.ImageTag(ctx, client.ImageTagOptions{Source: tag, Target: tag})
@@ -176,7 +175,7 @@ func (e *engine) useAgain(ctx context.Context, tag string) (bool, error) {
 	return true, nil
 }
 
-// stream returns what write writes, as it is read. stop ends it and waits.
+// stream runs write in a goroutine, and returns a reader for its output. stop closes the reader and waits for the goroutine.
 func stream(write func(io.Writer) error) (r io.Reader, stop func()) {
 	out, in := io.Pipe()
 	over := make(chan struct{})
@@ -208,15 +207,15 @@ func progressError(r io.Reader) error {
 	}
 }
 
-// imageAge is for how long after its last use an image of ours is kept that no
-// container uses: somebody may be about to make one.
+// imageAge is how long an unused image is kept after its last use, because another drill may be about to create a container
+// from it.
 const imageAge = time.Hour
 
 // builtAge takes the place of imageAge for images that were built from a Dockerfile, because a build takes minutes.
 const builtAge = 30 * 24 * time.Hour
 
-// pruneImages removes the images with a label that no container and no running drill uses, and whose last use is longer
-// than age ago. It returns their names. Each build of our binary has one, of the binary's size.
+// pruneImages removes the labelled images that no container or running drill uses, and that were last used more than age ago.
+// It returns their names. Pruning matters because every firedrill build leaves an image as large as the binary.
 func (e *engine) pruneImages(ctx context.Context, label string, age time.Duration) ([]string, error) {
 	images, err := e.api.ImageList(ctx, client.ImageListOptions{Filters: client.Filters{}.Add("label", label)})
 	if err != nil {
@@ -233,7 +232,7 @@ func (e *engine) pruneImages(ctx context.Context, label string, age time.Duratio
 		}
 		image, err := e.api.ImageInspect(ctx, i.ID)
 		if err != nil || time.Since(lastUse(image)) < keep {
-			continue // somebody else removed it, or it is young
+			continue // already removed, or recently used
 		}
 		for _, name := range names {
 			gone, err := ifUnused(name, keep, func() error {

@@ -21,7 +21,7 @@ import (
 // is no cache to keep it in.
 var ownImages sync.Map
 
-// recordName leaves out the registry, which Podman puts before the names that it lists.
+// recordName returns the file name of an image's record. It omits the registry, which Podman adds to image names in listings.
 func recordName(tag string) string { return path.Base(tag) }
 
 func recordPath(tag string) (string, error) {
@@ -40,7 +40,8 @@ func holdImage(tag string) {
 	}
 }
 
-// lockRecord returns an image's record, renewed and with a shared lock. It never makes a home directory.
+// lockRecord opens an image's record with a shared lock, and updates its modification time. It creates the cache directory if
+// needed, but never the home directory.
 func lockRecord(tag string) (*os.File, error) {
 	name, err := recordPath(tag)
 	if err != nil {
@@ -82,7 +83,7 @@ func ifUnused(tag string, age time.Duration, remove func() error) (removed bool,
 	return err == nil, err
 }
 
-// lockIfOlder reports whether it got the only lock on a record, and the record is at least this old.
+// lockIfOlder tries to lock a record exclusively. It reports whether that succeeded and the record is at least age old.
 func lockIfOlder(record *os.File, age time.Duration) bool {
 	if syscall.Flock(int(record.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil {
 		return false

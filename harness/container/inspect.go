@@ -32,7 +32,8 @@ const inspectTimeout = 2 * time.Minute
 
 var _ realhost.Inspector = Options{}
 
-// Inspect is for package drill. It shows a dry run the images that these options choose, and builds and pulls nothing.
+// Inspect calls look with a description of the images that these options select, for a dry run. It builds and pulls nothing. It
+// is exported only for package drill.
 func (o Options) Inspect(ctx context.Context, of *layout.Cluster, look func(realhost.Images)) {
 	r := &Runtime{opt: o, buildsNothing: true}
 	if e, err := connect(ctx, connectTimeout); err == nil { // without an engine no image exists
@@ -61,14 +62,14 @@ func (r *Runtime) present(ctx context.Context, ref string) (image client.ImageIn
 	return image, err == nil
 }
 
-// inspect returns the image of a role, with those layers of imagesOf that exist.
+// inspect describes the image for a role. If imagesOf has not built that image yet, it falls back to the base image.
 func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) realhost.Image {
 	build, buildDir := r.buildHost, of.BuildDir
 	if role == "workstation" {
 		build = r.buildWorkstation
 		buildDir = of.Workstation.BuildDir
 	}
-	list, _ := programLists.ReadFile("dockerfiles/" + role + ".programs") // a test reads both
+	list, _ := programLists.ReadFile("dockerfiles/" + role + ".programs") // a test checks that the embedded files exist
 	_, names, _ := strings.Cut(string(list), "\n\n")
 	image := realhost.Image{Programs: strings.Fields(names)}
 	if of.S3 != nil {
@@ -96,7 +97,7 @@ func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) 
 	return image
 }
 
-// runIn runs a command in a container of its own, without a network, and returns both its outputs.
+// runIn runs a command in a temporary container without a network, and returns its combined standard output and error.
 func (e *engine) runIn(ctx context.Context, image string, c realhost.Command, rights ...func(*container.HostConfig)) (output string, code int, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, inspectTimeout, fmt.Errorf("timed out after %v", inspectTimeout))
 	defer cancel()

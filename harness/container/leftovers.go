@@ -11,19 +11,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// RemoveKilled removes what killed drills left in the engine, those of the same user and TMPDIR, and does not wait for
-// that. It returns a line for people about them, and one about drills that may be over as well: `firedrill clean` is for
-// those.
+// RemoveKilled starts removing, in the background, the resources of killed drills that had the same user and TMPDIR. It returns
+// up to two messages: one lists those resources, and the other lists possible leftovers that require `firedrill clean`.
 func (r *Runtime) RemoveKilled(ctx context.Context) (lines []string) {
 	base, err := owner.Resolve("")
 	if err != nil {
-		base = "" // no drill of ours left anything
+		base = "" // matches no drill of this user
 	}
 	asking, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
 	found, err := r.engine.remains(asking)
 	if err != nil {
-		return nil // a drill needs no housekeeping
+		return nil // cleanup is best effort
 	}
 	killed := map[claim]*remains{}
 	var removed, unsure []string
@@ -38,7 +37,7 @@ func (r *Runtime) RemoveKilled(ctx context.Context) (lines []string) {
 	}
 	go func() {
 		for c, left := range killed {
-			_, _ = r.engine.sweepDrill(ctx, c, left) // what stays is found again by the next drill
+			_, _ = r.engine.sweepDrill(ctx, c, left) // the next drill tries again
 		}
 	}()
 	slices.Sort(removed)
@@ -52,7 +51,7 @@ func (r *Runtime) RemoveKilled(ctx context.Context) (lines []string) {
 	return lines
 }
 
-// fateOf is that of a drill's owner, who may be on another machine.
+// fateOf returns the state of the process that owns a drill. It is Unknown if the drill was started on another machine.
 func fateOf(c claim) owner.Fate {
 	if c.machine != owner.Machine() {
 		return owner.Unknown

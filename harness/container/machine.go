@@ -37,43 +37,43 @@ var etcdPort = network.MustParsePort(strconv.Itoa(harness.ClientPort) + "/tcp")
 // diskPath is where a host's volume is mounted.
 const diskPath = "/var"
 
-// place is the addresses that a host name keeps.
+// place holds the IP address and the published port that are assigned to a host name.
 type place struct {
 	address netip.Addr
 	port    *port.Port
 }
 
-// machine is one host's power and place (see agent.Power).
+// machine is one host's container. It implements agent.Power.
 type machine struct {
 	engine      *engine
-	name        string // the container's
+	name        string // container name
 	id          string
 	place       func() place
 	attach      []string      // see request
-	agentOnDisk bool          // likewise
+	agentOnDisk bool          // see request
 	direct      *directSocket // nil: the container has none
 
 	mu     sync.Mutex
-	booted bool // at least once: the disk has had its own life since
+	booted bool // it has booted before, so its files may have been modified
 	gone   bool
 }
 
-// request is what differs between the containers of the two kinds of hosts.
+// request describes a container to create, either a plain host or a system container.
 type request struct {
 	testcontainers.ContainerRequest
 	attach      []string // the command that relays to the agent
 	agentOnDisk bool     // a runbook can remove the agent
 	emptyDisk   bool     // the volume gets no copy of the image's /var
-	settings    string   // of a real host: equal for requests that make equal containers, apart from setup
-	setup       string   // of a real host: the content of realhost.SetupPath
+	settings    string   // system containers only: a hash of the configuration, excluding setup
+	setup       string   // system containers only: the content of realhost.SetupPath
 }
 
 // plainRequest describes a host whose first process is the agent.
 func (k *rack) plainRequest(spec harness.HostSpec, at place) request {
 	published := network.PortBinding{HostIP: loopback, HostPort: strconv.Itoa(at.port.Number)}
 	if k.private {
-		// The port is the forwarder's. Docker ignores the binding on a closed network, but without one
-		// testcontainers-go would ask for the image's ports on all addresses.
+		// The forwarder listens on the reserved port. Docker ignores this binding on an isolated network, but without it
+		// testcontainers-go would publish the image's ports on all addresses.
 		published.HostPort = ""
 	}
 	return request{attach: []string{agentPath, "agent", "attach", socketPath}, agentOnDisk: true, ContainerRequest: testcontainers.ContainerRequest{
@@ -84,7 +84,7 @@ func (k *rack) plainRequest(spec harness.HostSpec, at place) request {
 			c.Env = faultableEnv(spec.Faultable)
 		},
 		HostConfigModifier: func(h *container.HostConfig) {
-			h.Init = new(true) // orphans of scripts stay zombies otherwise
+			h.Init = new(true) // reaps the orphaned processes of scripts
 			h.PortBindings = network.PortMap{etcdPort: {published}}
 			equip(h, spec.Faultable)
 		},
@@ -100,15 +100,13 @@ func (k *rack) create(ctx context.Context, host string, address netip.Addr, kind
 	r.ConfigModifier = func(c *container.Config) {
 		c.User = "0:0"
 		c.WorkingDir = "/"
-		// An image's own check would run in our hosts, at times of its choosing.
+		// Disable the image's health check, which would run at unpredictable times during a drill.
 		c.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}}
 		kind.ConfigModifier(c)
 	}
 	r.HostConfigModifier = func(h *container.HostConfig) {
-		// What is under /var, etcd's data and its log above all, is not in the
-		// container's layer: there every write would pass through the engine's
-		// storage driver, and with FUSE through a process. It lives and goes with
-		// the container.
+		// Put /var, which holds etcd's data and log, on a volume. In the container's layer, every write would pass through the
+		// engine's storage driver, which may be a FUSE process. The volume is removed with the container.
 		h.Mounts = []mount.Mount{{Type: mount.TypeVolume, Target: diskPath, VolumeOptions: &mount.VolumeOptions{NoCopy: kind.emptyDisk, Labels: k.labels()}}}
 		h.NetworkMode = container.NetworkMode(k.network)
 		kind.HostConfigModifier(h)
@@ -140,15 +138,15 @@ func (m *machine) ClientAddress() string {
 	return net.JoinHostPort(loopback.String(), strconv.Itoa(m.place().port.Number))
 }
 
-// PowerOn starts the container and attaches to its agent. Whatever a runbook
-// did to the disk, the machine boots: an agent that is gone is put back.
+// PowerOn starts the container and attaches to its agent. If a runbook has removed the agent binary, PowerOn reinstalls it
+// first.
 func (m *machine) PowerOn(ctx context.Context) (io.ReadWriteCloser, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.gone {
 		return nil, harness.ErrHostGone
 	}
-	// An engine attaches to what it cannot run, too, so this is looked for first.
+	// Check in advance, because attaching to an exec succeeds even if its program cannot run.
 	if m.booted && m.agentOnDisk && m.lacksAgent(ctx) {
 		if err := m.engine.putAgent(ctx, m.id); err != nil {
 			return nil, err
@@ -161,7 +159,7 @@ func (m *machine) PowerOn(ctx context.Context) (io.ReadWriteCloser, error) {
 func (m *machine) boot(ctx context.Context) (io.ReadWriteCloser, error) {
 	err := m.start(ctx)
 	if isPortTaken(err) {
-		// An engine that does not let a held address be reused: then without holding it.
+		// Some engines cannot bind the port while it is reserved, so release the reservation and retry.
 		err = errors.Join(m.place().port.Release(), m.start(ctx))
 	}
 	if isPortTaken(err) {
@@ -206,12 +204,11 @@ func (m *machine) lacksAgent(ctx context.Context) bool {
 	if errdefs.IsNotFound(err) {
 		return true
 	}
-	// An engine does not say of every odd path that there is nothing.
+	// Other errors also count as missing, because engines do not report every broken path as "not found".
 	return (err != nil && ctx.Err() == nil) || (err == nil && (!theirs.Stat.Mode.IsRegular() || theirs.Stat.Size != ours.Size()))
 }
 
-// PowerOff kills all that runs on the host at once and returns when it is gone.
-// A host that is off stays off.
+// PowerOff kills the container and waits until it has exited. It does nothing if the host is already off.
 func (m *machine) PowerOff(ctx context.Context) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -223,7 +220,7 @@ func (m *machine) PowerOff(ctx context.Context) error {
 
 func (m *machine) powerOff(ctx context.Context) error {
 	_, err := m.engine.api.ContainerKill(ctx, m.id, client.ContainerKillOptions{Signal: "SIGKILL"})
-	if err != nil && !errdefs.IsConflict(err) { // a conflict: it does not run
+	if err != nil && !errdefs.IsConflict(err) { // a conflict means that the container is not running
 		return fmt.Errorf("kill the container %s: %w", m.name, err)
 	}
 	return m.awaitEnd(ctx)
@@ -253,7 +250,7 @@ func (m *machine) Destroy(ctx context.Context) error {
 	return nil
 }
 
-// lastWords returns the end of what the agent itself complained of, for errors.
+// lastWords returns the last lines of the container's standard error, for use in error messages.
 func (m *machine) lastWords(ctx context.Context) string {
 	logs, err := m.engine.api.ContainerLogs(ctx, m.id, client.ContainerLogsOptions{ShowStderr: true, Tail: "5"})
 	if err != nil {

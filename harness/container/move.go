@@ -21,7 +21,8 @@ import (
 
 var _, _ optional.MovingRack = (*rack)(nil), (*realRack)(nil)
 
-// Move gives a host that is off the subnet's next address. It keeps its published port, which an engine cannot change.
+// Move assigns the subnet's next address to a powered-off host. The published port stays the same, because the engine cannot
+// change it.
 func (k *rack) Move(ctx context.Context, host string) error {
 	return k.hosts.Move(host, func(at place, taken int) (_ place, err error) {
 		if at.address, err = k.nextAddress(taken); err != nil {
@@ -40,11 +41,11 @@ func (k *rack) Move(ctx context.Context, host string) error {
 	})
 }
 
-// newAddresses are for real hosts that move. RFC 5737 sets them apart for documentation.
+// newAddresses is the range for system containers whose address changes. RFC 5737 reserves it for documentation.
 var newAddresses = netip.MustParsePrefix("203.0.113.0/24")
 
-// Move gives a real host that is off the next of newAddresses that the cluster never had. Only the tunnel between the
-// drill's machines knows these addresses, so the engine's network stays as it is.
+// Move assigns a powered-off host the next address in newAddresses that the cluster has never used. These addresses exist only
+// inside the tunnel between the drill's machines, so the engine's network is unchanged.
 func (k *realRack) Move(ctx context.Context, host string) error {
 	return k.hosts.Move(host, func(at place, _ int) (place, error) {
 		for taken := true; taken; {

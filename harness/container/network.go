@@ -17,9 +17,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// createNetwork makes a rack's network on the first of these subnets that no
-// other network has. Only the engine knows which those are, and others draw at
-// the same time. This machine has no address in a closed network, and no route to it.
+// createNetwork creates a drill's network on the first free subnet in among. It tries each in turn, because only the engine
+// knows which are in use, and other drills may be choosing at the same time. If closed is true, this machine gets no address in
+// the network and no route to it.
 func (e *engine) createNetwork(ctx context.Context, name string, labels map[string]string, among []netip.Prefix, closed bool) (netip.Prefix, error) {
 	making, cancel := unbroken(ctx)
 	defer cancel()
@@ -43,16 +43,15 @@ func (e *engine) createNetwork(ctx context.Context, name string, labels map[stri
 	return netip.Prefix{}, fmt.Errorf("create the network %s: %w", name, last)
 }
 
-// isTaken reports whether an engine refused a subnet because another network has it. Engines have no code for that,
-// only words: Docker's are in github.com/moby/moby/v2/daemon/libnetwork (ipamapi.ErrPoolOverlap, and the bridge driver's
-// check of other bridges), Podman's in go.podman.io/common/libnetwork/internal/util/validate.go.
+// isTaken reports whether the engine rejected a subnet because another network uses it. There is no error code, so it matches
+// the message. Docker's messages are in github.com/moby/moby/v2/daemon/libnetwork (ipamapi.ErrPoolOverlap, and the bridge
+// driver's check of other bridges), Podman's in go.podman.io/common/libnetwork/internal/util/validate.go.
 func isTaken(err error) bool {
 	words := strings.ToLower(err.Error())
 	return strings.Contains(words, "overlap") || strings.Contains(words, "already used on the host")
 }
 
-// leavingLimit bounds how long a network is waited for that containers are
-// still leaving, which the engine sees to after it has removed them.
+// leavingLimit is how long to retry removing a network. The engine disconnects removed containers asynchronously.
 const (
 	leavingLimit    = 10 * time.Second
 	leavingInterval = 50 * time.Millisecond

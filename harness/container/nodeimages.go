@@ -15,20 +15,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// kubernetesLayer says where an image gets Kubernetes' programs.
+// kubernetesLayer lists the paths at which Kubernetes binaries are installed in an image.
 type kubernetesLayer []string
 
 var (
 	workstationLayer = kubernetesLayer{"/usr/bin/kubectl"}
-	// firstboot puts a script for kubeadm into the PATH.
+	// kubeadm is outside PATH, because package firstboot installs a wrapper script for it.
 	nodeLayer = kubernetesLayer{
 		"/usr/bin/kubectl", "/usr/bin/kubelet", "/usr/bin/crictl", realhost.ControlPlaneDir + "/kubeadm",
 		realhost.ControlPlaneDir + "/kube-apiserver", realhost.ControlPlaneDir + "/kube-controller-manager", realhost.ControlPlaneDir + "/kube-scheduler",
 	}
 )
 
-// addKubernetes returns the tag of a workstation image with the kubectl in dir. Its hash has the sizes and times of all
-// programs of a node, because reading half a gigabyte would delay each drill.
+// addKubernetes adds the kubectl in dir to a workstation image, and returns the new tag. The tag is a hash of the sizes and
+// modification times of all node binaries, because hashing half a gigabyte of content would delay each drill.
 func (r *Runtime) addKubernetes(ctx context.Context, from, dir string) (string, error) {
 	inputs := []byte(from)
 	for _, at := range nodeLayer {
@@ -59,7 +59,7 @@ func (e *engine) putKubernetes(ctx context.Context, id, dir string, layer kubern
 	return nil
 }
 
-// write writes an archive with the programs. Those that are one file in dir stay so.
+// write writes a tar archive of the binaries. Names that resolve to the same file in dir become hard links.
 func (l kubernetesLayer) write(w io.Writer, dir string) error {
 	out := tar.NewWriter(w)
 	written := map[string]string{} // the names in the archive, by source

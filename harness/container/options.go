@@ -2,25 +2,26 @@ package container
 
 import "io"
 
-// DefaultBaseImage is the image on which real hosts are built, unless Options names another.
+// DefaultBaseImage is the default for Options.BaseImage.
 const DefaultBaseImage = "debian:bookworm-slim"
 
-// Options are the settings of a runtime. The zero value is ready to use. With BaseImage, or with EtcdBin and no
-// EtcdVersion, the runtime makes only real hosts.
+// Options configures a Runtime. The zero value is ready to use. If BaseImage is set, or EtcdBin without EtcdVersion, the
+// runtime creates only system containers.
 type Options struct {
-	// Image is the etcd image that hosts have, as `docker run` takes it; it is pulled if need be. Real hosts get only
-	// etcd's programs out of it. "" means our own binary and nothing else.
+	// Image is the etcd image for the hosts, named as for `docker run`, and pulled if needed. System containers use only its
+	// etcd binaries. The default is an image that contains only the firedrill binary.
 	Image string
-	// BaseImage is the Debian image on which real hosts and the workstation are built; it is pulled if need be. "" means
-	// DefaultBaseImage.
+	// BaseImage is the Debian image on which system containers, including the workstation, are built. It is pulled if needed.
+	// The default is DefaultBaseImage.
 	BaseImage string
-	// EtcdBin is a directory from which real hosts get etcd, etcdctl and, if it is there, etcdutl. It wins over Image.
+	// EtcdBin is a directory with etcd, etcdctl and optionally etcdutl, for system containers. It takes precedence over Image.
 	EtcdBin string
-	// EtcdVersion is the release of etcd that all hosts get, whatever their images have. Its static programs are in EtcdBin, or
-	// else in our own binary.
+	// EtcdVersion is the etcd release that all hosts run, regardless of their images. EtcdBin must contain its static binaries;
+	// if EtcdBin is empty, the built-in etcd is used.
 	EtcdVersion string
-	// NoUserNamespace keeps real hosts out of user namespaces. Their root then lacks the capabilities for mounts and firewalls.
+	// NoUserNamespace runs system containers without user namespaces. Their root user then cannot mount file systems or
+	// configure firewalls.
 	NoUserNamespace bool
-	// Progress gets lines for people while the images of real hosts are pulled and built. nil means silence.
+	// Progress, if not nil, receives progress messages while the images of system containers are pulled and built.
 	Progress io.Writer
 }

@@ -16,16 +16,16 @@ import (
 var errSystem = hint.Add(errors.New("the hosts must run this firedrill binary, but it was built for "+runtime.GOOS+", not Linux"),
 	"run firedrill on Linux, for example in a virtual machine")
 
-// ErrChosen is for engines that the user chose, and none is used here.
+// ErrChosen means that the selected container engine cannot be used. It is never returned on this platform.
 var ErrChosen = errors.New("the chosen Docker engine cannot be used")
 
-// ErrUnfit is for engines that cannot run hosts, and none is asked here.
+// ErrUnfit means that the container engine cannot run hosts. It is never returned on this platform.
 var ErrUnfit = errors.New("the Docker engine cannot run hosts")
 
-// Runtime cannot be had here.
+// Runtime is a stub, because the container runtime requires Linux.
 type Runtime struct{}
 
-// New says that there is no such runtime here.
+// New always fails on this platform.
 func New(context.Context, Options) (*Runtime, error) { return nil, errSystem }
 
 // Name is "container".
@@ -34,22 +34,22 @@ func (r *Runtime) Name() string { return "container" }
 // Close does nothing.
 func (r *Runtime) Close() error { return nil }
 
-// Build says that there is no such runtime here.
+// Build always fails on this platform.
 func (r *Runtime) Build(context.Context, string) (harness.Rack, error) { return nil, errSystem }
 
-// HasBaseImage says that there is no such runtime here.
+// HasBaseImage always fails on this platform.
 func (r *Runtime) HasBaseImage(context.Context) (bool, error) { return false, errSystem }
 
 // UsesDiskOf returns false, because there are no containers here.
 func (r *Runtime) UsesDiskOf(context.Context, string) bool { return false }
 
-// Available says that there is no such runtime here.
+// Available always fails on this platform.
 func Available(context.Context) (string, error) { return "", errSystem }
 
-// Sweep finds nothing: nothing can have been started here.
+// Sweep does nothing on this platform.
 func Sweep(context.Context) ([]string, error) { return nil, nil }
 
-// RemoveKilled finds nothing: nothing can have been started here.
+// RemoveKilled does nothing on this platform.
 func (r *Runtime) RemoveKilled(context.Context) []string { return nil }
 
 // ReuseContainers does nothing, because there are no containers here.
@@ -57,8 +57,8 @@ func (r *Runtime) ReuseContainers() (stop func(ctx context.Context) error) {
 	return func(context.Context) error { return nil }
 }
 
-// Inspect shows nothing, because there are no images here.
+// Inspect does nothing on this platform.
 func (Options) Inspect(context.Context, *layout.Cluster, func(realhost.Images)) {}
 
-// Supports leaves it to New to say that there is no such runtime here.
+// Supports returns nil, because New already reports that this platform is unsupported.
 func Supports(harness.Faultable) error { return nil }

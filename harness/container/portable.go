@@ -9,7 +9,8 @@ import (
 	"slices"
 )
 
-// whyUnportable returns layout.ImageConfig.Unportable for the programs in these directories of a container.
+// whyUnportable explains why the etcd binaries in a container's dirs cannot be used on a Debian host, or returns "". See
+// layout.ImageConfig.Unportable.
 func (e *engine) whyUnportable(ctx context.Context, id string, dirs []string) (string, error) {
 	heads := map[string][]byte{}
 	for _, name := range etcdPrograms {
@@ -24,7 +25,8 @@ func (e *engine) whyUnportable(ctx context.Context, id string, dirs []string) (s
 	return unportableProgram(heads), nil
 }
 
-// unportableProgram describes the first of etcd's programs that Debian cannot run, or that is missing. It takes their first bytes.
+// unportableProgram describes the first etcd binary that is missing or that Debian cannot run. heads maps each binary's name to
+// its first bytes.
 func unportableProgram(heads map[string][]byte) string {
 	for _, name := range etcdPrograms {
 		head, exists := heads[name]
@@ -40,5 +42,6 @@ func unportableProgram(heads map[string][]byte) string {
 	return ""
 }
 
-// headSize covers the path of a program's dynamic loader, which linkers put into the first page. Pages have up to 64 KiB.
+// headSize is how many bytes of a binary are read. Linkers put the dynamic loader's path in the first memory page, which is at
+// most 64 KiB.
 const headSize = 64 << 10

@@ -24,8 +24,8 @@ var (
 	_ optional.PrivateRuntime = realRuntime{}
 )
 
-// BuildPrivate is for package drill. It returns an empty rack whose hosts only this user can reach: its network is closed,
-// and its forwarders accept no other user.
+// BuildPrivate is like Build, but only the current user can reach the hosts: the network is isolated, and the forwarded ports
+// reject other users. It is exported only for package drill.
 func (r *Runtime) BuildPrivate(ctx context.Context, drill string) (optional.PrivateRack, error) {
 	k, err := r.buildRack(ctx, drill, true)
 	if err != nil {
@@ -35,7 +35,7 @@ func (r *Runtime) BuildPrivate(ctx context.Context, drill string) (optional.Priv
 	return k, nil
 }
 
-// BuildPrivate returns an empty rack whose real hosts only this user can reach.
+// BuildPrivate is like Build, but only the current user can reach the hosts.
 func (r realRuntime) BuildPrivate(ctx context.Context, drill string) (optional.PrivateRack, error) {
 	k, err := r.buildRack(ctx, drill)
 	if err != nil {
@@ -45,7 +45,7 @@ func (r realRuntime) BuildPrivate(ctx context.Context, drill string) (optional.P
 	return k, nil
 }
 
-// Exposure returns why other users can reach the hosts of a private rack nevertheless, or nil.
+// Exposure returns an error if other users can reach the hosts although the rack is private.
 func (k *rack) Exposure(ctx context.Context) error {
 	if err := socketowner.Check(); err != nil {
 		return hint.Add(fmt.Errorf("the kernel does not report who owns a connection: %w", err), "load the kernel module tcp_diag")
@@ -53,7 +53,7 @@ func (k *rack) Exposure(ctx context.Context) error {
 	return k.CheckNetworkIsClosed(ctx)
 }
 
-// CheckNetworkIsClosed returns an error unless the engine has given its machine no address in the hosts' network.
+// CheckNetworkIsClosed verifies that the engine's machine has no address in the hosts' network.
 func (k *rack) CheckNetworkIsClosed(ctx context.Context) error {
 	found, err := k.runtime.engine.api.NetworkInspect(ctx, k.network, client.NetworkInspectOptions{})
 	if err != nil {
@@ -66,7 +66,7 @@ func (k *rack) CheckNetworkIsClosed(ctx context.Context) error {
 	return nil
 }
 
-// Exposure also reports hosts without a user namespace.
+// Exposure is like rack.Exposure, but also fails if the hosts have no user namespace.
 func (k *realRack) Exposure(ctx context.Context) error {
 	if k.WhyConfined() != "" {
 		reason := errors.New("the hosts have no user namespace, so a user with the same ID as one of their processes can read their files")
@@ -81,7 +81,7 @@ func (k *rack) newForwarder() *forwarder {
 	return &forwarder{ownUserOnly: k.private && socketowner.Check() == nil}
 }
 
-// privateMachine is a host of a private rack that is not a real host. Clients reach its etcd through a forwarder.
+// privateMachine is a plain host (not a system container) in a private rack. Clients reach its etcd through a forwarder.
 type privateMachine struct {
 	*machine
 	forwarder *forwarder
@@ -111,7 +111,7 @@ func (m privateMachine) PowerOn(ctx context.Context) (io.ReadWriteCloser, error)
 	return forwardingSession{session, session, stop}, nil
 }
 
-// plainDialer is the dialer of a host that is not a real host.
+// plainDialer implements dialer for a host that is not a system container.
 type plainDialer struct{ *agent.Host }
 
 // EtcdRuns returns true, so that the forwarder never pauses longer than redialPause.

@@ -24,7 +24,7 @@ import (
 // etcdPrograms are the names of etcd's programs.
 var etcdPrograms = []string{"etcd", "etcdctl", "etcdutl"}
 
-// programs holds the content of etcd's programs by their names. Empty means those in our own binary.
+// programs maps the names of etcd's binaries to their content. An empty map stands for firedrill's built-in etcd.
 type programs map[string][]byte
 
 // key returns a text that changes when the programs change.
@@ -32,7 +32,7 @@ func (p programs) key() string {
 	return shortHash(p["etcd"]) + shortHash(p["etcdctl"]) + shortHash(p["etcdutl"])
 }
 
-// etcdSource is the place from which real hosts get etcd's programs.
+// etcdSource provides the etcd binaries for system containers.
 type etcdSource struct {
 	name string // for errors
 	key  string // changes when the programs change
@@ -42,7 +42,8 @@ type etcdSource struct {
 // choosesEtcd reports whether the user has chosen the version of etcd.
 func (o Options) choosesEtcd() bool { return o.EtcdBin != "" || o.EtcdVersion != "" || o.Image != "" }
 
-// replacesEtcd reports whether the drill's etcd runs instead of the nodes' version, and also inside their own image.
+// replacesEtcd reports whether the drill runs its own choice of etcd instead of the cluster's version, even inside the
+// cluster's own image.
 func (o Options) replacesEtcd(of *layout.Cluster) bool {
 	return o.choosesEtcd() || slices.ContainsFunc(of.Members, func(m layout.Member) bool {
 		return m.Container != nil && m.Container.Image != nil && m.Container.Image.Unportable != ""
@@ -73,7 +74,7 @@ func (r *Runtime) chooseEtcd(ctx context.Context, of *layout.Cluster, host strin
 	if ref := r.opt.etcdImage(of); ref != "" {
 		image, err := r.fetch(ctx, ref)
 		if err != nil {
-			return etcdSource{}, fmt.Errorf("use the image %s: %w", ref, err)
+			return etcdSource{}, fmt.Errorf("cannot use the image %s: %w", ref, err)
 		}
 		return etcdSource{name: "the image " + ref, key: image.ID, read: func() (programs, error) {
 			return r.engine.copyPrograms(ctx, image.ID, etcdDirs(image), false)
@@ -97,12 +98,12 @@ func readPrograms(dir string) (programs, error) {
 		case errors.Is(err, fs.ErrNotExist) && !slices.Contains(neededPrograms, name):
 			continue
 		case errors.Is(err, fs.ErrNotExist), err == nil && !info.Mode().IsRegular():
-			return nil, hint.Add(fmt.Errorf("use etcd from %s: there is no file %s", dir, name),
+			return nil, hint.Add(fmt.Errorf("cannot use etcd from %s: there is no file %s", dir, name),
 				"set --etcd-bin to a directory that contains etcd, etcdctl and (for etcd 3.5 or later) etcdutl")
 		}
 		content, err := os.ReadFile(at)
 		if err != nil {
-			return nil, fmt.Errorf("use etcd from %s: %w", dir, err)
+			return nil, fmt.Errorf("cannot use etcd from %s: %w", dir, err)
 		}
 		found[name] = content
 	}

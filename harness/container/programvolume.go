@@ -58,7 +58,7 @@ func (r *Runtime) ensurePrograms(ctx context.Context, host, workstation string, 
 		return r.engine.tryEtcd(ctx, v, workstation, host)
 	})
 	if err != nil {
-		return v, fmt.Errorf("install etcd from %s on the hosts: %w", source.name, r.opt.suggestOfficialEtcd(err, of))
+		return v, fmt.Errorf("cannot install etcd from %s on the hosts: %w", source.name, r.opt.suggestOfficialEtcd(err, of))
 	}
 	return v, nil
 }

@@ -17,13 +17,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// rack is the hosts of one cluster. It implements harness.Rack.
+// rack holds the network and the hosts of one drill. It implements harness.Rack.
 type rack struct {
 	runtime *Runtime
-	base    string // of the owner's lock
+	base    string // base directory of the drill's lock
 	drill   string
 	owner   *owner.Owner
-	network string // its name
+	network string // network name
 	subnet  netip.Prefix
 	private bool // see BuildPrivate
 
@@ -47,7 +47,7 @@ func newRack(ctx context.Context, r *Runtime, drill string, closed bool) (_ *rac
 		runtime: r, base: base, drill: drill, owner: own, network: ourName(drill),
 	}
 	if k.subnet, err = r.engine.createNetwork(ctx, k.network, k.labels(), free, closed); err != nil {
-		// It may be there although there is an error.
+		// The network may have been created despite the error.
 		clean, cancel := closing(ctx)
 		defer cancel()
 		return nil, errors.Join(err, r.engine.removeNetwork(clean, k.network), own.Release(false))
@@ -64,7 +64,7 @@ func (k *rack) labels() map[string]string { return labels(k.base, k.drill) }
 
 func (k *rack) containerName(host string) string { return k.network + "-" + host }
 
-// Provision makes a host's container, powers it on and shakes hands with its agent.
+// Provision creates a host's container, starts it and connects to its agent.
 func (k *rack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Host, error) {
 	return k.hosts.Provision(ctx, spec, k.findPlace, func(at place) (*agent.Host, error) { return k.build(ctx, spec, at) })
 }
@@ -83,7 +83,7 @@ func (k *rack) build(ctx context.Context, spec harness.HostSpec, at place) (*age
 	return bringUp(ctx, spec, m, furnish)
 }
 
-// bringUp powers a new machine on and finishes it. If that fails, it destroys the machine.
+// bringUp powers a new machine on and calls finish. If either fails, it destroys the machine.
 func bringUp(ctx context.Context, spec harness.HostSpec, m agent.Power, finish func(context.Context, *agent.Host) error) (*agent.Host, error) {
 	host, err := agent.NewHost(ctx, spec, m)
 	if err == nil {
@@ -100,7 +100,7 @@ func bringUp(ctx context.Context, spec harness.HostSpec, m agent.Power, finish f
 	return host, nil
 }
 
-// furnish makes the directories that every host has. An image need not have them.
+// furnish creates the directories that every host needs, since the image may lack them.
 func furnish(ctx context.Context, host *agent.Host) error {
 	out, err := host.Run(ctx, "mkdir -p /etc/kubernetes/manifests /root /run /tmp /var/lib /var/log")
 	if err == nil && out.ExitCode != 0 {
@@ -109,7 +109,7 @@ func furnish(ctx context.Context, host *agent.Host) error {
 	return err
 }
 
-// findPlace takes the subnet's next address, and a port of ours.
+// findPlace allocates the subnet's next address and a local port.
 func (k *rack) findPlace(taken int) (place, error) {
 	address, err := k.nextAddress(taken)
 	if err != nil {
@@ -126,7 +126,7 @@ func (k *rack) nextAddress(taken int) (netip.Addr, error) {
 	return nth(k.subnet, 2+taken), nil
 }
 
-// HowToEnter returns instructions to run a program on a host that was kept, which runs on.
+// HowToEnter returns instructions for running etcdctl on a host that was kept running after the drill.
 func (k *rack) HowToEnter(host string) string {
 	at, ok := k.hosts.Place(host)
 	if !ok {
@@ -141,17 +141,16 @@ func (k *rack) HowToEnter(host string) string {
 	return fmt.Sprintf("its container is %s; its etcd is at http(s)://127.0.0.1:%d; %s", name, at.port.Number, tools)
 }
 
-// closeLimit bounds Close, in which the engine has most to do.
+// closeLimit is the timeout for cleanup. It is sized for Close, the slowest case.
 const closeLimit = time.Minute
 
-// closing is a context for cleaning up, also when ctx has ended.
+// closing returns a context for cleanup that ignores the cancellation of ctx.
 func closing(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), closeLimit)
 }
 
-// Close removes every host and all that belongs to the rack, also when ctx has
-// ended: an interrupted drill must clean up too. With keep the containers run
-// on, until `firedrill clean` removes them.
+// Close removes the hosts and the rack's other resources, even if ctx is done, because an interrupted drill must also clean up.
+// If keep is true, the containers keep running until `firedrill clean` removes them.
 func (k *rack) Close(ctx context.Context, keep bool) error {
 	ctx, cancel := closing(ctx)
 	defer cancel()

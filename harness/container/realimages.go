@@ -15,12 +15,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// realImages holds the tags of a cluster's images, and the volumes that complete them.
+// realImages holds the image tags and shared volumes for a cluster's system containers.
 type realImages struct {
 	host, workstation string
 	programs          sharedVolume // our binary and etcd's programs
-	template          sharedVolume // see realhost.TemplateDir; confined hosts have none
-	whyConfined       string       // see realhost.Rack
+	template          sharedVolume // see realhost.TemplateDir; unset without user namespaces
+	whyConfined       string       // why the hosts have no user namespace, or ""
 }
 
 // imagesOf returns the images of a cluster, and builds those that are missing. Each tag is a hash of the image's inputs,
@@ -47,7 +47,7 @@ func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images real
 		if images.host, err = r.buildOurs(ctx, "node", "the node image", images.host); err != nil {
 			return images, err
 		}
-		// Its tag also stands for the nodes' programs in the hash of the template.
+		// The new tag also covers the nodes' Kubernetes binaries, which templateOf relies on.
 		if images.workstation, err = r.addKubernetes(ctx, images.workstation, of.Kubernetes.Programs); err != nil {
 			return images, err
 		}
@@ -96,7 +96,8 @@ func (r *Runtime) buildHost(ctx context.Context, baseID string, of *layout.Clust
 	return r.buildTheirs(ctx, of.BuildDir, tag)
 }
 
-// buildWorkstation goes on without Ansible's collections if there is no mirror, because most playbooks need none.
+// buildWorkstation builds the workstation image. If the Ansible collections cannot be installed, for example without a mirror,
+// it only warns, because most playbooks need none.
 func (r *Runtime) buildWorkstation(ctx context.Context, baseID string, of *layout.Cluster) (string, error) {
 	tag, err := r.buildWithS3(ctx, "workstation", baseID, of)
 	if err != nil {

@@ -17,7 +17,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// realMachine is the power and the place of a real host. Its network is closed, so clients reach etcd through a forwarder.
+// realMachine implements realhost.Power for a system container. Its network is isolated, so clients reach etcd through a
+// forwarder.
 type realMachine struct {
 	*machine
 	member    layout.Member
@@ -26,8 +27,8 @@ type realMachine struct {
 
 	hasUserNamespace bool
 	settings         string     // see request
-	setup            string     // likewise
-	vacancies        *vacancies // of its rack
+	setup            string     // see request
+	vacancies        *vacancies // the rack's pool of reusable containers
 }
 
 var _ realhost.Power = (*realMachine)(nil)
@@ -37,7 +38,7 @@ func (m *realMachine) Booted(h realhost.Host) {
 	m.forwarder.connect(h)
 }
 
-// PowerOn boots the machine, and takes clients until the session is closed.
+// PowerOn boots the machine, and forwards client connections until the session is closed.
 func (m *realMachine) PowerOn(ctx context.Context) (io.ReadWriteCloser, error) {
 	etcd, err := url.Parse(m.member.At(m.place().address).DialURL())
 	if err != nil {
@@ -59,13 +60,14 @@ func (m *realMachine) PowerOn(ctx context.Context) (io.ReadWriteCloser, error) {
 	return forwardingSession{fromAgent, s, stop}, nil
 }
 
-// awaitAgent waits until the agent speaks, and returns all that it sends. If the boot fails, it returns the reason.
+// awaitAgent waits for the agent's first byte, and returns a reader for all of its output. If the boot fails, the error
+// includes the reason.
 func (m *realMachine) awaitAgent(ctx context.Context, s io.ReadCloser) (io.Reader, error) {
 	defer context.AfterFunc(ctx, func() { _ = s.Close() })()
 	fromAgent := bufio.NewReader(s)
 	_, err := fromAgent.Peek(1)
 	if err != nil {
-		_ = wait.Within(ctx, cleanupLimit, m.awaitEnd) // a direct socket closes before the engine has the container's last words
+		_ = wait.Within(ctx, cleanupLimit, m.awaitEnd) // the socket may close before the engine has logged the last output
 		err = fmt.Errorf("the boot failed: %s", cmp.Or(m.lastWords(ctx), err.Error()))
 		if m.hasUserNamespace {
 			err = hint.Add(err, "try --no-user-namespace")

@@ -34,7 +34,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// realRuntime makes the real hosts of one cluster.
+// realRuntime creates the system containers for one cluster.
 type realRuntime struct {
 	*Runtime
 	cluster *layout.Cluster
@@ -46,8 +46,8 @@ var (
 	_ realhost.Rack    = (*realRack)(nil)
 )
 
-// ForRealHosts is for package drill. It builds the images of a cluster's real hosts and of its workstation, unless the
-// engine has them, and returns a runtime that makes such hosts.
+// ForRealHosts builds any missing images for a cluster's hosts and workstation, and returns a runtime that creates them as
+// system containers. It is exported only for package drill.
 func (r *Runtime) ForRealHosts(ctx context.Context, of *layout.Cluster) (harness.Runtime, error) {
 	images, err := r.imagesOf(ctx, of)
 	r.tidy(ctx)
@@ -57,19 +57,20 @@ func (r *Runtime) ForRealHosts(ctx context.Context, of *layout.Cluster) (harness
 	return realRuntime{r, of, images}, nil
 }
 
-// realRack is the real hosts of one cluster, and their workstation.
+// realRack holds the system containers of one drill: the cluster's hosts and the workstation.
 type realRack struct {
 	*rack
 	cluster *layout.Cluster
 	images  realImages
 	key     firstboot.Key
 	backups firstboot.Backups
-	// machines are the hosts and then the workstation, each with its first Address. Their order is that of their endpoints.
+	// machines lists the hosts and then the workstation, each with its initial Address. The index determines a machine's
+	// endpoint.
 	machines []layout.Member
 	nodes    []string // see realhost.Boot
-	moved    int      // of newAddresses looked at so far; only Move uses it
+	moved    int      // how many of newAddresses Move has consumed
 
-	provisioned    sync.Map // has the name of each host with etcd in Docker that has existed
+	provisioned    sync.Map // names of the hosts with etcd in Docker that were provisioned before
 	vacancies      *vacancies
 	closed         atomic.Bool
 	releaseInotify func()
@@ -122,7 +123,7 @@ func (r realRuntime) buildRack(ctx context.Context, drill string) (_ *realRack, 
 // Close removes the machines, unless they are kept.
 func (k *realRack) Close(ctx context.Context, keep bool) error {
 	if k.closed.Swap(true) {
-		return nil // the containers may be those of the next drill by now
+		return nil // the next drill may already be reusing the containers
 	}
 	defer k.releaseInotify()
 	if !keep && k.runtime.idle.areWanted() {
@@ -256,8 +257,8 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	return r, errors.Join(Supports(spec.Faultable), diskErr, bootErr, filesErr, setupErr)
 }
 
-// diskOf returns the directory that becomes the failing disk of a host. It is above the data directory, because
-// runbooks rename that.
+// diskOf returns the mount point of a host's fault-injection file system. It must be a parent of the data directory, because
+// runbooks rename the data directory.
 func diskOf(m layout.Member) (string, error) {
 	switch above := path.Dir(m.DataDir); {
 	case strings.HasPrefix(m.DataDir, harness.DiskMount+"/"):
@@ -271,7 +272,8 @@ func diskOf(m layout.Member) (string, error) {
 // bootLimit is how long sshd may take to listen.
 const bootLimit = 2 * time.Minute
 
-// finishFirstBoot waits for sshd, and enables etcd's unit. By then systemd has chosen the units that this boot starts.
+// finishFirstBoot waits for sshd, and enables etcd's unit. This does not start etcd, because systemd has already chosen the
+// units for this boot.
 func finishFirstBoot(ctx context.Context, h realhost.Host, m layout.Member, sshPort uint16) error {
 	if m.Host == realhost.Workstation {
 		return nil
@@ -295,7 +297,7 @@ func finishFirstBoot(ctx context.Context, h realhost.Host, m layout.Member, sshP
 	return supervisor.Run(ctx, h, "systemctl enable -- "+words.Quote(m.Unit))
 }
 
-// HowToEnter returns instructions to get a shell on a host that was kept, which runs on.
+// HowToEnter returns instructions for opening a shell on a host that was kept running after the drill.
 func (k *realRack) HowToEnter(host string) string {
 	if _, ok := k.hosts.Place(host); !ok {
 		return "there is no host " + host

@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// ReuseContainers lets each drill on real hosts take over the network and the containers of a finished one. Its hosts still
-// get new disks, namespaces and keys. Call stop after the last drill: it removes the containers, also when ctx has ended.
+// ReuseContainers lets each drill in system containers reuse the network and containers of a finished drill. Its hosts still
+// get new disks, namespaces and keys. Call stop after the last drill to remove the containers; it works even if ctx is done.
 func (r *Runtime) ReuseContainers() (stop func(ctx context.Context) error) {
 	r.idle.setWanted(true)
 	return func(ctx context.Context) error {
@@ -25,8 +25,8 @@ func (r *Runtime) ReuseContainers() (stop func(ctx context.Context) error) {
 	}
 }
 
-// idleRacks has the closed racks whose containers are all vacant. Each keeps the name, the labels and the lock of its first
-// drill, so a sweep spares it while this process lives, and removes it afterwards.
+// idleRacks is a pool of racks from finished drills, whose containers are ready for reuse. Each rack keeps the name, labels and
+// lock of its first drill, so Sweep removes it only after this process has exited.
 type idleRacks struct {
 	mu     sync.Mutex
 	wanted bool
@@ -45,7 +45,7 @@ func (i *idleRacks) areWanted() bool {
 	return i.wanted
 }
 
-// add adds a rack, and reports whether it is still wanted.
+// add puts a rack in the pool. It returns false instead if reuse has been turned off.
 func (i *idleRacks) add(k *realRack) bool {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -55,7 +55,7 @@ func (i *idleRacks) add(k *realRack) bool {
 	return i.wanted
 }
 
-// take returns a rack that had machines of these names at the same endpoints, or nil.
+// take removes and returns a rack that had the same machine names in the same order, or nil.
 func (i *idleRacks) take(machines []layout.Member) *realRack {
 	i.mu.Lock()
 	defer i.mu.Unlock()

@@ -12,26 +12,26 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Runtime makes hosts out of containers. It implements harness.Runtime. Its
-// connections to the engine end with the process.
+// Runtime runs a drill's hosts as containers. It implements harness.Runtime. Its connections to the engine are closed when the
+// process exits, at the latest.
 type Runtime struct {
 	engine *engine
 	opt    Options
-	image  string // of hosts that are not real; "": the runtime makes only real ones
+	image  string // image for plain hosts; "" if only system containers are created
 	idle   *idleRacks
 
-	buildsNothing bool // it serves a dry run, and its engine may be nil
+	buildsNothing bool // set for a dry run, in which engine may be nil
 }
 
 var _ harness.Runtime = (*Runtime)(nil)
 
-// New returns the runtime, or why it cannot work here and what to do about it. It puts the image of its hosts into the
-// engine, unless it is for real hosts only.
+// New connects to a container engine and returns a Runtime. Errors include a hint on what to do. Unless opt allows only system
+// containers, New also loads the host image into the engine.
 func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 	if err := embedded.Static(); err != nil {
 		return nil, err
 	}
-	if opt.EtcdBin != "" { // before a build of minutes
+	if opt.EtcdBin != "" { // fail before an image build that takes minutes
 		if _, err := readPrograms(opt.EtcdBin); err != nil {
 			return nil, err
 		}
@@ -66,13 +66,12 @@ func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 	return r, nil
 }
 
-// tidy removes images and shared volumes that are out of use. A drill does not need that, so tidy ignores errors and
-// gives up on an engine that hangs.
+// tidy removes unused images and shared volumes. It is best effort: it ignores errors, and times out if the engine hangs.
 func (r *Runtime) tidy(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	age := imageAge
-	if mayBeApartFromEngine() && !r.engine.isHere(ctx) { // other jobs keep their records of use where we cannot see them
+	if mayBeApartFromEngine() && !r.engine.isHere(ctx) { // the usage records of other jobs on this engine are not visible
 		age = builtAge
 	}
 	_, _ = r.engine.pruneImages(ctx, imageLabel, age)

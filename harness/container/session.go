@@ -16,11 +16,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 )
 
-// maxComplaint is how many bytes of what the relay complained of are kept.
+// maxComplaint is how many bytes of error output are kept.
 const maxComplaint = 4 << 10
 
-// session is the stream to a host's agent: an exec in its container, attached,
-// that relays to the agent's socket.
+// session is a connection to a host's agent, through a docker exec process that relays to the agent's socket.
 type session struct {
 	conn client.HijackedResponse
 	out  *io.PipeReader
@@ -52,8 +51,8 @@ func newSession(conn client.HijackedResponse) *session {
 	return s
 }
 
-// relay copies what the agent sends. The engine sends it and the relay's own
-// complaints through one connection, in frames.
+// relay demultiplexes the exec's output. It copies standard output, which comes from the agent, and returns any standard error
+// text as an error.
 func relay(to io.Writer, from io.Reader) error {
 	var complaint bounded
 	_, err := stdcopy.StdCopy(to, &complaint, from)
@@ -66,7 +65,7 @@ func relay(to io.Writer, from io.Reader) error {
 func (s *session) Read(p []byte) (int, error)  { return s.out.Read(p) }
 func (s *session) Write(p []byte) (int, error) { return s.conn.Conn.Write(p) }
 
-// Close ends the relay. The agent and its etcd live on.
+// Close stops the relay process. The agent and etcd keep running.
 func (s *session) Close() error {
 	err := errors.Join(s.conn.Conn.Close(), s.out.Close())
 	<-s.over

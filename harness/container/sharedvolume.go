@@ -15,14 +15,15 @@ import (
 	"github.com/moby/moby/client"
 )
 
-// sharedVolume has files that the machines of all drills read, and none can change. It takes the place of an image's layer,
-// because a volume needs no commit, and no storage driver stands between it and its readers.
+// sharedVolume is a volume that the containers of all drills mount read-only. It is used instead of an image layer, because a
+// volume needs no commit and reads bypass the storage driver.
 type sharedVolume struct {
 	name string // has a hash of the volume's inputs
 	dir  string // where containers mount it
 }
 
-// receipt returns the name of an empty volume that exists once v is filled. An engine cannot rename or relabel a volume.
+// receipt returns the name of an empty marker volume that exists once v is fully populated. A marker is needed because volumes
+// cannot be renamed or relabelled.
 func (v sharedVolume) receipt() string { return v.name + "-filled" }
 
 func sharedLabels() map[string]string { return map[string]string{imageLabel: "shared"} }
@@ -46,7 +47,7 @@ func (e *engine) isFilled(ctx context.Context, v sharedVolume) (bool, error) {
 	switch {
 	case exists:
 		_, err = e.api.VolumeInspect(ctx, v.receipt(), client.VolumeInspectOptions{})
-	case errdefs.IsNotFound(err): // the receipt of a removed volume must not count for the next one
+	case errdefs.IsNotFound(err): // remove a stale marker, which would make a new volume look populated
 		_, err = e.api.VolumeRemove(ctx, v.receipt(), client.VolumeRemoveOptions{})
 	}
 	if err != nil && !errdefs.IsNotFound(err) {
@@ -55,7 +56,7 @@ func (e *engine) isFilled(ctx context.Context, v sharedVolume) (bool, error) {
 	return exists && err == nil, nil
 }
 
-// fillTimeout bounds the filling of a volume, with the wait for another drill that fills it.
+// fillTimeout is the timeout for populating a volume, including any wait for another drill that is populating it.
 const fillTimeout = 10 * time.Minute
 
 // ensureFilled creates a volume and calls fill, unless the volume is filled. Another drill may fill it at the same time, or
@@ -108,7 +109,7 @@ func (e *engine) pruneVolumes(ctx context.Context, label string, age time.Durati
 			continue
 		}
 		gone, err := ifUnused(v.Name, age, func() error {
-			// The receipt goes first, because a mount creates a missing volume again, empty.
+			// Remove the marker first, because mounting a removed volume recreates it empty.
 			_, err := e.api.VolumeRemove(ctx, sharedVolume{name: v.Name}.receipt(), client.VolumeRemoveOptions{})
 			if err == nil || errdefs.IsNotFound(err) {
 				_, err = e.api.VolumeRemove(ctx, v.Name, client.VolumeRemoveOptions{})

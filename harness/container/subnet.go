@@ -13,15 +13,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// Racks have subnets of 64 addresses out of 198.18.0.0/15, which RFC 2544 sets
-// apart for tests of networks: unlike private ranges it is neither an engine's
-// default nor an office's.
+// subnets is the range from which each drill gets a subnet of 64 addresses. RFC 2544 reserves it for network tests, so unlike
+// the private ranges it does not collide with an engine's defaults or an office network.
 var subnets = netip.MustParsePrefix("198.18.0.0/15")
 
 const (
 	subnetBits = 26
-	// maxHosts is what is left without the network's own, the gateway's and
-	// the broadcast address.
+	// maxHosts is the subnet size minus the network, gateway and broadcast addresses.
 	maxHosts = 1<<(32-subnetBits) - 3
 	// subnetAttempts bounds the search among 2,048 subnets, drawn at random.
 	subnetAttempts = 64
@@ -42,8 +40,8 @@ func address4(n uint32) netip.Addr {
 	return netip.AddrFrom4([4]byte(binary.BigEndian.AppendUint32(nil, n)))
 }
 
-// freeSubnets draws subnets that no network interface of this machine is on. Routes through a gateway do not matter:
-// the route to a rack's network is narrower, so it wins, also over those of a VPN that takes all traffic.
+// freeSubnets returns random subnets that do not overlap any interface of this machine. Routes through a gateway, including a
+// full-tunnel VPN, do not matter, because the route to a drill's network is more specific.
 func freeSubnets() ([]netip.Prefix, error) {
 	addresses, err := net.InterfaceAddrs()
 	if err != nil {
@@ -56,7 +54,7 @@ func freeSubnets() ([]netip.Prefix, error) {
 		}
 	}
 	if len(free) == 0 {
-		return nil, hint.Add(fmt.Errorf("find a free subnet: this machine's network interfaces already use %v", subnets),
+		return nil, hint.Add(fmt.Errorf("cannot find a free subnet: this machine's network interfaces already use %v", subnets),
 			"list the interfaces with `ip address` and stop the program that created them, or use --runtime process")
 	}
 	return free, nil

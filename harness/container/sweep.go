@@ -22,10 +22,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Sweep removes the containers, networks and volumes of drills whose owners are
-// dead, what operators' own programs left in them, and images of ours that are out of use. It spares whatever has a
-// living owner, or one whose life cannot be seen from here, on another machine or in a container, and touches nothing
-// that is not labelled as ours. It returns a line for people about each drill and image.
+// Sweep removes the containers, networks and volumes of drills whose process has exited, the leftovers of their operator
+// programs, and firedrill's unused images. It skips drills that are running, and drills whose state cannot be determined
+// because they were started on another machine or in a container. It touches only resources with firedrill's labels, and
+// returns a message for each drill and image.
 func Sweep(ctx context.Context) ([]string, error) {
 	e, err := connect(ctx, connectTimeout)
 	if err != nil {
@@ -46,13 +46,13 @@ func Sweep(ctx context.Context) ([]string, error) {
 	return lines, nil
 }
 
-// claim says whose something is, by its labels.
+// claim identifies the drill that owns a resource, according to the resource's labels.
 type claim struct{ drill, base, machine, mounts string }
 
-// remains are the things that one drill has in the engine.
+// remains lists one drill's resources in the engine.
 type remains struct{ containers, networks, volumes []string }
 
-// sweepDrills sweeps those drills that it may: tests must not sweep others'.
+// sweepDrills cleans up the drills for which may returns true. Tests use the filter to leave other tests' drills alone.
 func (e *engine) sweepDrills(ctx context.Context, may func(drill string) bool) ([]string, error) {
 	found, err := e.remains(ctx)
 	if err != nil {
@@ -102,7 +102,7 @@ func (e *engine) remains(ctx context.Context) (map[claim]*remains, error) {
 		return found[c]
 	}
 	for _, c := range containers.Items {
-		// Every container has its image's labels too, also one that is not ours.
+		// Check the name too, because an unrelated container may inherit the labels from its image.
 		if slices.ContainsFunc(c.Names, func(name string) bool { return isOurs(strings.TrimPrefix(name, "/"), c.Labels) }) {
 			r := of(c.Labels)
 			r.containers = append(r.containers, c.ID)
@@ -115,7 +115,7 @@ func (e *engine) remains(ctx context.Context) (map[claim]*remains, error) {
 		}
 	}
 	for _, v := range volumes.Items {
-		// A host's disk has no name but the engine's, and no labels but those we gave it.
+		// A host's disk is an anonymous volume. Its label is sufficient, because volumes do not inherit labels.
 		if isOurs(v.Name, v.Labels) || (v.Labels[drillLabel] != "" && unnamed.MatchString(v.Name)) {
 			r := of(v.Labels)
 			r.volumes = append(r.volumes, v.Name)
@@ -143,7 +143,7 @@ func (e *engine) sweepDrill(ctx context.Context, c claim, r *remains) (line stri
 	heir, err := owner.Inherit(c.base, c.drill)
 	switch {
 	case err == nil:
-		// Held while we work, so that two sweeps do not meet.
+		// The drill's lock is held until we return, to exclude a concurrent Sweep.
 		_, unswept := operator.Sweep(ctx, heir.Dir())
 		unswept = errors.Join(unswept, owner.RemoveTree(socketsDir(heir)))
 		defer func() { err = errors.Join(err, unswept, heir.Release(unswept != nil)) }()
@@ -165,11 +165,10 @@ func (e *engine) sweepDrill(ctx context.Context, c claim, r *remains) (line stri
 	return "", err
 }
 
-// removeLimit bounds the removal of what is left of one drill. An engine that ran out of processes may hold a
-// container for ever.
+// removeLimit is the timeout for removing one drill's resources. An engine that has reached its process limit may hang forever.
 const removeLimit = time.Minute
 
-// remove leaves what others use as it is, and says so.
+// remove deletes a drill's resources. A network or volume that is still in use is left in place and reported as an error.
 func (e *engine) remove(ctx context.Context, r *remains) error {
 	var errs []error
 	for _, id := range r.containers {

@@ -40,9 +40,9 @@ func newProvider(api client.APIClient) (*testcontainers.DockerProvider, error) {
 	return provider, disableReaper(provider)
 }
 
-// disableReaper sets a private field of one provider. The library's own switch is a variable of the environment, which
-// it reads once for the whole process: runbooks would inherit it, and a user's program that runs drills would lose the
-// reaper of its own containers, or force it on ours.
+// disableReaper turns off the reaper for one provider, by setting an unexported field. The supported switch is an environment
+// variable that the library reads once per process. Runbooks would inherit that variable, and a program that embeds firedrill
+// could not use the reaper for its own containers without also applying it to firedrill's.
 func disableReaper(provider *testcontainers.DockerProvider) error {
 	settings := provider.Config().Config
 	settings.RyukDisabled = true
@@ -50,13 +50,13 @@ func disableReaper(provider *testcontainers.DockerProvider) error {
 		reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem().Set(reflect.ValueOf(settings))
 	}
 	if !provider.Config().Config.RyukDisabled {
-		return hint.Add(errors.New("disable the testcontainers-go reaper: this version of the library is not supported"),
+		return hint.Add(errors.New("cannot disable the testcontainers-go reaper: this version of the library is not supported"),
 			"build with the version in firedrill's go.mod")
 	}
 	return nil
 }
 
-// providerClient is the engine's client as testcontainers gets it.
+// providerClient wraps the engine's client to adjust the requests that testcontainers makes.
 type providerClient struct {
 	client.APIClient
 	session string
@@ -74,7 +74,7 @@ const inhibitIPv4 = "com.docker.network.bridge.inhibit_ipv4"
 // NetworkCreate creates the network in our session.
 func (c providerClient) NetworkCreate(ctx context.Context, name string, options client.NetworkCreateOptions) (client.NetworkCreateResult, error) {
 	options.Labels = c.inSession(options.Labels)
-	if options.Internal { // its bridge gets no address. The library passes no options to the driver
+	if options.Internal { // testcontainers cannot pass driver options, so remove the bridge's address here
 		options.Options = map[string]string{inhibitIPv4: "true"}
 	}
 	return c.APIClient.NetworkCreate(ctx, name, options)
@@ -89,8 +89,8 @@ func (c providerClient) inSession(labels map[string]string) map[string]string {
 	return labels
 }
 
-// ImageInspect reports a missing image by a plain error, because the library pulls an image that is "not found". Ours
-// are in no registry, so an image of the same name would be somebody else's.
+// ImageInspect hides the "not found" error type, which would make testcontainers pull the image. firedrill's images are in no
+// registry, so a pull could only fetch a stranger's image with the same name.
 func (c providerClient) ImageInspect(ctx context.Context, ref string, options ...client.ImageInspectOption) (client.ImageInspectResult, error) {
 	image, err := c.APIClient.ImageInspect(ctx, ref, options...)
 	if errdefs.IsNotFound(err) {
@@ -114,16 +114,16 @@ func (providerClient) NetworkList(context.Context, client.NetworkListOptions) (c
 	return client.NetworkListResult{Items: []network.Summary{{Network: network.Network{Name: testcontainers.Bridge}}}}, nil
 }
 
-// Close keeps the connections, which belong to the engine. The library calls it after every request.
+// Close does nothing, because testcontainers calls it after every request. engine.close closes the connections.
 func (providerClient) Close() error { return nil }
 
-// buildRequest is a request to build an image as the library gets it.
+// buildRequest is a testcontainers request with custom build options.
 type buildRequest struct {
 	*testcontainers.ContainerRequest
 	tag, target string
 }
 
-// BuildOptions replaces the library's, which read every credential of `docker login` and send some to the engine.
+// BuildOptions overrides the library's method, which reads all `docker login` credentials and sends some to the engine.
 func (b buildRequest) BuildOptions() (client.ImageBuildOptions, error) {
 	return client.ImageBuildOptions{
 		Context: b.ContextArchive, Dockerfile: b.GetDockerfile(), BuildArgs: b.BuildArgs, Tags: []string{b.tag},

@@ -25,7 +25,8 @@ import (
 // containerRole is the role of an image for containers inside the hosts. It need not extend an image of ours.
 const containerRole = "container"
 
-// buildImageDirs builds the images of a cluster's containers, so that no deadline of a drill covers a build.
+// buildImageDirs builds the images of a cluster's containers in advance, so that build time does not count against a drill's
+// deadlines.
 func (r *Runtime) buildImageDirs(ctx context.Context, dirs layout.ImageDirs) error {
 	for _, dir := range slices.Sorted(maps.Values(dirs)) {
 		if _, err := r.buildImageDir(ctx, dir); err != nil {
@@ -35,7 +36,8 @@ func (r *Runtime) buildImageDirs(ctx context.Context, dirs layout.ImageDirs) err
 	return nil
 }
 
-// buildImageDir returns the tag of the image of a directory. It is a tag of ours, so the user's images keep their names.
+// buildImageDir builds the Dockerfile in dir and returns the tag. It uses a generated tag, so that none of the user's tags is
+// overwritten.
 func (r *Runtime) buildImageDir(ctx context.Context, dir string) (string, error) {
 	base, err := r.engine.api.ImageInspect(ctx, cmp.Or(r.opt.BaseImage, DefaultBaseImage))
 	if err != nil {

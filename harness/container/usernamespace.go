@@ -24,8 +24,8 @@ var templateScript string
 //go:embed dockerfiles/shift.py
 var shiftScript string
 
-// allowBoot gives a container the rights that package boot needs. See https://systemd.io/CONTAINER_INTERFACE. Docker's
-// policies for AppArmor and SELinux deny all mounts.
+// allowBoot grants a container the privileges that package boot needs: see https://systemd.io/CONTAINER_INTERFACE. It disables
+// AppArmor and SELinux, because Docker's policies for them deny all mounts.
 func allowBoot(h *container.HostConfig) {
 	h.CapAdd = []string{"SYS_ADMIN", "NET_ADMIN"}
 	h.CapDrop = []string{"NET_RAW"}
@@ -35,8 +35,8 @@ func allowBoot(h *container.HostConfig) {
 	h.Tmpfs = map[string]string{"/run": "exec,mode=755", "/run/lock": "mode=1777"}
 }
 
-// whyConfined returns why hosts get no user namespace, or "" if they get one. It tries that in a container of
-// the workstation, unless the template exists: then the engine has passed before.
+// whyConfined returns why the hosts cannot have user namespaces, or "" if they can. It runs a probe in a container of the
+// workstation image, unless the template volume exists, which shows that an earlier probe succeeded.
 func (r *Runtime) whyConfined(ctx context.Context, images realImages, template sharedVolume) (why string, err error) {
 	if r.opt.NoUserNamespace {
 		return "--no-user-namespace is set", nil
@@ -73,7 +73,8 @@ func templateOf(images realImages, of *layout.Cluster) sharedVolume {
 	return sharedVolume{name: "firedrill-template-" + shortHash(inputs), dir: path.Dir(realhost.TemplateDir)}
 }
 
-// ensureTemplate fills the template with the host image and the programs of real nodes, unless it is filled.
+// ensureTemplate populates the template volume with the host image's files and any Kubernetes binaries, unless that has been
+// done.
 func (r *Runtime) ensureTemplate(ctx context.Context, images realImages, of *layout.Cluster) error {
 	err := r.engine.ensureFilled(ctx, images.template, func(ctx context.Context) error {
 		r.say("copying the host image for user namespaces")
@@ -93,7 +94,8 @@ func (r *Runtime) ensureTemplate(ctx context.Context, images realImages, of *lay
 	return nil
 }
 
-// PowerOff leaves the container of a host with a user namespace running, because the host then boots much faster.
+// PowerOff kills the host. If the host has a user namespace, the surrounding container keeps running, which makes the next boot
+// much faster.
 func (m *realMachine) PowerOff(ctx context.Context) error {
 	if m.hasUserNamespace && m.switchOff(ctx, realhost.ModePowerOff) == nil {
 		return nil
@@ -101,7 +103,8 @@ func (m *realMachine) PowerOff(ctx context.Context) error {
 	return m.machine.PowerOff(ctx)
 }
 
-// switchOff asks the container's first process to kill the host, by a mode of the agent. It fails if the container has ended.
+// switchOff asks the container's PID 1 to kill the host. mode is realhost.ModePowerOff or realhost.ModeErase. It fails if the
+// container has exited.
 func (m *realMachine) switchOff(ctx context.Context, mode string) error {
 	s, err := m.callAgent(ctx, []string{realhost.Program, "agent", mode})
 	if err != nil {

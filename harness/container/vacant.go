@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// vacancies has the containers of a rack whose hosts were destroyed. A new host of the same name boots in such a container,
-// because the engine would need seconds of the outage to create one.
+// vacancies is a pool of containers whose hosts were destroyed. A replacement host with the same name reuses the container,
+// because creating one would add seconds to the measured outage.
 type vacancies struct {
 	mu     sync.Mutex
 	byHost map[string]*realMachine
@@ -40,7 +40,7 @@ func (v *vacancies) isClosed() bool {
 	return v.closed
 }
 
-// take returns the former machine in the vacant container of a host, or nil.
+// take removes and returns the pooled machine for a host name, or nil.
 func (v *vacancies) take(host string) *realMachine {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -64,7 +64,7 @@ func (v *vacancies) close(ctx context.Context) error {
 // Destroy removes the host and its disk. The container of a host with a user namespace stays for its replacement.
 func (m *realMachine) Destroy(ctx context.Context) error {
 	hasBooted := m.host.Load() != nil
-	hasMoved := m.place().address != m.member.Address // its container would pass the new address on
+	hasMoved := m.place().address != m.member.Address // a reused container would keep the changed address
 	if m.hasUserNamespace && hasBooted && !hasMoved && m.vacancies.vacate(ctx, m) {
 		return nil
 	}

@@ -15,19 +15,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
 )
 
-// usage is how many bytes the files take. Each takes its size in whole pages, holes included. So a sparse file fills this
-// disk, and costs the real one nothing.
+// usage tracks the space that files occupy on the simulated disk. Each file counts with its size rounded up to whole pages,
+// including holes. A sparse file can therefore fill the simulated disk without using real space.
 type usage struct {
-	dir string // the directory below
+	dir string // the backing directory
 
 	mu      sync.Mutex
 	bytes   int64
-	current bool // growth is added to bytes; after any other change the files are counted again
+	current bool // bytes is up to date; any change other than growth requires a recount
 }
 
 func inPages(size int64) int64 { return (size + pageSize - 1) / pageSize * pageSize }
 
-// take adds so many bytes, if they fit. A disk without a free page refuses even 0.
+// take reserves space, or returns ENOSPC. If no page is free, even a request for 0 bytes fails.
 func (u *usage) take(bytes, capacity int64) syscall.Errno {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -41,7 +41,7 @@ func (u *usage) take(bytes, capacity int64) syscall.Errno {
 	return 0
 }
 
-// outdate is called after a change that may have made room.
+// outdate forces a recount. Call it after a change that may have freed space.
 func (u *usage) outdate() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -70,7 +70,7 @@ func (u *usage) count() {
 	})
 }
 
-// grow returns the error for an operation that needs so many more bytes, or 0.
+// grow reserves additional bytes if the capacity is limited. It returns ENOSPC if they do not fit.
 func (s *fileSystem) grow(bytes int64) syscall.Errno {
 	if capacity := s.fault.Load().Capacity; capacity > 0 {
 		return s.usage.take(max(0, bytes), capacity)
@@ -78,7 +78,7 @@ func (s *fileSystem) grow(bytes int64) syscall.Errno {
 	return 0
 }
 
-// onWriteTo is onWrite for an operation that ends at this offset of the file.
+// onWriteTo is like onWrite, but also reserves the space to extend the file to the offset end.
 func (f *file) onWriteTo(end int64) syscall.Errno {
 	if errno := f.onWrite(); errno != 0 || f.fault.Load().Capacity == 0 {
 		return errno
@@ -96,7 +96,7 @@ func (s *fileSystem) space() (diskspace.Usage, error) {
 	return diskspace.Usage{Capacity: s.fault.Load().Capacity, Used: s.usage.measure(), RealFree: int64(below.Bavail) * below.Bsize}, err
 }
 
-// Statfs gives df the capacity, if there is one.
+// Statfs reports the simulated capacity, if one is set, to tools such as df.
 func (n *node) Statfs(ctx context.Context, out *fuse.StatfsOut) syscall.Errno {
 	errno := n.LoopbackNode.Statfs(ctx, out)
 	if capacity := n.fault.Load().Capacity; capacity > 0 {
@@ -110,7 +110,8 @@ func (n *node) Statfs(ctx context.Context, out *fuse.StatfsOut) syscall.Errno {
 	return errno
 }
 
-// sectors is what a file of this size takes, in the unit of st_blocks. The methods below give it to du.
+// sectors converts a file size to the 512-byte units of st_blocks. The methods below report this value, so that du agrees with
+// df.
 func sectors(size uint64) uint64 { return uint64(inPages(int64(size))) / 512 }
 
 func (n *node) Lookup(ctx context.Context, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {

@@ -1,11 +1,10 @@
-// Package disk is the file system of a host whose disk can fail. It is served by FUSE, on top of the directory that it
-// hides.
-// This package is for firedrill's own use.
+// Package disk implements a FUSE file system for injecting disk faults. It is mounted over the directory that stores its files,
+// called the backing directory. This package is for firedrill's own use.
 //
-// A killed process loses nothing that it wrote, because the kernel keeps its page cache. So this file system has a page
-// cache of its own, in a process on the host. When the host loses its power, that process ends, and what was not synced is
-// gone. Names and sizes are durable at once, so content that was appended and not synced reads as zeros.
+// Killing a process does not simulate a power failure, because its writes survive in the kernel's page cache. This file system
+// therefore keeps its own page cache, in a server process on the host. Powering the host off kills the server, and unsynced
+// writes are lost. File names and sizes are durable at once, so unsynced appended data reads as zeros afterwards.
 //
-// The process is not the agent's own: the agent uses the disk too, and a process that waits for its own file system cannot
-// be killed.
+// The server is a separate process because the agent also uses the disk, and a process that is blocked on a file system that it
+// serves cannot be killed.
 package disk

@@ -14,10 +14,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// syncTime is how long a healthy disk takes until data are durable. A power failure meanwhile loses them.
+// syncTime is how long fsync takes on a healthy disk. A power failure during that time loses the data.
 const syncTime = 2 * time.Millisecond
 
-// fileSystem is what all files share.
+// fileSystem is the state that all files share.
 type fileSystem struct {
 	cache pageCache
 	usage usage
@@ -35,7 +35,7 @@ func (s *fileSystem) onWrite() syscall.Errno {
 	return s.grow(0)
 }
 
-// onChange returns the error of a change that takes no space.
+// onChange returns the injected error for a modification that needs no disk space, or 0.
 func (s *fileSystem) onChange() syscall.Errno {
 	if errno := errnos[s.fault.Load().Error]; errno != syscall.ENOSPC {
 		return errno
@@ -75,7 +75,7 @@ func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, s
 	return n.opened(&n.Inode, below), 0, 0
 }
 
-// readable returns flags with which a file can be read too, because a page is read before a part of it is changed.
+// readable turns O_WRONLY into O_RDWR, because the cache must read a page before it modifies part of the page.
 func readable(flags uint32) uint32 {
 	if flags&syscall.O_ACCMODE == syscall.O_WRONLY {
 		return flags&^syscall.O_ACCMODE | syscall.O_RDWR
@@ -145,8 +145,8 @@ func (n *node) Rename(ctx context.Context, name string, parent fs.InodeEmbedder,
 	return n.LoopbackNode.Rename(ctx, name, parent, to, flags)
 }
 
-// file is an open file. It embeds only those methods of the file below that leave its content alone: others would let the
-// kernel go past the page cache.
+// file is an open file. It embeds only those methods of the backing file that do not access the content, because the others
+// would let the kernel bypass pageCache.
 type file struct {
 	attributes
 	*fileSystem

@@ -20,10 +20,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
 )
 
-// Device is where the kernel offers FUSE.
+// Device is the path of the FUSE device.
 const Device = "/dev/fuse"
 
-// OpenDevice opens Device for one mount. It is not os.OpenFile, because the server reads it blocking.
+// OpenDevice opens Device for one mount. It avoids os.OpenFile, because the server needs a descriptor in blocking mode.
 func OpenDevice() (*os.File, error) {
 	fd, err := syscall.Open(Device, syscall.O_RDWR|syscall.O_CLOEXEC, 0)
 	if err != nil {
@@ -38,7 +38,7 @@ type request struct {
 	Measure bool
 }
 
-// answer is a line on its standard output.
+// answer is a line on the server's standard output.
 type answer struct {
 	Problem string
 	Space   diskspace.Usage
@@ -51,15 +51,16 @@ type Disk struct {
 	answers  *json.Decoder
 }
 
-// Mount starts server, a command that calls Serve, and mounts its file system over a directory. device is an open Device.
-// The caller has a mount namespace of its own, with which the mount ends. The server ends with the thread that
-// starts it. That must be the one that starts etcd, or the disk would finish its sync after the power has failed.
+// Mount starts server, a command that calls Serve, and mounts its file system over dir. device comes from OpenDevice. The
+// caller must have its own mount namespace; the mount lasts as long as that namespace. The server is killed when the thread
+// that onThread uses exits. That thread must also start etcd, so that both die together and no sync completes after a power
+// failure.
 func Mount(dir string, device *os.File, server *exec.Cmd, onThread func(func() error) error) (*Disk, error) {
 	defer device.Close()
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
-	// In a copy of the mounts from before, the server sees the directory below.
+	// The server's mount namespace is copied before the FUSE mount exists, so the server still sees the backing directory.
 	server.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL}
 	server.ExtraFiles = []*os.File{device}
 	server.Stderr = os.Stderr
@@ -89,7 +90,7 @@ func mount(dir string, device *os.File, moreOptions string) error {
 	return nil
 }
 
-// Connect returns the disk of a server with these standard streams.
+// Connect returns a Disk that controls a running server through the server's standard input and output.
 func Connect(in io.Writer, out io.Reader) *Disk {
 	return &Disk{requests: json.NewEncoder(in), answers: json.NewDecoder(out)}
 }
@@ -97,13 +98,13 @@ func Connect(in io.Writer, out io.Reader) *Disk {
 // maxBytes is the size of the largest read or write.
 const maxBytes = 128 << 10
 
-// Set puts a fault in force, in place of the one before.
+// Set replaces the current fault with f.
 func (d *Disk) Set(f harness.DiskFault) error { return d.ask(request{Fault: &f}, new(answer)) }
 
 // Sync makes all files durable. The kernel does not pass sync(2) on to FUSE.
 func (d *Disk) Sync() error { return d.ask(request{}, new(answer)) }
 
-// Space measures the disk. The server does not know the Mount.
+// Space returns the disk usage. The Mount field is left empty, because the server does not know the mount point.
 func (d *Disk) Space() (diskspace.Usage, error) {
 	var a answer
 	err := d.ask(request{Measure: true}, &a)
@@ -122,13 +123,13 @@ func (d *Disk) ask(r request, a *answer) error {
 	return nil
 }
 
-// Serve is the life of the process that Mount starts. It returns when its input ends, and syncs nothing.
+// Serve is the main function of the server that Mount starts. It returns at the end of its input, without syncing.
 func Serve(dir string, in io.Reader, out io.Writer) error {
-	syscall.Umask(0) // the kernel has applied that of the caller
+	syscall.Umask(0) // the kernel has already applied the calling process's umask
 	s := &fileSystem{cache: pageCache{files: map[uint64]*dirtyFile{}}, usage: usage{dir: dir}}
 	requests := json.NewDecoder(in)
 	answers := json.NewEncoder(out)
-	serve := sync.OnceValue(func() error { return s.serve(dir) }) // the first request says that it is mounted
+	serve := sync.OnceValue(func() error { return s.serve(dir) }) // the first request signals that the mount exists
 	for {
 		var r request
 		var a answer
@@ -138,7 +139,7 @@ func Serve(dir string, in io.Reader, out io.Writer) error {
 			return nil
 		case r.Fault != nil:
 			s.fault.Store(r.Fault)
-			s.usage.outdate() // growth is not added without a capacity
+			s.usage.outdate() // usage is not tracked while the capacity is unlimited
 			err = serve()
 		case r.Measure:
 			a.Space, err = s.space()
@@ -161,7 +162,7 @@ func (s *fileSystem) serve(dir string) error {
 	if err != nil {
 		return err
 	}
-	valid := time.Second // nobody else changes the directory below
+	valid := time.Second // caching is safe, because only this server changes the backing directory
 	_, err = fs.Mount("/dev/fd/3", &node{below.(*fs.LoopbackNode), s}, &fs.Options{
 		EntryTimeout: &valid, AttrTimeout: &valid, NullPermissions: true,
 		MountOptions: fuse.MountOptions{MaxWrite: maxBytes, DisableXAttrs: true, DisableSplice: true, ExplicitDataCacheControl: true},

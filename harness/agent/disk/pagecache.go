@@ -13,20 +13,20 @@ import (
 
 const (
 	pageSize = 4096
-	// dirtyExpire is after how long data are written without a sync: Linux's default of vm.dirty_expire_centisecs.
+	// dirtyExpire is the age at which unsynced data is written back. It is Linux's default for vm.dirty_expire_centisecs.
 	dirtyExpire = 30 * time.Second
 	// maxDirty is how many pages of a file are kept in memory: 64 MiB.
 	maxDirty = 16 << 10
 )
 
-// pageCache has what was written and not yet synced. Files are named by their inode numbers.
+// pageCache holds data that was written but not yet synced, keyed by inode number.
 type pageCache struct {
 	mu    sync.Mutex
 	files map[uint64]*dirtyFile
 }
 
 type dirtyFile struct {
-	fd     int // its own, because the pages outlive the descriptor that wrote them
+	fd     int // a duplicate, because the pages outlive the descriptor that wrote them
 	pages  map[int64][]byte
 	expiry *time.Timer
 }
@@ -95,7 +95,7 @@ func (c *pageCache) read(inode uint64, fd int, into []byte, at int64) ([]byte, e
 	return into[:n], nil
 }
 
-// truncate forgets what lies beyond a size.
+// truncate discards a file's cached data beyond size.
 func (c *pageCache) truncate(inode uint64, size int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

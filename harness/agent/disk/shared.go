@@ -31,8 +31,8 @@ func MountShared(dir string) (*Mounted, error) {
 	return &Mounted{device, below}, mount(dir, device, ",allow_other,default_permissions")
 }
 
-// Start starts server, a command that calls Serve for ".". Then it calls fill, and syncs what that wrote. It returns the
-// server's standard input and output, for Connect.
+// Start starts server, a command that calls Serve for ".". It then calls fill to create the initial files, and syncs them. It
+// returns the server's standard input and output, to be passed to Connect.
 func (m *Mounted) Start(server *exec.Cmd, fill func() error) ([]*os.File, error) {
 	defer m.device.Close()
 	defer m.below.Close()

@@ -1,9 +1,9 @@
-// Package network is the relay through which connections reach the etcd of a host whose network can fail.
-// This package is for firedrill's own use.
+// Package network implements a TCP proxy that injects network faults in front of a host's etcd. This package is for firedrill's
+// own use.
 //
-// It works on the bytes of TCP connections, so it needs no privileges and no netem, and TLS passes through it. It gives
-// programs what TCP would: a cut link is silence, and what was sent meanwhile arrives when the link is back; a lost
-// segment is a pause until it is sent again.
+// The proxy works on byte streams, so it requires neither privileges nor netem, and passes TLS through. It reproduces what an
+// application sees over TCP: during a partition nothing arrives, and the pending data is delivered once the link is restored;
+// packet loss appears as a retransmission delay.
 //
-// It is apart from the agent because it knows neither etcd nor sessions.
+// The package is separate from the agent because it depends on neither etcd nor the agent's protocol.
 package network

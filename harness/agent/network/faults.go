@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/linkfault"
 )
 
-// Faults has the faults of every host of a rack, by its address. Any other address is a client's.
+// Faults maps the address of every host in a drill to its network faults. Any other address belongs to a client.
 type Faults map[string][]harness.LinkFault
 
 func (f Faults) none() bool {
@@ -27,7 +27,7 @@ const (
 	lastRetransmission  = 120 * time.Second
 )
 
-// latency draws how long one segment takes.
+// latency returns the transit time of one TCP segment, including retransmissions after random losses.
 func latency(l linkfault.Link) (total time.Duration) {
 	for _, f := range l {
 		total += f.Delay

@@ -14,10 +14,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// Relay forwards the connections to one host.
+// Relay is a TCP proxy that applies network faults to one host's incoming connections.
 type Relay struct {
-	// Sender returns the address of the host that opened a connection, or any other for a client. It is called only while
-	// there are faults. After an error the connection is closed.
+	// Sender returns the address of the host that opened a connection. For a client it may return any address that is not a
+	// host's. It is called only while faults are active. An error closes the connection.
 	Sender func(net.Conn) (string, error)
 
 	faults atomic.Pointer[hostFaults]
@@ -28,11 +28,11 @@ type hostFaults struct {
 	address string
 }
 
-// Set puts faults in force, on open connections too. address is that of the relay's own host.
+// Set replaces the active faults, which also affect open connections. address identifies the host on which the relay runs.
 func (r *Relay) Set(address string, f Faults) { r.faults.Store(&hostFaults{f, address}) }
 
-// Forward takes connections at one address and passes them on to another, until the result is closed. Connections end with
-// either of their ends.
+// Forward listens at from and proxies connections to the address to, until the returned listener is closed. A connection lasts
+// until either side closes it.
 func (r *Relay) Forward(from, to string) (io.Closer, error) {
 	listener, err := net.Listen("tcp", from)
 	if err != nil {
@@ -56,14 +56,14 @@ const (
 	// connectTimeout is how long a new connection waits for a link that is cut. On a real network it would never have been
 	// established, so what was sent on it must not arrive minutes later.
 	connectTimeout = 5 * time.Second
-	// linkPoll is how often data that wait look at their link.
+	// linkPoll is how often a blocked connection checks whether its link has been restored.
 	linkPoll = 20 * time.Millisecond
 	// window is how many segments of at most segmentSize are under way in one direction.
 	window, segmentSize = 256, 32 << 10
 )
 
-// inner dials etcd from 127.0.0.1, because etcd compares a peer's address with its certificate, and those of all hosts have
-// that address.
+// inner dials etcd from 127.0.0.1. etcd checks a peer's address against the peer's certificate, and every host's certificate
+// includes 127.0.0.1.
 var inner = net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}
 
 func (r *Relay) serve(outer net.Conn, to string) {
@@ -117,7 +117,7 @@ func (d direction) awaitOpen(ctx context.Context) error {
 	})
 }
 
-// segment is data under way. The last one is empty, because the end of a connection has to cross the link too.
+// segment is a chunk of data in transit. The last segment is empty, so that faults also delay the closing of the connection.
 type segment struct {
 	data []byte
 	due  time.Time

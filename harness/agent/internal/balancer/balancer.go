@@ -25,11 +25,11 @@ const (
 type backend struct {
 	address string
 	ready   atomic.Bool
-	clients sync.Map // its keys are the net.Conns that are passed on to it
+	clients sync.Map // the set of net.Conns being proxied to this server
 }
 
-// Serve passes each connection on to the first server that is ready, or else to the first that accepts it. While one is
-// ready, it closes the connections of those that are not. It returns when ctx ends.
+// Serve proxies each connection to the first ready server or, failing that, to the first server that accepts it. As long as
+// some server is ready, connections to unready servers are closed. Serve returns when ctx is done.
 func Serve(ctx context.Context, listener net.Listener, servers []string) {
 	defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
 	var backends []*backend
@@ -54,7 +54,7 @@ func Serve(ctx context.Context, listener net.Listener, servers []string) {
 
 func (b *backend) isReady() bool { return b.ready.Load() }
 
-// serve reports whether the server has accepted the connection. If so, it returns when that has ended.
+// serve proxies client to the server until the connection closes. It returns false if it cannot connect.
 func (b *backend) serve(client net.Conn) bool {
 	server, err := net.DialTimeout("tcp4", b.address, dialTimeout)
 	if err != nil {
@@ -66,9 +66,9 @@ func (b *backend) serve(client net.Conn) bool {
 	return true
 }
 
-// check asks /readyz until ctx ends.
+// check polls /readyz until ctx is done.
 func (b *backend) check(ctx context.Context, all []*backend) {
-	// The clients verify the certificate, and this request carries no secret.
+	// Skipping verification is safe: this request carries no secret, and proxied clients verify the certificate themselves.
 	asker := &http.Client{Timeout: checkTimeout, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	defer asker.CloseIdleConnections()
 	wait.Repeat(ctx, checkPeriod, func(context.Context) {
@@ -77,7 +77,7 @@ func (b *backend) check(ctx context.Context, all []*backend) {
 			_, _ = io.Copy(io.Discard, response.Body) // so that the connection is used again
 			_ = response.Body.Close()
 		}
-		// With --anonymous-auth=false it refuses to tell.
+		// With --anonymous-auth=false the server returns 401 regardless of its state, so treat that as ready.
 		b.ready.Store(err == nil && (response.StatusCode == http.StatusOK || response.StatusCode == http.StatusUnauthorized))
 		if !b.isReady() && slices.ContainsFunc(all, (*backend).isReady) {
 			for client := range b.clients.Range {

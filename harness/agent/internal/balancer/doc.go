@@ -1,2 +1,2 @@
-// Package balancer is the load balancer in front of the API servers of real nodes.
+// Package balancer implements the load balancer in front of the API servers on a drill's Kubernetes nodes.
 package balancer

@@ -24,12 +24,13 @@ import (
 
 var errNotFirst = errors.New("boot: this is not the first process of a drill's container")
 
-// Run boots a confined machine: it starts the agent, and becomes systemd. It returns only if that fails.
+// Run boots a machine without a user namespace: it drops capabilities, starts the agent, and executes systemd. It returns only
+// on failure.
 func Run(b realhost.Boot) error {
 	if os.Getpid() != 1 {
 		return errNotFirst
 	}
-	runtime.LockOSThread() // only this thread gets the new network, and passes it on
+	runtime.LockOSThread() // only this thread and its children enter the new network namespace
 	unix.Umask(0o022)
 	setup, err := takeSetup()
 	if err != nil {
@@ -44,7 +45,7 @@ func Run(b realhost.Boot) error {
 	return start(b, setup, Confine)
 }
 
-// followMove sets the address of a machine that has moved.
+// followMove updates b.Address if the drill has assigned the machine a new IP address.
 func followMove(b *realhost.Boot) error {
 	moved, err := os.ReadFile(realhost.AddressPath)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -59,7 +60,7 @@ func followMove(b *realhost.Boot) error {
 	return nil
 }
 
-// start mounts the disk that can fail, calls restrict, applies the setup, starts the agent, and becomes systemd.
+// start mounts the fault-injection file system, calls restrict, applies the setup, starts the agent, and executes systemd.
 func start(b realhost.Boot, setup *realhost.Setup, restrict func() error) (err error) {
 	if b.Supervisor == layout.Systemd {
 		if err := shim.InstallHook(b.Unit); err != nil {
@@ -142,7 +143,7 @@ func runCommand(argv []string) error {
 	return command.Run()
 }
 
-// write replaces a file, also if it is a link.
+// write replaces a file. A symbolic link is replaced, not followed.
 func write(name string, content []byte, mode fs.FileMode) error {
 	_ = os.Remove(name) // if it matters, the write fails too
 	return errors.Join(os.MkdirAll(path.Dir(name), 0o755), os.WriteFile(name, content, mode))

@@ -23,7 +23,8 @@ type Dial func(ctx context.Context, address string) (net.Conn, error)
 // dialTimeout ends an attempt whose packet a firewall has dropped. The kernel's own retries would make an outage longer.
 const dialTimeout = time.Second
 
-// DialLocally dials from a loopback address. So the relay counts it as a client, and it cannot reach another machine.
+// DialLocally dials from a loopback address, so that the fault-injection proxy treats the connection as client traffic, and the
+// connection cannot reach another machine.
 func DialLocally(ctx context.Context, address string) (net.Conn, error) {
 	local := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}
 	if strings.HasPrefix(address, "[") && !strings.HasPrefix(address, "[::]") {
@@ -55,7 +56,7 @@ func ConnectClients(b realhost.Boot) (*Clients, error) {
 	return &Clients{b, network}, network.do(func() error { return configure(branchName, b.Clients) })
 }
 
-// Dial is a Dial. It reaches every other port locally.
+// Dial connects to etcd's client port from the clients' namespace, and to any other address with DialLocally.
 func (c *Clients) Dial(ctx context.Context, address string) (conn net.Conn, err error) {
 	if !c.crossesNetwork(address) {
 		return DialLocally(ctx, address)
@@ -79,7 +80,8 @@ func (c *Clients) port() uint16 {
 	return uint16(number)
 }
 
-// NewShapers returns the shapers of the host and of the clients. It fails if the kernel cannot break their links.
+// NewShapers returns traffic shapers for the host and for the clients. It fails if the kernel cannot inject faults on their
+// links.
 func (c *Clients) NewShapers() ([]*linkfault.Shaper, error) {
 	if etcd, err := net.ResolveTCPAddr("tcp4", c.boot.ClientAddress); err == nil && (etcd.IP.IsLoopback() || etcd.IP.IsUnspecified()) {
 		return nil, errors.New("etcd advertises no address on eth0, so client traffic does not use that interface")

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Confine takes the capabilities of the boot from this process and all that it starts, for good.
+// Confine permanently drops the capabilities that only booting requires, for this process and its descendants.
 func Confine() error {
 	if err := filterCalls(denyKernel(), denyUserNamespaces()); err != nil {
 		return err
@@ -26,7 +26,7 @@ func Confine() error {
 		sets[0].Permitted &^= 1 << capability
 		sets[0].Inheritable &^= 1 << capability
 	}
-	// Until it runs another program, nobody can trace this process: it may be in the engine's network namespace.
+	// Forbid tracing until the next exec, because this process may be in the container engine's network namespace.
 	steps = append(steps, unix.Prctl(unix.PR_SET_DUMPABLE, 0, 0, 0, 0))
 	_, _, errno := syscall.AllThreadsSyscall(unix.SYS_CAPSET, uintptr(unsafe.Pointer(&header)), uintptr(unsafe.Pointer(&sets[0])), 0)
 	if err := errors.Join(append(steps, errorOf(errno))...); err != nil {

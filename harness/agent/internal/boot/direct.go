@@ -15,15 +15,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// serveDirect answers at the direct socket. If it cannot listen there, the drill uses the engine's exec.
+// serveDirect serves realhost.DirectSocket, through which the harness reaches the container without the container engine. If
+// listening fails, the harness falls back to docker exec.
 func serveDirect() {
 	socket := path.Join(realhost.DirectDir, realhost.DirectSocket)
-	_ = os.Remove(socket) // of the container's last run
+	_ = os.Remove(socket) // left over from the container's previous run
 	listener, err := net.Listen("unix", socket)
 	if err != nil {
 		return
 	}
-	_ = os.Chmod(socket, 0o666) // the drill need not be root, and its directory keeps others out
+	_ = os.Chmod(socket, 0o666) // the harness may not be root; the directory's mode keeps other users out
 	realhost.Serve(listener, func(drill net.Conn) {
 		if err := answerDirect(drill.(*net.UnixConn)); err != nil {
 			fmt.Fprintln(os.Stderr, "firedrill agent:", err)
@@ -50,11 +51,11 @@ func answerDirect(drill *net.UnixConn) error {
 // AgentTimeout is how long a boot may take until the agent listens.
 const AgentTimeout = 2 * time.Minute
 
-// passToAgent powers the host on, and makes the connection a session of its agent.
+// passToAgent powers the host on, and hands the connection over to the host's agent.
 func passToAgent(drill *net.UnixConn) error {
 	root, err := PowerOn()
 	if err != nil {
-		return nil // Supervise ends with the reason
+		return nil // Supervise returns the underlying error
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), AgentTimeout)
 	defer cancel()

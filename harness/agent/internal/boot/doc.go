@@ -1,10 +1,12 @@
-// Package boot is the first process of the container of a real host and of the workstation. The container starts with
-// SYS_ADMIN and NET_ADMIN, and no program that a runbook can change ever gets them. If a boot fails, the container ends.
+// Package boot implements PID 1 of a system container, which is either an etcd host or the workstation. The container starts
+// with the capabilities SYS_ADMIN and NET_ADMIN, and this package ensures that no program that a runbook can modify ever gets
+// them. If booting fails, the container exits. There are two ways to boot.
 //
-// A host with a user namespace runs below realhost.HostRoot, as unprivileged users of this machine. The first process
-// stays outside as its power switch, and keeps its disk: see Supervise.
+// With a user namespace (see Supervise), the host runs nested in the container, with realhost.HostRoot as its root directory
+// and its users mapped to unprivileged IDs. PID 1 stays outside the namespace. It starts and kills the host to simulate
+// powering on and off, and preserves the host's files between boots.
 //
-// Any other machine is confined: see Run. The first process uses the capabilities for the network and the mounts, gives them
-// up, and becomes systemd. Until then it takes orders only from the container's environment and from directories that it
-// makes read-only, so a runbook gains nothing by changing the disk and rebooting.
+// Without a user namespace (see Run), PID 1 sets up the network and the mounts, drops the capabilities, and executes systemd.
+// While it is privileged, it reads its configuration only from the container's environment and from directories that it makes
+// read-only. A runbook therefore cannot gain privileges by editing files and rebooting.
 package boot

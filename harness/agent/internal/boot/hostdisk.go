@@ -15,11 +15,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// The disk of a host with a user namespace lies in the container's volume.
+// A host with a user namespace stores its files at these paths in the container's volume.
 const (
-	// hostVar is the host's /var. It is no overlay, because etcd's data and containerd's overlays lie there.
+	// hostVar is the host's /var. It is not an overlay, because it holds etcd's data and containerd's own overlays.
 	hostVar = "/var/host"
-	// layerDir has the host's changes to the template. Only the container's root may enter it.
+	// layerDir holds the host's changes to the template, the root file system that all hosts share. Only the container's root
+	// user can access it.
 	layerDir = "/var/layer"
 	upperDir = layerDir + "/upper"
 	workDir  = layerDir + "/work"
@@ -34,7 +35,7 @@ const (
 
 // hostDisk is the disk of the container's host. It outlasts a restart of the container.
 type hostDisk struct {
-	root *os.File // realhost.HostRoot; nil: it is not mounted
+	root *os.File // the open realhost.HostRoot, or nil if it is not mounted
 }
 
 // mount mounts the disk at realhost.HostRoot, unless it is mounted. If there is no disk, it creates one from the template.
@@ -67,7 +68,7 @@ func createDisk() error {
 	return copyTree(templateVar, hostVar)
 }
 
-// makeHostDirs creates directories that belong to the host's root.
+// makeHostDirs creates directories owned by the host's root user.
 func makeHostDirs(dirs ...string) error {
 	for _, dir := range dirs {
 		if err := os.MkdirAll(dir, 0o755); err != nil {
@@ -80,7 +81,8 @@ func makeHostDirs(dirs ...string) error {
 	return nil
 }
 
-// mountRoot mounts an overlay of the template. If the engine's volumes cannot carry one, the host gets a copy.
+// mountRoot mounts an overlay on the template. If the engine's volumes do not support overlayfs, it copies the template
+// instead.
 func mountRoot(isNew bool) error {
 	const layers = "lowerdir=" + templateRoot + ",upperdir=" + upperDir + ",workdir=" + workDir
 	if _, err := os.Stat(copiedFile); err != nil {
@@ -97,7 +99,7 @@ func mountRoot(isNew bool) error {
 	return unix.Mount(upperDir, realhost.HostRoot, "", unix.MS_BIND, "")
 }
 
-// copyTree copies a directory with its owners and modes. The container's own cp is out of the host's reach.
+// copyTree copies a directory with its owners and modes. Running the container's cp is safe, because the host cannot modify it.
 func copyTree(from, to string) error {
 	if out, err := exec.Command("/bin/cp", "--archive", "--no-target-directory", from, to).CombinedOutput(); err != nil {
 		return fmt.Errorf("copy %s: %w: %s", from, err, bytes.TrimSpace(out))
@@ -112,7 +114,7 @@ func (d *hostDisk) erase() error {
 			return fmt.Errorf("unmount the host's disk: %w", err)
 		}
 		d.root = nil
-		// The last user of an overlay waits until the kernel has flushed the whole file system below it.
+		// Closing the last reference to an overlay blocks until the kernel has flushed the whole underlying file system.
 		go func() { _ = root.Close() }()
 	}
 	return errors.Join(os.RemoveAll(hostVar), os.RemoveAll(layerDir))

@@ -17,7 +17,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// RunInside is the first process of a host with a user namespace: it changes its root, starts the agent, and becomes systemd.
+// RunInside runs as PID 1 inside a host's user namespace. It changes the root directory, starts the agent, and executes
+// systemd.
 func RunInside(b realhost.Boot) error {
 	if os.Getpid() != 1 {
 		return errNotFirst
@@ -26,7 +27,7 @@ func RunInside(b realhost.Boot) error {
 	if err := json.NewDecoder(os.Stdin).Decode(&o); err != nil {
 		return fmt.Errorf("read the boot configuration: %w", err)
 	}
-	runtime.LockOSThread() // only this thread gets the cgroup namespace, and passes it on
+	runtime.LockOSThread() // only this thread and its children enter the new cgroup namespace
 	if err := unix.Unshare(unix.CLONE_NEWCGROUP); err != nil {
 		return fmt.Errorf("create a cgroup namespace: %w", err)
 	}
@@ -60,7 +61,8 @@ var kernelMounts = []fileSystem{
 	{"sysfs", "/sys", "sysfs", noPrograms | unix.MS_RDONLY, ""},
 }
 
-// hostMounts are those that https://systemd.io/CONTAINER_INTERFACE asks for, the host's /var, and our own directory.
+// hostMounts lists the mounts that https://systemd.io/CONTAINER_INTERFACE requires, plus the host's /var and firedrill's
+// directory.
 var hostMounts = slices.Concat(kernelMounts, []fileSystem{
 	{"cgroup2", cgroupDir, "cgroup2", noPrograms, ""},
 	{"tmpfs", "/run", "tmpfs", noSpecialFiles, "mode=755"},

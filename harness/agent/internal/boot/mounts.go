@@ -18,9 +18,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// mount makes our own directories read-only, and gives systemd its cgroup.
+// mount makes firedrill's directories read-only, and delegates the container's cgroup to systemd.
 func mount(b realhost.Boot) error {
-	// The engine mounts these anew at each start. The files below them can be edited and replaced, as on a real machine.
+	// The engine bind-mounts these files at each start. Unmount them, so that they can be edited and replaced as on a real
+	// machine.
 	for _, name := range []string{"/etc/hostname", "/etc/hosts", "/etc/resolv.conf"} {
 		_ = unix.Unmount(name, unix.UMOUNT_NOFOLLOW) // a runbook may have put a link there
 	}
@@ -33,7 +34,8 @@ func mount(b realhost.Boot) error {
 		return nil
 	}
 	if err := delegateCgroup(); err != nil {
-		return fmt.Errorf("create a cgroup for systemd: %w; system containers require Docker 20.10 or later, running as root, and cgroup v2 or hybrid cgroups", err)
+		return fmt.Errorf("create a cgroup for systemd: %w; "+
+			"system containers require Docker 20.10 or later, running as root, and cgroup v2 or hybrid cgroups", err)
 	}
 	return nil
 }
@@ -61,7 +63,8 @@ func delegateCgroup() error {
 	if _, err := os.Stat(cgroupDir + "/cgroup.type"); err != nil {
 		return errors.New("the container is in the machine's root cgroup")
 	}
-	// A process outside the container is listed as 0. So is the engine, for a moment, while it starts a process in it.
+	// cgroup.procs lists processes outside the container as PID 0. Retry, because the engine appears there briefly during an
+	// exec.
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	err := wait.UntilOr(ctx, 10*time.Millisecond, "the container has a cgroup of its own", func(context.Context) (bool, string, error) {

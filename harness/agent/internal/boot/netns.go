@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// netNamespace is a network namespace that needs no process.
+// netNamespace is a network namespace that is kept alive by an open file instead of a process.
 type netNamespace struct{ file *os.File }
 
 const ownNetNamespace = "/proc/thread-self/ns/net"
@@ -39,7 +39,8 @@ func (ns netNamespace) do(work func() error) error {
 	})
 }
 
-// awayFromNetwork calls work on one thread, and then returns that thread to its network namespace.
+// awayFromNetwork calls work, which may switch network namespaces, on a locked thread, and then restores the thread's
+// namespace.
 func awayFromNetwork(work func() error) error {
 	runtime.LockOSThread()
 	home, err := os.Open(ownNetNamespace)

@@ -23,7 +23,7 @@ func isolate(b realhost.Boot) error {
 		return fmt.Errorf("isolate the network: %w; system containers require the vxlan kernel module", err)
 	}
 	if remount("/proc/sys", unix.MS_NOEXEC) != nil {
-		return nil // then only ping fails
+		return nil // not fatal: only ping will not work
 	}
 	allowPing()
 	return remount("/proc/sys", unix.MS_NOEXEC|unix.MS_RDONLY)
@@ -86,8 +86,8 @@ func newTunnel(b realhost.Boot) (t tunnel, err error) {
 	return t, err
 }
 
-// connect gives the network namespace of a process a branch of the tunnel. The tunnel itself stays out of its reach, so it
-// cannot send the tunnel's packets elsewhere.
+// connect adds a macvlan link on the tunnel to the network namespace of process pid. The process has no access to the tunnel
+// device itself, so it cannot redirect the tunnel's packets.
 func (t tunnel) connect(pid int, endpoint netip.Addr) error {
 	return t.network.do(func() error {
 		if err := netlink.LinkSetUp(t.link); err != nil {
@@ -97,16 +97,16 @@ func (t tunnel) connect(pid int, endpoint netip.Addr) error {
 	})
 }
 
-// remove removes the tunnel and its branches. The kernel would do that only some time after their processes have ended.
+// remove deletes the tunnel and its macvlan links now. The kernel would only do so some time after their processes have exited.
 func (t tunnel) remove() error {
 	defer t.network.close()
 	return t.network.do(func() error { return netlink.LinkDel(t.link) })
 }
 
-// branchName is the name of a link from addBranch until configure.
+// branchName is the temporary name of a link that addBranch creates. configure renames the link to eth0.
 const branchName = "branch"
 
-// addBranch gives a network namespace a link on the same segment as parent. id decides its hardware address.
+// addBranch adds a macvlan link on parent to a network namespace. The MAC address is derived from id.
 func addBranch(parent netlink.Link, namespace any, id netip.Addr) error {
 	err := netlink.LinkAdd(&netlink.Macvlan{Mode: netlink.MACVLAN_MODE_BRIDGE, LinkAttrs: netlink.LinkAttrs{
 		Name: branchName, ParentIndex: parent.Attrs().Index, Namespace: namespace, TxQLen: -1, HardwareAddr: hardwareAddress(id),
@@ -117,7 +117,7 @@ func addBranch(parent netlink.Link, namespace any, id netip.Addr) error {
 	return nil
 }
 
-// hardwareAddress returns the same address at each boot, because the other machines remember it.
+// hardwareAddress derives a MAC address from id. It must be stable across boots, because the other machines cache it.
 func hardwareAddress(id netip.Addr) net.HardwareAddr {
 	return append(net.HardwareAddr{2, 0}, id.AsSlice()...)
 }
@@ -138,7 +138,7 @@ func configure(name string, address netip.Addr, ipv6 ...netip.Addr) error {
 	)
 }
 
-// addIPv6 gives a link further addresses, which can be used at once, and has all others looked for on it.
+// addIPv6 adds IPv6 addresses to a link, skipping duplicate address detection, and adds an on-link default route.
 func addIPv6(link netlink.Link, addresses []netip.Addr) error {
 	if len(addresses) == 0 {
 		return nil
@@ -152,13 +152,13 @@ func addIPv6(link netlink.Link, addresses []netip.Addr) error {
 	return netlink.RouteAdd(&netlink.Route{LinkIndex: link.Attrs().Index, Dst: everywhere})
 }
 
-// addDefaultRoute has all addresses looked for on the link. Scripts and Ansible find a host's own address by this route.
+// addDefaultRoute adds an on-link default route. Scripts and Ansible use this route to find a host's own address.
 func addDefaultRoute(link netlink.Link) error {
 	everywhere := &net.IPNet{IP: net.IPv4zero, Mask: net.CIDRMask(0, 32)}
 	return netlink.RouteAdd(&netlink.Route{LinkIndex: link.Attrs().Index, Scope: netlink.SCOPE_LINK, Dst: everywhere})
 }
 
-// KeepRoute adds the route again whenever eth0 comes up, because a server gets the route of its subnet back then.
+// KeepRoute restores the default route whenever eth0 comes up, just as a real server regains its subnet route.
 func KeepRoute() error {
 	updates := make(chan netlink.LinkUpdate)
 	go func() {
@@ -173,5 +173,5 @@ func KeepRoute() error {
 
 // allowPing lets every user ping without NET_RAW: see icmp(7). The setting belongs to the thread's network namespace.
 func allowPing() {
-	_ = os.WriteFile("/proc/sys/net/ipv4/ping_group_range", []byte("0 65535"), 0) // then only ping fails
+	_ = os.WriteFile("/proc/sys/net/ipv4/ping_group_range", []byte("0 65535"), 0) // not fatal: only ping will not work
 }

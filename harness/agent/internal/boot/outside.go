@@ -28,8 +28,8 @@ func prepareContainer() error {
 	if err := os.Mkdir(outerDir, 0o700); err != nil {
 		return err
 	}
-	// A user namespace may mount these only if it has a mount of them in which nothing is covered, and the engine covers
-	// parts: see mount_too_revealing in the kernel's fs/namespace.c.
+	// A user namespace can mount proc and sysfs only if a fully visible mount of each exists, but the engine masks parts of its
+	// mounts. See mount_too_revealing in the kernel's fs/namespace.c.
 	for _, m := range kernelMounts {
 		if err := m.mountBelow(outerDir); err != nil {
 			return err
@@ -41,8 +41,8 @@ func prepareContainer() error {
 	return handOverFUSE()
 }
 
-// handOverFUSE gives the container's own node of the device to the host's root. It leaves a node alone that the engine has
-// mounted, because that is this machine's.
+// handOverFUSE makes the host's root user the owner of /dev/fuse. It skips a bind-mounted device node, which belongs to the
+// machine that runs the container engine.
 func handOverFUSE() error {
 	var node, dir unix.Stat_t
 	if unix.Stat(disk.Device, &node) == nil && unix.Stat(path.Dir(disk.Device), &dir) == nil && node.Dev == dir.Dev {
@@ -51,8 +51,8 @@ func handOverFUSE() error {
 	return nil
 }
 
-// Probe returns an error unless this container can have a host with a user namespace. It boots one as far as that needs no
-// files of a host.
+// Probe returns an error unless this container can run a host in a user namespace. It runs the boot sequence up to the first
+// step that requires the host's files.
 func Probe() error {
 	if err := prepareContainer(); err != nil {
 		return err
@@ -68,16 +68,17 @@ func Probe() error {
 	return h.wait()
 }
 
-// orders are the standard input of a host's first process. They come when its network and its cgroup are ready.
+// orders is the boot configuration that a host's PID 1 reads from standard input. It is sent once the host's network and cgroup
+// are ready.
 type orders struct {
 	Setup *realhost.Setup // nil: this is not the first boot
 	Probe bool            // end before the first program of the host would run
 }
 
-// host is one boot of a host with a user namespace.
+// host is a running host in a user namespace. Each boot creates a new value.
 type host struct {
 	first  *exec.Cmd
-	wait   func() error // until all its processes have ended
+	wait   func() error // blocks until all of the host's processes have exited
 	tunnel tunnel
 }
 
@@ -146,10 +147,11 @@ func moveToNewCgroup(pid int) error {
 	return os.WriteFile(dir+"/cgroup.procs", []byte(strconv.Itoa(pid)), 0)
 }
 
-// kill cuts the host's power. The kernel kills the other processes of a PID namespace with the first: see pid_namespaces(7).
+// kill simulates a power failure by killing the host's PID 1. The kernel then kills the rest of the namespace: see
+// pid_namespaces(7).
 func (h *host) kill() error {
 	_ = h.first.Process.Kill() // it may have ended
-	_ = h.wait()               // by this signal
+	_ = h.wait()               // the error only reports the kill
 	removeCgroup(cgroupOf(h.first.Process.Pid))
 	return h.tunnel.remove()
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// outerDir is for the container's root alone. The host has a /run of its own.
+// outerDir is accessible only to the container's root user. The host has a separate /run.
 const outerDir = "/run/outer"
 
 // powerSocket takes a line with a request, and answers with the PID of the host's first process, or 0 if the host is off.
@@ -29,7 +29,7 @@ const powerSocket = outerDir + "/power.sock"
 const (
 	requestOn    = "on"
 	requestOff   = "off"
-	requestErase = "erase" // off, and the next boot has a new disk
+	requestErase = "erase" // power off and delete the disk
 	requestState = "state"
 )
 
@@ -175,8 +175,8 @@ func switchOff(request string, out io.Writer) error {
 	return err
 }
 
-// Enter becomes a command of root on the container's host. A Go program cannot join a user namespace, because it has
-// threads. The container's own nsenter is out of the host's reach.
+// Enter replaces this process with a command that runs as root in the host's namespaces. It uses nsenter, because a
+// multithreaded Go program cannot join a user namespace. This is safe, because the host cannot modify the container's nsenter.
 func Enter(argv []string) error {
 	pid, err := ask(requestState)
 	if err != nil {

@@ -25,8 +25,8 @@ func fail(errno unix.Errno) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ERRNO | uint32(errno)}
 }
 
-// denyKernel denies the calls into the kernel's own state that work without a capability. Docker's default profile allows
-// them only because the container started with SYS_ADMIN.
+// denyKernel returns rules that deny system calls which expose kernel state without requiring a capability. Docker's default
+// profile allows them only because the container started with SYS_ADMIN.
 func denyKernel() []unix.SockFilter {
 	rules := []unix.SockFilter{load(numberAt)}
 	for _, call := range []uint32{unix.SYS_BPF, unix.SYS_PERF_EVENT_OPEN, unix.SYS_FANOTIFY_INIT, unix.SYS_SYSLOG} {

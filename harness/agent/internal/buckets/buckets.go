@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// dir has the objects.
+// dir is where the S3 objects are stored.
 const dir = "/var/lib/firedrill-s3"
 
 // Start serves the buckets for the life of the process.

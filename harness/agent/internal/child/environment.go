@@ -16,8 +16,8 @@ const searchPath = "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin"
 // FaultableVariable is set by a runtime for the agent alone. Children do not inherit it.
 const FaultableVariable = "FIREDRILL_AGENT_FAULTABLE"
 
-// Env returns the environment of every process on a host: that of the image, with the same HOME and PATH on every host.
-// ETCDCTL_API is removed, so that the image does not choose etcdctl's API version. first comes first in the PATH.
+// Env returns the environment for a process on a host: the image's variables, with a standard HOME and PATH. The directories in
+// first are prepended to PATH. ETCDCTL_API is removed, so that the image does not choose etcdctl's API version.
 func Env(first ...string) []string {
 	env := slices.DeleteFunc(os.Environ(), func(e string) bool {
 		name, _, _ := strings.Cut(e, "=")

@@ -17,10 +17,10 @@ type Stat struct {
 	Paused             bool
 }
 
-// StatOf returns a process. ok is false if all its threads have exited, and so its files are closed.
+// StatOf returns the status of a process. ok is false if all its threads have exited, which implies that its files are closed.
 func StatOf(pid int) (s Stat, ok bool) {
 	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:])) // the name before it may have spaces
+	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:])) // skip the command name, which may contain spaces
 	const state, parent, group, threads = 0, 1, 2, 17
 	if len(fields) <= threads || (strings.ContainsAny(fields[state], "ZX") && fields[threads] <= "1") {
 		return Stat{}, false

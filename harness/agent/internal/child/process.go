@@ -130,7 +130,7 @@ func (p *Process) PauseChanged() (paused, ok bool) {
 	return paused, ok
 }
 
-// EmptyInput returns a file that is at its end, because a host need not have /dev/null.
+// EmptyInput returns a file that always reads EOF. It replaces /dev/null, which a host may not have.
 func EmptyInput() (*os.File, error) {
 	r, w, err := os.Pipe()
 	if err != nil {

@@ -24,9 +24,9 @@ const (
 
 // Command is one call of crictl.
 type Command struct {
-	Socket  string // of the kubelet
+	Socket  string // path of the simulated kubelet's socket
 	LogPath string // etcd's log
-	EtcdDir string // has the programs of etcd's image
+	EtcdDir string // directory with the binaries of etcd's image
 	Streams harness.Streams
 }
 
@@ -118,7 +118,7 @@ func (c Command) find(sandbox bool, id string) (item, error) {
 	return items[0], nil
 }
 
-// end is stop, stopp, rm and rmp. Without --timeout, a container is killed at once.
+// end implements the subcommands stop, stopp, rm and rmp. Without --timeout, a container is killed at once.
 func (c Command) end(f *pflag.FlagSet, remove, sandbox bool) func([]string) error {
 	all := f.BoolP("all", "a", false, "")
 	force := f.BoolP("force", "f", false, "")
@@ -151,7 +151,7 @@ func (c Command) end(f *pflag.FlagSet, remove, sandbox bool) func([]string) erro
 	}
 	return func(ids []string) error {
 		items, err := c.items(sandbox)
-		if len(ids) == 0 && !*all && !remove && !sandbox { // the other three print their help, and succeed
+		if len(ids) == 0 && !*all && !remove && !sandbox { // without an ID, the real stopp, rm and rmp print their help and succeed
 			return errors.New("you must specify at least one CONTAINER-ID or use --all")
 		}
 		for _, i := range items {

@@ -53,11 +53,11 @@ func (c Command) exec(f *pflag.FlagSet) func([]string) error {
 	}
 }
 
-// container runs programs on the host with the programs, the variables and the paths that etcd's container has.
+// container simulates etcd's container. It runs commands on the host, but with the container's binaries, environment and paths.
 type container struct {
 	pod     staticpod.Pod
-	root    string // its own file system
-	etcdDir string // has etcd's programs
+	root    string // host directory that serves as the container's root
+	etcdDir string // directory with etcd's binaries
 }
 
 // process is a program in the container. All its paths are the container's.
@@ -67,7 +67,7 @@ type process struct {
 	streams   harness.Streams
 }
 
-// errNotInImage has the words of runc.
+// errNotInImage uses the same text as runc.
 var errNotInImage = errors.New("executable file not found in $PATH")
 
 // enter makes the directories of the image and the mount points, and runs a program.
@@ -136,8 +136,9 @@ func (c container) etcdVersion() string {
 	return string(out)
 }
 
-// tool returns a program of etcd's image. The drill's wrapper "etcdtool" in the PATH runs it too, and notes a removed
-// subcommand. Any other program there may be a user's script that calls crictl again.
+// tool returns the path to run for one of etcd's binaries. It prefers the drill's "etcdtool" wrapper in PATH, which runs the
+// same binary and records the use of removed subcommands. Any other match in PATH is ignored, because it may be a user's script
+// that calls crictl again.
 func (c container) tool(name string) string {
 	inPath, _ := exec.LookPath(name)
 	if target, _ := filepath.EvalSymlinks(inPath); path.Base(target) == "etcdtool" {
@@ -166,7 +167,7 @@ func (c container) runOnHost(program string, p process) error {
 	return cmd.Run()
 }
 
-// isKeyOrValue reports whether an argument of etcdctl names no file, although it may look like one: /registry/pods.
+// isKeyOrValue reports whether args[at] is an etcdctl argument that is not a file path, such as the key /registry/pods.
 func isKeyOrValue(args []string, at int) bool {
 	fileFlags := []string{"--cacert", "--cert", "--key", "--data-dir", "--wal-dir"}
 	flag, _, _ := strings.Cut(args[at], "=")
@@ -178,7 +179,7 @@ func (c container) translated(word string) string {
 	return staticpod.Translate(word, func(inside string) string { return c.onHost("/", inside) })
 }
 
-// onHost returns where a path of the container lies on the host. A relative one begins in dir.
+// onHost translates a container path to a host path. A relative path is resolved against dir.
 func (c container) onHost(dir, inside string) string {
 	if !path.IsAbs(inside) {
 		inside = path.Join(dir, inside)

@@ -26,7 +26,7 @@ type object = map[string]any
 
 func (i item) isSandbox() bool { return i.ID == i.in.ID }
 
-// state returns the state as a table has it, and as JSON has it.
+// state returns the name of the state for table output and for JSON output.
 func (i item) state() (short, long string) {
 	switch {
 	case i.isSandbox() && i.Running:
@@ -39,7 +39,8 @@ func (i item) state() (short, long string) {
 	return "Exited", "CONTAINER_EXITED"
 }
 
-// labels are those that a kubelet sets. Only a sandbox has the Pod's own (kubernetes pkg/kubelet/kuberuntime/labels.go).
+// labels returns the labels that a kubelet sets. Only a sandbox also gets the Pod's labels (kubernetes
+// pkg/kubelet/kuberuntime/labels.go).
 func (i item) labels() map[string]string {
 	labels := map[string]string{"io.kubernetes.pod.name": i.in.Name, "io.kubernetes.pod.namespace": i.in.Pod.Namespace}
 	if i.isSandbox() {
@@ -59,7 +60,7 @@ func (i item) object() object {
 	return object{"id": i.ID, "metadata": object{"name": i.Name, "attempt": i.Attempt}, "state": state, "labels": i.labels()}
 }
 
-// list is ps and pods.
+// list implements the subcommands ps and pods.
 func (c Command) list(f *pflag.FlagSet, sandboxes bool) func([]string) error {
 	all := f.BoolP("all", "a", false, "")
 	quiet := f.BoolP("quiet", "q", false, "")
@@ -148,7 +149,7 @@ func (c Command) inspect(f *pflag.FlagSet) func([]string) error {
 	}
 }
 
-// version fails while containerd is stopped, because a real one asks the runtime.
+// version prints the runtime's version. Like the real crictl, it fails while containerd is stopped.
 func (c Command) version([]string) error {
 	_, err := c.items(true)
 	if err == nil {

@@ -22,7 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 )
 
-// shell is the image's sh. It is an interpreter, because the host's shell would see the host's programs and paths.
+// shell simulates the image's sh with a built-in interpreter, because the host's shell would see the host's programs and paths.
 func (c container) shell(p process) error {
 	script := etcdstart.ScriptOf(p.args[1:])
 	var source io.Reader = strings.NewReader(script.Text)

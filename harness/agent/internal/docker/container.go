@@ -38,7 +38,7 @@ type container struct {
 		Error                       string
 	}
 	MountPoints          map[string]struct{ Type, Name, Source string }
-	RestartCount         int // since somebody has started it
+	RestartCount         int // restarts since the last explicit start
 	HasBeenStartedBefore bool
 	RestartPolicy        struct{ Name string }
 }
@@ -49,7 +49,7 @@ func readContainers() (all []container) {
 	for _, e := range entries {
 		var c container
 		dir := path.Join(containersDir, e.Name())
-		if readJSON(dir+"/config.v2.json", &c) == nil && readJSON(dir+"/hostconfig.json", &c) == nil { // or else it comes or goes
+		if readJSON(dir+"/config.v2.json", &c) == nil && readJSON(dir+"/hostconfig.json", &c) == nil { // fails during creation or removal
 			c.Name = strings.TrimPrefix(c.Name, "/")
 			all = append(all, c)
 		}
@@ -83,7 +83,7 @@ func (c container) String() string { return "the container " + c.Name }
 func (c container) is(declared *layout.Container) bool {
 	label := func(name string) string { return c.Config.Labels["com.docker.compose."+name] }
 	if declared.Compose != nil && *declared.Compose == (layout.ComposeService{Project: label("project"), Service: label("service")}) {
-		return label("oneoff") != "True" // as `compose run` makes it
+		return label("oneoff") != "True" // `compose run` creates one-off containers
 	}
 	return c.Name == declared.Name
 }

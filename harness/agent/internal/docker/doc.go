@@ -1,9 +1,9 @@
-// Package docker watches the etcd of a real host whose dockerd runs it in a container.
+// Package docker observes etcd on a host that runs it in a Docker container.
 //
-// The etcd in a container is a shim, as in package systemd: package runc mounts it over that of a user's image.
-// So the Watcher sees each start, also behind a shell or an init
-// process, and reads the data before etcd has touched them. Package runc reports each signal and each exit.
+// As in package systemd, the etcd binary is replaced by a shim that reports to the agent; package runc mounts the shim over the
+// binary in a user's image. The Watcher therefore sees every start, even through a shell or an init process, and can read the
+// data directory before etcd modifies it. Package runc reports signals and exits.
 //
-// The containers are read from dockerd's files. They decide what the next boot starts, and a request to a stopped dockerd
-// would start it through docker.socket. Places in Docker's source are those of moby/moby 20.10.
+// Container state is read from dockerd's files instead of its API. The files determine what starts at the next boot, and an API
+// request would activate a stopped dockerd through docker.socket. Source references are to moby/moby 20.10.
 package docker

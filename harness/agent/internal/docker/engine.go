@@ -25,7 +25,8 @@ var engine = http.Client{Transport: &http.Transport{
 	},
 }}
 
-// request returns the body of an answer of the host's dockerd: see docs.docker.com/reference/api/engine/version/v1.41.
+// request calls the API of the host's dockerd, and returns the response body. See
+// docs.docker.com/reference/api/engine/version/v1.41.
 func request(ctx context.Context, method, path string, query url.Values) (io.ReadCloser, error) {
 	req, err := http.NewRequestWithContext(ctx, method, "http://docker"+path+"?"+query.Encode(), nil)
 	if err != nil {
@@ -54,8 +55,8 @@ func (c container) do(ctx context.Context, verb string) error {
 
 func timestamp(t time.Time) string { return fmt.Sprintf("%d.%09d", t.Unix(), t.Nanosecond()) }
 
-// awaitExit returns the status of the container's first exit since a time. dockerd keeps its latest events, so the container
-// may be gone already.
+// awaitExit waits for the container's first exit after since, and returns the exit code. This works even for a removed
+// container, because dockerd retains recent events.
 func (c container) awaitExit(ctx context.Context, since time.Time) (code int, err error) {
 	filters := fmt.Sprintf(`{"container": [%q], "event": ["die"]}`, c.ID)
 	body, err := request(ctx, http.MethodGet, "/events", url.Values{"since": {timestamp(since)}, "filters": {filters}})

@@ -40,5 +40,5 @@ func (w *Watcher) etcdAddress() string {
 			return network.IPAddress
 		}
 	}
-	return "127.0.0.1" // it has the host's network
+	return "127.0.0.1" // the container uses host networking
 }

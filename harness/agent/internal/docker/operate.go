@@ -28,7 +28,8 @@ func (w *Watcher) current(ctx context.Context) (container, systemd.UnitState) {
 	return c, w.unit
 }
 
-// StartEtcd starts etcd as a boot would, and does not wait until it serves. So a container that no unit creates keeps its settings.
+// StartEtcd starts etcd as a reboot would: unless a systemd unit recreates the container, the existing container starts with
+// its old settings. StartEtcd does not wait until etcd is ready.
 func (w *Watcher) StartEtcd(ctx context.Context) error {
 	switch c, unit := w.current(ctx); {
 	case unit.Name != "" && !unit.Exited && (c.ID == "" || unit.ProblemKind != harness.ProblemNotEnabled):

@@ -14,22 +14,22 @@ import (
 // process is one run of etcd.
 type process struct {
 	pid        int
-	container  string             // its ID; "": etcd runs on the host itself
-	settings   *etcdconfig.Config // nil: etcd refuses them
+	container  string             // container ID, or "" if etcd runs directly on the host
+	settings   *etcdconfig.Config // nil if the settings are invalid
 	dataDir    string
 	wal        lifecycle.WAL
 	closePorts func()
-	signalled  bool // somebody has asked its container to end
+	signalled  bool // the container was asked to stop
 
 	gone          bool                  // it has exited
-	exit          chan harness.EtcdExit // gets dockerd's account of the exit
+	exit          chan harness.EtcdExit // receives the exit status from dockerd
 	stopFollowing func()
 }
 
 // statusTimeout is how long dockerd may take to report an exit. It reports none if the container outlasts its etcd.
 const statusTimeout = 5 * time.Second
 
-// follow copies the log of the process in the background, and then sends its exit.
+// follow copies the process's log in the background, and then sends the exit status to p.exit.
 func (p *process) follow(ctx context.Context, c container, log *lifecycle.Log) {
 	since := time.Now()
 	ctx, p.stopFollowing = context.WithCancel(ctx)

@@ -21,7 +21,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// answerRunc notes a signal or an exit. `docker stop` waits for it, so the data are read before an operator can change them.
+// answerRunc records a signal or an exit that the runc wrapper reports. `docker stop` blocks until it returns, so etcd's data
+// is read before an operator can change it.
 func (w *Watcher) answerRunc(conn net.Conn) {
 	var r lifecycle.RuncReport
 	if json.NewDecoder(conn).Decode(&r) != nil {
@@ -104,7 +105,7 @@ func (w *Watcher) started(ctx context.Context, pid int, c container, r shim.Repo
 		is.Joins = used.Get("initial-cluster-state") == "existing"
 		is = w.data.Origin(root+used.WALDir(), is)
 		if is.Data == harness.OtherData && slices.ContainsFunc(w.running, func(other *process) bool { return other != p && other.wal.Dir == p.wal.Dir }) {
-			is.Data = harness.OwnData // the running etcd has added to it
+			is.Data = harness.OwnData // the data differs only because another etcd is still writing to it
 		}
 	}
 	p.follow(ctx, c, w.log)
@@ -119,7 +120,7 @@ func (w *Watcher) started(ctx context.Context, pid int, c container, r shim.Repo
 	return command.Args, command.Env
 }
 
-// onHost returns where a path of the container lies on the host. The zero container is the host itself.
+// onHost translates a container path to a host path. The zero container stands for the host itself.
 func (c container) onHost(name string) string {
 	if c.ID != "" {
 		name, _ = staticpod.Pod{Mounts: c.mounts()}.OnHost(name)

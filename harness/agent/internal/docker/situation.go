@@ -25,15 +25,15 @@ type situation struct {
 	files      files
 	understood time.Time // when the files were last read without an error
 	dockerd    systemd.UnitState
-	unit       systemd.UnitState // that starts the container; zero: no unit does
+	unit       systemd.UnitState // the unit that starts the container, if any
 	containers []container       // the newest first
 	running    []*process        // the oldest first
 }
 
-// files describes the etcd that the host's files would create now.
+// files describes the etcd container that the host's configuration (Compose file, unit or script) would create now.
 type files struct {
-	name, restartPolicy string             // of its container
-	settings            *etcdconfig.Config // nil: see err
+	name, restartPolicy string             // the container's name and restart policy
+	settings            *etcdconfig.Config // nil if err is set
 	dataDir, walDir     string             // on the host
 	inputs              []string           // see layout.Inputs; only with a layout.Launch
 	err                 error
@@ -50,7 +50,8 @@ func (s *situation) runsEtcd(c container) bool {
 	return slices.ContainsFunc(s.running, func(p *process) bool { return p.container == c.ID })
 }
 
-// isDeclared reports whether the host's files have created a container. If they give it no name, the oldest etcd counts.
+// isDeclared reports whether c is the container that the host's configuration defines. If the configuration does not name one,
+// the container of the oldest running etcd is assumed.
 func (s *situation) isDeclared(c container) bool {
 	if s.declared.Name == "" && s.declared.Compose == nil {
 		return c.ID != "" && len(s.running) > 0 && s.running[0].container == c.ID
@@ -63,7 +64,7 @@ func (s *situation) isOfUnit(c container) bool {
 	return s.isDeclared(c) && (s.unit.Busy || s.unit.Oneshot)
 }
 
-// isSupervised reports whether a container is the member's, and not one that an operator runs for a while.
+// isSupervised reports whether c is the member's permanent container, as opposed to a temporary one that an operator started.
 func (s *situation) isSupervised(c container) bool {
 	if s.isDeclared(c) {
 		return s.unit.Name == "" || s.isOfUnit(c) || c.startsAtBoot()
@@ -92,7 +93,7 @@ func (s *situation) isMeantToRun() bool {
 	return c.State.Running || s.dockerd.Active != "active" // dockerd starts its containers before it is active
 }
 
-// describe sets the state. It describes the oldest etcd, because a later one on the same ports or data cannot run.
+// describe fills in st from the oldest etcd process, because a later one with the same ports or data directory cannot run.
 func (s *situation) describe(st *harness.EtcdState) {
 	st.Manifest = s.isMeantToRun()
 	st.Unit = s.status()
@@ -145,11 +146,13 @@ func (s *situation) problem(p *process) (harness.ProblemKind, string) {
 	case !s.isSupervised(c):
 		return harness.ProblemByHand, fmt.Sprintf("etcd runs in %s, which neither a unit nor a restart policy starts after a reboot", c)
 	case inContainer(p.dataDir), inContainer(p.wal.Dir):
-		return harness.ProblemVolatile, fmt.Sprintf("etcd would lose data if %s were removed: the data directory %s or the write-ahead log is not in a volume", c, p.settings.Path("data-dir"))
+		return harness.ProblemVolatile, fmt.Sprintf("etcd would lose data if %s were removed: the data directory %s or the write-ahead log is not in a volume",
+			c, p.settings.Path("data-dir"))
 	case lifecycle.IsVolatile(p.dataDir), lifecycle.IsVolatile(p.wal.Dir):
 		return harness.ProblemVolatile, lifecycle.VolatileProblem(p.dataDir, p.wal.Dir)
 	}
-	// If the files never had a restart policy, that must not hide a mistake of the recovery.
+	// Report drift first if the configuration has no restart policy, so that this existing flaw does not hide a mistake in the
+	// recovery.
 	lacksPolicy := s.unit.Name == "" && s.files.err == nil && !shellscan.StartsAtBoot(s.files.restartPolicy)
 	if drift := s.drift(p); drift != "" && lacksPolicy {
 		return harness.ProblemUnitDiffers, drift
@@ -163,11 +166,13 @@ func (s *situation) problem(p *process) (harness.ProblemKind, string) {
 	return harness.ProblemUnitDiffers, s.drift(p)
 }
 
-// bootProblem says why the next boot would not start this container alone, "" if it would.
+// bootProblem explains why the next boot would not start c, or would also start a second etcd. It returns "" if there is no
+// problem.
 func (s *situation) bootProblem(c container) (harness.ProblemKind, string) {
 	for _, other := range s.containers {
 		if other.ID != c.ID && s.isSupervised(other) && (other.returnsAtBoot() || (other.State.Running && other.startsAtBoot())) {
-			return harness.ProblemSecondContainer, fmt.Sprintf("%s has the restart policy %s, so the next boot starts a second etcd in addition to %s", other, other.RestartPolicy.Name, c)
+			return harness.ProblemSecondContainer, fmt.Sprintf("%s has the restart policy %s, so the next boot starts a second etcd in addition to %s",
+				other, other.RestartPolicy.Name, c)
 		}
 	}
 	switch {
@@ -181,8 +186,8 @@ func (s *situation) bootProblem(c container) (harness.ProblemKind, string) {
 	return "", ""
 }
 
-// drift says how a container from the host's files would differ from a running etcd, "" if in no way that matters. A script
-// without a unit does not count, because nothing runs it again.
+// drift describes how a container recreated from the host's configuration would differ from the running etcd. It returns "" if
+// there is no significant difference. A start script without a unit is ignored, because nothing runs it again.
 func (s *situation) drift(p *process) string {
 	source := s.declared.Source
 	settings, dataDir := s.comparableSettings(p)
@@ -190,7 +195,7 @@ func (s *situation) drift(p *process) string {
 	case s.unit.Name == "" && s.declared.Compose == nil:
 		return ""
 	case s.files.err != nil && s.containerOf(p).Created.After(s.understood):
-		return "" // Docker has understood files that firedrill cannot follow
+		return "" // Docker accepted a configuration that firedrill cannot parse
 	case s.files.err != nil:
 		return fmt.Sprintf("%s cannot start etcd again: %s", source, strings.SplitN(s.files.err.Error(), "\n", 2)[0]) // without the hint
 	case s.files.dataDir != dataDir:

@@ -23,7 +23,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// processPoll is how often etcd's process is looked at. hostPoll is how often the units, the containers and the files are.
+// processPoll is the polling interval for etcd's process, and hostPoll for units, containers and configuration files.
 const (
 	processPoll = 50 * time.Millisecond
 	hostPoll    = time.Second
@@ -32,14 +32,14 @@ const (
 // Config configures a Watcher. All fields but Unit are required.
 type Config struct {
 	Container   *layout.Container
-	Unit        string          // that starts the container
+	Unit        string          // the systemd unit that starts the container
 	Shims, Runc net.Listener    // at shim.Socket and runc.Socket
 	Ready       <-chan struct{} // etcd does not start before it is closed
 	// ForwardIn is a lifecycle.Forward for a process with this root directory.
 	ForwardIn func(root string, p etcdconfig.Process) (args, env []string, closePorts func())
 }
 
-// Watcher records the etcds of a host.
+// Watcher records the starts, exits and state of the etcd processes on a Docker host.
 type Watcher struct {
 	History *lifecycle.History
 
@@ -53,7 +53,7 @@ type Watcher struct {
 	looked   time.Time
 	data     lifecycle.Data
 	booting  bool // the boot may yet start etcd
-	restarts int  // systemd's count at the last start, or when the unit was last idle
+	restarts int  // the unit's restart count at etcd's last start, or when the unit was last idle
 }
 
 // New returns a watcher that does nothing before Run. Until systemd answers, etcd counts as meant to run.
@@ -83,7 +83,8 @@ func (w *Watcher) Run(ctx, power context.Context) {
 	})
 }
 
-// boot waits for systemd, and reads the data. Nobody can have changed them while the host was off.
+// boot waits for systemd, and records the existing etcd data as the host's own, since it cannot have changed while the host was
+// off.
 func (w *Watcher) boot(ctx context.Context) error {
 	select {
 	case <-w.config.Ready:
@@ -100,7 +101,7 @@ func (w *Watcher) boot(ctx context.Context) error {
 	return err
 }
 
-// look reads the situation. It is called with mu held.
+// look refreshes w.situation from the host. The caller holds mu.
 func (w *Watcher) look(ctx context.Context) error {
 	w.looked = time.Now()
 	w.stale.Store(false)
@@ -192,7 +193,7 @@ func (w *Watcher) Knows(pid int) bool {
 	return slices.ContainsFunc(w.running, func(p *process) bool { return p.pid == pid })
 }
 
-// BeginWrite waits for systemd. After end, Refresh looks at the host again.
+// BeginWrite waits until systemd responds. Calling end marks the state as stale, so that the next Refresh rereads it.
 func (w *Watcher) BeginWrite(ctx context.Context) (end func(), err error) {
 	select {
 	case <-w.booted:
@@ -204,7 +205,7 @@ func (w *Watcher) BeginWrite(ctx context.Context) (end func(), err error) {
 
 // Refresh returns when the history shows what earlier requests did to the container.
 func (w *Watcher) Refresh(ctx context.Context) {
-	w.mu.Lock()                                    // a look that has begun ends first
+	w.mu.Lock()                                    // waits for a refresh in progress
 	stale := w.stale.Load() || len(w.running) == 0 // a runbook may have just started the container
 	w.mu.Unlock()
 	if stale {

@@ -119,7 +119,8 @@ func routeTo(path string) (r route) {
 	}
 }
 
-// may follows "Permissions" in path_resolution(7). An owner has every right, because it can change the mode.
+// may reports whether u has a permission on a file, following "Permissions" in path_resolution(7). The owner is treated as
+// having every permission, because the owner can change the mode.
 func (u user) may(right uint32, stat unix.Stat_t) bool {
 	switch {
 	case stat.Uid == u.id:

@@ -31,10 +31,11 @@ const (
 
 // Host inspects this host. The zero value is ready for use.
 type Host struct {
-	stuck atomic.Int32 // inspections that have outlasted their callers
+	stuck atomic.Int32 // number of inspections still blocked after their callers gave up
 }
 
-// Inspect returns when ctx ends, even if a disk hangs. Further calls then fail at once, until the disk answers.
+// Inspect describes the files and units that q selects. It returns when ctx is done, even if a disk hangs. Further calls then
+// fail at once, until the disk responds.
 func (h *Host) Inspect(ctx context.Context, q etcdfiles.Query) (etcdfiles.State, error) {
 	if h.stuck.Load() > 0 {
 		return etcdfiles.State{}, errors.New("the disk is not responding")
@@ -54,7 +55,7 @@ func (h *Host) Inspect(ctx context.Context, q etcdfiles.Query) (etcdfiles.State,
 	}
 }
 
-// inspection is a state while it is read.
+// inspection accumulates the result of one call to Inspect.
 type inspection struct {
 	state    etcdfiles.State
 	accounts accounts
@@ -99,7 +100,7 @@ func (in *inspection) addContainer(unit string, c *layout.Container) {
 	}
 }
 
-// addManifests adds the manifests of all static Pods, and the files of etcd's.
+// addManifests adds the manifests of all static Pods, and the files that etcd's Pod uses.
 func (in *inspection) addManifests(dir string) {
 	for _, path := range glob(dir + "/[^.]*") {
 		in.addConfiguration(path)
@@ -128,8 +129,8 @@ func (in *inspection) addPod(pod staticpod.Pod) {
 	}
 }
 
-// addNamedBy adds the data, the keys and the certificates of etcd's settings. Keys come before certificates, because one
-// file may have both.
+// addNamedBy adds the data directories, keys and certificates that etcd's settings refer to. Keys are added first, so that a
+// file with both a key and a certificate is treated as a key.
 func (in *inspection) addNamedBy(config *etcdconfig.Config, onHost func(string) string) {
 	add := func(object harness.EffectObject, flags ...string) {
 		for _, flag := range flags {
@@ -175,7 +176,7 @@ func (in *inspection) describe(f *etcdfiles.File) {
 		f.Readers, f.Writers = in.accounts.access(append(segments, f.Path+"/member/snap/db")...)
 		return
 	}
-	content, _ := readSmall(f.Path) // any other file counts as empty
+	content, _ := readSmall(f.Path) // an unreadable, large or special file counts as empty
 	f.Identity = fmt.Sprintf("%.8x", sha256.Sum256(content))
 	switch {
 	case f.Object == harness.ObjectKey:
@@ -198,8 +199,8 @@ func dataParts(dir string, segments []string) (parts []string) {
 	return parts
 }
 
-// directoryIdentity tells a directory from an earlier one at its path. It includes the time of birth where the file
-// system has one, because the number of a removed inode is used again.
+// directoryIdentity returns an ID that changes when the directory is replaced. Because inode numbers are reused, the ID
+// includes the creation time if the file system records it.
 func directoryIdentity(dir string) string {
 	var stat unix.Statx_t
 	if unix.Statx(unix.AT_FDCWD, dir, 0, unix.STATX_INO|unix.STATX_BTIME, &stat) != nil {

@@ -24,13 +24,13 @@ const crictl = "/usr/bin/crictl"
 type container struct {
 	id         string
 	pid        int
-	pod        string // the identity of the Pod that was declared at its start
+	pod        string // identity of the Pod in the manifest when the container started
 	settings   string
 	dataDir    string
 	wal        lifecycle.WAL
 	closePorts func()
-	signalled  bool        // somebody has asked it to end
-	lastWords  chan string // gets them when its log has ended
+	signalled  bool        // the container was asked to stop
+	lastWords  chan string // receives the logged reason for the exit when the log ends
 }
 
 func (c *container) runs() bool {
@@ -56,7 +56,8 @@ func (c *container) status(ctx context.Context) (containerStatus, error) {
 // statusTimeout is how long containerd may take to notice an exit.
 const statusTimeout = 5 * time.Second
 
-// exit describes the end of a container whose process is gone. The kubelet may have removed its status by then.
+// exit returns the exit status of a container whose process is gone. The status is unknown if the kubelet has already removed
+// the container.
 func (c *container) exit() harness.EtcdExit {
 	ctx, cancel := context.WithTimeout(context.Background(), statusTimeout)
 	defer cancel()
@@ -88,9 +89,9 @@ func (c *container) followLog(ctx context.Context, to *lifecycle.Log) {
 	if err != nil {
 		return
 	}
-	// By its name tail follows the kubelet's rotation.
+	// --follow=name keeps working when the kubelet rotates the log.
 	tail := exec.CommandContext(ctx, "/usr/bin/tail", "--lines=+1", "--follow=name", "--retry", "--sleep-interval=0.2", fmt.Sprint("--pid=", c.pid), path.Base(status.LogPath))
-	tail.Dir = path.Dir(status.LogPath) // so that `pgrep -f etcd` does not match it
+	tail.Dir = path.Dir(status.LogPath) // keeps "etcd" out of the arguments, so that `pgrep -f etcd` does not match tail
 	out, err := tail.StdoutPipe()
 	if err != nil || tail.Start() != nil {
 		return

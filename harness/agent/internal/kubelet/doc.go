@@ -1,9 +1,11 @@
 // Package kubelet runs etcd as a kubelet runs a static pod. It watches the directory of manifests, starts and stops etcd,
 // restarts it with a back-off, and keeps its status and its log.
 //
-// On a real host it works only while kubelet.service and containerd.service run, and it answers crictl.
+// In a system container, this simulated Kubelet acts only while kubelet.service and containerd.service are running, and it
+// serves requests from crictl.
 //
-// On a real node the real kubelet runs etcd, and a Watcher records that.
+// On a Kubernetes node, the real kubelet runs etcd, and a Watcher records etcd's starts and exits.
 //
-// It knows no session and no shell, and has no etcd client: only clients can tell whether etcd serves.
+// The package does not depend on the agent's sessions or shell, and has no etcd client: only the drill's clients determine
+// whether etcd is available.
 package kubelet

@@ -33,13 +33,13 @@ type exit struct {
 	of     *etcdProcess
 	status syscall.WaitStatus
 	err    error
-	words  string // the reason that it logged
+	words  string // the reason for the exit, from etcd's log
 }
 
 func (k *Kubelet) start() {
 	k.declared = declaredBy(k.applied) // the files that the manifest names may have changed
 	k.publish(nil)
-	settings, _ := k.wanted.Config(readFile) // nil: etcd will report the mistake
+	settings, _ := k.wanted.Config(readFile) // nil if invalid, which etcd will report
 	began := origin(&k.data, *k.wanted, settings)
 	logged := k.logSize()
 	began.Unasked = k.unasked
@@ -101,7 +101,7 @@ func (k *Kubelet) startEtcd(wanted staticpod.Pod, settings *etcdconfig.Config) (
 	if err != nil {
 		return nil, err
 	}
-	// Without a file the log still reaches the session.
+	// If the file cannot be opened, the harness still receives the log.
 	_ = k.log.Open()
 	out, theirs, err := os.Pipe()
 	if err != nil {
@@ -124,7 +124,8 @@ func (k *Kubelet) startEtcd(wanted staticpod.Pod, settings *etcdconfig.Config) (
 	return run, nil
 }
 
-// command returns etcd's arguments and variables with the host's paths. It copies a configuration file, to translate that too.
+// command returns etcd's arguments and environment, with container paths translated to host paths. If etcd uses a configuration
+// file, command writes a translated copy.
 func command(p staticpod.Pod, settings *etcdconfig.Config) (args, env []string, err error) {
 	args = p.Argv
 	env = p.Env

@@ -21,8 +21,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 )
 
-// manifestPoll is how often the manifests are checked, and settlePoll how soon changed ones are checked again. Polling
-// stamps is cheap, and unlike inotify it notices a directory that is moved away and back.
+// manifestPoll is the interval for checking the manifests, and settlePoll the delay before a changed manifest is read again.
+// Polling file metadata is cheap, and unlike inotify it notices a directory that is moved away and back.
 const (
 	manifestPoll = 100 * time.Millisecond
 	settlePoll   = 20 * time.Millisecond
@@ -33,16 +33,16 @@ type Config struct {
 	Grace, Listing       time.Duration
 	BackOff              BackOff
 	ManifestDir, LogPath string
-	Node                 *Node // nil: the host has no units, and the kubelet always runs
+	Node                 *Node // nil if the host has no systemd; the kubelet is then always active
 	Parent               child.Parent
 	Ready                <-chan struct{} // etcd does not start before it is closed
 	Forward              lifecycle.Forward
 }
 
-// BackOff is agent.BackOff.
+// BackOff configures the restart delays: see agent.BackOff.
 type BackOff struct{ First, Most, Reset time.Duration }
 
-// delay is the wait before the start that follows n failures in a row, from 2.
+// delay returns the restart delay after n consecutive failures. n must be at least 2.
 func (b BackOff) delay(n int) time.Duration {
 	d := b.First
 	for range n - 2 {
@@ -54,7 +54,7 @@ func (b BackOff) delay(n int) time.Duration {
 	return min(d, b.Most)
 }
 
-// Kubelet runs the etcd of one host. The fields from tick on belong to the goroutine of Run.
+// Kubelet is a simulated kubelet that runs one host's etcd. Only Run's goroutine may use tick and the fields after it.
 type Kubelet struct {
 	History *lifecycle.History
 
@@ -62,18 +62,18 @@ type Kubelet struct {
 	log     *lifecycle.Log
 	writers atomic.Int64 // requests that may be writing a manifest
 	syncs   chan syncRequest
-	calls   chan func()   // are called in the goroutine of Run
+	calls   chan func()   // functions to call in Run's goroutine
 	booted  chan struct{} // closed when the manifests were read for the first time
 	stopped chan struct{} // closed when Run has returned
 
-	tick     *time.Timer    // until the next check of the manifests
-	read     stamps         // of the manifests when they were last read
+	tick     *time.Timer    // fires when the manifests are due for a check
+	read     stamps         // file metadata from the last read of the manifests
 	applied  []manifestFile // the manifests that are in force
 	pending  []manifestFile // changed manifests that must be read once more; nil: none
-	waiting  []syncRequest  // until no manifests are pending
-	declared declared       // by the applied manifests
+	waiting  []syncRequest  // requests to complete once no manifests are pending
+	declared declared       // the Pods in the applied manifests
 	wanted   *staticpod.Pod // nil: etcd must not run
-	listing  *time.Timer    // runs while etcd outlives its valid manifest
+	listing  *time.Timer    // stops etcd some time after its manifest has become invalid
 
 	running  *etcdProcess
 	exits    chan exit
@@ -85,10 +85,10 @@ type Kubelet struct {
 	node      node
 	sandboxes []*Sandbox
 
-	unreported []manifestFile         // the applied manifests, until the kubelet has acted on them
-	reported   []harness.ManifestPart // since the boot
+	unreported []manifestFile         // manifests that reportUnimitated has yet to check
+	reported   []harness.ManifestPart // unsupported manifest features reported since boot
 
-	failures   int         // exits in a row that nobody asked for
+	failures   int         // consecutive unexpected exits
 	unasked    bool        // the next start is a restart or follows a boot
 	backOff    *time.Timer // runs while backingOff
 	backingOff bool
@@ -96,8 +96,8 @@ type Kubelet struct {
 
 // syncRequest asks for the manifests to be read now.
 type syncRequest struct {
-	settled bool          // nobody is writing them
-	done    chan struct{} // closed when they are applied
+	settled bool          // no request is writing the manifests
+	done    chan struct{} // closed when the manifests are applied
 }
 
 // New returns a kubelet that does nothing before Run.
@@ -108,7 +108,7 @@ func New(config Config) *Kubelet {
 		node: node{units: map[string]net.Conn{}},
 		tick: stoppedTimer(), grace: stoppedTimer(), backOff: stoppedTimer(), listing: stoppedTimer(),
 	}
-	if config.Node != nil && !config.Node.Hold { // a host that boots is meant to run etcd, until its manifests are read
+	if config.Node != nil && !config.Node.Hold { // until the manifests are read, assume that etcd should run
 		k.History.Record(func(st *harness.EtcdState) { st.Manifest = true }, nil)
 	}
 	return k
@@ -193,7 +193,8 @@ func (k *Kubelet) Run(ctx, power context.Context) {
 // etcdManifest is the usual name of etcd's manifest.
 var etcdManifest = path.Base(harness.ManifestPath)
 
-// boot reads the manifests and the data of a host that was just powered on. Nobody can have changed them while it was off.
+// boot reads the manifests after power-on. It records the existing etcd data as the host's own, since the data cannot have
+// changed while the host was off.
 func (k *Kubelet) boot() {
 	dir := harness.DataDir + "/member/wal"
 	if found := declaredBy(manifestFiles(k.config.ManifestDir)).pod; found != nil {
@@ -212,8 +213,8 @@ func (k *Kubelet) boot() {
 	k.watchNode()
 }
 
-// readManifests reads and applies the manifests. Unless settled, changed ones must be read twice with the same content,
-// because during `cat > etcd.yaml` half a manifest can be a valid one with fewer flags.
+// readManifests reads and applies the manifests. Unless settled is true, a change is applied only after two reads return the
+// same content: during `cat > etcd.yaml`, a partly written manifest can be valid but lack flags.
 func (k *Kubelet) readManifests(settled bool) {
 	defer func() {
 		if k.pending != nil {
@@ -248,8 +249,8 @@ func sameFiles(a, b []manifestFile) bool {
 	})
 }
 
-// apply makes the manifests' pod the wanted one. After an invalid manifest, etcd runs on until a kubelet would list the
-// directory again.
+// apply updates k.wanted from the manifests. If etcd's manifest has become invalid, etcd keeps running until a real kubelet
+// would reread the directory.
 func (k *Kubelet) apply(now declared) {
 	k.listing.Stop()
 	k.declared = now
@@ -299,7 +300,8 @@ func (k *Kubelet) reconcile() {
 	}
 }
 
-// stop sends a running etcd SIGTERM, and SIGKILL after the grace. Without grace it only sends SIGKILL, as containerd does.
+// stop sends a running etcd SIGTERM, and SIGKILL after the grace period. If grace is 0 it sends only SIGKILL, as containerd
+// does.
 func (k *Kubelet) stop(grace time.Duration) {
 	if k.running == nil {
 		return
@@ -311,7 +313,7 @@ func (k *Kubelet) stop(grace time.Duration) {
 	k.grace.Reset(grace)
 }
 
-// delayStart delays the next start. n counts the failures in a row, from 2.
+// delayStart schedules the next start after n consecutive failures. n must be at least 2.
 func (k *Kubelet) delayStart(why string, n int) {
 	delay := k.config.BackOff.delay(n)
 	k.backingOff = true

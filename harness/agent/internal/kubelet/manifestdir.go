@@ -25,7 +25,7 @@ import (
 type manifestFile struct {
 	name string
 	text []byte
-	err  error // it cannot be read
+	err  error // why the file cannot be read
 }
 
 // manifestFiles reads, as a kubelet does, every file whose name does not begin with a dot, in the order of their names
@@ -50,7 +50,7 @@ func manifestNames(dir string) (names []string) {
 	return names
 }
 
-// stamps are those of the directory of manifests and of each file in it, by their paths.
+// stamps maps the paths of the manifest directory and its files to their stamps.
 type stamps map[string]stamp
 
 func stampsOf(dir string) stamps {
@@ -69,8 +69,8 @@ func (s stamps) ofFile(dir, name string) stamp {
 	return one
 }
 
-// same reports whether no manifest has changed since. It does not list the directory, because that
-// costs more than a file's stamp in a container.
+// same reports whether the manifests are unchanged since s was taken. It does not list the directory, because in a container
+// that is slower than calling stat.
 func (s stamps) same() bool {
 	for file, before := range s {
 		if !before.reliable || stampOf(file) != before {
@@ -82,19 +82,19 @@ func (s stamps) same() bool {
 
 // declared is the result of reading all manifests.
 type declared struct {
-	pod     *staticpod.Pod // nil: none can be run
+	pod     *staticpod.Pod // etcd's Pod, or nil if none can run
 	problem string         // why none can be run, or why a real kubelet may choose another
-	invalid bool           // there is a manifest of etcd's that no kubelet takes
-	unknown bool           // that manifest may be valid, but its script cannot be followed
+	invalid bool           // an etcd manifest exists that a kubelet would reject
+	unknown bool           // that manifest may be valid, but firedrill cannot interpret its script
 
 	file          string          // the name of pod's manifest
 	others        []staticpod.Pod // the Pods without etcd
-	valid, errors []string        // the names of the valid manifests, and those of the others with their errors
+	valid, errors []string        // names of the valid manifests; names and errors of the invalid ones
 }
 
-// declaredBy finds the Pod that runs etcd. Of several the last by name counts, as when a kubelet
-// lists the directory. A kubelet that notices a single change takes that file instead, so the
-// result is also a problem.
+// declaredBy parses the manifests and finds the Pod that runs etcd. If there are several, the last by file name wins, as when a
+// kubelet lists the directory. That case is also reported as a problem, because a kubelet that sees one file change uses that
+// file instead.
 func declaredBy(files []manifestFile) (d declared) {
 	var running []string
 	for _, f := range files {
@@ -138,7 +138,7 @@ func declaredBy(files []manifestFile) (d declared) {
 	return d
 }
 
-// dirsOf returns where a Pod's data and its write-ahead log lie on the host. Both are "" if etcd refuses its settings.
+// dirsOf returns the host paths of a Pod's data directory and write-ahead log. Both are "" if etcd's settings are invalid.
 func dirsOf(p staticpod.Pod) (data, wal string) {
 	if settings, err := p.Config(readFile); err == nil {
 		data, _ = p.OnHost(settings.Path("data-dir"))
@@ -148,7 +148,7 @@ func dirsOf(p staticpod.Pod) (data, wal string) {
 	return "", ""
 }
 
-// flawOf says why a real kubelet would not keep a Pod's etcd serving with its data, "" if it would.
+// flawOf explains why the Pod's etcd would fail or lose its data under a real kubelet. It returns "" if the Pod is sound.
 func flawOf(p staticpod.Pod) string {
 	config, err := p.Config(readFile)
 	if refused, ok := errors.AsType[*etcdconfig.Error](err); ok {
@@ -192,7 +192,8 @@ func probeFlaw(to url.URL, config *etcdconfig.Config) string {
 	return ""
 }
 
-// misplaced says what is wrong with the volume of a path of the container. data says that etcd keeps its data there.
+// misplaced describes what is wrong with the volume for the container path inside, or returns "". data is true if etcd stores
+// data at that path.
 func misplaced(p staticpod.Pod, noun, inside string, data bool) string {
 	switch onHost, mount := p.OnHost(inside); {
 	case mount == nil && data:
@@ -207,7 +208,8 @@ func misplaced(p staticpod.Pod, noun, inside string, data bool) string {
 	return ""
 }
 
-// wrongType names a hostPath for which a kubelet does not start the Pod (kubernetes pkg/volume/hostpath, checkTypeInternal).
+// wrongType describes a hostPath volume that does not match its declared type, or returns "". A kubelet does not start such a
+// Pod (kubernetes pkg/volume/hostpath, checkTypeInternal).
 func wrongType(p staticpod.Pod) string {
 	for _, m := range p.Mounts {
 		kind, created := strings.CutSuffix(m.Type, "OrCreate")
@@ -231,8 +233,8 @@ func readFile(path string) ([]byte, error) {
 // maxManifest is the size in bytes up to which a manifest is read.
 const maxManifest = 1 << 20
 
-// readManifest returns nil if there is no file. A directory or a named pipe is an error, and
-// does not block it.
+// readManifest returns a file's content, or nil if the file does not exist. For a directory or a named pipe it returns an error
+// without blocking.
 func readManifest(path string) (text []byte, err error) {
 	info, err := os.Stat(path)
 	switch {

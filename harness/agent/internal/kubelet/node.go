@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// The units of a real host. The kubelet starts and stops Pods only while both run.
+// In a system container, the simulated kubelet starts and stops Pods only while both of these systemd units are running.
 const (
 	kubeletUnit    = "kubelet"
 	containerdUnit = "containerd"
@@ -21,23 +21,24 @@ const (
 
 var units = []string{kubeletUnit, containerdUnit}
 
-// Node configures the kubelet of a real host. Its units have no work of their own: their programs call RunUnit.
+// Node configures the kubelet in a system container. The simulated kubelet and containerd units are stubs that only call
+// RunUnit.
 type Node struct {
-	Program  string // runs in place of a Pod's etcd
-	WantsDir string // has a link for each enabled unit
-	Hold     bool   // etcd's Pod is held at boot, as after StopEtcd
+	Program  string // the etcd binary to run instead of the one in the Pod's command
+	WantsDir string // directory with a link for each enabled unit
+	Hold     bool   // keep etcd stopped at boot, as after StopEtcd
 }
 
-// node is the state of a real host's kubelet. It belongs to the goroutine of Run.
+// node is the kubelet's additional state in a system container. Only Run's goroutine may use it.
 type node struct {
 	units   map[string]net.Conn // the running units; a line that is written to one goes to its journal
 	started []string            // the units that have run since the boot
-	held    bool                // etcd must not run, until its manifest is touched, a unit is restarted or data are restored
-	heldAt  stamp               // of the manifest
+	held    bool                // etcd stays stopped until its manifest is touched, a unit is restarted or data is restored
+	heldAt  stamp               // the manifest's stamp when held was set
 	restore restore
 }
 
-// off reports whether the kubelet leaves all Pods as they are.
+// off reports whether the kubelet is inactive because one of its units is stopped.
 func (k *Kubelet) off() bool {
 	return k.config.Node != nil && len(k.node.units) < len(units)
 }
@@ -50,7 +51,7 @@ func (k *Kubelet) journal(format string, args ...any) {
 	}
 }
 
-// journalManifests names the manifests that are in force, and those that cannot be used.
+// journalManifests logs the valid and the invalid manifests to the journal.
 func (k *Kubelet) journalManifests() {
 	k.journal("Static Pods in %s: %q", k.config.ManifestDir, k.declared.valid)
 	for _, text := range k.declared.errors {
@@ -58,7 +59,7 @@ func (k *Kubelet) journalManifests() {
 	}
 }
 
-// unitStarted is called when a unit has started. A kubelet that starts knows no back-off, and no earlier Pod.
+// unitStarted handles the start of a unit. Like a real kubelet, a restarted kubelet forgets its back-off and the previous Pod.
 func (k *Kubelet) unitStarted(name string, unit net.Conn) {
 	k.node.units[name] = unit
 	if !slices.Contains(k.node.started, name) {
@@ -76,8 +77,8 @@ func (k *Kubelet) unitStarted(name string, unit net.Conn) {
 	k.reconcile()
 }
 
-// watchNode releases a held Pod whose manifest was touched or whose data were restored. It notes the running etcd's log
-// and changes of the units.
+// watchNode lets a held Pod start once its manifest is touched or its data is restored. It also identifies the running etcd's
+// write-ahead log, and publishes the state of the units.
 func (k *Kubelet) watchNode() {
 	if k.config.Node == nil {
 		return
@@ -95,7 +96,7 @@ func (k *Kubelet) watchNode() {
 	k.publish(nil)
 }
 
-// restored reports whether data were restored for the held Pod. A real kubelet would start etcd on them.
+// restored reports whether the held Pod's data has been restored, in which case a real kubelet would start etcd.
 func (k *Kubelet) restored() bool {
 	if k.wanted == nil || k.running != nil {
 		return false
@@ -108,7 +109,7 @@ func (k *Kubelet) manifestStamp() stamp {
 	return k.read.ofFile(k.config.ManifestDir, k.declared.file)
 }
 
-// StopEtcd stops etcd and holds its Pod. The manifest stays in place.
+// StopEtcd stops etcd and keeps it from restarting (see node.held). The manifest stays in place.
 func (k *Kubelet) StopEtcd(ctx context.Context) error {
 	k.sync(ctx, false)
 	err := k.call(ctx, func() error {
@@ -123,7 +124,7 @@ func (k *Kubelet) StopEtcd(ctx context.Context) error {
 	return errors.Join(err, context.Cause(ctx))
 }
 
-// StartEtcd releases etcd's Pod, and starts it. It does so once even if the kubelet is off, which stays a problem.
+// StartEtcd undoes StopEtcd. It starts etcd even if the kubelet's units are stopped, but those are still reported as a problem.
 func (k *Kubelet) StartEtcd(ctx context.Context) error {
 	k.Settle(ctx)
 	return k.call(ctx, func() error {

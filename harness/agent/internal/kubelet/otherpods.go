@@ -11,7 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 )
 
-// isOfOtherPod reports whether an etcd runs in a container, and on other data than the member. It is called with mu held.
+// isOfOtherPod reports whether pid is an unrelated etcd: it runs in a container, and does not use the member's data directory.
+// The caller holds mu.
 func (w *Watcher) isOfOtherPod(pid int) bool {
 	proc := fmt.Sprintf("/proc/%d", pid)
 	if sameFile(proc+"/root", "/") {
@@ -24,7 +25,7 @@ func (w *Watcher) isOfOtherPod(pid int) bool {
 		ReadFile: func(name string) ([]byte, error) { return os.ReadFile(proc + "/root" + name) },
 	})
 	if err != nil {
-		return true // it is about to exit
+		return true // invalid settings: the process is about to exit
 	}
 	latest, _ := w.History.Latest()
 	members := latest.State.DataDir

@@ -20,7 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// answer answers the reports of one call of runc.
+// answer handles the reports from one invocation of the runc wrapper (package runc).
 func (w *Watcher) answer(ctx context.Context, conn net.Conn) {
 	in := json.NewDecoder(conn)
 	out := json.NewEncoder(conn)
@@ -43,11 +43,11 @@ func (w *Watcher) answer(ctx context.Context, conn net.Conn) {
 	c.pid = r.PID
 	if !w.recordStart(c, began) {
 		c.closePorts()
-		_ = syscall.Kill(c.pid, syscall.SIGKILL) // it is still runc's own process
+		_ = syscall.Kill(c.pid, syscall.SIGKILL) // the process has not executed etcd yet
 		return
 	}
 	go c.followLog(ctx, w.log)
-	_ = out.Encode(r) // without the answer containerd removes the container, which is an exit
+	_ = out.Encode(r) // on failure containerd removes the container, which is recorded as an exit
 }
 
 func (w *Watcher) noteSignal(id string) {
@@ -61,8 +61,8 @@ func (w *Watcher) noteSignal(id string) {
 // maxHold is less than the kubelet's runtimeRequestTimeout of 2 minutes.
 const maxHold = 110 * time.Second
 
-// awaitRelease delays the creation of a held Pod's container, because each refusal doubles the kubelet's back-off. It reports
-// whether the same kubelet still wants that container.
+// awaitRelease blocks the creation of etcd's container while the Pod is held. Refusing it instead would double the kubelet's
+// back-off each time. awaitRelease returns false if it times out, or if the Pod or the units change in the meantime.
 func (w *Watcher) awaitRelease(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, maxHold)
 	defer cancel()
@@ -84,10 +84,10 @@ func (w *Watcher) prepare(r *lifecycle.RuncReport) (*container, harness.EtcdStar
 	defer w.mu.Unlock()
 	w.declared = declaredBy(manifestFiles(w.config.ManifestDir)) // the files that the manifest names may have changed
 	pod := staticpod.Pod{Argv: r.Args, Env: r.Env, Dir: r.Dir, Mounts: r.Mounts}
-	given, _ := pod.Config(readFile) // nil: etcd will report the mistake
+	given, _ := pod.Config(readFile) // nil if invalid, which etcd will report
 	c := &container{id: r.ID, pod: w.podIdentity(), settings: lifecycle.Settings(given), lastWords: make(chan string, 1)}
 	c.dataDir, c.wal.Dir = dirsOf(pod)
-	// The container could not see a changed copy of a configuration file.
+	// Keep Forward from rewriting a configuration file, because the copy would not be visible in the container.
 	noFile := func(string) ([]byte, error) { return nil, os.ErrNotExist }
 	r.Args, r.Env, c.closePorts = w.config.Forward(etcdconfig.Process{Args: r.Args, Env: r.Env, Dir: r.Dir, ReadFile: noFile})
 	began := origin(&w.data, pod, given)
@@ -95,7 +95,7 @@ func (w *Watcher) prepare(r *lifecycle.RuncReport) (*container, harness.EtcdStar
 	return c, began
 }
 
-// recordStart reports whether etcd may start. A hold may have begun while runc created its container.
+// recordStart records etcd's start. It returns false instead if a hold began while runc was creating the container.
 func (w *Watcher) recordStart(c *container, began harness.EtcdStart) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -111,7 +111,7 @@ func (w *Watcher) recordStart(c *container, began harness.EtcdStart) bool {
 	return true
 }
 
-// recordExit is called with mu held.
+// recordExit records the exit of a container. The caller holds mu.
 func (w *Watcher) recordExit(c *container) {
 	c.closePorts()
 	w.data.Exited(c.wal)

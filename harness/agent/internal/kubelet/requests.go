@@ -9,8 +9,9 @@ import (
 	"syscall"
 )
 
-// BeginWrite announces a request that may write manifests. end returns when they are applied: etcd was started, or sent
-// SIGTERM. BeginWrite waits for the boot, because a manifest that is written earlier would count as found at boot.
+// BeginWrite announces a request that may write manifests. The caller must then call end, which returns once the manifests are
+// applied, meaning that etcd was started or sent SIGTERM as needed. BeginWrite waits until booting has finished, so that a new
+// manifest is not mistaken for one that existed at boot.
 func (k *Kubelet) BeginWrite(ctx context.Context) (end func(), err error) {
 	select {
 	case <-k.booted:

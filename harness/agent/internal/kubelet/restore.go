@@ -11,18 +11,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 )
 
-// restore follows the data directory of a held Pod.
+// restore detects that a snapshot has been restored into the data directory while the drill keeps etcd's Pod stopped.
 type restore struct {
-	emptied bool      // it has had no member's data during the hold
-	version int64     // the sum of its files' change times, which chown and mv change too
-	since   time.Time // of that version
+	emptied bool      // the directory was seen without a write-ahead log
+	version int64     // sum of the files' ctimes, which chown and mv also update
+	since   time.Time // when version last changed
 }
 
-// restoreQuiet is how long restored data must be unchanged before they release a held Pod.
+// restoreQuiet is how long restored data must stay unchanged before etcd may start.
 const restoreQuiet = 2 * time.Second
 
-// isDone reports whether the Pod's empty directory has got a member's data, and is left alone. Data that were there all
-// along do not count, because faults change them during a hold.
+// isDone reports whether the Pod's data directory was empty, now contains etcd data, and has stopped changing. Changes to
+// existing data do not count, because fault injection modifies that data while etcd is stopped.
 func (r *restore) isDone(pod staticpod.Pod) bool {
 	data, wal := dirsOf(pod)
 	if segments, _ := fs.Glob(os.DirFS(wal), "*.wal"); len(segments) == 0 {

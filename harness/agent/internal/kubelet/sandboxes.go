@@ -22,7 +22,7 @@ type Instance struct {
 	Created        time.Time
 	Running        bool
 	PID, ExitCode  int
-	LogFrom, LogTo int64 // its part of etcd's log file
+	LogFrom, LogTo int64 // byte range of the container's output in etcd's log file
 }
 
 // Sandbox is one run of a Pod.
@@ -36,8 +36,8 @@ func newInstance(name string) *Instance {
 	return &Instance{ID: fmt.Sprintf("%x", sha256.Sum256([]byte(rand.Text()))), Name: name, Created: time.Now(), Running: true}
 }
 
-// syncSandboxes lists the containers of these Pods as running, except etcd's. It forgets all other Pods once their etcd has
-// exited.
+// syncSandboxes marks all containers of pods as running, except etcd's. It removes the sandboxes of other Pods, unless etcd is
+// still running in them.
 func (k *Kubelet) syncSandboxes(pods []staticpod.Pod) {
 	k.sandboxes = slices.DeleteFunc(k.sandboxes, func(s *Sandbox) bool {
 		return !k.runsEtcd(s) && !slices.ContainsFunc(pods, func(p staticpod.Pod) bool { return p.Identity == s.Pod.Identity })
@@ -55,7 +55,8 @@ func (k *Kubelet) runsEtcd(s *Sandbox) bool {
 	return k.running != nil && slices.Contains(s.Containers, k.running.container)
 }
 
-// sandboxOf returns a Pod's running sandbox, which it creates if need be. A static Pod's name ends with the node's.
+// sandboxOf returns a Pod's running sandbox, creating it if needed. As for any static Pod, the node name is appended to the
+// name.
 func (k *Kubelet) sandboxOf(p staticpod.Pod) *Sandbox {
 	attempt := 0
 	for _, s := range k.sandboxes {
@@ -74,7 +75,8 @@ func (k *Kubelet) sandboxOf(p staticpod.Pod) *Sandbox {
 	return s
 }
 
-// run returns the running container of a name, which it creates if need be. It keeps one that has exited, as a kubelet does.
+// run returns the running container with this name, creating it if needed. Like a kubelet, it keeps the most recent exited
+// container.
 func (s *Sandbox) run(name string) *Instance {
 	next := newInstance(name)
 	for _, c := range s.Containers {

@@ -39,8 +39,8 @@ func (s situation) describe(st *harness.EtcdState) {
 	}
 }
 
-// unitProblem says why a node would not run its Pods today or after a reboot; "" if it would. off says that it does not
-// today, and gone that it does neither.
+// unitProblem explains why the node cannot run Pods now or after a reboot, or returns "". off is true if a unit is stopped, and
+// gone if that unit is also disabled.
 func (s situation) unitProblem() (problem string, off, gone bool) {
 	if s.node == nil {
 		return "", false, false

@@ -21,7 +21,7 @@ import (
 
 // Request is what a unit or crictl sends to the kubelet's socket. The zero value only lists the sandboxes.
 type Request struct {
-	Unit         string        // runs as long as the connection is open
+	Unit         string        // a unit that counts as running while the connection is open
 	Stop, Remove string        // the ID of a container or a sandbox
 	Grace        time.Duration // between SIGTERM and SIGKILL
 }
@@ -42,7 +42,7 @@ func dial(socket string, request Request) (net.Conn, error) {
 	return conn, nil
 }
 
-// Ask sends a request, and returns the sandboxes after it. A stopped etcd has exited by then.
+// Ask sends a request to the kubelet, and returns the resulting sandboxes. If the request stops etcd, Ask waits for the exit.
 func Ask(socket string, request Request) (sandboxes []*Sandbox, err error) {
 	conn, err := dial(socket, request)
 	if err != nil {
@@ -63,7 +63,7 @@ func Ask(socket string, request Request) (sandboxes []*Sandbox, err error) {
 // RunUnit tells the kubelet that a unit runs until ctx or the process ends, and copies the unit's log to journal.
 func RunUnit(ctx context.Context, socket, name string, journal io.Writer) error {
 	conn, err := dial(socket, Request{Unit: name})
-	for errors.Is(err, fs.ErrNotExist) && wait.For(ctx, settlePoll) == nil { // systemd was faster than the agent
+	for errors.Is(err, fs.ErrNotExist) && wait.For(ctx, settlePoll) == nil { // the agent is not listening yet
 		conn, err = dial(socket, Request{Unit: name})
 	}
 	if err != nil {

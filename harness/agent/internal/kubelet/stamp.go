@@ -9,10 +9,11 @@ import (
 	"time"
 )
 
-// stampGrain is the coarsest resolution of file times. A file that is younger may change again without a new time or size.
+// stampGrain is the coarsest expected resolution of file timestamps. Two writes within this interval may get the same
+// timestamp.
 const stampGrain = 100 * time.Millisecond
 
-// stamp identifies a version of a file without its content. The zero value identifies none.
+// stamp is file metadata that detects changes without reading the content. The zero value is not reliable.
 type stamp struct {
 	reliable bool // an equal stamp later proves that the file has not changed
 	exists   bool

@@ -9,7 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 )
 
-// reportUnimitated records each part of the applied manifests that a real kubelet would now run or apply, once.
+// reportUnimitated records an event for each part of the applied manifests that a real kubelet would act on but the simulation
+// ignores. Each part is reported once.
 func (k *Kubelet) reportUnimitated() {
 	for _, f := range k.unreported {
 		for _, part := range staticpod.Unimitated(f.text) {

@@ -23,7 +23,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// Watcher records the etcds that a real kubelet runs. It learns of them from package runc.
+// Watcher records the starts and exits of etcd under a real kubelet, based on reports from package runc.
 type Watcher struct {
 	History *lifecycle.History
 
@@ -35,19 +35,19 @@ type Watcher struct {
 	mu          sync.Mutex
 	read        stamps
 	declared    declared
-	changed     time.Time         // when the manifests last declared another etcd
-	invocations map[string]string // of the units; "": it does not run
-	images      map[string]bool   // whether the node has each that etcd's manifest has named
+	changed     time.Time         // when etcd's Pod last changed in the manifests
+	invocations map[string]string // systemd invocation ID by unit; "" if stopped
+	images      map[string]bool   // whether each etcd image seen so far is present on the node
 	hold        *hold             // nil: etcd may start
 	asked       bool              // the next start is neither a restart nor follows a boot
 	data        lifecycle.Data
 	running     []*container // the oldest first
 }
 
-// hold keeps etcd from starting until its manifest is touched, a unit is restarted or data are restored.
+// hold keeps etcd from starting until its manifest is touched, a unit is restarted or data is restored.
 type hold struct {
 	manifest    stamp
-	invocations map[string]string // the first that was seen of each unit
+	invocations map[string]string // each unit's first invocation ID during the hold
 	restore     restore
 }
 
@@ -77,7 +77,8 @@ func (w *Watcher) Run(ctx, power context.Context) {
 	})
 }
 
-// boot reads the manifests and the data. Nobody can have changed them while the host was off.
+// boot reads the manifests, and records the existing etcd data as the host's own, since it cannot have changed while the host
+// was off.
 func (w *Watcher) boot() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -134,10 +135,11 @@ func (w *Watcher) readManifests() {
 	}
 }
 
-// checkImage reports an image that the kubelet would have to pull, because no drill can tell how that etcd behaves.
+// checkImage records an event if the node lacks an image. A drill cannot pull images, so it cannot determine how that etcd
+// would behave.
 func (w *Watcher) checkImage(name string) {
 	if len(w.images) == 0 {
-		w.images = map[string]bool{name: true} // the drill imports the first
+		w.images = map[string]bool{name: true} // the drill preloads the initial image
 	}
 	if _, known := w.images[name]; known {
 		return
@@ -175,16 +177,16 @@ func (w *Watcher) isReleased() bool {
 	return len(w.running) == 0 && w.hold.restore.isDone(*w.declared.pod)
 }
 
-// replaceTimeout is how long a kubelet may take to end the Pod of a changed manifest: its fileCheckFrequency of 20 s, and the
-// grace period of 30 s. After that, the change was none to the kubelet.
+// replaceTimeout is how long a kubelet may take to stop a Pod whose manifest has changed. It covers the fileCheckFrequency of
+// 20 s and the grace period of 30 s. If the Pod runs longer, the kubelet did not regard the edit as a change.
 const replaceTimeout = time.Minute
 
-// describe sets the state. It describes the oldest etcd, because a later one on the same ports or data cannot run.
+// describe fills in st from the oldest etcd process, because a later one with the same ports or data directory cannot run.
 func (w *Watcher) describe(st *harness.EtcdState) {
 	is := situation{node: w.config.Node, declared: w.declared, held: w.hold != nil, etcdRuns: len(w.running) > 0}
 	is.unitRuns = func(name string) bool { return w.invocations[name] != "" }
 	if pod := w.declared.pod; pod != nil && !w.images[pod.Images[pod.Container]] {
-		is.declared.pod = nil // nobody must wait for it
+		is.declared.pod = nil // the image is missing, so the drill must not wait for this etcd
 	}
 	is.describe(st)
 	st.PID = 0
@@ -239,7 +241,7 @@ func (w *Watcher) StartEtcd(context.Context) error {
 	return nil
 }
 
-// gracePeriod is a Pod's default. etcd drains the API server's watches for 7 s at each of its client URLs.
+// gracePeriod is a Pod's default termination grace period. etcd spends 7 s per client URL draining the API server's watches.
 const gracePeriod = 30 * time.Second
 
 // StopEtcd holds etcd's Pod, and waits until etcd has ended. The manifest stays in place.

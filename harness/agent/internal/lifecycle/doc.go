@@ -1,3 +1,3 @@
-// Package lifecycle records what a host knows of its etcd: its state, its log, its last words and the origin of its data.
-// The kubelet and the watcher of systemd both use it.
+// Package lifecycle tracks etcd on one host: its state, its log, the reason for each exit, and the origin of its data. Packages
+// kubelet, systemd and docker share it.
 package lifecycle

@@ -7,14 +7,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 )
 
-// lasting are the settings that decide whether a member that has data comes back as it was. etcd ignores the initial-*
-// ones then, and takes its name and its peer URLs from its data.
+// lasting lists the settings that must stay the same for a member with existing data to restart unchanged. Such a member
+// ignores the initial-* settings, and reads its name and peer URLs from its data.
 var lasting = []string{
 	"listen-peer-urls", "listen-client-urls", "advertise-client-urls",
 	"cert-file", "key-file", "trusted-ca-file", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file",
 }
 
-// Drift says how the next start would differ from an earlier one, "" if in no way that matters.
+// Drift describes how the settings for the next start (now) differ from those of the running etcd (was). It returns "" if there
+// is no significant difference.
 func Drift(was, now *etcdconfig.Config) string {
 	differs := func(name, was, now string) string {
 		return fmt.Sprintf("with %s %q, but it runs with %q", name, now, was)

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// maxWords is how many characters of etcd's last words are reported.
+// maxWords is the maximum length of an exit reason, in characters.
 const maxWords = 300
 
 // LastWords finds the reason for etcd's exit in its output. That is the first fatal line or panic; or else the last warning
@@ -52,7 +52,7 @@ func (w *LastWords) String() string {
 		if json.Unmarshal(line, &entry) == nil {
 			text = strings.Trim(entry.Text+": "+entry.Error, ": ")
 		}
-		if entry.Panic != nil { // etcd has recovered it, and logged only "execute job failed" (pkg/schedule)
+		if entry.Panic != nil { // etcd recovered from the panic, and its message is only "execute job failed" (pkg/schedule)
 			text = fmt.Sprintf("%s: %v%s", text, entry.Panic, placeOfPanic(entry.Stack))
 		}
 		return words.ClipMiddle(text, maxWords)

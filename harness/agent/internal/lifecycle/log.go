@@ -20,8 +20,8 @@ const (
 	maxLogLine   = 64 << 10 // bytes; a longer line is cut into several pieces
 )
 
-// Log writes etcd's output to a file on the host, and queues it for the session. A slow or absent session never blocks
-// etcd: the oldest lines are dropped, and the session is told how many.
+// Log writes etcd's output to a file on the host, and queues it for the harness. A slow or disconnected harness never blocks
+// etcd: the oldest lines are dropped and replaced by a note with their count.
 type Log struct {
 	path string
 
@@ -92,7 +92,7 @@ func (l *Log) closeFile() {
 	}
 }
 
-// Add adds a line, with its end.
+// Add appends a line, which must include its newline.
 func (l *Log) Add(line []byte) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -109,7 +109,8 @@ func (l *Log) Add(line []byte) {
 	l.more = make(chan struct{})
 }
 
-// keep writes a line to the file. An error only closes the file, because the session must get the log of a full disk too.
+// keep writes a line to the file. On error it only closes the file, so that the harness still gets the log when the disk is
+// full.
 func (l *Log) keep(line []byte) {
 	if l.file == nil {
 		return
@@ -141,7 +142,7 @@ func (l *Log) Stream(ctx context.Context, w io.Writer) {
 	}
 }
 
-// Fetch waits for lines and takes all there are.
+// Fetch waits until lines are queued, and then removes and returns them all.
 func (l *Log) Fetch(ctx context.Context) ([]byte, error) {
 	for {
 		l.mu.Lock()

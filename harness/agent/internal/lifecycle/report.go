@@ -4,11 +4,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 )
 
-// RuncReport announces a signal to a container or its exit, or the creation of etcd's. The agent answers with the report, whose Args and Env it
-// may have changed, or closes the connection to refuse it. A creation is reported again with the PID, before etcd runs.
+// RuncReport is a message from the runc wrapper to the agent. It announces that etcd's container is being created, or that a
+// container is being signalled or has exited. For a creation, the agent either sends the report back, possibly with changed
+// Args and Env, or closes the connection to refuse. The wrapper then reports again with the PID, before etcd runs.
 type RuncReport struct {
 	ID        string
-	Args, Env []string // none: it gets a signal, or has exited
+	Args, Env []string // empty for a signal or an exit
 	Dir       string
 	Mounts    []staticpod.Mount
 	PID       int

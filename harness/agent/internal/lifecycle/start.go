@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 )
 
-// Forward may put a relay on the ports of an etcd that is about to start. It returns the arguments and the variables that
-// move etcd behind the relay. The ports are open until closePorts is called.
+// Forward is called before etcd starts, and may start a fault-injection proxy on etcd's ports. It returns the arguments and
+// environment that make etcd listen behind the proxy. closePorts stops the proxy from listening.
 type Forward func(etcdconfig.Process) (args, env []string, closePorts func())
 
 // Settings returns the text of harness.EtcdState.Settings. c may be nil.
@@ -35,10 +35,10 @@ func Resolve(name string) string {
 	return filepath.Join(Resolve(filepath.Dir(name)), filepath.Base(name))
 }
 
-// Volatile are the directories that a machine loses with its power.
+// Volatile lists the directories that a reboot empties.
 var Volatile = []string{"/tmp", "/run", "/var/run", "/dev/shm"}
 
-// IsVolatile reports whether a path lies in one of them.
+// IsVolatile reports whether a path is in a Volatile directory.
 func IsVolatile(name string) bool {
 	return slices.ContainsFunc(Volatile, func(dir string) bool { return strings.HasPrefix(name+"/", dir+"/") })
 }
@@ -48,7 +48,8 @@ func VolatileProblem(dataDir, walDir string) string {
 	return fmt.Sprintf("etcd has data in a place that a reboot empties: its data directory is %s, and its write-ahead log is in %s", dataDir, walDir)
 }
 
-// Data tells a host's own data from other data. The zero value knows none.
+// Data determines whether etcd starts with the data that it last used on this host, or with other data such as a restored
+// snapshot. The zero value remembers no data.
 type Data struct{ last *dataset.Log }
 
 // Remember takes the write-ahead log in a directory as the host's own. Call it at boot.
@@ -60,8 +61,9 @@ type WAL struct {
 	seen os.FileInfo
 }
 
-// Identify notes which directory has the log. Call it again and again while etcd runs, because a new member has none yet.
-// A directory without a log does not count, because etcd replaces it (renameWAL in server/storage/wal).
+// Identify records the identity of w.Dir, so that Exited can detect a replacement. Call it repeatedly while etcd runs, because
+// a new member has no log at first. A directory without a log is ignored, because etcd itself replaces it (renameWAL in
+// server/storage/wal).
 func (w *WAL) Identify() {
 	if w.seen != nil {
 		return
@@ -71,14 +73,15 @@ func (w *WAL) Identify() {
 	}
 }
 
-// Exited remembers the log of an etcd that has exited, unless another one was restored in its place while it ran.
+// Exited remembers the write-ahead log as the host's own after etcd exits, unless the directory was replaced while etcd was
+// running.
 func (d *Data) Exited(w WAL) {
 	if now, err := os.Stat(w.Dir); w.Dir != "" && (err != nil || w.seen == nil || os.SameFile(now, w.seen)) {
 		d.Remember(w.Dir)
 	}
 }
 
-// Origin adds to a start what the directory of the write-ahead log holds.
+// Origin returns is with the fields Data, ClusterID and MemberID set from the write-ahead log in walDir.
 func (d *Data) Origin(walDir string, is harness.EtcdStart) harness.EtcdStart {
 	log, err := dataset.ReadLog(walDir)
 	switch {

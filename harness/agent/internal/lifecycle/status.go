@@ -21,7 +21,7 @@ type Status struct {
 	Event  *harness.HostEvent `json:"event,omitempty"` // the change, if it is an event; without Host
 }
 
-// maxHistory is how many changes are kept for a session that begins late, because etcd may have crashed before.
+// maxHistory is how many changes are retained, so that the harness also sees crashes from before it connected.
 const maxHistory = 1024
 
 // History holds the latest changes of etcd's state. It is safe for concurrent use.
@@ -117,7 +117,7 @@ func (h *History) Signal(ctx context.Context, sig syscall.Signal) error {
 	return h.AwaitSignal(ctx, status.State.PID, sig)
 }
 
-// AwaitSignal waits until a SIGSTOP or a SIGCONT has taken effect on the etcd with this PID. It does not wait for others.
+// AwaitSignal waits until SIGSTOP or SIGCONT has taken effect on the etcd with this PID. For other signals it returns at once.
 func (h *History) AwaitSignal(ctx context.Context, pid int, sig syscall.Signal) error {
 	for sig == syscall.SIGSTOP || sig == syscall.SIGCONT {
 		status, changed := h.Latest()

@@ -1,2 +1,3 @@
-// Package linkfault decides which network faults apply between two addresses, and applies them to the packets of a real host.
+// Package linkfault determines which network faults apply between two addresses, and applies them to a system container's
+// packets.
 package linkfault

@@ -38,11 +38,11 @@ type rule struct {
 // loopback is the index of lo in every network namespace.
 const loopback = 1
 
-// filters are the rules of the kernel's traffic control on one interface. A firewall neither shows nor flushes them.
+// filters manages the traffic control (tc) rules on one interface. Firewall tools neither list nor flush these rules.
 type filters struct {
 	kernel   *netlink.Handle
 	index    int
-	priority uint16 // of the rules that are in force: 1 or 2
+	priority uint16 // priority of the active rules; alternates between 1 and 2
 }
 
 // newFilters prepares an interface of the thread's network namespace. It fails if the kernel cannot divert packets.
@@ -59,14 +59,14 @@ func newFilters(name string) (*filters, error) {
 	return f, errors.Join(f.replace([]rule{{match: toPort(0), divert: true}}), f.replace(nil))
 }
 
-// replace adds the new rules before it removes the old ones, so that no packet crosses a link that stays cut. Root on the host
-// may have removed the queue or the old rules.
+// replace installs new rules before it removes the old ones, so that no packet leaks through a partition during the update. It
+// still works if root on the host has removed the qdisc or the old rules.
 func (f *filters) replace(rules []rule) error {
 	err := f.kernel.QdiscAdd(&netlink.Clsact{QdiscAttrs: netlink.QdiscAttrs{
 		LinkIndex: f.index, Parent: netlink.HANDLE_CLSACT, Handle: netlink.MakeHandle(0xffff, 0),
 	}})
 	if err != nil && !errors.Is(err, unix.EEXIST) {
-		return fmt.Errorf("add an ingress qdisc (requires the sch_ingress kernel module): %w", err)
+		return fmt.Errorf("add a clsact qdisc (requires the sch_ingress kernel module): %w", err)
 	}
 	next := f.priority%2 + 1
 	for _, r := range rules {

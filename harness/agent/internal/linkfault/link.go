@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Faults has the faults of every host of a rack, by its address. Any other address is a client's.
+// Faults maps the address of every host in a drill to its network faults. Any other address belongs to a client.
 type Faults map[string][]harness.LinkFault
 
 // Link is the faults that apply to data from one address to another.
@@ -40,7 +40,7 @@ func (l Link) IsCut(now time.Time) bool {
 	})
 }
 
-// carry draws whether a packet that is sent now arrives, and after how long.
+// carry decides at random whether a packet that is sent now arrives, and returns its delay.
 func (l Link) carry(now time.Time) (delay time.Duration, arrives bool) {
 	for _, f := range l {
 		if rand.IntN(100) < f.Loss {

@@ -9,12 +9,12 @@ import (
 	"time"
 )
 
-// Shaper applies faults to the packets that leave by eth0. The kernel diverts those of a faulty link, and the shaper sends
-// them on later or never. This needs no netem, and costs a sound link nothing.
+// Shaper applies network faults to outgoing packets on eth0. The kernel diverts packets on a faulty link to the Shaper, which
+// delays or drops them. This works without netem, and adds no overhead to healthy links.
 type Shaper struct {
 	address    string
 	clientPort uint16
-	sshPort    uint16 // always works, like a console
+	sshPort    uint16 // exempt from faults, like an out-of-band console
 	socket     packetSocket
 
 	mu      sync.Mutex
@@ -35,7 +35,7 @@ func NewShaper(address netip.Addr, clientPort, sshPort uint16) (s *Shaper, err e
 	return s, nil
 }
 
-// Set puts faults in force, on open connections too.
+// Set replaces the active faults. They also affect open connections.
 func (s *Shaper) Set(faults Faults) error {
 	rules := []rule{{match: fromPort(s.sshPort)}, {match: toPort(s.sshPort)}}
 	for host := range faults {
@@ -68,7 +68,8 @@ type delayed struct {
 // queueLength is how many frames can be under way to one address. It is the default of tc-netem(8).
 const queueLength = 1000
 
-// forward has a queue for each address, because frames keep their order, and links differ in their delay.
+// forward drops or queues each diverted frame. Each destination has its own queue, because frames must stay in order and delays
+// differ between links.
 func (s *Shaper) forward() {
 	queues := map[string]chan delayed{}
 	buffer := make([]byte, maxFrame)

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// frame is an Ethernet frame with IPv4, after a virtio_net_hdr. That header keeps the checksum and the segmentation that the
-// kernel has left to the device.
+// frame is an IPv4 Ethernet frame, prefixed with a virtio_net_hdr that preserves the checksum and segmentation offload
+// information.
 type frame []byte
 
 const (
@@ -56,7 +56,7 @@ func newPacketSocket() (packetSocket, error) {
 	)
 }
 
-// receive waits for a frame. It skips errors, because each concerns one frame, one signal, or the moment when lo goes down.
+// receive waits for a frame. It ignores read errors, which are transient: a bad frame, a signal, or lo going down.
 func (s packetSocket) receive(buffer []byte) frame {
 	for {
 		if n, _ := unix.Read(int(s), buffer); n >= ipHeader+20 {
@@ -65,7 +65,7 @@ func (s packetSocket) receive(buffer []byte) frame {
 	}
 }
 
-// send loses the frame if the interface is down.
+// send transmits a frame on the interface with this index. The frame is dropped if the interface is down.
 func (s packetSocket) send(f frame, index int) {
 	_ = unix.Sendto(int(s), f, 0, &unix.SockaddrLinklayer{Protocol: ipv4, Ifindex: index})
 }

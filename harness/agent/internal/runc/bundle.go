@@ -58,13 +58,14 @@ func (b *bundle) create(args []string) error {
 	return cmd.Run()
 }
 
-// isOfStaticPod reports whether a manifest on the node describes the container. node.sh has containerd pass on the Pod's source
-// (ConfigSourceAnnotationKey in the kubelet's pkg/kubelet/types).
+// isOfStaticPod reports whether the container belongs to a static Pod. node.sh configures containerd to pass through the
+// annotation with the Pod's source (ConfigSourceAnnotationKey in the kubelet's pkg/kubelet/types).
 func (b *bundle) isOfStaticPod() bool {
 	return b.Annotations["io.kubernetes.cri.container-type"] == "container" && b.Annotations["kubernetes.io/config.source"] == "file"
 }
 
-// fitToNode adds the programs of the image, and drops the limits, because a node has no cgroup controllers.
+// fitToNode adapts the container to a drill's node. It mounts the binaries that the image needs, and removes resource limits,
+// because the node has no cgroup controllers.
 func (b *bundle) fitToNode() {
 	b.Linux.Resources = nil
 	b.capLimits()
@@ -80,8 +81,8 @@ func (b *bundle) fitToNode() {
 	}
 }
 
-// lockedOptions returns the options of a path's mount that a user namespace cannot clear: see mount_namespaces(7). runc 1.1
-// tries that when it makes a bind mount read-only.
+// lockedOptions returns the mount options of source that a user namespace cannot clear: see mount_namespaces(7). Unless they
+// are repeated, runc 1.1 tries to clear them when it makes a bind mount read-only.
 func lockedOptions(source string) (options []string) {
 	var mounted unix.Statfs_t
 	_ = unix.Statfs(source, &mounted) // runc reports a missing source
@@ -107,10 +108,11 @@ func (b *bundle) hostPaths() (mounts []staticpod.Mount) {
 	return mounts
 }
 
-// observeAPIServer has kube-apiserver log the deletions of pods, and leave etcd's history to the drill's checks.
+// observeAPIServer configures kube-apiserver to audit Pod deletions, and not to compact etcd, whose history the drill's checks
+// need.
 func (b *bundle) observeAPIServer() error {
 	if b.lacksFileOf("--audit-policy-file=") {
-		return nil // it must fail, as it would without our flags
+		return nil // overriding the flag would hide that the user's policy file is missing
 	}
 	dir := path.Dir(realhost.AuditLog)
 	policy := dir + "/audit.yaml"
@@ -120,7 +122,7 @@ func (b *bundle) observeAPIServer() error {
 	return errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(policy, []byte(apiserverconfig.AuditPolicy), 0o644))
 }
 
-// lacksFileOf reports whether the process has a flag, and cannot see the file that it names.
+// lacksFileOf reports whether the process is given flag with a file that is not mounted in the container.
 func (b *bundle) lacksFileOf(flag string) bool {
 	return slices.ContainsFunc(b.Process.Args, func(arg string) bool {
 		inside, given := strings.CutPrefix(arg, flag)

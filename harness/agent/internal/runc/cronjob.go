@@ -12,10 +12,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// awaitJobStart delays a container of the user's CronJob until the drill starts its run, because the drill may pause etcd first.
+// awaitJobStart blocks a container of the user's backup CronJob until the drill lets the job start, because the drill may pause
+// etcd first.
 //
-// Each backup holds the running Pod that took it, so Kubernetes starts that Pod again after a restore. Its containers then do
-// nothing, because the checks would blame the runbook for the backups that they replace.
+// A snapshot contains the Pod that was running to take it, so Kubernetes reruns that Pod after a restore. In that case the
+// container's command is replaced with a no-op. Otherwise the job could overwrite backups, and the checks would blame the
+// runbook.
 func (b *bundle) awaitJobStart() error {
 	for _, variable := range b.Process.Env {
 		dir, ok := strings.CutPrefix(variable, realhost.JobRunVariable+"=")

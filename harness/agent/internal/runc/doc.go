@@ -1,3 +1,4 @@
-// Package runc stands between containerd and runc, on a real node and on a host with Docker. It fits each container to the host,
-// and reports etcd's to the agent. The manifests and the images stay unchanged.
+// Package runc is a wrapper that containerd calls instead of runc, on Kubernetes nodes and on hosts with Docker. It adapts each
+// container's configuration to the host, and reports events of etcd's container to the agent. Manifests and images are not
+// modified.
 package runc

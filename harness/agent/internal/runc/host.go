@@ -56,7 +56,7 @@ func (b *bundle) addHostNames() error {
 		return nil
 	}
 	own, _ := os.ReadFile(b.Mounts[at].Source)                    // runc reports a missing source
-	ofHost, _ := os.ReadFile(hostsFile)                           // then the host knows no names either
+	ofHost, _ := os.ReadFile(hostsFile)                           // without the file there is nothing to add
 	containerNames, _ := os.ReadFile(realhost.ContainerNamesPath) // most hosts have none
 	isContainerName := func(name string) bool { return slices.Contains(strings.Fields(string(containerNames)), name) }
 	var missing string

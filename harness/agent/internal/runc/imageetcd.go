@@ -16,7 +16,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// observeImageEtcd mounts the shim over the etcd of a user's image, and that etcd at the path that the shim runs.
+// observeImageEtcd mounts the shim, which reports each start to the agent, over the etcd binary in a user's image. It mounts
+// the original binary at the path that the shim executes.
 func (b *bundle) observeImageEtcd() {
 	if _, err := os.Stat(ShimSocket); err != nil || b.Root == nil {
 		return
@@ -43,14 +44,15 @@ func (b *bundle) observeImageEtcd() {
 	}
 }
 
-// getsChosenEtcd reports whether the container has the image of realhost.ChosenEtcdPath. The bundle is named by the container's ID.
+// getsChosenEtcd reports whether the container must run the drill's etcd instead of its own, because its image is the one named
+// in realhost.ChosenEtcdPath. The name of the bundle's directory is the container ID.
 func (b *bundle) getsChosenEtcd() bool {
 	image, err := os.ReadFile(realhost.ChosenEtcdPath)
 	if err != nil {
 		return false
 	}
 	var container struct{ Config struct{ Image string } }
-	text, _ := os.ReadFile(path.Join("/var/lib/docker/containers", path.Base(path.Dir(b.file)), "config.v2.json")) // Unmarshal fails then
+	text, _ := os.ReadFile(path.Join("/var/lib/docker/containers", path.Base(path.Dir(b.file)), "config.v2.json")) // a read error makes Unmarshal fail
 	return json.Unmarshal(text, &container) == nil && container.Config.Image == string(image)
 }
 

@@ -45,7 +45,7 @@ func run(args []string) error {
 		return create(slices.Insert(args, at+1, "--no-pivot", "--no-new-keyring"))
 	}
 	switch id := valueOf("kill", args); {
-	case id != "" && id != "--all": // with --all containerd cleans up after an exit, for which the agent may be waiting
+	case id != "" && id != "--all": // --all is containerd's cleanup after an exit, which the agent may be waiting for
 		report(id)
 	case slices.Contains(args, "delete") && path.Base(valueOf("--root", args)) == dockerNamespace:
 		report(args[len(args)-1])
@@ -61,7 +61,7 @@ const dockerNamespace = "moby"
 // report tells the agent that a container gets a signal, or has exited.
 func report(id string) {
 	if agent, err := net.Dial("unix", Socket); err == nil {
-		_ = exchange(agent, &lifecycle.RuncReport{ID: id}) // the call of runc matters more
+		_ = exchange(agent, &lifecycle.RuncReport{ID: id}) // runc must run even if the report fails
 	}
 }
 
@@ -123,7 +123,7 @@ func createEtcd(b *bundle, args []string) error {
 	return exchange(agent, r)
 }
 
-// exchange replaces the report by the agent's answer.
+// exchange sends r to the agent, and overwrites r with the response.
 func exchange(agent net.Conn, r *lifecycle.RuncReport) error {
 	if err := json.NewEncoder(agent).Encode(r); err != nil {
 		return err

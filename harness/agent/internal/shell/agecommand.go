@@ -8,7 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
 )
 
-// ageMember prepares a restored directory "member" for the first start of a drill's cluster:
+// ageMember implements firedrill-age. Before a drill's cluster first starts, it makes a freshly restored "member" directory
+// resemble that of a long-running member:
 //
 //	firedrill-age log DIR   see ageing.Age
 //	firedrill-age all DIR   see ageing.AgeAndCompact

@@ -56,11 +56,11 @@ type usageError string
 
 func (e usageError) Error() string { return string(e) }
 
-// commands are available on every host. So are kill, pidof, sh and sync, which are methods of script.
+// commands lists the built-in commands. The other built-ins, kill, pidof, sh and sync, are methods of script.
 //
-// We take u-root's where their exit status can be trusted, because a failed step must not look successful. Its cp, find, ls,
-// mkdir, mv and rm exit with 0 after a failure, and its mv cannot cross file systems. Its cat complains of a closed pipe, its
-// find and tar take other arguments than the documents use, and its xargs outlives the script.
+// The implementations from u-root are used only where their exit status is reliable, because a failed step must not look
+// successful. In u-root, cp, find, ls, mkdir, mv and rm exit with 0 after a failure; mv cannot cross file systems; cat reports
+// a closed pipe as an error; find and tar do not accept the arguments in documented procedures; and xargs outlives the script.
 var commands = map[string]command{
 	"base64":    fromURoot(base64.New),
 	"cat":       concatenate,
@@ -137,8 +137,7 @@ func concatenate(ctx context.Context, c call) error {
 	})
 }
 
-// sleep takes seconds, with a fraction if need be, or a number with s, m or h;
-// several are added up.
+// sleep implements sleep(1). Each argument is a decimal number with an optional unit s, m or h. The durations are added up.
 func sleep(ctx context.Context, c call) error {
 	if len(c.args) == 0 {
 		return usageError("sleep SECONDS")
@@ -163,7 +162,7 @@ func sleep(ctx context.Context, c call) error {
 	}
 }
 
-// syncDisk flushes the host's file system, not those of the machine around it.
+// syncDisk implements sync. It flushes only the host's file system, not every file system of the underlying machine.
 func (s *script) syncDisk(_ context.Context, c call) error {
 	if err := s.shell.SyncDisk(); err != nil {
 		return err
@@ -179,8 +178,7 @@ func (s *script) syncDisk(_ context.Context, c call) error {
 	return unix.Syncfs(int(root.Fd()))
 }
 
-// compare is cmp [-s] FILE FILE: exit status 0 if they are equal, 1 if they
-// differ, 2 if that cannot be told.
+// compare implements cmp [-s] FILE FILE. The exit status is 0 if the files are equal, 1 if they differ, and 2 on error.
 func compare(ctx context.Context, c call) error {
 	silent := len(c.args) > 0 && c.args[0] == "-s"
 	if silent {
@@ -237,9 +235,8 @@ func checksum(ctx context.Context, c call) error {
 	})
 }
 
-// eachArgs is xargs [-0] [-r] [-n N] COMMAND [ARG]…: it runs a command with
-// what it reads as further arguments, split at white space or, with -0, at zero
-// bytes. Without input nothing is run, with -r or without.
+// eachArgs implements xargs [-0] [-r] [-n N] COMMAND [ARG]…. Input is split at white space, or at NUL bytes with -0. Empty
+// input runs nothing, even without -r.
 func eachArgs(ctx context.Context, c call) error {
 	maxArgs := 5000
 	zero := false

@@ -9,7 +9,7 @@ import (
 	"strconv"
 )
 
-// damageFile is for faults, because a host need not have dd and truncate:
+// damageFile implements firedrill-damage, which faults use to corrupt a file, because a host may not have dd or truncate:
 //
 //	firedrill-damage flip FILE OFFSET       flips the lowest bit of a byte
 //	firedrill-damage truncate FILE OFFSET   removes that byte and all behind it

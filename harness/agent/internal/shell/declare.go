@@ -36,8 +36,7 @@ func declaration(call *syntax.CallExpr) *syntax.DeclClause {
 	return clause
 }
 
-// assignment makes NAME=VALUE, NAME, or whatever else a word is, an argument
-// of a declaration.
+// assignment converts a word such as NAME=VALUE or NAME into an argument of a declaration.
 func assignment(word *syntax.Word) *syntax.Assign {
 	first, ok := word.Parts[0].(*syntax.Lit)
 	if !ok {
@@ -54,7 +53,7 @@ func assignment(word *syntax.Word) *syntax.Assign {
 			value.Parts = append([]syntax.WordPart{lit}, value.Parts...)
 		}
 		return &syntax.Assign{Name: &syntax.Lit{ValuePos: first.ValuePos, ValueEnd: first.ValueEnd, Value: name}, Value: value}
-	case len(word.Parts) > 1: // NAME$x: known when it is expanded
+	case len(word.Parts) > 1: // NAME$x: the name is known only after expansion
 		return &syntax.Assign{Naked: true, Value: word}
 	}
 	return &syntax.Assign{Naked: true, Name: first}

@@ -1,5 +1,5 @@
-// Package shell runs scripts and commands on a host. It is a POSIX sh with its own commands, such as cp and tar, so that a
-// script does the same on every host, whatever the image contains. It gets no more commands.
+// Package shell runs scripts and commands on a host. It is a POSIX sh with built-in commands such as cp and tar, so that a
+// script behaves the same on every host, whatever the image contains. The set of commands is frozen.
 //
-// It knows etcd only through the functions in Shell.
+// The package interacts with etcd only through the callbacks in Shell.
 package shell

@@ -27,7 +27,7 @@ func (s *script) pidOf(_ context.Context, c call) error {
 	return err
 }
 
-// ourKill is the name of kill in the interpreter, which has a builtin of that name that always fails.
+// ourKill is the name to which kill is rewritten, to bypass the interpreter's builtin, which always fails.
 const ourKill = "/bin/kill"
 
 func notBuiltin(_ context.Context, args []string) ([]string, error) {

@@ -120,7 +120,7 @@ func exitOf(ctx context.Context, err error, name string, stderr io.Writer) error
 		return ctx.Err()
 	case errors.As(err, &status):
 		return status
-	case errors.Is(err, syscall.EPIPE): // as a program that SIGPIPE ends: silently
+	case errors.Is(err, syscall.EPIPE): // exit silently, like a program killed by SIGPIPE
 		return interp.ExitStatus(exitBrokenPipe)
 	}
 	fmt.Fprintf(stderr, "%s: %v\n", name, err)

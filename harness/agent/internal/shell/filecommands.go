@@ -15,8 +15,8 @@ import (
 	"syscall"
 )
 
-// options takes single-letter options off the front of args; -- ends them.
-// known lists the letters; long options are given by the letter they mean.
+// options parses leading single-letter options, up to an optional "--". known lists the valid letters, and long maps long
+// options to letters.
 func options(args []string, known string, long map[string]rune) (set map[rune]bool, rest []string, err error) {
 	set = map[rune]bool{}
 	for len(args) > 0 && len(args[0]) > 1 && args[0][0] == '-' {
@@ -121,7 +121,7 @@ func removeOne(ctx context.Context, path string, tree bool) error {
 	if !tree {
 		return &fs.PathError{Op: "remove", Path: path, Err: syscall.EISDIR}
 	}
-	// Entry by entry, so that the removal of a large tree can be ended.
+	// Remove the entries one by one, so that the operation can be cancelled.
 	entries, err := os.ReadDir(path)
 	if err != nil {
 		return err
@@ -182,15 +182,15 @@ func copyFiles(ctx context.Context, c call) error {
 	return c.eachTarget(names, do)
 }
 
-// eachTarget calls do for each file but the last name, with where it goes: the
-// last name, or into it if that is a directory.
+// eachTarget calls do with each source and its destination, as cp and mv determine them. The last name is the target; if it is
+// a directory, the sources go into it.
 func (c call) eachTarget(names []string, do func(from, to string) error) error {
 	if len(names) < 2 {
 		return usageError("FILE TARGET, or FILE… DIRECTORY")
 	}
 	files := names[:len(names)-1]
 	target := names[len(names)-1]
-	if target == "" { // as from a mktemp that failed
+	if target == "" { // for example, the output of a failed mktemp
 		return &fs.PathError{Op: "into", Path: `""`, Err: syscall.ENOENT}
 	}
 	info, err := os.Stat(c.path(target))
@@ -289,7 +289,7 @@ func copyFile(ctx context.Context, from, to string, info fs.FileInfo, how copyOp
 		return err
 	}
 	defer func() { err = errors.Join(err, out.Close()) }()
-	// In slices, so that the kernel can still copy by itself and a large copy can be ended.
+	// Copy in large chunks, which allows cancellation and still lets the kernel do the copying.
 	const slice = 64 << 20
 	for {
 		if err := ctx.Err(); err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/ctxio"
 )
 
-// zipFiles is gzip [-dckf] [FILE…], unzipFiles the same with -d.
+// zipFiles implements gzip [-dckf] [FILE…].
 func zipFiles(ctx context.Context, c call) error {
 	set, names, err := options(c.args, "dckf", map[string]rune{"--decompress": 'd', "--stdout": 'c', "--keep": 'k', "--force": 'f'})
 	if err != nil {

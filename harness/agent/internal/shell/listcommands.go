@@ -90,7 +90,7 @@ func (c call) listOne(info fs.FileInfo, name string, set map[rune]bool) error {
 
 const findUsage = usageError(`find [PATH…] [-maxdepth N] [-type f|d|l] [-name GLOB] [-perm OCTAL] [-print | -exec COMMAND [ARG]… ;]`)
 
-// search is a call of find.
+// search holds the parsed arguments of find.
 type search struct {
 	paths []string
 	depth int // -1: any
@@ -153,13 +153,13 @@ func (s search) matches(name string, info fs.FileInfo) bool {
 	kind := map[fs.FileMode]string{0: "f", fs.ModeDir: "d", fs.ModeSymlink: "l"}[info.Mode().Type()]
 	named := true
 	if s.glob != "" {
-		named, _ = filepath.Match(s.glob, filepath.Base(name)) // the pattern was tried when it was parsed
+		named, _ = filepath.Match(s.glob, filepath.Base(name)) // parseFind has validated the pattern
 	}
 	return named && (s.kind == "" || s.kind == kind) && (s.perm < 0 || s.perm == int(info.Mode().Perm()))
 }
 
-// findFiles is find with the tests that findUsage names. As everywhere, -exec
-// that fails does not fail the find.
+// findFiles implements the subset of find in findUsage. As in other implementations, a failed -exec command does not make find
+// fail.
 func findFiles(ctx context.Context, c call) error {
 	s, err := parseFind(c.args)
 	if err != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
 )
 
-// ExecProgram is Shell.Exec for a real host: it runs a program of the host, and never a command of the shell. As after ssh, the
-// processes that it leaves go on.
+// ExecProgram replaces Shell.Exec in a system container. It always runs one of the host's programs, never a built-in command.
+// As with ssh, background processes keep running after it returns.
 func ExecProgram(ctx context.Context, argv []string, streams harness.Streams) int {
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Env = child.Env()

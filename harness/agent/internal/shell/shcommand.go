@@ -31,12 +31,12 @@ const maxDepth = 64
 //	sh [OPTION]... FILE [ARG]...
 //	sh [OPTION]... [-s [ARG]...]
 //
-// The options are those of set(1): a, e, f, n, u and x, together or apart, with
-// "+" in place of "-" to take them back, and -o NAME.
+// The options are those of set(1): -o NAME, and the letters a, e, f, n, u and x, which can be combined. "+" instead of "-"
+// turns an option off.
 type invocation struct {
-	options []string // as set takes them
-	text    *string  // -c
-	file    string   // "": standard input, unless there is a text
+	options []string // arguments for set
+	text    *string  // the script passed with -c
+	file    string   // the script file; without file or text, standard input is read
 	name    string   // $0, and what messages begin with
 	params  []string
 }
@@ -196,7 +196,7 @@ func readAndRun(ctx context.Context, r *interp.Runner, stdin io.Reader, stderr i
 	var misread error
 	for stmts, err := range p.InteractiveSeq(&lineByLine{r: ctxio.Reader(ctx, stdin)}) {
 		if err != nil {
-			misread = err // the iterator, left here, would come back once more
+			misread = err // do not break, because the iterator would yield once more
 			continue
 		}
 		if misread != nil || p.Incomplete() {

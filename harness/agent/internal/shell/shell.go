@@ -37,7 +37,7 @@ type Shell struct {
 	ToolDir    string     // is searched first for the programs of a script
 	EtcdPID    func() int // 0: etcd is not running
 	SignalEtcd func(context.Context, syscall.Signal) error
-	SyncDisk   func() error // flushes the page cache of a disk that can fail
+	SyncDisk   func() error // flushes the fault-injection file system, if any
 	// KeepJob takes over the background jobs of a command. done is closed when they have ended, and stop ends them.
 	KeepJob func(command string, done <-chan struct{}, stop func())
 }
@@ -152,7 +152,7 @@ func builtin(name string) *syntax.Stmt {
 	return &syntax.Stmt{Cmd: &syntax.CallExpr{Args: []*syntax.Word{{Parts: []syntax.WordPart{&syntax.Lit{Value: name}}}}}}
 }
 
-// enter counts a command that starts; false if the script has ended.
+// enter registers a starting command. It returns false if the script has ended.
 func (s *script) enter() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -194,7 +194,8 @@ func (s *script) exec(ctx context.Context, args []string) error {
 	return s.runProgram(ctx, args)
 }
 
-// execFor runs a command for xargs or find. It also runs the builtins that are programs on a real host.
+// execFor runs a command for xargs or find. It also accepts builtins such as echo, which are separate programs on a normal
+// system.
 func (s *script) execFor(ctx context.Context, args []string) error {
 	switch args[0] {
 	case "echo", "printf", "true", "false", "test", "[", "pwd":
@@ -206,8 +207,7 @@ func (s *script) execFor(ctx context.Context, args []string) error {
 	return s.exec(ctx, args)
 }
 
-// openFile opens a file for a redirection. /dev/null is ours: a host need not
-// have the device.
+// openFile opens a file for a redirection. It emulates /dev/null, because a host may not have the device.
 func openFile(ctx context.Context, path string, flag int, perm os.FileMode) (io.ReadWriteCloser, error) {
 	if !filepath.IsAbs(path) {
 		path = filepath.Join(interp.HandlerCtx(ctx).Dir, path)

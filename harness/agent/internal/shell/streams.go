@@ -15,8 +15,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
 )
 
-// feedLinger is how long a broken input stays open, because its readers are being killed and must not see a clean end. It is
-// shorter than cancelLinger, so that a read without a deadline (a program had the descriptor) ends in time too.
+// feedLinger is how long the input pipe stays open after a copy error. Its readers are being killed, and must not mistake the
+// error for EOF. It is shorter than cancelLinger, so that a blocked read returns in time even if deadlines no longer work, as
+// happens once the descriptor was passed to a program.
 const feedLinger = cancelLinger / 2
 
 // feed returns a pipe with the content of in, because a program needs a file as its standard input. Call end when the pipe
@@ -44,8 +45,8 @@ func feed(in io.Reader) (file *os.File, end func(), err error) {
 	}, nil
 }
 
-// connectOutput sets a command's output and errors. Call flush when the program has exited, or could not be started.
-// Processes that write later get EPIPE, unless dropLater is set.
+// connectOutput sets a command's standard output and error. Call flush when the program has exited, or could not be started.
+// Later writes fail with EPIPE, or are discarded if dropLater is set.
 func connectOutput(cmd *exec.Cmd, stdout, stderr io.Writer, dropLater bool) (flush func(), err error) {
 	var outlets []*outlet
 	flush = func() {
@@ -78,7 +79,7 @@ func connectOutput(cmd *exec.Cmd, stdout, stderr io.Writer, dropLater bool) (flu
 type outlet struct {
 	to            io.Writer
 	ours, theirs  *os.File
-	holds         int // bytes, the most that can be in the pipe
+	holds         int // capacity of the pipe in bytes
 	ended         atomic.Bool
 	done, flushed chan struct{} // closed when pump and end return
 }

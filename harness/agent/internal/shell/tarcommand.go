@@ -76,10 +76,9 @@ func parseTar(c call) (tarCall, error) {
 	return t, nil
 }
 
-// tarFiles is tar as the documents use it: whole archives, packed or unpacked
-// relative to a directory, compressed or not. -z is needed to compress;
-// compressed archives are recognised. Entries that would land outside the
-// directory are refused.
+// tarFiles implements the subset of tar that documented procedures use: it creates, lists or extracts whole archives relative
+// to a directory. -z compresses; compression is detected automatically when reading. Entries that would be extracted outside
+// the directory are rejected.
 func tarFiles(ctx context.Context, c call) error {
 	t, err := parseTar(c)
 	if err != nil {

@@ -10,12 +10,12 @@ import (
 
 const (
 	unitDir = "/run/systemd/system"
-	// hookFile is the drop-in of a unit. It comes last by its name, because an earlier one may empty ExecStopPost.
+	// hookFile is the name of the systemd drop-in. It sorts last, because other drop-ins may reset ExecStopPost.
 	hookFile = "zz-firedrill.conf"
 )
 
-// InstallHook has the unit report each exit. It is called before systemd starts. "-" ignores a failure, and "+"
-// lifts the unit's restrictions: see "Command lines" in systemd.service(5).
+// InstallHook adds an ExecStopPost command that reports each exit of the unit to the agent. It is called before systemd starts.
+// The prefix "-" ignores a failure, and "+" lifts the unit's restrictions: see "Command lines" in systemd.service(5).
 func InstallHook(unit string) error {
 	dir := path.Join(unitDir, unit+".d")
 	if err := os.MkdirAll(dir, 0o755); err != nil {

@@ -14,7 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// Report is the line that a shim or a hook sends, and the answer. A hook's is empty.
+// Report is the JSON message that the shim sends to the agent before etcd starts, and also the agent's response. The
+// ExecStopPost hook sends an empty Report.
 type Report struct {
 	PID       int
 	Args, Env []string
@@ -24,7 +25,8 @@ type Report struct {
 // agentTimeout is how long a shim waits for an agent that is about to listen.
 const agentTimeout = 10 * time.Second
 
-// send replaces the report by its answer. It waits for the agent only if the hook is there, so not on a kubelet's host.
+// send sends r to the agent, and overwrites r with the response. It waits for the agent to listen only if the hook is
+// installed, which is not the case where a kubelet runs etcd.
 func (r *Report) send() error {
 	ctx, cancel := context.WithTimeout(context.Background(), agentTimeout)
 	defer cancel()
@@ -46,7 +48,7 @@ func (r *Report) send() error {
 	return json.NewDecoder(conn).Decode(r)
 }
 
-// isEarly reports whether the agent may have yet to create its socket, to listen there, or to let every user connect.
+// isEarly reports whether a dial error may mean that the agent is still setting up its socket.
 func isEarly(err error) bool {
 	return errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.EACCES)
 }

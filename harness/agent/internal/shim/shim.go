@@ -11,7 +11,7 @@ import (
 	"syscall"
 )
 
-// These paths repeat package realhost, which is initialized too late.
+// These paths are duplicated from package realhost, because importing it would delay this package's init.
 const (
 	// Socket is where the agent takes reports.
 	Socket     = "/run/firedrill/watcher.sock"
@@ -25,7 +25,7 @@ func init() {
 	}
 	var err error
 	switch mode := os.Args[1] + " " + os.Args[2]; {
-	case mode == "agent etcd", os.Args[1] == "agent etcd": // a line with #! gives one argument, and then the script's path
+	case mode == "agent etcd", os.Args[1] == "agent etcd": // a #! line passes both words as one argument, followed by the script's path
 		err = becomeEtcd(os.Args[3:])
 	case mode == "agent stopped":
 		err = new(Report).send()
@@ -39,14 +39,15 @@ func init() {
 	os.Exit(0)
 }
 
-// becomeEtcd returns only if etcd cannot run. If the agent does not answer, etcd runs all the same, and is found unobserved.
+// becomeEtcd reports the start to the agent and executes etcd. It returns only on failure. If the agent does not respond, etcd
+// runs anyway, and the agent later reports it as unobserved.
 func becomeEtcd(args []string) error {
 	r := Report{PID: os.Getpid(), Args: append([]string{etcd}, args...), Env: os.Environ()}
 	r.Dir, _ = os.Getwd()
 	if !slices.ContainsFunc(args, onlyPrints) {
 		_ = r.send()
 	}
-	if isFiredrill(etcd) { // it is etcd only under that name, and the unit may say etcd-v3.5.21
+	if isFiredrill(etcd) { // firedrill acts as etcd only if invoked as "etcd", but the unit may use etcd-v3.5.21
 		r.Args[0] = path.Join(path.Dir(r.Args[0]), "etcd")
 	}
 	return fmt.Errorf("run %s: %w", etcd, syscall.Exec(etcd, r.Args, withArch(r.Env, runtime.GOARCH)))
@@ -61,8 +62,8 @@ func withArch(env []string, arch string) []string {
 	return append(env, "ETCD_UNSUPPORTED_ARCH="+arch)
 }
 
-// onlyPrints reports whether a flag asks for the version or the help. Such a call must not wait for the agent, because a
-// host's setup may make it. For all other calls, the agent decides whether they start a server.
+// onlyPrints reports whether a flag requests the version or help. Such a call must not wait for the agent, because the host's
+// setup script runs before the agent starts. For all other calls, the agent decides whether they start a server.
 func onlyPrints(flag string) bool {
 	return slices.Contains([]string{"--version", "-version", "--help", "-help", "-h"}, flag)
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/godbus/dbus/v5"
 )
 
-// managerSocket is where systemd itself speaks D-Bus to root, as it does to systemctl.
+// managerSocket is systemd's private D-Bus socket, which systemctl also uses. It requires root.
 const managerSocket = "/run/systemd/private"
 
 // busTimeout is systemctl's limit for a call.
@@ -61,7 +61,7 @@ func logIn(conn io.Writer, answers *bufio.Reader) error {
 	return nil
 }
 
-// requestProperties asks for all properties in one call, so that they are of one moment.
+// requestProperties requests all properties in one call, so that they are consistent.
 func requestProperties(conn io.Writer, name string) error {
 	const allInterfaces = ""
 	call := dbus.Message{Type: dbus.TypeMethodCall, Body: []any{allInterfaces}, Headers: map[dbus.HeaderField]dbus.Variant{

@@ -52,8 +52,9 @@ func entries(r io.Reader) iter.Seq[entry] {
 	}
 }
 
-// follow calls each for every entry since a time, until ctx ends. It asks for all units, because `pkill -f etcd` would
-// match the name of etcd's. A container keeps its boot ID, so the time tells this boot from earlier ones.
+// follow calls each for every journal entry after since, until ctx is done. It does not filter by unit, because with etcd's
+// unit in its arguments journalctl would match `pkill -f etcd`. It selects by time, because a container's boot ID is the same
+// after a reboot.
 func follow(ctx context.Context, since time.Time, each func(entry)) {
 	from := fmt.Sprintf("--since=@%d.%06d", since.Unix(), since.Nanosecond()/1000)
 	wait.Repeat(ctx, time.Second, func(ctx context.Context) {
@@ -71,10 +72,11 @@ func follow(ctx context.Context, since time.Time, each func(entry)) {
 	})
 }
 
-// journalLimit bounds a question to the journal, for which the unit waits.
+// journalLimit is the timeout for a journal query, during which the unit is blocked.
 const journalLimit = 10 * time.Second
 
-// lastWords returns why an invocation of a unit has failed. If systemd has ended it, only systemd's words count.
+// lastWords returns the logged reason why an invocation of a unit failed. If systemd stopped the unit, only systemd's messages
+// are used.
 func lastWords(ctx context.Context, invocation string, bySystemd bool) string {
 	ctx, cancel := context.WithTimeout(ctx, journalLimit)
 	defer cancel()
@@ -87,7 +89,8 @@ func lastWords(ctx context.Context, invocation string, bySystemd bool) string {
 	return reasonIn(entries(strings.NewReader(text)))
 }
 
-// reasonIn prefers etcd's words to systemd's. etcd 3.4 marks its fatal line only by the priority.
+// reasonIn finds the reason for a failure, preferring etcd's messages to systemd's. In etcd 3.4, only the priority identifies a
+// fatal line.
 func reasonIn(journal iter.Seq[entry]) string {
 	const critical, warning, maxWords = "2", "4", 300
 	var output lifecycle.LastWords

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 )
 
-// settings returns those with which the unit would start etcd after a reboot.
+// settings returns the etcd configuration that the unit would use after a reboot.
 func (u unit) settings() (*etcdconfig.Config, error) {
 	hostname, _ := os.Hostname()
 	return layout.UnitSettings("/", u["Id"], hostname)

@@ -25,7 +25,8 @@ type unit map[string]string
 const properties = "Id,LoadState,ActiveState,UnitFileState,WantedBy,RequiredBy,NeedDaemonReload,Job,InvocationID,Result,NRestarts," +
 	"MainPID,ExecMainCode,ExecMainStatus,SubState,Type"
 
-// systemctl is the program itself. During a runbook, the PATH leads to the script "observe", which doubles the cost of a call.
+// systemctl is an absolute path, because during a runbook PATH resolves to the wrapper script "observe", which doubles the cost
+// of a call.
 const systemctl = "/usr/bin/systemctl"
 
 // run runs one of systemd's programs, and returns its output.
@@ -82,8 +83,8 @@ func (u unit) has(pid int) bool {
 	return slices.Contains(strings.FieldsFunc(string(groups), func(c rune) bool { return c == '/' || c == '\n' }), u["Id"])
 }
 
-// ShuttingDown reports whether systemd has stopped all units, and whether it reboots. It has then become
-// systemd-shutdown, whose first argument is the verb: see systemd-shutdown(8).
+// ShuttingDown reports whether systemd has stopped all units, and whether it will reboot. At that stage PID 1 is
+// systemd-shutdown, whose first argument is the action: see systemd-shutdown(8).
 func ShuttingDown() (down, reboot bool) {
 	args := child.Stat{PID: 1}.Args()
 	down = path.Base(args[0]) == "systemd-shutdown"

@@ -16,7 +16,8 @@ import (
 // unobservedPoll is how often the host's processes are searched for an etcd that the supervisor does not know.
 const unobservedPoll = 500 * time.Millisecond
 
-// FindUnobserved reports each etcd that is unknown in two searches in a row. One may fall just after its start, or at its exit.
+// FindUnobserved periodically scans for etcd processes that the supervisor does not know, and records an event for each. It
+// requires two consecutive sightings, because a single scan can race with a normal start or exit.
 func FindUnobserved(ctx context.Context, history *lifecycle.History, known func(pid int) bool) {
 	sightings := map[int]int{}
 	wait.Repeat(ctx, unobservedPoll, func(context.Context) {

@@ -26,8 +26,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// processPoll is how often etcd's process is looked at, which costs one read in /proc. unitPoll is how often systemd is
-// asked if nothing happens, because a file can change without a word in the journal.
+// processPoll is the polling interval for etcd's process; a poll is one read in /proc. unitPoll is the interval for querying
+// systemd in the absence of events, because editing a file leaves no journal entry.
 const (
 	processPoll = 50 * time.Millisecond
 	unitPoll    = 2 * time.Second
@@ -42,7 +42,7 @@ type Config struct {
 	Forward lifecycle.Forward
 }
 
-// Watcher records the etcds of a host.
+// Watcher records the starts, exits and state of the etcd processes on a systemd host.
 type Watcher struct {
 	History *lifecycle.History
 
@@ -58,7 +58,7 @@ type Watcher struct {
 	running  []*process // the oldest first
 	data     lifecycle.Data
 	booting  bool   // the unit has neither started etcd nor been idle since the boot
-	restarts int    // systemd's count at the last start, or when the unit was last idle
+	restarts int    // NRestarts at etcd's last start, or when the unit was last idle
 	ended    string // the last invocation whose end was recorded
 }
 
@@ -67,11 +67,11 @@ type process struct {
 	pid        int
 	given      string // see harness.EtcdState.Settings
 	dataDir    string
-	clientURLs string // on which it listens
+	clientURLs string // the value of listen-client-urls
 	wal        lifecycle.WAL
 	closePorts func()
-	invocation string             // of the unit; "": it was started in another way
-	settings   *etcdconfig.Config // nil: they cannot be compared with the unit's files
+	invocation string             // systemd invocation ID, or "" if started outside the unit
+	settings   *etcdconfig.Config // nil if a comparison with the unit's files is not possible
 }
 
 // New returns a watcher that does nothing before Run. Until systemd answers, etcd counts as meant to run.
@@ -104,7 +104,8 @@ func (w *Watcher) Run(ctx, power context.Context) {
 	})
 }
 
-// boot waits for systemd, and reads the data. Nobody can have changed them while the host was off.
+// boot waits for systemd, and records the existing etcd data as the host's own, since it cannot have changed while the host was
+// off.
 func (w *Watcher) boot(ctx context.Context) error {
 	select {
 	case <-w.config.Ready:
@@ -179,13 +180,13 @@ func (w *Watcher) started(r shim.Report) (args, env []string) {
 		p.dataDir = lifecycle.Resolve(c.Path("data-dir"))
 		p.wal.Dir = lifecycle.Resolve(c.WALDir())
 		if atBoot {
-			w.data.Remember(p.wal.Dir) // the unit's files may not have told the directory
+			w.data.Remember(p.wal.Dir) // boot may not have found the directory in the unit's files
 		}
 		is.Forced = c.Bool("force-new-cluster")
 		is.Joins = c.Get("initial-cluster-state") == "existing"
 		is = w.data.Origin(p.wal.Dir, is)
 		if is.Data == harness.OtherData && slices.ContainsFunc(w.running, func(other *process) bool { return other.wal.Dir == p.wal.Dir }) {
-			is.Data = harness.OwnData // the running etcd has added to it
+			is.Data = harness.OwnData // the data differs only because another etcd is still writing to it
 		}
 	}
 	w.running = append(w.running, p)
@@ -327,7 +328,7 @@ func (w *Watcher) Knows(pid int) bool {
 	return slices.ContainsFunc(w.running, func(p *process) bool { return p.pid == pid })
 }
 
-// BeginWrite waits for systemd. After end, Refresh looks at the unit again.
+// BeginWrite waits until systemd responds. Calling end marks the state as stale, so that the next Refresh queries the unit.
 func (w *Watcher) BeginWrite(ctx context.Context) (end func(), err error) {
 	select {
 	case <-w.booted:
@@ -339,7 +340,7 @@ func (w *Watcher) BeginWrite(ctx context.Context) (end func(), err error) {
 
 // Refresh returns when the history shows what earlier requests did to the unit.
 func (w *Watcher) Refresh(ctx context.Context) {
-	w.mu.Lock() // a look that has begun ends first
+	w.mu.Lock() // waits for a query in progress
 	stale := w.stale.Load()
 	w.mu.Unlock()
 	if stale {
@@ -347,7 +348,7 @@ func (w *Watcher) Refresh(ctx context.Context) {
 	}
 }
 
-// lookAttempts is how often Settle asks systemd, which hangs up at a `systemctl daemon-reexec`.
+// lookAttempts is how many times Settle tries to query systemd, which drops connections during `systemctl daemon-reexec`.
 const lookAttempts = 10
 
 // Settle returns when the history shows the unit as it is now.

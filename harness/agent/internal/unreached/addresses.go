@@ -11,15 +11,15 @@ import (
 	"github.com/vishvananda/netlink"
 )
 
-// addressWatcher finds the processes that wait for an address which no machine has.
+// addressWatcher finds processes that are trying to reach an IP address at which no machine responds.
 type addressWatcher struct {
 	unanswered func() []netip.Addr
-	own        []netip.Addr // are skipped to save work, because etcd calls a dead peer all the time
+	own        []netip.Addr // the drill's addresses; skipped to save work, because etcd keeps dialling a lost peer
 	report     func(process, string)
 	reported   map[attempt]bool // as of the last poll
 }
 
-// attempt is one socket's wait for one address.
+// attempt identifies a socket and the address that it is trying to reach.
 type attempt struct {
 	inode   string
 	address netip.Addr
@@ -47,12 +47,14 @@ func (w *addressWatcher) poll() {
 	}
 }
 
-// sendsTo reports whether a socket is connected to an address. The socket of ping never is, so its arguments tell.
+// sendsTo reports whether a socket is connected to address. ping does not connect its socket, so its arguments are checked
+// instead.
 func (s socket) sendsTo(address netip.Addr) bool {
 	return s.remote.Addr() == address || (s.protocol == "icmp" && slices.Contains(s.owner.Args(), address.String()))
 }
 
-// unanswered returns the addresses for which the kernel is asking. A machine's default route has every address asked for on eth0.
+// unanswered returns the addresses with a pending ARP or NDP request. The default route is on-link, so the kernel sends such a
+// request on eth0 for every destination.
 func unanswered() (addresses []netip.Addr) {
 	neighbours, _ := netlink.NeighList(0, netlink.FAMILY_ALL) // the next poll tries again
 	for _, n := range neighbours {
@@ -65,7 +67,7 @@ func unanswered() (addresses []netip.Addr) {
 
 // addressesIn returns the addresses in a file such as /etc/hosts.
 func addressesIn(file string) (addresses []netip.Addr) {
-	text, _ := os.ReadFile(file) // then it has none
+	text, _ := os.ReadFile(file) // an unreadable file has no addresses
 	for word := range strings.FieldsSeq(string(text)) {
 		if address, err := netip.ParseAddr(word); err == nil {
 			addresses = append(addresses, address)

@@ -1,7 +1,7 @@
-// Package unreached reports the names and the addresses that a runbook or a backup job cannot reach from a real host or from
-// the workstation.
+// Package unreached reports the host names and addresses that a runbook or a backup job fails to reach from a system container
+// (a host or the workstation).
 //
-// It is the machine's name server, which knows no name, and it watches for addresses that do not answer on eth0. It changes no
-// route, sends nothing out of the machine, and needs no capability that sshd lacks. Each attempt is traced to its process, so
-// the attempts of services such as etcd and the kubelet are left out.
+// It runs the machine's DNS server, which answers every query with NXDOMAIN, and watches for addresses that do not respond on
+// eth0. It changes no routes, sends no packets out of the machine, and needs no more capabilities than sshd. Each attempt is
+// traced to its process, so that attempts by services such as etcd and the kubelet can be ignored.
 package unreached

@@ -14,8 +14,8 @@ import (
 // maxQuery is the largest message over UDP, by RFC 1035.
 const maxQuery = 512
 
-// serveNames answers each query with NXDOMAIN, until conn is closed. It reports before it answers, so that the process still
-// waits and its step still runs.
+// serveNames answers each DNS query with NXDOMAIN until conn is closed. It calls report before it answers, while the querying
+// process and its runbook step are still running.
 func serveNames(conn *net.UDPConn, report func(process, string)) {
 	for {
 		query := make([]byte, maxQuery)
@@ -41,7 +41,7 @@ func serveNames(conn *net.UDPConn, report func(process, string)) {
 	}
 }
 
-// refuse returns the first question of a query, and the answer that its name does not exist.
+// refuse returns the first question of a DNS query, and an NXDOMAIN response.
 func refuse(query []byte) (q dnsmessage.Question, answer []byte, err error) {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(query)
@@ -59,11 +59,11 @@ func refuse(query []byte) (q dnsmessage.Question, answer []byte, err error) {
 	return q, answer, err
 }
 
-// soughtHost returns the name of the other machine that a process wants to reach, or "". Only the question for an IPv4 address
-// counts, because programs ask the others in addition, or can do without an answer. sudo looks up the machine's own name.
+// soughtHost returns the host name that a process is trying to reach, or "". Only A queries count, because other types either
+// accompany an A query or are optional. The machine's own name is ignored, because sudo looks it up.
 func soughtHost(q dnsmessage.Question) string {
 	name := strings.TrimSuffix(q.Name.String(), ".")
-	own, _ := os.Hostname() // without it, that name counts too
+	own, _ := os.Hostname() // on error, no name is ignored
 	if q.Type != dnsmessage.TypeA || strings.EqualFold(name, own) {
 		return ""
 	}

@@ -65,9 +65,9 @@ func ofRunbook(s child.Stat) (p process, ok bool) {
 
 func (p process) file(name string) string { return fmt.Sprintf("/proc/%d/%s", p.PID, name) }
 
-// read calls a function that reads the private files of a process. On a confined machine root may not read those of other
-// users, so the function is called again as the process's user: see "Ptrace access mode checking" in ptrace(2). It ignores
-// errors, because a process may end at any time.
+// read calls files, which reads the process's protected files in /proc. In a container without a user namespace, root cannot
+// read them for other users, so read retries as the process's owner: see "Ptrace access mode checking" in ptrace(2). Errors are
+// ignored, because the process may exit at any time.
 func (p process) read(files func() error) {
 	var owner unix.Stat_t
 	if !errors.Is(files(), fs.ErrPermission) || unix.Stat(p.file(""), &owner) != nil {
@@ -100,10 +100,10 @@ func (p process) inodes() (inodes []string) {
 	return inodes
 }
 
-// command returns the program of a process and its arguments. The program of a script is the script, after which the kernel
-// names the process, and not its interpreter.
+// command returns a process's program and arguments. For a script it returns the script, which /proc/PID/comm names, instead of
+// the interpreter.
 func (p process) command() (program string, args []string) {
-	name, _ := os.ReadFile(p.file("comm")) // then the first word is taken
+	name, _ := os.ReadFile(p.file("comm")) // on error, argv[0] is used
 	argv := p.Args()
 	at := max(0, slices.IndexFunc(argv, func(word string) bool {
 		return strings.HasPrefix(path.Base(word), strings.TrimSpace(string(name)))

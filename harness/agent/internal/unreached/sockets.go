@@ -45,7 +45,8 @@ func socketsOfRunbooks(protocols ...string) (sockets []socket) {
 	return sockets
 }
 
-// table reads a table of this thread's network namespace. /proc/net follows the main thread, which may be in the clients' one.
+// table reads a socket table of this thread's network namespace. It avoids /proc/net, which shows the main thread's namespace:
+// that thread may have switched to the namespace of boot.Clients.
 func table(name string) string {
 	text, _ := os.ReadFile("/proc/thread-self/net/" + name) // a kernel may lack IPv6
 	return string(text)

@@ -16,15 +16,16 @@ import (
 )
 
 const (
-	// pollInterval is far below the 3 s for which the kernel asks for an address, and below the usual timeouts of programs.
+	// pollInterval is much shorter than the kernel's 3 s of ARP retries, and than the usual timeouts of programs.
 	pollInterval = 200 * time.Millisecond
-	// reportTimeout is below the 5 s for which a look-up waits.
+	// reportTimeout is shorter than the 5 s timeout of a DNS lookup.
 	reportTimeout = 3 * time.Second
 	// maxArgs is how many characters of a program's arguments are reported.
 	maxArgs = 16000
 )
 
-// Start reports to the drill until ctx ends. After an error no name is reported, and look-ups still fail at once.
+// Start begins reporting unreachable names and addresses to the drill, until ctx is done. If it returns an error, the DNS
+// server is not running: names are not reported, but lookups still fail at once.
 func Start(ctx context.Context) error {
 	w := addressWatcher{unanswered: unanswered, own: addressesIn("/etc/hosts"), report: report}
 	go wait.Repeat(ctx, pollInterval, func(context.Context) { w.poll() })

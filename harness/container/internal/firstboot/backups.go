@@ -19,7 +19,7 @@ var backupsScript string
 // Backups sets the machines of one drill up for the user's backup job and buckets.
 type Backups struct {
 	cluster   *layout.Cluster
-	authority *pki.Authority // of the S3 server
+	authority *pki.Authority // the CA for the S3 server
 	server    pki.Pair
 }
 

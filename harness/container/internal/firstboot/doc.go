@@ -1,2 +1,3 @@
-// Package firstboot makes the files and the script that a real host or the workstation gets before its first boot.
+// Package firstboot generates the files and the script that set up a system container (a host or the workstation) at its first
+// boot.
 package firstboot

@@ -52,6 +52,6 @@ func buildSums(m layout.Member) (sums []byte) {
 	return sums
 }
 
-// InVolume reports whether a path lies in a named volume. Setup does not create such a path, because dockerd would take the
-// directory for a volume without labels.
+// InVolume reports whether a path is inside a named Docker volume. Setup does not create such a path, because dockerd would
+// treat the directory as an existing volume without labels.
 func InVolume(name string) bool { return strings.HasPrefix(name, layout.DockerVolumes+"/") }

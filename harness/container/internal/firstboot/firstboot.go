@@ -30,7 +30,8 @@ var kubeletScript string
 //go:embed node.sh
 var nodeScript string
 
-// sshdConfig lets every user in with any key, any password or none, because runbooks name keys that a drill never gets.
+// sshdConfig accepts every user with any key, any password or none, because runbooks refer to production keys that a drill does
+// not have.
 const sshdConfig = `HostKey /etc/ssh/ssh_host_ed25519_key
 PermitRootLogin yes
 PasswordAuthentication yes
@@ -47,7 +48,7 @@ session required pam_env.so
 session required pam_unix.so
 `
 
-// overrides is a drop-in that resets the settings with which a unit cannot start on a real host.
+// overrides is a systemd drop-in that resets the settings that would keep a unit from starting in a system container.
 const overrides = `# A drill's host lacks the capabilities for these settings.
 [Service]
 AmbientCapabilities=
@@ -91,7 +92,7 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 	hosts, known := "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n", "*"
 	for _, other := range machines {
 		hosts += fmt.Sprintln(other.Address, strings.Join(fullNameFirst(other), " "))
-		for _, name := range append(fullNameFirst(other), other.Address.String()) { // Paramiko knows no patterns
+		for _, name := range append(fullNameFirst(other), other.Address.String()) { // Paramiko does not support wildcards
 			known += "," + knownhosts.Normalize(fmt.Sprint(name, ":", login.Port))
 		}
 	}
@@ -156,7 +157,7 @@ func ownedBy(m layout.Member) (paths []string) {
 	}
 	for _, flag := range m.Flags {
 		switch name, value, _ := strings.Cut(flag, "="); {
-		case name == "wal-dir" && path.IsAbs(value): // etcd makes it beside its path, and renames it
+		case name == "wal-dir" && path.IsAbs(value): // etcd creates a sibling directory and renames it
 			paths = append(paths, path.Dir(value)+"/")
 		case name == "log-outputs":
 			paths = append(paths, slices.DeleteFunc(strings.Split(value, ","), func(to string) bool { return !path.IsAbs(to) || strings.HasPrefix(to, "/dev/") })...)

@@ -12,7 +12,7 @@ import (
 //go:embed standins.sh
 var standInScript string
 
-// standIns returns the commands that install a host's stand-ins.
+// standIns returns the commands that install stubs for the host's services that a drill does not run.
 func standIns(m layout.Member) string {
 	script := standInScript
 	for _, unit := range m.StandIns {

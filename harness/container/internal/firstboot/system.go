@@ -17,7 +17,7 @@ var systemScript string
 // imageUsers are the users that our image adds to Debian.
 var imageUsers = []string{"etcd", "ops"}
 
-// system returns the commands that give m, which is one of the machines, the facts of its node.
+// system returns the commands that make m match the user's production node in its tools, users, PATH and shell.
 func system(m layout.Member, machines []layout.Member, sshUser string) string {
 	script, facts := systemScript, m.System
 	for _, name := range surplusTools(m, machines) {
@@ -46,8 +46,8 @@ func system(m layout.Member, machines []layout.Member, sshUser string) string {
 	return script
 }
 
-// aroundOwnPath returns a node's PATH for a shell, with the host's own before the first directory of the system. So the
-// scripts in /usr/local/bin that observe a runbook stay before the programs that they call.
+// aroundOwnPath inserts $PATH into a production node's search path, before the first system directory. The wrapper scripts in
+// /usr/local/bin, which record a runbook's commands, then still take precedence over the programs that they wrap.
 func aroundOwnPath(list string) string {
 	dirs := strings.Split(list, ":")
 	at := slices.IndexFunc(dirs, func(dir string) bool { return slices.Contains([]string{"/usr/sbin", "/usr/bin", "/sbin", "/bin"}, dir) })
@@ -57,8 +57,8 @@ func aroundOwnPath(list string) string {
 	return strings.Join(slices.Insert(dirs, at, "$PATH"), ":")
 }
 
-// surplusTools returns the paths at which finish.sh may have put a program of etcd that the node lacks. Without facts,
-// those are the paths that would hide a wrapper of the node.
+// surplusTools returns the paths of etcd binaries that finish.sh may have installed but the production node does not have. If
+// the node's tools are unknown, it returns only the paths that would shadow one of the node's wrapper scripts.
 func surplusTools(m layout.Member, machines []layout.Member) (names []string) {
 	if m.System.Tools == nil {
 		for _, f := range m.Wrappers() {
