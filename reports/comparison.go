@@ -64,7 +64,7 @@ type Line struct {
 	Ratio      *float64 `json:"ratio,omitempty"`
 }
 
-// Value is one drill's figure.
+// Value is one drill's measurement.
 type Value struct {
 	Is         *int64 `json:"value,omitempty"`
 	LessPauses *int64 `json:"less_pauses,omitempty"` // as Time.LessPauses
@@ -73,7 +73,7 @@ type Value struct {
 	Absent     string `json:"absent,omitempty"`      // why it is missing
 }
 
-// Net is the figure without pauses; ok is false if it is missing.
+// Net is the measurement without pauses; ok is false if it is missing.
 func (v Value) Net() (figure int64, ok bool) {
 	switch {
 	case v.LessPauses != nil:
@@ -87,7 +87,7 @@ func (v Value) Net() (figure int64, ok bool) {
 // Figure names a measurement that is compared.
 type Figure string
 
-// The figures, in the order of a Comparison's lines.
+// The measurements, in the order of a Comparison's lines.
 const (
 	DetectionFigure  Figure = "detection"
 	DecisionFigure   Figure = "decision"
@@ -103,7 +103,7 @@ const (
 	CommandsFigure   Figure = "commands"
 )
 
-// Unit is what a figure counts.
+// Unit is what a measurement counts.
 type Unit string
 
 // The units.

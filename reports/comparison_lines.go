@@ -158,7 +158,7 @@ func (c compared) lostSpan() Value {
 	return c.measured(c.Loss.LostSpan)
 }
 
-// commands counts what was typed since the strike, or the steps of a procedure, once for each
+// commands counts what was typed since the fault, or the steps of a procedure, once for each
 // host.
 func (c compared) commands() Value {
 	if c.GameDay == nil && c.Procedure.Outcome == "none" {

@@ -16,27 +16,27 @@ type Complication struct {
 	Outcome ComplicationOutcome  `json:"outcome"`
 }
 
-// ComplicationOutcome is what came of a recovery with a complication.
+// ComplicationOutcome is the outcome of a recovery with a complication.
 type ComplicationOutcome string
 
 // The outcomes. The first two pass the drill, and the last is inconclusive.
 const (
-	ComplicationRecovered ComplicationOutcome = "recovered" // every promise held
+	ComplicationRecovered ComplicationOutcome = "recovered" // every required check passed
 	ComplicationStopped   ComplicationOutcome = "stopped"   // the recovery stopped on its own, and the data is intact
 	ComplicationLost      ComplicationOutcome = "lost"      // the data that existed before the recovery is gone
 	ComplicationHung      ComplicationOutcome = "hung"      // it had not ended at its deadline
-	ComplicationBroken    ComplicationOutcome = "broken"    // it stopped unsafely, or another promise was violated
+	ComplicationBroken    ComplicationOutcome = "broken"    // it stopped unsafely, or another required check was violated
 	ComplicationNotSeen   ComplicationOutcome = "not-seen"
 )
 
-// complicationOf judges a complication by the findings of the report.
+// complicationOf evaluates a complication by the findings of the report.
 func complicationOf(ev *harness.Evidence, r Report) *Complication {
 	was := ev.Complication
 	if was == nil {
 		return nil
 	}
 	c := &Complication{Name: was.Name, Host: was.Host, Backup: was.Backup, Text: cmp.Or(was.Text, string(was.Name))}
-	lost := lists.Find(r.Findings, func(f harness.Finding) bool { // an outcome means that the data are intact, and the stop was unsafe
+	lost := lists.Find(r.Findings, func(f harness.Finding) bool { // an outcome means that the data is intact, and the stop was unsafe
 		return f.Check == "data-still-there" && f.Verdict == harness.Violated && f.Outcome == ""
 	})
 	switch {

@@ -21,10 +21,10 @@ type Setback struct {
 	Count int      `json:"count,omitempty"`   // the number of etcd exits or failed commands
 	Hosts []string `json:"hosts,omitempty"`   // the affected hosts
 
-	Cause  string `json:"cause,omitempty"` // as Cause.ID; "": no diagnosis fits, and Text is the observation
+	Cause  string `json:"cause,omitempty"` // as Cause.ID; "": no diagnosis matches, and Text is the observation
 	Text   string `json:"text"`
 	Remedy string `json:"remedy,omitempty"`
-	Check  string `json:"check,omitempty"` // the promise that it violated
+	Check  string `json:"check,omitempty"` // the required check that it violated
 
 	Step    int    `json:"step,omitempty"`
 	Command string `json:"command,omitempty"`

@@ -10,14 +10,14 @@ type Cause struct {
 	ID     string `json:"id"`     // identifies the diagnosis, such as force-new-cluster-left
 	Text   string `json:"text"`   // what went wrong
 	Remedy string `json:"remedy"` // what to do; "": no remedy is known to help
-	Check  string `json:"check"`  // the violated promise that shows it
+	Check  string `json:"check"`  // the violated required check that shows it
 
 	// The step that caused the failure. These fields are empty if no such step is known; see Report.StoppedAt instead.
 	Step    int    `json:"step,omitempty"`
 	Command string `json:"command,omitempty"` // or the name of a task or of a documented step
 	Host    string `json:"host,omitempty"`    // "": the workstation
 	Place   string `json:"place,omitempty"`   // in the runbook, as in "restore.sh:12"
-	File    string `json:"file,omitempty"`    // the path of that place's file
+	File    string `json:"file,omitempty"`    // the path of the file in Place
 	Line    int    `json:"line,omitempty"`
 }
 
@@ -28,7 +28,7 @@ type Stop struct {
 	Command string `json:"command,omitempty"` // or the name of a task or of a documented step
 	Host    string `json:"host,omitempty"`    // "": the workstation
 	Place   string `json:"place,omitempty"`   // in the runbook, as in "restore.sh:12"
-	File    string `json:"file,omitempty"`    // the path of that place's file
+	File    string `json:"file,omitempty"`    // the path of the file in Place
 	Line    int    `json:"line,omitempty"`
 
 	ExitCode int    `json:"exit_code,omitempty"` // 0: it did not run to its end

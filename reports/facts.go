@@ -42,11 +42,11 @@ type Effect struct {
 
 	Step  int    `json:"step"`
 	Place string `json:"place,omitempty"` // in the runbook, as in "restore.sh:12"
-	File  string `json:"file,omitempty"`  // the path of that place's file
+	File  string `json:"file,omitempty"`  // the path of the file in Place
 	Line  int    `json:"line,omitempty"`
 }
 
-// factsOf returns nil if the drill held, or has no fact.
+// factsOf returns nil if the drill passed, or has no fact.
 func factsOf(ev *harness.Evidence, r Report) *Facts {
 	if r.Verdict == harness.Held {
 		return nil

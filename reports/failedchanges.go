@@ -17,8 +17,8 @@ import (
 // FailedChange is a modifying command that failed and was not retried successfully.
 type FailedChange struct {
 	Step     int    `json:"step"`            // 0: it is not a step
-	Place    string `json:"place,omitempty"` // its file and line in a runbook on real hosts, or in a backup job
-	File     string `json:"file,omitempty"`  // the path of that place's file
+	Place    string `json:"place,omitempty"` // its file and line in a runbook in system containers, or in a backup job
+	File     string `json:"file,omitempty"`  // the path of the file in Place
 	Line     int    `json:"line,omitempty"`
 	Host     string `json:"host,omitempty"` // "": the workstation
 	Command  string `json:"command"`        // with the values of its variables, if they were seen; a task begins with its name
@@ -36,7 +36,7 @@ type failure struct {
 	at time.Duration
 }
 
-// failedChangesOf returns the failed changes of a runbook that completed all the same.
+// failedChangesOf returns the failed changes of a runbook that completed anyway.
 func failedChangesOf(ev *harness.Evidence) (failed []FailedChange) {
 	if ev.Procedure.Completed && ev.GameDay == nil {
 		for _, f := range failuresOf(ev) {

@@ -18,7 +18,7 @@ type GameDay struct {
 	Surprise bool    `json:"surprise,omitempty"` // nobody was told which scenario it is
 	Shells   []Shell `json:"shells"`             // in the order in which they were opened
 	Alarm    int64   `json:"alarm_ms,omitempty"` // when the dashboard's alarm fired
-	// FalseAlarms are reports of a problem before the strike. They got the same reply as a
+	// FalseAlarms are reports of a problem before the fault. They got the same reply as a
 	// correct report.
 	FalseAlarms []Deed `json:"false_alarms,omitempty"`
 	Noticed     *Deed  `json:"noticed,omitempty"` // the team's report of the disaster, or else its first reaction
@@ -29,9 +29,9 @@ type GameDay struct {
 	// Stopped is the facilitator's reason for ending the game day early.
 	Stopped string `json:"stopped,omitempty"`
 
-	Detection  *Time `json:"detection,omitempty"`  // strike → noticed
+	Detection  *Time `json:"detection,omitempty"`  // fault → noticed
 	Decision   *Time `json:"decision,omitempty"`   // noticed → decided
-	Recovery   *Time `json:"recovery,omitempty"`   // strike → first acknowledged write of the recovered cluster
+	Recovery   *Time `json:"recovery,omitempty"`   // fault → first acknowledged write of the recovered cluster
 	Redundancy *Time `json:"redundancy,omitempty"` // as Phases.Redundancy
 
 	Pauses     []Span      `json:"pauses"` // a pause without an end lasted until the game day ended
@@ -41,7 +41,7 @@ type GameDay struct {
 	// restored. It does not count as a wrong move.
 	GivenUp []WrongMove `json:"given_up,omitempty"`
 
-	// The debrief. Reports of older versions have none.
+	// The debrief. Reports from older versions have none.
 	Summary       string    `json:"summary,omitempty"`        // describes the disaster
 	Symptom       string    `json:"symptom,omitempty"`        // the reason for the alarm
 	Setbacks      []Setback `json:"setbacks,omitzero"`        // nil: they were not looked for

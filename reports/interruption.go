@@ -24,13 +24,13 @@ type Interruption struct {
 	Data    string              `json:"data,omitempty"`   // where the original data is, or why that is unknown
 }
 
-// InterruptionOutcome is what came of an interrupted recovery.
+// InterruptionOutcome is the outcome of an interrupted recovery.
 type InterruptionOutcome string
 
 // The outcomes, the worst last.
 const (
 	NotSeen        InterruptionOutcome = "not-seen"
-	Converges      InterruptionOutcome = "converges"        // every promise held
+	Converges      InterruptionOutcome = "converges"        // every required check passed
 	NoDataYet      InterruptionOutcome = "no-data-yet"      // the second run failed, but no cluster had data yet
 	DataStillThere InterruptionOutcome = "data-still-there" // the recovery has to be done in another way
 	WritesLost     InterruptionOutcome = harness.WritesLost
@@ -39,7 +39,7 @@ const (
 
 var outcomes = []InterruptionOutcome{NotSeen, Converges, NoDataYet, DataStillThere, WritesLost, DataLost}
 
-// interruptionOf judges an interruption by the findings of the report.
+// interruptionOf evaluates an interruption by the findings of the report.
 func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 	was := ev.Interruption
 	if was == nil {

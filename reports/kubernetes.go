@@ -23,7 +23,7 @@ type Kubernetes struct {
 	ControllersBack int64      `json:"controllers_back_ms,omitempty"` // when a controller was first seen to act on the recovered cluster; absent: never
 	Informers       []Informer `json:"informers"`
 
-	ReadyPods     int                   `json:"ready_pods"`           // at the strike
+	ReadyPods     int                   `json:"ready_pods"`           // at the fault
 	DisturbedPods []DisturbedPod        `json:"disturbed_pods"`       // the ready pods that a controller deleted, in order
 	Unready       []UnreadyWorkload     `json:"unready_workloads"`    // workloads that temporarily had no ready pod
 	Changed       int                   `json:"changed_objects"`      // objects that clients had changed before the fault

@@ -17,10 +17,10 @@ type Lack struct {
 	Name   string           `json:"name"`
 	Hosts  []string         `json:"hosts,omitempty"` // the user's names; none: the workstation
 	Place  string           `json:"place,omitempty"` // in the runbook, as in "restore.sh:12"
-	File   string           `json:"file,omitempty"`  // the path of that place's file
+	File   string           `json:"file,omitempty"`  // the path of the file in Place
 	Line   int              `json:"line,omitempty"`
 	Fatal  bool             `json:"fatal,omitempty"`   // the runbook failed or hung because of it, or WentOn is set
-	WentOn bool             `json:"went_on,omitempty"` // the runbook went on without it, may have needed it, and did not hold
+	WentOn bool             `json:"went_on,omitempty"` // the runbook went on without it, may have needed it, and did not pass
 	Text   string           `json:"text"`              // a sentence with the name and the hosts, without the place
 	Remedy string           `json:"remedy"`            // how to add it
 }

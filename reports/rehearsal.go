@@ -35,10 +35,10 @@ type Rehearsal struct {
 	Firedrill   string          `json:"firedrill_version"`
 	Runtime     string          `json:"runtime"`
 	EtcdVersion string          `json:"etcd_version,omitempty"` // of the hosts
-	Members     int             `json:"members"`                // of the throw-away cluster
+	Members     int             `json:"members"`                // of the temporary cluster
 	Verdict     harness.Verdict `json:"verdict"`
 
-	Limits *RehearsalLimits `json:"limits,omitempty"` // absent in reports of older versions
+	Limits *RehearsalLimits `json:"limits,omitempty"` // absent in reports from older versions
 
 	Source   RehearsedSource `json:"source"`
 	Snapshot *RehearsedFile  `json:"snapshot,omitempty"` // nil if the file is not a snapshot
@@ -120,7 +120,7 @@ type RehearsedResource struct {
 	Readable   int64  `json:"readable"`
 	Unreadable int64  `json:"unreadable,omitempty"`
 	NotTried   int64  `json:"not_tried,omitempty"`
-	Reason     string `json:"reason,omitempty"` // why objects are unreadable or were not tried
+	Reason     string `json:"reason,omitempty"` // why objects are unreadable or were not tested
 }
 
 // RehearsalPhases has the duration of each phase in milliseconds. Unfinished phases are 0 and are not encoded. Phases overlap.
@@ -141,7 +141,7 @@ type RehearsalPhases struct {
 	Total      int64 `json:"total,omitempty"`       // without tearing down
 }
 
-// RehearsedHost is one host of the throw-away cluster.
+// RehearsedHost is one host of the temporary cluster.
 type RehearsedHost struct {
 	Host     string `json:"host"`
 	Place    int64  `json:"place_ms,omitempty"`   // to bring the file there
@@ -171,7 +171,7 @@ type CensusRow struct {
 	Bytes  int64  `json:"bytes"`
 }
 
-// Held reports whether the rehearsal held.
+// Held reports whether the rehearsal passed.
 func (r Rehearsal) Held() bool { return r.Verdict == harness.Held }
 
 // Age is how old the snapshot was at the start; ok is false if that is unknown.

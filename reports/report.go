@@ -28,19 +28,19 @@ type Report struct {
 	Seed        int64           `json:"seed"`
 	Strict      bool            `json:"strict,omitempty"`
 	Started     time.Time       `json:"started"`
-	CPUs        int             `json:"cpus,omitempty"`          // of the machine; absent in reports of older versions
+	CPUs        int             `json:"cpus,omitempty"`          // of the machine; absent in reports from older versions
 	EtcdArgs    []string        `json:"etcd_args,omitempty"`     // additional server flags of every member, without dashes
 	Dataset     int64           `json:"dataset_bytes,omitempty"` // size of the preloaded keys and values; absent in older reports
-	Traffic     *Traffic        `json:"traffic,omitempty"`       // absent in reports of older versions
-	Keeping     harness.Keeping `json:"keeping,omitempty"`       // where backups were kept; absent in reports of older versions
+	Traffic     *Traffic        `json:"traffic,omitempty"`       // absent in reports from older versions
+	Keeping     harness.Keeping `json:"keeping,omitempty"`       // where backups were kept; absent in reports from older versions
 	Verdict     harness.Verdict `json:"verdict"`
-	Cause       *Cause          `json:"cause,omitempty"`     // of a Violated drill; nil: no diagnosis fits
+	Cause       *Cause          `json:"cause,omitempty"`     // of a Violated drill; nil: no diagnosis matches
 	Diagnosis   string          `json:"diagnosis,omitempty"` // a sentence about a drill that left several clusters, or an empty one
 
 	// StoppedAt is nil unless the recovery failed, and the evidence says where.
 	StoppedAt *Stop `json:"stopped_at,omitempty"`
 
-	// VersionMismatch is nil unless the drill ran another minor version of etcd than the user's nodes.
+	// VersionMismatch is nil unless the drill ran a different minor version of etcd than the user's nodes.
 	VersionMismatch *VersionMismatch `json:"version_mismatch,omitempty"`
 
 	Cluster   string     `json:"cluster,omitempty"` // the value of --cluster: systemd, kubeadm or a directory
@@ -57,20 +57,20 @@ type Report struct {
 	// written.
 	Runbook harness.RunbookRecord `json:"runbook,omitzero"`
 
-	Facts   *Facts   `json:"facts,omitempty"`   // of a drill that did not hold; nil: it has none, or the report is of an older version
-	Sources []Source `json:"sources,omitempty"` // the files of a runbook on real hosts; absent in reports of older versions
+	Facts   *Facts   `json:"facts,omitempty"`   // of a drill that did not pass; nil: it has none, or the report is from an older version
+	Sources []Source `json:"sources,omitempty"` // the files of a runbook in system containers; absent in reports from older versions
 
 	// Lacks are the runbook's missing dependencies, merged across hosts. Fatal ones come first.
 	Lacks []Lack `json:"lacks,omitempty"`
 
-	// Changes are the settings, users and roles that the recovery changed; nil: they are not known, as in reports of older versions.
+	// Changes are the settings, users and roles that the recovery changed; nil: they are not known, as in reports from older versions.
 	Changes []harness.Change `json:"changes,omitzero"`
 
 	FailedChanges  []FailedChange  `json:"failed_changes,omitempty"`  // set if the runbook completed despite them
 	BackupSchedule *BackupSchedule `json:"backup_schedule,omitempty"` // nil: neither cron nor a timer starts a job of the user's
-	UserJob        *UserJob        `json:"user_job,omitempty"`        // nil: no backup job of the user's ran, or the report is of an older version
+	UserJob        *UserJob        `json:"user_job,omitempty"`        // nil: no backup job of the user's ran, or the report is from an older version
 
-	Victims *harness.VictimsRecord `json:"victims,omitempty"` // nil: the scenario is not a disaster, or the report is of an older version
+	Victims *harness.VictimsRecord `json:"victims,omitempty"` // nil: the scenario is not a disaster, or the report is from an older version
 
 	Interruption *Interruption `json:"interruption,omitempty"` // nil: the recovery was not interrupted
 	Complication *Complication `json:"complication,omitempty"` // nil: the drill had none
@@ -79,18 +79,18 @@ type Report struct {
 
 	Occurrence harness.Occurrence `json:"occurrence,omitempty"` // set only with --twice
 
-	// What a timeline is drawn from. Absent in reports of older versions.
+	// What a timeline is drawn from. Absent in reports from older versions.
 	Moments map[string]int64 `json:"moments_ms,omitempty"` // offset of each harness.Mark that occurred
 	Strikes []Strike         `json:"strikes,omitempty"`    // Faults, with their times
 	Tracks  []Track          `json:"tracks,omitempty"`     // every host there ever was, in order of name, m2 before m10
 	Backups []Backup         `json:"backups,omitempty"`    // taken by the backup job, in order
 	Fetches []Fetch          `json:"fetches,omitempty"`    // of backups onto hosts, in order
 
-	Listed *Listed `json:"listed,omitempty"` // nil: it was not asked for, or the report is of an older version
+	Listed *Listed `json:"listed,omitempty"` // nil: it was not asked for, or the report is from an older version
 
 	Phases          Phases `json:"phases_ms"`
 	Gaps            []Gap  `json:"gaps"`
-	OutageOpen      bool   `json:"outage_open,omitempty"`       // service was not back when watching ended: the outage is at least this long
+	OutageOpen      bool   `json:"outage_open,omitempty"`       // service was not back when monitoring ended: the outage is at least this long
 	StockOutage     int64  `json:"stock_outage_ms,omitempty"`   // the same outage as a client with stock settings saw it
 	StockOutageOpen bool   `json:"stock_outage_open,omitempty"` // that client was not back when traffic ended
 	// OutageUnmeasured is the reason why the outage could not be measured, or "". If it is set, empty Gaps do not imply that
@@ -102,7 +102,7 @@ type Report struct {
 	MembersAfter    []string          `json:"members_after"`
 	MemberIDsBefore map[string]string `json:"member_ids_before"` // hexadecimal ID by name
 	MemberIDsAfter  map[string]string `json:"member_ids_after"`
-	// Which etcd each host ran, by the host's name. Absent if all ran EtcdVersion throughout, and in reports of older
+	// Which etcd each host ran, by the host's name. Absent if all ran EtcdVersion throughout, and in reports from older
 	// versions.
 	VersionsBefore  map[string]string `json:"versions_before,omitempty"`
 	VersionsAfter   map[string]string `json:"versions_after,omitempty"`
@@ -118,15 +118,15 @@ type Report struct {
 	Picture   string   `json:"picture,omitempty"`   // the HTML diagram of the non-linearizable operations
 	Rerun     string   `json:"rerun,omitempty"`     // the command that runs this drill again
 
-	Inputs *harness.Inputs `json:"inputs,omitempty"` // absent in reports of older versions
-	RTO    int64           `json:"rto_ms,omitempty"` // absent: none was judged, or the report is of an older version
+	Inputs *harness.Inputs `json:"inputs,omitempty"` // absent in reports from older versions
+	RTO    int64           `json:"rto_ms,omitempty"` // absent: none was evaluated, or the report is from an older version
 
-	Batch *harness.Batch `json:"batch,omitempty"` // which of several drills it is; nil: the only one, or the report is of an older version
+	Batch *harness.Batch `json:"batch,omitempty"` // which of several drills it is; nil: the only one, or the report is from an older version
 
 	GameDay    *GameDay    `json:"game_day,omitempty"`   // nil unless a team performed the recovery
-	Kubernetes *Kubernetes `json:"kubernetes,omitempty"` // nil: none ran on the cluster, or the report is of an older version
+	Kubernetes *Kubernetes `json:"kubernetes,omitempty"` // nil: none ran on the cluster, or the report is from an older version
 
-	Applications []Application        `json:"applications,omitempty"` // that cluster.yaml declares
+	Applications []Application        `json:"applications,omitempty"` // declared in cluster.yaml
 	ForeignKeys  *harness.ForeignKeys `json:"foreign_keys,omitempty"` // nil: none were found
 
 	// OutputWithheld: the cluster had a user's own data, so words in the output of programs are replaced by placeholders.
@@ -148,7 +148,7 @@ type Phases struct {
 	Restore    int64 `json:"restore,omitempty"`
 	Outage     int64 `json:"outage,omitempty"`
 	OutageSpan int64 `json:"outage_span,omitempty"`
-	OutageOwn  int64 `json:"outage_own,omitempty"` // firedrill's own part of Outage
+	OutageOwn  int64 `json:"outage_own,omitempty"` // the harness overhead in Outage
 	Redundancy int64 `json:"redundancy,omitempty"`
 	// FirstAck is the time from the start of the procedure to the first probe write that the recovered cluster acknowledged.
 	// Recovered is measured from the fault to the same write. If history was replaced, that write is the first of the new
@@ -168,14 +168,14 @@ type Strike struct {
 }
 
 // Track is when a host, and its etcd, were up. Spans are in order and do not
-// overlap; one without an end was up when watching ended.
+// overlap; one without an end was up when monitoring ended.
 type Track struct {
 	Host  string `json:"host"`
 	Power []Span `json:"power"` // the machine was there and on
 	Etcd  []Span `json:"etcd"`  // an etcd process was running, though not necessarily serving
 }
 
-// Span is a stretch of time.
+// Span is a period of time.
 type Span struct {
 	From int64  `json:"from_ms"`
 	To   *int64 `json:"to_ms,omitempty"` // absent: it had not ended
@@ -184,7 +184,7 @@ type Span struct {
 // Backup is one backup as the site's job took it. What did not occur is absent.
 type Backup struct {
 	Name     string `json:"name"`
-	File     string `json:"file,omitempty"` // the name of its copy on real hosts
+	File     string `json:"file,omitempty"` // the name of its copy in system containers
 	Host     string `json:"host,omitempty"`
 	At       int64  `json:"at_ms"`
 	Took     int64  `json:"took_ms"`
@@ -196,8 +196,8 @@ type Backup struct {
 	Bytes    int64  `json:"bytes,omitempty"`
 	Keys     int64  `json:"keys,omitempty"`
 	Revision int64  `json:"revision,omitempty"`
-	Kept     bool   `json:"kept"`              // it was there to be restored when disaster struck
-	Problem  string `json:"problem,omitempty"` // why it was not kept, or was passed over when it was fetched
+	Kept     bool   `json:"kept"`              // it was there to be restored at the time of the fault
+	Problem  string `json:"problem,omitempty"` // why it was not kept, or was skipped when it was fetched
 }
 
 // Listed records the linearizable member list request that was sent while quorum was lost.
@@ -220,7 +220,7 @@ type Fetch struct {
 // Gap is one stretch without an acknowledgement.
 type Gap struct {
 	From  int64  `json:"from_ms"` // the last acknowledgement before it
-	To    int64  `json:"to_ms"`   // the first after it; of an open gap, the end of watching
+	To    int64  `json:"to_ms"`   // the first after it; of an open gap, the end of monitoring
 	MS    int64  `json:"ms"`
 	Cause string `json:"cause"`
 	Open  bool   `json:"open,omitempty"` // nothing was acknowledged any more
@@ -234,7 +234,7 @@ type Loss struct {
 	BackTo      int64 `json:"back_to_ms,omitempty"`   // how long before the first fault the oldest lost write was acknowledged; absent: after it, or none was lost
 	Cut         int64 `json:"cut_revision,omitempty"` // absent where history was never replaced
 	// Bound is the largest LostSpan expected from a snapshot policy; see
-	// check.LossWithinPolicy. Absent where none was judged.
+	// check.LossWithinPolicy. Absent where none was evaluated.
 	Bound int64 `json:"bound_ms,omitempty"`
 }
 
@@ -256,7 +256,7 @@ type Step struct {
 	Attempts int    `json:"attempts"`
 	ExitCode int    `json:"exit_code"`
 	Looks    bool   `json:"looks,omitempty"`  // it was typed by hand, and changed nothing
-	Place    string `json:"place,omitempty"`  // its file and line in a runbook on real hosts
+	Place    string `json:"place,omitempty"`  // its file and line in a runbook in system containers
 	Change   int    `json:"change,omitempty"` // the --interrupt number that stops the runbook after this step, or 0
 	// Phase is the part of the recovery that this step completes, if any.
 	Phase string `json:"phase,omitempty"`
@@ -264,7 +264,7 @@ type Step struct {
 	// code then means nothing. Only game days have these two.
 	Command string `json:"command,omitempty"`
 	Error   string `json:"error,omitempty"`
-	// ExitUnknown: it began, and its end was never reported. Absent in reports of older versions.
+	// ExitUnknown: it began, and its end was never reported. Absent in reports from older versions.
 	ExitUnknown bool `json:"exit_unknown,omitempty"`
 }
 

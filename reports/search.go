@@ -28,13 +28,13 @@ type Search struct {
 
 	// MissingShards are the shards without a result, in a result of `firedrill report merge`.
 	MissingShards []int `json:"missing_shards,omitempty"`
-	// VersionMismatch is nil unless the drills ran another minor version of etcd than the user's nodes.
+	// VersionMismatch is nil unless the drills ran a different minor version of etcd than the user's nodes.
 	VersionMismatch *VersionMismatch `json:"version_mismatch,omitempty"`
 
-	// Held counts the schedules that held, and Sizes counts them by their number of members.
+	// Held counts the schedules that passed, and Sizes counts them by their number of members.
 	Held  int         `json:"held"`
 	Sizes map[int]int `json:"held_by_members,omitempty"`
-	// Aged counts the schedules that held on an aged cluster.
+	// Aged counts the schedules that passed on an aged cluster.
 	Aged int `json:"held_aged,omitempty"`
 	// Kinds counts the events of all passing schedules. Overlaps counts their faults that were injected during an operation.
 	Kinds    []KindTally `json:"kinds"`
@@ -91,7 +91,7 @@ type UnjudgedDrill struct {
 	Settled bool `json:"settled,omitempty"`
 }
 
-// SurvivedCrash is an exit of etcd that no fault explains, in a schedule that held.
+// SurvivedCrash is an exit of etcd that no fault explains, in a schedule that passed.
 type SurvivedCrash struct {
 	Seed      int64  `json:"seed"`
 	Exit      string `json:"exit"`
@@ -112,7 +112,7 @@ func (s Search) Broke() bool {
 const maxCrashes = 5
 
 // Add adds the counts and the findings of another search, and sets the verdict. A search holds only if it was not interrupted,
-// and each of its schedules has held.
+// and each of its schedules has passed.
 func (s *Search) Add(other Search) {
 	s.EtcdVersion = cmp.Or(s.EtcdVersion, other.EtcdVersion)
 	s.VersionMismatch = cmp.Or(s.VersionMismatch, other.VersionMismatch)

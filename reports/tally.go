@@ -13,9 +13,9 @@ import (
 type Tally struct {
 	Drills int
 	Held   int // drills that passed, ignoring hazards even with --strict
-	Unfit  int // the machine was too busy, or the outage could not be measured: no figures
+	Unfit  int // the machine was too busy, or the outage could not be measured: no measurements
 	Unmet  int // timing is reliable, but a precondition was not met
-	Timed  int // the rest: drills with figures
+	Timed  int // the rest: drills with measurements
 
 	Outage     Median // ms; a drill without a gap counts as 0
 	Gaps       Median
@@ -57,9 +57,9 @@ type KubernetesTally struct {
 // HazardTally is how often a hazard was met.
 type HazardTally struct {
 	Present, Absent int
-	Unjudged        int // it could not be seen, or a premise was not met
+	Unjudged        int // it could not be seen, or a precondition was not met
 	// Outcomes counts in which way it was present or absent, if the check distinguishes that.
-	// Reports of older versions do not.
+	// Reports from older versions do not.
 	Outcomes map[string]int
 }
 

@@ -8,13 +8,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/outage"
 )
 
-// Timings are the figures of a drill. A duration of 0 means that the phase did
+// Timings are the measurements of a drill. A duration of 0 means that the phase did
 // not occur.
 type Timings struct {
-	Detection  time.Duration // strike → a fresh client's probe failed
+	Detection  time.Duration // fault → a fresh client's probe failed
 	Fetch      time.Duration // procedure begun → backup and keys are on the hosts
 	Restore    time.Duration // procedure begun → data directories are ready
-	Redundancy time.Duration // procedure begun (strike, if nobody did anything) → every expected voter healthy and equal
+	Redundancy time.Duration // procedure begun (fault, if nobody did anything) → every expected voter healthy and equal
 	FirstAck   time.Duration // procedure begun → first acknowledged write of the cluster that it made; see Phases.FirstAck
 	Recovered  time.Duration // fault → first acknowledged write of the recovered cluster
 
@@ -23,9 +23,9 @@ type Timings struct {
 	// are 0 if there was no gap.
 	Outage     time.Duration
 	OutageSpan time.Duration
-	OutageOwn  time.Duration // firedrill's own part of Outage; see outage.Own
+	OutageOwn  time.Duration // the harness overhead in Outage; see outage.Own
 	Gaps       []Silence
-	OutageOpen bool // the last gap had not ended when watching ended
+	OutageOpen bool // the last gap had not ended when monitoring ended
 	// Unmeasured says why no outage could be measured; "" if it could. Gaps and both
 	// outages are absent then, not 0.
 	Unmeasured string
@@ -33,13 +33,13 @@ type Timings struct {
 	StockOutage     time.Duration // total of the stock client's gaps
 	StockOutageOpen bool
 
-	Unfit []string // why the figures are not to be relied upon
+	Unfit []string // why the measurements are not to be relied upon
 }
 
 // Silence is a gap in service, with its cause. Offsets are whole milliseconds so that the printed totals add up.
 type Silence struct {
 	From  time.Duration // Return of the last acknowledgement before it
-	To    time.Duration // Return of the first after it; if Open, the end of watching
+	To    time.Duration // Return of the first after it; if Open, the end of monitoring
 	Cause string
 	Open  bool
 }

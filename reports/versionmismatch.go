@@ -6,7 +6,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// VersionMismatch says that a drill ran another minor version of etcd than the user's nodes.
+// VersionMismatch says that a drill ran a different minor version of etcd than the user's nodes.
 type VersionMismatch struct {
 	Drill string `json:"drill"`
 	Nodes string `json:"nodes"`

@@ -4,7 +4,7 @@
 // `firedrill host …`. Addresses, the token and what earlier steps printed are variables.
 // This package is for firedrill's own use.
 //
-// It is apart from render because its output is run, not read. A test compares the script
+// It is separate from render because its output is run, not read. A test compares the script
 // with the steps, command by command.
 //
 // It runs nothing and reads no file.

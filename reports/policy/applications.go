@@ -15,7 +15,7 @@ type ApplicationOutage struct {
 	AtLeast bool `json:"at_least,omitempty"`
 }
 
-// ApplicationSummary has the outages of a declared application in the counted runs of one point.
+// ApplicationSummary has the outages of a declared application in the counted runs of one configuration.
 type ApplicationSummary struct {
 	Name    string `json:"name"`
 	Outage  Spread `json:"outage_ms"`

@@ -35,8 +35,8 @@ func (r Result) Assemble(runs []Run) Result {
 	return r
 }
 
-// latest keeps the last run of each point and number of the plan, in the order of
-// points.
+// latest keeps the last run of each configuration and number of the plan, in the order of
+// configurations.
 func latest(points []Point, runs []Run) []Run {
 	kept := []Run{}
 	for _, run := range runs {

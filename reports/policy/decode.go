@@ -35,7 +35,7 @@ func (r Result) Encode(w io.Writer) error {
 }
 
 // Decode reads what Encode wrote. A document of another kind is ErrOther. Another schema
-// version and impossible figures are errors too. Unknown keys are ignored.
+// version and impossible measurements are errors too. Unknown keys are ignored.
 func Decode(text []byte) (Result, error) {
 	var head struct {
 		Kind   string `json:"kind"`

@@ -5,7 +5,7 @@
 //	Policy   what its owner decided: how often, how many are kept, where, how they are verified, and the targets
 //	Sweep    what is tried: database sizes, value sizes, members, procedures, and the number of runs of each
 //	Point    one combination of them
-//	Run      one drill of a point, reduced to figures
+//	Run      one drill of a configuration, reduced to measurements
 //	Result   all runs, and what follows from them; its JSON form is what `firedrill policy` keeps
 //
 // Measured and computed values are kept separate: a Run is one drill, a Summary aggregates runs, a Fit is a linear fit through

@@ -20,7 +20,7 @@ type Backup struct {
 	// UnderWay is how long the backup had been running at the time of the fault, or 0.
 	UnderWay int64  `json:"under_way_ms,omitempty"`
 	Restored bool   `json:"restored,omitempty"` // the one that was fetched last
-	Problem  string `json:"problem,omitempty"`  // why it was not kept, or was passed over when it was fetched
+	Problem  string `json:"problem,omitempty"`  // why it was not kept, or was skipped when it was fetched
 }
 
 // HostTimes has one host's timings for the restored backup. Phases that did not occur on the host are 0.

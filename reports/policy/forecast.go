@@ -30,7 +30,7 @@ const (
 // Forecast estimates the sweep, excluding the configurations in untried.
 func (p Plan) Forecast(untried []Untried) Forecast {
 	f := Forecast{Plan: p, Untried: untried, Warnings: p.Warnings()}
-	// Two backups are taken, the first at once, and the strike comes at any moment of the interval after the second.
+	// Two backups are taken, the first at once, and the fault comes at any moment of the interval after the second.
 	wait := p.Sweep.Scaled(p.Policy.Interval) * 3 / 2
 	f.Strike = wait.Milliseconds()
 	for _, point := range (Result{Sweep: p.Sweep, Untried: untried}).Points() {
@@ -54,7 +54,7 @@ const (
 	brisk = 6 * time.Second
 )
 
-// suitableInterval returns an interval that leaves a drill on real hosts enough time to take and inspect each backup on two cores.
+// suitableInterval returns an interval that leaves a drill in system containers enough time to take and inspect each backup on two cores.
 func (s Sweep) suitableInterval() time.Duration {
 	const bytesPerSecond = 8 << 20
 	interval := 12 * time.Second

@@ -38,7 +38,7 @@ const (
 	minGrowthMS     = 250
 )
 
-// PreparationTime returns the milliseconds between the alarm and the start of a runbook on real hosts. In that time the drill
+// PreparationTime returns the milliseconds between the alarm and the start of a runbook in system containers. In that time the drill
 // replaces hosts, places backups and reads the disks.
 func PreparationTime(report reports.Report) int64 {
 	at := func(mark harness.Mark) int64 { return report.Moments[string(mark)] }
@@ -46,7 +46,7 @@ func PreparationTime(report reports.Report) int64 {
 	return max(0, at(harness.ProcedureBegan)-alarm)
 }
 
-// noteRunbook adds the times of a runbook on real hosts. The drill's preparation is subtracted, because it is not the runbook's.
+// noteRunbook adds the times of a runbook in system containers. The drill's preparation is subtracted, because it is not the runbook's.
 func (r *Run) noteRunbook(report reports.Report) {
 	r.Lines = lists.Map(report.Runbook.Times, func(l harness.LineTime) LineTime {
 		return LineTime{Place: l.Place, Command: l.Command, Sleep: l.Sleep, Took: l.Took.Milliseconds()}
@@ -57,7 +57,7 @@ func (r *Run) noteRunbook(report reports.Report) {
 	r.note(Outage, r.Phases[Outage]-r.Prepared)
 }
 
-// lines returns the lines of the runs that held, because a runbook that fails skips some.
+// lines returns the lines of the runs that passed, because a runbook that fails skips some.
 func (r Result) lines() (lines []Line) {
 	timed := lists.Filter(r.Runs, func(run Run) bool { return run.Counts() && run.held() && len(run.Lines) > 0 })
 	for _, curve := range lists.Distinct(timed, func(run Run) Point { return run.withoutSize() }) {

@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Notes say what a reader of the figures must know: what was not tried, what was not counted,
+// Notes say what a reader of the measurements must know: what was not tested, what was not counted,
 // and with which flags members were started. The limits of the result come first, because a summary shows only a few notes.
 func (r Result) Notes() []string {
 	var notes []string

@@ -27,7 +27,7 @@ type Retention struct {
 type Verify string
 
 // The ways to verify. However a backup was taken, it is verified when it is
-// fetched to be restored, and passed over if it is damaged.
+// fetched to be restored, and skipped if it is damaged.
 const (
 	VerifyTrailer Verify = "trailer" // the SHA-256 that etcd appended is computed again
 	VerifyNone    Verify = "none"    // stored without verification
@@ -35,17 +35,17 @@ const (
 
 // Targets are the recovery objectives. Zero means not set.
 type Targets struct {
-	RTO Duration `json:"rto,omitempty"` // from the strike to the first acknowledged write of the recovered cluster
+	RTO Duration `json:"rto,omitempty"` // from the fault to the first acknowledged write of the recovered cluster
 	RPO Duration `json:"rpo,omitempty"` // the longest period of acknowledged writes that may be lost
 }
 
 // Sweep lists the parameters with which a policy is tested. Each combination of them is a Point.
 type Sweep struct {
-	Sizes      []Size   `json:"sizes"`       // of the database, before the strike
+	Sizes      []Size   `json:"sizes"`       // of the database, before the fault
 	ValueSizes []int    `json:"value_sizes"` // bytes
 	Members    []int    `json:"members"`     // 1 to 9
 	Procedures []string `json:"procedures"`  // names of scenarios that restore a snapshot
-	Runs       int      `json:"runs"`        // drills of each point, from 1
+	Runs       int      `json:"runs"`        // drills of each configuration, from 1
 	Seed       int64    `json:"seed"`        // of the first run; each has its own
 	// TimeScale is the factor by which drills shorten the policy's interval and retention age: 60 turns an hour into a minute.
 	// The minimum is 1. etcd and the disk still run at normal speed.

@@ -20,7 +20,7 @@ type Result struct {
 	Kind      string          `json:"kind"` // Kind, so that files can be told apart
 	Firedrill string          `json:"firedrill_version"`
 	Started   time.Time       `json:"started"`
-	Finished  bool            `json:"finished"` // every run of every point was made
+	Finished  bool            `json:"finished"` // every run of every configuration was made
 	Planned   int             `json:"planned_runs"`
 	Runtime   string          `json:"runtime"`
 	Etcd      string          `json:"etcd_version"`
@@ -32,7 +32,7 @@ type Result struct {
 	Sweep     Sweep           `json:"sweep"`
 	// EtcdRelease is the release that --etcd-version chose.
 	EtcdRelease string `json:"etcd_release,omitempty"`
-	// VersionMismatch is nil unless the runbook's drills ran another minor version of etcd than the user's nodes.
+	// VersionMismatch is nil unless the runbook's drills ran a different minor version of etcd than the user's nodes.
 	VersionMismatch *reports.VersionMismatch `json:"version_mismatch,omitempty"`
 	// RunbookSHA256 is the checksum of the runbook's file when the sweep began, in hex.
 	RunbookSHA256 string `json:"runbook_sha256,omitempty"`
@@ -44,7 +44,7 @@ type Result struct {
 	Untried []Untried `json:"untried,omitempty"`
 
 	Runs         []Run         `json:"runs"`
-	Summaries    []Summary     `json:"summaries"`          // measured: one for each point that was run
+	Summaries    []Summary     `json:"summaries"`          // measured: one for each configuration that was run
 	Fits         []Fit         `json:"fits"`               // computed: each phase over database size
 	Unfitted     []string      `json:"unfitted,omitempty"` // the missing linear fits, with reasons
 	Targets      []Verdict     `json:"targets"`            // each target with its result
@@ -82,7 +82,7 @@ type Summary struct {
 	Point
 	Runs    int `json:"runs"`
 	Held    int `json:"held"`
-	Counted int `json:"counted"`            // runs with figures
+	Counted int `json:"counted"`            // runs with measurements
 	LeftOut int `json:"left_out,omitempty"` // runs excluded from the statistics: overloaded or inconclusive
 	// LeftOutMS is the longest recovery time among the excluded runs, or their longest downtime until monitoring ended. It is 0
 	// if unknown.
@@ -99,7 +99,7 @@ type Summary struct {
 	LostWrites Spread           `json:"lost_writes"`
 	BoundMS    Spread           `json:"bound_ms"`
 
-	Applications []ApplicationSummary `json:"applications,omitempty"` // that cluster.yaml declares
+	Applications []ApplicationSummary `json:"applications,omitempty"` // declared in cluster.yaml
 }
 
 // Spread summarizes the distribution of a sample. Statistics for which the sample is too small are omitted.
@@ -107,7 +107,7 @@ type Spread struct {
 	Of    int   `json:"of"` // the sample size; if 0, the other fields are meaningless
 	P50   int64 `json:"p50"`
 	Worst int64 `json:"worst"`
-	// P95 is absent below 20 figures: too few runs.
+	// P95 is absent below 20 measurements: too few runs.
 	P95 *int64 `json:"p95,omitempty"`
 	// Low and High are a confidence interval for the median, with a confidence of at least Confidence (0 to 1). They are nil if
 	// the sample is too small.
@@ -145,7 +145,7 @@ type Verdict struct {
 	Detail  string          `json:"detail"`
 }
 
-// Alternative is this policy or a similar one, with its results computed from the figures of
+// Alternative is this policy or a similar one, with its results computed from the measurements of
 // this sweep, not measured.
 type Alternative struct {
 	Name     string   `json:"name"` // AsItIs, Cheaper, Safer

@@ -48,11 +48,11 @@ var phaseNames = map[Phase]string{
 // Words returns the name of the phase for readers.
 func (p Phase) Words() string { return cmp.Or(phaseNames[p], string(p)) }
 
-// Run is one drill of a point, reduced to figures in whole milliseconds. A phase
+// Run is one drill of a configuration, reduced to measurements in whole milliseconds. A phase
 // that did not occur or was not seen is absent.
 type Run struct {
 	Point
-	Number    int             `json:"number"` // from 1, within its point
+	Number    int             `json:"number"` // from 1, within its configuration
 	Seed      int64           `json:"seed"`
 	Started   time.Time       `json:"started"`
 	Drill     string          `json:"drill,omitempty"`
@@ -72,18 +72,18 @@ type Run struct {
 
 	DatabaseBytes int64 `json:"database_bytes,omitempty"` // of the snapshot that was restored
 	Keys          int64 `json:"keys,omitempty"`
-	// Recovered is the time from the strike to the first acknowledged write of the
+	// Recovered is the time from the fault to the first acknowledged write of the
 	// recovered cluster, which is compared with the RTO. Absent: never seen.
 	Recovered int64 `json:"recovered_ms,omitempty"`
 	// Unrecovered is a lower bound of the downtime, if service was still down when monitoring ended. Otherwise it is 0.
 	Unrecovered int64 `json:"unrecovered_ms,omitempty"`
 	Loss        *Loss `json:"loss,omitempty"` // nil if the loss could not be determined
 
-	Applications []ApplicationOutage `json:"applications,omitempty"` // that cluster.yaml declares
+	Applications []ApplicationOutage `json:"applications,omitempty"` // declared in cluster.yaml
 
-	// Schedule is that of the user's backup job; nil: the drill saw none, or the run is of an older version.
+	// Schedule is that of the user's backup job; nil: the drill saw none, or the run is from an older version.
 	Schedule *reports.BackupSchedule `json:"backup_schedule,omitempty"`
-	// UserJob is nil if firedrill took the backups, or the run is of an older version.
+	// UserJob is nil if firedrill took the backups, or the run is from an older version.
 	UserJob *reports.UserJob `json:"user_job,omitempty"`
 
 	Lines []LineTime `json:"lines,omitempty"` // of a runbook
@@ -127,7 +127,7 @@ func (l Loss) Exceeded() bool {
 // the interval.
 func (l Loss) Undecided() bool { return l.Verdict != nil && *l.Verdict == harness.Inconclusive }
 
-// Counts reports whether a run's figures are to be counted.
+// Counts reports whether a run's measurements are to be counted.
 func (r Run) Counts() bool {
 	return r.made() && len(r.Unfit) == 0 && r.Verdict != harness.Inconclusive
 }
@@ -180,7 +180,7 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		run.Loss = &Loss{AckedWrites: r.Loss.AckedWrites, LostWrites: r.Loss.LostWrites, LostMS: r.Loss.LostSpan}
 		run.Loss.AgeMS = newestAge(r)
 		run.Loss.BoundMS = r.Loss.Bound
-		if run.Loss.BoundMS == 0 { // no check judged it
+		if run.Loss.BoundMS == 0 { // no check evaluated it
 			run.Loss.BoundMS = p.Sweep.Scaled(p.Policy.Interval).Milliseconds() + slowest(r.Backups)
 		}
 		if f := lists.Find(r.Findings, func(f harness.Finding) bool { return f.Check == bounding }); f != nil {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Runbook is the user's own recovery, which a sweep runs on real hosts. Its keys are flags of `firedrill run`.
+// Runbook is the user's own recovery, which a sweep runs in system containers. Its keys are flags of `firedrill run`.
 type Runbook struct {
 	File        string `json:"file,omitempty"`
 	Cluster     string `json:"cluster,omitempty"`  // systemd, kubeadm or a directory
@@ -34,7 +34,7 @@ type Runbook struct {
 // Words is a list whose values may have commas. For Plan.Get and Plan.Set, each value is a line.
 type Words []string
 
-// Name returns the Procedure of the runbook's points, or "" without a runbook.
+// Name returns the Procedure of the runbook's configurations, or "" without a runbook.
 func (r Runbook) Name() string {
 	if r.File == "" {
 		return ""

@@ -16,7 +16,7 @@ const (
 	TargetRPO   = "rpo"
 	TargetBound = "loss-bound"
 	TargetHeld  = "every drill held"
-	// TargetSchedule is judged if cron, a timer or a CronJob starts the user's backup job.
+	// TargetSchedule is evaluated if cron, a timer or a CronJob starts the user's backup job.
 	TargetSchedule = "backup-schedule"
 )
 
@@ -80,7 +80,7 @@ func (r Result) missing(counts, has func(Run) bool) string {
 	return ""
 }
 
-// Title is a point in words.
+// Title is a configuration in words.
 func (p Point) Title() string {
 	return fmt.Sprintf("%s, %s of %d-byte values, %s", p.Procedure, p.Size, p.ValueSize, words.Count(p.Members, "member"))
 }

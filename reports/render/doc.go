@@ -4,7 +4,7 @@
 // A result is laid out once. Package internal/sections decides its sections, and three writers print them as text,
 // Markdown and HTML.
 //
-// The package is apart from reports so that the facts of a drill do not depend on how they are shown.
+// The package is separate from reports so that the facts of a drill do not depend on how they are shown.
 //
 // Text is as wide as the terminal. Elsewhere it has at most Width columns, except for commands, paths and wide tables.
 //

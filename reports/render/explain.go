@@ -12,7 +12,7 @@ import (
 
 const explainColumn = 11
 
-// Explain describes a scenario without running it: its faults, its promises, and each step with its command and its place
+// Explain describes a scenario without running it: its faults, its required checks, and each step with its command and its place
 // in the document. A value that only a running drill knows is a placeholder, such as <ID of m2>.
 func (s Style) Explain(sc harness.Scenario) (string, error) {
 	var b strings.Builder

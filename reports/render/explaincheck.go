@@ -14,7 +14,7 @@ func ExplainedChecks() []string {
 	return lists.Map(checkdoc.All(), func(e checkdoc.Entry) string { return e.Check })
 }
 
-// ExplainCheck returns the meaning of a check, and the remedy if it does not hold.
+// ExplainCheck returns the meaning of a check, and the remedy if it does not pass.
 func (s Style) ExplainCheck(name string) (string, error) {
 	e, err := checkEntry(name)
 	if err != nil {

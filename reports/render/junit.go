@@ -62,7 +62,7 @@ type junitProblem struct {
 // JUnit writes drills as a JUnit file, one test case each, one suite. Violated
 // is a failure of type "violated". Inconclusive is a failure too, of type
 // "inconclusive", because most dashboards show skipped cases as green.
-// A harness that broke is an error. Times are in seconds.
+// An internal error is a JUnit error. Times are in seconds.
 //
 // GitLab knows a test case by its job, class and name, and shows only the first of equal ones
 // (https://docs.gitlab.com/ci/testing/unit_test_reports). It compares each with the same case of the target branch,
@@ -180,7 +180,7 @@ func junitOf(o Outcome) junitCase {
 
 func seconds(s float64) string { return fmt.Sprintf("%.3f", s) }
 
-// RehearsalJUnit writes a rehearsal as a JUnit file, with one test case for each promise. As in JUnit, inconclusive is a
+// RehearsalJUnit writes a rehearsal as a JUnit file, with one test case for each required check. As in JUnit, inconclusive is a
 // failure too. If broke is not nil, there is no verdict, and the file has one case with that error.
 func RehearsalJUnit(w io.Writer, r reports.Rehearsal, took time.Duration, broke error) error {
 	r = legible(r)

@@ -127,7 +127,7 @@ type planFold int
 const (
 	foldNothing planFold = iota
 	foldChecks           // checks are counted, not listed
-	foldItems            // a warning is one sentence, with the place of its first item
+	foldItems            // a warning is one sentence, with the location of its first item
 	foldSummary          // the summary is omitted
 	foldRuntime          // the runtime and the time estimate are omitted
 )
@@ -188,7 +188,7 @@ func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 	return b.String()
 }
 
-// isCompact reports whether a plan has no headings, so that the warnings about real hosts fit on the screen.
+// isCompact reports whether a plan has no headings, so that the warnings about the hosts fit on the screen.
 func (s Style) isCompact(p DrillsPlan) bool {
 	return s.Brief && len(p.Drills) == 1 && !p.Drills[0].Twice && len(p.RealHosts) > 0
 }

@@ -22,7 +22,7 @@ const (
 
 const warningColumn = 11
 
-// planFact writes a name with its values, which are folded.
+// planFact writes a name with its values, which are wrapped.
 func (s Style) planFact(b *strings.Builder, name string, values ...string) {
 	for i, value := range values {
 		if s.Brief && i == maxPlanValues {
@@ -126,7 +126,7 @@ func (s Style) planWarnings(b *strings.Builder, warnings []reports.PlanWarning, 
 	}
 }
 
-// warningItems returns a line for each item with its places. A brief plan only names the items beyond a limit.
+// warningItems returns a line for each item with its locations. A brief plan only names the items beyond a limit.
 func (s Style) warningItems(items []reports.PlanItem, limit int) (lines []string) {
 	for i, item := range items {
 		if rest := items[i:]; s.Brief && i == limit && len(rest) > 1 {

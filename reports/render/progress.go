@@ -17,7 +17,7 @@ func (s Style) ProgressHeading() string {
 }
 
 // Progress returns one event as a line: its offset in seconds, whether etcd is serving (up, DOWN, or nothing while there is
-// no traffic), its kind and its text. A long text is folded, except in a brief log. The result ends with a line break.
+// no traffic), its kind and its text. A long text is wrapped, except in a brief log. The result ends with a line break.
 func (s Style) Progress(e harness.Event) string {
 	e = legible(e)
 	mark := "    "

@@ -73,7 +73,7 @@ func readable(text string) string { return strings.ToValidUTF8(text, "\uFFFD") }
 
 func unixSeconds(t time.Time) float64 { return inSeconds(t.UnixMilli()) }
 
-// lastRun sets whether the rehearsal held, and when one last did.
+// lastRun sets whether the rehearsal passed, and when one last did.
 func (p *exposition) lastRun(began time.Time, held bool, before []byte) {
 	p.set("last_run_timestamp_seconds", "When the last rehearsal began.", unixSeconds(began))
 	p.flag("success", "1 if the last rehearsal passed.", held)

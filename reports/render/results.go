@@ -39,7 +39,7 @@ func JSON(w io.Writer, r reports.Report) error {
 	return nil
 }
 
-// Summary returns the result of a drill as text: its outcome in one sentence, the verdict, the figures and the findings.
+// Summary returns the result of a drill as text: its outcome in one sentence, the verdict, the measurements and the findings.
 func (s Style) Summary(r reports.Report) string {
 	drill := sections.Outcome{Report: legible(r)}
 	switch {
@@ -51,7 +51,7 @@ func (s Style) Summary(r reports.Report) string {
 	return s.fitted(sections.Drill(drill, "", sections.Screen))
 }
 
-// Short returns the result of a drill that held in at most four lines, which are not folded.
+// Short returns the result of a drill that passed in at most four lines, which are not wrapped.
 func (s Style) Short(r reports.Report) string {
 	r = legible(r)
 	result := sections.Drill(sections.Outcome{Report: r}, "", sections.Screen)
@@ -72,13 +72,13 @@ func (s Style) Table(outcomes []Outcome) string {
 }
 
 // Markdown returns drills for a pull request or the summary of a CI job, in at most MarkdownLimit bytes. Several drills
-// begin with a table, and those that did not hold come first. The text says what it leaves out, and ends with a line break.
+// begin with a table, and those that did not pass come first. The text says what it leaves out, and ends with a line break.
 func Markdown(drills []Outcome) string {
 	return limitedMarkdown(drillsOf(drills, sections.Markdown), 2, MarkdownLimit)
 }
 
-// HTML writes drills as one page that needs no network, script or font. Several drills begin with an index.
-// The page is legible at any width, in dark and light, and on paper. Its tables have everything that its pictures show.
+// HTML writes drills as one HTML page that needs no network, script or font. Several drills begin with an index.
+// The page is legible at any width, in dark and light, and on paper. Its tables have everything that its charts show.
 func HTML(w io.Writer, drills []Outcome) error {
 	result := drillsOf(drills, sections.HTML)
 	title := result.Title
@@ -111,7 +111,7 @@ func (s Style) Rehearsal(r reports.Rehearsal) string {
 	return s.answerLast(sections.RehearsalOnScreen(legible(r)))
 }
 
-// RehearsalHTML writes a rehearsal as one page, as HTML does for drills. If broke is not nil, the page shows it instead of r.
+// RehearsalHTML writes a rehearsal as one HTML page, as HTML does for drills. If broke is not nil, the page shows it instead of r.
 func RehearsalHTML(w io.Writer, r reports.Rehearsal, broke error) error {
 	result := sections.RehearsalPage(legible(r))
 	if broke != nil {
@@ -120,7 +120,7 @@ func RehearsalHTML(w io.Writer, r reports.Rehearsal, broke error) error {
 	return writePage(w, "rehearsal", "Rehearsal: "+result.Title, result)
 }
 
-// Sweep returns the result of a policy's sweep as text: the measurements, the computed figures, the targets and the verdict.
+// Sweep returns the result of a policy's sweep as text: the measurements, the computed values, the targets and the verdict.
 func (s Style) Sweep(r policy.Result) string {
 	return s.answerLast(sections.Sweep(legible(r), nil, sections.Text))
 }
@@ -135,7 +135,7 @@ func SweepMarkdown(r policy.Result) string {
 	return markdown(sections.Sweep(legible(r), nil, sections.Markdown))
 }
 
-// SweepHTML returns a sweep as one page, as HTML does for drills. worst is the report of the run whose timeline is shown,
+// SweepHTML returns a sweep as one HTML page, as HTML does for drills. worst is the report of the run whose timeline is shown,
 // or nil.
 func SweepHTML(result policy.Result, worst *reports.Report) (string, error) {
 	var b strings.Builder
@@ -144,8 +144,8 @@ func SweepHTML(result policy.Result, worst *reports.Report) (string, error) {
 	return b.String(), err
 }
 
-// WorstRun returns the run that took longest to recover, of those whose figures count and whose evidence was kept.
-// A run that had not recovered when watching ended is worse than any that had.
+// WorstRun returns the run that took longest to recover, of those whose measurements count and whose evidence was kept.
+// A run that had not recovered when monitoring ended is worse than any that had.
 func WorstRun(result policy.Result) (worst policy.Run, ok bool) { return sections.WorstRun(result) }
 
 // Trend returns reports side by side as text, with the change first.
@@ -169,12 +169,12 @@ func (s Style) Versions(all []reports.VersionTally) string {
 	return s.text(sections.Versions(legible(all), sections.Text))
 }
 
-// VersionsMarkdown returns the total, and a table of the exceptions: scenarios that did not hold or did not run on a version.
+// VersionsMarkdown returns the total, and a table of the exceptions: scenarios that did not pass or did not run on a version.
 func VersionsMarkdown(all []reports.VersionTally) string {
 	return "<!-- Written by `firedrill report versions`. -->\n\n" + markdown(sections.Versions(legible(all), sections.Markdown))
 }
 
-// Catalogue returns Markdown that lists every scenario with its document, its results on each runtime, and its promises.
+// Catalogue returns Markdown that lists every scenario with its document, its results on each runtime, and its required checks.
 // Missing measurements are marked. The result depends neither on the order of the drills nor on the clock.
 func Catalogue(all []harness.Scenario, runtimes []string, drills []reports.Report) string {
 	return "<!-- Written by `firedrill catalogue`: change the scenarios, not this text. -->\n\n" + markdown(sections.Catalogue(all, runtimes, legible(drills)))
@@ -187,7 +187,7 @@ type Record struct {
 	Procedures map[string]string // the document that each scenario follows, by its name
 }
 
-// RecordHTML writes a record of exercises as one page for auditors, made to be printed.
+// RecordHTML writes a record of exercises as one HTML page for auditors, made to be printed.
 func RecordHTML(w io.Writer, r Record) error {
 	r = legible(r)
 	return writePage(w, "record", "Record of backup and recovery exercises", sections.Record(r.Exercises, r.Operator, r.Procedures))

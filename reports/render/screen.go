@@ -11,7 +11,7 @@ import (
 // screenRows is the height of a terminal.
 const screenRows = 24
 
-// heldRows is the height of a held drill's result in a log. With its progress, such a drill takes at most 40 lines.
+// heldRows is the height of a passed drill's result in a log. With its progress, such a drill takes at most 40 lines.
 const heldRows = 19
 
 // fittedHeld returns the most detailed result of a passed drill that fits the screen. The verdict comes after the details.

@@ -20,7 +20,7 @@ func SearchMarkdown(r reports.Search) string {
 	return markdown(sections.Search(legible(r), sections.Markdown))
 }
 
-// SearchHTML writes a search as one page, as HTML does for drills.
+// SearchHTML writes a search as one HTML page, as HTML does for drills.
 func SearchHTML(w io.Writer, r reports.Search) error {
 	return writePage(w, "drills", "Chaos: "+r.Verdict.String(), sections.Search(legible(r), sections.HTML))
 }

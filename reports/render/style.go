@@ -17,7 +17,7 @@ const Width = 100
 type Style struct {
 	Color bool // ANSI colours
 	Width int  // of the terminal, in columns; 0: there is none
-	Brief bool // Summary fits a screen: it has no tables, and counts the findings that held
+	Brief bool // Summary fits a screen: it has no tables, and counts the findings that passed
 }
 
 func (s Style) width() int { return cmp.Or(s.Width, Width) }
@@ -101,7 +101,7 @@ func padded(text string, width int) string {
 	return text + strings.Repeat(" ", max(width-visible(text), 0))
 }
 
-// indented returns a text with each line at a column, without folding it.
+// indented returns a text with each line at a column, without wrapping it.
 func indented(indent int, text string) string {
 	var b strings.Builder
 	for line := range strings.SplitSeq(strings.TrimRight(text, "\n"), "\n") {

@@ -42,7 +42,7 @@ func joinBlocks(blocks []string) string {
 func (s Style) header(r sections.Result) string {
 	verdict := s.verdictWord(r)
 	title := strings.TrimSpace(r.Title + " " + r.Setting)
-	line := verdict + "  " + title + "\n" // folded only for a terminal, because programs look for this line
+	line := verdict + "  " + title + "\n" // wrapped only for a terminal, because programs look for this line
 	if s.Width > 0 {
 		line = s.hang(verdict, visible(verdict)+2, title)
 	}
@@ -66,7 +66,7 @@ func (s Style) verdictWord(r sections.Result) string {
 	return s.paint(bold, s.colour(r.Tone, strings.ToUpper(r.Verdict)))
 }
 
-// observation returns an observation beside a label. The lines of its diff are not folded.
+// observation returns an observation beside a label. The lines of its diff are not wrapped.
 func (s Style) observation(label string, o sections.Observation) string {
 	text := s.headerFact(label, strings.TrimSpace(o.Head()+"\n"+o.Result))
 	for _, line := range o.Diff {
@@ -149,7 +149,7 @@ func (s Style) facts(section sections.Section, indent int) (text string) {
 	return text
 }
 
-// foldedFacts returns the figures, warnings and facts of a section, which text and Markdown show alike.
+// foldedFacts returns the measurements, warnings and facts of a section, which text and Markdown show alike.
 func foldedFacts(section sections.Section) []sections.Fact {
 	figures := lists.Map(section.Figures, func(f sections.Figure) sections.Fact { return sections.Fact{Name: lowered(f.Name), Value: f.Line()} })
 	return slices.Concat(figures, section.Warnings, section.Facts)

@@ -6,7 +6,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
-// table lines up the rows of a section below their heading, with numbers to the right. Sentences in the last column are folded.
+// table lines up the rows of a section below their heading, with numbers to the right. Sentences in the last column are wrapped.
 // If the terminal is too narrow for that, each row is a paragraph.
 func (s Style) table(t sections.Section, indent int) string {
 	if len(t.Rows) == 0 {
@@ -43,7 +43,7 @@ func (s Style) table(t sections.Section, indent int) string {
 	return b.String()
 }
 
-// neededWidth returns the width of a table if its last column is folded as far as possible.
+// neededWidth returns the width of a table if its last column is wrapped as far as possible.
 func neededWidth(widths []int, columns []sections.Column) (sum int) {
 	for i, width := range widths {
 		if i == len(widths)-1 && columns[i].Kind == sections.TextCell {

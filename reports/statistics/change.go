@@ -22,7 +22,7 @@ type Comparison struct {
 	Least float64
 }
 
-// Compare compares two samples. If one has no figures, P and Least are 1.
+// Compare compares two samples. If one has no measurements, P and Least are 1.
 func Compare(before, after []float64) Comparison {
 	if len(before) == 0 || len(after) == 0 {
 		return Comparison{P: 1, Least: 1}

@@ -42,7 +42,7 @@ func FitLine(x, y []float64) (l Line, ok bool) {
 	l.Worst = floats.Norm(left, math.Inf(1))
 	l.R2 = 1
 	if floats.Min(y) != floats.Max(y) {
-		// Variance fails only without figures.
+		// Variance fails only without measurements.
 		unexplained, _ := stats.Variance(left)
 		total, _ := stats.Variance(y)
 		l.R2 -= unexplained / total

@@ -48,7 +48,7 @@ type Interval struct {
 // too small.
 func MedianInterval(figures []float64, confidence float64) (i Interval, ok bool) {
 	n := len(figures)
-	// atMost is how likely at most k figures are below the median: the binomial distribution function.
+	// atMost is how likely at most k measurements are below the median: the binomial distribution function.
 	atMost := func(k int) float64 { return mathext.RegIncBeta(float64(n-k), float64(k+1), 0.5) }
 	rank := 0
 	for rank < n/2 && 1-2*atMost(rank) >= confidence {

@@ -70,7 +70,7 @@ func (s *Source) drill(r reports.Report) {
 	s.add(drilled(r), policy.Plan{}.NewRun(policy.Point{}, 1, r, 0), drillUnrecovered(r))
 }
 
-// rehearsal takes a rehearsal's figures, also if the backup was too old: that does not
+// rehearsal takes a rehearsal's measurements, also if the backup was too old: that does not
 // change how long a restore takes.
 func (s *Source) rehearsal(r reports.Rehearsal) {
 	s.Firedrill = r.Firedrill

@@ -38,7 +38,7 @@ const (
 
 // The phases of a rehearsal that no drill has.
 const (
-	Serving   policy.Phase = "serving"   // from the fetched file until every member served and had told the same hash
+	Serving   policy.Phase = "serving"   // from the fetched file until every member served and had reported the same hash
 	Recovered policy.Phase = "recovered" // the same from the beginning of the fetch
 )
 

@@ -22,7 +22,7 @@ const (
 	Faster    Change = "faster"
 	Slower    Change = "slower"
 	TooFew    Change = "too few runs" // too few to distinguish any difference from chance
-	NotInBoth Change = "not in both"  // the first source or the last has no figure of it
+	NotInBoth Change = "not in both"  // the first source or the last has no measurement of it
 
 	// These values apply only to a Recovery, not to a Row.
 	NoLonger  Change = "no longer recovers"  // all runs recovered in the first source, and none in the last

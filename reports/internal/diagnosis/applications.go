@@ -6,7 +6,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// applicationAwaitsRevision fits an application that was down until the drill advanced the revision.
+// applicationAwaitsRevision detects an application that was down until the drill advanced the revision.
 func applicationAwaitsRevision(d *drill) *mistake {
 	restored := d.hosts(d.restored)
 	if restored == nil || d.violated(broken) != nil {

@@ -117,7 +117,7 @@ func endingWith(message string) string {
 	return ": " + quote(message)
 }
 
-// pausesJob passes the calls by which a recovery keeps the backup job from running.
+// pausesJob matches the calls by which a recovery keeps the backup job from running.
 var pausesJob = all(either(stops, does(harness.ActionDisable), removes, edits), either(mentions(".timer"), mentions("cron")))
 
 // pausesCronJob matches the kubectl calls that suspend or delete a CronJob, from any machine.

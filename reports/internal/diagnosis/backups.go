@@ -53,7 +53,7 @@ func clientFileRemoved(d *drill) *mistake {
 	return &mistake{fmt.Sprintf("%s was removed on %s, and the backup job needs it.", file, b.Host), "Keep the file, or put it back.", l}
 }
 
-// backupsStopped fits a recovery that used the right backup, and still lost more than the policy allows.
+// backupsStopped detects a recovery that used the right backup, and still lost more than the policy allows.
 func backupsStopped(d *drill) *mistake {
 	struck := d.Marks[harness.Struck]
 	newest := last(d.Backups, func(b harness.Backup) bool { return b.Problem == "" && b.Begun < struck })

@@ -91,19 +91,19 @@ func runs(subcommands ...string) test {
 	return func(l *line) bool { return slices.Contains(subcommands, l.Subcommand) && changes(l) }
 }
 
-// has passes a call with one of these arguments.
+// has matches a call with one of these arguments.
 func has(args ...string) test {
 	return func(l *line) bool {
 		return slices.ContainsFunc(l.Args, func(arg string) bool { return slices.Contains(args, arg) })
 	}
 }
 
-// mentions passes a call that has a text in an argument, in its here-document or in the name of a file that it writes.
+// mentions matches a call that has a text in an argument, in its here-document or in the name of a file that it writes.
 func mentions(text string) test {
 	return func(l *line) bool { return text != "" && strings.Contains(l.data(), text) }
 }
 
-// naming passes a call that has a setting as a flag, a key or a variable.
+// naming matches a call that has a setting as a flag, a key or a variable.
 func naming(name string) test {
 	return func(l *line) bool { return namesSetting(l.data(), name) }
 }
@@ -154,13 +154,13 @@ func (l *line) target() string {
 	return l.Operands[len(l.Operands)-1]
 }
 
-// inside reports whether a path is a directory, or lies below it.
+// inside reports whether a path is a directory, or is under it.
 func inside(file, dir string) bool { return dir != "" && strings.HasPrefix(file+"/", dir+"/") }
 
-// fills passes a move or a copy into a directory.
+// fills matches a move or a copy into a directory.
 func fills(dir string) test { return func(l *line) bool { return inside(l.target(), dir) } }
 
-// empties passes a call that removes a directory or something in it, or moves that away.
+// empties matches a call that removes a directory or something in it, or moves that away.
 func empties(dir string) test {
 	return func(l *line) bool {
 		return removes(l) && slices.ContainsFunc(l.Operands, func(file string) bool { return file != l.target() && inside(file, dir) })
@@ -178,7 +178,7 @@ func lastOf(lines []*line, tests ...test) *line {
 	return nil
 }
 
-// firstOf returns the first line that passes a test, or nil.
+// firstOf returns the first line that matches a test, or nil.
 func firstOf(lines []*line, t test) *line {
 	if l := lists.Find(lines, t); l != nil {
 		return *l

@@ -47,7 +47,7 @@ var connectionErrors = []struct {
 
 var nameRefused = lazyregexp.New(`x509: (?:certificate is valid for [^"]*, not|cannot validate certificate for|certificate is not valid for any names, but wanted to match) ([\w.:-]+)`)
 
-// clientRefused fits an etcdctl that could not connect, although the cluster serves.
+// clientRefused detects an etcdctl that could not connect, although the cluster serves.
 func clientRefused(d *drill) *mistake {
 	f := d.failure
 	if f == nil || !unavailable.MatchString(f.output) || !slices.ContainsFunc(d.Hosts, d.serves) {

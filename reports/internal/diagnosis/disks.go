@@ -78,7 +78,7 @@ func spaceNotFreed(d *drill) *mistake {
 	return d.unlessTried(m, compaction)
 }
 
-// faultLeft fits a partition or a slow disk that is still in force on a member's host.
+// faultLeft detects a partition or a slow disk that is still in force on a member's host.
 func faultLeft(d *drill) *mistake {
 	h := lists.Find(d.Site, func(h harness.SiteHost) bool { return h.Impairments != "" && d.memberOn(h.Host) != nil })
 	if h == nil || d.Complication != nil {

@@ -71,7 +71,7 @@ func (d *drill) keptContainer(host string) *line {
 	return nil
 }
 
-// forcedContainer fits a container that was created with force-new-cluster, and never again without it.
+// forcedContainer detects a container that was created with force-new-cluster, and never again without it.
 func (d *drill) forcedContainer(host string) *mistake {
 	creator := lastOf(d.on(host), createsContainer)
 	if creator == nil {
@@ -153,7 +153,7 @@ func (d *drill) containerCreator(host string) *line {
 	return lastOf(d.on(host), all(createsContainer, not(has("--rm"))), createsContainer)
 }
 
-// dataInContainer fits a container that the recovery has created without a lasting mount for etcd's data.
+// dataInContainer detects a container that the recovery has created without a lasting mount for etcd's data.
 func (d *drill) dataInContainer(host, problem string) *mistake {
 	creator := d.containerCreator(host)
 	if creator == nil {
@@ -169,7 +169,7 @@ func (d *drill) dataInContainer(host, problem string) *mistake {
 	return &mistake{problem, fmt.Sprintf("Create the container with the volume %s mounted at etcd's data directory, and restore into that volume.", volume), creator}
 }
 
-// fillsInContainer passes a `docker cp` into a directory of a container, and a move or a copy inside one.
+// fillsInContainer matches a `docker cp` into a directory of a container, and a move or a copy inside one.
 func fillsInContainer(dir string) test {
 	return func(l *line) bool {
 		target := l.target()

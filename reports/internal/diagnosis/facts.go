@@ -22,7 +22,7 @@ func MadeAnew(ev *harness.Evidence, e harness.StepEffect) bool {
 	return l != nil && makes(l)
 }
 
-// StoppedBy returns the place of the line that stopped a host's etcd, if nothing has tried to start it since; or "".
+// StoppedBy returns the location of the line that stopped a host's etcd, if nothing has tried to start it since; or "".
 func StoppedBy(ev *harness.Evidence, host string) string {
 	d := newDrill(ev, nil, nil)
 	exit := d.lastExit(host)

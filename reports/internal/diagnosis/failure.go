@@ -135,7 +135,7 @@ func idles(l *line) bool {
 	return !changes(l) && !queries(l) && (l.Action != harness.ActionRead || !failed(l))
 }
 
-// lastBeforeFailure returns the last line that passes a test, among those of the script that failed; or nil.
+// lastBeforeFailure returns the last line that matches a test, among those of the script that failed; or nil.
 func (d *drill) lastBeforeFailure(t test) *line {
 	if host := d.Procedure.Failure.Host; host != "" {
 		return lastOf(d.on(host), t)

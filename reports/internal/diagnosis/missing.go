@@ -63,7 +63,7 @@ func missingFile(l *line, message string) string {
 	return files[0]
 }
 
-// names passes a call that has a file as an argument or as the value of a flag, or writes it.
+// names matches a call that has a file as an argument or as the value of a flag, or writes it.
 func names(file string) test {
 	return func(l *line) bool {
 		return slices.ContainsFunc(slices.Concat(l.Args, l.Writes), func(arg string) bool { return arg == file || strings.HasSuffix(arg, "="+file) })

@@ -24,7 +24,7 @@ func (d *drill) brokenNode(has func(harness.NodeView) bool) (_ *harness.NodeView
 	return nil, ""
 }
 
-// mentionsFile matches a path in the last words of a component.
+// mentionsFile matches a path in the exit message of a component.
 var mentionsFile = lazyregexp.New(`(/[\w.-]+){3,}`)
 
 // changerOf returns the last line that changed a file on a host, or nil.
@@ -39,7 +39,7 @@ func (d *drill) manifestEditor(host, component string) *line {
 	}), all(edits, mentions(component)))
 }
 
-// componentExits fits a component whose exits can be traced to a line.
+// componentExits detects a component whose exits can be traced to a line.
 func componentExits(d *drill) *mistake {
 	n, when := d.brokenNode(func(n harness.NodeView) bool { return len(n.Down) > 0 && n.Down[0].LastWords != "" })
 	if n == nil {

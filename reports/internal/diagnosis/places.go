@@ -36,7 +36,7 @@ func (d *drill) locate(l *line) (c Cause) {
 	return c
 }
 
-// FileAndLine returns the path and the line of a place's innermost frame, or nothing if that is not in the runbook's files.
+// FileAndLine returns the path and the line of a location's innermost frame, or nothing if that is not in the runbook's files.
 func FileAndLine(runbook harness.RunbookFile, place string) (string, int) {
 	frame, _, _ := strings.Cut(place, calledFrom)
 	file, number := splitFrame(frame)

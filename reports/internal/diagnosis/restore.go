@@ -25,7 +25,7 @@ func (d *drill) restoreOn(host string) *line {
 	return lastOf(logs, does(harness.ActionChange), anything)
 }
 
-// fileRestoreOn returns the last line that unpacked or copied files after a host's data were removed, or nil. That is how a copy of
+// fileRestoreOn returns the last line that unpacked or copied files after a host's data was removed, or nil. That is how a copy of
 // the data directory is restored.
 func (d *drill) fileRestoreOn(host string) *line {
 	remover := d.lineOf(d.effect(host, harness.ObjectData, harness.ChangeRemoved, harness.ChangeReplaced))
@@ -238,7 +238,7 @@ func notStopped(d *drill) *mistake {
 	return d.ranOn(fmt.Sprintf("etcd on %s kept running through the restore, so it never read the restored data.", words.And(hosts)), d.restoreOn(hosts[0]))
 }
 
-// walNotRestored fits a restore without --wal-dir, for an etcd that keeps its write-ahead log apart from its data.
+// walNotRestored detects a restore without --wal-dir, for an etcd that keeps its write-ahead log apart from its data.
 func walNotRestored(d *drill) *mistake {
 	for _, host := range d.Hosts {
 		l := d.unusedRestore(host)

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Setback is something that went wrong in a team's recovery, whether or not the team corrected it. If no diagnosis fits, its
+// Setback is something that went wrong in a team's recovery, whether or not the team corrected it. If no diagnosis matches, its
 // Cause has no ID, and the text only states the observation.
 type Setback struct {
 	Cause
@@ -28,7 +28,7 @@ type Kind = string
 
 // The kinds of setback.
 const (
-	KindUnresolved Kind = "unresolved"     // a promise was violated at the end
+	KindUnresolved Kind = "unresolved"     // a required check was violated at the end
 	KindDataLoss   Kind = "data-destroyed" // the only copy of some writes was deleted
 	KindOutage     Kind = "outage"         // a working cluster stopped accepting writes
 	KindExits      Kind = "etcd-exits"
@@ -129,7 +129,7 @@ func (s Setback) textWithoutHosts() string {
 	return text
 }
 
-// withUnresolved adds the causes of the violated promises, unless a setback has them already.
+// withUnresolved adds the causes of the violated required checks, unless a setback has them already.
 func (d *drill) withUnresolved(found []Setback) []Setback {
 	for _, cause := range d.finalCauses() {
 		isSame := func(s Setback) bool {

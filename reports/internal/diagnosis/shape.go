@@ -89,7 +89,7 @@ func (d *drill) wiper(host string) *line {
 
 const fenceOldHosts = "Wipe the data of the other hosts before their etcd can start, and restore with a new --initial-cluster-token."
 
-// oldMembersReturned fits members that came up on their old data, and have the ID of the restored cluster.
+// oldMembersReturned detects members that came up on their old data, and have the ID of the restored cluster.
 func oldMembersReturned(d *drill) *mistake {
 	restored := d.hosts(d.restored)
 	if len(restored) != 1 || !d.followedUnlistedLeader(restored[0]) {

@@ -35,7 +35,7 @@ func (d *drill) listedHosts(text string) (hosts []string) {
 	return hosts
 }
 
-// readsInput passes a call that is meant to get a standard input.
+// readsInput matches a call that is meant to get a standard input.
 func readsInput(l *line) bool {
 	return l.Action == harness.ActionWrite || l.Program == "cat" || l.Program == "read"
 }

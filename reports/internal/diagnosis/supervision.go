@@ -137,7 +137,7 @@ func (d *drill) starterOfOthers() *line {
 	return nil
 }
 
-// startWaitsForQuorum fits a recovery that waits for a member before it has started a majority.
+// startWaitsForQuorum detects a recovery that waits for a member before it has started a majority.
 func startWaitsForQuorum(d *drill) *mistake {
 	others := d.hosts(func(h string) bool { return d.lastStart(h, asked) == nil && !d.serves(h) })
 	waiting := d.hosts(func(h string) bool {

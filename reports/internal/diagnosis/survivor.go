@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// survivorMistaken fits a recovery that removed the data of the only survivor, and then failed to find data on a lost host.
+// survivorMistaken detects a recovery that removed the data of the only survivor, and then failed to find data on a lost host.
 func survivorMistaken(d *drill) *mistake {
 	v, f := d.Victims, d.failure
 	if v == nil || f == nil || len(v.Hosts) != len(d.BornHosts)-1 || !slices.Contains(v.Hosts, f.Host) {

@@ -12,10 +12,10 @@ type Cause struct {
 	Line                       int
 }
 
-// mistake is the result of a diagnosis that fits.
+// mistake is the result of a diagnosis that matches.
 type mistake struct {
 	text, remedy string
-	line         *line // nil: no line is at fault, or the evidence does not tell
+	line         *line // nil: no line is at fault, or the evidence does not show
 }
 
 // noDiagnosis stops the search without a cause. A diagnosis returns it when only a command's own error explains the failure,
@@ -153,7 +153,7 @@ var table = []row{
 	{"outage-too-long", completed, "outage-within-limit", outageTooLong},
 }
 
-// Find returns the cause of a violated drill, or nil if no diagnosis fits.
+// Find returns the cause of a violated drill, or nil if no diagnosis matches.
 func Find(ev *harness.Evidence, findings []harness.Finding, changes []harness.Change) *Cause {
 	d := newDrill(ev, findings, changes)
 	reached := d.stage()

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// parseInputs reads the inputs from the command that runs a drill again. Reports of older versions have them only there.
+// parseInputs reads the inputs from the command that runs a drill again. Reports from older versions have them only there.
 func parseInputs(command string) harness.Inputs {
 	keys, _ := strconv.Atoi(cmp.Or(flagValues(command, "--preload-keys")...)) // 0 without that flag
 	return harness.Inputs{

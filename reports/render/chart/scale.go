@@ -52,7 +52,7 @@ func between(from, to int64) Scale {
 	return Scale{lo: float64(from), hi: float64(max(to, from+1))}
 }
 
-// Logarithmic reports whether the scale is logarithmic, which a picture must say.
+// Logarithmic reports whether the scale is logarithmic, which a chart must say.
 func (s Scale) Logarithmic() bool { return s.log }
 
 // at returns the position of v as a percentage, clamped to the axis.

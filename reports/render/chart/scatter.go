@@ -16,7 +16,7 @@ type Cloud struct {
 	Lines  []Segment
 }
 
-// XY is one figure: bytes and milliseconds.
+// XY is one measurement: bytes and milliseconds.
 type XY struct {
 	X, Y  float64
 	Title string

@@ -14,7 +14,7 @@ type Strip struct {
 	Limits []Limit
 }
 
-// Row is one group of figures.
+// Row is one group of measurements.
 type Row struct {
 	Name   string
 	Dots   []Dot
@@ -22,7 +22,7 @@ type Row struct {
 	Bounds []float64 // the expected maximum of each measurement
 }
 
-// Dot is one figure.
+// Dot is one measurement.
 type Dot struct {
 	MS        float64
 	Title     string

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// CSS is the style sheet of all pictures. It takes its colours from the custom
+// CSS is the style sheet of all charts. It takes its colours from the custom
 // properties of the page: see PageColours.
 //
 //go:embed chart.css
@@ -32,7 +32,7 @@ var (
 type Heading struct {
 	ID          string // unique in the page: letters, digits and hyphens
 	Title       string
-	Description string // what it shows, with the figures that matter
+	Description string // what it shows, with the measurements that matter
 }
 
 // Paint is the meaning of a chart element. The style sheet maps it to a colour and a pattern.
@@ -45,7 +45,7 @@ const (
 	Strike  Paint = "strike"   // the disaster
 	Working Paint = "working"  // the procedure is under way
 	Step    Paint = "step"     // one of its steps
-	Failed  Paint = "failed"   // a step that ended badly, a figure beyond its bound
+	Failed  Paint = "failed"   // a step that ended badly, a measurement beyond its bound
 	Powered Paint = "powered"  // a host is on
 	Etcd    Paint = "etcd"     // etcd is running on a host
 	Backup  Paint = "backup"   // a backup that was kept
@@ -64,7 +64,7 @@ const (
 	SeriesB Paint = "series-b" //
 	SeriesC Paint = "series-c" //
 	SeriesD Paint = "series-d" //
-	Worst   Paint = "worst"    // the greatest figure
+	Worst   Paint = "worst"    // the greatest measurement
 	Paused  Paint = "paused"   // the game day is paused
 	Shell   Paint = "shell"    // somebody is at a shell
 	Wrong   Paint = "wrong"    // a wrong move
@@ -84,11 +84,11 @@ func Series(n int) Paint {
 	return [...]Paint{SeriesA, SeriesB, SeriesC, SeriesD}[n%4]
 }
 
-// canvas collects the elements of one picture. An x is per cent of the width, a y
+// canvas collects the elements of one chart. An x is per cent of the width, a y
 // is pixels.
 type canvas struct{ b strings.Builder }
 
-// open begins a picture of a height in pixels. Its width is the style sheet's.
+// open begins a chart of a height in pixels. Its width is the style sheet's.
 func (c *canvas) open(h Heading, height float64) {
 	id := identifier(h.ID)
 	c.b.WriteString(`<svg class="chart" role="img" width="100%" height="` + number(height) +
@@ -145,7 +145,7 @@ func (c *canvas) name(y float64, text string) {
 	c.b.WriteString("</text>\n")
 }
 
-// nameWidth is how many letters the margin at the left holds.
+// nameWidth is how many characters the margin at the left holds.
 const nameWidth = 9
 
 // cut shortens a label by removing its middle, where names differ least.

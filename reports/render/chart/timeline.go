@@ -33,7 +33,7 @@ type Point struct {
 	Title string
 }
 
-// Bar is a stretch of time.
+// Bar is a period of time.
 type Bar struct {
 	From, To int64
 	Paint    Paint
@@ -203,7 +203,7 @@ func (c *canvas) keys(keys []placed, y float64) {
 	}
 }
 
-// fitting reports which keys there is room for in a picture of this width.
+// fitting reports which keys there is room for in a chart of this width.
 func fitting(keys []placed, width float64) []bool {
 	const letter, space = 6.5, 5 // pixels
 	out := make([]bool, len(keys))

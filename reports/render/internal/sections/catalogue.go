@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Catalogue returns the sections of the catalogue: the figures of all scenarios, variants, hazards and promises.
+// Catalogue returns the sections of the catalogue: the measurements of all scenarios, variants, hazards and required checks.
 // If there are drills, only their runtimes get columns.
 func Catalogue(all []harness.Scenario, runtimes []string, drills []reports.Report) Result {
 	c := catalogue{all: all, runtimes: runtimes, drills: drills}
@@ -42,12 +42,12 @@ func (c catalogue) each(sc harness.Scenario, cell func(reports.Tally) string) []
 	return lists.Map(c.runtimes, func(rt string) string { return cell(c.tally(sc, rt)) })
 }
 
-// columns returns the columns of a figure, one for each runtime.
+// columns returns the columns of a measurement, one for each runtime.
 func (c catalogue) columns(figure string) []Column {
 	return lists.Map(c.runtimes, func(rt string) Column { return Column{figure + ", " + rt, NumberCell} })
 }
 
-// provenance says where the figures come from, and how to read them.
+// provenance says where the measurements come from, and how to read them.
 func (c catalogue) provenance() (s Section) {
 	if len(c.drills) > 0 {
 		s.Paragraphs = append(s.Paragraphs, c.verdicts()+" "+c.conditions())
@@ -78,7 +78,7 @@ func (c catalogue) measuredOnce() int {
 	})
 }
 
-// verdicts says how many drills ran, and how many of them held.
+// verdicts says how many drills ran, and how many of them passed.
 func (c catalogue) verdicts() string {
 	parts := make([]string, len(c.runtimes))
 	held := 0
@@ -199,7 +199,7 @@ func (c catalogue) variants() Section {
 
 const notMeasured = "not measured"
 
-// outageFigure returns the outage, with the number of drills that have a figure and the number that held.
+// outageFigure returns the outage, with the number of drills that have a measurement and the number that passed.
 func outageFigure(t reports.Tally) string {
 	if t.Drills == 0 {
 		return notMeasured
@@ -220,7 +220,7 @@ func outageFigure(t reports.Tally) string {
 	return measured(t, median(t.Outage, human)) + " (" + strings.Join(notes, "; ") + ")"
 }
 
-// measured returns the text of a figure, or the reason why there is none.
+// measured returns the text of a measurement, or the reason why there is none.
 func measured(t reports.Tally, text string) string {
 	switch {
 	case t.Drills == 0:

@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// promises says how each scenario's promises differ from the usual ones. A full list for each would hide the differences.
+// promises says how each scenario's required checks differ from the usual ones. A full list for each would hide the differences.
 func (c catalogue) promises() Section {
 	s := Section{Title: "Required checks", Columns: []Column{{"scenario", HeadingCell}, {"required checks", TextCell}}}
 	s.Paragraphs = []string{"`firedrill explain CHECK` describes a required check or a hazard. " +

@@ -18,7 +18,7 @@ type Cause struct {
 // reasonRoom keeps a reason short enough for the cell of a table.
 var reasonRoom = Room{Letters: 200, Down: 1, Changes: 1}
 
-// Reason returns one paragraph that says why a result did not hold; "" if it held.
+// Reason returns one paragraph that says why a result did not pass; "" if it passed.
 func (r Result) Reason() string {
 	if r.Cause == nil && r.Observations == nil {
 		return r.Because
@@ -90,10 +90,10 @@ func where(place string, step int, host string) string {
 
 func fullStop(text string) string { return strings.TrimSuffix(text, ".") + "." }
 
-// maxOthers is how many other violated promises a header names.
+// maxOthers is how many other violated required checks a header names.
 const maxOthers = 2
 
-// otherFindings sums up the promises that did not hold, besides the decisive finding.
+// otherFindings sums up the required checks that did not pass, besides the decisive finding.
 func otherFindings(r reports.Report, decisive *harness.Finding) string {
 	var violated, parts []string
 	unjudged := 0

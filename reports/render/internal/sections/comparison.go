@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
-// doubt marks an unreliable figure.
+// doubt marks an unreliable measurement.
 const doubt = " †"
 
 const comparisonTitle = "Comparison with the documented procedure"
@@ -37,7 +37,7 @@ func Comparison(c reports.Comparison, out Output) Section {
 	return s
 }
 
-// comparedFigures returns the table of figures, and a list of caveats that explains missing and unreliable ones.
+// comparedFigures returns the table of measurements, and a list of caveats that explains missing and unreliable ones.
 func comparedFigures(c reports.Comparison) Section {
 	var caveats []string
 	t := NumberTable(comparisonTitle, "measurement", "team", "excluding pauses", "document", "difference", "ratio")

@@ -77,7 +77,7 @@ func untriedComplications(scenario string, drills []Outcome) (untried []Fact) {
 	return untried
 }
 
-// complicationReasons says where a recovery stopped and where its data are, or why its drill did not hold.
+// complicationReasons says where a recovery stopped and where its data is, or why its drill did not pass.
 func complicationReasons(o Outcome) []string {
 	r := withUserNames(o.Report)
 	switch data := finding(r, "data-still-there"); {

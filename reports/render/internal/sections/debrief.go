@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// The limits of a debrief. Only a page lists every setback.
+// The limits of a debrief. Only an HTML report lists every setback.
 const (
 	maxLessons  = 3
 	maxSetbacks = 10
@@ -134,7 +134,7 @@ func (c course) teamFigures() []Figure {
 	return []Figure{noticed, service, members, loss}
 }
 
-// bySeverity returns the setbacks with the worst first: violated promises, lost data, outages, and then by their time.
+// bySeverity returns the setbacks with the worst first: violated required checks, lost data, outages, and then by their time.
 func bySeverity(setbacks []reports.Setback) []reports.Setback {
 	rank := func(s reports.Setback) int {
 		switch {

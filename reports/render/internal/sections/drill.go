@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Drill returns the sections of a drill or a game day. id must be unique on its page.
+// Drill returns the sections of a drill or a game day. id must be unique in its HTML report.
 func Drill(o Outcome, id string, out Output) Result {
 	if o.Err != nil {
 		return Result{
@@ -73,7 +73,7 @@ func Drill(o Outcome, id string, out Output) Result {
 	return result
 }
 
-// reasonOf says in one paragraph why a drill did not hold.
+// reasonOf says in one paragraph why a drill did not pass.
 func reasonOf(r reports.Report) string { return drillHeader(withUserNames(r)).Reason() }
 
 func drillHeader(r reports.Report) Result {

@@ -144,7 +144,7 @@ func (c course) fetchesTable() Section {
 	return t
 }
 
-// fetchedOnto returns the host of a fetch. On real hosts, the drill does not see where a runbook copies a backup.
+// fetchedOnto returns the host of a fetch. In system containers, the drill does not see where a runbook copies a backup.
 func fetchedOnto(f reports.Fetch) string { return cmp.Or(f.Host, "the hosts") }
 
 // faultsOf lists the faults, with those that the facilitator of a game day added.

@@ -103,7 +103,7 @@ func indexOf(drills []Outcome) Section {
 	return t
 }
 
-// figureCells returns the figures of a drill for its row in a table.
+// figureCells returns the measurements of a drill for its row in a table.
 func figureCells(o Outcome) (outage, lost, redundancy string) {
 	if o.Err != nil {
 		return "", "", ""

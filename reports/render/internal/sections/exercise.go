@@ -38,16 +38,16 @@ type exercise struct {
 	Checks     string
 	Where      string // versions and runtime
 	Evidence   string
-	Conditions []Fact // under which the figures were measured
+	Conditions []Fact // under which the measurements were taken
 	Findings   []harness.Finding
-	Strict     bool     // hazards count as promises, unless they are accepted
-	Notes      []string // caveats of the figures
+	Strict     bool     // hazards count as required checks, unless they are accepted
+	Notes      []string // caveats of the measurements
 	Why        string   // the finding that decided
 	Repeated   string   // the date of a later successful repeat; "" if still open
 }
 
-// Unheld returns the findings that did not hold. Hazards are among them, because an auditor wants to know them.
-// After a violation, the checks that could not be judged share one entry.
+// Unheld returns the findings that did not pass. Hazards are among them, because an auditor wants to know them.
+// After a violation, the checks that could not be evaluated share one entry.
 func (e exercise) Unheld() (unheld []Finding) {
 	var unjudged []string
 	for _, k := range findingKinds {
@@ -87,7 +87,7 @@ func (e exercise) settledBy(later exercise) bool {
 	return true
 }
 
-// relaxedBy reports whether a later exercise of the same kind made it easier to pass a check that did not hold in this one.
+// relaxedBy reports whether a later exercise of the same kind made it easier to pass a check that did not pass in this one.
 func (e exercise) relaxedBy(later exercise, failed harness.Finding) bool {
 	switch {
 	case e.Rehearsal != nil:
@@ -295,7 +295,7 @@ func drilledBackup(r reports.Report) fetchedBackup {
 		_, restored := r.Moments[string(harness.Restored)]
 		mayHaveTried := r.Loss == nil && (finding(r, "cut-at-snapshot") != nil || r.Complication != nil)
 		wentBack := r.Loss != nil && r.Loss.Cut > 0
-		if r.Cluster != "" && (restored || mayHaveTried || wentBack) { // a runbook on real hosts copies the files itself
+		if r.Cluster != "" && (restored || mayHaveTried || wentBack) { // a runbook in system containers copies the files itself
 			return fetchedBackup{Name: "not observed", Alone: true}
 		}
 		return fetchedBackup{Name: "none", Alone: true}
@@ -430,7 +430,7 @@ func ranIn(version, etcd, runtime string, members ...int) string {
 	return fmt.Sprintf("etcd %s; members: %s; runtime: %s; firedrill %s", cmp.Or(etcd, notRecorded), sizes, cmp.Or(runtime, notRecorded), cmp.Or(version, notRecorded))
 }
 
-// checksHeld counts the promises that held.
+// checksHeld counts the required checks that passed.
 func checksHeld(findings []harness.Finding, strict bool) string {
 	promises := lists.Filter(findings, func(f harness.Finding) bool { return f.CountsAsPromise(strict) })
 	if len(promises) == 0 {

@@ -13,7 +13,7 @@ import (
 // failureRoom keeps each fact of a failure to about three lines.
 var failureRoom = Room{Letters: 240, Down: 1, Changes: 1}
 
-// failure is one reason for which drills did not hold.
+// failure is one reason for which drills did not pass.
 type failure struct {
 	verdict  string
 	reason   []Fact
@@ -21,7 +21,7 @@ type failure struct {
 	evidence string // of the first of these drills
 }
 
-// failuresOf returns the reason of each drill that did not hold. Drills with the same reason share an entry. The violated
+// failuresOf returns the reason of each drill that did not pass. Drills with the same reason share an entry. The violated
 // drills come last, because people read a log from its end.
 func failuresOf(drills []Outcome) (s Section) {
 	titles := Titles(drills)

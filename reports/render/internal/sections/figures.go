@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
-// figuresOf returns the figures of a drill. Phases that did not occur are left out.
+// figuresOf returns the measurements of a drill. Phases that did not occur are left out.
 func figuresOf(r reports.Report) []Figure {
 	if endedWithoutApplication(r) {
 		return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because an application was not ready"}}}
@@ -97,7 +97,7 @@ func lossOf(l *reports.Loss) Figure {
 	return f
 }
 
-// detectionNotes says how the strike was detected, because in a game day people notice it too.
+// detectionNotes says how the fault was detected, because in a game day people notice it too.
 func detectionNotes(r reports.Report) []string {
 	notes := []string{"after the fault, by a probe"}
 	if l := r.Listed; l != nil && l.Answered {
@@ -149,7 +149,7 @@ func procedureOf(r reports.Report) Figure {
 	} else if i != nil {
 		f.Notes = append(f.Notes, fmt.Sprintf("interrupted at step %d, %q, and rerun: %s", i.Step, i.Name, outcomeOf(i.Outcome)))
 	}
-	// Where a check judges the procedure, its finding has the detail.
+	// Where a check evaluates the procedure, its finding has the detail.
 	if r.Procedure.Detail != "" && finding(r, "procedure-completed") == nil && finding(r, "procedure-refused") == nil {
 		f.Notes = append(f.Notes, r.Procedure.Detail)
 	}

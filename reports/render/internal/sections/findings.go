@@ -135,7 +135,7 @@ func isInherent(f harness.Finding) bool {
 }
 
 // inherentOf returns the section of the hazards that etcd has with any procedure, if the output shows one. A screen and
-// Markdown show such a hazard only if it did not hold in a strict drill.
+// Markdown show such a hazard only if it did not pass in a strict drill.
 func inherentOf(findings []harness.Finding, strict bool, out Output) []Section {
 	short := out == Screen || out == Markdown
 	s := Section{Title: "Behaviour of etcd", About: "etcd behaves this way regardless of the procedure."}

@@ -86,7 +86,7 @@ func nameOrSomebody(name string) string { return cmp.Or(name, "somebody") }
 // shortName cuts a name, because some are very long.
 func shortName(name string) string { return oneLine(nameOrSomebody(name), 60) }
 
-// times lists the milestones of the team and of the cluster, counted from the strike. A milestone that was not reached has a
+// times lists the milestones of the team and of the cluster, counted from the fault. A milestone that was not reached has a
 // row too.
 func (c course) times() Section {
 	t := Section{
@@ -160,7 +160,7 @@ func withCommand(d *reports.Deed, remark string) string {
 	return command + remark
 }
 
-// firstLook is the first command after the strike. A command that was repeated before the strike too, perhaps in a loop, does not count.
+// firstLook is the first command after the fault. A command that was repeated before the fault too, perhaps in a loop, does not count.
 func (c course) firstLook() *reports.Deed {
 	type habit struct{ by, command string }
 	habits := map[habit]bool{}
@@ -319,7 +319,7 @@ func (c course) ended() string {
 	return "time ran out, or the drill was interrupted"
 }
 
-// when formats an offset as the time before or after the strike.
+// when formats an offset as the time before or after the fault.
 func (c course) when(at int64) string {
 	if c.struck < 0 {
 		return "at " + c.clock(at) + " of the drill"

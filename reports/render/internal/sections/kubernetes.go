@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
-// kubernetesOf returns the figures of the recovery's effect on Kubernetes.
+// kubernetesOf returns the measurements of the recovery's effect on Kubernetes.
 func kubernetesOf(k *reports.Kubernetes) []Figure {
 	switch {
 	case k == nil:

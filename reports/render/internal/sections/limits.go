@@ -26,7 +26,7 @@ func rtoOf(r reports.Report) time.Duration {
 	return time.Duration(r.RTO) * time.Millisecond
 }
 
-// relaxesDrill reports whether a later drill had an easier limit for a check that did not hold.
+// relaxesDrill reports whether a later drill had an easier limit for a check that did not pass.
 func relaxesDrill(earlier, later reports.Report, failed harness.Finding) bool {
 	if failed.Check == outageCheck && isRaised(rtoOf(earlier), rtoOf(later)) {
 		return true
@@ -48,7 +48,7 @@ func endedWithin(r reports.Report, ms int64) bool {
 	return hasBegun && hasEnded && ended-began <= ms
 }
 
-// relaxesSweep reports whether a later sweep had an easier limit for a target that did not hold.
+// relaxesSweep reports whether a later sweep had an easier limit for a target that did not pass.
 func relaxesSweep(earlier, later policy.Result, failed harness.Finding) bool {
 	switch failed.Check {
 	case policy.TargetRTO:
@@ -82,7 +82,7 @@ func metDeadlineOf(earlier policy.Run, later policy.Result) bool {
 	return len(repeats) > 0 && !slices.ContainsFunc(repeats, mayBeLate)
 }
 
-// relaxesRehearsal reports whether a later rehearsal had an easier limit, or another expectation, for a check that did not hold.
+// relaxesRehearsal reports whether a later rehearsal had an easier limit, or another expectation, for a check that did not pass.
 func relaxesRehearsal(earlier, later reports.Rehearsal, failed harness.Finding) bool {
 	if failed.Verdict == harness.Inconclusive && earlier.Phases.Recovered == 0 {
 		return false // the restore failed, so this limit was not missed

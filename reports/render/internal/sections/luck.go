@@ -14,7 +14,7 @@ import (
 // luckHazards are the hazards with which a recovery holds only by luck, so the headline names them.
 var luckHazards = []string{"backups-spread", "stopped-before-restore", "wiped-members-replaced"}
 
-// caveatsOf returns the sentences that qualify a held result, each after a space.
+// caveatsOf returns the sentences that qualify a passed result, each after a space.
 func caveatsOf(r reports.Report) (text string) {
 	for _, f := range r.Findings {
 		if f.Verdict == harness.Violated && slices.Contains(luckHazards, f.Check) {

@@ -170,7 +170,7 @@ func downRank(d reports.Down) int {
 	return 0
 }
 
-// addDown adds a line for all hosts whose program has the same last words.
+// addDown adds a line for all hosts whose program has the same exit message.
 func (h header) addDown(down []reports.Down) {
 	type fate struct{ program, remark, words string }
 	fateOf := func(d reports.Down) fate {

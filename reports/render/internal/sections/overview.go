@@ -53,7 +53,7 @@ func overviewOf(drills []Outcome, reservations map[int]string) Section {
 	return t.compact()
 }
 
-// worstFirst returns the indexes of the violated drills, then of those without a verdict, and then of those that held.
+// worstFirst returns the indexes of the violated drills, then of those without a verdict, and then of those that passed.
 func worstFirst(drills []Outcome) []int {
 	var violated, unjudged, held []int
 	for i, o := range drills {

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// RehearsalPage returns the sections of a rehearsal for a page: its answer and its main figures, and then the details.
+// RehearsalPage returns the sections of a rehearsal for HTML: its answer and its main measurements, and then the details.
 func RehearsalPage(r reports.Rehearsal) Result {
 	result := rehearsalHeader(r)
 	result.Sentence = rehearsalSentence(r)

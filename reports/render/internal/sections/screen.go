@@ -18,7 +18,7 @@ const (
 
 const seeVerbose = "; see --verbose"
 
-// failureOnScreen returns the short result of a drill that did not hold: its header, the details by importance, and the
+// failureOnScreen returns the short result of a drill that did not pass: its header, the details by importance, and the
 // evidence.
 func failureOnScreen(result Result, r reports.Report) Result {
 	result.Sentence = words.Clip(result.Sentence, maxScreenSentence)
@@ -53,7 +53,7 @@ func failureOnScreen(result Result, r reports.Report) Result {
 	return result
 }
 
-// HeldOnScreen returns the short results of a drill that held, from the longest to the shortest. The last section of each has
+// HeldOnScreen returns the short results of a drill that passed, from the longest to the shortest. The last section of each has
 // the evidence.
 func HeldOnScreen(report reports.Report) []Result {
 	whole := Drill(Outcome{Report: report}, "", Screen)

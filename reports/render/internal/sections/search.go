@@ -128,7 +128,7 @@ func crashesOf(search reports.Search) Section {
 	return s
 }
 
-// coverageOf counts the events of the schedules that held.
+// coverageOf counts the events of the schedules that passed.
 func coverageOf(search reports.Search) Section {
 	s := Section{Title: "Tested"}
 	if search.Held == 0 {

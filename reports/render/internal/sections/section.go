@@ -21,7 +21,7 @@ const (
 
 // Result is a header and its sections. A result without a title has no header.
 type Result struct {
-	ID            string // the target of links on a page
+	ID            string // the target of links in HTML
 	Verdict, Tone string // the word, and the harness.Verdict that gives its colour
 	Title         string
 	Setting       string        // continues the title: "on process, etcd 3.7.3"
@@ -31,10 +31,10 @@ type Result struct {
 	File          string        // with Line, the location for CI annotations; "" if unknown
 	Line          int
 	Because       string   // the finding that decided a verdict other than held
-	Others        string   // the other promises that did not hold, in one line
+	Others        string   // the other required checks that did not pass, in one line
 	OtherEtcd     string   // the versions of the drill and of the user's nodes, if they differ
 	NeverRan      string   // the commands of a runbook that the drill's machines could not run
-	NotVaried     string   // the variations of a disaster that were not tried
+	NotVaried     string   // the variations of a disaster that were not tested
 	Remarks       []string // shown only in HTML and Markdown
 	Sections      []Section
 	Folded        bool   // HTML shows only the verdict, title and sentence until expanded
@@ -48,23 +48,23 @@ type Section struct {
 	Title, Tag, About string // the heading
 
 	Paragraphs []string
-	Legend     []LegendEntry // only on a page
-	Pictures   []Picture     // only on a page
+	Legend     []LegendEntry // only in HTML
+	Pictures   []Picture     // only in HTML
 	Columns    []Column
 	Rows       []Row
-	Source     []SourceLine // only on a page
+	Source     []SourceLine // only in HTML
 	Findings   []Finding
 	List       []string
 	Figures    []Figure
 	Warnings   []Fact
 	Facts      []Fact
 	Verbatim   []Fact // paths and commands, which are never wrapped
-	Link       Fact   // the path of another page; only on a page
+	Link       Fact   // the path of another page; only in HTML
 	Note       string
 	Sections   []Section
 	Results    []Result
 
-	Class string // on a page: "columns", "debrief", "folded", "computed", "conditions", "overview" or "small-pictures"
+	Class string // in HTML: "columns", "debrief", "folded", "computed", "conditions", "overview" or "small-pictures"
 	// Appendix collapses a top-level section in HTML and Markdown. It appears in print only if the reader has expanded it.
 	Appendix bool
 }
@@ -79,7 +79,7 @@ func (s Section) Empty() bool {
 // Fact is a value with its name.
 type Fact struct{ Name, Value string }
 
-// Figure is a measured value. A page shows it as a card.
+// Figure is a measured value. An HTML report shows it as a card.
 type Figure struct {
 	Name, Value string
 	Class       string   // CSS classes of the value: "none" if it is not a number, "bad", both or neither
@@ -94,7 +94,7 @@ type Finding struct {
 	Word, Tone     string // as Verdict and Tone of a Result
 	Subject, Check string // either may be empty
 	Detail         string
-	Claim          string // only on a page
+	Claim          string // only in HTML
 	Offending      []string
 	Todo           string // firedrill's own advice, with `code` in it
 }
@@ -114,7 +114,7 @@ type Picture struct {
 	Axis          string        // the title of the horizontal axis
 }
 
-// LegendEntry explains one paint of a picture.
+// LegendEntry explains one paint of a chart.
 type LegendEntry struct {
 	Form  chart.Form
 	Paint chart.Paint
@@ -141,7 +141,7 @@ const (
 	VerdictCell Kind = "outcome"
 )
 
-// Row is a row of a section's table. The fields after Cells are only for a page.
+// Row is a row of a section's table. The fields after Cells are only for HTML.
 type Row struct {
 	Cells  []string
 	Failed bool

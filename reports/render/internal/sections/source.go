@@ -99,7 +99,7 @@ func exitsOf(exits []reports.LineExit) []SourceExit {
 	})
 }
 
-// inSource reports whether the runbook's source shows a place.
+// inSource reports whether the runbook's source shows a location.
 func inSource(r reports.Report, place string) bool {
 	return slices.ContainsFunc(r.Sources, func(s reports.Source) bool { return !s.Cut && strings.HasPrefix(place, s.Name+":") })
 }

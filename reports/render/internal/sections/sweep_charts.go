@@ -27,7 +27,7 @@ func outageDiffers(run policy.Run) bool {
 	return seen && max(outage-run.Recovered, run.Recovered-outage) > run.Recovered/10
 }
 
-// usedLegend returns the entries whose paint is in one of the pictures. It reads the classes in the SVG, because package
+// usedLegend returns the entries whose paint is in one of the charts. It reads the classes in the SVG, because package
 // chart decides which paint a dot gets, and whether a target fits on the axis.
 func usedLegend(legend []LegendEntry, pictures []Picture) []LegendEntry {
 	used := map[chart.Paint]bool{}
@@ -244,7 +244,7 @@ func (k spreadOf) row(p measuredPoint) chart.Row {
 
 const gib = 1 << 30
 
-// fitsOf draws the computed lines, always with the figures that they were computed from.
+// fitsOf draws the computed lines, always with the measurements that they were computed from.
 func fitsOf(result policy.Result, groups []group) (legend []LegendEntry, pictures []Picture) {
 	for i, g := range groups {
 		legend = append(legend, LegendEntry{chart.AsMark, chart.Series(i), g.title() + ": measured"})

@@ -10,18 +10,18 @@ import (
 
 // group is a set of configurations that differ only in database size. Each linear fit covers one group.
 type group struct {
-	policy.Point // of its first point
+	policy.Point // of its first configuration
 	points       []measuredPoint
 }
 
-// measuredPoint is a point with its runs.
+// measuredPoint is a configuration with its runs.
 type measuredPoint struct {
 	policy.Point
 	summary *policy.Summary // nil if no run was made
 	runs    []policy.Run
 }
 
-// groupsOf sorts the measured points into groups, in the sweep's order.
+// groupsOf sorts the measured configurations into groups, in the sweep's order.
 func groupsOf(result policy.Result) []group {
 	var groups []group
 	for _, p := range result.Points() {
@@ -42,13 +42,13 @@ func groupsOf(result policy.Result) []group {
 	return groups
 }
 
-// curve is a point without its size.
+// curve is a configuration without its size.
 func curve(p policy.Point) policy.Point {
 	p.Size = 0
 	return p
 }
 
-// title names the settings that the points share.
+// title names the settings that the configurations share.
 func (g group) title() string {
 	return fmt.Sprintf("%s, %s, values of %d bytes", g.Procedure, words.Count(g.Members, "member"), g.ValueSize)
 }

@@ -15,7 +15,7 @@ import (
 
 const tooFewRuns = "too few runs"
 
-// withoutEmptyFigures removes the columns that have no figure in any row.
+// withoutEmptyFigures removes the columns that have no measurement in any row.
 func (s Section) withoutEmptyFigures() Section {
 	for i := len(s.Columns) - 1; i >= 0 && len(s.Rows) > 0; i-- {
 		if !slices.ContainsFunc(s.Rows, func(r Row) bool { return !slices.Contains([]string{"", "–", tooFewRuns}, r.Cells[i]) }) {
@@ -41,7 +41,7 @@ func (g group) overview() Section {
 	return t.withoutEmptyFigures()
 }
 
-// snapshotSize is how large the largest snapshot was that a point's runs restored.
+// snapshotSize is how large the largest snapshot was that a configuration's runs restored.
 func (p measuredPoint) snapshotSize() string {
 	var bytes int64
 	for _, run := range p.runs {
@@ -54,7 +54,7 @@ func spreadTable(title, subject string) Section {
 	return NumberTable(title, subject, "size", "n", "p50", "median (conf. interval)", "p95", "worst")
 }
 
-// addSpread adds a row to a spreadTable for each size that has the figure.
+// addSpread adds a row to a spreadTable for each size that has the measurement.
 func (g group) addSpread(t *Section, figure string, show func(int64) string, of func(policy.Summary) policy.Spread) {
 	for _, p := range g.points {
 		if p.summary == nil || of(*p.summary).Of == 0 {
@@ -66,7 +66,7 @@ func (g group) addSpread(t *Section, figure string, show func(int64) string, of 
 	}
 }
 
-// phases shows the parts of the backup and of the procedure. They have their own table, because none counts from the strike.
+// phases shows the parts of the backup and of the procedure. They have their own table, because none counts from the fault.
 func (g group) phases() Section {
 	t := spreadTable("Phases of "+g.title(), "phase")
 	for _, phase := range policy.Phases() {
@@ -77,7 +77,7 @@ func (g group) phases() Section {
 	return t.withoutEmptyFigures()
 }
 
-// spreads shows how the times from the strike and the losses are spread over the runs of each size.
+// spreads shows how the times from the fault and the losses are spread over the runs of each size.
 func (g group) spreads() Section {
 	t := spreadTable("Measurements of "+g.title(), "measurement")
 	g.addSpread(&t, "fault → first write", human, func(s policy.Summary) policy.Spread { return s.Recovered })
@@ -134,7 +134,7 @@ func between(s policy.Spread, show func(int64) string) string {
 	return fmt.Sprintf("%s – %s (%.0f %%)", show(*s.Low), show(*s.High), math.Floor(100*s.Confidence))
 }
 
-// fits returns a row for each phase through which a line was drawn. The outage has its own table, because it begins at the strike.
+// fits returns a row for each phase through which a line was drawn. The outage has its own table, because it begins at the fault.
 func (g group) fits(r policy.Result) []Section {
 	phases := lists.Filter(phasesOf(r.Fits), func(p policy.Phase) bool { return p != policy.Outage })
 	return []Section{g.fitTable(r, "Linear fits for ", phases...), g.fitTable(r, "Linear fit of the outage for ", policy.Outage)}
@@ -158,7 +158,7 @@ func phasesOf(fits []policy.Fit) []policy.Phase {
 // rounded formats a computed number of milliseconds.
 func rounded(ms float64) string { return human(int64(math.Round(ms))) }
 
-// growth formats a slope, such as "375 ms per 10 MiB". Its unit fits into the range of measured sizes, so that the figure is not
+// growth formats a slope, such as "375 ms per 10 MiB". Its unit fits into the range of measured sizes, so that the value is not
 // an extrapolation.
 func growth(msPerGiB float64, measuredRange int64) string {
 	unit := int64(1 << 10)
@@ -225,7 +225,7 @@ func (g group) everyRun() Section {
 	return t.withoutEmptyFigures()
 }
 
-// redundantAfterStrike returns the time from the strike to full redundancy, or 0 if it is not known. A run records
+// redundantAfterStrike returns the time from the fault to full redundancy, or 0 if it is not known. A run records
 // redundancy from the procedure's beginning, and the first write from both moments.
 func redundantAfterStrike(r policy.Run) int64 {
 	if r.Recovered == 0 || r.Phases[policy.Ack] == 0 || r.Phases[policy.Redundancy] == 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
-// timeline returns the course of the drill as pictures and as a table. It is empty if nothing in the report has a time.
+// timeline returns the course of the drill as charts and as a table. It is empty if nothing in the report has a time.
 func (c course) timeline(id string) Section {
 	if c.end == 0 {
 		return Section{}
@@ -31,7 +31,7 @@ func (c course) timeline(id string) Section {
 	return s
 }
 
-// chart returns the picture of a part of the drill.
+// chart returns the chart of a part of the drill.
 func (c course) chart(id, title string, from, to int64) chart.Timeline {
 	t := chart.Timeline{Heading: chart.Heading{ID: id, Title: title, Description: c.description()}, From: from, To: to, Origin: max(c.struck, 0)}
 	for i, s := range c.Strikes {
@@ -102,7 +102,7 @@ var legend = []LegendEntry{
 	{chart.AsMark, chart.Moment, "an event, labelled with a letter"},
 }
 
-// legendOf returns the entries for the paints that a picture uses.
+// legendOf returns the entries for the paints that a chart uses.
 func legendOf(svg template.HTML) []LegendEntry {
 	return lists.Filter(legend, func(e LegendEntry) bool {
 		return strings.Contains(string(svg), `class="`+string(e.Paint)+`"`) || strings.Contains(string(svg), `class="bar `+string(e.Paint)+`"`)

@@ -82,7 +82,7 @@ func (c course) at(m harness.Mark) (int64, bool) {
 	return at, ok
 }
 
-// closeUp returns the time from the strike to the recovery. ok is true if that is short enough for a picture of its own.
+// closeUp returns the time from the fault to the recovery. ok is true if that is short enough for a chart of its own.
 func (c course) closeUp() (from, to int64, ok bool) {
 	if c.struck < 0 {
 		return 0, 0, false

@@ -52,7 +52,7 @@ func momentText(m harness.Mark) string {
 	return strings.ReplaceAll(string(m), "-", " ")
 }
 
-// event is something that happened, with its letter or number in the picture.
+// event is something that happened, with its letter or number in the chart.
 type event struct {
 	at   int64
 	key  string
@@ -129,8 +129,8 @@ func (c course) hostEvents() []event {
 	return all
 }
 
-// clock formats an offset as the time since the strike, which is negative before it. All times in a result use this clock.
-// Without a strike, it counts from the beginning of the drill.
+// clock formats an offset as the time since the fault, which is negative before it. All times in a result use this clock.
+// Without a fault, it counts from the beginning of the drill.
 func (c course) clock(at int64) string {
 	switch {
 	case c.struck < 0:
@@ -148,7 +148,7 @@ func (c course) clockName() string {
 	return "since the fault"
 }
 
-// flagKey returns the label of a strike in the picture.
+// flagKey returns the label of a fault in the chart.
 func flagKey(i, of int) string {
 	if of == 1 {
 		return "fault"

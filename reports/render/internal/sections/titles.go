@@ -9,7 +9,7 @@ import (
 
 func (o Outcome) identity() identity.Drill {
 	d := identity.Of(o.Report)
-	d.Scenario = cmp.Or(o.Scenario, d.Scenario) // a drill that broke has no report
+	d.Scenario = cmp.Or(o.Scenario, d.Scenario) // a drill with an internal error has no report
 	return d
 }
 

@@ -56,7 +56,7 @@ func trendWords(t trend.Trend) string {
 	return "between " + first + " and " + last + " there is no statistically significant change" + failed
 }
 
-// trendSources gives each file the letter that heads its columns of figures.
+// trendSources gives each file the letter that heads its columns of measurements.
 func trendSources(t trend.Trend) Section {
 	sources := Section{Columns: []Column{
 		{"", HeadingCell}, {"file", WordCell}, {"first run", WordCell}, {"runs", NumberCell}, {"counted", NumberCell}, {"not recovered", NumberCell},

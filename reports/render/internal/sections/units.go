@@ -95,7 +95,7 @@ func onHosts(hosts []string) string {
 
 func orUnknown(version string) string { return cmp.Or(version, "of unknown version") }
 
-// oneLine returns a text on one line, cut to a number of letters.
+// oneLine returns a text on one line, cut to a number of characters.
 func oneLine(text string, maxLength int) string {
 	return words.Clip(strings.Join(strings.Fields(text), " "), maxLength)
 }

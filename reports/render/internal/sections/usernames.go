@@ -104,7 +104,7 @@ func usedFetches(r reports.Report) []reports.Fetch {
 	}
 
 	offered := r.Fetches[0]
-	if r.Loss != nil && r.Loss.Cut > 0 { // the recovered data show which backup was restored
+	if r.Loss != nil && r.Loss.Cut > 0 { // the recovered data shows which backup was restored
 		for _, b := range slices.Backward(r.Backups) {
 			if b.Revision == r.Loss.Cut {
 				offered.Backup = b.Name

@@ -28,7 +28,7 @@ func Versions(all []reports.VersionTally, out Output) Result {
 	return Result{Sections: []Section{s}}
 }
 
-// exceptions lists the scenarios that did not hold or did not run on a version.
+// exceptions lists the scenarios that did not pass or did not run on a version.
 func (m versionMatrix) exceptions() Section {
 	s := Section{Columns: []Column{{"scenario", HeadingCell}, {"etcd", WordCell}, {"result", TextCell}}}
 	for _, name := range m.scenarios {

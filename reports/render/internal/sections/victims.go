@@ -24,7 +24,7 @@ func victimsTag(r reports.Report) string {
 	return " (" + r.WithHostNames(r.Victims.String()) + ")"
 }
 
-// leaderCell returns the leader before the strike, if the victims were varied.
+// leaderCell returns the leader before the fault, if the victims were varied.
 func leaderCell(r reports.Report) string {
 	if !isVaried(r) {
 		return ""
@@ -32,7 +32,7 @@ func leaderCell(r reports.Report) string {
 	return r.WithHostNames(r.Victims.Leader)
 }
 
-// notVaried says in one line which variations of a runbook's disaster were not tried, and which flags try them.
+// notVaried says in one line which variations of a runbook's disaster were not tested, and which flags try them.
 func notVaried(r reports.Report) string {
 	v := r.Victims
 	if v == nil || r.GameDay != nil || r.Complication != nil || r.Interruption != nil || endedWithoutApplication(r) {
@@ -113,7 +113,7 @@ func victimsSentence(drills []Outcome, unknown int) string {
 // subjectOf returns the user's name of the host that tells a drill's victims from the other choices.
 func subjectOf(o Outcome) string { return o.Report.WithHostNames(o.Report.Victims.Subject) }
 
-// subjectsByVerdict returns the subjects of the choices whose drills have all held, and of those with a violated drill.
+// subjectsByVerdict returns the subjects of the choices whose drills have all passed, and of those with a violated drill.
 func subjectsByVerdict(drills []Outcome) (held, violated []string) {
 	subjects := lists.Map(drills, subjectOf)
 	for _, subject := range slices.Compact(slices.Sorted(slices.Values(subjects))) {
