@@ -85,7 +85,8 @@ func prepareBirth(nodes []*node, founder *node, initial string) {
 	for _, change := range birth {
 		name, value, _ := strings.Cut(change, "=")
 		if at := slices.IndexFunc(nodes, func(n *node) bool { return n.config.Get(name) != value }); at >= 0 {
-			founder.notes = append(founder.notes, nodes[at].errorf(name, "to bootstrap the cluster, all members use %s for their first start only", change).Error())
+			founder.notes = append(founder.notes,
+				nodes[at].errorf(name, "to bootstrap the cluster, all members use %s for their first start only", change).Error())
 			for _, n := range nodes {
 				n.Birth = append(n.Birth, change)
 			}

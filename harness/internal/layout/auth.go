@@ -25,9 +25,11 @@ func (c *Cluster) readAuth(given settings, first *node) error {
 	case given.Auth == "" && len(given.Passwords) == 0:
 		return nil
 	case c.Kubernetes != nil:
-		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires etcd without authentication, as kubeadm sets it up", file), "omit --kubernetes"), "kubernetes")
+		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires etcd without authentication, as kubeadm sets it up", file), "omit --kubernetes"),
+			"kubernetes")
 	case given.Auth == byCertificate && !first.config.Bool("client-cert-auth"): // AuthInfoFromCtx in server/etcdserver/v3_server.go
-		return hint.Add(fmt.Errorf("%s: etcd cannot authenticate users by certificate, because %s does not set client-cert-auth", file, first.Hostname), "set `auth: %s`", byPassword)
+		return hint.Add(fmt.Errorf("%s: etcd cannot authenticate users by certificate, because %s does not set client-cert-auth", file, first.Hostname),
+			"set `auth: %s`", byPassword)
 	}
 	c.Auth = &Auth{Passwords: given.Passwords, ByCertificate: given.Auth == byCertificate}
 	return nil

@@ -116,7 +116,8 @@ func (c *Cluster) readBackupJob(given settings, nodes []*node, files []File) err
 		m.Idle = slices.DeleteFunc(m.Idle, func(unit string) bool { return unit == onHost.Service })
 	}
 	if c.Job == nil {
-		return hint.Add(fmt.Errorf("%s: %s is not among the files of any node", place, job.Name()), "copy the file, with its full path, into a node's directory or into all/")
+		return hint.Add(fmt.Errorf("%s: %s is not among the files of any node", place, job.Name()),
+			"copy the file, with its full path, into a node's directory or into all/")
 	}
 	return nil
 }
@@ -204,7 +205,8 @@ func (n *node) readJob(job *BackupJob, f File, place string) (h *HostJob, err er
 	h.Scripts = n.scriptsIn(commands)
 	for _, file := range append(slices.Clone(h.Scripts), f) {
 		if (file.isScript() || job.Cron != "") && file.text() != string(file.Content) {
-			return nil, hint.Add(fmt.Errorf("%s has Windows line endings or a byte order mark, so it would fail on a node", path.Join(n.cluster.Name, file.From)),
+			return nil, hint.Add(fmt.Errorf("%s has Windows line endings or a byte order mark, so it would fail on a node",
+				path.Join(n.cluster.Name, file.From)),
 				"copy the file from the node again, and do not let an editor or git's autocrlf convert it")
 		}
 	}
@@ -239,7 +241,8 @@ func (n *node) readCron(job *BackupJob, f File) (*HostJob, error) {
 	var neverStarted []string
 	for _, e := range entries {
 		if crontab.LongestInterval([]crontab.Entry{e}) == 0 {
-			neverStarted = append(neverStarted, fmt.Sprintf("%s: cron never starts this command, because the schedule %q never matches", c.place(f, e.Line), e.Schedule.Text))
+			neverStarted = append(neverStarted,
+				fmt.Sprintf("%s: cron never starts this command, because the schedule %q never matches", c.place(f, e.Line), e.Schedule.Text))
 		}
 	}
 	entries = crontab.Repeating(entries)
@@ -255,7 +258,8 @@ func (n *node) readCron(job *BackupJob, f File) (*HostJob, error) {
 		c.Notes = append(c.Notes, c.place(f, 1)+": the drill runs this file, but cron on Debian and Ubuntu ignores it, because its name contains a dot")
 	}
 	if !f.isScript() && !strings.HasSuffix(f.text(), "\n") {
-		return nil, hint.Add(fmt.Errorf("%s does not end in a newline, so cron would not run it", path.Join(c.Name, f.From)), "add a final newline, and check the file on your nodes too")
+		return nil, hint.Add(fmt.Errorf("%s does not end in a newline, so cron would not run it", path.Join(c.Name, f.From)),
+			"add a final newline, and check the file on your nodes too")
 	}
 	h := &HostJob{Entries: entries, Command: entries[0].Command, Place: c.place(f, entries[0].Line)}
 	for _, e := range entries {
@@ -272,7 +276,8 @@ func (n *node) checkWeekdays(f File, entries []crontab.Entry) error {
 		if !e.Schedule.NeedsCronie || n.System.Cron == Cronie {
 			continue
 		}
-		problem := fmt.Sprintf("%s: cron on Debian and Ubuntu skips the weekday range in %q, because it ends at 0 or sun", n.cluster.place(f, e.Line), e.Schedule.Text)
+		problem := fmt.Sprintf("%s: cron on Debian and Ubuntu skips the weekday range in %q, because it ends at 0 or sun", n.cluster.place(f, e.Line),
+			e.Schedule.Text)
 		if n.System.Cron == DebianCron {
 			return hint.Add(errors.New(problem), remedy)
 		}

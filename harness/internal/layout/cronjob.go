@@ -68,7 +68,8 @@ func (c *Cluster) readCronJob(job *BackupJob, files []File, place string) error 
 	errs := []error{unfit}
 	interval, err := crontab.IntervalOfCronJob(m.Schedule().Text())
 	if interval <= 0 {
-		errs = append(errs, fmt.Errorf("%s: the schedule %q would never start a job: %w", m.Schedule().Place(), words.Clip(m.Schedule().Text(), maxQuoted), cmp.Or(err, errNoMinute)))
+		errs = append(errs, fmt.Errorf("%s: the schedule %q would never start a job: %w", m.Schedule().Place(), words.Clip(m.Schedule().Text(), maxQuoted),
+			cmp.Or(err, errNoMinute)))
 	}
 	errs = append(errs, job.checkReferences(m), job.checkVolumes(m, place), job.checkFiles(m, place))
 
@@ -109,7 +110,8 @@ func (c *Cluster) readManifests(name string, files []File, place string) (object
 		}
 	}
 	if len(objects) == 0 {
-		return nil, hint.Add(fmt.Errorf("%s: there is no manifest in %s", place, path.Join(c.Name, name)), "cronjob must list files or directories inside the cluster directory, relative to %s", settingsFile)
+		return nil, hint.Add(fmt.Errorf("%s: there is no manifest in %s", place, path.Join(c.Name, name)),
+			"cronjob must list files or directories inside the cluster directory, relative to %s", settingsFile)
 	}
 	return objects, nil
 }
@@ -122,7 +124,8 @@ func (c *Cluster) chooseObjects(objects []jobmanifest.Object, place string) (m j
 		case o.Kind != "CronJob":
 			c.Notes = append(c.Notes, fmt.Sprintf("%s: the drill does not create %s objects", o.Top.Place(), words.Clip(o.Kind, maxQuoted)))
 		case m.CronJob.Kind != "":
-			return m, hint.Add(fmt.Errorf("%s: this is a second CronJob, after %s", o.Top.Place(), m.CronJob.Top.Place()), "specify only the CronJob that takes the backups")
+			return m, hint.Add(fmt.Errorf("%s: this is a second CronJob, after %s", o.Top.Place(), m.CronJob.Top.Place()),
+				"specify only the CronJob that takes the backups")
 		default:
 			m.CronJob = o
 		}
@@ -138,15 +141,18 @@ func (c *Cluster) checkCronJob(m jobmanifest.Manifests) error {
 	switch apiVersion := m.CronJob.Top.At("apiVersion"); {
 	case c.Supervisor != Kubelet:
 		return hint.Add(fmt.Errorf("%s is a Kubernetes CronJob, which a drill runs only if etcd is a static Pod", apiVersion.File),
-			"add a script with the job's commands to the node's files, using node paths for volumes, and set in %s: backup-job: {script: PATH, files: [DIRECTORY]}", settingsFile)
+			"add a script with the job's commands to the node's files, using node paths for volumes, "+
+				"then add this to %s: backup-job: {script: PATH, files: [DIRECTORY]}", settingsFile)
 	case apiVersion.Text() != "batch/v1":
-		return hint.Add(fmt.Errorf("%s: Kubernetes 1.25 and later have no CronJob in %q", apiVersion.Place(), words.Clip(apiVersion.Text(), maxQuoted)), "use batch/v1")
+		return hint.Add(fmt.Errorf("%s: Kubernetes 1.25 and later have no CronJob in %q", apiVersion.Place(), words.Clip(apiVersion.Text(), maxQuoted)),
+			"use batch/v1")
 	case len(m.Pod().At("containers").Items()) == 0:
 		return fmt.Errorf("%s: the CronJob has no spec.jobTemplate.spec.template.spec.containers", m.Pod().Place())
 	}
 	for _, name := range []jobmanifest.Value{m.Pod().At("nodeName"), m.Pod().At("nodeSelector", "kubernetes.io/hostname")} {
 		if name.Text() != "" && !slices.ContainsFunc(c.Members, func(node Member) bool { return strings.ToLower(node.Hostname) == name.Text() }) {
-			return hint.Add(fmt.Errorf("%s: no member runs on the node %q", name.Place(), words.Clip(name.Text(), maxQuoted)), "nodes are named after their directories, such as %s", c.Members[0].Hostname)
+			return hint.Add(fmt.Errorf("%s: no member runs on the node %q", name.Place(), words.Clip(name.Text(), maxQuoted)),
+				"nodes are named after their directories, such as %s", c.Members[0].Hostname)
 		}
 	}
 	return nil
@@ -180,7 +186,7 @@ var keysOfLocalVolumes = strings.Fields("name hostPath emptyDir configMap secret
 func (j *BackupJob) checkVolumes(m jobmanifest.Manifests, place string) error {
 	for _, name := range slices.Sorted(maps.Keys(j.Volumes)) {
 		if v, ok := m.Volume(name); !ok || slices.Contains(v.Keys(), "emptyDir") {
-			return fmt.Errorf("%s: the CronJob has no persistent volume %q", place, words.Clip(name, maxQuoted))
+			return fmt.Errorf("%s: the CronJob has no volume %q, or that volume is an emptyDir", place, words.Clip(name, maxQuoted))
 		}
 		if dir := path.Clean(j.Volumes[name]); !path.IsAbs(dir) || dir == "/" {
 			return fmt.Errorf("%s: the volume %s requires an absolute directory path, got %q", place, name, words.Clip(j.Volumes[name], maxQuoted))
@@ -199,7 +205,8 @@ func (j *BackupJob) checkVolumes(m jobmanifest.Manifests, place string) error {
 			continue
 		}
 		errs = append(errs, hint.Add(fmt.Errorf("%s: the drill has no storage for the volume %q", v.Place(), words.Clip(name, maxQuoted)),
-			"for network storage, set backup-job: volumes: {%s: /mnt/backups}; for node-local storage, add the claim and PersistentVolume to the manifests", words.Clip(name, maxQuoted)))
+			"for network storage, set backup-job: volumes: {%s: /mnt/backups}; for node-local storage, "+
+				"add the claim and PersistentVolume to the manifests", words.Clip(name, maxQuoted)))
 	}
 	return errors.Join(errs...)
 }
@@ -221,7 +228,8 @@ func (j *BackupJob) checkFiles(m jobmanifest.Manifests, place string) error {
 			return dir != "" && (strings.HasPrefix(dir+"/", location+"/") || strings.HasPrefix(location+"/", strings.TrimSuffix(dir, "/")+"/"))
 		}
 		if onNode[location] != "" && !slices.ContainsFunc(slices.Collect(maps.Values(onNode)), overlaps) {
-			return hint.Add(fmt.Errorf("%s: `files` lists %s, which is a path inside the container", place, location), "use the directory on the node, %s", onNode[location])
+			return hint.Add(fmt.Errorf("%s: `files` lists %s, which is a path inside the container", place, location),
+				"use the directory on the node, %s", onNode[location])
 		}
 	}
 	return nil

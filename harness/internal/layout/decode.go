@@ -30,7 +30,8 @@ func fitted(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	case kind == reflect.Struct || kind == reflect.Map:
 		return fittedMapping(key, n, t)
 	case n.Kind != yaml.ScalarNode:
-		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a single value here, not a list or mapping", n.Line, key), "quote values that contain a colon, bracket or brace")}
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a single value here, not a list or mapping", n.Line, key),
+			"quote values that contain a colon, bracket or brace")}
 	case n.Decode(reflect.New(t).Interface()) == nil && (kind != reflect.Int || n.ShortTag() == "!!int"):
 		return n, nil
 	}
@@ -44,7 +45,8 @@ func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Nod
 		items = []*yaml.Node{n}
 	}
 	if n.Kind == yaml.ScalarNode && n.Style == 0 && strings.ContainsAny(n.Value, ", ") {
-		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a list; %q looks like several values in one string", n.Line, key, words.Clip(n.Value, maxQuoted)), "write %s: [A, B]", key)}
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a list; %q looks like several values in one string", n.Line, key,
+			words.Clip(n.Value, maxQuoted)), "write %s: [A, B]", key)}
 	}
 	list = &yaml.Node{Kind: yaml.SequenceNode, Line: n.Line, Content: make([]*yaml.Node, len(items))}
 	for i, item := range items {
@@ -57,7 +59,8 @@ func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Nod
 
 func fittedMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	if n.Kind != yaml.MappingNode {
-		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a mapping of keys to values", n.Line, key), "write each entry as KEY: VALUE, with a space after the colon")}
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a mapping of keys to values", n.Line, key),
+			"write each entry as KEY: VALUE, with a space after the colon")}
 	}
 	mapping := &yaml.Node{Kind: yaml.MappingNode, Line: n.Line}
 	var errs []error

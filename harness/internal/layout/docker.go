@@ -128,7 +128,8 @@ func (d *inDocker) adopt() error {
 		return hint.Add(fmt.Errorf("%s: %s runs etcd, but a drill's hosts support only Docker", n.start, d.call.Engine),
 			"use docker in the copied files and the runbook; `firedrill rehearse` tests your backups without this change")
 	case strings.Contains(d.Image+d.Name+d.User, unknownOutput):
-		return hint.Add(fmt.Errorf("%s: cannot determine the container's image, name or user, because it depends on a program's output", n.start), "use a literal value in the copied file")
+		return hint.Add(fmt.Errorf("%s: cannot determine the container's image, name or user, because it depends on a program's output", n.start),
+			"use a literal value in the copied file")
 	case !isImageName(d.Image):
 		return fmt.Errorf("%s: %q is not a valid image name", n.start, d.Image)
 	}
@@ -176,7 +177,8 @@ func (d *inDocker) onHost(inside string) (string, error) {
 	best := d.mountOf(inside)
 	switch below := strings.TrimPrefix(inside, best.Inside); {
 	case best.Unsupported != "":
-		return inside, hint.Add(fmt.Errorf("%w: %s", errUnsupportedMount, best.Unsupported), "in the copied file, mount a file, a directory or a whole volume at that path")
+		return inside, hint.Add(fmt.Errorf("%w: %s", errUnsupportedMount, best.Unsupported),
+			"in the copied file, mount a file, a directory or a whole volume at that path")
 	case strings.Contains(best.Volume+best.HostPath, unknownOutput):
 		return inside, errors.New("whose volume cannot be determined, because it depends on a program's output")
 	case best.Volume != "":
@@ -186,7 +188,8 @@ func (d *inDocker) onHost(inside string) (string, error) {
 	case d.provisional:
 		return inside, nil
 	}
-	return inside, hint.Add(errors.New("which is not in a named volume or bind mount"), "such files are deleted with the container: mount a host directory or a named volume at that path")
+	return inside, hint.Add(errors.New("which is not in a named volume or bind mount"),
+		"such files are deleted with the container: mount a host directory or a named volume at that path")
 }
 
 // finish completes the member from the container's ports, mounts and images. It returns all configuration problems, not only
@@ -255,7 +258,8 @@ func (d *inDocker) reachClientPort() error {
 	n := d.node
 	open := d.openPorts(setting)
 	if len(open) == 0 {
-		return hint.Add(n.errorf(setting, "no client outside the container can reach etcd, because %s is %s", setting, n.config.Get(setting)), "configure etcd to listen on 0.0.0.0")
+		return hint.Add(n.errorf(setting, "no client outside the container can reach etcd, because %s is %s", setting, n.config.Get(setting)),
+			"configure etcd to listen on 0.0.0.0")
 	}
 	if d.isPublished(n.ClientURL, open) {
 		return nil
@@ -273,7 +277,8 @@ func (d *inDocker) checkPeerPort() error {
 	if len(n.peers()) < 2 || d.isPublished(n.PeerURL, d.openPorts("listen-peer-urls")) {
 		return nil
 	}
-	return hint.Add(n.errorf("initial-advertise-peer-urls", "the other members cannot reach %s, because no published port forwards it to %s", n.PeerURL, n.config.Get("listen-peer-urls")),
+	return hint.Add(n.errorf("initial-advertise-peer-urls",
+		"the other members cannot reach %s, because no published port forwards it to %s", n.PeerURL, n.config.Get("listen-peer-urls")),
 		"drills have no overlay network: in the copied file, publish the port and listen on 0.0.0.0, or use host networking")
 }
 

@@ -24,11 +24,13 @@ func (d *inDocker) checkKeys() error {
 func (d *inDocker) checkDataDir() error {
 	n := d.node
 	if root, f := n.dockerRoot(); root != path.Dir(DockerVolumes) && strings.HasPrefix(n.DataDir, DockerVolumes) {
-		return hint.Add(fmt.Errorf("%s: etcd's named volume is under %s, but in a drill it is under %s", n.cluster.place(f, f.lineOf("data-root")), root, DockerVolumes),
+		return hint.Add(fmt.Errorf("%s: etcd's named volume is under %s, but in a drill it is under %s", n.cluster.place(f, f.lineOf("data-root")), root,
+			DockerVolumes),
 			"remove data-root from the copied file; the runbook must then find the volume by name or with `docker volume inspect`")
 	}
 	if n.Unit == "" && strings.HasPrefix(n.DataDir, "/root/") && !strings.HasPrefix(d.caller.Dir+"/", "/root/") && !n.sourcesHave("/root/") {
-		return hint.Add(fmt.Errorf("%s: etcd's data is under ~ or $HOME, so its path depends on the user who creates the container", n.start), "use an absolute path in the copied file")
+		return hint.Add(fmt.Errorf("%s: etcd's data is under ~ or $HOME, so its path depends on the user who creates the container", n.start),
+			"use an absolute path in the copied file")
 	}
 	return nil
 }

@@ -40,7 +40,8 @@ func (d *inDocker) planServices() error {
 			}
 			n.cluster.warn(Warning{
 				Problem: "the drill does not start the service", Subject: s.Service + " (" + why + ")", Place: n.cluster.place(f, s.Line),
-				Hint: "a runbook that starts this service cannot be evaluated: provide its image, or change or remove the service in the copied file", Departs: true,
+				Hint:    "a runbook that starts this service cannot be evaluated: provide its image, or change or remove the service in the copied file",
+				Departs: true,
 			})
 			continue
 		}

@@ -127,7 +127,8 @@ func (n *node) adoptContainer() error {
 			}
 			names = append(names, name)
 		}
-		err := fmt.Errorf("%s: %s runs %d members (%s), but a drill supports only one member per host", etcds[len(etcds)-1].place(), n.Hostname, len(etcds), strings.Join(names, ", "))
+		err := fmt.Errorf("%s: %s runs %d members (%s), but a drill supports only one member per host", etcds[len(etcds)-1].place(), n.Hostname,
+			len(etcds), strings.Join(names, ", "))
 		err = hint.Add(err, "give each member its own node and publish its ports, as in `firedrill cluster new DIR --from docker`; `firedrill rehearse` tests your backups as they are")
 		return errors.Join(err, etcds[0].checkKeys())
 	}
@@ -190,7 +191,8 @@ func (files composeFiles) read(n *node) error {
 	}
 	if !n.created.mayHaveEtcd() {
 		return hint.Add(fmt.Errorf("%s: no service appears to run etcd", n.start),
-			"a service's name, image or command must be etcd, and `include` is ignored; for profiles or other files, set `docker-start:` in %s to the Compose command", settingsFile)
+			"a service's name, image or command must be etcd, and firedrill does not follow `include`; for profiles or other files, "+
+				"set `docker-start:` in %s to the Compose command", settingsFile)
 	}
 	if err := n.adoptContainer(); err != nil {
 		return err

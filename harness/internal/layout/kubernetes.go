@@ -76,11 +76,14 @@ func (n *node) readControlPlane() error {
 	case n.cluster.Kubernetes == nil:
 		return nil
 	case n.pod == nil:
-		return refusal.Of(hint.Add(fmt.Errorf("--kubernetes does not support etcd under systemd, but %s runs etcd as %s", n.Hostname, n.Unit), withoutKubernetes), "kubernetes")
+		return refusal.Of(hint.Add(fmt.Errorf("--kubernetes does not support etcd under systemd, but %s runs etcd as %s", n.Hostname, n.Unit),
+			withoutKubernetes), "kubernetes")
 	case path.Dir(n.Manifest) != path.Dir(harness.ManifestPath):
-		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires the static Pods to be in %s", n.start, path.Dir(harness.ManifestPath)), withoutKubernetes), "kubernetes")
+		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires the static Pods to be in %s", n.start, path.Dir(harness.ManifestPath)),
+			withoutKubernetes), "kubernetes")
 	case n.TLS.Cert != CertificatesDir+"/etcd/server.crt":
-		return refusal.Of(hint.Add(n.errorf("cert-file", "--kubernetes requires etcd to use kubeadm's certificates in %s/etcd", CertificatesDir), withoutKubernetes), "kubernetes")
+		return refusal.Of(hint.Add(n.errorf("cert-file", "--kubernetes requires etcd to use kubeadm's certificates in %s/etcd", CertificatesDir),
+			withoutKubernetes), "kubernetes")
 	}
 	n.Components = map[string]string{}
 	for _, f := range n.Files {
@@ -108,11 +111,14 @@ func (n *node) readContainer(f File, c podContainer) error {
 	case !isEtcd && !slices.Contains(Components, program):
 		n.notes = append(n.notes, fmt.Sprintf("the container %s will not run, because the nodes lack its image %s", c.Name, c.Image))
 	case c.isAlwaysPulled():
-		return hint.Add(fmt.Errorf("%s: the kubelet would pull %s, but a drill has no registry", at("image"), c.Image), "set imagePullPolicy: IfNotPresent in the copied file")
+		return hint.Add(fmt.Errorf("%s: the kubelet would pull %s, but a drill has no registry", at("image"), c.Image),
+			"set imagePullPolicy: IfNotPresent in the copied file")
 	case isEtcd && (program != "etcd" || n.config.File != ""):
-		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires etcd as the container's command, without a script or a configuration file", n.start), withoutKubernetes), "kubernetes")
+		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires etcd as the container's command, without a script or a configuration file",
+			n.start), withoutKubernetes), "kubernetes")
 	case program == Components[0] && port != "" && port != APIServerPort:
-		return hint.Add(fmt.Errorf("%s: the API server uses the unsupported port %s", at("--secure-port"), port), "change the port to %s in the copied file, including the probes", APIServerPort)
+		return hint.Add(fmt.Errorf("%s: the API server uses the unsupported port %s", at("--secure-port"), port),
+			"change the port to %s in the copied file, including the probes", APIServerPort)
 	case !isEtcd:
 		k := n.cluster.Kubernetes
 		n.Components[program] = c.Image

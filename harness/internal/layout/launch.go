@@ -61,7 +61,8 @@ func (n *node) findEtcd(given settings) error {
 // noteImage notes that the tag of etcd's image has no effect.
 func (n *node) noteImage(owner string) {
 	if strings.ContainsAny(path.Base(n.Image), ":@") {
-		n.notes = append(n.notes, fmt.Sprintf("the %s specifies the image %s, but only --etcd-version, --image or --etcd-bin selects the drill's etcd", owner, n.Image))
+		n.notes = append(n.notes, fmt.Sprintf("the %s specifies the image %s, but only --etcd-version, --image or --etcd-bin selects the drill's etcd",
+			owner, n.Image))
 	}
 }
 
@@ -92,7 +93,8 @@ func (n *node) readPod(name string) error {
 func (n *node) use(name string) (File, error) {
 	f, ok := n.file(name)
 	if !ok {
-		return f, hint.Add(fmt.Errorf("%s is missing", path.Join(n.cluster.Name, n.Hostname, name)), "copy the file from the node; files that contain a private key are ignored")
+		return f, hint.Add(fmt.Errorf("%s is missing", path.Join(n.cluster.Name, n.Hostname, name)),
+			"copy the file from the node; files that contain a private key are ignored")
 	}
 	if !slices.Contains(n.Sources, f.From) {
 		n.sources = append(n.sources, f)

@@ -43,10 +43,12 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 	}
 	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || (err == nil && !info.IsDir()) {
 		return nil, hint.Add(fmt.Errorf("the cluster %q is neither built in nor a directory", name),
-			"use %s, or a directory with your nodes' files; create one with `firedrill cluster import HOST…` or `firedrill cluster new DIR`", strings.Join(Builtins, " or "))
+			"use %s, or a directory with your nodes' files; create one with `firedrill cluster import HOST…` or `firedrill cluster new DIR`",
+			strings.Join(Builtins, " or "))
 	}
 	if len(etcdArgs) > 0 {
-		return nil, refusal.Of(hint.Add(fmt.Errorf("cannot pass the etcd flag %s: etcd's settings come from the files in %s", etcdArgs[0], name), "set it in those files"), "etcd-arg")
+		return nil, refusal.Of(hint.Add(fmt.Errorf("cannot pass the etcd flag %s: etcd's settings come from the files in %s", etcdArgs[0], name),
+			"set it in those files"), "etcd-arg")
 	}
 	c.Engine = v.Engine
 	files, err := c.list()
@@ -54,7 +56,8 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 		return nil, err
 	}
 	if c, err = c.read(files); err == nil && members != 0 && members != len(c.Members) {
-		return nil, refusal.Of(hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members), "pass --members %d", len(c.Members)), "members")
+		return nil, refusal.Of(hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members),
+			"pass --members %d", len(c.Members)), "members")
 	}
 	return c, err
 }
@@ -144,7 +147,8 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	for _, n := range nodes {
 		c.Supervisor = nodes[0].Supervisor()
 		if n.Supervisor() != c.Supervisor {
-			return nil, obstacles.endWith(n.errorf("", "all members must run etcd the same way, but found %s on %s and %s on %s", n.Supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname))
+			return nil, obstacles.endWith(n.errorf("",
+				"all members must run etcd the same way, but found %s on %s and %s on %s", n.Supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname))
 		}
 		n.chooseFiles()
 		n.chooseServices(given)

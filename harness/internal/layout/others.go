@@ -65,7 +65,8 @@ func readNodes(all []*node, given settings) (members, others []*node, err error)
 	case len(members) == 0:
 		return nil, nil, errors.New(path.Join(name, settingsFile) + ": every node has `etcd: false`")
 	case len(others) > maxOthers:
-		return nil, nil, hint.Add(fmt.Errorf("%s has %d nodes without etcd, but the limit is %d", name, len(others), maxOthers), "keep only a few nodes of each kind")
+		return nil, nil, hint.Add(fmt.Errorf("%s has %d nodes without etcd, but the limit is %d", name, len(others), maxOthers),
+			"keep only a few nodes of each kind")
 	}
 	return members, others, errors.Join(errs...)
 }

@@ -65,7 +65,8 @@ func (noSource) isAbsent(*node) bool { return true }
 
 func (noSource) read(n *node) error {
 	return hint.Add(fmt.Errorf("%s has neither etcd.service nor %s, nor a Compose file with etcd", path.Join(n.cluster.Name, n.Hostname), harness.ManifestPath),
-		"copy the files listed by `systemctl cat etcd`, with their paths; or set `unit:`, `manifest:` or `docker-start:` (a `docker run` script) in %s", settingsFile)
+		"copy the files listed by `systemctl cat etcd`, with their paths; or set `unit:`, `manifest:` or `docker-start:` (a `docker run` script) in %s",
+		settingsFile)
 }
 
 type unitSource struct {

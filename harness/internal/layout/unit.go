@@ -110,7 +110,8 @@ func (n *node) readUnit(unit string) error {
 		return err
 	}
 	if count := len(s["ExecStart"]); count != 1 && (count == 0 || s.last("Type").value != "oneshot") {
-		return fmt.Errorf("%s: an etcd unit requires exactly one ExecStart=, but %s has %d", cmp.Or(s.last("ExecStart").place, n.cluster.place(n.sources[0], 1)), unit, count)
+		return fmt.Errorf("%s: an etcd unit requires exactly one ExecStart=, but %s has %d",
+			cmp.Or(s.last("ExecStart").place, n.cluster.place(n.sources[0], 1)), unit, count)
 	}
 	return n.readStart(env)
 }

@@ -72,7 +72,8 @@ func (n *node) checkNeeds() error {
 		note(by, "only this line starts %s at boot, so its own unit must be enabled, for example by the Dockerfile", n.Unit)
 		return nil
 	}
-	return hint.Add(fmt.Errorf("%s: %s cannot be enabled, because it has no WantedBy= in an [Install] section", n.cluster.place(n.sources[0], n.sources[0].lineOf("[Install]")), n.Unit),
+	return hint.Add(fmt.Errorf("%s: %s cannot be enabled, because it has no WantedBy= in an [Install] section",
+		n.cluster.place(n.sources[0], n.sources[0].lineOf("[Install]")), n.Unit),
 		"a drill requires etcd to start at boot: add [Install] with WantedBy=multi-user.target, in the unit or in a drop-in")
 }
 

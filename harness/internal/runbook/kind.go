@@ -75,7 +75,8 @@ func (r *Runbook) refusePageOptions() error {
 	if o := r.Options; len(o.Set) == 0 && o.Section == "" && !o.BareBlocks && !o.FollowText {
 		return nil
 	}
-	err := hint.Add(fmt.Errorf("--set, --section, --bare-blocks and --follow-text require a Markdown runbook, but %s is a %s", r.Name, r.Kind), "use --arg to pass an argument to the runbook")
+	err := hint.Add(fmt.Errorf("--set, --section, --bare-blocks and --follow-text require a Markdown runbook, but %s is a %s", r.Name, r.Kind),
+		"use --arg to pass an argument to the runbook")
 	return refusal.Of(err, "set", "section", "bare-blocks", "follow-text")
 }
 

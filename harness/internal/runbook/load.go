@@ -73,7 +73,8 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook
 	if info, err := os.Stat(file); err != nil {
 		return nil, fmt.Errorf("read the runbook: %w", err)
 	} else if !info.Mode().IsRegular() {
-		return nil, hint.Add(fmt.Errorf("the runbook %s is not a regular file", file), "specify a script, playbook or Markdown file; its directory is copied with it")
+		return nil, hint.Add(fmt.Errorf("the runbook %s is not a regular file", file),
+			"specify a script, playbook or Markdown file; its directory is copied with it")
 	}
 	if err = errors.Join(refusal.Of(checkEnvironment(o.Env), "env"), checkFilledIn(o), checkPlaceholders(o)); err != nil {
 		return nil, err
@@ -128,7 +129,8 @@ func checkFilledIn(o Options) error {
 		return nil
 	}
 	first, _, _ := strings.Cut(strings.TrimPrefix(open[0], "--"), " ")
-	return refusal.Of(hint.Add(fmt.Errorf("the placeholder %s is still in %s", page.FillIn, words.And(open)), "replace the placeholder with your value, or omit the flag"), first)
+	return refusal.Of(hint.Add(fmt.Errorf("the placeholder %s is still in %s", page.FillIn, words.And(open)),
+		"replace the placeholder with your value, or omit the flag"), first)
 }
 
 // LineAt returns the source line at a location such as "restore.sh:12", with its continuation lines. It returns "" for an

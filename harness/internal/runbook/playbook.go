@@ -21,7 +21,8 @@ func (p *Playbook) read(r *Runbook, _ *layout.Cluster) error {
 		return err
 	}
 	if r.Options.On != "" {
-		return refusal.Of(hint.Add(fmt.Errorf("--on requires a script or Markdown runbook, but %s is a playbook", r.Name), "omit --on: each play specifies its own hosts"), "on")
+		return refusal.Of(hint.Add(fmt.Errorf("--on requires a script or Markdown runbook, but %s is a playbook", r.Name),
+			"omit --on: each play specifies its own hosts"), "on")
 	}
 	p.Argv = []string{"ansible-playbook", r.command()}
 	return nil

@@ -29,7 +29,8 @@ func (r *Runbook) findProject(omit []string) error {
 		return nil
 	}
 	if name := r.Neighbour(); name != "" {
-		r.Files.Note = fmt.Sprintf("the runbook runs from its own directory, because it refers to %s there; override this with --project-root %s", name, words.Quote(root))
+		r.Files.Note = fmt.Sprintf("the runbook runs from its own directory, because it refers to %s there; override this with --project-root %s", name,
+			words.Quote(root))
 	} else if err := r.widen(root, omit); err != nil {
 		r.Files.Note = "only the runbook's own directory is copied: " + words.FirstLine(err.Error())
 	}

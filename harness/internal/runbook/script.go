@@ -24,7 +24,8 @@ func (s *Script) read(r *Runbook, _ *layout.Cluster) (err error) {
 		return err
 	}
 	if slices.Contains(otherDocuments, strings.ToLower(path.Ext(r.Name))) && !strings.HasPrefix(r.Source, "#!") {
-		return hint.Add(fmt.Errorf("%s is in an unsupported document format: only Markdown is supported", r.Name), "convert it to a .md file, for example with pandoc")
+		return hint.Add(fmt.Errorf("%s is in an unsupported document format: only Markdown is supported", r.Name),
+			"convert it to a .md file, for example with pandoc")
 	}
 	if s.Argv, err = commandOf(r.Name, r.Source); err != nil {
 		return err

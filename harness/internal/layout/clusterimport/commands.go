@@ -30,9 +30,10 @@ var (
 	listProcesses  = command{line: "pgrep -l '^etcd'", purpose: "etcd's processes"}
 	showCgroup     = command{line: "cat /proc/<PID>/cgroup", purpose: "the unit or container of an etcd process"}
 	listUnits      = command{line: "systemctl list-units --all --full --plain --no-legend --type=service", purpose: "the units of etcd and Kubernetes"}
-	showUnit       = command{line: "systemctl show -p LoadState,NeedDaemonReload,DropInPaths,RequiredBy,BoundBy,ConsistsOf -- <UNIT>", purpose: "etcd's unit, and the units that stop with it"}
-	listReadable   = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
-	showVersion    = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if the server does not respond"}
+	showUnit       = command{line: "systemctl show -p LoadState,NeedDaemonReload,DropInPaths,RequiredBy,BoundBy,ConsistsOf -- <UNIT>",
+		purpose: "etcd's unit, and the units that stop with it"}
+	listReadable = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
+	showVersion  = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if the server does not respond"}
 
 	listUsers       = command{line: "cut -d: -f1 /etc/passwd", purpose: "the names of the local users"}
 	showPath        = command{line: "printenv PATH", purpose: "the PATH of the ssh user"}

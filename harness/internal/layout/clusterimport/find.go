@@ -119,4 +119,5 @@ func (n *node) staticPods() (found []supervised) {
 	return found
 }
 
-var errNoEtcd = hint.Add(errors.New("no etcd unit or static Pod was found on these hosts"), nameEtcd+"; a Docker container is found only if it is running and the ssh user can inspect it")
+var errNoEtcd = hint.Add(errors.New("no etcd unit or static Pod was found on these hosts"),
+	nameEtcd+"; a Docker container is found only if it is running and the ssh user can inspect it")

@@ -76,7 +76,8 @@ func (n *node) identify(host string) {
 	n.hostname = n.shell.need(showName).text()
 	n.user = n.shell.need(showUser).text()
 	if !layout.IsNodeName(n.hostname) {
-		n.shell.fail(hint.Add(fmt.Errorf("the host name %q cannot be used in a drill", n.hostname), "copy the host's files manually; `firedrill cluster new DIR` writes an example"))
+		n.shell.fail(hint.Add(fmt.Errorf("the host name %q cannot be used in a drill", n.hostname),
+			"copy the host's files manually; `firedrill cluster new DIR` writes an example"))
 	}
 	typed := host[strings.LastIndex(host, "@")+1:]
 	if u, err := url.Parse(host); err == nil && u.Scheme == "ssh" {

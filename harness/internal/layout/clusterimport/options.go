@@ -38,7 +38,8 @@ var destination = lazyregexp.New(`^(ssh://)?[\w\[:][\w.@:%+\\\[\]-]*$`)
 func (o Options) checked() (Options, error) {
 	for _, host := range o.Hosts {
 		if !destination.MatchString(host) {
-			return o, hint.Add(fmt.Errorf("%q is not a valid host", host), "use HOST or USER@HOST; for `firedrill cluster import`, separate hosts with spaces and pass the directory with --dir")
+			return o, hint.Add(fmt.Errorf("%q is not a valid host", host),
+				"use HOST or USER@HOST; for `firedrill cluster import`, separate hosts with spaces and pass the directory with --dir")
 		}
 	}
 	if o.Unit != "" {
@@ -58,7 +59,8 @@ func (o Options) checked() (Options, error) {
 	}
 	for _, name := range o.Add {
 		if _, err := path.Match(name, ""); err != nil || (!isPath(name) && !unitName.MatchString(name)) {
-			return o, hint.Add(fmt.Errorf("--add %q is neither the absolute path of a file nor a unit", name), "for example: /opt/etcd/restore, '/opt/etcd/*' or haproxy.service")
+			return o, hint.Add(fmt.Errorf("--add %q is neither the absolute path of a file nor a unit", name),
+				"for example: /opt/etcd/restore, '/opt/etcd/*' or haproxy.service")
 		}
 	}
 	o.Dir = filepath.Clean(o.Dir)

@@ -55,9 +55,11 @@ func Run(ctx context.Context, o Options) (string, error) {
 	text := describe(nodes) + listSuspects(nodes)
 	cluster, err := load(o.Dir, members)
 	if err != nil {
-		return harness.Printable(text), hint.Add(fmt.Errorf("%s was written, but a drill cannot use it yet: %w", o.Dir, err), "fix the files, then check them with: %s", next)
+		return harness.Printable(text), hint.Add(fmt.Errorf("%s was written, but a drill cannot use it yet: %w", o.Dir, err),
+			"fix the files, then check them with: %s", next)
 	}
-	text += fmt.Sprintf("\nwrote %s, with %s. Review the files for secrets before you share them.\n", words.Quote(o.Dir), words.Count(len(cluster.Members), "member"))
+	text += fmt.Sprintf("\nwrote %s, with %s. Review the files for secrets before you share them.\n", words.Quote(o.Dir),
+		words.Count(len(cluster.Members), "member"))
 	text += forgotten(members)
 	if o.Backup == "" {
 		text += fmt.Sprintf("A drill puts the backup at %s; set `backup` in %s to use another path.\n", cluster.Backup, settingsFile)

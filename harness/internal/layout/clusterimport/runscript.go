@@ -39,7 +39,8 @@ func (n *node) addRunScript(c container) string {
 	}
 	text := "#!/bin/sh\n# `firedrill cluster import` wrote this script from `docker inspect`.\n" + strings.Join(all[0].runLines(c.name), " \\\n    ") + "\n"
 	if userdir.HasPrivateKey([]byte(text)) {
-		n.shell.fail(hint.Add(fmt.Errorf("the settings of the container %s contain a private key", c.name), "write the `docker run` command manually, without the key"))
+		n.shell.fail(hint.Add(fmt.Errorf("the settings of the container %s contain a private key", c.name),
+			"write the `docker run` command manually, without the key"))
 		return ""
 	}
 	n.files[runScript] = redacted(runScript, 0o755, text)

@@ -41,7 +41,8 @@ func listSuspects(nodes []*node) string {
 		return ""
 	}
 	var text strings.Builder
-	fmt.Fprintf(&text, "\nThese lines may still contain secrets. Review them, and replace each secret with %s before you commit the files:\n", password.Redacted)
+	fmt.Fprintf(&text, "\nThese lines may still contain secrets. Review them, and replace each secret with %s before you commit the files:\n",
+		password.Redacted)
 	for _, name := range sortedKeys(hosts) {
 		for _, line := range slices.Sorted(maps.Keys(hosts[name])) {
 			fmt.Fprintf(&text, "  %s: %s:%d\n", strings.Join(hosts[name][line], ", "), name, line)

@@ -79,7 +79,7 @@ func login(ctx context.Context, host string, o Options) (*shell, error) {
 	}
 	if _, err := s.exchange(":", loginTimeout); err != nil { // discards any greeting that the user's profile prints
 		s.close()
-		return nil, hint.Add(fmt.Errorf("log in: %w (ssh: %s)", err, s.ssh.ProcessState),
+		return nil, hint.Add(fmt.Errorf("cannot log in: %w (ssh: %s)", err, s.ssh.ProcessState),
 			"check that `ssh %s true` works; use USER@HOST for another user, and pass options with --ssh-arg", words.Quote(host))
 	}
 	return s, nil
@@ -208,7 +208,8 @@ func (s *shell) need(c command, values ...string) answer {
 	}
 	err := fmt.Errorf("`%s` failed with exit status %s: %s", line, a.status, words.LastLine(a.complaint))
 	if strings.HasPrefix(line, sudo) {
-		err = hint.Add(err, "the ssh user cannot read this path: log in as root, or as a user who can sudo without a password or terminal; --dry-run lists the commands")
+		err = hint.Add(err, "the ssh user cannot read this path: log in as root, or as a user who can sudo without a password or terminal; "+
+			"--dry-run lists the commands")
 	}
 	s.fail(err)
 	return answer{}

@@ -131,7 +131,8 @@ func (n *node) noteTools(tools []string) {
 	}
 	for _, tool := range []string{"etcdctl", "etcdutl"} {
 		if !onPath(tool) {
-			n.note("%s is not on the PATH, so it will not be on the PATH in a drill; to change this, set system.tools and system.path in %s", tool, settingsFile)
+			n.note("%s is not on the PATH, so it will not be on the PATH in a drill; to change this, set system.tools and system.path in %s", tool,
+				settingsFile)
 		}
 	}
 }

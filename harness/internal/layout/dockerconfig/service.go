@@ -225,7 +225,8 @@ func (s *service) addVariables(item *yaml.Node) {
 func (s *service) addMount(m Mount) (err error) {
 	if m.Volume != "" {
 		if device := s.project.last("volumes", m.Volume, "driver_opts", "device").Value; path.IsAbs(device) {
-			m = Mount{Inside: m.Inside, HostPath: path.Clean(device), MustExist: true, Unsupported: m.Unsupported} // the volume is an alias for this host directory
+			// The volume is an alias for this host directory.
+			m = Mount{Inside: m.Inside, HostPath: path.Clean(device), MustExist: true, Unsupported: m.Unsupported}
 		} else if m.Volume, err = s.project.volumeName(m.Volume); err != nil {
 			return err
 		}

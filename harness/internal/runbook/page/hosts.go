@@ -34,7 +34,8 @@ func (n needs) proposeHosts(logins []Excerpt) {
 		if host.Text == "etcd" {
 			f = Flag{} // --set etcd=... would also rename etcd's programs and files
 		}
-		n.page.proposeFlag(host.Line, "the cluster has no host", host.Text, "use --set NAME=HOST to replace a host name; the cluster's hosts are "+n.memberNames(), f)
+		n.page.proposeFlag(host.Line, "the cluster has no host", host.Text,
+			"use --set NAME=HOST to replace a host name; the cluster's hosts are "+n.memberNames(), f)
 	}
 }
 
@@ -140,7 +141,8 @@ func (n needs) warnOfMovedPrompts() {
 		host := c.line.prompt.host
 		followsOn := c.line.mark.on == "" && c.shell.On == n.options.On
 		if followsOn && n.options.Host(host) != "" && !n.options.isSame(host, c.shell.On) {
-			n.page.propose(c.line.number, "--on also overrides the host for commands whose prompt shows", host, "to run them on that host, put <!-- firedrill: on="+host+" --> before their block")
+			n.page.propose(c.line.number, "--on also overrides the host for commands whose prompt shows", host,
+				"to run them on that host, put <!-- firedrill: on="+host+" --> before their block")
 		}
 	}
 }

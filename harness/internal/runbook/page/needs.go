@@ -60,7 +60,8 @@ func (n needs) proposeValues() {
 	p, v := n.page, n.values
 	for _, key := range slices.Sorted(maps.Keys(v.set)) {
 		if !v.used[key] {
-			p.refusals = append(p.refusals, fmt.Errorf("--set %s matches nothing: no step of %s contains <%s>, with or without the angle brackets", key, v.page, key))
+			p.refusals = append(p.refusals, fmt.Errorf("--set %s matches nothing: no step of %s contains <%s>, with or without the angle brackets", key,
+				v.page, key))
 		}
 	}
 	for _, m := range v.missing {

@@ -97,7 +97,8 @@ func (p *Page) applyPauses(pauses []pause, follow bool) {
 		if follow {
 			one.before.pause = one.length()
 		} else {
-			p.proposeFlag(one.words.Line, "the drill ignores the instruction to wait:", one.words.Text, "add --follow-text, or a command that waits", followText)
+			p.proposeFlag(one.words.Line, "the drill ignores the instruction to wait:", one.words.Text,
+				"add --follow-text, or a command that waits", followText)
 		}
 	}
 }

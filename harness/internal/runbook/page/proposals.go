@@ -87,7 +87,8 @@ func (p *Page) proposeForLines(lines []line) {
 	}
 	for _, c := range shellscan.Calls(textOf(lines)) {
 		if c.Is(shellscan.OpensShell) && c.Container != "" {
-			p.propose(lines[0].number+c.Line-1, "later lines do not run in the container shell opened by", c.Text, "use a separate exec for each command, or skip this line to run the commands on the host")
+			p.propose(lines[0].number+c.Line-1, "later lines do not run in the container shell opened by", c.Text,
+				"use a separate exec for each command, or skip this line to run the commands on the host")
 		}
 	}
 }
@@ -104,7 +105,8 @@ func (p *Page) proposeDirections(directions []direction, o Options) {
 		switch {
 		case !elsewhere:
 		case d.first == 0:
-			p.proposeFlag(d.words.Line, "the drill ignores text that says where to run commands:", d.words.Text, "add --follow-text, or put <!-- firedrill: on=HOST --> before each block", followText)
+			p.proposeFlag(d.words.Line, "the drill ignores text that says where to run commands:", d.words.Text,
+				"add --follow-text, or put <!-- firedrill: on=HOST --> before each block", followText)
 		default:
 			remedy := fmt.Sprintf("put <!-- firedrill: lines=%d-%d on=%s --> before the block, or add --follow-text", d.first, d.first+len(d.lines)-1, d.place)
 			p.proposeFlag(d.words.Line, "the drill ignores a comment that says where to run commands:", d.words.Text, remedy, followText)

@@ -25,7 +25,8 @@ func inSections(name string, blocks []block, headings []heading, sections []stri
 			return nil, nil, err
 		}
 		if lineRange.MatchString(section) && !slices.ContainsFunc(blocks, func(b block) bool { return from <= b.line && b.line < to }) {
-			return nil, nil, hint.Add(fmt.Errorf("%s has no code block left to select in lines %s", name, section), "if the runbook was edited, update --section")
+			return nil, nil, hint.Add(fmt.Errorf("%s has no code block left to select in lines %s", name, section),
+				"if the runbook was edited, update --section")
 		}
 		outside = nil
 		for _, b := range blocks {
@@ -49,7 +50,8 @@ func bounds(name string, headings []heading, section string) (from, to int, err 
 		titles = append(titles, fmt.Sprintf("%q", h.title))
 		switch match := letters(h.title) == letters(section); {
 		case match && found.line != 0:
-			return 0, 0, hint.Add(fmt.Errorf("%s:%d: the heading %q also appears on line %d", name, h.line, h.title, found.line), "rename one of the headings, or select the parent section")
+			return 0, 0, hint.Add(fmt.Errorf("%s:%d: the heading %q also appears on line %d", name, h.line, h.title, found.line),
+				"rename one of the headings, or select the parent section")
 		case match:
 			found = h
 		case h.level <= found.level:

@@ -155,7 +155,8 @@ func (t *typist) partOf(e entry, shell Shell) (part Part, err error) {
 		return part, hint.Add(fmt.Errorf("the Markdown runbook has more than %d commands", maxEntries), "select a part with --section")
 	}
 	if inner := e.innerMark(); inner != 0 {
-		return part, hint.Add(fmt.Errorf("an annotation refers to line %d, which is in the middle of this command", inner), "start the annotation's range at the command's first line")
+		return part, hint.Add(fmt.Errorf("an annotation refers to line %d, which is in the middle of this command", inner),
+			"start the annotation's range at the command's first line")
 	}
 	part = Part{Line: e.lines[0].number, Text: e.text, Rule: e.first.mark.rule, Pause: e.first.pause, purpose: shellscan.PurposeOf(e.calls)}
 	if shellscan.OnlyWatches(e.calls) {
@@ -205,7 +206,8 @@ func (t *typist) expand(text string) string {
 // logIn opens a shell from another one.
 func (t *typist) logIn(e entry, l shellscan.Login, from Shell) (*Login, error) {
 	if !e.isOneCommand() {
-		return nil, hint.Add(errors.New("the line opens a shell, and its other commands would not run in that shell"), "put the command that opens the shell on its own line")
+		return nil, hint.Add(errors.New("the line opens a shell, and its other commands would not run in that shell"),
+			"put the command that opens the shell on its own line")
 	}
 	t.logins++
 	to := Shell{On: from.On, Login: t.logins, User: cmp.Or(l.User, from.User)}

@@ -149,10 +149,13 @@ func (s *scanner) record(file *shellscan.Script, line int, reason string) {
 	s.found.Risks = append(s.found.Risks, Risk{File: file.Path, Line: line, Command: shown, Reason: reason})
 }
 
-// Kind returns "a page" or "a playbook" for a runbook that is one by its name or its #! line, and otherwise "".
+// Kind returns "a Markdown runbook" or "a playbook" if the file name or #! line identifies one, and otherwise "".
 func Kind(path string) string {
 	text, _ := new(scanner).Read(path) // if the file is unreadable, its name may still identify the kind
 	kind := runbook.KindOf(path)
+	if _, isPage := kind.(*runbook.Page); isPage {
+		return "a Markdown runbook"
+	}
 	if _, isScript := kind.(*runbook.Script); !isScript {
 		return "a " + kind.String()
 	}

@@ -53,7 +53,7 @@ func (s *scanner) search(file *shellscan.Script) {
 		}
 		for _, path := range etcdPaths {
 			if !calls && strings.Contains(line, path) {
-				s.record(file, i+1, "refers to this machine's "+path)
+				s.record(file, i+1, "the line refers to this machine's "+path)
 			}
 		}
 	}
