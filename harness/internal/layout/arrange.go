@@ -50,7 +50,7 @@ func arrange(nodes, others []*node) error {
 		}
 	}
 	nameHosts(nodes, others)
-	prepareBirth(nodes, founder, initial)
+	prepareBootstrap(nodes, founder, initial)
 	return checkNames(slices.Concat(nodes, others))
 }
 
@@ -79,8 +79,8 @@ func checkNames(nodes []*node) error {
 	return nil
 }
 
-// prepareBirth sets Member.Birth to the overrides needed to bootstrap a new cluster, if the nodes' own settings cannot do so.
-func prepareBirth(nodes []*node, founder *node, initial string) {
+// prepareBootstrap sets Member.Birth to the overrides needed to bootstrap a new cluster, if the nodes' own settings cannot do so.
+func prepareBootstrap(nodes []*node, founder *node, initial string) {
 	birth := []string{"initial-cluster-state=new", "initial-cluster=" + initial, "initial-cluster-token=" + founder.config.Get("initial-cluster-token")}
 	for _, change := range birth {
 		name, value, _ := strings.Cut(change, "=")

@@ -30,8 +30,8 @@ func (c *Cluster) SuppliesCredentials() bool {
 	return slices.ContainsFunc(c.Job.Files, harness.InS3) && !c.Job.InKubernetes.Manifests.SetsVariable("AWS_ACCESS_KEY_ID")
 }
 
-// besideCronJob lists the kinds of Kubernetes objects that a drill creates along with the CronJob.
-var besideCronJob = strings.Fields(`Namespace Node ConfigMap Secret PersistentVolume PersistentVolumeClaim StorageClass PriorityClass
+// supportingKinds lists the kinds of Kubernetes objects that a drill creates along with the CronJob.
+var supportingKinds = strings.Fields(`Namespace Node ConfigMap Secret PersistentVolume PersistentVolumeClaim StorageClass PriorityClass
 	ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding`)
 
 var cronJobKind = lazyregexp.New(`(?m)^[^#\n]*\bkind"?: *["']?CronJob\b`)
@@ -119,7 +119,7 @@ func (c *Cluster) readManifests(name string, files []File, place string) (object
 func (c *Cluster) chooseObjects(objects []jobmanifest.Object, place string) (m jobmanifest.Manifests, err error) {
 	for _, o := range objects {
 		switch {
-		case slices.Contains(besideCronJob, o.Kind):
+		case slices.Contains(supportingKinds, o.Kind):
 			m.Others = append(m.Others, o)
 		case o.Kind != "CronJob":
 			c.Notes = append(c.Notes, fmt.Sprintf("%s: the drill does not create %s objects", o.Top.Place(), words.Clip(o.Kind, maxQuoted)))

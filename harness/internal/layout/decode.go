@@ -17,18 +17,18 @@ import (
 // maxQuoted is how many characters of a key or a value an error quotes.
 const maxQuoted = 60
 
-// fitted normalizes the YAML value n of a key so that it decodes into type t: where t is a slice, a single value becomes a
+// normalize normalizes the YAML value n of a key so that it decodes into type t: where t is a slice, a single value becomes a
 // one-element list. It rejects unknown keys and values of the wrong type. Each error begins with the line number.
-func fitted(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
+func normalize(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	switch kind := t.Kind(); {
 	case n.ShortTag() == "!!null":
 		return n, nil
 	case kind == reflect.Pointer:
-		return fitted(key, n, t.Elem())
+		return normalize(key, n, t.Elem())
 	case kind == reflect.Slice:
-		return fittedList(key, n, t.Elem())
+		return normalizeList(key, n, t.Elem())
 	case kind == reflect.Struct || kind == reflect.Map:
-		return fittedMapping(key, n, t)
+		return normalizeMapping(key, n, t)
 	case n.Kind != yaml.ScalarNode:
 		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a single value here, not a list or mapping", n.Line, key),
 			"quote values that contain a colon, bracket or brace")}
@@ -39,7 +39,7 @@ func fitted(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	return nil, []error{fmt.Errorf("%d: %s must be %s, got %q", n.Line, key, cmp.Or(wanted, "a string"), words.Clip(n.Value, maxQuoted))}
 }
 
-func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Node, errs []error) {
+func normalizeList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Node, errs []error) {
 	items := n.Content
 	if n.Kind != yaml.SequenceNode {
 		items = []*yaml.Node{n}
@@ -50,14 +50,14 @@ func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Nod
 	}
 	list = &yaml.Node{Kind: yaml.SequenceNode, Line: n.Line, Content: make([]*yaml.Node, len(items))}
 	for i, item := range items {
-		value, ofItem := fitted(key, item, itemType)
+		value, ofItem := normalize(key, item, itemType)
 		list.Content[i] = value
 		errs = append(errs, ofItem...)
 	}
 	return list, errs
 }
 
-func fittedMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
+func normalizeMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	if n.Kind != yaml.MappingNode {
 		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a mapping of keys to values", n.Line, key),
 			"write each entry as KEY: VALUE, with a space after the colon")}
@@ -70,7 +70,7 @@ func fittedMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []erro
 			errs = append(errs, err)
 			continue
 		}
-		value, ofValue := fitted(words.Clip(pair[0].Value, maxQuoted), pair[1], valueType)
+		value, ofValue := normalize(words.Clip(pair[0].Value, maxQuoted), pair[1], valueType)
 		errs = append(errs, ofValue...)
 		mapping.Content = append(mapping.Content, pair[0], value)
 	}

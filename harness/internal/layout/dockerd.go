@@ -55,8 +55,8 @@ func (c *Cluster) useEtcdImage(image string) {
 	}
 }
 
-// ofEngine matches Docker's own units, their drop-ins and its programs.
-var ofEngine = lazyregexp.New(`/systemd/system/docker\.(service|socket)(\.d/|$)|/(s?bin|cli-plugins)/docker(d|-compose)?$`)
+// enginePath matches Docker's own units, their drop-ins and its programs.
+var enginePath = lazyregexp.New(`/systemd/system/docker\.(service|socket)(\.d/|$)|/(s?bin|cli-plugins)/docker(d|-compose)?$`)
 
 // leaveOutEngine removes the user's Docker units and binaries from the hosts' files if the drill provides its own Docker.
 func (c *Cluster) leaveOutEngine() {
@@ -71,11 +71,11 @@ func (c *Cluster) leaveOutEngine() {
 			m.Idle = slices.DeleteFunc(m.Idle, func(name string) bool { return name == unit })
 			for _, f := range m.Files {
 				omitted := userdir.Omitted{Name: f.From, Reason: "the drill's hosts have their own Docker"}
-				if ofEngine.MatchString(f.Path) && !slices.Contains(c.LeftOut, omitted) {
+				if enginePath.MatchString(f.Path) && !slices.Contains(c.LeftOut, omitted) {
 					c.LeftOut = append(c.LeftOut, omitted)
 				}
 			}
-			m.Files = slices.DeleteFunc(m.Files, func(f File) bool { return ofEngine.MatchString(f.Path) })
+			m.Files = slices.DeleteFunc(m.Files, func(f File) bool { return enginePath.MatchString(f.Path) })
 		}
 	}
 }
@@ -96,7 +96,7 @@ func (n *node) useDockerForServices() {
 
 // getsWithDocker reports whether the host has a unit or a program because its etcd runs in Docker.
 func (n *node) getsWithDocker(name string) bool {
-	return n.Container != nil && ofEngine.MatchString(name)
+	return n.Container != nil && enginePath.MatchString(name)
 }
 
 func isReplacement(text string) bool { return slices.Contains([]string{"", "prepared", "empty"}, text) }

@@ -33,8 +33,8 @@ func (f File) text() string {
 
 var splitUsr = lazyregexp.New(`^/(s?bin|lib|lib64)/`)
 
-// merged returns a path as Debian has it, where /bin and /lib are links into /usr.
-func merged(name string) string { return splitUsr.ReplaceAllString(path.Clean(name), "/usr$0") }
+// usrMerged returns a path as Debian has it, where /bin and /lib are links into /usr.
+func usrMerged(name string) string { return splitUsr.ReplaceAllString(path.Clean(name), "/usr$0") }
 
 // file returns a file of the node. On a running host, Content is empty for shims and for files of 1 MiB or more, such as
 // binaries.
@@ -42,7 +42,7 @@ func (n *node) file(name string) (File, bool) {
 	if n.fetch != nil {
 		n.fetch(name)
 	}
-	f, ok := n.files[merged(name)]
+	f, ok := n.files[usrMerged(name)]
 	if n.root == "" {
 		return f, ok
 	}
@@ -66,7 +66,7 @@ func (n *node) glob(pattern string) (files []File) {
 		n.fetch(pattern)
 	}
 	names := slices.Sorted(maps.Keys(n.files))
-	pattern = merged(pattern)
+	pattern = usrMerged(pattern)
 	if n.root != "" {
 		names, _ = fs.Glob(os.DirFS(n.root), strings.TrimPrefix(pattern, "/")) // a bad pattern matches nothing
 	}
@@ -113,7 +113,7 @@ func (n *node) whyLeftOut(f File) string {
 	switch {
 	case hostsOwn.MatchString(f.Path):
 		return "the drill's hosts have their own"
-	case n.cluster.Kubernetes != nil && (isUnit || ofRealNode.MatchString(f.Path) || f.isPlaceholder()):
+	case n.cluster.Kubernetes != nil && (isUnit || kubernetesNodeFile.MatchString(f.Path) || f.isPlaceholder()):
 		return "the drill's nodes have their own"
 	case (isUnit || isProgram) && n.Manifest != "":
 		return "the drill's hosts simulate the kubelet, containerd and crictl"

@@ -37,8 +37,8 @@ const DefaultPrefix = "/registry"
 // Components are the programs of the control plane.
 var Components = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler"}
 
-// ofRealNode matches the binaries and configuration files that firedrill or kubeadm installs on Kubernetes nodes.
-var ofRealNode = lazyregexp.New(`/s?bin/(kubelet|kubeadm|kubectl|crictl|ctr|containerd|runc)$|^/(etc/containerd|etc/cni|var/lib/kubelet)/|` +
+// kubernetesNodeFile matches the binaries and configuration files that firedrill or kubeadm installs on Kubernetes nodes.
+var kubernetesNodeFile = lazyregexp.New(`/s?bin/(kubelet|kubeadm|kubectl|crictl|ctr|containerd|runc)$|^/(etc/containerd|etc/cni|var/lib/kubelet)/|` +
 	`^/etc/(crictl\.yaml|default/kubelet|kubernetes/[^/]+\.conf|kubernetes/pki/sa\.pub)$`)
 
 // isPlaceholder reports whether a file is a manifest of the built-in cluster that runs no program.

@@ -84,7 +84,7 @@ func isNeedlessLink(name, target string) bool {
 		return true
 	case keyOrCertificate.MatchString(name), userdir.HoldsCredentials(name):
 		return true
-	case merged(name+"/x") == path.Join("/", target, "x") && name != path.Join("/", target): // as /lib, which links to usr/lib
+	case usrMerged(name+"/x") == path.Join("/", target, "x") && name != path.Join("/", target): // as /lib, which links to usr/lib
 		return true
 	case inUnitDir.MatchString(name):
 		isAlias := path.Base(target) != path.Base(name)

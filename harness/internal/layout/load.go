@@ -130,14 +130,14 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	c.EtcdVersion = strings.TrimPrefix(given.EtcdVersion, "v")
 	all, err := c.nodes(files, given)
 	if err != nil {
-		return nil, obstacles.endWith(c.blamePlatform(err, files, given))
+		return nil, obstacles.endWith(c.preferPlatformError(err, files, given))
 	}
 	for _, n := range all {
 		obstacles.hostnames = append(obstacles.hostnames, n.Hostname)
 	}
 	nodes, others, err := readNodes(all, given)
 	if err != nil {
-		err = c.blamePlatform(err, files, given)
+		err = c.preferPlatformError(err, files, given)
 	}
 	if nodes == nil {
 		return nil, obstacles.endWith(err)
@@ -218,7 +218,7 @@ func (c *Cluster) nodes(files []File, given settings) (nodes []*node, err error)
 			return nil, hint.Add(fmt.Errorf("%s is not in a node's directory", path.Join(c.Name, f.From)), form)
 		}
 		if dir, below, _ := strings.Cut(f.From, "/"); byDir[dir] != nil && below != "" {
-			f.Path = merged("/" + below)
+			f.Path = usrMerged("/" + below)
 			byDir[dir][f.Path] = f
 		} else if f.From != given.file.From && f.From != "Dockerfile" {
 			c.LeftOut = append(c.LeftOut, userdir.Omitted{Name: f.From, Reason: "it is not in a node's directory"})

@@ -15,7 +15,7 @@ func (n *node) findUnitPaths() {
 	n.findSandboxPaths()
 	written := slices.Clone(n.writes)
 	for _, key := range []string{"StandardOutput", "StandardError"} {
-		value, _ := n.specified(n.service.last(key).value) // an unknown specifier usually affects only the file name, not the directory
+		value, _ := n.expandSpecifiers(n.service.last(key).value) // an unknown specifier usually affects only the file name, not the directory
 		_, file, _ := strings.Cut(value, ":")
 		written = append(written, file)
 	}
@@ -51,7 +51,7 @@ func (n *node) findSandboxPaths() {
 // pathsOf returns the paths of a setting of the unit.
 func (n *node) pathsOf(key string) (paths []string) {
 	for _, a := range n.service[key] {
-		value, _ := n.specified(a.value) // with an unknown specifier, systemd says which path is missing
+		value, _ := n.expandSpecifiers(a.value) // with an unknown specifier, systemd says which path is missing
 		for word := range strings.FieldsSeq(value) {
 			paths = append(paths, path.Clean(strings.Trim(word, `"'+`)))
 		}

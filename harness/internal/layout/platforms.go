@@ -39,9 +39,9 @@ func RefusePlatform(name, text string) error {
 	return nil
 }
 
-// blamePlatform replaces err with a clearer error if the files belong to an unsupported platform. It keeps err if the files
+// preferPlatformError replaces err with a clearer error if the files belong to an unsupported platform. It keeps err if the files
 // also start etcd in a supported way.
-func (c *Cluster) blamePlatform(err error, files []File, given settings) error {
+func (c *Cluster) preferPlatformError(err error, files []File, given settings) error {
 	startsEtcd := func(f File) bool {
 		base := path.Base(f.From)
 		return base == etcdUnit || slices.Contains(dockerconfig.ComposeFiles, base) || strings.HasSuffix(f.From, harness.ManifestPath)

@@ -64,7 +64,7 @@ func (n *node) isDaemon(unit string) bool {
 	hasTimer := slices.ContainsFunc(inUnitDirs(strings.TrimSuffix(unit, "service")+"timer"), n.provides)
 	restart := s.last("Restart").value
 	kind := s.last("Type").value
-	if program, _ := n.file(s.program()); program.isScript() || debianProgram.MatchString(merged(s.program())) {
+	if program, _ := n.file(s.program()); program.isScript() || debianProgram.MatchString(usrMerged(s.program())) {
 		return restart == "always" && !hasTimer && !n.runsEtcd(unit) // be stricter: this program is not stubbed, and may be a job that restarts on failure
 	}
 	return ((restart != "" && restart != "no") || kind == "notify" || kind == "forking") && !hasTimer && !n.runsEtcd(unit)

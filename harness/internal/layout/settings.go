@@ -131,7 +131,7 @@ func (c *Cluster) decodeSettings(file File, top *yaml.Node) (settings, []error) 
 	if top == nil {
 		return s, nil
 	}
-	top, errs := fitted("the file", top, reflect.TypeOf(s))
+	top, errs := normalize("the file", top, reflect.TypeOf(s))
 	for i, err := range errs {
 		errs[i] = fmt.Errorf("%s:%w", path.Join(c.Name, file.From), err)
 	}

@@ -26,8 +26,8 @@ func NewSurvey(hostname string, aliases []string, fetch func(pattern string) []F
 
 // Add collects the files that match a path or a pattern.
 func (s *Survey) Add(pattern string) {
-	pattern = merged(pattern)
-	if s.asked[pattern] || !path.IsAbs(pattern) || ofEngine.MatchString(pattern) || strings.Contains(pattern, unknownOutput) {
+	pattern = usrMerged(pattern)
+	if s.asked[pattern] || !path.IsAbs(pattern) || enginePath.MatchString(pattern) || strings.Contains(pattern, unknownOutput) {
 		return
 	}
 	s.asked[pattern] = true
@@ -36,7 +36,7 @@ func (s *Survey) Add(pattern string) {
 		found = s.fetch(split)
 	}
 	for _, f := range found {
-		f.Path = merged(f.Path)
+		f.Path = usrMerged(f.Path)
 		if !f.isShim() {
 			f.From = s.hostname + f.Path
 			s.files[f.Path] = f
@@ -120,7 +120,7 @@ func (s *Survey) AddUnit(unit string) {
 func (s *Survey) addScripts(n *node) (found bool) {
 	for _, key := range []string{"ExecCondition", "ExecStartPre", "ExecStart", "ExecStartPost", "ExecReload", "ExecStop", "ExecStopPost"} {
 		for _, a := range n.service[key] {
-			line, _ := n.specified(a.value) // an unknown specifier is usually in an argument
+			line, _ := n.expandSpecifiers(a.value) // an unknown specifier is usually in an argument
 			if args, err := commandLine(line, nil); err == nil {
 				script := etcdstart.FileOf(args)
 				s.Add(script)

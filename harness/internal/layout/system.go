@@ -98,7 +98,7 @@ func ToolsNamedIn(f File) (names []string) {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(" \t\n\"'`=;|&()", r) }
 	for word := range strings.FieldsFuncSeq(f.text(), isSeparator) {
 		if IsToolPath(word) && path.Base(word) != "etcd" { // a path that ends in /etcd is usually a directory
-			names = append(names, merged(word))
+			names = append(names, usrMerged(word))
 		}
 	}
 	return names
@@ -115,7 +115,7 @@ func (m Member) Wrappers() []File {
 // call. It omits paths at which the user provides a file.
 func (m Member) Tools() (names []string) {
 	for _, name := range m.System.Tools {
-		names = append(names, merged(name))
+		names = append(names, usrMerged(name))
 	}
 	if m.System.Tools == nil {
 		for _, f := range m.Wrappers() {

@@ -92,7 +92,7 @@ func (n *node) readUnit(unit string) error {
 	n.runner = inUnit{n}
 	for _, key := range []string{"User", "Group", "WorkingDirectory", "StateDirectory", "Environment", "EnvironmentFile", "ExecStart"} {
 		for i, a := range s[key] {
-			if s[key][i].value, err = n.specified(a.value); err != nil {
+			if s[key][i].value, err = n.expandSpecifiers(a.value); err != nil {
 				return fmt.Errorf("%s: %w", a.place, err)
 			}
 		}
@@ -148,7 +148,7 @@ func (n *node) readStart(env map[string]string) error {
 // when the last command only starts an existing container or waits for it.
 func (n *node) followPreparations(env map[string]string) {
 	for _, a := range slices.Concat(n.service["ExecStartPre"], n.service["ExecStart"]) {
-		line, _ := n.specified(a.value) // an unknown specifier may belong to an unrelated command
+		line, _ := n.expandSpecifiers(a.value) // an unknown specifier may belong to an unrelated command
 		if args, err := commandLine(line, env); err == nil {
 			_ = n.follow(args, assigned(env)) // called only to update n.created
 		}
@@ -203,8 +203,8 @@ func (n *node) environment(s service) (map[string]string, error) {
 
 var specifier = lazyregexp.New(`%[%A-Za-z]`)
 
-// specified replaces the specifiers in a value (systemd.unit(5), "Specifiers").
-func (n *node) specified(value string) (_ string, err error) {
+// expandSpecifiers replaces the specifiers in a value (systemd.unit(5), "Specifiers").
+func (n *node) expandSpecifiers(value string) (_ string, err error) {
 	name := strings.TrimSuffix(n.Unit, ".service")
 	prefix, instance, _ := strings.Cut(name, "@")
 	short, _, _ := strings.Cut(n.Hostname, ".")

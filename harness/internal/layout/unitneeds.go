@@ -61,7 +61,7 @@ func (n *node) checkNeeds() error {
 	}
 	for _, a := range slices.Concat(s["ExecStartPre"], s["ExecStartPost"]) {
 		program := a.program()
-		if _, ok := n.file(program); !ok && !strings.HasPrefix(program, "-") && !debianProgram.MatchString(merged(program)) && !n.getsWithDocker("/bin/"+program) {
+		if _, ok := n.file(program); !ok && !strings.HasPrefix(program, "-") && !debianProgram.MatchString(usrMerged(program)) && !n.getsWithDocker("/bin/"+program) {
 			note(a, missing, program)
 		}
 	}

@@ -21,7 +21,7 @@ const workstationDir = "workstation"
 func (c *Cluster) takeWorkstation(dir string, files []File) (others []File) {
 	for _, f := range files {
 		below, ok := strings.CutPrefix(f.From, workstationDir+"/")
-		switch name := merged("/" + below); {
+		switch name := usrMerged("/" + below); {
 		case !ok:
 			others = append(others, f)
 		case below == "Dockerfile":

@@ -36,7 +36,7 @@ type scriptHost struct{ node *node }
 
 func (h scriptHost) IsScript(program string) bool {
 	f, _ := h.node.file(program)
-	return isShellScript(string(f.Content)) && !ofEngine.MatchString(program)
+	return isShellScript(string(f.Content)) && !enginePath.MatchString(program)
 }
 
 func (h scriptHost) ReadFile(name string) (string, error) {

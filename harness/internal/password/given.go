@@ -11,7 +11,7 @@ import (
 // LearnSecret remembers a value that the user passed as a secret, whether or not it looks like one. name is the variable that
 // holds it, or "" for a line of input.
 //
-// A value that may matter when the drill is evaluated (see isJudged) is masked only in NAME=VALUE, and does not make IsSecret
+// A value that may matter when the drill is evaluated (see affectsEvaluation) is masked only in NAME=VALUE, and does not make IsSecret
 // true for its variable. It stays visible in commands, so they are evaluated as if the runbook had spelled the value out. The
 // same applies to a variable that holds part of a command.
 func (m *Masker) LearnSecret(name, value string) {
@@ -23,7 +23,7 @@ func (m *Masker) LearnSecret(name, value string) {
 		line = strings.TrimSpace(line)
 		isCommand := name != "" && isCommandPhrase(line)
 		switch {
-		case !isJudged(line) && !isCommand:
+		case !affectsEvaluation(line) && !isCommand:
 			for _, spelling := range spellings(line) {
 				m.remember(spelling)
 			}

@@ -39,9 +39,9 @@ func isInOrdinaryWord(text string) bool {
 	return slices.ContainsFunc(ordinaryWords, func(word string) bool { return strings.Contains(word, lower) })
 }
 
-// isJudged reports whether a value may be something that firedrill looks for in commands when it evaluates a drill: an ordinary
+// affectsEvaluation reports whether a value may be something that firedrill looks for in commands when it evaluates a drill: an ordinary
 // word, a path, or a systemd unit.
-func isJudged(value string) bool {
+func affectsEvaluation(value string) bool {
 	isPath := path.IsAbs(value) && isPlainName(value)
 	isUnit := unitName.MatchString(value) && randomLength(value) == 0
 	return isOrdinary(value) || isPath || isUnit

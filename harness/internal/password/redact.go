@@ -41,7 +41,7 @@ func Redact(path, text string) Redaction {
 	)
 	for i, s := range spans {
 		if i == 0 || s.start > done {
-			out.WriteString(text[done:s.start] + f.standIn(s))
+			out.WriteString(text[done:s.start] + f.replacementFor(s))
 			r.Replaced = append(r.Replaced, lineAt(out.String(), out.Len()))
 		}
 		removed.learnValue(f.value(s))
@@ -61,9 +61,9 @@ var (
 	obscured = lazyregexp.New(`^pass(word2?)? = [\w-]{22,}$`)
 )
 
-// standIn returns the placeholder for a secret. This is Redacted, except for two programs that would reject it: `openssl enc
+// replacementFor returns the placeholder for a secret. This is Redacted, except for two programs that would reject it: `openssl enc
 // -K` accepts only hexadecimal digits, and rclone needs at least 16 bytes in base64.
-func (f file) standIn(s span) string {
+func (f file) replacementFor(s span) string {
 	switch value := f.value(s); {
 	case hexKey.MatchString(value) && strings.Contains(f.text, " -K "):
 		return strings.Repeat("0", len(value))

@@ -63,7 +63,7 @@ var (
 func (f file) suspectLines(removed []string) (lines []int) {
 	_, unsure := f.secrets()
 	for _, s := range f.replaceable(unsure) {
-		if !strings.Contains(f.value(s), Redacted) && strings.Trim(f.value(s), "0") != "" { // see standIn
+		if !strings.Contains(f.value(s), Redacted) && strings.Trim(f.value(s), "0") != "" { // see replacementFor
 			lines = append(lines, lineAt(f.text, s.start))
 		}
 	}

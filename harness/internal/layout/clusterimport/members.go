@@ -48,8 +48,8 @@ func requireAll(members []*node) error {
 	return nil
 }
 
-// forgotten returns a line about the members that were not imported, or "".
-func forgotten(members []*node) string {
+// missingMembersWarning returns a line about the members that were not imported, or "".
+func missingMembersWarning(members []*node) string {
 	if !hasMemberList(members) {
 		return "etcd did not list its members, so check that you specified every member's host.\n"
 	}

@@ -60,7 +60,7 @@ func Run(ctx context.Context, o Options) (string, error) {
 	}
 	text += fmt.Sprintf("\nwrote %s, with %s. Review the files for secrets before you share them.\n", words.Quote(o.Dir),
 		words.Count(len(cluster.Members), "member"))
-	text += forgotten(members)
+	text += missingMembersWarning(members)
 	if o.Backup == "" {
 		text += fmt.Sprintf("A drill puts the backup at %s; set `backup` in %s to use another path.\n", cluster.Backup, settingsFile)
 	}

@@ -150,14 +150,14 @@ func Parse(text []byte) (Pod, error) {
 		return p, fmt.Errorf("%w, and firedrill cannot analyze the script of %s: %w", ErrNoEtcd, c.Name, err)
 	}
 	p.HasLivenessProbe = c.LivenessProbe.isSet()
-	probes, flaw := m.demands(c)
+	probes, flaw := m.probesAndFlaw(c)
 	p.Probes = probes
 	p.Flaw = cmp.Or(p.Flaw, flaw)
 	return p, nil
 }
 
-// demands returns Pod.Probes and Pod.Flaw.
-func (m manifest) demands(c container) (probes []url.URL, flaw string) {
+// probesAndFlaw returns Pod.Probes and Pod.Flaw.
+func (m manifest) probesAndFlaw(c container) (probes []url.URL, flaw string) {
 	named := map[string]any{}
 	reached := m.Spec.HostNetwork
 	for _, port := range c.Ports {

@@ -121,12 +121,12 @@ func directionsOf(b block, lines []line, host func(string) string) []direction {
 	all[len(all)-1].lines = lines[from:]
 	hasPlace := func(l line) bool { return l.mark.on != "" || host(l.prompt.host) != "" }
 	return slices.DeleteFunc(all, func(d direction) bool {
-		return d.place == "" || !slices.ContainsFunc(d.lines, line.isCommand) || slices.ContainsFunc(d.lines, hasPlace) || slices.ContainsFunc(callsIn(textOf(d.lines)), travels)
+		return d.place == "" || !slices.ContainsFunc(d.lines, line.isCommand) || slices.ContainsFunc(d.lines, hasPlace) || slices.ContainsFunc(callsIn(textOf(d.lines)), reachesOtherHosts)
 	})
 }
 
-// travels reports whether a call connects to other hosts by itself, as ssh and Ansible do.
-func travels(c shellscan.Call) bool {
+// reachesOtherHosts reports whether a call connects to other hosts by itself, as ssh and Ansible do.
+func reachesOtherHosts(c shellscan.Call) bool {
 	return c.Host != "" || c.Program == "pdsh" || strings.HasPrefix(c.Program, "ansible")
 }
 

@@ -92,7 +92,7 @@ func read(name string, source []byte) ([]block, []heading, error) {
 		return ast.WalkContinue, r.visit(n)
 	})
 	if err == nil {
-		err = r.dangling()
+		err = r.checkNoPendingMark()
 	}
 	return r.blocks, r.headings, err
 }
@@ -104,7 +104,7 @@ func (r *reader) visit(node ast.Node) error {
 		if line > 0 {
 			r.headings = append(r.headings, heading{line, n.Level, strings.TrimSpace(comment.ReplaceAllString(title, ""))})
 		}
-		return r.dangling()
+		return r.checkNoPendingMark()
 	case *ast.FencedCodeBlock:
 		return r.code(n, strings.ToLower(language.FindStringSubmatch(string(n.Language(r.source)))[1]))
 	case *ast.CodeBlock:
@@ -142,7 +142,7 @@ func (r *reader) lineAt(offset int) int {
 
 func (r *reader) code(node ast.Node, language string) error {
 	if r.next.whole.inline {
-		return r.dangling()
+		return r.checkNoPendingMark()
 	}
 	b := block{language: language, leadIn: r.leadIn(node)}
 	b.line, b.text = r.text(node.Lines())
@@ -227,7 +227,7 @@ func (r *reader) html(line int, html string) error {
 	}
 	if codeInHTML.MatchString(comment.ReplaceAllString(html, "")) {
 		r.blocks = append(r.blocks, block{line: line, text: html, language: "html"})
-		return r.dangling()
+		return r.checkNoPendingMark()
 	}
 	return nil
 }
@@ -247,7 +247,7 @@ func (r *reader) mark(line int, comment string) error {
 		r.next.ofLines = append(r.next.ofLines, m)
 		return nil
 	case m.on != "" && r.next.whole.on != "", m.run != "" && (r.next.whole.skip || r.next.ofLines != nil):
-		return r.dangling()
+		return r.checkNoPendingMark()
 	}
 	command := m.run
 	m.run = ""
@@ -259,8 +259,8 @@ func (r *reader) mark(line int, comment string) error {
 	return r.addMarked(block{line: line, text: command + "\n", prose: true})
 }
 
-// dangling returns an error if there is a pending annotation that has no block.
-func (r *reader) dangling() error {
+// checkNoPendingMark returns an error if there is a pending annotation that has no block.
+func (r *reader) checkNoPendingMark() error {
 	switch {
 	case r.next.line() == 0:
 		return nil

@@ -65,8 +65,8 @@ var otherDataDir = lazyregexp.New(`^(/(?:data|mnt|opt|srv)[^/]*/(?:[^/]+/)?etcd(
 // remotePath matches HOST:PATH.
 var remotePath = lazyregexp.New(`^[^/]+:`)
 
-// judge records a risk if a command acts outside the drill.
-func (s *scanner) judge(argv []string) {
+// checkCommand records a risk if a command acts outside the drill.
+func (s *scanner) checkCommand(argv []string) {
 	name := filepath.Base(argv[0])
 	args := argv[1:]
 	words := shellscan.Operands(args)

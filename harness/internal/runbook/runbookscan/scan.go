@@ -106,7 +106,7 @@ func (s *scanner) Runs(argv []string) (follow bool) {
 	name := filepath.Base(argv[0])
 	args := argv[1:]
 	if !isFiredrill(name, args) {
-		s.judge(argv)
+		s.checkCommand(argv)
 		return programs[name] == ""
 	}
 	s.found.CallsFiredrill = true

@@ -154,7 +154,7 @@ func (c *choice) fields(words ...*syntax.Word) []string {
 	all := []string{}
 	for _, word := range words {
 		limit := len(all) + maxFields
-		done := survives(func() {
+		done := tryExpansion(func() {
 			for field, err := range expand.FieldsSeq(c.config(), word) {
 				all = append(all, known(field, err))
 				if err != nil || len(all) == limit {
@@ -174,13 +174,13 @@ func (c *choice) literal(word *syntax.Word) string { return c.text(expand.Litera
 
 func (c *choice) text(how func(*expand.Config, *syntax.Word) (string, error), word *syntax.Word) string {
 	text := Unknown
-	survives(func() { text = known(how(c.config(), word)) })
+	tryExpansion(func() { text = known(how(c.config(), word)) })
 	return text
 }
 
-// survives runs an expansion, and returns false if it panics. Package expand panics on some input that shells accept, such as a
+// tryExpansion runs an expansion, and returns false if it panics. Package expand panics on some input that shells accept, such as a
 // pattern that is not valid UTF-8.
-func survives(expansion func()) (ok bool) {
+func tryExpansion(expansion func()) (ok bool) {
 	defer func() { ok = recover() == nil }()
 	expansion()
 	return true
