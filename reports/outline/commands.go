@@ -53,13 +53,13 @@ func (o *writer) command(do harness.Action, at string) ([]string, error) {
 	return words(strings.Fields(text)...), nil
 }
 
-// manifested matches a script that writes a static pod manifest from a here-document, and optionally moves it into place.
-var manifested = lazyregexp.New(`(?s)^cat > (\S+) <<'EOF'\n(.*)EOF(\nmv (\S+) (\S+))?$`)
+// manifestScript matches a script that writes a static pod manifest from a here-document, and optionally moves it into place.
+var manifestScript = lazyregexp.New(`(?s)^cat > (\S+) <<'EOF'\n(.*)EOF(\nmv (\S+) (\S+))?$`)
 
 // script returns the command that runs a script on a host. A script that writes a manifest becomes a firedrill command, because
 // only firedrill knows the other flags. A single command runs directly, and anything else runs in a shell.
 func (o *writer) script(text, at string) []string {
-	if m := manifested.FindStringSubmatch(text); m != nil && (m[3] == "" || (m[4] == m[1] && m[5] == harness.ManifestPath)) {
+	if m := manifestScript.FindStringSubmatch(text); m != nil && (m[3] == "" || (m[4] == m[1] && m[5] == harness.ManifestPath)) {
 		command := []string{"firedrill", "host", "start", at}
 		if m[3] == "" {
 			o.needs["change_manifest"] = true

@@ -13,9 +13,9 @@ const everything = `(?s)^(.*?)\s*$`
 
 var (
 	classes = strings.NewReplacer(`\d`, "[0-9]", `\w`, "[0-9A-Z_a-z]", `\s`, "[[:space:]]", "/", `\/`)
-	// foreign matches syntax that POSIX lacks or interprets differently: flags, lazy repetition, alternation and other letter
+	// nonPOSIXSyntax matches syntax that POSIX lacks or interprets differently: flags, lazy repetition, alternation and other letter
 	// escapes.
-	foreign = lazyregexp.New(`\(\?|[*+?]\?|\||\\[0-9A-Za-z]`)
+	nonPOSIXSyntax = lazyregexp.New(`\(\?|[*+?]\?|\||\\[0-9A-Za-z]`)
 )
 
 // extended converts a harness.Fact pattern to a POSIX extended regular expression that matches a whole line, for use in sed.
@@ -25,7 +25,7 @@ func extended(pattern string) (string, error) {
 		return "", err
 	}
 	text := classes.Replace(strings.TrimPrefix(pattern, "(?m)"))
-	if foreign.MatchString(text) || strings.Count(text, "(") != 1 || strings.ContainsAny(text[:1], "([.") {
+	if nonPOSIXSyntax.MatchString(text) || strings.Count(text, "(") != 1 || strings.ContainsAny(text[:1], "([.") {
 		return "", fmt.Errorf("cannot convert the pattern %s for sed: "+
 			"it must have one group preceded by text, and use only character classes and repetitions", pattern)
 	}

@@ -61,12 +61,12 @@ func deskOf(sc harness.Scenario, hosts []string) *harness.Desk {
 		Flags:   map[string][]string{anyHost: {}}, Known: map[string]string{},
 	}
 	for _, h := range hosts {
-		noteDown(d, h)
+		registerHost(d, h)
 	}
 	return d
 }
 
-func noteDown(d *harness.Desk, host string) {
+func registerHost(d *harness.Desk, host string) {
 	d.Peers[host] = open + "$FIREDRILL_PEER_URL_" + underscored(host) + shut
 	d.Clients[host] = open + "$FIREDRILL_CLIENT_URL_" + underscored(host) + shut
 	d.Flags[host] = []string{}
@@ -125,7 +125,7 @@ func (o *writer) step(number int, step harness.Step) (string, error) {
 	if strings.Contains(text, "$(url ") {
 		o.needs["url"] = true
 	}
-	o.arrive(step)
+	o.addNewHosts(step)
 	return b.String(), nil
 }
 
@@ -137,14 +137,14 @@ func (o *writer) on(step harness.Step) ([]string, error) {
 	return step.On.Select(o.hosts, "")
 }
 
-// arrive registers the hosts that a step creates.
-func (o *writer) arrive(step harness.Step) {
+// addNewHosts registers the hosts that a step creates.
+func (o *writer) addNewHosts(step harness.Step) {
 	ordered, ok := step.Do.(harness.NewHosts)
 	if !ok {
 		return
 	}
 	for _, name := range ordered.Names {
-		noteDown(o.desk, name)
+		registerHost(o.desk, name)
 		if !slices.Contains(o.hosts, name) {
 			o.hosts = append(o.hosts, name)
 		}

@@ -21,10 +21,10 @@ type Forecast struct {
 // The time that a drill takes in addition to waiting for backups. These estimates come from sweeps on two cores, and are
 // accurate to a factor of two.
 const (
-	drillTakes  = 25 * time.Second
-	hostsTake   = 35 * time.Second // extra time in system containers
-	nodesTake   = 4 * time.Minute  // extra time on Kubernetes nodes
-	gibiteTakes = 90 * time.Second // for each GiB of the database
+	drillTakes = 25 * time.Second
+	hostsTake  = 35 * time.Second // extra time in system containers
+	nodesTake  = 4 * time.Minute  // extra time on Kubernetes nodes
+	timePerGiB = 90 * time.Second // for each GiB of the database
 )
 
 // Forecast estimates the sweep, excluding the configurations in untried.
@@ -34,7 +34,7 @@ func (p Plan) Forecast(untried []Untried) Forecast {
 	wait := p.Sweep.Scaled(p.Policy.Interval) * 3 / 2
 	f.Strike = wait.Milliseconds()
 	for _, point := range (Result{Sweep: p.Sweep, Untried: untried}).Points() {
-		took := wait + drillTakes + time.Duration(float64(point.Size)/gib*float64(gibiteTakes))
+		took := wait + drillTakes + time.Duration(float64(point.Size)/gib*float64(timePerGiB))
 		if point.Procedure == p.Sweep.Runbook.Name() {
 			took += hostsTake
 			if p.Sweep.Runbook.Kubernetes {
@@ -50,8 +50,8 @@ func (p Plan) Forecast(untried []Untried) Forecast {
 const (
 	// longInterval is the longest interval that a drill may have without a warning.
 	longInterval = time.Minute
-	// brisk is the interval that a warning proposes.
-	brisk = 6 * time.Second
+	// suggestedInterval is the interval that a warning proposes.
+	suggestedInterval = 6 * time.Second
 )
 
 // suitableInterval returns an interval that leaves a drill in system containers enough time to take and inspect each backup on two cores.
@@ -91,7 +91,7 @@ func (p Plan) Warnings() Problems {
 	if every := p.Sweep.Scaled(p.Policy.Interval); every > max(longInterval, 2*p.Sweep.suitableInterval()) {
 		all.say("sweep.time-scale",
 			"the value is %g, so each drill waits %s to %s for its backups; %.0f shortens the interval to %s, if your backups finish within that time",
-			p.Sweep.TimeScale, Duration(every).Words(), Duration(2*every).Words(), math.Ceil(float64(p.Policy.Interval)/float64(brisk)), Duration(brisk).Words())
+			p.Sweep.TimeScale, Duration(every).Words(), Duration(2*every).Words(), math.Ceil(float64(p.Policy.Interval)/float64(suggestedInterval)), Duration(suggestedInterval).Words())
 	}
 	return all
 }

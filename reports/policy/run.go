@@ -151,9 +151,9 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		}
 	}
 	for _, h := range run.Hosts {
-		run.slower(Fetch, h.Fetch)
-		run.slower(VerifyFetched, h.Verify)
-		run.slower(RestoreHost, h.Restore)
+		run.noteSlowest(Fetch, h.Fetch)
+		run.noteSlowest(VerifyFetched, h.Verify)
+		run.noteSlowest(RestoreHost, h.Restore)
 	}
 	run.note(Ack, r.Phases.FirstAck)
 	run.note(Redundancy, r.Phases.Redundancy)
@@ -183,15 +183,15 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		if run.Loss.BoundMS == 0 { // no check evaluated it
 			run.Loss.BoundMS = p.Sweep.Scaled(p.Policy.Interval).Milliseconds() + slowest(r.Backups)
 		}
-		if f := lists.Find(r.Findings, func(f harness.Finding) bool { return f.Check == bounding }); f != nil {
+		if f := lists.Find(r.Findings, func(f harness.Finding) bool { return f.Check == lossCheckName }); f != nil {
 			run.Loss.Verdict = &f.Verdict
 		}
 	}
 	return run
 }
 
-// bounding is the name of check.LossWithinPolicy. The reports packages must not import package check.
-const bounding = "loss-within-policy"
+// lossCheckName is the name of check.LossWithinPolicy. The reports packages must not import package check.
+const lossCheckName = "loss-within-policy"
 
 // note records the duration of a phase, if it is positive.
 func (r *Run) note(phase Phase, ms int64) {
@@ -200,5 +200,5 @@ func (r *Run) note(phase Phase, ms int64) {
 	}
 }
 
-// slower keeps the longest time of a phase.
-func (r *Run) slower(phase Phase, ms int64) { r.note(phase, max(ms, r.Phases[phase])) }
+// noteSlowest keeps the longest time of a phase.
+func (r *Run) noteSlowest(phase Phase, ms int64) { r.note(phase, max(ms, r.Phases[phase])) }

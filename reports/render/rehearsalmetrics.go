@@ -22,7 +22,7 @@ const lastSuccess = "last_success_timestamp_seconds"
 func RehearsalMetrics(w io.Writer, r reports.Rehearsal, before []byte) error {
 	m := newExposition("rehearsal", "source", readable(r.Source.Location))
 	m.lastRun(r.Started, r.Held(), before)
-	m.cameTo(r.Verdict.String())
+	m.setVerdict(r.Verdict.String())
 	if r.Source.Taken != nil {
 		m.set("snapshot_timestamp_seconds", "When the snapshot was last modified.", unixSeconds(*r.Source.Taken))
 	}
@@ -64,7 +64,7 @@ func RehearsalMetrics(w io.Writer, r reports.Rehearsal, before []byte) error {
 func BrokenRehearsalMetrics(w io.Writer, source string, began time.Time, before []byte) error {
 	m := newExposition("rehearsal", "source", readable(source))
 	m.lastRun(began, false, before)
-	m.cameTo("broke")
+	m.setVerdict("broke")
 	return m.write(w)
 }
 
@@ -86,8 +86,8 @@ func (p *exposition) lastRun(began time.Time, held bool, before []byte) {
 	}
 }
 
-// cameTo sets the verdict of a rehearsal.
-func (p *exposition) cameTo(verdict string) {
+// setVerdict sets the verdict of a rehearsal.
+func (p *exposition) setVerdict(verdict string) {
 	for _, v := range []string{"held", "violated", "inconclusive", "broke"} {
 		p.flag("verdict", "1 for the verdict of the last rehearsal; broke means that the snapshot was unreachable or firedrill itself failed.",
 			v == verdict, "verdict", v)

@@ -27,7 +27,7 @@ func Compare(before, after []float64) Comparison {
 	if len(before) == 0 || len(after) == 0 {
 		return Comparison{P: 1, Least: 1}
 	}
-	c := Comparison{Before: Median(before), After: Median(after), P: chance(before, after)}
+	c := Comparison{Before: Median(before), After: Median(after), P: mannWhitneyP(before, after)}
 	if c.Before != 0 {
 		c.Ratio = c.After / c.Before
 	}
@@ -36,11 +36,11 @@ func Compare(before, after []float64) Comparison {
 	for i := range apart {
 		apart[i] = float64(i)
 	}
-	c.Least = chance(apart[:len(before)], apart[len(before):])
+	c.Least = mannWhitneyP(apart[:len(before)], apart[len(before):])
 	return c
 }
 
-func chance(a, b []float64) float64 {
+func mannWhitneyP(a, b []float64) float64 {
 	sample := func(figures []float64) *benchmath.Sample {
 		return benchmath.NewSample(slices.Clone(figures), &benchmath.DefaultThresholds) // NewSample sorts its argument
 	}

@@ -19,7 +19,7 @@ func CompareShares(before, after Share) (p, least float64) {
 	high := min(have, after.Of)
 	// exactly returns the hypergeometric probability that after.Have is n.
 	exactly := func(n int) float64 {
-		return math.Exp(choices(have, n) + choices(of-have, after.Of-n) - choices(of, after.Of))
+		return math.Exp(logBinomial(have, n) + logBinomial(of-have, after.Of-n) - logBinomial(of, after.Of))
 	}
 	var fewer, more float64
 	for n := low; n <= high; n++ {
@@ -33,5 +33,5 @@ func CompareShares(before, after Share) (p, least float64) {
 	return min(1, 2*min(fewer, more)), min(1, 2*min(exactly(low), exactly(high)))
 }
 
-// choices returns the logarithm of the binomial coefficient C(of, n).
-func choices(of, n int) float64 { return combin.LogGeneralizedBinomial(float64(of), float64(n)) }
+// logBinomial returns the logarithm of the binomial coefficient C(of, n).
+func logBinomial(of, n int) float64 { return combin.LogGeneralizedBinomial(float64(of), float64(n)) }

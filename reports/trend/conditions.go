@@ -50,7 +50,7 @@ const (
 	runbook   = "the runbook"
 )
 
-var told = []string{processor, memory, system, disk, etcd, etcdFrom, etcdFlags, keptIn, store, verified, writers, rate, valueSize, skipped, cluster, runbook}
+var conditionOrder = []string{processor, memory, system, disk, etcd, etcdFrom, etcdFlags, keptIn, store, verified, writers, rate, valueSize, skipped, cluster, runbook}
 
 func (c conditions) note(what condition, value string) {
 	if value != "" && !slices.Contains(c[what], value) {
@@ -142,7 +142,7 @@ func ownOr(n int, unit string) string {
 // differences lists the conditions that differ between two files, and so might explain a change in restore time.
 func differences(first, last Source) []string {
 	both := slices.SortedFunc(maps.Keys(first.under), func(a, b condition) int {
-		return cmp.Or(cmp.Compare(slices.Index(told, a.what), slices.Index(told, b.what)), cmp.Compare(a.of, b.of))
+		return cmp.Or(cmp.Compare(slices.Index(conditionOrder, a.what), slices.Index(conditionOrder, b.what)), cmp.Compare(a.of, b.of))
 	})
 	var lines []string
 	for _, what := range both {

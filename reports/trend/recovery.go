@@ -45,7 +45,7 @@ func recoveryOf(sources []Source, subject Subject) (r Recovery, seen bool) {
 	if r.least < statistics.Alpha {
 		r.P = p
 	}
-	r.Change = r.says(1)
+	r.Change = r.classify(1)
 	return r, seen
 }
 
@@ -64,9 +64,9 @@ func (r Recovery) more() int {
 // failsMore reports whether the failure rate rose, even insignificantly.
 func (r Recovery) failsMore() bool { return r.Change != NotInBoth && r.more() > 0 }
 
-// says classifies the change, given the adjusted p-value. Going from no failures to only failures needs no test. If the failure
+// classify classifies the change, given the adjusted p-value. Going from no failures to only failures needs no test. If the failure
 // rate rose at all, the result is never Unchanged.
-func (r Recovery) says(adjusted float64) Change {
+func (r Recovery) classify(adjusted float64) Change {
 	first, last := r.ends()
 	switch more := r.more(); {
 	case more > 0 && first.Have == 0 && last.Have == last.Of:
@@ -81,8 +81,8 @@ func (r Recovery) says(adjusted float64) Change {
 	return Unchanged
 }
 
-// shadow changes Unchanged and Faster rows to TooFew if their subject's failure rate rose.
-func (t *Trend) shadow() {
+// discountSurvivorTimes changes Unchanged and Faster rows to TooFew if their subject's failure rate rose.
+func (t *Trend) discountSurvivorTimes() {
 	for _, r := range t.Recoveries {
 		if !r.failsMore() {
 			continue

@@ -127,20 +127,20 @@ func rowOf(sources []Source, subject Subject, phase policy.Phase) (r Row, seen b
 	return r, seen
 }
 
-// look is one result of a test, before it is adjusted for the number of results.
-type look struct {
+// testResult is one result of a test, before it is adjusted for the number of results.
+type testResult struct {
 	p     float64
 	worse bool // the direction of the difference, significant or not
 	take  func(adjusted float64, of int)
 }
 
 // rows returns the results for times.
-func (t *Trend) rows() (looks []look) {
+func (t *Trend) rows() (looks []testResult) {
 	for i := range t.Rows {
 		if r := &t.Rows[i]; r.Change != NotInBoth && r.least < statistics.Alpha {
-			looks = append(looks, look{p: r.P, worse: r.Ratio > 1, take: func(adjusted float64, of int) {
+			looks = append(looks, testResult{p: r.P, worse: r.Ratio > 1, take: func(adjusted float64, of int) {
 				r.Adjusted = adjusted
-				r.Change = r.says(adjusted, of)
+				r.Change = r.classify(adjusted, of)
 			}})
 		}
 	}
@@ -148,12 +148,12 @@ func (t *Trend) rows() (looks []look) {
 }
 
 // recoveries returns the results for how many runs recovered.
-func (t *Trend) recoveries() (looks []look) {
+func (t *Trend) recoveries() (looks []testResult) {
 	for i := range t.Recoveries {
 		if r := &t.Recoveries[i]; r.Change != NotInBoth && r.least < statistics.Alpha {
-			looks = append(looks, look{p: r.P, worse: r.more() > 0, take: func(adjusted float64, _ int) {
+			looks = append(looks, testResult{p: r.P, worse: r.more() > 0, take: func(adjusted float64, _ int) {
 				r.Adjusted = adjusted
-				r.Change = r.says(adjusted)
+				r.Change = r.classify(adjusted)
 			}})
 		}
 	}
@@ -165,7 +165,7 @@ func (t *Trend) recoveries() (looks []look) {
 func (t *Trend) judge() {
 	adjust(t.rows())
 	adjust(t.recoveries())
-	t.shadow()
+	t.discountSurvivorTimes()
 	t.Change = TooFew
 	for _, c := range worst {
 		// An unchanged failure rate says nothing about restore times.
@@ -179,7 +179,7 @@ func (t *Trend) judge() {
 
 // adjust adjusts each P for the number of results. Worse and better results are adjusted
 // apart, so that many faster rows do not make another one look slower.
-func adjust(looks []look) {
+func adjust(looks []testResult) {
 	for _, worse := range []bool{true, false} {
 		p := make([]float64, len(looks))
 		for i, l := range looks {
@@ -196,9 +196,9 @@ func adjust(looks []look) {
 	}
 }
 
-// says classifies the change, given the p-value adjusted over a number of rows. If even the smallest possible p-value would be
+// classify classifies the change, given the p-value adjusted over a number of rows. If even the smallest possible p-value would be
 // insignificant after adjustment, a difference is reported as TooFew.
-func (r Row) says(adjusted float64, of int) Change {
+func (r Row) classify(adjusted float64, of int) Change {
 	switch {
 	case adjusted >= statistics.Alpha && r.P < statistics.Alpha && r.least*float64(of) >= statistics.Alpha:
 		return TooFew

@@ -250,7 +250,7 @@ func TestARemedyFitsTheQuorum(t *testing.T) {
 			ev = script("", harness.StepCall{Subcommand: "snapshot restore", Action: harness.ActionChange})
 		}
 		ev.BornHosts, ev.Faults = []string{"m1", "m2", "m3"}, []harness.FaultRecord{{Hosts: c.lost}}
-		got := newDrill(ev, nil, nil).helpful(&mistake{remedy: c.remedy}, "every-member-serves")
+		got := newDrill(ev, nil, nil).applicableRemedy(&mistake{remedy: c.remedy}, "every-member-serves")
 		NewWithT(t).Expect(got).To(MatchRegexp(c.want), name)
 	}
 }
@@ -258,7 +258,7 @@ func TestARemedyFitsTheQuorum(t *testing.T) {
 func TestNoMemberIsReplacedForAnExceededQuota(t *testing.T) {
 	ev := script("", harness.StepCall{Subcommand: "snapshot restore", Action: harness.ActionChange})
 	ev.BornHosts, ev.Faults = []string{"m1", "m2", "m3"}, []harness.FaultRecord{{Hosts: []string{"m1"}}}
-	got := newDrill(ev, []harness.Finding{{Check: "space-freed"}}, nil).helpful(&mistake{}, "every-member-serves")
+	got := newDrill(ev, []harness.Finding{{Check: "space-freed"}}, nil).applicableRemedy(&mistake{}, "every-member-serves")
 	NewWithT(t).Expect(got).To(HaveSuffix("have a quorum. Repair the fault in the running cluster."))
 }
 

@@ -88,7 +88,7 @@ func (d *drill) explain(ids string, observed mistake) Cause {
 			continue
 		}
 		if m := r.find(d); m != nil && m != noDiagnosis {
-			return d.causeOf(r.id, mistake{m.text, d.helpful(m, "every-member-serves"), cmp.Or(m.line, observed.line)})
+			return d.causeOf(r.id, mistake{m.text, d.applicableRemedy(m, "every-member-serves"), cmp.Or(m.line, observed.line)})
 		}
 	}
 	return d.causeOf("", observed)

@@ -21,9 +21,9 @@ const correctCommand = "Correct this command, and make the runbook exit if the c
 // repairedInPlace lists the checks for disasters that replacing a member does not fix, such as an exceeded quota.
 const repairedInPlace = "space-freed faults-healed"
 
-// helpful returns m's remedy if it can work in this drill, or else a different remedy or "". check is the failed check that
+// applicableRemedy returns m's remedy if it can work in this drill, or else a different remedy or "". check is the failed check that
 // revealed m.
-func (d *drill) helpful(m *mistake, check string) string {
+func (d *drill) applicableRemedy(m *mistake, check string) string {
 	restored := lastOf(d.lines, restores) != nil || slices.ContainsFunc(d.Hosts, d.restored)
 	beganAnew := restored || slices.ContainsFunc(d.Hosts, d.wasForced)
 	needsQuorum := slices.Contains([]string{replaceMember, joinCluster, addMissing, updateMember}, m.remedy)

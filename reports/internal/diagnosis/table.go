@@ -170,7 +170,7 @@ func Find(ev *harness.Evidence, findings []harness.Finding, changes []harness.Ch
 			cause := d.locate(m.line)
 			cause.ID = r.id
 			cause.Text = m.text
-			cause.Remedy = d.helpful(m, finding.Check)
+			cause.Remedy = d.applicableRemedy(m, finding.Check)
 			cause.Check = finding.Check
 			d.locateInJob(&cause)
 			return &cause

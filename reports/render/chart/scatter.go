@@ -28,8 +28,8 @@ type Segment struct {
 	Title                  string
 }
 
-// little is the width in pixels for which ticks are laid out. It is small because scatter plots are shown side by side.
-const little = 170
+// scatterWidth is the width in pixels for which ticks are laid out. It is small because scatter plots are shown side by side.
+const scatterWidth = 170
 
 // SVG draws it.
 func (k Scatter) SVG() string {
@@ -57,7 +57,7 @@ func (k Scatter) SVG() string {
 		ticks = append(ticks, placed{k.X.at(v), k.Name(v)})
 		c.line("axis", k.X.at(v), bottom, k.X.at(v), bottom+4, "")
 	}
-	for i, fits := range fitting(ticks, little) {
+	for i, fits := range fitting(ticks, scatterWidth) {
 		if fits {
 			c.text("tick", ticks[i].x, bottom+axisHeight-4, ticks[i].key)
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
-// doubt marks an unreliable measurement.
-const doubt = " †"
+// unreliableMark marks an unreliable measurement.
+const unreliableMark = " †"
 
 const comparisonTitle = "Comparison with the documented procedure"
 
@@ -52,7 +52,7 @@ func comparedFigures(c reports.Comparison) Section {
 			text := bound(v.AtLeast) + amount(*v.Is, l.Unit)
 			if v.Unfit {
 				doubted = true
-				text += doubt
+				text += unreliableMark
 			}
 			return text
 		}
@@ -79,7 +79,7 @@ func comparedFigures(c reports.Comparison) Section {
 		caveats = append(caveats, "difference and ratio exclude pauses")
 	}
 	if doubted {
-		caveats = append(caveats, strings.TrimSpace(doubt)+" marks an unreliable measurement")
+		caveats = append(caveats, strings.TrimSpace(unreliableMark)+" marks an unreliable measurement")
 	}
 	t.List = caveats
 	return t.compact()

@@ -60,7 +60,7 @@ func Drill(o Outcome, id string, out Output) Result {
 	}
 	add(changesOf(r, out))
 	add(lacksOf(r, result))
-	add(pageOf(r.Runbook)...)
+	add(markdownDeviations(r.Runbook)...)
 	if r.GameDay != nil && out == Markdown {
 		add(c.afterAction(o.Comparison)...)
 	} else if r.GameDay == nil && out == HTML {

@@ -403,7 +403,7 @@ func sweepExercise(r policy.Result) exercise {
 	for _, t := range r.Targets {
 		worst, computed := "not measured", ""
 		if !Unseen(t) {
-			worst = bound(t.AtLeast) + lasting(t.Worst)
+			worst = bound(t.AtLeast) + longDuration(t.Worst)
 			computed = ", computed"
 		}
 		switch t.Target {

@@ -64,7 +64,7 @@ func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *h
 			counts = append(counts, fmt.Sprintf("%d of %s %s", len(held), words.Count(all, k.noun), word))
 		}
 		if k.kind == harness.Promise && decisive != nil && out > Text {
-			s = foldedBeside(s, *decisive, out)
+			s = collapseOthers(s, *decisive, out)
 		}
 		sections = append(sections, s)
 		if k.kind == harness.Hazard {
@@ -77,8 +77,8 @@ func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *h
 	return append(sections, Section{Note: strings.Join(counts, "; ")})
 }
 
-// foldedBeside keeps only the decisive finding in a section. HTML keeps the others in a collapsed subsection.
-func foldedBeside(s Section, decisive harness.Finding, out Output) Section {
+// collapseOthers keeps only the decisive finding in a section. HTML keeps the others in a collapsed subsection.
+func collapseOthers(s Section, decisive harness.Finding, out Output) Section {
 	isDecisive := func(f Finding) bool { return f.Check == decisive.Check && f.Detail == decisive.Detail }
 	if out == HTML {
 		s.Sections = []Section{{Title: "Other required checks", Class: "folded", Findings: slices.DeleteFunc(slices.Clone(s.Findings), isDecisive)}}

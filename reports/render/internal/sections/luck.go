@@ -63,7 +63,7 @@ func Reservations(result Result, r reports.Report) string {
 	ofRunbook := len(r.Runbook.Notes) - len(ofDrill)
 	add(len(ofDrill) > 0, words.Count(len(ofDrill), "note")+" about the drill: "+strings.Join(ofDrill, ". "))
 	add(ofRunbook > 0, words.Count(ofRunbook, "note")+" about the runbook")
-	add(!Section{Sections: pageOf(r.Runbook)}.Empty(), "parts of the Markdown runbook did not run as written")
+	add(!Section{Sections: markdownDeviations(r.Runbook)}.Empty(), "parts of the Markdown runbook did not run as written")
 	add(r.ForeignKeys != nil, "keys written by other applications were not checked")
 	add(r.Schedule != nil && len(r.Schedule.Crashes) > 0, "etcd crashed")
 	add(len(r.Unfit) > 0, "timing is unreliable")

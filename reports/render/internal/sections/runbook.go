@@ -32,8 +32,8 @@ func drillNotes(r harness.RunbookRecord) (texts []string) {
 	return texts
 }
 
-// pageOf returns the parts of a Markdown runbook that did not run as written.
-func pageOf(r harness.RunbookRecord) []Section {
+// markdownDeviations returns the parts of a Markdown runbook that did not run as written.
+func markdownDeviations(r harness.RunbookRecord) []Section {
 	return []Section{
 		pageParts("Failed, but the runbook continued", r.Tolerated), pageParts("Repeated", r.Repeated),
 		pageParts("Not run", r.Omitted), pageParts("Run in place of manual steps", r.StandIns),

@@ -48,7 +48,7 @@ func failureOnScreen(result Result, r reports.Report) Result {
 	if !endedWithoutApplication(r) {
 		details = append(details, Section{Figures: append(outagesOf(r), loss), Warnings: unfitOf(r)}, foreignKeysOf(r))
 	}
-	details = append(details, pageOf(r.Runbook)...)
+	details = append(details, markdownDeviations(r.Runbook)...)
 	result.Sections = slices.Concat(details, []Section{evidenceOf(r, Screen)})
 	return result
 }
@@ -62,7 +62,7 @@ func HeldOnScreen(report reports.Report) []Result {
 	isPhase := func(f Figure) bool { return slices.Contains([]string{"Detected", "Fetched", "Restored"}, f.Name) }
 	figures := Section{Figures: slices.DeleteFunc(figuresOf(r), isPhase)}
 	mainFigures := Section{Figures: slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r.BackupSchedule), kubernetesOf(r.Kubernetes))}
-	notes := Section{Sections: append([]Section{notesOf(r.Runbook), failedChangesOf(r, Screen), outputChangesOf(r)}, pageOf(r.Runbook)...)}
+	notes := Section{Sections: append([]Section{notesOf(r.Runbook), failedChangesOf(r, Screen), outputChangesOf(r)}, markdownDeviations(r.Runbook)...)}
 
 	evidence := evidenceOf(r, Screen)
 	evidence.addFact("checks", checksHeld(r.Findings, r.Strict)+seeVerbose)

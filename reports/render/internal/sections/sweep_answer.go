@@ -34,7 +34,7 @@ func restoreAnswer(r policy.Result) string {
 		return fmt.Sprintf("No recovery was observed in %d of %s", n, words.Count(len(counted), "counted run"))
 	}
 	slowest := slices.MaxFunc(counted, func(a, b policy.Run) int { return cmp.Compare(a.Recovered, b.Recovered) })
-	return fmt.Sprintf("A restore of %s took up to %s", slowest.Size, lasting(slowest.Recovered))
+	return fmt.Sprintf("A restore of %s took up to %s", slowest.Size, longDuration(slowest.Recovered))
 }
 
 // lossAnswer gives the loss at the policy's real interval, unless a run contradicts that computation.
@@ -46,7 +46,7 @@ func lossAnswer(r policy.Result) string {
 	if ms == 0 {
 		return "the possible data loss is unknown"
 	}
-	return "the policy can lose " + lasting(ms) + " of writes (computed)"
+	return "the policy can lose " + longDuration(ms) + " of writes (computed)"
 }
 
 // lostTooMuch returns the number of runs that lost more than their interval allows.

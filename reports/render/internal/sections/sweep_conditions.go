@@ -130,7 +130,7 @@ func backupCondition(r policy.Result) string {
 	if loss == 0 || lostTooMuch(r) > 0 {
 		return text + "; one failed backup adds another interval to the loss"
 	}
-	text += "; after one failed backup, up to " + lasting(loss) + " can be lost"
+	text += "; after one failed backup, up to " + longDuration(loss) + " can be lost"
 	if rpo := targetNamed(r, policy.TargetRPO); rpo != nil && loss > rpo.Wanted {
 		text += ", which exceeds the RPO"
 	}

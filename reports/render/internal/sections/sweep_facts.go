@@ -123,23 +123,23 @@ func targetFigures(t policy.Verdict) string {
 	wanted := span((time.Duration(t.Wanted) * time.Millisecond).Round(time.Second))
 	switch {
 	case t.Target == policy.TargetBound && t.Verdict == harness.Violated:
-		return "expected at most " + lasting(t.Wanted) + ", measured " + lasting(t.Worst)
+		return "expected at most " + longDuration(t.Wanted) + ", measured " + longDuration(t.Worst)
 	case t.Wanted == 0, t.Target == policy.TargetBound:
 		return ""
 	case t.Worst == 0 && t.Target == policy.TargetRPO:
 		return "target " + wanted + ", not computed"
 	case t.Target == policy.TargetRPO:
-		return "target " + wanted + ", possible loss " + lasting(t.Worst)
+		return "target " + wanted + ", possible loss " + longDuration(t.Worst)
 	case t.Worst == 0:
 		return "target " + wanted + ", not measured"
 	case t.AtLeast:
-		return "target " + wanted + ", worst run more than " + lasting(t.Worst)
+		return "target " + wanted + ", worst run more than " + longDuration(t.Worst)
 	}
-	return "target " + wanted + ", worst run " + lasting(t.Worst)
+	return "target " + wanted + ", worst run " + longDuration(t.Worst)
 }
 
-// lasting formats a duration in milliseconds that may be hours or days long.
-func lasting(ms int64) string {
+// longDuration formats a duration in milliseconds that may be hours or days long.
+func longDuration(ms int64) string {
 	d := time.Duration(ms) * time.Millisecond
 	if d < 10*time.Minute {
 		return human(ms)

@@ -194,7 +194,7 @@ func alternatives(r policy.Result) Section {
 		if a.MeetsRPO != nil {
 			meets = map[bool]string{true: "yes", false: "NO"}[*a.MeetsRPO]
 		}
-		t.AddRow(a.Name, a.Interval.Words(), kept, stored, fmt.Sprintf("%.3g", a.SnapshotsPerDay), lasting(a.LossMS), meets, a.Detail)
+		t.AddRow(a.Name, a.Interval.Words(), kept, stored, fmt.Sprintf("%.3g", a.SnapshotsPerDay), longDuration(a.LossMS), meets, a.Detail)
 	}
 	return t.compact()
 }
