@@ -112,7 +112,7 @@ func (h *Host) powerOn(ctx context.Context) error {
 	if err != nil {
 		return h.wrap("power on", diskfull.FromText(err))
 	}
-	l, err := shakeHands(ctx, session)
+	l, err := handshake(ctx, session)
 	if err != nil {
 		off, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupLimit)
 		defer cancel()
@@ -125,14 +125,14 @@ func (h *Host) powerOn(ctx context.Context) error {
 		h.latest = lifecycle.Status{}
 		h.lost = lost
 	})
-	h.tell(harness.HostEvent{Kind: harness.HostPowered})
-	// These calls fail only if the session has ended, which guard reports.
-	_ = l.follow(ctx, verbWatch, func(r io.Reader) { h.surely(func() { h.readStatus(l, r) }) })
-	_ = l.follow(ctx, verbLog, func(r io.Reader) { h.surely(func() { h.readLog(r) }) })
+	h.emitEvent(harness.HostEvent{Kind: harness.HostPowered})
+	// These calls fail only if the session has ended, which watchSession reports.
+	_ = l.follow(ctx, verbWatch, func(r io.Reader) { h.runCallback(func() { h.readStatus(l, r) }) })
+	_ = l.follow(ctx, verbLog, func(r io.Reader) { h.runCallback(func() { h.readLog(r) }) })
 	l.pumps.Go(func() { h.acceptCalls(l) })
 	go func() {
 		defer close(lost)
-		h.surely(func() { h.guard(l) })
+		h.runCallback(func() { h.watchSession(l) })
 	}()
 	if h.rack == nil {
 		return nil
@@ -147,8 +147,8 @@ func (h *Host) powerOn(ctx context.Context) error {
 // cleanupLimit bounds the powering off of a machine that did not come up.
 const cleanupLimit = 10 * time.Second
 
-// guard waits for the session's end and reports it if we did not end it.
-func (h *Host) guard(l *link) {
+// watchSession waits for the session's end and reports it if we did not end it.
+func (h *Host) watchSession(l *link) {
 	<-l.mux.CloseChan()
 	l.close()
 	unwanted := false
@@ -163,13 +163,13 @@ func (h *Host) guard(l *link) {
 		}
 	})
 	if unwanted {
-		h.tell(harness.HostEvent{Kind: harness.AgentLost, Text: harness.ErrAgentLost.Error()})
+		h.emitEvent(harness.HostEvent{Kind: harness.AgentLost, Text: harness.ErrAgentLost.Error()})
 	}
 }
 
-// surely runs a function that calls spec.Event or writes to spec.Log, and recovers from a panic. Events would be lost after a
+// runCallback runs a function that calls spec.Event or writes to spec.Log, and recovers from a panic. Events would be lost after a
 // panic, so it then closes the session, and Close returns the panic as an error.
-func (h *Host) surely(do func()) {
+func (h *Host) runCallback(do func()) {
 	err := crew.Caught(do)
 	if err == nil {
 		return
@@ -181,7 +181,7 @@ func (h *Host) surely(do func()) {
 	l := h.link
 	h.mu.Unlock()
 	if l != nil {
-		_ = l.mux.Close() // it always succeeds; guard reports the lost session
+		_ = l.mux.Close() // it always succeeds; watchSession reports the lost session
 	}
 }
 
@@ -226,7 +226,7 @@ func (h *Host) end(ctx context.Context, verb string, end func(context.Context) e
 	if err != nil {
 		return h.wrap(verb, diskfull.FromText(err))
 	}
-	h.tell(event)
+	h.emitEvent(event)
 	return h.crashed()
 }
 
@@ -292,36 +292,36 @@ func (h *Host) wake() {
 	h.changed = make(chan struct{})
 }
 
-// tell calls spec.Event, for one event at a time.
-func (h *Host) tell(e harness.HostEvent) {
+// emitEvent calls spec.Event, for one event at a time.
+func (h *Host) emitEvent(e harness.HostEvent) {
 	if h.spec.Event == nil {
 		return
 	}
 	h.telling.Lock()
 	defer h.telling.Unlock()
 	e.Host = h.spec.Name
-	h.surely(func() { h.spec.Event(e) })
+	h.runCallback(func() { h.spec.Event(e) })
 }
 
 func (h *Host) readStatus(l *link, r io.Reader) {
 	for all := json.NewDecoder(r); ; {
 		var n lifecycle.Status
 		if err := all.Decode(&n); err != nil {
-			return // the session ended, which guard reports
+			return // the session ended, which watchSession reports
 		}
-		h.learn(n)
+		h.storeStatus(n)
 		switch {
 		case n.Event == nil:
 		case n.Event.Kind == harness.HostUnpowered:
 			go h.finishShutdown(l, *n.Event) // a direct call would deadlock, because it waits for this goroutine
 		default:
-			h.tell(*n.Event)
+			h.emitEvent(*n.Event)
 		}
 	}
 }
 
-// learn stores a status, unless a newer one is known.
-func (h *Host) learn(n lifecycle.Status) {
+// storeStatus stores a status, unless a newer one is known.
+func (h *Host) storeStatus(n lifecycle.Status) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if n.Number > h.latest.Number {

@@ -24,9 +24,9 @@ type link struct {
 	cut   atomic.Bool    // the session was closed because the agent stopped reading
 }
 
-// shakeHands performs the handshake on a session, and checks that the agent is from the same build. It closes the session on
+// handshake performs the handshake on a session, and checks that the agent is from the same build. It closes the session on
 // failure.
-func shakeHands(ctx context.Context, session io.ReadWriteCloser) (*link, error) {
+func handshake(ctx context.Context, session io.ReadWriteCloser) (*link, error) {
 	forget := context.AfterFunc(ctx, func() { _ = session.Close() })
 	defer forget()
 	err := readGreeting(session)
@@ -80,7 +80,7 @@ func (l *link) ask(ctx context.Context, req request, s harness.Streams) (code in
 	defer l.limit(ctx)() // runs last, because closing the stream may also block
 	stream, err := l.open(req)
 	if err != nil {
-		return 0, l.blame(ctx, err)
+		return 0, l.failureCause(ctx, err)
 	}
 	code, err = relay.Call(ctx, stream, s)
 	var told *relay.RemoteError
@@ -88,9 +88,9 @@ func (l *link) ask(ctx context.Context, req request, s harness.Streams) (code in
 	case err == nil:
 		return code, nil
 	case !errors.As(err, &told):
-		return code, l.blame(ctx, err)
+		return code, l.failureCause(ctx, err)
 	case req.Verb == verbRun, req.Verb == verbExec: // commands return an error only if the agent or the session ends
-		return code, l.blame(ctx, errNoReply)
+		return code, l.failureCause(ctx, errNoReply)
 	}
 	return code, remoteError{text: told.Text, errno: syscall.Errno(code)}
 }
@@ -108,8 +108,8 @@ func (l *link) open(req request) (*yamux.Stream, error) {
 	return stream, nil
 }
 
-// blame returns the underlying cause of a failed request.
-func (l *link) blame(ctx context.Context, err error) error {
+// failureCause returns the underlying cause of a failed request.
+func (l *link) failureCause(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil && l.cut.Load():
 		return fmt.Errorf("%w, and the agent accepted no data for another %v: %w", context.Cause(ctx), cutLimit, harness.ErrAgentLost)

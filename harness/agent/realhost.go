@@ -41,7 +41,7 @@ func (h *Host) acceptCalls(l *link) {
 			return
 		}
 		if handle := h.calls.Load(); handle != nil && *handle != nil {
-			go h.surely(func() { (*handle)(call) })
+			go h.runCallback(func() { (*handle)(call) })
 		} else {
 			_ = call.Close()
 		}
@@ -100,6 +100,6 @@ func (h *Host) finishShutdown(l *link, event harness.HostEvent) {
 	if err != nil {
 		err = fmt.Errorf("%w: %w", harness.ErrAgentLost, err)
 		forget(h.detach(err))
-		h.tell(harness.HostEvent{Kind: harness.AgentLost, Text: err.Error()})
+		h.emitEvent(harness.HostEvent{Kind: harness.AgentLost, Text: err.Error()})
 	}
 }

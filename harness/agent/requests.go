@@ -141,7 +141,7 @@ func (h *Host) Etcd(ctx context.Context) (harness.EtcdState, error) {
 	if err := json.Unmarshal(text.Bytes(), &n); err != nil {
 		return harness.EtcdState{}, h.wrap(doing, err)
 	}
-	h.learn(n)
+	h.storeStatus(n)
 	return n.State, nil
 }
 

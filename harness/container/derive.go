@@ -103,18 +103,18 @@ func (e *engine) pull(ctx context.Context, ref string) error {
 	defer silence.Stop()
 	answer, err := e.api.ImagePull(silent, ref, client.ImagePullOptions{RegistryAuth: credentials(ref)})
 	if err != nil {
-		return because(silent, err)
+		return preferCause(silent, err)
 	}
 	heard := readerFunc(func(p []byte) (int, error) {
 		n, err := answer.Read(p)
 		silence.Reset(pullSilence)
 		return n, err
 	})
-	return because(silent, errors.Join(progressError(heard), answer.Close()))
+	return preferCause(silent, errors.Join(progressError(heard), answer.Close()))
 }
 
-// because returns err, but replaces a non-nil err with the context's cause if ctx is done.
-func because(ctx context.Context, err error) error {
+// preferCause returns err, but replaces a non-nil err with the context's cause if ctx is done.
+func preferCause(ctx context.Context, err error) error {
 	if err != nil && context.Cause(ctx) != nil {
 		return context.Cause(ctx)
 	}
@@ -200,11 +200,11 @@ func (e *engine) withConfigured(ctx context.Context, image string, entrypoint []
 	}
 	drill := path.Base(own.Dir())
 	defer func() {
-		clean, cancel := closing(ctx)
+		clean, cancel := cleanupContext(ctx)
 		defer cancel()
 		err = errors.Join(err, e.removeContainer(clean, ourName(drill)), own.Release(false))
 	}()
-	making, cancel := unbroken(ctx)
+	making, cancel := creationContext(ctx)
 	defer cancel()
 	made, err := e.provider.CreateContainer(making, testcontainers.ContainerRequest{
 		Name: ourName(drill), Image: image, Entrypoint: entrypoint, Labels: labels(base, drill),
@@ -226,11 +226,11 @@ func (e *engine) withConfigured(ctx context.Context, image string, entrypoint []
 // commitTimeout is long, because some storage drivers compare every file, and Ansible's collections have very many.
 const commitTimeout = 10 * time.Minute
 
-// commit creates an image from a container. After ctx is done, it continues for up to makingLimit: see unbroken.
+// commit creates an image from a container. After ctx is done, it continues for up to creationTimeout: see creationContext.
 func (e *engine) commit(ctx context.Context, id, tag string) error {
 	making, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout)
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(makingLimit, cancel) })()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(creationTimeout, cancel) })()
 	// Clear the labels that the image would inherit from the container, because an image belongs to no drill.
 	none := map[string]string{imageLabel: "derived", drillLabel: "", ownerLabel: "", machineLabel: "", mountsLabel: ""}
 	_, err := e.api.ContainerCommit(making, id, client.ContainerCommitOptions{

@@ -145,7 +145,7 @@ func (r *Runtime) buildSection(ctx context.Context, role, what, base string, con
 		request.Labels = map[string]string{imageLabel: "built"}
 	}
 	if _, err := r.engine.provider.BuildImage(ctx, buildRequest{request, tag, section.Target}); err != nil {
-		reason := strings.TrimPrefix(because(ctx, err).Error(), "build image: ")
+		reason := strings.TrimPrefix(preferCause(ctx, err).Error(), "build image: ")
 		return "", fmt.Errorf("build %s: %s%s", what, log.mask(reason), strings.Join(log.last, ""))
 	}
 	return tag, nil

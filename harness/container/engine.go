@@ -44,20 +44,20 @@ func (e *engine) String() string {
 
 func (e *engine) close() error { return e.api.Close() }
 
-// makingLimit is the timeout for creating one resource, such as a container or a network.
-const makingLimit = time.Minute
+// creationTimeout is the timeout for creating one resource, such as a container or a network.
+const creationTimeout = time.Minute
 
-// unbroken returns a context for creating a resource that ignores the cancellation of ctx. The engine completes a request even
+// creationContext returns a context for creating a resource that ignores the cancellation of ctx. The engine completes a request even
 // if the client disconnects, so a cancelled request could create the resource after cleanup has looked for it.
-func unbroken(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(context.WithoutCancel(ctx), makingLimit)
+func creationContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.WithoutCancel(ctx), creationTimeout)
 }
 
 // Available returns the name and version of a usable container engine, or an error if it finds none within two seconds.
 func Available(ctx context.Context) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
-	e, err := Options{}.fitEngine(ctx, answerLimit)
+	e, err := Options{}.connectUsableEngine(ctx, answerLimit)
 	if err == nil {
 		err = e.close()
 	}

@@ -131,7 +131,7 @@ func (e *engine) awaitEtcdCall(ctx context.Context, id string, env []string) (ca
 			return etcdconfig.Process{Args: append([]string{"etcd"}, rest[:count]...), Env: rest[count:], Dir: fields[1]}, fields[0], nil
 		}
 	}
-	ending := cmp.Or(because(running, runErr), fmt.Errorf("it exited with status %d", code))
+	ending := cmp.Or(preferCause(running, runErr), fmt.Errorf("it exited with status %d", code))
 	return call, "", fmt.Errorf("%w, and its last output was %q", ending, output.lastLine(env))
 }
 

@@ -41,8 +41,8 @@ func faultableEnv(parts harness.Faultable) []string {
 	return []string{agent.FaultableContainer}
 }
 
-// equip grants the privileges that fault injection requires. Only disk faults require any, to mount a FUSE file system.
-func equip(h *container.HostConfig, parts harness.Faultable) {
+// allowFaults grants the privileges that fault injection requires. Only disk faults require any, to mount a FUSE file system.
+func allowFaults(h *container.HostConfig, parts harness.Faultable) {
 	if parts.Disk {
 		h.CapAdd = []string{"SYS_ADMIN"}
 		h.SecurityOpt = []string{"apparmor=unconfined"}

@@ -24,9 +24,9 @@ var ErrUnfit = errors.New("the Docker engine cannot run hosts")
 
 const portsHint = "run firedrill on the engine's machine and network (docker run --network host); drills with --cluster do not require this"
 
-// fitEngine connects to an engine and checks that it can run hosts with these options. System containers need only the engine's
+// connectUsableEngine connects to an engine and checks that it can run hosts with these options. System containers need only the engine's
 // API. Other hosts publish ports on the engine's 127.0.0.1, which this process must be able to reach.
-func (o Options) fitEngine(ctx context.Context, limit time.Duration) (*engine, error) {
+func (o Options) connectUsableEngine(ctx context.Context, limit time.Duration) (*engine, error) {
 	needsPorts := !o.onlyRealHosts()
 	if host := remoteEngine(); needsPorts && host != "" {
 		return nil, hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine, so firedrill cannot reach the hosts' ports",

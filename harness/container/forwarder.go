@@ -115,7 +115,7 @@ func (s forwardingSession) Close() error {
 // abortBoot closes a session and powers the machine off, even if ctx is done. It returns the given error, joined with any
 // cleanup errors.
 func (m *machine) abortBoot(ctx context.Context, session io.Closer, why error) error {
-	off, cancel := closing(ctx)
+	off, cancel := cleanupContext(ctx)
 	defer cancel()
 	return errors.Join(why, session.Close(), m.PowerOff(off))
 }

@@ -114,7 +114,7 @@ func (e *engine) runIn(ctx context.Context, image string, c realhost.Command, ri
 		code, err = e.runAttached(ctx, id, &printed)
 		return err
 	}, rights...)
-	return printed.String(), code, because(ctx, err)
+	return printed.String(), code, preferCause(ctx, err)
 }
 
 // directoryArchive returns the writer of an archive with one empty directory.

@@ -21,12 +21,12 @@ const (
 func ourName(drill string) string { return "firedrill-" + drill }
 
 func labels(base, drill string) map[string]string {
-	return map[string]string{drillLabel: drill, ownerLabel: base, machineLabel: owner.Machine(), mountsLabel: theseMounts()}
+	return map[string]string{drillLabel: drill, ownerLabel: base, machineLabel: owner.Machine(), mountsLabel: mountNamespace()}
 }
 
-// theseMounts returns the ID of this process's mount namespace. It differs from the machine's inside a container, or in a
+// mountNamespace returns the ID of this process's mount namespace. It differs from the machine's inside a container, or in a
 // service with a private /tmp.
-func theseMounts() string {
+func mountNamespace() string {
 	name, err := os.Readlink("/proc/self/ns/mnt")
 	if err != nil {
 		return "unknown"

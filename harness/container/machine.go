@@ -86,7 +86,7 @@ func (k *rack) plainRequest(spec harness.HostSpec, at place) request {
 		HostConfigModifier: func(h *container.HostConfig) {
 			h.Init = new(true) // reaps the orphaned processes of scripts
 			h.PortBindings = network.PortMap{etcdPort: {published}}
-			equip(h, spec.Faultable)
+			allowFaults(h, spec.Faultable)
 		},
 	}}
 }
@@ -114,7 +114,7 @@ func (k *rack) create(ctx context.Context, host string, address netip.Addr, kind
 	r.EndpointSettingsModifier = func(networks map[string]*network.EndpointSettings) {
 		networks[k.network] = &network.EndpointSettings{IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: address}}
 	}
-	making, cancel := unbroken(ctx)
+	making, cancel := creationContext(ctx)
 	defer cancel()
 	made, err := k.runtime.engine.provider.CreateContainer(making, r)
 	if err != nil {

@@ -21,7 +21,7 @@ import (
 // knows which are in use, and other drills may be choosing at the same time. If closed is true, this machine gets no address in
 // the network and no route to it.
 func (e *engine) createNetwork(ctx context.Context, name string, labels map[string]string, among []netip.Prefix, closed bool) (netip.Prefix, error) {
-	making, cancel := unbroken(ctx)
+	making, cancel := creationContext(ctx)
 	defer cancel()
 	var last error
 	for _, subnet := range among {

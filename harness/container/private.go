@@ -92,7 +92,7 @@ func (k *rack) bringUpPrivate(ctx context.Context, spec harness.HostSpec, m *mac
 	private := privateMachine{machine: m, forwarder: k.newForwarder()}
 	return bringUp(ctx, spec, private, func(ctx context.Context, host *agent.Host) error {
 		private.forwarder.connect(plainDialer{host})
-		return furnish(ctx, host)
+		return createStandardDirs(ctx, host)
 	})
 }
 

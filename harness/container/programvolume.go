@@ -106,7 +106,7 @@ func (p programs) writeArchive(w io.Writer, dir string) error {
 func (e *engine) tryEtcd(ctx context.Context, v sharedVolume, images ...string) error {
 	for _, image := range images {
 		err := e.withContainer(ctx, image, []string{"/bin/sh", "-c", tryEtcdScript, "try-etcd.sh"}, func(id string) error {
-			ctx, cancel := context.WithTimeoutCause(ctx, makingLimit, fmt.Errorf("the etcd binaries did not print their versions within %v", makingLimit))
+			ctx, cancel := context.WithTimeoutCause(ctx, creationTimeout, fmt.Errorf("the etcd binaries did not print their versions within %v", creationTimeout))
 			defer cancel()
 			if err := e.runToEnd(ctx, id); err != nil {
 				return hint.Add(err, "use etcd's release binaries, which are statically linked, or pass a --base-image that has the libraries for your binaries")

@@ -48,7 +48,7 @@ func newRack(ctx context.Context, r *Runtime, drill string, closed bool) (_ *rac
 	}
 	if k.subnet, err = r.engine.createNetwork(ctx, k.network, k.labels(), free, closed); err != nil {
 		// The network may have been created despite the error.
-		clean, cancel := closing(ctx)
+		clean, cancel := cleanupContext(ctx)
 		defer cancel()
 		return nil, errors.Join(err, r.engine.removeNetwork(clean, k.network), own.Release(false))
 	}
@@ -80,7 +80,7 @@ func (k *rack) build(ctx context.Context, spec harness.HostSpec, at place) (*age
 	if k.private {
 		return k.bringUpPrivate(ctx, spec, m)
 	}
-	return bringUp(ctx, spec, m, furnish)
+	return bringUp(ctx, spec, m, createStandardDirs)
 }
 
 // bringUp powers a new machine on and calls finish. If either fails, it destroys the machine.
@@ -90,7 +90,7 @@ func bringUp(ctx context.Context, spec harness.HostSpec, m agent.Power, finish f
 		err = finish(ctx, host)
 	}
 	if err != nil {
-		clean, cancel := closing(ctx)
+		clean, cancel := cleanupContext(ctx)
 		defer cancel()
 		if host != nil {
 			return nil, errors.Join(err, host.Destroy(clean))
@@ -100,8 +100,8 @@ func bringUp(ctx context.Context, spec harness.HostSpec, m agent.Power, finish f
 	return host, nil
 }
 
-// furnish creates the directories that every host needs, since the image may lack them.
-func furnish(ctx context.Context, host *agent.Host) error {
+// createStandardDirs creates the directories that every host needs, since the image may lack them.
+func createStandardDirs(ctx context.Context, host *agent.Host) error {
 	out, err := host.Run(ctx, "mkdir -p /etc/kubernetes/manifests /root /run /tmp /var/lib /var/log")
 	if err == nil && out.ExitCode != 0 {
 		err = fmt.Errorf("create the host's directories: status %d: %s", out.ExitCode, out.Stderr)
@@ -144,15 +144,15 @@ func (k *rack) HowToEnter(host string) string {
 // closeLimit is the timeout for cleanup. It is sized for Close, the slowest case.
 const closeLimit = time.Minute
 
-// closing returns a context for cleanup that ignores the cancellation of ctx.
-func closing(ctx context.Context) (context.Context, context.CancelFunc) {
+// cleanupContext returns a context for cleanup that ignores the cancellation of ctx.
+func cleanupContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), closeLimit)
 }
 
 // Close removes the hosts and the rack's other resources, even if ctx is done, because an interrupted drill must also clean up.
 // If keep is true, the containers keep running until `firedrill clean` removes them.
 func (k *rack) Close(ctx context.Context, keep bool) error {
-	ctx, cancel := closing(ctx)
+	ctx, cancel := cleanupContext(ctx)
 	defer cancel()
 	again, err := k.closeHosts(ctx, keep)
 	if again {

@@ -73,5 +73,5 @@ func (m *realMachine) awaitAgent(ctx context.Context, s io.ReadCloser) (io.Reade
 			err = hint.Add(err, "try --no-user-namespace")
 		}
 	}
-	return fromAgent, because(ctx, err)
+	return fromAgent, preferCause(ctx, err)
 }

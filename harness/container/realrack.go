@@ -246,7 +246,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 			c.StopSignal = "SIGKILL"
 		},
 		HostConfigModifier: func(h *container.HostConfig) {
-			equip(h, spec.Faultable)
+			allowFaults(h, spec.Faultable)
 			allowBoot(h)
 			k.images.programs.mountReadOnly(h)
 			if b.UserNamespace {

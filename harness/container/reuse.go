@@ -90,7 +90,7 @@ func (k *realRack) open(ctx context.Context, r *Runtime, drill string) (err erro
 
 // handOver destroys the hosts, and leaves the rack to the next drill.
 func (k *realRack) handOver(ctx context.Context) error {
-	ctx, cancel := closing(ctx)
+	ctx, cancel := cleanupContext(ctx)
 	defer cancel()
 	_, err := k.closeHosts(ctx, false)
 	if err == nil && k.runtime.idle.add(k) {
@@ -101,7 +101,7 @@ func (k *realRack) handOver(ctx context.Context) error {
 
 // removeVacant removes a rack that has no hosts, also when ctx has ended.
 func (k *realRack) removeVacant(ctx context.Context) error {
-	ctx, cancel := closing(ctx)
+	ctx, cancel := cleanupContext(ctx)
 	defer cancel()
 	return k.closeError(errors.Join(k.vacancies.close(ctx), k.release(ctx, false)))
 }

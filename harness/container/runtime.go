@@ -36,7 +36,7 @@ func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 			return nil, err
 		}
 	}
-	e, err := opt.fitEngine(ctx, connectTimeout)
+	e, err := opt.connectUsableEngine(ctx, connectTimeout)
 	if err != nil {
 		return nil, opt.offerProcesses(err)
 	}

@@ -71,7 +71,7 @@ func (e *engine) ensureFilled(ctx context.Context, v sharedVolume, fill func(con
 		return err
 	}
 	if err := fill(ctx); err != nil {
-		return because(ctx, err)
+		return preferCause(ctx, err)
 	}
 	return e.createShared(ctx, v.receipt())
 }
@@ -88,7 +88,7 @@ func (e *engine) runToEnd(ctx context.Context, id string) error {
 	var complaint bounded
 	code, err := e.runAttached(ctx, id, &complaint)
 	if err != nil || code == 0 {
-		return because(ctx, err)
+		return preferCause(ctx, err)
 	}
 	if said := strings.TrimSpace(unprintable.ReplaceAllString(complaint.String(), " ")); said != "" {
 		return errors.New(said)

@@ -147,7 +147,7 @@ func (e *engine) sweepDrill(ctx context.Context, c claim, r *remains) (line stri
 		_, unswept := operator.Sweep(ctx, heir.Dir())
 		unswept = errors.Join(unswept, owner.RemoveTree(socketsDir(heir)))
 		defer func() { err = errors.Join(err, unswept, heir.Release(unswept != nil)) }()
-	case errors.Is(err, fs.ErrNotExist) && c.mounts != "" && c.mounts != theseMounts(): // the lock may be where we cannot see it
+	case errors.Is(err, fs.ErrNotExist) && c.mounts != "" && c.mounts != mountNamespace(): // the lock may be in another mount namespace
 		return alone("it was started in a container or by a service with a private /tmp, and may still be running")
 	case errors.Is(err, fs.ErrNotExist) && !owner.Alive(c.base, c.drill): // the lock is gone as well
 	default:

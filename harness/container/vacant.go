@@ -51,7 +51,7 @@ func (v *vacancies) take(host string) *realMachine {
 
 // close removes the vacant containers, also when ctx has ended. From then on, vacate keeps none.
 func (v *vacancies) close(ctx context.Context) error {
-	ctx, cancel := closing(ctx)
+	ctx, cancel := cleanupContext(ctx)
 	defer cancel()
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -78,7 +78,7 @@ func (k *realRack) containerFor(ctx context.Context, i int, r request) (*machine
 		if former.adaptTo(ctx, r) {
 			return &machine{engine: former.engine, name: former.name, id: former.id, place: k.placeOf(host), attach: r.attach, direct: former.direct}, nil
 		}
-		clean, cancel := closing(ctx)
+		clean, cancel := cleanupContext(ctx)
 		defer cancel()
 		if err := former.machine.Destroy(clean); err != nil {
 			return nil, err

@@ -36,7 +36,7 @@ func Run(b realhost.Boot) error {
 	if err != nil {
 		return err
 	}
-	if err := followMove(&b); err != nil {
+	if err := applyNewAddress(&b); err != nil {
 		return err
 	}
 	if err := errors.Join(isolate(b), mount(b)); err != nil {
@@ -45,8 +45,8 @@ func Run(b realhost.Boot) error {
 	return start(b, setup, Confine)
 }
 
-// followMove updates b.Address if the drill has assigned the machine a new IP address.
-func followMove(b *realhost.Boot) error {
+// applyNewAddress updates b.Address if the drill has assigned the machine a new IP address.
+func applyNewAddress(b *realhost.Boot) error {
 	moved, err := os.ReadFile(realhost.AddressPath)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

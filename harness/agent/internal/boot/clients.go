@@ -50,10 +50,10 @@ func ConnectClients(b realhost.Boot) (*Clients, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := addBranch(eth0, netlink.NsFd(network.fd()), b.Clients); err != nil {
+	if err := addMacvlan(eth0, netlink.NsFd(network.fd()), b.Clients); err != nil {
 		return nil, err
 	}
-	return &Clients{b, network}, network.do(func() error { return configure(branchName, b.Clients) })
+	return &Clients{b, network}, network.do(func() error { return configure(macvlanName, b.Clients) })
 }
 
 // Dial connects to etcd's client port from the clients' namespace, and to any other address with DialLocally.

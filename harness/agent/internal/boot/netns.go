@@ -16,7 +16,7 @@ type netNamespace struct{ file *os.File }
 const ownNetNamespace = "/proc/thread-self/ns/net"
 
 func newNetNamespace() (ns netNamespace, err error) {
-	err = awayFromNetwork(func() (err error) {
+	err = withNetNamespaceRestored(func() (err error) {
 		if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 			return err
 		}
@@ -31,7 +31,7 @@ func (ns netNamespace) close()  { _ = ns.file.Close() }
 
 // do calls work in the namespace. The sockets that work opens stay there.
 func (ns netNamespace) do(work func() error) error {
-	return awayFromNetwork(func() error {
+	return withNetNamespaceRestored(func() error {
 		if err := unix.Setns(ns.fd(), unix.CLONE_NEWNET); err != nil {
 			return err
 		}
@@ -39,9 +39,9 @@ func (ns netNamespace) do(work func() error) error {
 	})
 }
 
-// awayFromNetwork calls work, which may switch network namespaces, on a locked thread, and then restores the thread's
+// withNetNamespaceRestored calls work, which may switch network namespaces, on a locked thread, and then restores the thread's
 // namespace.
-func awayFromNetwork(work func() error) error {
+func withNetNamespaceRestored(work func() error) error {
 	runtime.LockOSThread()
 	home, err := os.Open(ownNetNamespace)
 	if err == nil {

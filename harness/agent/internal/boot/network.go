@@ -93,7 +93,7 @@ func (t tunnel) connect(pid int, endpoint netip.Addr) error {
 		if err := netlink.LinkSetUp(t.link); err != nil {
 			return err
 		}
-		return addBranch(t.link, netlink.NsPid(pid), endpoint)
+		return addMacvlan(t.link, netlink.NsPid(pid), endpoint)
 	})
 }
 
@@ -103,13 +103,13 @@ func (t tunnel) remove() error {
 	return t.network.do(func() error { return netlink.LinkDel(t.link) })
 }
 
-// branchName is the temporary name of a link that addBranch creates. configure renames the link to eth0.
-const branchName = "branch"
+// macvlanName is the temporary name of a link that addMacvlan creates. configure renames the link to eth0.
+const macvlanName = "branch"
 
-// addBranch adds a macvlan link on parent to a network namespace. The MAC address is derived from id.
-func addBranch(parent netlink.Link, namespace any, id netip.Addr) error {
+// addMacvlan adds a macvlan link on parent to a network namespace. The MAC address is derived from id.
+func addMacvlan(parent netlink.Link, namespace any, id netip.Addr) error {
 	err := netlink.LinkAdd(&netlink.Macvlan{Mode: netlink.MACVLAN_MODE_BRIDGE, LinkAttrs: netlink.LinkAttrs{
-		Name: branchName, ParentIndex: parent.Attrs().Index, Namespace: namespace, TxQLen: -1, HardwareAddr: hardwareAddress(id),
+		Name: macvlanName, ParentIndex: parent.Attrs().Index, Namespace: namespace, TxQLen: -1, HardwareAddr: hardwareAddress(id),
 	}})
 	if err != nil {
 		return fmt.Errorf("add a network link (requires the macvlan kernel module): %w", err)

@@ -113,7 +113,7 @@ func (p *powerSwitch) powerOn() error {
 			return err
 		}
 	}
-	if err := followMove(&p.boot); err != nil {
+	if err := applyNewAddress(&p.boot); err != nil {
 		return err
 	}
 	h, err := startHost(p.boot, orders{Setup: setup})

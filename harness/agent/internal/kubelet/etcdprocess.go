@@ -91,7 +91,7 @@ func (k *Kubelet) startEtcd(wanted staticpod.Pod, settings *etcdconfig.Config) (
 	if err != nil {
 		return nil, err
 	}
-	if flaw := wrongType(wanted); flaw != "" {
+	if flaw := hostPathFlaw(wanted); flaw != "" {
 		return nil, errors.New("its Pod " + flaw)
 	}
 	if err := os.RemoveAll(staticpod.ContainerRoot); err != nil {

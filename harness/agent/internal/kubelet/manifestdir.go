@@ -152,16 +152,16 @@ func dirsOf(p staticpod.Pod) (data, wal string) {
 func flawOf(p staticpod.Pod) string {
 	config, err := p.Config(readFile)
 	if refused, ok := errors.AsType[*etcdconfig.Error](err); ok {
-		return misplaced(p, "the configuration file", refused.File, false)
+		return volumeFlaw(p, "the configuration file", refused.File, false)
 	} else if err != nil {
 		return "" // etcd will report it
 	}
 	data := config.Path("data-dir")
 	wal := config.WALDir()
-	flaws := []string{misplaced(p, "the data directory", data, true), misplaced(p, "the directory of the write-ahead log,", wal, true), wrongType(p), p.Flaw}
+	flaws := []string{volumeFlaw(p, "the data directory", data, true), volumeFlaw(p, "the directory of the write-ahead log,", wal, true), hostPathFlaw(p), p.Flaw}
 	for _, flag := range config.Flags() {
 		if name, _, _ := strings.Cut(flag, "="); strings.HasSuffix(name, "-file") {
-			flaws = append(flaws, misplaced(p, "the "+name, config.Path(name), false))
+			flaws = append(flaws, volumeFlaw(p, "the "+name, config.Path(name), false))
 		}
 	}
 	for _, probe := range p.Probes {
@@ -192,9 +192,9 @@ func probeFlaw(to url.URL, config *etcdconfig.Config) string {
 	return ""
 }
 
-// misplaced describes what is wrong with the volume for the container path inside, or returns "". data is true if etcd stores
+// volumeFlaw describes what is wrong with the volume for the container path inside, or returns "". data is true if etcd stores
 // data at that path.
-func misplaced(p staticpod.Pod, noun, inside string, data bool) string {
+func volumeFlaw(p staticpod.Pod, noun, inside string, data bool) string {
 	switch onHost, mount := p.OnHost(inside); {
 	case mount == nil && data:
 		return fmt.Sprintf("has no volume for %s %s, so etcd starts without data and loses new data when its container restarts", noun, inside)
@@ -208,9 +208,9 @@ func misplaced(p staticpod.Pod, noun, inside string, data bool) string {
 	return ""
 }
 
-// wrongType describes a hostPath volume that does not match its declared type, or returns "". A kubelet does not start such a
+// hostPathFlaw describes a hostPath volume that does not match its declared type, or returns "". A kubelet does not start such a
 // Pod (kubernetes pkg/volume/hostpath, checkTypeInternal).
-func wrongType(p staticpod.Pod) string {
+func hostPathFlaw(p staticpod.Pod) string {
 	for _, m := range p.Mounts {
 		kind, created := strings.CutSuffix(m.Type, "OrCreate")
 		info, err := os.Stat(m.HostPath)

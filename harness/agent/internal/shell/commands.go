@@ -81,7 +81,7 @@ var commands = map[string]command{
 	"tar":       tarFiles,
 	"touch":     fromURoot(touch.New),
 	"wget":      getURL,
-	"xargs":     eachArgs,
+	"xargs":     runXargs,
 
 	"firedrill-age":    ageMember,
 	"firedrill-damage": damageFile,
@@ -235,9 +235,9 @@ func checksum(ctx context.Context, c call) error {
 	})
 }
 
-// eachArgs implements xargs [-0] [-r] [-n N] COMMAND [ARG]…. Input is split at white space, or at NUL bytes with -0. Empty
+// runXargs implements xargs [-0] [-r] [-n N] COMMAND [ARG]…. Input is split at white space, or at NUL bytes with -0. Empty
 // input runs nothing, even without -r.
-func eachArgs(ctx context.Context, c call) error {
+func runXargs(ctx context.Context, c call) error {
 	maxArgs := 5000
 	zero := false
 	args := c.args

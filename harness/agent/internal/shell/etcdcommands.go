@@ -30,7 +30,7 @@ func (s *script) pidOf(_ context.Context, c call) error {
 // ourKill is the name to which kill is rewritten, to bypass the interpreter's builtin, which always fails.
 const ourKill = "/bin/kill"
 
-func notBuiltin(_ context.Context, args []string) ([]string, error) {
+func redirectKill(_ context.Context, args []string) ([]string, error) {
 	if args[0] == "kill" {
 		return append([]string{ourKill}, args[1:]...), nil
 	}

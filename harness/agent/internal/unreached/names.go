@@ -23,7 +23,7 @@ func serveNames(conn *net.UDPConn, report func(process, string)) {
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
-		q, answer, err := refuse(query[:n])
+		q, answer, err := buildNXDomain(query[:n])
 		if err != nil {
 			continue
 		}
@@ -41,8 +41,8 @@ func serveNames(conn *net.UDPConn, report func(process, string)) {
 	}
 }
 
-// refuse returns the first question of a DNS query, and an NXDOMAIN response.
-func refuse(query []byte) (q dnsmessage.Question, answer []byte, err error) {
+// buildNXDomain returns the first question of a DNS query, and an NXDOMAIN response.
+func buildNXDomain(query []byte) (q dnsmessage.Question, answer []byte, err error) {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(query)
 	if err != nil {
