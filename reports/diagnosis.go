@@ -61,7 +61,8 @@ func Diagnose(ev *harness.Evidence, r Report) *Cause {
 
 // shapeOf returns Report.Diagnosis.
 func shapeOf(ev *harness.Evidence, verdict harness.Verdict) string {
-	if verdict == harness.Violated || (verdict == harness.Held && ev.Complication != nil) { // in older evidence, a stopped recovery can pass despite separate clusters
+	if verdict == harness.Violated || (verdict == harness.Held && ev.Complication != nil) {
+		// In older evidence, a stopped recovery can pass despite separate clusters.
 		return diagnosis.Shape(ev)
 	}
 	return ""

@@ -50,7 +50,8 @@ const (
 	runbook   = "the runbook"
 )
 
-var conditionOrder = []string{processor, memory, system, disk, etcd, etcdFrom, etcdFlags, keptIn, store, verified, writers, rate, valueSize, skipped, cluster, runbook}
+var conditionOrder = []string{processor, memory, system, disk, etcd, etcdFrom, etcdFlags, keptIn, store, verified, writers, rate, valueSize, skipped,
+	cluster, runbook}
 
 func (c conditions) note(what condition, value string) {
 	if value != "" && !slices.Contains(c[what], value) {

@@ -176,7 +176,8 @@ func startedDuringRestore(d *drill) *mistake {
 		l := cmp.Or(d.restoreOn(host), d.fileRestoreOn(host))
 		o := d.origin(host)
 		if l != nil && o.Data == harness.NoData && o.Unasked && o.At < l.step.At+l.step.Took && d.lastStart(host, func(s harness.HostStart) bool { return asked(s) && s.At < o.At }) == nil {
-			return d.restoredWhileRunning(fmt.Sprintf("etcd on %s was not stopped, so it restarted on an empty data directory before the restore was done.", host), l)
+			return d.restoredWhileRunning(fmt.Sprintf("etcd on %s was not stopped, so it restarted on an empty data directory before the restore was done.",
+				host), l)
 		}
 		if m := d.lostRace(host); m != nil {
 			return m
@@ -202,7 +203,8 @@ func (d *drill) lostRace(host string) *mistake {
 	if slices.ContainsFunc(d.Exits, exited) || d.Gone[host] > start.At || (start.At > d.began && !start.Unasked) {
 		return nil
 	}
-	return d.restoredWhileRunning(fmt.Sprintf("etcd on %s was not stopped, so it wrote into the emptied data directory before the restore could.", host), restore)
+	return d.restoredWhileRunning(fmt.Sprintf("etcd on %s was not stopped, so it wrote into the emptied data directory before the restore could.", host),
+		restore)
 }
 
 // lastStartBefore returns the last start of a host's etcd by its supervisor before a moment, or nil.
@@ -235,7 +237,8 @@ func notStopped(d *drill) *mistake {
 	if hosts == nil {
 		return nil
 	}
-	return d.restoredWhileRunning(fmt.Sprintf("etcd on %s kept running through the restore, so it never read the restored data.", words.And(hosts)), d.restoreOn(hosts[0]))
+	return d.restoredWhileRunning(fmt.Sprintf("etcd on %s kept running through the restore, so it never read the restored data.", words.And(hosts)),
+		d.restoreOn(hosts[0]))
 }
 
 // walNotRestored detects a restore without --wal-dir, for an etcd that keeps its write-ahead log apart from its data.
