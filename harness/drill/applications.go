@@ -10,24 +10,24 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/trial"
 )
 
-// application is a program that keeps its state in the cluster: Kubernetes, or one that cluster.yaml declares. It probes
-// itself, keeps its own record, and has its own deadlines. A drill calls its methods in this order.
+// application is a program that keeps its state in etcd: Kubernetes, or one that cluster.yaml declares. Each implementation
+// probes its program, records the results, and sets its own deadlines. A drill calls the methods in the order below.
 type application interface {
 	// prefix returns the common prefix of its keys.
 	prefix() string
 	// start returns when the application works. It is called before the first backup.
 	start(context.Context) error
-	// confirm is called in the steady state.
+	// confirm checks the application again, once the cluster is in its steady state.
 	confirm(context.Context) error
-	// change changes its state between the last backup and the strike.
+	// change modifies the application's state between the last backup and the fault.
 	change(context.Context) error
-	// struck is called at the moment of the strike.
+	// struck is called when the fault is injected.
 	struck()
 	// finishRecovery lets the last steps of the recovery take effect, before etcd settles.
 	finishRecovery(context.Context) error
-	// recordRecovery waits until it works on the settled cluster, and records the result.
+	// recordRecovery waits until the application works on the recovered cluster, and records the result.
 	recordRecovery(context.Context) error
-	// recordPowerCuts does the same when etcd is back after the power cuts.
+	// recordPowerCuts does the same after the restart test, which simulates power failures.
 	recordPowerCuts(context.Context) error
 	// close ends its probe. It may be called at any time, and more than once.
 	close() error
@@ -60,7 +60,7 @@ func (d *drill) eachApplication(method func(application, context.Context) error)
 	}
 }
 
-// recordApplicationsAfter records the applications again after the trial that cuts the power, if etcd is back.
+// recordApplicationsAfter checks the applications again after the restart test, if etcd survived it.
 func (d *drill) recordApplicationsAfter(ctx context.Context, tried harness.TrialRecord) error {
 	if tried.Spec != (trial.RestartEveryHost{}).Spec() || changedMembers(tried) {
 		return nil

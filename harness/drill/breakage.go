@@ -17,8 +17,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
-// breakage is the reason why the harness ended a drill early: an agent is lost, etcd does not start at all, or the disk is full. It
-// is the cause with which the drill's context ends.
+// breakage is an internal error that aborts a drill: an agent is lost, etcd does not start at all, or the disk is full. It is
+// the cancellation cause of the drill's context.
 type breakage struct {
 	host string // "": the failure is not on a host
 	err  error
@@ -40,8 +40,8 @@ func (d *drill) abortWith(b breakage) {
 // agentLossDelay is how long a runtime may take to report which agent is lost, after a call to the host has failed.
 const agentLossDelay = time.Second
 
-// explainFailure returns the error of a part that did not finish. It names the part, the cause and the host, and adds the
-// last lines of the host's log and a hint.
+// explainFailure returns the error for a stage of the drill that did not finish. It names the stage, the cause and the host,
+// and adds the last lines of the host's log and a hint.
 func (d *drill) explainFailure(ctx context.Context, doing string, err error) error {
 	if errors.Is(err, harness.ErrAgentLost) {
 		_ = wait.For(ctx, agentLossDelay)
@@ -77,7 +77,7 @@ func (d *drill) boot(ctx context.Context) error {
 		return d.explainBoot(ctx, err)
 	}
 	if d.opts.PreloadFrom != "" && d.judges(check.ApplicationsWorked{}) {
-		return d.bootstrap.TakeStock(ctx) // the snapshot's own summary includes the applications' keys
+		return d.bootstrap.TakeStock(ctx) // recount the keys, because the snapshot's summary includes those of the applications
 	}
 	return nil
 }
@@ -91,9 +91,10 @@ func (d *drill) explainBoot(ctx context.Context, err error) error {
 	return err
 }
 
-// whyTooBusy returns why this machine was too busy to meet a deadline, or "" if err has another cause. Neither firedrill nor
-// etcd is at fault then, so the drill is judged, and the premise machine-kept-up fails. A store of the user's that does
-// not answer stays an error, because it is not on this machine.
+// whyTooBusy checks whether err is a timeout caused by overload of this machine. If so, it ends the drill and returns the
+// explanation; otherwise it returns "". Neither firedrill nor etcd is at fault, so the drill still gets a verdict, with the
+// failed precondition machine-kept-up. A timeout of the user's backup store remains an error, because that store is not on this
+// machine.
 func (d *drill) whyTooBusy(ctx context.Context, err error) (why string) {
 	elsewhere := d.opts.Store != "" && errors.Is(err, store.ErrUnavailable)
 	if ctx.Err() != nil || elsewhere || !errors.Is(err, context.DeadlineExceeded) {
@@ -112,8 +113,8 @@ func (d *drill) whyTooBusy(ctx context.Context, err error) (why string) {
 // shortDeadline is the usual length of a wait within a part of a drill.
 const shortDeadline = 15 * time.Second
 
-// delayBeforeDeadline returns the delay in a part of a drill that missed a deadline, and whether the delay can explain that. The
-// deadline is that of the whole part, or of a shorter wait at its end.
+// delayBeforeDeadline returns how much this machine delayed a stage that timed out, and whether that explains the timeout. It
+// considers both the whole stage and a shorter wait at its end, because either deadline may have expired.
 func delayBeforeDeadline(m harness.MachineRecord, began, ended time.Duration) (d delay.Delay, explains bool) {
 	d = delay.Between(m, began, ended)
 	if !d.ExplainsDeadline() {
@@ -122,7 +123,7 @@ func delayBeforeDeadline(m harness.MachineRecord, began, ended time.Duration) (d
 	return d, d.ExplainsDeadline()
 }
 
-// breakOff prepares a drill that has ended early for its verdict.
+// breakOff stops the background work of a drill that ends early, and selects the checks that still apply.
 func (d *drill) breakOff(ctx context.Context, why outcome) {
 	d.site.Backups.Stop()
 	_ = d.stopTraffic(ctx)    // no check reads the last answers
@@ -130,7 +131,7 @@ func (d *drill) breakOff(ctx context.Context, why outcome) {
 	d.reviseChecks(why)
 }
 
-// recordUnstruck records etcd's version and the hosts for a drill that ends before its strike.
+// recordUnstruck records etcd's version and the hosts for a drill that ends before the fault.
 func (d *drill) recordUnstruck(ctx context.Context) {
 	version := ""
 	for _, view := range d.site.Hosts.Client().Look(ctx, d.site.Hosts.Present()) {
@@ -184,9 +185,9 @@ func (d *drill) abortOnBadManifest(e harness.HostEvent) {
 	}
 }
 
-// isHarnessFault reports whether an etcd that does not start is a fault of the harness or of the user's options. It is a
-// finding once the cluster was steady. If the scenario strikes while the cluster is created, it is a finding on
-// the hosts that were struck, and on every host once the procedure has begun.
+// isHarnessFault reports whether a failure to start etcd on a host is due to firedrill or the user's options, rather than a
+// finding of the drill. After the steady state it is always a finding. If the fault occurs during cluster creation, it is a
+// finding on the affected hosts, and on every host once the procedure has begun.
 func (d *drill) isHarnessFault(host string) bool {
 	if d.recorder.Marked(harness.SteadyStateSeen) {
 		return false

@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
 )
 
-// needlessTrials returns why a runbook's drill needs no trials, "" if it does. It closes the ledger, and judges the
-// collected evidence. It leaves read errors to the final judgement, which meets them again.
+// needlessTrials returns why a runbook's drill can skip the post-recovery tests, or "" if it cannot. To decide, it closes the
+// operation log and evaluates the evidence so far. It ignores read errors, which the final evaluation reports.
 func (d *drill) needlessTrials() (why string, err error) {
 	if d.plan.kind != byRunbook || len(trialsOf(d.scenario)) == 0 {
 		return "", nil
@@ -22,7 +22,7 @@ func (d *drill) needlessTrials() (why string, err error) {
 	if err != nil {
 		return "", err
 	}
-	// No cause depends on the slowest check.
+	// Skip the slowest check, because no diagnosis depends on it.
 	checks = slices.DeleteFunc(checks, func(c harness.StoredCheck) bool { return c.Name == check.Linearizable{}.Name() })
 
 	if err := d.ledger.Close(); err != nil {
@@ -40,7 +40,7 @@ func (d *drill) needlessTrials() (why string, err error) {
 	return why, done()
 }
 
-// needlessNodes returns why Kubernetes on real nodes can change neither the verdict nor its cause, "" if it can.
+// needlessNodes returns why waiting for the Kubernetes nodes cannot change the verdict or its cause, or "" if it can.
 func (d *drill) needlessNodes(ctx context.Context) string {
 	ev := d.recorder.Evidence()
 	switch {
@@ -54,7 +54,7 @@ func (d *drill) needlessNodes(ctx context.Context) string {
 	return ""
 }
 
-// foundedEmpty reports whether a member began a new cluster without data after the strike.
+// foundedEmpty reports whether a member started a new, empty cluster after the fault.
 func foundedEmpty(ev *harness.Evidence) bool {
 	return slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
 		isAfterStrike := s.At > ev.Marks[harness.Struck]
@@ -63,7 +63,7 @@ func foundedEmpty(ev *harness.Evidence) bool {
 	})
 }
 
-// lostOldKeys reports whether the cluster answers that it has none of the keys that clients wrote before the strike.
+// lostOldKeys reports whether the cluster confirms that it has none of the keys that clients wrote before the fault.
 func (d *drill) lostOldKeys(ctx context.Context) (lost bool) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -74,6 +74,6 @@ func (d *drill) lostOldKeys(ctx context.Context) (lost bool) {
 		lost = err == nil && found.Count == 0
 		return err
 	}
-	_ = d.site.Hosts.Client().Retry(ctx, "the old keys are counted", d.living(ctx), count, nil) // without an answer the drill waits
+	_ = d.site.Hosts.Client().Retry(ctx, "the old keys are counted", d.living(ctx), count, nil) // on error, lost stays false
 	return lost
 }

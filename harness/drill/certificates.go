@@ -12,13 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// aboutCertificates reports whether certificates expire in the scenario. Any cluster with TLS can have that.
+// aboutCertificates reports whether certificates expire in the scenario. Such a scenario can run on any cluster with TLS.
 func aboutCertificates(s harness.Scenario) bool {
 	return hasCheck(s.Premises, check.CertificatesExpired{})
 }
 
-// checkExpiry returns an error if the scenario's certificates cannot expire on the real hosts, because the hosts have no TLS
-// or the backup job has its own copies.
+// checkExpiry returns an error if certificate expiry cannot be simulated with --cluster, because the hosts have no TLS or the
+// backup job has its own copies of the certificates.
 func (p *plan) checkExpiry() error {
 	if !aboutCertificates(p.scenario) {
 		return nil
@@ -38,13 +38,13 @@ func (p *plan) checkExpiry() error {
 	return nil
 }
 
-// How long etcd may take to listen after the strike, and to answer a handshake at collection.
+// How long etcd may take to listen after the fault, and to complete a handshake after the recovery.
 const (
 	listenTimeout    = 20 * time.Second
 	handshakeTimeout = 5 * time.Second
 )
 
-// seeExpiredCertificates records the certificates that the members serve after the strike, if a check needs them.
+// seeExpiredCertificates records the certificates that the members serve after the fault, if a check needs them.
 func (d *drill) seeExpiredCertificates(ctx context.Context) {
 	if aboutCertificates(d.scenario) {
 		ctx, cancel := context.WithTimeout(ctx, d.site.Limit(listenTimeout))

@@ -16,20 +16,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Chaos describes a search for a schedule that etcd does not survive.
+// Chaos configures a search for a schedule, a random sequence of faults, that etcd does not survive.
 type Chaos struct {
-	// Options are those of every drill. Seed is that of the first schedule. Without Members and Cluster, each schedule has its
-	// own number of members.
+	// Options apply to every drill. Options.Seed is the seed of the first schedule. If neither Members nor Cluster is set, each
+	// schedule chooses its number of members.
 	Options Options
-	// NoNetwork and NoDisk say why these parts of the hosts cannot fail; nil: they can.
+	// NoNetwork and NoDisk explain why network or disk faults are unavailable. They are nil if those faults are available.
 	NoNetwork, NoDisk error
 	TwoVersions       bool     // see harness.Scenario
 	Without           []string // kinds of event that are left out
 
 	For           time.Duration // no schedule except the first begins after this time
-	ShrinkFor     time.Duration // 0: a violated schedule is neither shrunk nor replayed
+	ShrinkFor     time.Duration // time limit for minimizing a failing schedule; 0: neither minimize nor replay
 	Parallel      int           // drills at a time; 0: one
-	Shard, Shards int           // this search has every Shards-th seed, from the Shard-th on; 0: all
+	Shard, Shards int           // use every Shards-th seed, starting with the Shard-th; 0: all seeds
 	Progress      func(line string)
 }
 
@@ -48,8 +48,8 @@ func (c Chaos) Search(ctx context.Context, play func(ctx context.Context, s harn
 	return result, err
 }
 
-// delayExplains reports whether this machine may be the reason why a schedule has no verdict. Evidence that cannot be read
-// excuses nothing.
+// delayExplains reports whether load on this machine may be why a schedule's drill was inconclusive. It returns false if the
+// evidence cannot be read.
 func delayExplains(r reports.Report) bool {
 	ev, done, err := OpenEvidence(r.Directory)
 	if err != nil {
@@ -68,8 +68,8 @@ func (c Chaos) First() (harness.Schedule, error) {
 	return o.Schedule(0), nil
 }
 
-// Read reads the file of a schedule. It refuses events that etcd need not survive or that these hosts cannot have, and names
-// the line.
+// Read parses a schedule file. It rejects events that etcd is not expected to survive or that these hosts do not support. The
+// error names the line.
 func (c Chaos) Read(file io.Reader) (harness.Schedule, error) {
 	o, err := c.searchOptions()
 	if err != nil {
@@ -99,7 +99,8 @@ func (c Chaos) searchOptions() (search.Options, error) {
 	return o, o.Limits.Validate()
 }
 
-// addSchedule returns why the plan cannot play its scenario's schedule, and otherwise gives the hosts the parts that it needs.
+// addSchedule validates the scenario's chaos schedule, if it has one, and enables the kinds of fault injection that the
+// schedule needs.
 func (p *plan) addSchedule(o Options) error {
 	s := p.scenario.Schedule
 	if s == nil {

@@ -11,8 +11,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// checks are the checks of a drill. Only this file chooses them: checksOfPlan before the drill, and checksAfter when the
-// recovery's outcome is known. testdata/checks.txt has their results.
+// checks holds a drill's preconditions (premises), required checks (promises) and hazards. They are selected only in this file:
+// by checksOfPlan before the drill, and by checksAfter once the recovery's outcome is known. testdata/checks.txt lists the
+// selections.
 type checks struct {
 	premises, promises, hazards []harness.Check
 	leftOut                     []reports.LeftOutCheck
@@ -84,20 +85,21 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	return c
 }
 
-// leaveOut records why a drill lacks some checks.
+// leaveOut records why these checks do not run.
 func (c *checks) leaveOut(reason string, these ...harness.Check) {
 	for _, one := range these {
 		c.leftOut = append(c.leftOut, reports.LeftOutCheck{Name: one.Name(), Reason: reason})
 	}
 }
 
-// addForKubernetes adds the checks of Kubernetes: those that the scenario promises, and the rest as hazards.
+// addForKubernetes adds the Kubernetes checks. Those in promised are required, and the rest are hazards.
 func (c *checks) addForKubernetes(promised []harness.Check) {
 	c.promises = append(c.promises, promised...)
 	c.hazards = append(c.hazards, without(check.OfKubernetes(), promised...)...)
 }
 
-// addForNodes adds the promises of real nodes. A recovery that must lose nothing must keep Kubernetes' objects too.
+// addForNodes adds the required checks for Kubernetes nodes. A recovery that must lose no writes must keep Kubernetes' objects
+// too.
 func (c *checks) addForNodes() {
 	c.promises = append(c.promises, check.OfNodes()...)
 	if kept := (check.ObjectsKept{}); hasCheck(c.promises, check.NothingLost{}) && hasCheck(c.hazards, kept) {
@@ -122,7 +124,8 @@ func (c *checks) addForApplications(s harness.Scenario) {
 	}
 }
 
-// removeInapplicable removes the promises about TLS or a backup job that the cluster does not have before the strike.
+// removeInapplicable removes the required checks of TLS and of the backup job, if the cluster does not have those before the
+// fault.
 func (c *checks) removeInapplicable(p plan) {
 	for _, promise := range c.promises {
 		if reason := inapplicable(promise, p); reason != "" {
@@ -134,7 +137,7 @@ func (c *checks) removeInapplicable(p plan) {
 
 const takesNoBackups = "the scenario takes no backups"
 
-// inapplicable returns why a promise does not apply to a plan, "" if it does.
+// inapplicable returns why a required check does not apply to a plan, or "" if it does.
 func inapplicable(promise harness.Check, p plan) string {
 	s := p.scenario
 	switch promise.(type) {
@@ -161,8 +164,8 @@ func inapplicable(promise harness.Check, p plan) string {
 	return ""
 }
 
-// addForManualRecovery adds the checks of a runbook or a team. Such a recovery can reach the backups, write manifests of
-// its own, stop components and leave programs running, and it gives reasons in its own words.
+// addForManualRecovery adds the checks for a runbook or a team. Such a recovery can modify backups, write its own manifests,
+// stop components and leave programs running. If it must refuse to run, any wording of the refusal is accepted.
 func (c *checks) addForManualRecovery(s harness.Scenario) {
 	for i, promise := range c.promises {
 		if refused, is := promise.(check.ProcedureRefused); is {
@@ -176,7 +179,7 @@ func (c *checks) addForManualRecovery(s harness.Scenario) {
 
 	switch {
 	case hasCheck(c.promises, check.BackupsKept{}):
-		// The scenario promises it already.
+		// The scenario already requires this check.
 	case s.Backups.Every == 0:
 		c.leaveOut(takesNoBackups, check.BackupsKept{})
 	default:
@@ -184,7 +187,7 @@ func (c *checks) addForManualRecovery(s harness.Scenario) {
 	}
 }
 
-// addHazardsOfLuck adds the hazards with which a recovery holds in this drill, and may fail in the next disaster.
+// addHazardsOfLuck adds the hazards that detect a recovery which passes this drill by luck, and may fail in the next disaster.
 func (c *checks) addHazardsOfLuck(p plan) {
 	several := len(p.hosts) > 1
 	if several && hasCheck(c.promises, check.BackupSurvives{}) && hasCheck(c.premises, check.HostsWereLost{}) {
@@ -198,13 +201,14 @@ func (c *checks) addHazardsOfLuck(p plan) {
 	}
 }
 
-// addForTeam adds faults-healed, because the facilitator can impair a host in any scenario. It is always the last promise,
-// because its place on the wall must not give a surprise away.
+// addForTeam adds faults-healed, because the facilitator can inject faults in any scenario. The check always comes last, so
+// that its position on the dashboard does not reveal a surprise scenario.
 func (c *checks) addForTeam() {
 	c.promises = append(without(c.promises, check.FaultsHealed{}), check.FaultsHealed{})
 }
 
-// adaptToRealHosts sets the parameters that differ on real hosts, and adds the checks of their authentication.
+// adaptToRealHosts adjusts the checks' parameters for system containers, and adds checks of authentication if the cluster uses
+// it.
 func (c *checks) adaptToRealHosts(cluster *layout.Cluster) {
 	if cluster.Auth != nil && !hasCheck(c.promises, check.ProcedureRefused{}) {
 		c.promises = append(c.promises, check.UsersBind{})
@@ -223,36 +227,36 @@ func (c *checks) adaptToRealHosts(cluster *layout.Cluster) {
 	}
 }
 
-// acceptsEveryone reports whether the members may be on the hosts on which the cluster was created.
+// acceptsEveryone reports whether the check accepts a cluster with members on all of its initial hosts.
 func acceptsEveryone(c check.MembersAre) bool {
 	return c.Who.String() == harness.Everyone.String() || c.Or.String() == harness.Everyone.String()
 }
 
 // adaptToTrouble sets the checks of a recovery that is interrupted, or has a complication.
 func (c *checks) adaptToTrouble(s harness.Scenario, strict bool) {
-	if !strict { // a drill without trouble shows them, and their trials take long
+	if !strict { // an ordinary drill already finds the hazards, and their tests are slow
 		c.leaveOut("with an interruption or a complication, hazards are checked only with --strict", c.hazards...)
 		c.hazards = nil
 	}
-	if !s.AtBirth { // a cluster that is struck at its creation has no data
+	if !s.AtBirth { // there is no data yet if the fault occurs during cluster creation
 		c.promises = append(c.promises, check.DataStillThere{OnDisks: hasCheck(c.promises, check.NothingLost{})})
 	}
 }
 
-// outcome is a way in which a recovery or a drill can end, and which changes the checks.
+// outcome is an unusual end of a recovery or a drill, after which different checks apply.
 type outcome int
 
 const (
-	stoppedItself       outcome = iota // it met a complication, and stopped by itself
-	wasStopped                         // it met a complication, and the deadline or the facilitator ended it
-	completedOnFullDisk                // it completed although a disk was full
-	noMemberToSpare                    // it completed without an unreachable host, and fewer than three members live
-	machineTooBusy                     // the drill was broken off, because this machine missed a deadline
-	machinesLacked                     // it failed or hung, because the machines lack something or were starved
-	backupJobFailed                    // the drill ended before the strike, because the user's job left no backup
-	applicationFailed                  // the drill ended before the strike, because an application did not work
-	neverBooted                        // the drill's etcd lacks a flag of the user's nodes
-	repairRefused                      // after a schedule, etcd refused the change of members that would make the cluster whole
+	stoppedItself       outcome = iota // the recovery stopped by itself at a complication
+	wasStopped                         // the deadline or the facilitator ended a recovery with a complication
+	completedOnFullDisk                // the recovery completed although a disk was full
+	noMemberToSpare                    // the recovery completed without an unreachable host, leaving fewer than three members
+	machineTooBusy                     // the drill was aborted, because this machine missed a deadline
+	machinesLacked                     // the recovery failed or hung, because of a missing dependency or overload
+	backupJobFailed                    // the drill ended before the fault, because the user's job left no backup
+	applicationFailed                  // the drill ended before the fault, because an application did not work
+	neverBooted                        // the drill's etcd does not support a flag of the user's nodes
+	repairRefused                      // after a chaos schedule, etcd rejected the membership change that would repair the cluster
 )
 
 // checksAfter returns the checks of a scenario after an outcome.
@@ -263,14 +267,14 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 		c.promiseNoHarm()
 	case wasStopped:
 		c.promiseNoHarm()
-		c.promises = append(c.promises, check.ProcedureCompleted{}) // which fails
-	case completedOnFullDisk: // a member without room soon fails again
+		c.promises = append(c.promises, check.ProcedureCompleted{}) // this check will fail
+	case completedOnFullDisk: // a member without disk space soon fails again
 		if !hasCheck(slices.Concat(c.premises, c.promises, c.hazards), check.FaultsHealed{}) {
 			c.promises = append(c.promises, check.FaultsHealed{})
 		}
 	case noMemberToSpare:
 		c.promises = without(c.promises, check.SurvivesOneMemberLoss{})
-	case machinesLacked: // only harm can be judged then
+	case machinesLacked: // only damage to the data can still be evaluated
 		if !s.AtBirth && !hasCheck(c.promises, check.DataStillThere{}) {
 			c.promises = append(c.promises, check.DataStillThere{OnDisks: hasCheck(c.promises, check.NothingLost{})})
 		}
@@ -288,7 +292,7 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 	return c
 }
 
-// promiseNoHarm keeps only the promises that a recovery can hold without completing.
+// promiseNoHarm keeps only the required checks that a recovery can pass without completing.
 func (c *checks) promiseNoHarm() {
 	for i, promise := range c.promises {
 		if stillThere, is := promise.(check.DataStillThere); is {
@@ -302,7 +306,7 @@ func (c *checks) promiseNoHarm() {
 	c.hazards = nil
 }
 
-// promiseAboutData returns the promise that says which writes a recovery must keep. Without one, every write counts.
+// promiseAboutData returns the required check that defines which writes a recovery must keep. The default is check.NothingLost.
 func promiseAboutData(promises []harness.Check) *harness.StoredCheck {
 	var data harness.Check = check.NothingLost{}
 	for _, promise := range promises {
@@ -323,7 +327,8 @@ func without(list []harness.Check, these ...harness.Check) []harness.Check {
 	return slices.DeleteFunc(slices.Clone(list), func(c harness.Check) bool { return hasCheck(these, c) })
 }
 
-// RunbookChecks returns the promises and hazards that a scenario gains if a runbook or a team recovers it.
+// RunbookChecks returns the required checks and hazards that are added to a scenario if a runbook or a team performs the
+// recovery.
 func RunbookChecks(s harness.Scenario) (promises, hazards []harness.Check) {
 	c := checksOf(&s)
 	c.addForManualRecovery(s)
@@ -331,7 +336,7 @@ func RunbookChecks(s harness.Scenario) (promises, hazards []harness.Check) {
 	return without(c.promises, s.Promises...), without(c.hazards, s.Hazards...)
 }
 
-// Checks returns the checks that a drill begins with, and why it lacks others. It starts nothing.
+// Checks returns the checks that a drill would begin with, and why others are omitted. It starts nothing.
 func Checks(s harness.Scenario, o Options) (reports.PlannedChecks, error) {
 	p, err := newDraftPlan(s, o)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// ClusterFacts describes a cluster of real hosts, as its files have it.
+// ClusterFacts summarizes the files of the cluster that Options.Cluster names.
 type ClusterFacts struct {
 	Members int
 	Job     string // the name of its own backup job; "": it has none
@@ -31,7 +31,8 @@ func ReadCluster(o Options) (ClusterFacts, error) {
 	return facts, nil
 }
 
-// NodesEtcdVersion returns the version of etcd that a cluster of Options.Cluster names for the user's nodes, or "".
+// NodesEtcdVersion returns the etcd version of the user's nodes, or "" if the cluster's files do not state it. cluster is a
+// value for Options.Cluster.
 func NodesEtcdVersion(cluster string) (string, error) {
 	c, err := layout.Load(cluster, 0, nil)
 	if found, ok := errors.AsType[*layout.Obstacles](err); ok && found.AllowsDryRun() {
@@ -45,7 +46,8 @@ func NodesEtcdVersion(cluster string) (string, error) {
 
 // Schedule returns the schedule of the backup job as a drill records it, or nil if none is known. images is as for Review.
 //
-// Only the hosts' systemd can read a timer. If their image is missing, the runtime from newRuntime builds it, unless that is nil.
+// A systemd timer is evaluated by systemd in the hosts' image. If that image is missing and newRuntime is not nil, Schedule
+// builds it.
 func (c ClusterFacts) Schedule(ctx context.Context, images realhost.Inspector, newRuntime func() (harness.Runtime, error)) (*harness.BackupSchedule, error) {
 	if c.Job == "" {
 		return nil, nil

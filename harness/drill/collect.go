@@ -16,8 +16,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// settle waits until service is stable and redundancy is restored, or until the cluster stops making progress. In that case
-// the marks are missing, and the checks report it.
+// settle waits until service is stable and redundancy is restored, or until the cluster stops making progress. In the latter
+// case harness.Settled or harness.Redundant is not recorded, which the checks report.
 func (d *drill) settle(ctx context.Context) error {
 	unshortened := ctx
 	ctx, cancel := d.settleContext(ctx)
@@ -63,13 +63,13 @@ func (d *drill) settleContext(ctx context.Context) (context.Context, context.Can
 	case d.recorder.Evidence().Procedure.Completed:
 		return context.WithCancel(ctx)
 	case d.recorder.Evidence().Procedure.Refused != "":
-		return context.WithTimeout(ctx, refusedTimeout+d.site.Pace().ElectionSlack()) // it started no member
+		return context.WithTimeout(ctx, refusedTimeout+d.site.Pace().ElectionSlack()) // a procedure that refused has started no member
 	}
 	return context.WithTimeout(ctx, d.site.Limit(failedTimeout))
 }
 
-// collect stops the traffic and records the recovered cluster. Data that etcd does not return are left out of the evidence,
-// so no check passes on them. A failure to write to this machine's disk is an error.
+// collect stops the traffic and records the recovered cluster. Data that etcd does not return is omitted from the evidence, so
+// the checks that need it cannot pass. A failure to write to this machine's disk is an error.
 func (d *drill) collect(ctx context.Context) error {
 	watcher, err := d.finishTraffic(ctx)
 	if err != nil {
@@ -85,7 +85,7 @@ func (d *drill) collect(ctx context.Context) error {
 	d.recoverer.Unmeasured()
 
 	living := d.living(ctx)
-	d.recorder.SetStorageAfter(d.inspectStorage(ctx)) // before the members are asked, who may take long to answer
+	d.recorder.SetStorageAfter(d.inspectStorage(ctx)) // first, because querying the members may be slow
 	views := d.finalViews(ctx, living)
 	ports := d.tryMembers(ctx, living, views)
 	d.collectCertificates(ctx, living)
@@ -107,7 +107,7 @@ func (d *drill) collect(ctx context.Context) error {
 				backup, jobErr = d.site.Provider.TryBackup(ctx, living, source.Host)
 			}
 		})
-		if !d.site.Backups.ByUser() { // the user's job may also compact, or stop a member
+		if !d.site.Backups.ByUser() { // the user's job cannot run concurrently: it may compact, or stop a member
 			job.Go(tryJob)
 		}
 
@@ -135,7 +135,8 @@ func (d *drill) collect(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// living returns the hosts of the recovered cluster. A manual recovery may leave other hosts on.
+// living returns the hosts of the recovered cluster. It excludes hosts that the recovery has abandoned, which after a manual
+// recovery may still be powered on.
 func (d *drill) living(ctx context.Context) []harness.Host {
 	hosts := d.site.Hosts
 	return slices.DeleteFunc(hosts.Present(), func(h harness.Host) bool { return hosts.LeftBehind(ctx, h, d.plan.kind.manual) })
@@ -159,7 +160,7 @@ func (d *drill) inspectStorage(ctx context.Context) (found record.Storage) {
 	if d.judges(check.DataStillThere{}) {
 		found.Copies = d.site.Disks.Copies(ctx)
 	} else if d.plan.mayLack && !d.recorder.Marked(harness.ProcedureBegan) {
-		found.Copies = d.site.Disks.MemberData(ctx) // the outcome machinesLacked adds that check later
+		found.Copies = d.site.Disks.MemberData(ctx) // checksAfter may add DataStillThere later: see machinesLacked
 	}
 	if d.judges(check.BackupsKept{}) || d.judges(check.DataStillThere{}) {
 		found.Backups = d.site.Backups.Evidence(ctx)
@@ -170,7 +171,8 @@ func (d *drill) inspectStorage(ctx context.Context) (found record.Storage) {
 	return found
 }
 
-// finalViews asks the members of these hosts. If one does not answer because its etcd is down, its view says why.
+// finalViews queries the status of the members on these hosts. If a member does not respond because etcd is down, its Error
+// gives the reason.
 func (d *drill) finalViews(ctx context.Context, hosts []harness.Host) []harness.MemberView {
 	views := d.site.Hosts.Client().Views(ctx, hosts, d.stuck)
 	for i, view := range views {

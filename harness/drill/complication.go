@@ -50,7 +50,8 @@ func (p *plan) cannotHave(c harness.Complication) string {
 	return ""
 }
 
-// leavesNoHost reports whether a premise says that every host is off or lost. Lost real hosts are replaced at once.
+// leavesNoHost reports whether a precondition requires every host to be powered off or lost. Lost system containers do not
+// count, because they are replaced at once.
 func (p *plan) leavesNoHost(premise harness.Check) bool {
 	var hosts []string
 	switch c := premise.(type) {
@@ -64,7 +65,7 @@ func (p *plan) leavesNoHost(premise harness.Check) bool {
 	return len(hosts) == len(p.hosts)
 }
 
-// recoverComplicated applies the complication, runs the recovery, and keeps the promises that apply to its outcome.
+// recoverComplicated applies the complication, runs the recovery, and selects the checks that apply to its outcome.
 func (d *drill) recoverComplicated(ctx context.Context) error {
 	var chosen []string
 	if len(d.opts.Victims) > 0 {
@@ -119,8 +120,9 @@ func (d *drill) stillServes(ctx context.Context) bool {
 // returnTimeout is how long a host that comes back gets to boot and to serve.
 const returnTimeout = 30 * time.Second
 
-// bringBack powers the unreachable host on after a recovery that completed without it, because it will come back some
-// day with its old disk. If it serves, every promise applies to it. Otherwise the others are judged without it.
+// bringBack powers on the unreachable host after a recovery that completed without it, because in production it would
+// eventually return with its old disk. If its member serves requests, all required checks include it. Otherwise the cluster is
+// checked without it.
 func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) error {
 	h := d.site.Hosts.Named(c.Host)
 	d.recorder.Say(harness.DrillEvent, c.Host, "the host is reachable again, and starts with its old disk")
@@ -128,7 +130,7 @@ func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) err
 		return err
 	}
 
-	// The other members run, so they do not hold up its initial check.
+	// The member's initial corruption check needs no extra time, because its peers are running.
 	limited, cancel := context.WithTimeout(ctx, d.site.Limit(returnTimeout)-d.site.Pace().InitialCheck)
 	defer cancel()
 	if wait.Until(limited, wait.Often, c.Host+" serves requests", func(ctx context.Context) (bool, string) {

@@ -17,8 +17,8 @@ import (
 // leasesTimeout limits the request for a member's leases, after the member has returned its keys.
 const leasesTimeout = 10 * time.Second
 
-// dumpFile writes the dump and remembers its write error, because that is the harness's fault and a read error may be the
-// member's.
+// dumpFile writes the dump of the cluster's keys. It remembers a write error, which is firedrill's failure, to distinguish it
+// from a read error, which may be the member's.
 type dumpFile struct {
 	out    *ledger.DumpWriter
 	err    error
@@ -77,8 +77,8 @@ func (d *drill) readContents(ctx context.Context, source observe.Target, hosts [
 	return got, nil
 }
 
-// hashTargets returns the members to ask for their hashes. The others are down, or stay behind the source's revision, and it
-// returns a record with the reason for each of them.
+// hashTargets returns the members to query for their hashes. For each member that is down or stuck behind the source's
+// revision, it returns an entry with the reason in others instead.
 func (d *drill) hashTargets(ctx context.Context, source observe.Target, hosts []harness.Host, views []harness.MemberView) (targets []observe.Target, others []harness.MemberHash) {
 	revision := views[slices.Index(livecluster.Names(hosts), source.Host)].Revision
 	for i, t := range d.site.Hosts.Client().Targets(hosts...) {
@@ -102,8 +102,9 @@ func (d *drill) hashTargets(ctx context.Context, source observe.Target, hosts []
 	return targets, others
 }
 
-// staysBehind reports whether a member lacks a revision after a linearizable read. It has then applied all that its cluster
-// had committed, so it is not merely slow. The second request is needed because a view's revision is older than its read.
+// staysBehind reports whether a member is still below revision after a linearizable read. After such a read the member has
+// applied everything that its cluster committed, so it is not merely slow. Two queries are needed, because each one fetches the
+// revision before it does the read.
 func (d *drill) staysBehind(ctx context.Context, h harness.Host, revision int64) bool {
 	for range 2 {
 		if view := d.site.Hosts.Client().Look(ctx, []harness.Host{h})[0]; !view.Serves || view.Revision >= revision {

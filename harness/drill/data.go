@@ -19,8 +19,8 @@ const (
 	saveDeadline = 60 * time.Second
 )
 
-// saveData saves the members' data directories as hosts/<name>/data.tar, unless the drill held. A failure is only a
-// warning, because the files change no verdict. Data from a user's own snapshot are saved only with --keep.
+// saveData saves the members' data directories as hosts/<name>/data.tar, unless the drill passed. A failure is only a warning,
+// because the files do not affect the verdict. Data from a user's snapshot is saved only with --keep.
 func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
 	if verdict == harness.Held || (d.opts.PreloadFrom != "" && !d.opts.Keep) {
 		return
@@ -30,7 +30,7 @@ func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
 	defer cancel()
 	_ = d.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
 		path := filepath.Join("hosts", h.Name(), dataFile)
-		state, _ := h.Etcd(ctx) // saveTree reports a host that cannot be asked
+		state, _ := h.Etcd(ctx) // saveTree reports an unreachable host
 		if err := saveTree(ctx, h, cmp.Or(state.DataDir, d.site.Hosts.DataDir(h.Name()).Dir), filepath.Join(d.recorder.Dir, path)); err != nil {
 			d.recorder.Say(harness.WarningEvent, h.Name(), "the data directory could not be saved: %v", err)
 			return err

@@ -5,22 +5,23 @@ import (
 	"time"
 )
 
-// The drill's own deadlines. None decides a verdict: if one passes, the error names the wait, or the checks see less. They
-// grow with the members' settings and the preloaded data: see site.Site.Limit. The recovery's is in recoverykind.go.
+// Time limits for the stages of a drill. They never decide a verdict: a timeout causes either an error that names the wait, or
+// incomplete evidence. site.Site.Limit extends them for slow etcd settings and large datasets. The recovery's time limit is in
+// recoverykind.go.
 const (
-	archiveDeadline = 30 * time.Second // the store of backups opened, the bundle of certificates kept
-	hostsDeadline   = 5 * time.Minute  // hosts up; a Kubernetes cluster may make their disks and pull their image first
-	bootDeadline    = 60 * time.Second // etcd serving for the first time
-	preloadDeadline = 10 * time.Minute // writing, spreading and restoring a preloaded dataset
-	steadyTimeout   = 30 * time.Second // every writer acknowledged, backups taken; see steadyDeadline
-	strikeDeadline  = 60 * time.Second // all faults in effect
-	detectDeadline  = 20 * time.Second // the disaster is seen by a fresh client
-	paceDeadline    = 10 * time.Second // the hosts asked for the settings of their etcd
-	settleDeadline  = 45 * time.Second // calm and redundant after the procedure
-	collectDeadline = 10 * time.Minute // dump, hashes, views; large datasets take minutes
-	trialDeadline   = 2 * time.Minute  // each; longer than the timeouts in a trial together
-	journalDeadline = 10 * time.Second // the hosts' journals read for an error
-	closeDeadline   = 60 * time.Second // tear down, also after Ctrl-C
+	archiveDeadline = 30 * time.Second // opening the backup store, and storing the certificate bundle
+	hostsDeadline   = 5 * time.Minute  // starting the hosts; on Kubernetes, this includes volumes and image pulls
+	bootDeadline    = 60 * time.Second // starting etcd until it serves requests
+	preloadDeadline = 10 * time.Minute // writing, distributing and restoring a preloaded dataset
+	steadyTimeout   = 30 * time.Second // waiting for the first writes and backups; see steadyDeadline
+	strikeDeadline  = 60 * time.Second // injecting all faults
+	detectDeadline  = 20 * time.Second // detecting the disaster with a new client
+	paceDeadline    = 10 * time.Second // reading the members' timing settings
+	settleDeadline  = 45 * time.Second // waiting for stable service and redundancy after the recovery
+	collectDeadline = 10 * time.Minute // reading keys, hashes and member status; large datasets take minutes
+	trialDeadline   = 2 * time.Minute  // one post-recovery test; exceeds the sum of the test's own timeouts
+	journalDeadline = 10 * time.Second // reading the hosts' journals for an error message
+	closeDeadline   = 60 * time.Second // teardown, also after Ctrl-C
 )
 
 const (
@@ -35,8 +36,8 @@ const (
 	refusedTimeout = 5 * time.Second
 )
 
-// steadyAcks is how many acknowledgements each writer needs before the strike.
-// check.WritesWereAcknowledged asks for ten; twice that includes every kind of write.
+// steadyAcks is how many acknowledged writes each writer needs before the fault. check.WritesWereAcknowledged requires ten, and
+// twenty cover every kind of write.
 const steadyAcks = 20
 
 // steadyDeadline returns the time limit for reaching the steady state: each writer has steadyAcks acknowledgements at the
@@ -60,7 +61,7 @@ func (d *drill) timeForWrites(each int) time.Duration {
 // probeRate is about how many writes per second the probes add to the traffic's rate.
 const probeRate = 60
 
-// writtenUntilStrike returns a generous estimate of the database's growth before the strike, in bytes.
+// writtenUntilStrike returns a generous estimate of the database's growth before the fault, in bytes.
 func (d *drill) writtenUntilStrike() int64 {
 	const key, overhead = 100, 3 // bytes per write in addition to the value, and database bytes per written byte
 	until := 10 * time.Second

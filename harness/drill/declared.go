@@ -13,15 +13,15 @@ import (
 )
 
 const (
-	applicationStarts    = 2 * time.Minute  // its check passes before the strike
-	applicationReturns   = time.Minute      // its check passes again, from the end of its leases
-	applicationCatchesUp = 10 * time.Second // its check passes once the revision is no longer behind
+	applicationStarts    = 2 * time.Minute  // time for the application's check to pass before the fault
+	applicationReturns   = time.Minute      // time to pass again, counted from the expiry of its leases
+	applicationCatchesUp = 10 * time.Second // time to pass after the drill has advanced the revision
 )
 
-// errApplicationDown ends a drill before its strike. The application's record has the reason.
+// errApplicationDown ends a drill before the fault. The application's record has the reason.
 var errApplicationDown = errors.New("an application does not work")
 
-// declaredApplication is an application of cluster.yaml.
+// declaredApplication monitors an application that cluster.yaml declares.
 type declaredApplication struct {
 	drill     *drill
 	declared  layout.Application
@@ -47,7 +47,7 @@ func (a *declaredApplication) start(ctx context.Context) error {
 	return err
 }
 
-// confirm waits until the application has outlasted its lease once, because the recovery is held to the same test.
+// confirm checks that the application still works after one full lease period, because the same is required after the recovery.
 func (a *declaredApplication) confirm(ctx context.Context) error {
 	keys, err := appcheck.ReadKeys(ctx, a.drill.site, a.prefix())
 	if err != nil {
@@ -60,8 +60,8 @@ func (a *declaredApplication) confirm(ctx context.Context) error {
 	return a.awaitBeforeStrike(ctx, max(0, a.ready+a.lease-a.drill.recorder.Now()))
 }
 
-// change runs the user's command, and then checks the application, which thereby also sees the end of a revision gap. A sweep
-// leaves it out, because its time would count against the policy.
+// change runs the user's before-strike command, and then checks the application. This also lets the application see the
+// revisions that openRevisionGap wrote. A sweep skips this step, because its duration would count against the backup policy.
 func (a *declaredApplication) change(ctx context.Context) error {
 	if a.drill.judges(check.LossWithinPolicy{}) {
 		return nil
@@ -83,7 +83,7 @@ func (a *declaredApplication) recordRecovery(ctx context.Context) error {
 	d := a.drill
 	switch {
 	case !d.recorder.Marked(harness.Struck):
-		// A game day was ended before the strike, so there is no recovery to record.
+		// A game day was ended before the fault, so there is no recovery to record.
 	case !d.recorder.Evidence().Procedure.Completed:
 		a.recordUnseen(harness.AfterRecovery, "the drill did not wait, because the recovery did not complete")
 	case d.allStuck(ctx):
@@ -100,7 +100,8 @@ func (a *declaredApplication) recordAfterRevisionGap(ctx context.Context) {
 	a.drill.recorder.AddApplicationWait(a.declared.Name, waited)
 }
 
-// recordPowerCuts ends the probe, because the later trials promise nothing about the application.
+// recordPowerCuts checks the application after the restart test. It then stops the probe, because later tests do not check
+// applications.
 func (a *declaredApplication) recordPowerCuts(ctx context.Context) error {
 	if a.recovered == harness.ApplicationUp {
 		a.await(ctx, harness.AfterPowerCuts, a.lease, a.returnTimeout())

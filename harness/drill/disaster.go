@@ -22,7 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/workload"
 )
 
-// steady starts the traffic and the backup job, waits until both work, and records the cluster before the strike.
+// steady starts the traffic and the backup job, waits until both work, and records the cluster's state before the fault.
 func (d *drill) steady(ctx context.Context) error {
 	d.placeLeader(ctx)
 	if err := d.site.PrepareFaults(ctx, d.scenario.Break); err != nil {
@@ -130,13 +130,13 @@ func (d *drill) readLeases(ctx context.Context, source observe.Target) ([]harnes
 	return leases, err
 }
 
-// maxStrikeDelay limits the random delay before the strike in a scenario that takes no backups.
+// maxStrikeDelay limits the random delay before the fault in a scenario that takes no backups.
 const maxStrikeDelay = 300 * time.Millisecond
 
-// awaitStrike returns when disaster may strike. The applications are changed last and once: a game day that is paused
-// waits for the right moment again.
+// awaitStrike waits until the fault is due, and then changes the applications' state. That change is made outside the callback,
+// because a paused game day calls the callback again.
 func (d *drill) awaitStrike(ctx context.Context) error {
-	ready := false // stays false if a game day is ended before the strike
+	ready := false // stays false if a game day is ended before the fault
 	err := d.recoverer.AwaitStrike(ctx, func(ctx context.Context) error {
 		ready = true
 		if err := d.awaitStrikeMoment(ctx); err != nil {
@@ -150,7 +150,8 @@ func (d *drill) awaitStrike(ctx context.Context) error {
 	return d.eachApplication(application.change)(ctx)
 }
 
-// awaitStrikeMoment waits until the newest backup is as old as the scenario or the seed says.
+// awaitStrikeMoment waits until the newest backup has the age that the scenario or the seed determines. Without backups, it
+// waits for a short random time.
 func (d *drill) awaitStrikeMoment(ctx context.Context) error {
 	rnd := rand.New(rand.NewPCG(uint64(d.opts.Seed), 0x66697265))
 	return wait.Within(ctx, d.steadyDeadline(), func(ctx context.Context) error {
@@ -161,7 +162,7 @@ func (d *drill) awaitStrikeMoment(ctx context.Context) error {
 	})
 }
 
-// strike injects the scenario's faults in order. Each fault strikes its hosts at the same time.
+// strike injects the scenario's faults in order. Each fault affects all of its hosts at the same time.
 func (d *drill) strike(ctx context.Context) error {
 	defer d.site.Backups.Release()
 	if len(d.scenario.Break) == 0 && d.scenario.Schedule == nil {
@@ -201,12 +202,12 @@ const detectTimeout = 3 * time.Second
 // probeTimeout is how long a monitor's probe waits for its answer.
 const probeTimeout = time.Second
 
-// detect watches as a monitor would: until a fresh client's probe fails and, if the scenario expects it, until quorum is
-// lost. Meanwhile it reads the survivors' revisions, serializably. It ends early if the other members mask the loss. An
-// undetected disaster is not an error: a premise reports it.
+// detect waits for the disaster to become visible, as a monitoring system would: until a new client's probe fails and, if the
+// scenario expects it, until quorum is lost. Meanwhile it records the survivors' revisions with serializable reads. It returns
+// early if the remaining members keep serving. An undetected disaster is not an error, but fails a precondition.
 func (d *drill) detect(ctx context.Context) error {
 	if len(d.plan.steps) == 0 || !d.recorder.Marked(harness.Struck) {
-		return nil // there is no recovery to start, or a game day was ended before the strike
+		return nil // there is no recovery to start, or a game day was ended before the fault
 	}
 
 	wantsQuorumLoss := hasCheck(d.scenario.Premises, check.QuorumWasLost{})
@@ -263,8 +264,8 @@ func (d *drill) detect(ctx context.Context) error {
 	return nil
 }
 
-// awaitLeaderless reports whether the survivors lose their leader before another probe could have failed. It needs two
-// such answers in a row, because an ordinary election leaves them without a leader for a moment too.
+// awaitLeaderless reports whether the survivors lose their leader within probeTimeout. It requires two consecutive
+// observations, because an ordinary election also leaves them briefly without a leader.
 func (d *drill) awaitLeaderless(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -280,8 +281,9 @@ func (d *drill) awaitLeaderless(ctx context.Context) bool {
 // healthInterval is how long members must have been connected before etcd adds or removes one (etcdserver.HealthInterval).
 const healthInterval = 5 * time.Second
 
-// lossIsMasked reports whether no probe will fail: every struck host is off or gone, and all other members serve. A
-// manual recovery does not begin before healthInterval, because it is written for a cluster that has run for longer.
+// lossIsMasked reports whether clients will not notice the disaster: every affected host is off or gone, and all other members
+// serve requests. For a manual recovery it returns false until the cluster has run for healthInterval, because runbooks assume
+// that etcd accepts membership changes.
 func (d *drill) lossIsMasked(ctx context.Context) bool {
 	if booted, _ := d.recorder.At(harness.Booted); d.plan.kind.manual && d.recorder.Now()-booted < healthInterval {
 		return false
@@ -312,7 +314,7 @@ func (d *drill) startMemberList(ctx context.Context) func() *harness.ListRecord 
 	return func() *harness.ListRecord { asked.Wait(); return record }
 }
 
-// describeMemberList describes the answer to that request, as the end of a sentence.
+// describeMemberList describes the result of startMemberList, as a clause to append to a message.
 func describeMemberList(l *harness.ListRecord) string {
 	switch {
 	case l == nil:
@@ -323,7 +325,7 @@ func describeMemberList(l *harness.ListRecord) string {
 	return fmt.Sprintf("; a linearizable member list returned after %.2f s", l.Took.Seconds())
 }
 
-// readSurvivors reads every host whose etcd runs. It reports whether every one of them answered that it has no
+// readSurvivors records the revision of every running member. It reports whether all of them responded that they have no
 // leader.
 func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 	hosts := d.site.Hosts.Present()
@@ -359,11 +361,11 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 	return leaderless
 }
 
-// recover runs the recovery. Its outcome is evidence, and an error means that the harness broke.
+// recover runs the recovery, and records its outcome in the evidence. An error means that firedrill itself failed.
 func (d *drill) recover(ctx context.Context) error {
 	d.site.Backups.Stop()
 	if !d.recorder.Marked(harness.Struck) {
-		return d.recoverer.Close() // a game day was ended before the strike
+		return d.recoverer.Close() // a game day was ended before the fault
 	}
 
 	if err := d.site.Provider.BeforeRecovery(ctx, site.Recovery{Manual: d.plan.kind.manual, Members: d.plan.promisedMembers()}); err != nil {
@@ -379,7 +381,8 @@ func (d *drill) recover(ctx context.Context) error {
 	return d.runRecovery(ctx)
 }
 
-// promisedMembers returns the hosts that must be members after the recovery, or none if it must order new hosts first.
+// promisedMembers returns the hosts that must be members after the recovery, or none if the recovery must create some of them
+// first.
 func (p *plan) promisedMembers() []string {
 	members := p.hosts
 	for _, c := range p.scenario.Promises {
@@ -398,7 +401,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	}
 
 	d.recorder.Mark(harness.ProcedureBegan)
-	if d.scenario.Schedule == nil { // a schedule has no time to redundancy
+	if d.scenario.Schedule == nil { // the time to redundancy is not measured for a chaos schedule
 		defer d.watchAllServing(ctx)()
 	}
 	defer inBackground(ctx, func(ctx context.Context) {

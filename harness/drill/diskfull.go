@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
 
-// noSpace is called when etcd found no space on a host. That is evidence if a fault has filled the disk, and a finding if
-// the recovery may have. Otherwise this machine's disk is full.
+// noSpace is called when etcd reports a full disk. This is expected if a fault has filled the disk, and is a finding if the
+// recovery may have filled it. Otherwise this machine's own disk is full, and the drill is aborted.
 func (d *drill) noSpace(host string) {
 	if site.FilledByFault(d.site.Hosts.Named(host)) {
 		d.recorder.AddFilledDisk(host)

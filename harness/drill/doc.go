@@ -1,11 +1,11 @@
 // Package drill runs a scenario: the order of a drill, its deadlines, and its verdict.
 //
-//	provision → preload → traffic → steady state → strike → recovery →
-//	settle → collect evidence → trials → check → tear down
+//	provision → preload → traffic → steady state → fault → recovery →
+//	settle → collect evidence → post-recovery tests → check → tear down
 //
-// An error of Run means that the harness broke. A failure of etcd or of a recovery is always a finding, never an error.
-// Only this package sees both the recovery and the ledger: a recovery gets its site, and checks get evidence.
-// harness/README.md shows the packages below it.
+// An error from Run means that firedrill itself failed. A failure of etcd or of a recovery is always a finding, never an error.
+// Only this package has access to both the recovery and the operation log: a recovery sees only hosts, certificates and
+// backups, and checks see only evidence. harness/README.md describes the subpackages.
 //
 // Each command of a runbook or a team is recorded in internal/recoverer/manual/recordcommand.go.
 //

@@ -9,11 +9,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
 )
 
-// recordDown records a host's etcd that does not run, or keeps exiting. If it left no reason of its own, the journal may have
-// one, as for a unit whose condition is not met, or for a Pod that the kubelet cannot start.
+// recordDown records that a host's etcd is not running, or keeps exiting. If etcd logged no reason, it looks for one in the
+// journal, which reports a unit whose condition is not met or a Pod that the kubelet cannot start.
 func (d *drill) recordDown(ctx context.Context, host string, state harness.EtcdState) {
 	ev := d.recorder.Evidence()
-	if state.PID != 0 && derived.RunsAgain(&ev, host) { // as a learner, or without a quorum
+	if state.PID != 0 && derived.RunsAgain(&ev, host) { // etcd is running, but as a learner or without a quorum
 		return
 	}
 

@@ -8,8 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// awaitElection waits until the members that were not struck serve, if they are a majority with a long election timeout.
-// The disaster may have cost them their leader, and a runbook is not written for the seconds in which they elect another.
+// awaitElection waits until the unaffected members serve requests, if they are a majority and have a long election timeout.
+// They may have lost their leader in the disaster, and a runbook is not expected to work during the election.
 func (d *drill) awaitElection(ctx context.Context) {
 	slack := d.site.Pace().ElectionSlack()
 	others := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return d.wasStruck(h.Name()) })

@@ -36,8 +36,9 @@ func (d *drill) recordVersionedCalls(ctx context.Context) error {
 	return nil
 }
 
-// refusedNodesFlag reports whether the cluster did not start because its etcd is not that of the user's nodes, and lacks one
-// of their flags. It records the version, because no member could tell it. ctx may have ended.
+// refusedNodesFlag reports whether the cluster failed to start because the drill's etcd version differs from that of the user's
+// nodes, and does not support one of their flags. It also records the binary's version, because no member was running to report
+// it. ctx may have ended.
 func (d *drill) refusedNodesFlag(ctx context.Context) bool {
 	ev := d.recorder.Evidence()
 	if ev.NodesEtcdVersion == "" || ev.RefusedFlag() == "" || d.recorder.Marked(harness.Booted) {
@@ -46,7 +47,7 @@ func (d *drill) refusedNodesFlag(ctx context.Context) bool {
 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), versionTimeout)
 	defer cancel()
-	out, _ := d.site.Hosts.Present()[0].Run(ctx, realhost.PrintEtcdVersion) // without a version, the error stays
+	out, _ := d.site.Hosts.Present()[0].Run(ctx, realhost.PrintEtcdVersion) // on failure the result is false, so the caller reports its original error
 	d.recorder.SetSteadyState(strings.TrimSpace(out.Stdout), nil, nil)
 	ev = d.recorder.Evidence()
 	return ev.RanOtherEtcd()

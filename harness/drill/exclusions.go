@@ -15,7 +15,7 @@ import (
 func withMatches(paths []string) []string {
 	all := slices.Clone(paths)
 	for _, pattern := range paths {
-		matches, _ := filepath.Glob(pattern) // an invalid pattern is only a name
+		matches, _ := filepath.Glob(pattern) // an invalid pattern is treated as a literal path
 		all = append(all, matches...)
 	}
 	return all

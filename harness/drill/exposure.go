@@ -10,15 +10,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
-// guardedRuntime builds the rack of a drill that starts from the user's snapshot. It keeps other users away from the
-// hosts if it can, and warns if it cannot. It does not refuse, because released versions run such drills.
+// guardedRuntime wraps the runtime of a drill that starts from the user's snapshot. It isolates the hosts from other users of
+// this machine if possible, and warns otherwise. It does not fail in that case, to stay compatible with earlier releases.
 type guardedRuntime struct {
 	runtime harness.Runtime
 	plan    *plan
 	warn    func(text string)
 }
 
-// guard returns the runtime that builds the drill's rack.
+// guard wraps rt with the isolation that a user's snapshot or invited players require.
 func (d *drill) guard(rt harness.Runtime) harness.Runtime {
 	warn := d.opts.Warn
 	if warn == nil {
@@ -35,7 +35,7 @@ func (d *drill) guard(rt harness.Runtime) harness.Runtime {
 
 func (g guardedRuntime) Name() string { return g.runtime.Name() }
 
-// Build returns an empty rack, so a warning comes before any host exists.
+// Build prepares a harness.Rack without starting hosts, so any warning appears before the data is exposed.
 func (g guardedRuntime) Build(ctx context.Context, drill string) (harness.Rack, error) {
 	if g.plan.requiresCertificates() {
 		return g.runtime.Build(ctx, drill)

@@ -8,13 +8,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// isolatedRack is a rack that can say how well its hosts are kept from this machine.
+// isolatedRack is a harness.Rack that can report how well its hosts are isolated from this machine.
 type isolatedRack interface {
 	CheckNetworkIsClosed(ctx context.Context) error
 	WhyConfined() string
 }
 
-// guestRuntime builds the rack of a game day with invited players. It refuses a rack from which they might reach this machine.
+// guestRuntime wraps the runtime of a game day with invited players. It fails if the players might reach this machine from the
+// hosts.
 type guestRuntime struct {
 	runtime harness.Runtime
 	warn    func(text string)
@@ -22,7 +23,7 @@ type guestRuntime struct {
 
 func (g guestRuntime) Name() string { return g.runtime.Name() }
 
-// Build returns an empty rack, so a refusal comes before any host exists.
+// Build prepares a harness.Rack, and checks its isolation before any host is started.
 func (g guestRuntime) Build(ctx context.Context, drill string) (harness.Rack, error) {
 	rack, err := g.runtime.Build(ctx, drill)
 	if err != nil {

@@ -18,8 +18,8 @@ import (
 // busy machine.
 const failTimeout = 20 * time.Second
 
-// install starts etcd for the first time on hosts that were struck before, and waits until the starts there have failed. A
-// start that succeeds is not an error: a premise reports it.
+// install starts etcd for the first time, after the fault was injected, and waits until it has failed to start on the affected
+// hosts. A successful start there is not an error, but fails a precondition.
 func (d *drill) install(ctx context.Context) error {
 	if err := d.bootstrap.Start(ctx); err != nil {
 		return err
@@ -48,11 +48,12 @@ func (d *drill) install(ctx context.Context) error {
 // quorum they never serve.
 const lookTimeout = 5 * time.Second
 
-// lookAtInstallation reports which members serve, and returns their views. Those that started serve, if they are a quorum.
+// lookAtInstallation waits briefly for the unaffected members to serve requests, which they do if they form a quorum. It logs
+// and returns the status of all members.
 func (d *drill) lookAtInstallation(ctx context.Context) (last []harness.MemberView) {
 	var found []string
 	struck := livecluster.Names(d.struckHosts())
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout+d.site.Pace().ElectionSlack()) // new members check nothing
+	ctx, cancel := context.WithTimeout(ctx, lookTimeout+d.site.Pace().ElectionSlack()) // new members skip the initial corruption check
 	defer cancel()
 
 	_ = wait.Until(ctx, wait.Often, "the other members serve requests", func(ctx context.Context) (bool, string) {
@@ -81,7 +82,7 @@ func (d *drill) lookAtInstallation(ctx context.Context) (last []harness.MemberVi
 	return last
 }
 
-// struckHosts returns the hosts that faults have struck and that still exist.
+// struckHosts returns the hosts that were affected by a fault and still exist.
 func (d *drill) struckHosts() []harness.Host {
 	return slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return !d.wasStruck(h.Name()) })
 }
@@ -153,7 +154,7 @@ func (d *drill) openToClients(ctx context.Context) error {
 		}
 	}
 
-	d.recorder.SetSteadyState(version, nil, leases) // there were no members before the strike
+	d.recorder.SetSteadyState(version, nil, leases) // there were no members before the fault
 	d.recorder.Mark(harness.SteadyStateSeen)
 	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer has completed its first write")
 	return ctx.Err()

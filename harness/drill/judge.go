@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// judge completes and stores the evidence, judges it, and writes the report. gaveUp is why a busy machine ended the drill
-// early, "" if it did not.
+// judge completes and stores the evidence, runs the checks, and writes the report. gaveUp describes the overload that ended the
+// drill early, or is "".
 func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	machine := d.machine.Finish(d.recorder.Dir)
 	machine.FiguresFit = figuresFit(machine, d.recorder.Evidence().Marks)
@@ -74,8 +74,8 @@ func (d *drill) storedChecks() ([]harness.StoredCheck, error) {
 	return checks, nil
 }
 
-// verifyFiles closes the ledger, and compares each file that a recovery could reach with what was written to it. If one was
-// altered, there is no verdict.
+// verifyFiles closes the operation log, and verifies that the recovery has not modified any of the drill's files. If it has,
+// the drill gets no verdict.
 func (d *drill) verifyFiles() error {
 	if err := d.ledger.Close(); err != nil {
 		return err
@@ -86,9 +86,8 @@ func (d *drill) verifyFiles() error {
 	return nil
 }
 
-// Rejudge judges the evidence in a drill's directory with the checks and
-// parameters stored in it. It reads nothing else and changes nothing there.
-// Damaged evidence is an error that names the file and the place in it.
+// Rejudge evaluates the evidence in a drill's directory with the checks and parameters stored in it. It reads nothing else and
+// changes nothing there. If the evidence is damaged, the error names the file and the position.
 func Rejudge(dir string) (reports.Report, error) { return stored.Rejudge(dir, "") }
 
 // OpenEvidence opens the evidence in a drill's directory. done closes it, and
@@ -97,11 +96,11 @@ func OpenEvidence(dir string) (ev *harness.Evidence, done func() error, err erro
 	return stored.Open(dir, "")
 }
 
-// Judge runs the evidence's own checks over it.
+// Judge runs the checks that the evidence lists, and returns the report.
 func Judge(ev *harness.Evidence) (reports.Report, error) { return stored.Judge(ev) }
 
-// figuresFit reports whether the figures are valid despite a busy machine: its timers and its disk kept up from the strike until
-// the cluster had settled, or the stalls were negligible.
+// figuresFit reports whether the measured timings are valid although this machine was overloaded at some point. They are valid
+// if timers and disk were not delayed between the fault and the return of stable service, or if the delays were negligible.
 func figuresFit(m harness.MachineRecord, marks map[harness.Mark]time.Duration) bool {
 	struck, began := marks[harness.Struck]
 	settled, ended := marks[harness.Settled]
@@ -115,12 +114,13 @@ func figuresFit(m harness.MachineRecord, marks map[harness.Mark]time.Duration) b
 	return keptUp || negligible
 }
 
-// negligiblePercent is the share of a restore that stalls and other work may take. Copying a large database causes slow fsyncs
-// even on an idle machine.
+// negligiblePercent is the percentage of the restore time that may be lost to stalls and other load. It is not zero, because
+// copying a large database causes slow fsyncs even on an idle machine.
 const negligiblePercent = 5
 
-// restoreTime returns how long the procedure worked on a cluster without quorum before it started a restored member, or 0. The
-// outage is at least that long. In other drills a short stall can be most of the outage.
+// restoreTime returns the time from the start of the procedure to the start of a restored member, which is a lower bound for
+// the outage. It returns 0 unless quorum was lost and data was restored, because in other drills even a short stall can be most
+// of the outage.
 func restoreTime(marks map[harness.Mark]time.Duration) time.Duration {
 	_, wasDown := marks[harness.QuorumLost]
 	began, hasBegun := marks[harness.ProcedureBegan]

@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	kubernetesStarts  = 3 * time.Minute // the control plane serves, and every workload has its pods
-	kubernetesChanges = time.Minute     // objects are changed, and the pods are as asked for
+	kubernetesStarts  = 3 * time.Minute // time for the control plane to serve, and for all workloads to get their Pods
+	kubernetesChanges = time.Minute     // time for changed objects to be reconciled
 	kubernetesSteps   = time.Minute     // extra time for a procedure, whose steps restart the control plane and wait for it
 )
 
-// kubernetesApplication is the application of --kubernetes.
+// kubernetesApplication runs and monitors the Kubernetes control plane for --kubernetes.
 type kubernetesApplication struct {
 	drill     *drill
 	observers site.Observers // nil: not started, or closed
@@ -31,7 +31,7 @@ func (k *kubernetesApplication) say(format string, args ...any) {
 	k.drill.recorder.Say(harness.KubernetesEvent, "", format, args...)
 }
 
-// withheld filters an error of the control plane, whose logs and answers can quote the objects of a user's snapshot.
+// withheld redacts an error of the control plane, whose logs and responses can quote the objects of a user's snapshot.
 func (k *kubernetesApplication) withheld(err error) error {
 	return withhold.Error(err, k.drill.recorder.Output.Text)
 }
@@ -82,8 +82,8 @@ func (k *kubernetesApplication) recordRecovery(ctx context.Context) error {
 	return k.close()
 }
 
-// awaitRecord returns the record of the control plane when that has settled. If the wait is needless, the record is
-// marked as incomplete, so that an informer that is only late violates nothing.
+// awaitRecord waits for the control plane to stabilize, and returns its record. If waiting cannot change the verdict, it
+// returns at once and marks the record as incomplete, so that a merely slow informer does not fail a check.
 func (k *kubernetesApplication) awaitRecord(ctx context.Context) *harness.KubernetesRecord {
 	if k.drill.allStuck(ctx) {
 		return k.observers.Record(ctx)

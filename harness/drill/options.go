@@ -22,10 +22,10 @@ import (
 // Options are the settings of a drill that a user can change. The zero value runs the scenario as it is written.
 type Options struct {
 	Members     int           // initial number of members; 0: the scenario's own
-	Seed        int64         // replays the plan (values, moments), not the interleaving
+	Seed        int64         // reproduces random values and timings, but not the interleaving
 	Out         string        // parent of run directories; "": firedrill-runs
 	Within      time.Duration // the procedure's deadline; 0: the scenario's own
-	Strict      bool          // hazards count as promises
+	Strict      bool          // hazards count as required checks
 	EtcdArgs    []string      // more server flags for every member, "--name=value"
 	PreloadKeys int           // number of keys that the cluster starts with
 	ValueSize   int           // bytes of each value, preloaded and written; 0: the scenario's own
@@ -41,14 +41,14 @@ type Options struct {
 	// StoreCleared removes the drill's own files from Store when the drill ends.
 	StoreCleared bool
 
-	// The backup job's settings and the promises of a snapshot policy. They apply only to scenarios that take backups.
+	// Settings of the backup job, and required checks of a backup policy. They apply only to scenarios that take backups.
 	BackupEvery      time.Duration     // interval between the starts of two backups; 0: the scenario's own
-	BackupKeep       harness.Retention // zero: the scenario's own, which is everything
+	BackupKeep       harness.Retention // zero: the scenario's own, which keeps all backups
 	BackupUnverified bool              // backups are stored without verification, and are verified when they are fetched
-	Promises         []harness.Check   // judged and stored in addition to the scenario's own
+	Promises         []harness.Check   // required checks in addition to the scenario's own
 
-	// AcceptedHazards names the hazards that do not count with Strict. They are still checked and shown. A name has no effect
-	// if the drill lacks that check, or has it as a promise.
+	// AcceptedHazards names the hazards that do not fail the drill with Strict. They are still checked and shown. A name has no
+	// effect unless that check is one of the drill's hazards.
 	AcceptedHazards []string
 
 	// Patience is how long a cluster has to settle once the procedure has ended;
@@ -61,12 +61,12 @@ type Options struct {
 	Maintenance time.Duration
 	Flags       []string // the user's flags as typed, for the command that runs the drill again
 	Rerun       string   // the command that runs the drill again; "": firedrill run with Flags
-	Version     string   // of firedrill
+	Version     string   // firedrill's version
 
-	// Cluster runs the drill on real hosts: "systemd", "kubeadm", or a directory with the files of the user's nodes. It
-	// needs the container runtime. "": the runtime's own hosts.
+	// Cluster runs the drill in system containers: "systemd", "kubeadm", or a directory with the files of the user's nodes. It
+	// requires the container runtime. If it is empty, the runtime's own hosts are used.
 	Cluster string
-	Runbook RunbookOptions // for a runbook on real hosts
+	Runbook RunbookOptions // applies only with Cluster
 	// RunbookName identifies the runbook in results, and is usually its path as the user typed it; "": the name of its file.
 	RunbookName string
 	// NotCopied are paths and patterns of files that stay on this machine, even if they are in a runbook's directory.
@@ -75,8 +75,8 @@ type Options struct {
 	// Faultable are the parts of hosts that can fail, in addition to those that the scenario needs.
 	Faultable harness.Faultable
 
-	// Victims are hosts that a disaster must strike, by any of their names; nil: its default. EachVictim says that the caller
-	// runs a drill for each of VictimChoices.
+	// Victims lists hosts that the disaster must affect, by any of their names; nil selects the default. EachVictim means that
+	// the caller runs one drill for each of VictimChoices.
 	Victims    []string
 	EachVictim bool
 
@@ -85,7 +85,8 @@ type Options struct {
 	// Complication is a second failure, which occurs before the recovery begins.
 	Complication harness.Complication
 
-	// Twice runs a second drill on the same real hosts, if the first holds. FirstHeld gets the first one's report before that.
+	// Twice repeats the drill on the same system containers, if the first one passes. FirstHeld is called with the first report
+	// before the repetition.
 	Twice     bool
 	FirstHeld func(reports.Report)
 
@@ -104,31 +105,31 @@ type Options struct {
 	// Warn is called before any host starts, if other users will be able to reach the data of PreloadFrom. If it is nil, the
 	// warning goes to Progress.
 	Warn func(text string)
-	// Keep leaves the cluster running after the drill. Hold is then called with the report and the commands to enter each
-	// host. When Hold returns, the parts of the rack that cannot outlive this process are closed.
+	// Keep leaves the cluster running after the drill. Hold is then called with the report and the commands to enter each host.
+	// When Hold returns, the resources that cannot outlive this process are released.
 	Keep bool
 	Hold func(ctx context.Context, report reports.Report, enter []string)
 
 	engine layout.Engine // see planWithImages
 }
 
-// RunbookOptions say how a runbook is run on real hosts.
+// RunbookOptions configures how a runbook is run in system containers.
 type RunbookOptions struct {
 	Args    []string          // its arguments
 	Input   []string          // the lines of its standard input
-	Set     map[string]string // the values of a page's placeholders
+	Set     map[string]string // values for the placeholders of a Markdown runbook
 	On      string            // the host that it runs on, or "each"; "": the workstation
-	Section string            // the heading of the part of a page that is run; "": the whole page
+	Section string            // the heading of the Markdown section to run; "": the whole runbook
 
 	MoreSections []string // run after Section, in this order
-	BareBlocks   bool     // also run the blocks of a page that have no language
-	FollowText   bool     // obey a page's comments and sentences that name a host, or say to wait
+	BareBlocks   bool     // also run Markdown code blocks that have no language
+	FollowText   bool     // obey comments and prose in Markdown that name a host, or say to wait
 	Root         string   // the directory that is copied, and from which it runs; "": the root of its project
 
-	// Workdir is the directory in which it starts: an absolute path on its machines, or a path inside the copy of Root.
+	// Workdir is the runbook's working directory: an absolute path on the drill's machines, or a path inside the copy of Root.
 	Workdir string
-	// Env has its variables. An entry is NAME=VALUE, or NAME for a value from this process's environment, which is masked
-	// like a password. Of two entries for one name, the later wins.
+	// Env sets the runbook's environment variables. An entry is NAME=VALUE, or NAME for a value from this process's
+	// environment, which is masked like a password. If a name is repeated, the last entry wins.
 	Env []string
 	// MaskValues masks all values of Env and Input like passwords.
 	MaskValues bool
@@ -142,26 +143,26 @@ func Validate(s harness.Scenario, o Options) error {
 
 // plan is a scenario with the user's options applied.
 type plan struct {
-	scenario harness.Scenario // for as many members as there are hosts
-	checks   checks           // those of scenario, and those that were left out
+	scenario harness.Scenario // resized to the number of hosts
+	checks   checks           // the selected checks, and the omitted ones
 	hosts    []string
 	steps    []harness.Step
 	kind     recoveryKind
 	traffic  harness.Traffic
 	within   time.Duration
 	args     []string        // server flags without dashes
-	layout   *layout.Cluster // nil: the hosts are not real ones
+	layout   *layout.Cluster // nil unless the hosts are system containers
 
-	runbook      *runbook.Runbook   // nil: none runs on real hosts
-	teamRunbooks []*runbook.Runbook // of a game day
-	startHint    string             // for an etcd that does not start; "": the usual one
-	mayLack      bool               // the recovery may need something that the machines lack
+	runbook      *runbook.Runbook   // nil unless a runbook runs in system containers
+	teamRunbooks []*runbook.Runbook // the runbooks provided to the team of a game day
+	startHint    string             // shown if etcd does not start; "": the default hint
+	mayLack      bool               // the recovery may have dependencies that are missing in the drill
 	faultable    harness.Faultable
 	interruption *harness.InterruptionRecord // as far as it is known before the drill; nil: none
 	complication *harness.ComplicationRecord // likewise
 }
 
-// sampleID is as long as the ID of a drill.
+// sampleID is a placeholder with the length of a drill's ID.
 const sampleID = "00000000"
 
 // newPlan returns the plan of a drill that can run.
@@ -176,7 +177,8 @@ func newPlan(s harness.Scenario, o Options) (plan, error) {
 	return p, err
 }
 
-// newDraftPlan is newPlan for a dry run. It accepts a page that still needs flags, and a cluster with obstacles.
+// newDraftPlan is like newPlan, for a dry run. It accepts a Markdown runbook that still needs flags, and a cluster with
+// problems that would prevent a drill (layout.Obstacles).
 func newDraftPlan(s harness.Scenario, o Options) (plan, error) {
 	p := plan{scenario: s}
 	for _, stage := range []func(Options) error{p.load, p.validate, p.adapt, p.applyDefaults} {
@@ -213,7 +215,7 @@ func (p *plan) load(o Options) (err error) {
 	if *s, err = resized(*s, o, p.layout); err != nil {
 		return err
 	}
-	if p.layout != nil && (s.NeedsRecovery || aboutCertificates(*s)) { // real hosts have their own certificates, or none
+	if p.layout != nil && (s.NeedsRecovery || aboutCertificates(*s)) { // the cluster's files determine its certificates
 		s.Given.TLS = harness.TLSFiles{}
 		s.Backups.Bundle = ""
 	}
@@ -255,7 +257,7 @@ func (p *plan) validate(o Options) error {
 	case s.AtBirth && (s.Backups.Every > 0 || s.Given.Grown):
 		return errors.New("a scenario with a fault during cluster creation cannot have backups, or grow from one member")
 	case s.AtBirth && o.Kubernetes && p.layout == nil:
-		return refusal.Of(errors.New("Kubernetes cannot run before the fault, because the fault occurs during cluster creation"), "kubernetes")
+		return refusal.Of(errors.New("the fault occurs during cluster creation, so Kubernetes cannot run before the fault"), "kubernetes")
 	case s.Given.Auth && (!hasCertificate || s.AtBirth):
 		return errors.New("authentication requires a client certificate for the operator's etcdctl, and a cluster that exists before the fault")
 	}
@@ -285,7 +287,7 @@ func (o Options) validate() error {
 	return o.checkRules()
 }
 
-// adapt changes the plan for a backup policy, a schedule, real hosts, an interruption and a complication.
+// adapt changes the plan for a backup policy, a chaos schedule, system containers, an interruption and a complication.
 func (p *plan) adapt(o Options) error {
 	if err := p.applyPolicy(o); err != nil {
 		return err
@@ -338,7 +340,7 @@ func (p *plan) applyDefaults(o Options) error {
 	return nil
 }
 
-// applyPolicy applies the options of the backup job, and validates the promises of its policy.
+// applyPolicy applies the options of the backup job, and validates the checks in Options.Promises.
 func (p *plan) applyPolicy(o Options) error {
 	changesJob := o.BackupEvery != 0 || o.BackupKeep != (harness.Retention{}) || o.BackupUnverified
 	hasPolicy := changesJob || len(o.Promises) > 0
@@ -348,7 +350,7 @@ func (p *plan) applyPolicy(o Options) error {
 	}
 
 	if o.BackupEvery != 0 {
-		// A policy is tried at any moment of its interval, and not at the scenario's own.
+		// To test a policy, inject the fault at a random point of the interval instead of the scenario's fixed one.
 		p.scenario.Backups.Every = o.BackupEvery
 		p.scenario.Backups.Age = 0
 	}
@@ -359,7 +361,7 @@ func (p *plan) applyPolicy(o Options) error {
 		if c == nil {
 			return errors.New("one of the required checks is nil")
 		}
-		// A promise is judged from the stored evidence, so it must be possible to store and load it.
+		// Checks are run from the stored evidence, so each one must survive storing and loading.
 		stored, err := check.Store(harness.Promise, c)
 		if err == nil {
 			_, err = check.Load(stored)

@@ -11,14 +11,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// part is one part of a drill. If within is 0, the part sets its own deadline.
+// part is one stage of a drill, with its time limit. If within is 0, do sets its own deadline.
 type part struct {
 	name   string
 	within time.Duration
 	do     func(context.Context) error
 }
 
-// order returns the parts of a drill in order, up to and including its trials.
+// order returns the stages of a drill in order, up to and including the post-recovery tests.
 func (d *drill) order(rt harness.Runtime) []part {
 	provision := part{"provision hosts", hostsDeadline, func(ctx context.Context) error { return d.site.Hosts.Build(ctx, d.guard(rt)) }}
 	strike := part{"inject the fault", strikeDeadline, d.strike}

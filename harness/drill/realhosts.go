@@ -39,7 +39,8 @@ func Preview(s harness.Scenario, o Options) ([]reports.PlanPart, error) {
 	return preview.Of(p.layout, p.runbook), nil
 }
 
-// loadLayout reads the cluster of real hosts, nil if the options name none. The cluster may have obstacles.
+// loadLayout reads the cluster that o.Cluster names, or returns nil if it names none. Problems that prevent a drill but allow a
+// dry run are returned in the cluster's Obstacles field.
 func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 	if o.Cluster == "" {
 		return nil, nil
@@ -61,7 +62,7 @@ func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 	return cluster, refusal.Of(err, "cluster")
 }
 
-// loadUsableLayout is loadLayout for a caller that cannot go on after an obstacle.
+// loadUsableLayout is like loadLayout, but returns the cluster's Obstacles as an error.
 func loadUsableLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 	cluster, err := loadLayout(s, o)
 	if err != nil {
@@ -76,13 +77,13 @@ func (p *plan) obstacles() error {
 		return nil
 	}
 	var err error = p.layout.Obstacles
-	if link := p.layout.LinkWarning; link != "" { // the link may be the reason
+	if link := p.layout.LinkWarning; link != "" { // a symbolic link may have caused them
 		err = hint.Add(err, "%s", link)
 	}
 	return refusal.Of(err, "cluster")
 }
 
-// withObstacles returns an error that ends a dry run too, after the obstacles of the plan's cluster.
+// withObstacles prepends the cluster's obstacles to err. Unlike the obstacles alone, the result also stops a dry run.
 func (p *plan) withObstacles(err error) error {
 	if p.obstacles() == nil {
 		return err
@@ -90,8 +91,8 @@ func (p *plan) withObstacles(err error) error {
 	return errors.Join(refusal.Of(&layout.Obstacles{List: p.layout.Obstacles.List}, "cluster"), err)
 }
 
-// planWithImages makes a plan that knows the images of the user's engine, because etcd's settings may come from its image.
-// source is a runtime or a realhost.Inspector.
+// planWithImages calls makePlan with access to the images of the user's Docker engine, because etcd's settings may come from
+// its image. source is a runtime or a realhost.Inspector.
 func planWithImages(ctx context.Context, source any, s harness.Scenario, o Options, makePlan func(harness.Scenario, Options) (plan, error)) (p plan, err error) {
 	reader, ok := source.(realhost.ImageReader)
 	if !ok || o.Cluster == "" {
@@ -104,14 +105,14 @@ func planWithImages(ctx context.Context, source any, s harness.Scenario, o Optio
 	return p, err
 }
 
-// portable is a documented procedure that also has steps for real hosts.
+// portable is a built-in procedure that also has steps for system containers.
 type portable interface {
 	StepsOnRealHosts(hosts []string) ([]harness.Step, error)
 }
 
 const disastersHint = "run your runbook with one of the disasters in firedrill list, such as quorum-lost, or remove --cluster"
 
-// onRealHosts adapts the plan to real hosts, or returns why they cannot run it.
+// onRealHosts adapts the plan to system containers, or returns why they cannot run it.
 func (p *plan) onRealHosts(o Options) (err error) {
 	s := &p.scenario
 	if err := p.onRealNodes(o); err != nil {
@@ -121,7 +122,8 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		return err
 	}
 	if p.layout.Job != nil && o.Store != "" {
-		return refusal.Of(hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store), "remove the store option"), "store")
+		return refusal.Of(hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store),
+			"remove the store option"), "store")
 	}
 
 	procedure, ok := s.Recover.(portable)
@@ -173,13 +175,14 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	return err
 }
 
-// minBackupInterval keeps the backup job from occupying a core, because a backup takes more than a second on real hosts.
+// minBackupInterval keeps the backup job from occupying a core, because a backup takes more than a second in system containers.
 const minBackupInterval = 3 * time.Second
 
-// lightRate is the default of writes per second on real nodes, and with Ansible. It leaves them enough CPU time on two cores.
+// lightRate is the default number of writes per second with Kubernetes nodes or Ansible. It leaves them enough CPU time on two
+// cores.
 const lightRate = 40
 
-// onRealNodes adapts the plan to real nodes, and refuses the options that they cannot have.
+// onRealNodes adapts the plan to Kubernetes nodes, and rejects the options that they do not support.
 func (p *plan) onRealNodes(o Options) error {
 	hasManager := func(m layout.Member) bool { return m.Components[programs.ControllerManager] != "" }
 	hasCronJob := p.layout.Job != nil && p.layout.Job.InKubernetes != nil
@@ -191,7 +194,7 @@ func (p *plan) onRealNodes(o Options) error {
 	case !o.Kubernetes:
 		return nil
 	case o.hasUserData():
-		return refusal.Of(hint.Add(errors.New("Kubernetes nodes cannot start from a snapshot, because they would act on its objects"),
+		return refusal.Of(hint.Add(errors.New("the Kubernetes nodes cannot start from a snapshot, because they would act on its objects"),
 			"to check a snapshot, run firedrill rehearse --kubernetes"), "preload-from", "kubernetes")
 	case len(o.ControllerManagerArgs) > 0 && slices.ContainsFunc(p.layout.Members, hasManager):
 		return refusal.Of(hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0]), "kube-controller-manager-arg")
@@ -202,8 +205,8 @@ func (p *plan) onRealNodes(o Options) error {
 	return nil
 }
 
-// runtime returns the runtime of the plan's hosts. For real hosts it builds their images, and for real nodes it sets
-// o.KubernetesBin.
+// runtime returns the runtime of the plan's hosts. For system containers it builds the images, and for Kubernetes nodes it also
+// sets o.KubernetesBin.
 func (p *plan) runtime(ctx context.Context, rt harness.Runtime, o *Options) (_ harness.Runtime, err error) {
 	if p.layout == nil {
 		return rt, nil
@@ -276,7 +279,7 @@ func (p *plan) kubernetesPrefix() string {
 	return p.layout.Kubernetes.Prefix
 }
 
-// pace returns the pace of the members when the cluster is created.
+// pace returns the slowest timing settings of the initial members.
 func (p *plan) pace() pace.Pace {
 	members := slices.Repeat([][]string{p.args}, len(p.hosts))
 	if p.layout != nil {

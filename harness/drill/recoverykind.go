@@ -47,7 +47,7 @@ func kindOf(steps []harness.Step) recoveryKind {
 	return by
 }
 
-// loadRunbooks reads the runbook that runs on real hosts, or those that a team finds there.
+// loadRunbooks reads the runbook that runs in system containers, or the runbooks that are provided to a game day's team.
 func (p *plan) loadRunbooks(o Options) (err error) {
 	if p.layout == nil {
 		return nil
@@ -104,7 +104,8 @@ func (p *plan) learnSecrets(masker *password.Masker) {
 	}
 }
 
-// newRecoverer returns the hooks of the drill's kind of recovery. It names the scenario, unless that is a surprise.
+// newRecoverer returns the hooks for the drill's kind of recovery. It also logs the scenario's name, unless a game day keeps
+// that secret.
 func (d *drill) newRecoverer(ctx context.Context, steps *recoverer.Procedure) recoverer.Hooks {
 	g := d.opts.GameDay
 	if g == nil || !g.Surprise {

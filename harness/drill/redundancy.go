@@ -26,8 +26,8 @@ type allServing struct {
 	asked   time.Duration // the start of the last poll that confirmed it
 }
 
-// watchAllServing polls the members while they are recovered, until the returned function is called. A recovery may go
-// on for long after the last member is back: a runbook verifies, and a team talks.
+// watchAllServing polls the members during the recovery, until the returned function is called. This finds the time at which
+// the last member is back, which may be long before a runbook or a team finishes.
 func (d *drill) watchAllServing(ctx context.Context) (end func()) {
 	return inBackground(ctx, func(ctx context.Context) {
 		wait.Repeat(ctx, servingEvery, func(ctx context.Context) { d.allServe(ctx) })
@@ -45,8 +45,8 @@ func inBackground(ctx context.Context, do func(context.Context)) (end func()) {
 	}
 }
 
-// allServe polls once, and reports whether every member serves. A member that was started again counts from then on: it
-// may have run with flags that would have destroyed the cluster at the next start.
+// allServe polls once, updates d.allServing, and reports whether every member serves requests. A restart of any member begins a
+// new period, because its earlier flags might have destroyed the cluster at the next start.
 func (d *drill) allServe(ctx context.Context) bool {
 	asked := d.recorder.Now()
 	running := d.site.Hosts.Running(ctx)
@@ -72,8 +72,8 @@ func (d *drill) lastStart(hosts []string) (at time.Duration) {
 	return at
 }
 
-// awaitRedundancy waits until the recovered cluster is redundant, and marks since when it has been. It gives up at
-// a standstill.
+// awaitRedundancy waits until all members are healthy and in sync, and records when that state began. It gives up if the
+// cluster stops making progress.
 func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) error {
 	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(redundancyTimeout))
 	defer cancel()
@@ -103,7 +103,7 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 	return nil
 }
 
-// redundant reports whether these hosts are a redundant cluster now. If not, lacks gives the reason.
+// redundant reports whether the members on these hosts are all healthy and in sync. If not, it also returns the reason.
 func (d *drill) redundant(ctx context.Context, hosts []harness.Host) (ok bool, lacks string) {
 	for _, h := range hosts {
 		if down := d.site.Hosts.Client().Down(ctx, h); down != "" {

@@ -11,16 +11,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Review returns the parts of Preview, and the problems that a drill on real hosts will probably meet. images is the
-// container.Options of the drill. Review builds nothing and starts no host, but it asks the images that exist.
+// Review returns the result of Preview, and the problems that a drill in system containers is likely to have. images is the
+// drill's container.Options. Review builds nothing and starts no host, but it inspects existing images.
 //
-// Unlike Validate it accepts a page that still needs flags, and proposes them after those of Options.Flags.
+// Unlike Validate, it accepts a Markdown runbook that still needs flags, and proposes a command that adds them to
+// Options.Flags.
 func Review(ctx context.Context, s harness.Scenario, o Options, images realhost.Inspector) (parts []reports.PlanPart, review reports.PlanReview, err error) {
 	p, err := planWithImages(ctx, images, s, o, newDraftPlan)
 	if err != nil || p.layout == nil {
 		return nil, review, err
 	}
-	// The caller learns the obstacles from Validate, which reads no image.
+	// The caller gets the cluster's problems from Validate, which reads no images. So return them here only if the images
+	// revealed more.
 	if obstacles := p.obstacles(); obstacles != nil {
 		known, _ := errors.AsType[*layout.Obstacles](Validate(s, o))
 		if known == nil || len(known.List) < len(p.layout.Obstacles.List) {

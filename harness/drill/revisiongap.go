@@ -11,21 +11,22 @@ import (
 )
 
 const (
-	// gapSeconds is how long the traffic needs to close the gap, unless maxGap applies. The drill waits at most two minutes for
-	// an application, including its lease.
+	// gapSeconds is the size of the revision gap in seconds of client traffic, up to maxGap revisions. It exceeds the two
+	// minutes that the drill waits for an application, including its lease.
 	gapSeconds = 150
-	// maxGap and maxLag limit the writes before and after the recovery. They stay below
-	// the longest run of other clients' revisions that check.Linearizable accepts.
+	// maxGap and maxLag limit how far the drill advances the revision before and after the recovery. check.Linearizable accepts
+	// only a limited number of consecutive revisions from other clients, and both are below that limit.
 	maxGap = 40_000
 	maxLag = 60_000
 	// advanceTimeout bounds the writes. A slow cluster gets a smaller gap.
 	advanceTimeout = time.Minute
-	// unseenRevisions allows for the revisions that applications were told after the traffic's last write.
+	// unseenRevisions is a margin for revisions that applications may have seen after the traffic's last write.
 	unseenRevisions = 500
 )
 
-// needsRevisionGap reports whether a restore could take the revision back under an application. A sweep has no gap, because
-// its time would count against the policy. Neither has a scenario whose space quota leaves no room for it.
+// needsRevisionGap reports whether a restore could move the revision backwards while an application depends on it. Sweeps are
+// excluded, because the time to write the gap would count against the backup policy. So are scenarios with a small storage
+// quota.
 func (d *drill) needsRevisionGap() bool {
 	mayRestore := d.plan.kind.manual && d.site.Backups.Job.Every > 0
 	hasRoom := d.scenario.Given.Room == 0
@@ -34,7 +35,7 @@ func (d *drill) needsRevisionGap() bool {
 	return mayRestore && hasRoom && hasApplications && !isSweep
 }
 
-// openRevisionGap advances the revision between the last backup and the strike: see package revisiongap.
+// openRevisionGap advances the revision between the last backup and the fault: see package revisiongap.
 func (d *drill) openRevisionGap(ctx context.Context) error {
 	if !d.needsRevisionGap() {
 		return nil
@@ -49,8 +50,8 @@ func (d *drill) openRevisionGap(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// advanceRevision returns the revision that it has reached. A failure is only a warning, because the checks allow for a gap
-// that the traffic closes.
+// advanceRevision writes until the cluster reaches target, and returns the revision reached. A failure is only a warning,
+// because the checks allow for a gap that is small enough for the traffic to close.
 func (d *drill) advanceRevision(ctx context.Context, target int64) int64 {
 	bounded, cancel := context.WithTimeout(ctx, advanceTimeout)
 	defer cancel()

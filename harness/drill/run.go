@@ -35,7 +35,7 @@ import (
 type drill struct {
 	site       *site.Site
 	recorder   *record.Recorder
-	private    *privatedir.Dir // nil: the cluster's data may lie in the run directory
+	private    *privatedir.Dir // nil: the cluster's data may be stored in the run directory
 	scenario   harness.Scenario
 	opts       Options
 	plan       plan
@@ -46,12 +46,12 @@ type drill struct {
 	recoverer  recoverer.Hooks
 	allServing allServing
 	stuck      []string                // hosts whose members were seen not to serve while the drill settled
-	ports      []harness.PortTry       // the answers of the members' ports in steady state
+	ports      []harness.PortTry       // results of probing the members' ports before the fault
 	abort      context.CancelCauseFunc // ends the drill, see abortWith
 
 	applications []application
 	revisions    revisiongap.Watch
-	partBegan    time.Duration // of the part that runs, or that failed
+	partBegan    time.Duration // when the current or failed stage began
 
 	occurrence  harness.Occurrence
 	leavesHosts bool // the hosts keep running for the second drill of --twice
@@ -59,9 +59,9 @@ type drill struct {
 	noSpaceErrors atomic.Int64 // how often etcd found no space after the recovery had begun
 }
 
-// Run runs one drill and returns its report. The error is not nil only if the harness broke: then
-// there is no verdict. Everything that was started is stopped on every path, also after a panic. The
-// evidence is in Report.Directory. With Options.Twice the report is that of the last drill that ran.
+// Run runs one drill and returns its report. It returns an error only if firedrill itself failed, and there is no verdict then.
+// It stops everything that it started, even after a panic. The evidence is in Report.Directory. With Options.Twice, Run returns
+// the report of the last drill that ran.
 func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options) (reports.Report, error) {
 	p, err := planWithImages(ctx, rt, s, o, newPlan)
 	if err != nil {
@@ -111,7 +111,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		d.recoverer.Judged(nil)
 		report = reports.Report{}
 		err = withhold.Error(err, d.recorder.Output.Exits)
-		if diskfull.In(err.Error()) { // by its text, because it may quote the output of any program
+		if diskfull.In(err.Error()) { // match the text, because the error may quote the output of any program
 			err = hint.Default(err, d.diskFullHint())
 		}
 		if d.recorder.Dir != "" {
@@ -135,7 +135,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		d.breakOff(ctx, applicationFailed)
 	case err != nil && d.refusedNodesFlag(ctx):
 		d.breakOff(ctx, neverBooted)
-		return d.judge("") // there are no data to save, and no cluster to keep
+		return d.judge("") // there is no data to save, and no cluster to keep
 	case err != nil:
 		gaveUp = d.whyTooBusy(ctx, err)
 		if gaveUp == "" {
@@ -147,7 +147,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		return reports.Report{}, fmt.Errorf("evaluate the evidence: %w", err)
 	}
 
-	// Most interrupted recoveries fail with their data intact, and there are dozens of them.
+	// Interrupted recoveries run by the dozen, and most fail with their data intact. Save their data only if some may be lost.
 	if i := report.Interruption; i == nil || mayHaveLostData(i.Outcome) {
 		d.saveData(ctx, report.Verdict)
 	}
@@ -265,8 +265,8 @@ func (p *plan) cluster() site.Cluster {
 	return site.Cluster{Given: p.scenario.Given, Initial: p.hosts, Args: p.args, Faultable: p.faultable, Pace: p.pace()}
 }
 
-// close tears everything down, and returns why joined with its own errors. It has a deadline of its own, because the
-// caller's context may have ended.
+// close tears everything down, and joins any errors to the drill's error, why. It uses its own deadline, because the caller's
+// context may have ended.
 func (d *drill) close(kept bool, why error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeDeadline)
 	defer cancel()

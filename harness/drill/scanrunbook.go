@@ -4,10 +4,10 @@ import "github.com/etcd-firedrill/firedrill/harness/internal/runbook/runbookscan
 
 // RunbookScan says whether a runbook may run on this machine, as it does in a drill without Options.Cluster.
 type RunbookScan struct {
-	Kind           string // "a page" or "a playbook", which need real hosts; "": a program
+	Kind           string // set for a Markdown runbook or a playbook, which require Options.Cluster; "": a program
 	Risks          []RunbookRisk
 	CallsFiredrill bool
-	Unchecked      string // why some or all of the runbook was not read; "": all was
+	Unchecked      string // why some or all of the runbook was not scanned; "": the scan is complete
 }
 
 // RunbookRisk is a command that acts on this machine or on real servers.
@@ -18,7 +18,8 @@ type RunbookRisk struct {
 	Reason  string
 }
 
-// ScanRunbook reads the runbook at an absolute path, and runs nothing. The runbook inherits environment.
+// ScanRunbook looks for risky commands in the runbook at an absolute path, without running it. environment lists the variables
+// that the runbook would inherit.
 func ScanRunbook(path string, environment []string) RunbookScan {
 	if kind := runbookscan.Kind(path); kind != "" {
 		return RunbookScan{Kind: kind}

@@ -40,8 +40,8 @@ func memberSettings(ctx context.Context, ev *harness.Evidence, hosts []harness.H
 	return members
 }
 
-// onlyTemporaryRan reports whether no etcd runs on a host, and the last one was started by hand. Its settings were not the
-// member's.
+// onlyTemporaryRan reports whether etcd is not running on a host, and was last started by hand. The settings of such a
+// temporary process do not describe the member.
 func onlyTemporaryRan(ctx context.Context, ev *harness.Evidence, h harness.Host) bool {
 	byHand := false
 	for _, start := range ev.Starts {
@@ -82,8 +82,8 @@ func (d *drill) readAuth(ctx context.Context, source observe.Target) (auth []str
 	return auth
 }
 
-// recordRestartedSettings reads the settings after the trials, because a file that was edited under a running etcd
-// takes effect only at its next start. A host that does not answer keeps the settings that were read before.
+// recordRestartedSettings reads the settings after the post-recovery tests, because a file that was edited while etcd was
+// running takes effect only at the next start. A host that does not respond keeps the settings that were read before.
 func (d *drill) recordRestartedSettings(ctx context.Context) error {
 	ev := d.recorder.Evidence()
 	if !slices.ContainsFunc(ev.Trials, func(t harness.TrialRecord) bool { return t.Ran }) {
@@ -99,8 +99,8 @@ func (d *drill) recordRestartedSettings(ctx context.Context) error {
 	return nil
 }
 
-// recordFinalSettings is recordRestartedSettings after the last trial. It does not wait for the victim of kill-one-member
-// to boot if the settings were read before that trial, after a restart of every host.
+// recordFinalSettings calls recordRestartedSettings after the last post-recovery test. It skips that if the settings were
+// already read between the restart test and a final kill-one-member, to avoid waiting for the killed host to boot.
 func (d *drill) recordFinalSettings(ctx context.Context) error {
 	ev := d.recorder.Evidence()
 	_, restarted := ev.Trial(trial.RestartEveryHost{}.Spec())

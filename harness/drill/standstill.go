@@ -19,7 +19,7 @@ const standstillEvery = 500 * time.Millisecond
 
 // standstillWatch ends the waits after a recovery if the cluster makes no progress.
 type standstillWatch struct {
-	// service ends when service to clients can no longer improve.
+	// service is canceled when availability can no longer improve.
 	service context.Context
 	// end stops the watch, and notes the members that are stuck.
 	end func()
@@ -35,8 +35,9 @@ func (w *standstillWatch) err() error {
 	return w.why
 }
 
-// watchStandstill starts a watch. It first calls idle, which waits for jobs that the recovery left running, and reports
-// whether all have ended: such a job may start a member at any time.
+// watchStandstill starts polling the members for progress. It first calls idle, which waits for the recovery's background jobs
+// and reports whether all have ended. If they have not, no standstill is reported, because such a job may start a member at any
+// time.
 func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) bool) *standstillWatch {
 	service, giveUp := context.WithCancelCause(ctx)
 	looking, stop := context.WithCancel(ctx)
@@ -92,8 +93,8 @@ func (d *drill) noJobs(context.Context) bool { return len(d.recorder.Evidence().
 // allStuck reports whether every member was seen not to serve.
 func (d *drill) allStuck(ctx context.Context) bool { return len(d.stuck) == len(d.living(ctx)) }
 
-// lookAtMembers asks the members of the recovered cluster and their hosts once. It is brief, because a member without a
-// leader never answers a read.
+// lookAtMembers queries the members of the recovered cluster and their hosts once. It uses a short timeout, because a member
+// without a leader never responds to a read.
 func (d *drill) lookAtMembers(ctx context.Context) []standstill.Member {
 	hosts := d.living(ctx)
 	members := make([]standstill.Member, len(hosts))

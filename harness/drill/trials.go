@@ -23,12 +23,13 @@ var (
 	_ trial.Hashed   = livecluster.Recovered{}
 )
 
-// runTrials runs the trials that the scenario's checks need. Trials for promises come before those for hazards, which may
-// break the cluster, and restarts come before losses. The lost hosts return last, because they may break it permanently.
+// runTrials runs the post-recovery tests (trials) that the scenario's checks need. Tests for required checks come before those
+// for hazards, which may break the cluster, and restarts come before the loss of a member. The lost hosts are powered on last,
+// because they may break the cluster permanently.
 func (d *drill) runTrials(ctx context.Context) error {
 	ev := d.recorder.Evidence()
 	if ev.Interruption != nil && !ev.Procedure.Completed {
-		return nil // the recovery is known not to converge, and many such drills run in a row
+		return nil // save time: the recovery has already failed, and many such drills run in a row
 	}
 
 	needless, err := d.needlessTrials()
@@ -51,7 +52,7 @@ func (d *drill) runTrials(ctx context.Context) error {
 		if tried.Reason == "" {
 			tried.Reason = d.awaitUnchanged(ctx)
 		}
-		if tried.Reason == "" && spec == (trial.KillOneMember{}).Spec() { // its victim may still boot when the drill ends
+		if tried.Reason == "" && spec == (trial.KillOneMember{}).Spec() { // read now; the killed host may still be booting at the end
 			if err := wait.Within(ctx, collectDeadline, d.recordRestartedSettings); err != nil {
 				return err
 			}
@@ -69,7 +70,7 @@ func (d *drill) runTrials(ctx context.Context) error {
 		d.recorder.AddTrial(tried)
 
 		if !tried.Ran {
-			d.recorder.Say(harness.TrialEvent, "", "test skipped: %s: %s", t, tried.Reason)
+			d.recorder.Say(harness.TrialEvent, "", "not tested: %s: %s", t, tried.Reason)
 			continue
 		}
 		if tried.Sent > 0 {
@@ -82,7 +83,7 @@ func (d *drill) runTrials(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// recovered returns the recovered cluster for a trial.
+// recovered returns the recovered cluster for a post-recovery test.
 func (d *drill) recovered() livecluster.Recovered {
 	hosts := d.site.Hosts
 	return livecluster.Recovered{
@@ -92,9 +93,9 @@ func (d *drill) recovered() livecluster.Recovered {
 	}
 }
 
-// brokenFor returns why the cluster is too broken for a trial, "" if it is not. It does so only if the promise
-// every-member-serves is violated, so that no verdict depends on the trial. The loss of a member is still tried
-// if one serves, because that shows the cost of the missing one.
+// brokenFor returns why the cluster is too broken for a post-recovery test, or "" if the test should run. A test is skipped
+// only if the required check every-member-serves has failed, so skipping cannot change the verdict. kill-one-member still runs
+// if any member serves requests, because it shows the consequences of the missing member.
 func brokenFor(spec harness.TrialSpec, promises []harness.Check, ev *harness.Evidence) string {
 	promise := check.EveryMemberServes{}
 	if !hasCheck(promises, promise) || promise.Judge(ev).Verdict != harness.Violated {
@@ -117,17 +118,17 @@ func brokenFor(spec harness.TrialSpec, promises []harness.Check, ev *harness.Evi
 	return strings.Join(broken, ", ") + " did not serve requests after the recovery"
 }
 
-// changedMembers reports whether a trial saw that a restart changed the members.
+// changedMembers reports whether etcd exited during a post-recovery test, or the members differed after a restart.
 func changedMembers(t harness.TrialRecord) bool {
 	return len(t.Exits) > 0 || slices.ContainsFunc(t.Restarts, func(r harness.Restart) bool { return r.Differs != "" })
 }
 
-// runTrial runs one trial. If a disk is full that a manual recovery may have filled, the trial does not count:
-// an etcd that exits for lack of space looks like one that was refused.
+// runTrial runs one post-recovery test. It discards the result if a manual recovery may have filled a disk, because an etcd
+// that exits for lack of space looks like one that the cluster rejected.
 func (d *drill) runTrial(ctx context.Context, t harness.Trial) (tried harness.TrialRecord, err error) {
 	full := d.noSpaceErrors.Load()
 	recovered := d.recovered()
-	waits := len(recovered.Hosts) + 2 // after the restart of each host and of all, and for the writes
+	waits := len(recovered.Hosts) + 2 // one per host restart, one for restarting all, one for the writes
 	err = wait.Within(ctx, trialDeadline+time.Duration(waits)*recovered.Slack, func(ctx context.Context) error {
 		tried, err = t.Try(ctx, recovered)
 		return err
@@ -140,7 +141,7 @@ func (d *drill) runTrial(ctx context.Context, t harness.Trial) (tried harness.Tr
 	return tried, err
 }
 
-// trialsOf returns the trials that a scenario's checks need, each once, in the order of runTrials.
+// trialsOf returns the post-recovery tests that a scenario's checks need, without duplicates, in the order of runTrials.
 func trialsOf(s harness.Scenario) (specs []harness.TrialSpec) {
 	for _, checks := range [][]harness.Check{s.Promises, s.Hazards} {
 		var needed []harness.TrialSpec
@@ -162,7 +163,7 @@ func trialsOf(s harness.Scenario) (specs []harness.TrialSpec) {
 	return specs
 }
 
-// rank orders the loss of a member after the other trials.
+// rank is a sort key that puts kill-one-member after the other tests.
 func rank(spec harness.TrialSpec) int {
 	if spec == (trial.KillOneMember{}.Spec()) {
 		return 1
@@ -170,11 +171,13 @@ func rank(spec harness.TrialSpec) int {
 	return 0
 }
 
-// unchangedTimeout is how long the cluster may take to recover from the last trial: a host that was off catches up.
+// unchangedTimeout is how long the cluster may take to recover from the previous test, for example while a restarted host
+// catches up.
 const unchangedTimeout = 15 * time.Second
 
-// awaitUnchanged waits until the members are as they were at collection, because a trial on another cluster shows nothing.
-// It returns the difference, or "" if the views match. If a trial has broken the cluster, it does not retry.
+// awaitUnchanged waits until the members are in the same state as when the evidence was collected, because a test of a
+// different state says nothing about the recovery. It returns the difference, or "" if there is none. It does not wait if an
+// earlier test has broken the cluster.
 func (d *drill) awaitUnchanged(ctx context.Context) (differs string) {
 	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(unchangedTimeout))
 	defer cancel()

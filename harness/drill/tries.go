@@ -12,7 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
-// tryMembers tries the ports of the members that answered, and adds the quota to a view that lacks it, as with etcd 3.5.
+// tryMembers tests whether the ports of the responding members serve clients without credentials, if a check needs that. It
+// also fills in the storage quota in views from the member's settings, because etcd 3.5 does not report it.
 func (d *drill) tryMembers(ctx context.Context, hosts []harness.Host, views []harness.MemberView) (ports []harness.PortTry) {
 	for i, h := range hosts {
 		config, known := site.ConfigOn(ctx, h)

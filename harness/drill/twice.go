@@ -35,7 +35,7 @@ func (p *plan) checkTwice(o Options) error {
 	return hint.Add(errors.New("the disaster cannot be repeated, because "+why), "remove --twice")
 }
 
-// runTwice runs a drill and, if that holds, a second one on its hosts. It returns the report of the last.
+// runTwice runs a drill and, if it passes, a second one on the same hosts. It returns the last report.
 func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ reports.Report, err error) {
 	first := newDrill(p, o)
 	first.occurrence = harness.FirstTime
@@ -63,7 +63,7 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 	return second.run(ctx, rt)
 }
 
-// takeOver begins the second drill, in place of the creation of the cluster.
+// takeOver starts the second drill on the recovered cluster, instead of creating a new one.
 func (d *drill) takeOver(ctx context.Context) error {
 	d.recorder.Say(harness.DrillEvent, "", "repeating the disaster on the hosts as the first recovery left them")
 	d.site.Hosts.Follow()
@@ -79,7 +79,8 @@ func (d *drill) takeOver(ctx context.Context) error {
 	return d.bootstrap.TakeStock(ctx)
 }
 
-// heal ends the faults of the first strike. A disk keeps its capacity after a recovery, and could fill before the second.
+// heal removes the faults of the first drill. A limit on disk capacity outlasts the recovery, so the disk could otherwise fill
+// up before the second fault.
 func heal(ctx context.Context, h harness.Host) error {
 	if faulty, ok := h.(harness.Impairable); ok {
 		return faulty.Heal(ctx)

@@ -14,7 +14,8 @@ import (
 // hasUserData reports whether the cluster starts from a snapshot of the user's. A snapshot with PreloadInfo was generated.
 func (o *Options) hasUserData() bool { return o.PreloadFrom != "" && o.PreloadInfo == nil }
 
-// protectsData reports whether the cluster's data must stay out of the run directory. With Keep the user asks for them.
+// protectsData reports whether the cluster's data must stay out of the run directory. With Keep, the user has asked to keep the
+// data.
 func (o *Options) protectsData() bool { return o.hasUserData() && !o.Keep }
 
 // newOutputFilter returns the filter for the output of programs, or nil if the drill may store all of it.
@@ -47,7 +48,7 @@ func (d *drill) openDataDir() (err error) {
 	return nil
 }
 
-// checkSpaceForBackups refuses a snapshot of which the private directory cannot hold a single backup.
+// checkSpaceForBackups returns an error if the private directory has too little space for even one backup of the snapshot.
 func (d *drill) checkSpaceForBackups() error {
 	if d.private == nil || d.scenario.Backups.Every == 0 {
 		return nil
@@ -57,14 +58,15 @@ func (d *drill) checkSpaceForBackups() error {
 		return err
 	}
 
-	needed := info.Size() // while the backup is verified
+	needed := info.Size() // for a temporary copy during verification
 	if d.opts.Store == "" {
 		needed += info.Size()
 	}
 	return d.private.CheckSpace(needed)
 }
 
-// removeData removes the copies of a preloaded snapshot. kept says that the drill has ended as --keep asks.
+// removeData removes the copies of a preloaded snapshot. If kept is true, the cluster was left running for --keep, and the
+// backups stay.
 func (d *drill) removeData(kept bool) error {
 	var errs []error
 	if d.private != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// VictimChoices returns the choice of victims that Options.Victims names, or else all choices of a disaster. hostnames has
-// the user's name for each host of the drill. It starts nothing.
+// VictimChoices returns the sets of hosts that a disaster can affect, or only the set that Options.Victims selects. hostnames
+// maps the drill's host names to the user's. VictimChoices starts nothing.
 func VictimChoices(s harness.Scenario, o Options) (choices []harness.Victims, hostnames map[string]string, err error) {
 	cluster, err := loadLayout(s, o)
 	if err == nil {
@@ -53,7 +53,7 @@ func hostnamesOf(s harness.Scenario, cluster *layout.Cluster) map[string]string 
 	return names
 }
 
-// withNamedVictims returns the disaster for its first choice that strikes all the named hosts.
+// withNamedVictims returns the scenario with the first of its victim sets that includes all the named hosts.
 func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluster) (harness.Scenario, error) {
 	if len(names) == 0 {
 		return s, nil
@@ -100,8 +100,8 @@ func victimsOf(s harness.Scenario, o Options) *harness.VictimsRecord {
 	return &harness.VictimsRecord{Victims: s.Victims, Choices: len(s.Choices), Varied: o.EachVictim}
 }
 
-// leaderFor returns the host that leads before a disaster. Only the seed chooses it. So the drills of all choices strike both
-// the leader and a follower, and further seeds try the other leaders.
+// leaderFor returns the host that should be the leader before a disaster. It depends only on the seed, so running every victim
+// set with one seed covers both the leader and a follower. Other seeds select other leaders.
 func leaderFor(seed int64, hosts []string) string { return hosts[uint64(seed)%uint64(len(hosts))] }
 
 // placementTimeout limits the transfer of leadership, which takes milliseconds on an idle machine.
@@ -121,7 +121,7 @@ func (d *drill) placeLeader(ctx context.Context) {
 	}
 }
 
-// recordLeader records the leader at the moment of the strike.
+// recordLeader records the leader at the time of the fault.
 func (d *drill) recordLeader(ctx context.Context) {
 	if !hasVictims(d.scenario) || len(d.plan.hosts) == 1 {
 		return

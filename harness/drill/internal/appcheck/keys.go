@@ -10,18 +10,18 @@ import (
 )
 
 const (
-	maxKeys     = 1000        // whose leases are read
-	maxLease    = time.Minute // that a drill waits for
+	maxKeys     = 1000        // limits the number of keys whose leases are read
+	maxLease    = time.Minute // limits how long a drill waits for a lease to expire
 	keysTimeout = 30 * time.Second
 )
 
 // Keys describes the keys of an application.
 type Keys struct {
 	Count        int64
-	LongestLease time.Duration // as it was granted, and at most maxLease
+	LongestLease time.Duration // the granted TTL, capped at maxLease
 }
 
-// ReadKeys describes the keys below a prefix.
+// ReadKeys counts the keys under a prefix, and finds their longest lease.
 func ReadKeys(ctx context.Context, s *site.Site, prefix string) (keys Keys, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.Limit(keysTimeout))
 	defer cancel()

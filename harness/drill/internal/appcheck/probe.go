@@ -27,12 +27,12 @@ const (
 	maxShownChanges = 5
 )
 
-// Probe checks one application again and again.
+// Probe runs the health check of one application periodically, and records when the result changes.
 type Probe struct {
 	app      layout.Application
 	recorder *record.Recorder
 	shell    Shell
-	changes  int // of the output
+	changes  int // how often the check's output has changed
 
 	mu     sync.Mutex
 	latest result
@@ -43,7 +43,7 @@ type result struct {
 	state    harness.ApplicationState
 	begun    time.Duration
 	exitCode int
-	passes   int // in a row, including this check
+	passes   int // consecutive successful checks, including this one
 }
 
 // New returns a probe that has not begun.
@@ -51,7 +51,7 @@ func New(app layout.Application, recorder *record.Recorder, shell Shell) *Probe 
 	return &Probe{app: app, recorder: recorder, shell: shell}
 }
 
-// Begin begins the application's record.
+// Begin adds the application to the evidence, and registers the passwords in its commands for masking.
 func (p *Probe) Begin() {
 	p.recorder.Passwords.Learn(p.app.Check)
 	p.recorder.Passwords.Learn(p.app.BeforeStrike)
@@ -96,7 +96,8 @@ func (p *Probe) failure(subject string, out harness.Output, limit time.Duration)
 	return text
 }
 
-// oneLine masks before it clips, because a part of a password would not be recognised.
+// oneLine returns a command's output as one short line. It masks passwords before truncating, because a partial password would
+// not be recognised.
 func (p *Probe) oneLine(printed string) string {
 	masked := p.recorder.Passwords.Text(strings.ToValidUTF8(printed, "�"))
 	return words.Clip(strings.Join(strings.Fields(masked), " "), maxOutput)
@@ -136,8 +137,8 @@ func (p *Probe) say(format string, args ...any) {
 	p.recorder.Say(harness.ApplicationEvent, "", format, args...)
 }
 
-// Await waits until the application works. Only checks after the time of its lease decide, because an application that has
-// lost etcd may work until then. The timeout counts from there. Run must be running.
+// Await waits until the application works. It ignores checks until the duration lease has passed, because an application that
+// has lost etcd may keep working until its lease expires. The timeout starts after that. Run must be running.
 func (p *Probe) Await(ctx context.Context, stage harness.ApplicationStage, lease, timeout time.Duration) harness.ApplicationWait {
 	from := p.recorder.Now()
 	if lease > 0 {

@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Shell runs a command of the user's. After the limit it ends the command with exitTimedOut. An error means that the
-// command's result is not known.
+// Shell runs a user's command. A command that exceeds the limit is stopped, with the status exitTimedOut. An error means that
+// the result is unknown.
 type Shell func(ctx context.Context, command string, limit time.Duration) (harness.Output, error)
 
 // Exit statuses of timeout(1) and sh(1).

@@ -14,10 +14,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Bring gives the newest backup that verifies to bring, as a local file, or one that is back
-// places older. Each is verified again as it is read. One that was damaged since is passed
-// over, as an operator would; one that cannot be read is an error. It returns what it chose,
-// and records everything that it looked at.
+// Bring calls bring with the local path of the newest valid backup, after skipping back valid ones. It verifies each backup
+// again, and skips damaged ones as an operator would. A backup that cannot be read is an error. Bring records every backup that
+// it examined, and returns a description of its choice.
 func (b *Backups) Bring(ctx context.Context, host string, back int, bring func(file string) error) (chose string, err error) {
 	kept, err := b.NewestFirst()
 	if err != nil {
@@ -36,7 +35,7 @@ func (b *Backups) BringBefore(ctx context.Context, host string, before time.Time
 	return b.choose(ctx, kept, host, back, func(_ harness.Backup, file string) error { return bring(file) })
 }
 
-// choose does the work of Bring for these backups, which have the newest first.
+// choose implements Bring for the backups in kept, which is sorted newest first.
 func (b *Backups) choose(ctx context.Context, kept []harness.Backup, host string, back int, bring func(one harness.Backup, file string) error) (string, error) {
 	passed, usable := "", 0
 	for _, one := range kept {
@@ -71,8 +70,8 @@ const (
 	maxOlderBytes = 256 << 20
 )
 
-// BringRecent gives the newest backup that verifies to bring, as Bring does, and then a few older ones, the newest first.
-// The first of those comes whatever its size. Only the newest is recorded as fetched.
+// BringRecent calls bring for the newest valid backup, as Bring does, and then for a few older ones, newest first. The size
+// limit does not apply to the first older backup. Only the newest is recorded as fetched.
 func (b *Backups) BringRecent(ctx context.Context, bring func(one harness.Backup, file string, newest bool) error) (chose string, err error) {
 	kept, err := b.NewestFirst()
 	if err != nil {
@@ -99,7 +98,7 @@ func (b *Backups) BringRecent(ctx context.Context, bring func(one harness.Backup
 	return chose, nil
 }
 
-// fewOlder returns the backups that precede one, within the limits. kept has the newest first.
+// fewOlder returns the backups that precede the given one, up to maxOlder and maxOlderBytes. kept is sorted newest first.
 func fewOlder(kept []harness.Backup, than harness.Backup) (older []harness.Backup) {
 	var bytes int64
 	for _, one := range kept {
@@ -120,15 +119,15 @@ func (b *Backups) KeptTime(one harness.Backup) time.Time {
 	return time.Now().Add(one.Begun + one.Took - b.recorder.Now())
 }
 
-// File makes a local file of a backup, verified once more. The record gets how long that took,
-// and why the backup is ErrUnfit if it is.
+// File returns the path of a local file with the backup, after verifying it again. It fills in record with the time taken and,
+// if the error is ErrUnfit, with the problem.
 func (b *Backups) File(ctx context.Context, one harness.Backup, record *harness.FetchRecord) (path string, done func(), err error) {
 	defer func() {
 		if errors.Is(err, ErrUnfit) {
 			record.Problem = err.Error()
 		}
 	}()
-	if b.Store.Dir != "" { // it is a file already, with a hash of its own
+	if b.Store.Dir != "" { // the backup is already a local file, with an embedded checksum
 		path = filepath.Join(b.Store.Dir, one.Name)
 		done = func() {}
 	} else {
@@ -152,7 +151,7 @@ func (b *Backups) File(ctx context.Context, one harness.Backup, record *harness.
 	return path, done, nil
 }
 
-// KeepBundle keeps a bundle of certificates beside the backups.
+// KeepBundle stores a certificate bundle next to the backups.
 func (b *Backups) KeepBundle(ctx context.Context, write func(io.Writer) error) (err error) {
 	file := filepath.Join(b.Store.scratch, b.Job.Bundle)
 	f, err := os.OpenFile(file, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
@@ -167,7 +166,7 @@ func (b *Backups) KeepBundle(ctx context.Context, write func(io.Writer) error) (
 	return err
 }
 
-// BundleFile makes a local file of the bundle of certificates, for one host.
+// BundleFile downloads the certificate bundle to a local file, for use on one host.
 func (b *Backups) BundleFile(ctx context.Context, host string) (path string, done func(), err error) {
 	if b.Job.Bundle == "" {
 		return "", func() {}, fmt.Errorf("%w: this scenario stores no certificate bundle", harness.ErrNoBackup)

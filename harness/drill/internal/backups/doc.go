@@ -1,3 +1,2 @@
-// Package backups takes and keeps the backups of a drill's site, and gives them to the
-// recovery.
+// Package backups takes and stores backups during a drill, and provides them to the recovery.
 package backups

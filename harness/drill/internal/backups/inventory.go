@@ -20,54 +20,51 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// inventory is the state of the backups, as far as somebody has looked: the job's own record
-// does not show what others did to them since. It is not evidence: to move a backup away and
-// back again harms nobody.
+// inventory is the last observed state of the stored backups. The job's own record does not show whether they were changed or
+// removed later. The inventory is not part of the evidence, because moving a backup away and back again is harmless.
 type inventory struct {
-	desk string // directory where copies of them lie, which count instead; "": none
+	desk string // directory with the operator's copies, which are inspected instead of the store; "": none
 
-	oneLook sync.Mutex // held while somebody looks, so that no content is read twice
+	oneLook sync.Mutex // held during Look, so that no backup is read twice
 
 	content map[copyOf]writtenAs
 	seen    map[string]state // by name
 }
 
-// copyOf is a backup in one of the places where it may lie.
+// copyOf identifies one copy of a backup: the operator's if desk is true, and otherwise the one in the store.
 type copyOf struct {
 	desk bool
 	name string
 }
 
-// writtenAs is what is known of the content of a file that was written at a moment.
+// writtenAs caches the result of verifying a file, which is valid while the file has the modification time at.
 type writtenAs struct {
 	at    time.Time
-	other bool // it is not what was kept
+	other bool // the content differs from the original backup
 }
 
-// state is how a backup was when somebody last looked. The zero value: as it was kept, or
-// nobody has looked.
+// state is the result of the last inspection of a backup. The zero value means unchanged, or not inspected yet.
 type state struct {
 	gone    bool
-	Changed string // how it differs from what was kept
-	Unseen  string // why nobody could look at it
+	Changed string // how it differs from the original backup
+	Unseen  string // why it could not be inspected
 }
 
-// Kept is a backup that is there now, as far as is known.
+// Kept is a stored backup that is not known to have been removed.
 type Kept struct {
 	Backup          harness.Backup
 	Changed, Unseen string // see state
 }
 
 const (
-	// atOnce is how many backups are looked at at a time: a store may be far away, and
-	// clients wait meanwhile.
+	// atOnce is how many backups are inspected concurrently. The store may be remote, and clients are waiting in the meantime.
 	atOnce = 8
-	// lookLimit bounds one look at the backups.
+	// lookLimit is the timeout for one inspection of the backups.
 	lookLimit = 20 * time.Second
 )
 
-// Copied says that copies of the backups lie in a directory at the desk. From now on those
-// count: what a recovery does to its copy, it does to the backup.
+// Copied notes that the operator has copies of the backups in the directory desk. From then on, a change to such a copy counts
+// as a change to the backup.
 func (b *Backups) Copied(desk string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -80,7 +77,7 @@ func (b *Backups) atDesk() string {
 	return b.inventory.desk
 }
 
-// Inventory returns the backups that are there, the newest first, as Look last saw them.
+// Inventory returns the existing backups, newest first, as of the last call of Look.
 func (b *Backups) Inventory() ([]Kept, error) {
 	kept, err := b.NewestFirst()
 	if err != nil {
@@ -99,15 +96,15 @@ func (b *Backups) Inventory() ([]Kept, error) {
 
 // Unchanged returns the backups that nobody removed or changed, as Look last saw them.
 func (b *Backups) Unchanged() []Kept {
-	kept, _ := b.Inventory() // a site may take none
+	kept, _ := b.Inventory() // the scenario may take no backups
 	return slices.DeleteFunc(kept, func(one Kept) bool { return one.Changed != "" })
 }
 
-// Look looks at all backups.
+// Look inspects all backups, and updates the inventory.
 func (b *Backups) Look(ctx context.Context) {
 	kept, err := b.NewestFirst()
 	if err != nil {
-		return // this site takes none
+		return // the scenario takes no backups
 	}
 	b.inventory.oneLook.Lock()
 	defer b.inventory.oneLook.Unlock()
@@ -115,7 +112,7 @@ func (b *Backups) Look(ctx context.Context) {
 	defer cancel()
 	seen := each(kept, func(one harness.Backup) state { return b.stateOf(look, one) })
 	if ctx.Err() != nil {
-		return // the caller is gone, and what was seen means only that
+		return // the results only reflect the cancellation
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -125,7 +122,7 @@ func (b *Backups) Look(ctx context.Context) {
 	}
 }
 
-// each calls do for every backup, for a few at once.
+// each calls do for every backup, with at most atOnce concurrent calls.
 func each[T any](kept []harness.Backup, do func(harness.Backup) T) (all []T) {
 	for few := range slices.Chunk(kept, atOnce) {
 		all = append(all, parallel.Map(few, do)...)
@@ -162,8 +159,8 @@ func (b *Backups) stateOf(ctx context.Context, one harness.Backup) state {
 	return state{}
 }
 
-// isOther reports whether the content of a backup that was written at this moment differs from
-// what was kept. It reads the backup only if it was written again since its content was known.
+// isOther reports whether a backup with the given modification time differs from the original. It reads the backup only if that
+// time has changed since the content was last known.
 func (b *Backups) isOther(ctx context.Context, desk, name string, written time.Time) (bool, error) {
 	at := copyOf{desk != "", name}
 	b.mu.Lock()
@@ -189,8 +186,7 @@ func (b *Backups) isOther(ctx context.Context, desk, name string, written time.T
 	return known.other, nil
 }
 
-// justKept records when a backup was written that was kept just now. If the store cannot be
-// asked, nothing is lost.
+// justKept caches the modification time of a backup that was just stored. An error from the store is harmless, and is ignored.
 func (b *Backups) justKept(ctx context.Context, name string) {
 	if is, err := b.Store.objects.Look(ctx, b.Store.prefix+name); err == nil {
 		b.know(copyOf{name: name}, writtenAs{at: is.Modified})
@@ -210,13 +206,12 @@ func (b *Backups) know(at copyOf, is writtenAs) {
 func (b *Backups) Evidence(ctx context.Context) []harness.KeptBackup {
 	kept, err := b.NewestFirst()
 	if err != nil {
-		return nil // this site takes none
+		return nil // the scenario takes no backups
 	}
 	return each(kept, func(one harness.Backup) harness.KeptBackup { return b.evidence(ctx, one.Name) })
 }
 
-// evidence looks at one backup. It reads it only if it was written again since the recovery
-// began.
+// evidence returns the state of one backup. It reads the content only if the backup was overwritten since the recovery began.
 func (b *Backups) evidence(ctx context.Context, name string) harness.KeptBackup {
 	look, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
@@ -241,8 +236,8 @@ func (b *Backups) evidence(ctx context.Context, name string) harness.KeptBackup 
 	return is
 }
 
-// Harmed looks at a backup that a recovery asks for, and returns what was done to it since the
-// recovery began, "" if nothing is seen. Harm is evidence.
+// Harmed describes how a backup that the recovery requests was damaged or removed since the recovery began, and records that in
+// the evidence. It returns "" if it finds no harm.
 func (b *Backups) Harmed(ctx context.Context, name string) string {
 	was, ok := b.asItBegan(name)
 	if !ok {
@@ -260,13 +255,13 @@ func isGone(err error) bool {
 	return errors.Is(err, store.ErrNotFound) || errors.Is(err, fs.ErrNotExist)
 }
 
-// asItBegan is how a backup was when the recovery began.
+// asItBegan returns the state that a backup had when the recovery began.
 func (b *Backups) asItBegan(name string) (was harness.KeptBackup, ok bool) {
 	ev := b.recorder.Evidence()
 	return ev.KeptAsBegan(name)
 }
 
-// stat returns what is kept under a name, without reading it.
+// stat returns the metadata of a backup in the directory desk, or in the store if desk is "".
 func (b *Backups) stat(ctx context.Context, desk, name string) (store.Object, error) {
 	if desk == "" {
 		return b.Store.objects.Look(ctx, b.Store.prefix+name)
@@ -301,7 +296,7 @@ func (b *Backups) damage(ctx context.Context, desk, name string) (string, error)
 	return "", err
 }
 
-// sum computes the SHA-256 of what is kept under a name.
+// sum computes the SHA-256 of a backup's content.
 func (b *Backups) sum(ctx context.Context, desk, name string) (string, error) {
 	if desk == "" {
 		object, err := b.Store.objects.Get(ctx, b.Store.prefix+name, io.Discard)

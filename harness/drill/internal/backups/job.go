@@ -20,43 +20,42 @@ type Hosts interface {
 	Etcdutl() string
 }
 
-// Backups is the site's own backup job and what it keeps. While clients write it takes a
-// snapshot on one host at an interval, and pulls it to the store. It knows nothing of the
-// drill and goes on during the disaster; a recovery stops it first. It takes a backup only
-// from a cluster that serves: a snapshot of a member without quorum is that member's state,
-// and not the cluster's.
+// Backups runs the cluster's backup job, and tracks the stored backups. While clients write, the job periodically takes a
+// snapshot on one host and copies it to the store. Like a real job, it keeps running during the disaster, until it is stopped
+// before the recovery. It only backs up a cluster that serves requests, because a snapshot of a member without quorum shows
+// that member's state rather than the cluster's.
 type Backups struct {
-	Job   harness.BackupJob // Every 0: the site takes no backups
+	Job   harness.BackupJob // if Job.Every is 0, no backups are taken
 	Store *Store
-	// AnyAge: Job.Age is the least age of the newest backup at the strike, so the strike does not wait for a younger one.
+	// AnyAge makes Job.Age the minimum age of the newest backup at the time of the fault, instead of its exact age.
 	AnyAge    bool
-	Placement *Placement    // nil: the hosts are not real ones
+	Placement *Placement    // nil unless the hosts are system containers
 	ended     chan struct{} // closed when the job has ended
 
 	recorder  *record.Recorder
 	hosts     Hosts
 	run       Run
-	userLimit time.Duration      // bounds a run of the user's own job; 0: the job is ours
+	userLimit time.Duration      // timeout for one run of the user's job; 0: firedrill's job is used
 	cancel    context.CancelFunc // nil: the job was not started
 	bundle    string             // SHA-256 of the bundle of certificates; "": none is kept
 
 	mu        sync.Mutex
 	taken     []harness.Backup
 	pace      pace
-	failure   error // that ended the user's job
+	failure   error // the error that ended the user's job
 	inventory inventory
 }
 
-// pace is when the job may begin the next backup.
+// pace tracks the newest backup, and controls when the job may start the next one.
 type pace struct {
-	begun    time.Duration // when the newest was begun
-	underWay bool          // it has not ended yet
-	looking  bool          // it is kept, and the drill is looking at its content
-	held     chan struct{} // closed when another may be begun; nil: it may
+	begun    time.Duration // when the newest backup started
+	underWay bool          // that backup is still in progress
+	looking  bool          // that backup is stored, and the drill is inspecting it
+	held     chan struct{} // closed when the paused job may resume; nil: not paused
 	slow     *slowdown     // nil: the job has its usual interval
 }
 
-// New returns the backups of a site. Open comes next, and Close last.
+// New returns the Backups for a job. Call Open before using it, and Close afterwards.
 func New(recorder *record.Recorder, hosts Hosts, job harness.BackupJob) *Backups {
 	b := &Backups{Job: job, Store: &Store{}, ended: make(chan struct{}), recorder: recorder, hosts: hosts}
 	b.run = b.runOwn
@@ -103,8 +102,7 @@ func (b *Backups) Add(taken ...harness.Backup) {
 	b.pace.underWay = false
 }
 
-// NewestFirst returns the backups that are kept now. The error is ErrNoBackup where the site
-// takes none.
+// NewestFirst returns the currently stored backups, newest first. It returns ErrNoBackup if the scenario takes no backups.
 func (b *Backups) NewestFirst() ([]harness.Backup, error) {
 	if b.Job.Every == 0 {
 		return nil, fmt.Errorf("%w: this scenario takes no backups", harness.ErrNoBackup)
@@ -115,14 +113,14 @@ func (b *Backups) NewestFirst() ([]harness.Backup, error) {
 	return kept, nil
 }
 
-// work takes backups until ctx ends, or the job dies.
+// work takes backups until ctx ends, the user's job fails, or Job.Dies backups have been taken.
 func (b *Backups) work(ctx context.Context) {
 	tick := time.NewTicker(b.Job.Every)
 	defer tick.Stop()
 	for n, kept := 1, 0; b.begin(ctx); n++ {
 		taken, err := b.run(ctx, n)
 		if b.ByUser() && n >= BeforeStrike && b.Job.Age > 0 {
-			b.hold() // the strike would have to wait for another run
+			b.hold() // otherwise the fault would have to wait for another run
 		}
 		b.Add(taken...)
 		switch {

@@ -13,17 +13,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// BeforeStrike is how many backups a site that takes any must have before the strike: a
-// newest one, and an older one that a tired operator could take for it.
+// BeforeStrike is how many backups must exist before the fault, if the scenario takes any: the newest one, and an older one
+// that an operator could pick by mistake.
 const BeforeStrike = 2
 
-// AwaitFirst waits until the site has the backups that it must have before the strike.
+// AwaitFirst waits for the backups that must exist before the fault.
 func (b *Backups) AwaitFirst(ctx context.Context) error {
 	if b.Job.Every == 0 {
 		return nil
 	}
 	want := BeforeStrike
-	if b.AnyAge && !b.ByUser() && b.recorder.Evidence().Complication == nil { // these backups are slow, and nothing will spoil the first
+	if b.AnyAge && !b.ByUser() && b.recorder.Evidence().Complication == nil { // these backups are slow, and no complication will damage the first
 		want = 1
 	}
 	if b.Job.Dies > 0 {
@@ -32,7 +32,7 @@ func (b *Backups) AwaitFirst(ctx context.Context) error {
 	return b.awaitKept(ctx, want, 0)
 }
 
-// AwaitAnother waits for a backup that is begun from now on.
+// AwaitAnother waits until a backup that starts after this call has been stored.
 func (b *Backups) AwaitAnother(ctx context.Context) error {
 	if b.Job.Every == 0 {
 		return errors.New("wait for a backup: this scenario takes no backups")
@@ -45,7 +45,7 @@ func (b *Backups) AwaitAnother(ctx context.Context) error {
 	return b.awaitLooked(ctx)
 }
 
-// awaitKept waits until this many runs that were begun since an offset have kept a backup.
+// awaitKept waits until want runs of the job have stored a backup. It ignores runs that started before since.
 func (b *Backups) awaitKept(ctx context.Context, want int, since time.Duration) error {
 	return wait.UntilOr(ctx, wait.Often, "the job has taken "+words.Count(want, "backup"), func(context.Context) (bool, string, error) {
 		kept, last := 0, "no backup was started"
@@ -60,9 +60,9 @@ func (b *Backups) awaitKept(ctx context.Context, want int, since time.Duration) 
 	})
 }
 
-// AwaitMoment returns when the newest backup is as old as the scenario or the seed says. No
-// other is begun until Release is called, because on a busy machine a strike takes a while.
-// late is by how much the machine was late since an offset.
+// AwaitMoment waits until the newest backup has the age Job.Age, or a random age if that is 0. The job then stays paused until
+// Release is called, because injecting a fault takes a while on a busy machine. late returns how long this machine has stalled
+// since a given time.
 func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(since time.Duration) time.Duration) error {
 	if b.Job.Dies > 0 {
 		return b.awaitLongDead(ctx, late)
@@ -86,14 +86,14 @@ func (b *Backups) awaitLooked(ctx context.Context) error {
 	return wait.Until(ctx, wait.Often, "the drill has inspected the newest backup", func(context.Context) (bool, string) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		// At a moment that the seed chose our own backup may well be under way.
+		// If the time of the fault is random, firedrill's own backup is allowed to be in progress.
 		return !b.pace.looking && ((b.Job.Age == 0 && !b.ByUser()) || !b.pace.underWay), "still in progress"
 	})
 }
 
-// awaitLongDead waits until the job has died and its newest backup is older than
-// harness.DeadFor intervals, twice the time that a backup took, and the time that the machine
-// was late meanwhile. So the policy cannot explain its age, not even on a busy machine.
+// awaitLongDead waits until the job has stopped, and its newest backup is older than the backup policy could explain even on a
+// busy machine. That age is the sum of harness.DeadFor intervals, twice the duration of the slowest backup, and this machine's
+// stalls.
 func (b *Backups) awaitLongDead(ctx context.Context, late func(since time.Duration) time.Duration) error {
 	select {
 	case <-ctx.Done():
@@ -116,8 +116,8 @@ func (b *Backups) awaitLongDead(ctx context.Context, late func(since time.Durati
 	}
 }
 
-// holdAt waits for a backup that is not older than that, and holds the job so that it stays
-// the newest. It returns when that backup was begun.
+// holdAt waits for a backup that is no older than age, and pauses the job so that this backup stays the newest. It returns the
+// backup's start time.
 func (b *Backups) holdAt(ctx context.Context, age time.Duration) (begun time.Duration, err error) {
 	b.hold()
 	passed := b.newest()
@@ -136,7 +136,7 @@ func (b *Backups) holdAt(ctx context.Context, age time.Duration) (begun time.Dur
 	return begun, err
 }
 
-// begin begins a backup as soon as one may be begun. It returns false if ctx ended.
+// begin waits while the job is paused, and then notes the start of a backup. It returns false if ctx ended.
 func (b *Backups) begin(ctx context.Context) bool {
 	for {
 		b.mu.Lock()
@@ -156,7 +156,7 @@ func (b *Backups) begin(ctx context.Context) bool {
 	}
 }
 
-// hold lets no further backup be begun until Release is called.
+// hold pauses the job: no further backup starts until Release is called.
 func (b *Backups) hold() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -165,7 +165,7 @@ func (b *Backups) hold() {
 	}
 }
 
-// Release lets the job go on.
+// Release resumes a paused job.
 func (b *Backups) Release() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -182,8 +182,8 @@ func (b *Backups) newest() (begun time.Duration) {
 	return b.pace.begun
 }
 
-// UntilStrike is how long the backups before a strike may take, if a backup takes no longer than that and is
-// read twice.
+// UntilStrike returns the time limit for taking all backups before the fault. It allows for reading the preloaded data twice
+// per backup, unless each, the usual limit for one backup, is 0.
 func (b *Backups) UntilStrike(each time.Duration) time.Duration {
 	count := BeforeStrike + 1
 	if b.Job.Dies > 0 {

@@ -48,11 +48,11 @@ const takeDeadline = 5 * time.Minute
 // passes is how often a backup reads the data: it is saved, downloaded, verified, stored and inspected.
 const passes = 5
 
-// onHost is where a snapshot lies on its host until it was pulled.
+// onHost is the path at which a snapshot is saved on its host, before it is downloaded.
 const onHost = "/root/backup.db"
 
-// backupScript asks for a quorum by a read. endpoint health would refuse where there is an
-// alarm, and such a cluster is backed up like any other.
+// backupScript confirms with a read that the cluster has a quorum, and saves a snapshot. It avoids `endpoint health`, which
+// fails during an alarm, because a cluster with an alarm must be backed up too.
 const backupScript = `rm -f ` + onHost + ` && {{etcdctl name}} --command-timeout=2s get health >&2 &&
 {{etcdctl name}} snapshot save ` + onHost + ` >&2`
 
@@ -71,8 +71,8 @@ func (b *Backups) Try(ctx context.Context, hosts []harness.Host) (*harness.Backu
 	return &one, err
 }
 
-// take takes one backup from the first host whose etcd can give one. What etcd refuses is the
-// backup's Problem; the error is the harness's.
+// take takes one backup from the first host whose etcd can provide it. A failure of etcd is reported in the backup's Problem.
+// An error means that firedrill itself failed.
 func (b *Backups) take(ctx context.Context, begun harness.Backup, hosts []harness.Host, pull func(context.Context, harness.Host, *harness.Backup) error) (one harness.Backup, err error) {
 	one = begun
 	defer func() {
@@ -117,8 +117,7 @@ func ignoreEnd(ctx context.Context, err error) error {
 	return err
 }
 
-// pull copies the snapshot from its host and keeps it: once its checksum was found right, or
-// as it came where the job verifies nothing.
+// pull downloads the snapshot from its host, verifies its checksum unless Job.Unverified is set, and stores it.
 func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup) error {
 	partial := filepath.Join(b.Store.scratch, one.Name)
 	defer func() { _ = os.Remove(partial) }() // Close removes what is left
@@ -144,12 +143,12 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 	}
 	if one.SHA256, err = b.Store.put(ctx, one.Name, partial); err != nil {
 		one.Problem = err.Error()
-		if ctx.Err() != nil { // the store may have taken it all the same
+		if ctx.Err() != nil { // the upload may have succeeded anyway
 			err = errors.Join(err, b.withdraw(ctx, one.Name))
 		}
 		return err
 	}
-	// It counts as kept from now on, and the strike waits until the drill has looked at it.
+	// The backup counts as stored from now on. The fault is delayed until the drill has inspected it.
 	b.looks(true)
 	defer b.looks(false)
 	kept := b.recorder.Now()
@@ -167,9 +166,9 @@ func (b *Backups) looks(now bool) {
 	b.pace.looking = now
 }
 
-// look records what is in a backup that is kept. Only the drill needs that, so it comes last
-// and is no part of what the backup took. If the host is lost meanwhile, nobody could prove
-// anything about a cluster that was restored from this backup: it is removed from the store.
+// look records the revision, hash and size of a stored backup. Only the drill needs them, so this step comes last and does not
+// count towards the backup's duration. If they cannot be read, for example because the host is lost, the backup is removed from
+// the store: a restore from it could not be checked.
 func (b *Backups) look(ctx context.Context, h harness.Host, one *harness.Backup) error {
 	b.justKept(ctx, one.Name)
 	begun := b.recorder.Now()
@@ -190,8 +189,8 @@ func (b *Backups) withdraw(ctx context.Context, name string) error {
 	return b.Store.remove(ctx, name)
 }
 
-// status records what is in the snapshot on its host. If that is not known, the reason is
-// the backup's problem.
+// status fills in the backup's hash, revision, key count and size from the snapshot on its host. On failure it sets
+// one.Problem.
 func (b *Backups) status(ctx context.Context, h harness.Host, one *harness.Backup) (known bool, err error) {
 	status, err := database.ReadStatus(ctx, h, b.hosts.Etcdutl(), onHost)
 	switch {

@@ -7,18 +7,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Placement describes the copies of the drill's backups on real hosts.
+// Placement describes how the drill's backups are copied into system containers.
 type Placement struct {
 	Latest     string // the file name of the newest backup
 	OnlyLatest bool   // older backups get no copy
 }
 
-// DatedFile returns the file name of an older backup on real hosts.
+// DatedFile returns the file name of an older backup in system containers.
 func (b *Backups) DatedFile(one harness.Backup) string {
 	return b.KeptTime(one).UTC().Format("snapshot-20060102-150405.db")
 }
 
-// SetFile records the file name of a backup's copy on real hosts.
+// SetFile records the file name of a backup's copy in system containers.
 func (b *Backups) SetFile(name, file string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -29,9 +29,9 @@ func (b *Backups) SetFile(name, file string) {
 	}
 }
 
-// Files returns the file name under which people find each backup, by the backup's name. It leaves out backups without a file.
-// Before the copies are placed on real hosts, it returns the names that they would get, so that a game day's wall does not
-// reveal the strike.
+// Files maps each backup's name to the file name that operators see. It omits backups without a file. Before the backups are
+// copied into system containers, it returns the names that they would get, so that a game day's dashboard does not reveal when
+// the fault occurs.
 func (b *Backups) Files() map[string]string {
 	files := map[string]string{}
 	for _, one := range b.List() {
@@ -41,7 +41,7 @@ func (b *Backups) Files() map[string]string {
 			files[one.Name] = one.File
 		}
 	}
-	kept, _ := b.NewestFirst() // a site may take none
+	kept, _ := b.NewestFirst() // the scenario may take no backups
 	if b.Placement == nil || len(files) > 0 || len(kept) == 0 {
 		return files
 	}

@@ -11,9 +11,8 @@ import (
 // removeDeadline bounds the removal of one old backup.
 const removeDeadline = 30 * time.Second
 
-// retain removes what the job need not keep any more, now that another backup was kept. A
-// removal that was begun is finished even if the job is told to stop: nobody can restore half
-// a backup, and nobody can see that it is half of one.
+// retain applies the retention policy after a new backup was stored. A removal in progress is completed even if the job is
+// stopped, because a partly removed backup would look valid but could not be restored.
 func (b *Backups) retain(ctx context.Context) {
 	for _, name := range exceeding(b.Job.Keep, b.List(), b.recorder.Now()) {
 		if ctx.Err() != nil {
@@ -34,8 +33,8 @@ func (b *Backups) retain(ctx context.Context) {
 	}
 }
 
-// exceeding returns the backups that are kept and exceed either bound, the oldest first. The
-// newest is never among them.
+// exceeding returns the stored backups that exceed the retention count or age, oldest first. It never includes the newest
+// backup.
 func exceeding(keep harness.Retention, taken []harness.Backup, now time.Duration) (names []string) {
 	newer := 0
 	for _, one := range slices.Backward(taken) {

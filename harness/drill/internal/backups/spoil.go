@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Truncate cuts a backup off, in the store and at the desk. The job's record of it stays as it was.
+// Truncate truncates a backup in the store, and the operator's copy of it. The job's record of the backup is unchanged.
 func (b *Backups) Truncate(ctx context.Context, one harness.Backup, size int64) error {
 	path, done, err := b.Store.fetch(ctx, one.Name, one.SHA256, "desk")
 	if err != nil {
@@ -26,7 +26,7 @@ func (b *Backups) Truncate(ctx context.Context, one harness.Backup, size int64) 
 	return err
 }
 
-// Remove removes a backup from the store and from the desk.
+// Remove removes a backup from the store, and the operator's copy of it.
 func (b *Backups) Remove(ctx context.Context, one harness.Backup) error {
 	err := b.withdraw(ctx, one.Name)
 	if desk := b.atDesk(); desk != "" {
@@ -38,7 +38,8 @@ func (b *Backups) Remove(ctx context.Context, one harness.Backup) error {
 	return err
 }
 
-// isSpoiled reports whether a complication has hit a backup. No listing shows that: a recovery must find out by itself.
+// isSpoiled reports whether a complication has damaged or removed a backup. Listings hide the damage, because the recovery must
+// detect it.
 func (b *Backups) isSpoiled(one harness.Backup) bool {
 	c := b.recorder.Evidence().Complication
 	return c != nil && slices.ContainsFunc(b.List(), func(hit harness.Backup) bool { return hit.Name == c.Backup && hit.SameRun(one) })

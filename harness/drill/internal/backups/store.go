@@ -22,33 +22,32 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
-// Store is where the site keeps its backups: the user's store, a directory in the recorder's
-// DataDir, or a bucket of an S3 server that lives as long as the drill. Hosts reach it only
-// through the drill, so they need no credentials.
+// Store holds a drill's backups. It is the user's store, a directory in the recorder's DataDir, or a bucket on a temporary S3
+// server. Hosts access it only through firedrill, so they need no credentials.
 type Store struct {
-	Dir     string        // of the backups, if they are plain files of the drill's own; else ""
-	Secrets store.Secrets // its credentials, which nothing may write down
+	Dir     string        // the backup directory, if the drill uses its own plain files; otherwise ""
+	Secrets store.Secrets // the store's credentials, which must never be recorded
 
 	objects store.Store
-	prefix  string // of names in the user's store
-	scratch string // directory for backups on their way
+	prefix  string // prepended to object names in the user's store
+	scratch string // temporary directory for uploads and downloads
 	fetches atomic.Uint64
 
 	mu   sync.Mutex
-	puts map[string]bool // objects of ours that may be there
+	puts map[string]bool // the objects that this drill may have created
 
 	own *ownServer // nil: backups are kept elsewhere
 }
 
-// ownServer is an S3 server of the drill's own.
+// ownServer is a temporary S3 server that the drill runs.
 type ownServer struct {
 	server           *s3server.Server
 	endpoint, bucket string
 	ended            chan error
 }
 
-// Open opens the store: the user's at this location, or one of the drill's own. It comes
-// before anything else is started, so that a store that cannot be reached is known early.
+// Open opens the user's store at location, or creates the drill's own store if location is "". It is called before anything
+// else starts, so that an unreachable store is reported early.
 func (b *Backups) Open(ctx context.Context, location, endpoint string) (err error) {
 	s := b.Store
 	own := filepath.Join(b.recorder.DataDir, record.BackupsDir)
@@ -92,10 +91,10 @@ func (s *Store) serve(ctx context.Context, dir, bucket string) error {
 	return err
 }
 
-// Location is what a person writes to reach the drill's backups.
+// Location returns the path or URL of the drill's backups, as a user would type it.
 func (s *Store) Location() string { return strings.TrimSuffix(s.objects.String()+"/"+s.prefix, "/") }
 
-// Own returns the S3 server of the drill's own, if backups are kept there.
+// Own returns the endpoint and credentials of the drill's temporary S3 server, if it has one.
 func (s *Store) Own() (endpoint string, credentials s3server.Credentials, ok bool) {
 	if s.own == nil {
 		return "", s3server.Credentials{}, false
@@ -103,7 +102,7 @@ func (s *Store) Own() (endpoint string, credentials s3server.Credentials, ok boo
 	return s.own.endpoint, s.own.server.Credentials(), true
 }
 
-// put keeps a local file and returns its SHA-256.
+// put uploads a local file and returns its SHA-256.
 func (s *Store) put(ctx context.Context, name, path string) (sum string, err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -128,14 +127,13 @@ func (s *Store) putFrom(ctx context.Context, name string, size int64, content io
 	return kept.SHA256, err
 }
 
-// ErrUnfit is wrapped by errors of objects that cannot be used, because of the store or of
-// somebody who wrote to it.
+// ErrUnfit is wrapped by the error for a stored object that is missing, damaged or overwritten.
 var ErrUnfit = errors.New("unusable backup")
 
-// fetch makes a local file of an object, for one host. done removes it again. An object that
-// is missing, damaged, or not the one that was kept is ErrUnfit.
+// fetch downloads an object to a temporary file for one host. done removes the file. The error is ErrUnfit if the object is
+// missing or damaged, or if its SHA-256 differs from sum.
 func (s *Store) fetch(ctx context.Context, name, sum, host string) (path string, done func(), err error) {
-	// Several may be on their way to the same place.
+	// The counter keeps concurrent downloads of the same object apart.
 	path = filepath.Join(s.scratch, fmt.Sprintf("%s.%s.%d", filepath.Base(name), host, s.fetches.Add(1)))
 	got, err := store.Fetch(ctx, s.objects, s.prefix+name, path)
 	done = func() { _ = os.Remove(path) } // Close removes what is left
@@ -148,20 +146,20 @@ func (s *Store) fetch(ctx context.Context, name, sum, host string) (path string,
 		return "", func() {}, err
 	case sum != "" && got.SHA256 != sum:
 		done()
-		return "", func() {}, fmt.Errorf("%w: %s in %s has changed since it was stored: its SHA-256 is %s instead of %s", ErrUnfit, name, s.objects, got.SHA256, sum)
+		return "", func() {}, fmt.Errorf("%w: %s in %s has changed since it was stored: its SHA-256 is %s instead of %s",
+			ErrUnfit, name, s.objects, got.SHA256, sum)
 	}
 	return path, done, nil
 }
 
-// ErrSilent is wrapped where time ran out because the store does not answer at all.
+// ErrSilent is wrapped by the error for a download that timed out because the store does not respond at all.
 var ErrSilent = errors.New("the backup store does not respond")
 
-// silentTimeout is how long a store has to show that it is there.
+// silentTimeout is how long explainTimeout waits for the store to respond.
 const silentTimeout = 5 * time.Second
 
-// silent decides whether the store is to blame for a fetch for which time ran out. A recovery
-// has to cope with a slow store. No procedure could have done better with one that does not
-// answer even now.
+// silent queries the store again after a download timed out, and wraps err in ErrSilent if there is still no response. A
+// recovery must cope with a slow store, but is not to blame for one that is down.
 func (s *Store) silent(ctx context.Context, name string, err error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), silentTimeout)
 	defer cancel()
@@ -171,7 +169,7 @@ func (s *Store) silent(ctx context.Context, name string, err error) error {
 	return fmt.Errorf("%w: %w", ErrSilent, err)
 }
 
-// remove removes an object of ours from the store. It may never have been put, or be gone already.
+// remove removes one of the drill's objects from the store. A missing object is not an error.
 func (s *Store) remove(ctx context.Context, name string) error {
 	if err := s.objects.Remove(ctx, s.prefix+name); err != nil && !errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("remove the drill's object %s: %w", name, err)
@@ -194,9 +192,9 @@ func (s *Store) clear(ctx context.Context) error {
 	return hint.Add(errors.Join(errs...), "grant the credentials permission to delete objects, or pass --keep-backups")
 }
 
-// Close ends a server of the drill's own, and leaves the backups. The bundle of certificates
-// is removed from such a server: it holds the authority's key, and people pass evidence on.
-// cleared removes what the drill put into the user's store.
+// Close closes the store, and stops the drill's S3 server if there is one. That server's backups stay on disk, but its
+// certificate bundle is removed, because the bundle contains the CA's key and users share evidence. If cleared is true, Close
+// removes the drill's objects from the user's store.
 func (b *Backups) Close(ctx context.Context, cleared bool) error {
 	s := b.Store
 	var errs []error

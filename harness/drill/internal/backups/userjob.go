@@ -9,11 +9,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// ErrJobFailed is the error of a Run after which the drill cannot go on, because the user's job gives it no backup.
+// ErrJobFailed is returned by a Run if the user's job produced no usable backup, so that the drill cannot continue.
 var ErrJobFailed = errors.New("the backup job left no usable backup")
 
-// UseJob replaces the drill's job by the user's own, which removes its old backups itself. The store then has unpacked copies
-// for the checks, and no recovery gets them. limit bounds one run on a small database.
+// UseJob replaces the drill's backup job with the user's, which handles its own retention. The store then holds uncompressed
+// copies for the checks only, and the recovery cannot access them. limit is the timeout for one run on a small database.
 func (b *Backups) UseJob(run Run, limit time.Duration) {
 	b.run = run
 	b.userLimit = limit
@@ -32,7 +32,7 @@ func (b *Backups) Keep(ctx context.Context, one *harness.Backup, content io.Read
 	return err
 }
 
-// Scratch returns a directory for files on their way.
+// Scratch returns a temporary directory for uploads and downloads.
 func (b *Backups) Scratch() string { return b.Store.scratch }
 
 func (b *Backups) fail(err error) {

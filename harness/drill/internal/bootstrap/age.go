@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// ageCommands returns the lines of restoreScript that age the restored member.
+// ageCommands returns the lines of restoreScript that make the restored member look long-running: see package ageing.
 func (c *Cluster) ageCommands() string {
 	if !c.Plan.Aged {
 		return ""
@@ -21,8 +21,8 @@ func (c *Cluster) ageCommands() string {
 	return `firedrill-age all "$data/preload/member"`
 }
 
-// confirmAge records that the cluster serves from the aged data. It may not, because a unit or a wrapper script can give etcd
-// another data directory than its settings name.
+// confirmAge checks and records that etcd started from the data that ageCommands prepared. A unit or a wrapper script may give
+// etcd a different data directory than its settings name.
 func (c *Cluster) confirmAge(ctx context.Context) error {
 	if !c.Plan.Aged {
 		return nil

@@ -19,20 +19,21 @@ import (
 )
 
 const (
-	// logEntries is how many entries the log has before clients come: more than that of a restored cluster at the
-	// end. A token carries the log's index, and in a real cluster that is in the millions.
+	// logEntries is how many Raft log entries are written before clients start. An auth token contains the log index, which is
+	// in the millions in a real cluster. The number must therefore exceed the index that a restored cluster reaches during the
+	// drill.
 	logEntries = 100 * inFlight
-	// inFlight is how many of them are on their way at once.
+	// inFlight is the number of concurrent requests that write these entries.
 	inFlight = 64
 )
 
 // app is the client that logs in by name and password.
 type app struct {
 	user observe.User
-	held *clientv3.Client // since before the strike; nil: not logged in
+	held *clientv3.Client // the session that was opened before the fault; nil: not logged in
 }
 
-// asApp returns targets as the app reaches them: its certificate names no user.
+// asApp configures targets with the app's client certificate, which names no user.
 func (c *Cluster) asApp(targets []observe.Target) []observe.Target {
 	for i := range targets {
 		targets[i].TLS = c.Site.Certificates.AppTLS
@@ -48,7 +49,7 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 	prefix := c.Site.Recorder.Evidence().TrafficPrefix + "app/"
 	admins := map[string]string{site.Root: ""}
 	maps.Copy(admins, c.Site.Cluster.Admins)
-	appUser := "app" // and its role
+	appUser := "app" // also the name of its role
 	if _, taken := admins[appUser]; taken {
 		appUser = "firedrill-app"
 	}
@@ -97,8 +98,7 @@ func addAdmins(ctx context.Context, c *clientv3.Client, passwords map[string]str
 	return nil
 }
 
-// growLog makes the log longer by deleting a key that never was, which changes
-// nothing else.
+// growLog adds entries to the Raft log without changing any data, by repeatedly deleting a key that does not exist.
 func growLog(ctx context.Context, c *clientv3.Client, key string) error {
 	return parallel.Do(slices.Repeat([]int{logEntries / inFlight}, inFlight), func(deletes int) (err error) {
 		for ; deletes > 0 && err == nil; deletes-- {
@@ -108,7 +108,7 @@ func growLog(ctx context.Context, c *clientv3.Client, key string) error {
 	})
 }
 
-// LogIn logs the app in, and records what it may do before the strike.
+// LogIn logs the app in, and records its permissions before the fault.
 func (c *Cluster) LogIn(ctx context.Context) error {
 	if c.app == nil {
 		return nil
@@ -124,8 +124,8 @@ func (c *Cluster) LogIn(ctx context.Context) error {
 	return nil
 }
 
-// AskAgain asks, at the end, as a fresh client and as the one that logged in before the strike. Requests leave
-// nothing behind.
+// AskAgain tests the app's access after the recovery, both with a new login and with the session from before the fault. Its
+// requests leave no keys behind.
 func (c *Cluster) AskAgain(ctx context.Context, source observe.Target) error {
 	if c.app == nil || c.app.held == nil {
 		return nil
@@ -136,7 +136,7 @@ func (c *Cluster) AskAgain(ctx context.Context, source observe.Target) error {
 		return err
 	}
 	if other != nil {
-		_ = other.Close() // it was only for asking
+		_ = other.Close() // the new session is no longer needed
 	}
 	fresh.At = at
 	c.app.held.SetEndpoints(source.Endpoint)
@@ -161,7 +161,7 @@ func outcomeOf(a harness.Answer) string {
 // Close closes the connection of the app, and removes our copy of the user's snapshot.
 func (c *Cluster) Close() error {
 	if c.app != nil && c.app.held != nil {
-		_ = c.app.held.Close() // nobody asks any more
+		_ = c.app.held.Close() // no request is in progress
 		c.app.held = nil
 	}
 	if c.Site.Recorder.DataDir == "" || c.Plan.From != c.snapshotFile() {

@@ -69,7 +69,7 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 	return c.Site.Provider.FinishBirth(ctx)
 }
 
-// awaitMembers waits until every member serves. condition names that in the error.
+// awaitMembers waits until every member serves requests. condition describes the wait in a timeout error.
 func (c *Cluster) awaitMembers(ctx context.Context, condition string) error {
 	return wait.UntilOr(ctx, wait.Often, condition, func(ctx context.Context) (bool, string, error) {
 		views := observe.Members(ctx, c.Site.Hosts.Targets())
@@ -87,7 +87,7 @@ var ErrNoStart = errors.New("etcd does not start")
 
 func (c *Cluster) givenUp(ctx context.Context, h harness.Host) error {
 	if state, err := h.Etcd(ctx); err == nil && !state.Manifest && state.PID == 0 && state.LastExit != nil {
-		c.Site.Recorder.WithholdExit(state.LastExit) // its event may not have arrived yet
+		c.Site.Recorder.WithholdExit(state.LastExit) // the host's exit event may not have arrived yet
 		return fmt.Errorf("%w on %s: it %s", ErrNoStart, h.Name(), state.LastExit)
 	}
 	return nil
@@ -105,8 +105,8 @@ func (c *Cluster) startFirst(ctx context.Context, name string) error {
 	return supervisor.Start(ctx, c.Site.Hosts.Named(name), flags, changes...)
 }
 
-// grow adds a host to the cluster that serves on the first one: as a learner,
-// which is the quickest way to a voter.
+// grow adds a host's member to the cluster that runs on the first host. It adds a learner and promotes it, which is the
+// quickest way to get a voting member.
 func (c *Cluster) grow(ctx context.Context, name string) error {
 	first := c.Site.Hosts.Named(c.Site.Cluster.Initial[0])
 	etcdctl, err := c.Site.Hosts.Render("{{etcdctl name}} --command-timeout=2s member ", first.Name())

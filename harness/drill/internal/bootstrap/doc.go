@@ -1,3 +1,3 @@
-// Package bootstrap creates the cluster of a drill: with keys that are there before its clients, member by member
-// where it grows, and with authentication.
+// Package bootstrap creates a drill's etcd cluster. Depending on the scenario, it preloads keys, adds the members one at a
+// time, and enables authentication.
 package bootstrap

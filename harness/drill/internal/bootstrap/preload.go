@@ -22,16 +22,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Preload is what the cluster has before its clients come.
+// Preload describes the data that the cluster has before its clients start.
 type Preload struct {
-	Generated dataset.Spec  // keys that are made up
-	From      string        // where a snapshot of the user's is, instead; "": none
+	Generated dataset.Spec  // synthetic keys
+	From      string        // location of a user's snapshot to use instead; "": none
 	Info      *dataset.Info // describes From; nil: it is not known
-	Aged      bool          // see package ageing
+	Aged      bool          // simulate a long-running cluster: see package ageing
 }
 
-// Preload gives every host that the cluster is created on the same snapshot, if the user asked for keys or the
-// cluster is aged.
+// Preload restores the same snapshot on every founding host, if the user asked for initial data or Plan.Aged is set.
 func (c *Cluster) Preload(ctx context.Context) (err error) {
 	path, info, err := c.file(ctx)
 	if err != nil || path == "" {
@@ -71,7 +70,7 @@ mv "$data/preload/member" "$data/member"
 if [ "$wal" != "$data/member/wal" ]; then mkdir -p "$wal"; chmod 700 "$wal"; mv "$data"/member/wal/* "$wal"; fi
 rm -r "$data/preload" ` + snapshotOnHost
 
-// restore makes a host's data directory from the snapshot that lies on it.
+// restore creates a host's data directory from the uploaded snapshot.
 func (c *Cluster) restore(ctx context.Context, h harness.Host) error {
 	hosts := c.Site.Hosts
 	flags, _ := hosts.Flags(h.Name())
@@ -85,13 +84,13 @@ func (c *Cluster) restore(ctx context.Context, h harness.Host) error {
 		return err
 	}
 	if out.ExitCode != 0 {
-		printed := withhold.Error(errors.New(out.Stderr), c.Site.Recorder.Output.EtcdLog) // it quotes the data that it cannot read
+		printed := withhold.Error(errors.New(out.Stderr), c.Site.Recorder.Output.EtcdLog) // etcdutl quotes data that it cannot read
 		return fmt.Errorf("create the data directory on %s with %s: exit status %d: %w", h.Name(), hosts.Etcdutl(), out.ExitCode, printed)
 	}
 	return c.Site.GiveToEtcd(ctx, h, at.Dir, at.WAL)
 }
 
-// Kept returns what the evidence has of a dataset: no key of the user's own.
+// Kept returns a dataset's summary for the evidence. It omits the newest key if the data comes from a user's snapshot.
 func (c *Cluster) Kept(data harness.Dataset) *harness.Dataset {
 	if c.Plan.From != "" {
 		data.Newest = ""
@@ -99,7 +98,7 @@ func (c *Cluster) Kept(data harness.Dataset) *harness.Dataset {
 	return &data
 }
 
-// Find makes the user's snapshot a file, if it is not one already.
+// Find resolves Plan.From to a local snapshot file, fetching the snapshot if necessary.
 func (c *Cluster) Find(ctx context.Context) (err error) {
 	if c.Plan.From == "" {
 		return nil
@@ -111,12 +110,12 @@ func (c *Cluster) Find(ctx context.Context) (err error) {
 	return nil
 }
 
-// snapshotFile is the snapshot that the cluster begins with, if it is the drill's own file.
+// snapshotFile returns the path at which the drill stores a generated or fetched initial snapshot.
 func (c *Cluster) snapshotFile() string { return filepath.Join(c.Site.Recorder.DataDir, "born.db") }
 
-// SetQuota makes room for the preloaded data, and for so many bytes that clients write.
+// SetQuota sizes etcd's storage quota for the preloaded data, plus the given number of bytes that clients will write.
 func (c *Cluster) SetQuota(written int64) error {
-	const perKey = 64 // beside the value
+	const perKey = 64 // bytes in addition to the value
 	bytes := int64(c.Plan.Generated.Keys) * int64(c.Plan.Generated.ValueSize+perKey)
 	if c.Plan.From != "" {
 		info, err := os.Stat(c.Plan.From)
@@ -148,19 +147,17 @@ func (c *Cluster) file(ctx context.Context) (string, dataset.Info, error) {
 }
 
 const (
-	// preloadBatch keys are put in one transaction, of at most preloadBytes unless
-	// a single value is larger: etcd takes 128 operations and 1.5 MiB.
+	// preloadBatch and preloadBytes limit the keys and bytes in one transaction, because etcd accepts at most 128 operations
+	// and 1.5 MiB. A larger value gets its own transaction.
 	preloadBatch = 100
 	preloadBytes = 512 << 10
-	// preloadTries is how often a transaction is sent that was not acknowledged
-	// within preloadTimeout.
+	// preloadTries is the number of attempts for each transaction, and preloadTimeout limits each attempt.
 	preloadTries   = 5
 	preloadTimeout = 10 * time.Second
 )
 
-// PreloadServed puts the keys into a cluster that a procedure has created: it was installed empty, so they
-// cannot be there before it serves. If the cluster does not take them, that is a warning, and nothing was
-// preloaded.
+// PreloadServed writes the generated keys into a running cluster. It is for scenarios whose procedure installs an empty
+// cluster, which cannot be preloaded from a snapshot. If the writes fail, it logs a warning and records no preloaded data.
 func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) error {
 	if c.Plan.Generated.Keys == 0 {
 		return nil
@@ -213,8 +210,8 @@ func (l *loader) add(ctx context.Context, key, value []byte) error {
 	return nil
 }
 
-// flush puts the batch in one transaction. One that was not acknowledged is sent again, with the same values: the
-// last revision counts.
+// flush writes the batch in one transaction. It retries an unacknowledged transaction with the same values, and hashes the
+// revision of the last attempt.
 func (l *loader) flush(ctx context.Context) error {
 	if len(l.batch) == 0 {
 		return nil

@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// Inherit gives the cluster the user that an earlier drill has made on the same hosts.
+// Inherit reuses the etcd user that an earlier drill created on the same hosts.
 func (c *Cluster) Inherit(former *Cluster) {
 	if former.app != nil {
 		c.app = &app{user: former.app.user}
@@ -32,7 +32,7 @@ func (c *Cluster) Resume(ctx context.Context) error {
 		return err
 	}
 	defer to.Close()
-	if err := growLog(ctx, to, c.app.user.Prefix+"never"); err != nil { // a restore has shortened it
+	if err := growLog(ctx, to, c.app.user.Prefix+"never"); err != nil { // a restore has shortened the Raft log
 		return fmt.Errorf("grow the Raft log: %w", err)
 	}
 	return nil

@@ -26,7 +26,8 @@ func awaitJoinable(ctx context.Context, member observe.Target) error {
 	return awaitClusterVersion(ctx, member)
 }
 
-// awaitClusterVersion does not wait if the port cannot tell the version, because it may serve only gRPC.
+// awaitClusterVersion polls the member's /version until the cluster version is decided. It returns at once if that endpoint is
+// unavailable, because the port may serve only gRPC.
 func awaitClusterVersion(ctx context.Context, member observe.Target) error {
 	url := "http://" + member.Endpoint + "/version"
 	if member.TLS != nil {

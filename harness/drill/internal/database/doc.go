@@ -1,2 +1,2 @@
-// Package database reads the revision and the other figures of an etcd database that lies on a host.
+// Package database reads the revision, hash, key count and size of an etcd database file on a host.
 package database

@@ -17,14 +17,15 @@ type Status struct {
 	Keys     int64  `json:"totalKey"`
 	Size     int64  `json:"totalSize"`
 
-	Problem string `json:"-"` // why there are no figures
+	Problem string `json:"-"` // why the status could not be read
 	Damaged bool   `json:"-"` // the problem is that etcdutl refused the file
 }
 
 // notFound is a shell's exit status if there is no such command.
 const notFound = 127
 
-// ReadStatus runs etcdutl snapshot status on a file, which no etcd may have open. An error says that the host cannot be asked.
+// ReadStatus runs etcdutl snapshot status on a file, which must not be in use by etcd. An error means that the command could
+// not be run on the host.
 func ReadStatus(ctx context.Context, h harness.Host, etcdutl, file string) (Status, error) {
 	out, err := h.Run(ctx, etcdutl+" snapshot status "+words.Quote(file)+" --write-out=json")
 	if err != nil {

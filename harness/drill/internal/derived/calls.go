@@ -10,15 +10,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// How many calls the evidence has, and how much of each.
+// Limits on the number and size of the calls in the evidence.
 const (
 	maxOfStep = 200
-	maxCalls  = 5000    // then read-only steps get none, because a script that polls makes thousands
+	maxCalls  = 5000    // beyond this, read-only steps are skipped, because a polling script makes thousands of calls
 	maxText   = 1000    // characters
 	maxInput  = 4 << 10 // characters
 )
 
-// Calls returns Evidence.Calls and Evidence.FailureCalls. They have no password unless the steps have one.
+// Calls parses the recorded shell commands into individual program calls, for Evidence.Calls and Evidence.FailureCalls. If
+// passwords are masked in the steps, they are masked in the result too.
 func Calls(ev *harness.Evidence) (ofSteps, ofFailure []harness.StepCall) {
 	ofSteps = []harness.StepCall{}
 	for _, s := range ev.Steps {
@@ -28,7 +29,7 @@ func Calls(ev *harness.Evidence) (ofSteps, ofFailure []harness.StepCall) {
 		}
 	}
 	if f := ev.Procedure.Failure; f != nil {
-		// It has no kind, so that it keeps the calls behind ssh.
+		// Kind is left empty, so that listing.add keeps the commands that are passed to ssh.
 		s := harness.StepRecord{Number: f.Step, Host: f.Host, Place: f.Place, Command: f.Command, Expanded: f.Expanded}
 		if slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool { return s.Number == f.Step && s.Kind == harness.StepTask }) {
 			s.Kind = harness.StepTask
@@ -44,7 +45,7 @@ func callsOf(s harness.StepRecord, file harness.RunbookFile) []harness.StepCall 
 	calls := shellscan.Calls(text)
 	if module := strings.TrimSpace(s.Command); s.Kind == harness.StepTask && len(calls) == 1 && !strings.ContainsAny(module, " /") {
 		if c := shellscan.OfModule(module, calls[0].Args...); c.Action != shellscan.Other || calls[0].Action == shellscan.Other {
-			calls[0] = c // otherwise it is a command of one word
+			calls[0] = c // otherwise the word is a shell command, not an Ansible module
 		}
 	}
 	list := listing{step: s, file: file, input: s.Input}
@@ -56,13 +57,13 @@ func callsOf(s harness.StepRecord, file harness.RunbookFile) []harness.StepCall 
 type listing struct {
 	step  harness.StepRecord
 	file  harness.RunbookFile
-	input string // of the step, until a call has read it
+	input string // the step's standard input, until a call consumes it
 	calls []harness.StepCall
 }
 
-// add takes the calls of a text, and the place of each of its lines.
+// add appends the calls of a script. places holds the runbook location of each line of the script.
 func (l *listing) add(calls []shellscan.Call, places []string) {
-	var redirections []shellscan.Call // they come before their command
+	var redirections []shellscan.Call // shellscan lists them before their command
 	for i, c := range calls {
 		switch {
 		case c.Is(shellscan.Defines), l.step.Kind == harness.StepCommand && slices.Contains(c.Wrappers, "ssh"):
@@ -115,7 +116,7 @@ func (l *listing) addCall(c shellscan.Call, redirections []shellscan.Call, place
 	l.calls = append(l.calls, call)
 }
 
-// actions has the actions of the table of programs that the evidence tells apart.
+// actions maps shellscan's actions to the coarser ones that the evidence stores.
 var actions = map[shellscan.Action]harness.CallAction{
 	shellscan.Assigns:  harness.ActionIdle,
 	shellscan.Controls: harness.ActionIdle,

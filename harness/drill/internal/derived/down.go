@@ -6,7 +6,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Down describes a host's etcd by its starts and its exits.
+// Down describes why a host's etcd is down, based on its recorded starts and exits.
 func Down(ev *harness.Evidence, host string) harness.DownMember {
 	down := harness.DownMember{Host: host}
 	starts, exits := startsAndExits(ev, host)
@@ -25,13 +25,15 @@ func Down(ev *harness.Evidence, host string) harness.DownMember {
 	return down
 }
 
-// ExitedInRecovery reports whether a host's etcd has last words that the recovery brought about.
+// ExitedInRecovery reports whether a host's etcd last exited with a message, and that exit is due to the recovery rather than
+// the disaster.
 func ExitedInRecovery(ev *harness.Evidence, host string) bool {
 	down := Down(ev, host)
 	return down.LastWords != "" && !down.SinceDisaster
 }
 
-// RunsAgain reports whether the recovery has started a host's etcd since its last exit. That exit explains nothing then.
+// RunsAgain reports whether the recovery has started a host's etcd since its last exit. If so, that exit does not explain the
+// member's current state.
 func RunsAgain(ev *harness.Evidence, host string) bool {
 	starts, exits := startsAndExits(ev, host)
 	return len(exits) > 0 && slices.ContainsFunc(starts, func(s harness.HostStart) bool {
@@ -41,7 +43,7 @@ func RunsAgain(ev *harness.Evidence, host string) bool {
 
 func asked(s harness.HostStart) bool { return s.EtcdStart == nil || !s.Unasked }
 
-// startsAndExits leaves out those of an earlier host with the same name, which was another machine.
+// startsAndExits returns the starts and exits of a host's etcd. It omits those on a destroyed machine that had the same name.
 func startsAndExits(ev *harness.Evidence, host string) ([]harness.HostStart, []harness.HostExit) {
 	made := ev.Gone[host]
 	return slices.DeleteFunc(slices.Clone(ev.Starts), func(s harness.HostStart) bool { return s.Host != host || s.At < made }),

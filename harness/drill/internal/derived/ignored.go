@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// IgnoredPlaces returns Evidence.IgnoredPlaces.
+// IgnoredPlaces returns the locations of failed commands whose failure the runbook deliberately ignores, for
+// Evidence.IgnoredPlaces.
 func IgnoredPlaces(ev *harness.Evidence) []string {
 	var failed []string
 	for _, s := range ev.Steps {
@@ -29,8 +30,8 @@ func IgnoredPlaces(ev *harness.Evidence) []string {
 	})
 }
 
-// HandlesFailure reports whether a runbook may have a plan for the failure of a step. A line of shell has one if it asks for a
-// status, as by `if` or `||`. For a task or a line of Python that is not known, so they count if they have failed.
+// HandlesFailure reports whether a runbook may handle the failure of a step. A shell line does if it tests the exit status, as
+// with `if` or `||`. Ansible tasks and Python lines cannot be analysed, so any failure of theirs is assumed to be handled.
 func HandlesFailure(ev *harness.Evidence, step harness.StepRecord) bool {
 	if step.Kind == harness.StepTask || strings.Contains(step.Place, ".py") {
 		return step.Output.ExitCode != 0
@@ -41,7 +42,7 @@ func HandlesFailure(ev *harness.Evidence, step harness.StepRecord) bool {
 	})
 }
 
-// ignoresFailure reports whether a command ignores the failure of each of its changes.
+// ignoresFailure reports whether a command line ignores failures, including those of all its calls that modify something.
 func ignoresFailure(command string) bool {
 	calls := shellscan.Calls(command)
 	return slices.ContainsFunc(calls, func(c shellscan.Call) bool { return c.Ignored }) &&

@@ -11,7 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 )
 
-// placesIn returns the place of each line of a step's command or input. A shell may have joined the runbook's continued lines.
+// placesIn returns the runbook location (FILE:LINE) of each line of a step's command or input. It allows for continuation lines
+// that the shell has joined.
 func placesIn(text string, s harness.StepRecord, file harness.RunbookFile, isInput bool) (places []string) {
 	name := cmp.Or(file.InProject, filepath.Base(file.Path))
 	number := firstLine(s, name, file.HereDocuments, isInput)

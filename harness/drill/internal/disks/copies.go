@@ -31,7 +31,7 @@ func (s *Searcher) Copies(ctx context.Context) []harness.DataCopy {
 	return slices.Concat(parallel.Map(s.Machines(ctx), func(h harness.Host) []harness.DataCopy { return s.search(ctx, h) })...)
 }
 
-// Remember searches a host before it is cut off. Copies returns these copies for it until Forget.
+// Remember searches a host that is about to become unreachable. Copies returns the cached result until Forget is called.
 func (s *Searcher) Remember(ctx context.Context, h harness.Host) {
 	s.remembered.Store(h, s.search(ctx, h))
 }
@@ -79,21 +79,23 @@ func (s *Searcher) copiesOn(ctx context.Context, h harness.Host) (copies []harne
 // File is a file that may hold etcd's data: a database, an archive, or a part of a write-ahead log.
 type File struct {
 	Path  string
-	Heads Heads // for a database in a data directory, also of the log file that logOf chooses
+	Heads Heads // for a database in a data directory, this includes the log file that logOf returns
 	InUse bool  // the host's etcd has locked it
 }
 
-// Files searches a host, wherever a recovery may have put data. It knows databases and archives by their content.
+// Files searches a host for etcd's data, wherever a recovery may have put it. It recognises databases and archives by their
+// content.
 func (s *Searcher) Files(ctx context.Context, h harness.Host) ([]File, error) {
 	return s.filesOf(ctx, h, s.provider.FindScript())
 }
 
-// MemberData returns the data directories of real hosts, without their revisions. It is much quicker than Copies.
+// MemberData returns the databases in the data directories of system containers, without their revisions. It is much quicker
+// than Copies.
 func (s *Searcher) MemberData(ctx context.Context) []harness.DataCopy {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	return slices.Concat(parallel.Map(s.hosts.Present(), func(h harness.Host) (copies []harness.DataCopy) {
-		state, _ := h.Etcd(ctx) // filesOf reports a host that cannot be asked
+		state, _ := h.Etcd(ctx) // filesOf reports an unreachable host
 		dir := words.Quote(cmp.Or(state.DataDir, s.hosts.DataDir(h.Name()).Dir) + "/member")
 		files, err := s.filesOf(ctx, h, fmt.Sprintf("[ ! -d %s ] || /usr/bin/find %[1]s -name db -o -name '*%s'", dir, harness.LogExt))
 		if err != nil {
@@ -137,8 +139,8 @@ func (s *Searcher) filesOf(ctx context.Context, h harness.Host, script string) (
 	return found, nil
 }
 
-// logOf returns the log file that identifies a file. A log file identifies itself. For other files, logOf returns the oldest
-// log file that etcd wrote in the same data directory, or "" if there is no such file.
+// logOf returns the write-ahead log file whose first bytes serve as the fingerprint of file's data. If file is a log file, that
+// is file itself. Otherwise it is the oldest log file that etcd wrote in the same data directory, or "" if there is none.
 func logOf(file string, sorted []string) string {
 	if path.Ext(file) == harness.LogExt {
 		return file
@@ -176,8 +178,9 @@ func (s *Searcher) RevisionOf(ctx context.Context, h harness.Host, f File) (int6
 	return status.Revision, err
 }
 
-// unbumped returns harness.DataCopy.UnbumpedRevision. Reading it copies the whole database, so that is done only after a
-// recovery with a complication, and only if a restore may have bumped it.
+// unbumped returns the revision that a database had before --bump-revision. This requires downloading the whole database, so it
+// is done only after a recovery with a complication, and only for a database that may have been restored. Otherwise unbumped
+// returns revision.
 func (s *Searcher) unbumped(ctx context.Context, h harness.Host, f File, revision int64) int64 {
 	ev := s.recorder.Evidence()
 	if _, ended := ev.At(harness.ProcedureEnded); !ended || ev.Complication == nil || revision == 0 {
@@ -187,7 +190,7 @@ func (s *Searcher) unbumped(ctx context.Context, h harness.Host, f File, revisio
 		return revision
 	}
 	before, err := database.UnbumpedRevision(ctx, h, f.Path, s.recorder.DataDir)
-	if err != nil || before == 0 { // the check then does not know which data it has
+	if err != nil || before == 0 { // the checks then see only the bumped revision, which does not identify the data
 		return revision
 	}
 	return before

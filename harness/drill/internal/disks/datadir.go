@@ -19,8 +19,7 @@ import (
 // log.
 type DataDir struct{ Dir, DB, WAL string }
 
-// List lists etcd's files on every host, all at once. That takes some ten
-// milliseconds, by which an outage gets longer.
+// List lists etcd's files on all hosts concurrently. It takes tens of milliseconds, which add to the measured outage.
 func (s *Searcher) List(ctx context.Context) []harness.HostDisk {
 	disks := parallel.Map(s.hosts.Present(), func(h harness.Host) harness.HostDisk { return s.disk(ctx, h) })
 	return slices.DeleteFunc(disks, func(d harness.HostDisk) bool { return d.Host == "" })
@@ -70,8 +69,8 @@ func (s *Searcher) lookAt(ctx context.Context, h harness.Host) (is harness.HostD
 	return is, err
 }
 
-// script prints the hash of the manifest, and the inode of everything where etcd's data should
-// be. It fails where there is something that it cannot look at.
+// script returns a shell script that prints the manifest's hash, and the inode of every entry in etcd's directories. The script
+// fails if an entry cannot be read.
 func (at DataDir) script(manifest string) string {
 	return fmt.Sprintf(`set -e
 if test -e %[1]s; then sha256sum %[1]s; fi
@@ -80,7 +79,7 @@ if test -e "$d"; then find "$d" -exec ls -di {} ';'; fi
 done`, words.Quote(manifest), at.Dir, at.WAL)
 }
 
-// listed reads what script printed, without the files that a running etcd makes and renames.
+// listed parses the script's output. It skips the temporary files that a running etcd creates and renames.
 func (at DataDir) listed(printed, manifestPath string) (manifest string, files []harness.DiskFile, err error) {
 	files = []harness.DiskFile{}
 	for line := range strings.Lines(printed) {
@@ -99,7 +98,7 @@ func (at DataDir) listed(printed, manifestPath string) (manifest string, files [
 		}
 	}
 	slices.SortFunc(files, func(a, b harness.DiskFile) int { return strings.Compare(a.Path, b.Path) })
-	return manifest, slices.Compact(files), nil // the log's were listed twice
+	return manifest, slices.Compact(files), nil // a WAL inside the data directory is listed twice
 }
 
 // isDirectory reports whether this is one of the directories that etcd has its data in.

@@ -10,23 +10,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// How much of a file tells whose it is. The two first pages of a database change with every
-// commit. The beginning of the oldest log file is never written again, and holds what only this
-// history has.
+// LogHead and DatabaseHead are the numbers of leading bytes that serve as a file's fingerprint. The first two pages of a
+// database change with every commit. The start of the oldest write-ahead log file never changes, and is unique to that log's
+// history.
 const (
 	LogHead      = 4 << 10
 	DatabaseHead = 8 << 10
 
-	logEnd  = 256 // bytes at the end of LogHead, of which some are written if all before are
-	magicAt = 16  // in bbolt's first page
+	logEnd  = 256 // if any of the last logEnd bytes of LogHead is nonzero, the head counts as written
+	magicAt = 16  // offset of the magic number in bbolt's first page
 )
 
 var magic = []byte{0xed, 0xda, 0x0c, 0xed}
 
-// Heads is how the files of etcd's data begin on a host.
+// Heads describes the first bytes of a database file and of its write-ahead log.
 type Heads struct {
-	IsDatabase, LogWritten bool // the one begins as one, the beginning of the other is written
-	IsArchive              bool // the one begins as an archive instead
+	IsDatabase, LogWritten bool // the file has bbolt's magic number; the log's first LogHead bytes are written
+	IsArchive              bool // the file is an archive instead of a database
 	LogRestored            bool // see harness.HostDisk
 	Database, Log          [sha256.Size]byte
 }
@@ -55,15 +55,15 @@ func IsDatabase(pages []byte) bool {
 	return len(pages) == DatabaseHead && bytes.Equal(pages[magicAt:magicAt+len(magic)], magic)
 }
 
-// isWritten reports whether the beginning of a log is written: its file is full of zeros before.
+// isWritten reports whether etcd has written the first LogHead bytes of a log file, which is preallocated with zeros.
 func isWritten(log []byte) bool {
 	return len(log) == LogHead && bytes.ContainsFunc(log[LogHead-logEnd:], func(c rune) bool { return c != 0 })
 }
 
-// errEnough ends the copying of a file of which no more is wanted.
+// errEnough aborts a download once enough bytes have arrived.
 var errEnough = errors.New("read limit reached")
 
-// firstBytes takes the beginning of what is written to it.
+// firstBytes is an io.Writer that keeps the first want bytes, and then fails with errEnough.
 type firstBytes struct {
 	want int
 	got  []byte
@@ -77,8 +77,8 @@ func (f *firstBytes) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Beginning returns the first bytes of a file on a host, fewer if it is shorter, and nothing if
-// there is no such file. An error says that the host cannot be asked.
+// Beginning returns up to maxBytes from the start of a file on a host, or nil if the file does not exist. An error means that
+// the host is unreachable or ctx has ended.
 func Beginning(ctx context.Context, h harness.Host, path string, maxBytes int) ([]byte, error) {
 	f := &firstBytes{want: maxBytes}
 	err := h.Download(ctx, path, f)

@@ -10,10 +10,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// Timeout bounds a look at one host's disk.
+// Timeout limits the inspection of one host's disk.
 const Timeout = 20 * time.Second
 
-// Searcher searches the disks of a site.
+// Searcher finds etcd's data on the disks of a drill's machines.
 type Searcher struct {
 	recorder *record.Recorder
 	hosts    Hosts

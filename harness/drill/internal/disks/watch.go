@@ -10,10 +10,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
 )
 
-// firstLogs are the first files that etcd writes to in an aged log and in a new one.
+// firstLogs names the first write-ahead log file that etcd writes, with and without the simulated history of package ageing.
 var firstLogs = []string{ageing.CurrentLogFile, "0000000000000000-0000000000000000" + harness.LogExt}
 
-// Watch makes Vanished follow the data directories among these copies.
+// Watch registers the data directories among these copies for Vanished.
 func (s *Searcher) Watch(copies []harness.DataCopy) {
 	for _, c := range copies {
 		if c.LogHead != "" {
@@ -22,15 +22,15 @@ func (s *Searcher) Watch(copies []harness.DataCopy) {
 	}
 }
 
-// Vanished looks at a host after a step, and reports once that its watched data are nowhere on it any more. It
-// searches the host only if they have moved.
+// Vanished reports whether the data that Watch registered no longer exists anywhere on a host. It is called after a step, and
+// returns true only once. It searches the whole host only if the data is not at its last known path.
 func (s *Searcher) Vanished(ctx context.Context, host string) bool {
 	watched, ok := s.watched.Load(host)
 	h := s.hosts.Named(host)
 	if !ok || h == nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), Timeout) // the step's caller may have hung up
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), Timeout) // the step's caller may have disconnected
 	defer cancel()
 	was := watched.(harness.DataCopy)
 	for _, name := range firstLogs {

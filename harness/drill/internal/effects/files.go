@@ -11,14 +11,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// files are etcd's files on one host. A file that is gone has no Identity, but keeps its last text, mode and owner, so that
-// its successor is compared with them.
+// files is the last known state of etcd's files on one host. A deleted file has no Identity, but keeps its last text, mode and
+// owner, for comparison with a later file at that path.
 type files struct {
 	byPath map[string]etcdfiles.File
 	units  map[string]string
 }
 
-// update takes a new state, and returns the changes. byEtcd says that etcd itself has made any new data.
+// update stores a new state, and returns the changes from the previous one. byEtcd means that any new data was created by etcd
+// rather than by a step.
 func (f *files) update(now etcdfiles.State, byEtcd bool) (found []harness.StepEffect) {
 	known := map[string]etcdfiles.File{}
 	for _, path := range slices.Sorted(maps.Keys(now.Files)) {
@@ -65,7 +66,7 @@ func (f *files) hasData() bool {
 	return false
 }
 
-// contentChange returns "" if no step has changed the content.
+// contentChange returns how a step has changed a file's content, or "" if it has not.
 func contentChange(was, is etcdfiles.File, byEtcd bool) harness.EffectChange {
 	isData := is.Object == harness.ObjectData
 	switch {
@@ -81,7 +82,8 @@ func contentChange(was, is etcdfiles.File, byEtcd bool) harness.EffectChange {
 	return harness.ChangeModified
 }
 
-// lostParts returns an effect if the same data have lost files. New files are no effect, because etcd creates them.
+// lostParts returns an effect if files were removed from an otherwise unchanged data directory. It ignores new files, because
+// etcd creates those.
 func lostParts(was, is etcdfiles.File) []harness.StepEffect {
 	lost := onlyIn(was.Parts, is.Parts)
 	if len(lost) == 0 || was.Identity != is.Identity {
@@ -90,8 +92,8 @@ func lostParts(was, is etcdfiles.File) []harness.StepEffect {
 	return []harness.StepEffect{{Object: is.Object, Name: is.Path, Change: harness.ChangeModified, Removed: lost}}
 }
 
-// accessChanges compares the owner and the mode. If the access has changed by a directory above or by a file within, that
-// is a change of the mode whose Before and After are equal.
+// accessChanges returns the changes to a file's owner and mode. Access can also change through a parent directory or a
+// contained file. That is reported as a mode change with equal Before and After.
 func accessChanges(was, is etcdfiles.File) (found []harness.StepEffect) {
 	if was.Mode == "" || is.Mode == "" {
 		return nil
@@ -108,7 +110,8 @@ func accessChanges(was, is etcdfiles.File) (found []harness.StepEffect) {
 	return found
 }
 
-// podVariable matches a variable in a manifest. It becomes one line NAME=VALUE, because only its name shows a password.
+// podVariable matches an environment variable in a manifest. linesOf rewrites it as NAME=VALUE, because a password is
+// recognised by the variable's name.
 var podVariable = lazyregexp.New(`- name: *["']?(\w+)["']?\s+value: *`)
 
 // linesOf returns the trimmed lines of a file, without comments and passwords.
@@ -122,11 +125,11 @@ func linesOf(text string) (lines []string) {
 	return lines
 }
 
-// maxChanged is how many bytes of the added lines an effect has, and of the removed ones.
+// maxChanged limits the bytes in each of StepEffect.Added and StepEffect.Removed.
 const maxChanged = 2 << 10
 
-// onlyIn returns the lines that the others lack, as far as they fit. It cuts no line, because a part of a password could
-// not be masked later.
+// onlyIn returns the lines that are not in others, up to maxChanged bytes. It never truncates a line, because a partial
+// password could not be masked later.
 func onlyIn(lines, others []string) (only []string) {
 	count := map[string]int{}
 	for _, line := range others {

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	connectTimeout = 50 * time.Millisecond // once for each start of etcd
-	listTimeout    = time.Second           // once for each connection to a member that hangs
+	connectTimeout = 50 * time.Millisecond // delays a step at most once per start of etcd
+	listTimeout    = time.Second           // delays a step at most once per connection to a hung member
 )
 
 // link is a connection to one member, which is made in the background. A step must not wait for it, because an etcd that
@@ -25,11 +25,11 @@ type link struct {
 	client   *clientv3.Client // nil: closed
 	endpoint string
 	tls      *tls.Config
-	started  int // see list
+	started  int // the start count that was last passed to list
 }
 
-// connect begins an attempt to connect, unless there is one, or a connection. It takes a new client after a failure, because
-// the back-off of a stock client is long. So it costs nothing between steps.
+// connect starts connecting, unless the link is already connected or connecting. After a failure it creates a new client,
+// because the default client has a long back-off. That back-off keeps the link idle between steps.
 func (l *link) connect(endpoint string, config *tls.Config) {
 	if l.client == nil || l.endpoint != endpoint || l.client.ActiveConnection().GetState() == connectivity.TransientFailure {
 		l.close()
@@ -51,8 +51,9 @@ func (l *link) close() {
 	}
 }
 
-// list returns the member's own list, which needs no quorum, or nil if it does not answer. started is how often somebody
-// has started the member. After a new start list waits briefly, because one step may start etcd and add a member.
+// list returns the member's local member list, which needs no quorum, or nil if it does not respond. started counts the
+// requested starts of the member. If it has changed, list briefly waits for a connection, because one step may both start etcd
+// and add a member.
 func (l *link) list(ctx context.Context, started int) (members []harness.Member) {
 	var wait time.Duration
 	if l.client != nil && l.started != started {

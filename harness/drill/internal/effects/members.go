@@ -14,22 +14,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
-// members follows the member list as each host tells it, because the hosts need not be in one cluster.
+// members tracks changes to etcd's member list. It queries each host separately, because the hosts may be in different
+// clusters.
 type members struct {
 	site *site.Site
 
 	mu       sync.Mutex
 	closed   bool
 	sources  []*source
-	reported map[string]bool // every host tells each change, and one that was stopped tells it late
+	reported map[string]bool // removes duplicates: every host reports each change, a stopped host only later
 }
 
-// source is a host that is asked for the list.
+// source holds the member list that one host last reported.
 type source struct {
 	host string
 	link link
 	list []harness.Member // nil: it has never answered
-	at   time.Duration    // of the list
+	at   time.Duration    // when list was read
 }
 
 func newMembers(s *site.Site) *members { return &members{site: s, reported: map[string]bool{}} }
@@ -129,7 +130,7 @@ func (s *source) changes(ctx context.Context, starts []harness.HostStart, now ti
 		return nil
 	}
 	before := s.list
-	if !continues { // the start has made this list, and Evidence.Starts has it. Only a member without a name was added since
+	if !continues { // the list was reset by a start (see Evidence.Starts); only unnamed members were added later
 		before = slices.DeleteFunc(slices.Clone(list), func(m harness.Member) bool { return m.Name == "" })
 	}
 	s.list = list

@@ -14,22 +14,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
-// Step is a step that runs.
+// Step is a recovery step in progress.
 type Step struct {
 	Record harness.StepRecord // as far as it is known at the beginning
 	// AnyHost says that it may act on other hosts than its own, as an Ansible task does with delegate_to.
 	AnyHost bool
-	// Background says that its end need not wait for the look, so that the next ssh command can log in meanwhile. It still
-	// waits if another step runs, because that may be its caller.
+	// Background lets the inspection after the step run asynchronously, so that the next ssh command can log in meanwhile. It
+	// has no effect while another step is running, because that step may be this one's caller.
 	Background bool
 }
 
-// Tracker compares the hosts after each step. Its methods may be called by several goroutines.
+// Tracker inspects the hosts after each step, and records what the step has changed. It is safe for concurrent use.
 type Tracker struct {
 	site    *site.Site
 	members *members
 
-	background sync.Mutex // held during a look in the background
+	background sync.Mutex // held during a background inspection
 
 	mu      sync.Mutex
 	running []*Step
@@ -40,15 +40,15 @@ type Tracker struct {
 // line is a line of a runbook on one host.
 type line struct{ host, place string }
 
-// maxIdle is how often such a line is followed by a look. It keeps long loops fast. The first rounds get one, because an
-// `echo` writes to a file if its block is redirected.
+// maxIdle is how often a read-only line may run without effect before the tracker stops inspecting the host after it. This
+// keeps long loops fast. The first iterations are inspected, because even `echo` writes to a file if its block is redirected.
 const maxIdle = 10
 
-// hostFiles is the last look at a host.
+// hostFiles is the result of the last inspection of a host.
 type hostFiles struct {
-	mu     sync.Mutex   // held during a look
-	of     harness.Host // nil: the last look has failed, or there was none
-	faults int          // how many had struck
+	mu     sync.Mutex   // held during an inspection
+	of     harness.Host // nil: the last inspection failed, or there was none
+	faults int          // the number of faults injected by then
 	at     time.Duration
 	known  files
 }
@@ -58,27 +58,28 @@ func New(s *site.Site) *Tracker {
 	return &Tracker{site: s, members: newMembers(s), hosts: map[string]*hostFiles{}, idle: map[line]int{}}
 }
 
-// Wait waits for a look in the background. Call it before anything else changes a host.
+// Wait waits for any background inspection. Call it before anything else changes a host.
 func (t *Tracker) Wait() {
 	t.background.Lock()
 	defer t.background.Unlock()
 }
 
-// Close waits for that look, and ends the connections to the members.
+// Close waits for any background inspection, and closes the connections to the members.
 func (t *Tracker) Close() {
 	t.Wait()
 	t.members.close()
 }
 
-// Begin is called before a step may run, and end before the next one may. ran is false for a task that Ansible has skipped.
+// Begin must be called before a step runs, and the returned function before the next step runs. ran is false for a task that
+// Ansible has skipped.
 func (t *Tracker) Begin(ctx context.Context, s Step) (end func(ran bool)) {
-	ctx = context.WithoutCancel(ctx) // the step's caller may hang up
+	ctx = context.WithoutCancel(ctx) // the step's caller may disconnect
 	if !t.admit(&s) {
 		return func(bool) {}
 	}
 	t.onHostsOf(s, func(h harness.Host, last *hostFiles) []harness.StepEffect {
 		if !t.isCurrent(h, last) {
-			t.look(ctx, h, last) // no step has made these changes
+			t.look(ctx, h, last) // refresh the baseline; no step made these changes
 		}
 		return nil
 	})
@@ -97,7 +98,7 @@ func (t *Tracker) Begin(ctx context.Context, s Step) (end func(ran bool)) {
 	}
 }
 
-// admit notes that a step runs, unless it needs no look.
+// admit registers a running step. It returns false instead if the step needs no inspection.
 func (t *Tracker) admit(s *Step) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -161,7 +162,8 @@ func (t *Tracker) end(ctx context.Context, s *Step) {
 	}
 }
 
-// yields reports whether a step leaves the look to another one that still runs, because only that is a likely cause.
+// yields reports whether s should leave the inspection to another running step, because that step is a likely cause of changes
+// and s is not.
 func (t *Tracker) yields(s *Step, likely func(*Step) bool) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -172,7 +174,7 @@ func namesMembers(s *Step) bool {
 	return !s.Record.Looks && strings.Contains(s.Record.Command, " member ")
 }
 
-// onHostsOf calls do at once for each host that a step may change, with its last look locked.
+// onHostsOf calls do concurrently for each host that a step may change, while holding the lock of the host's hostFiles.
 func (t *Tracker) onHostsOf(s Step, do func(harness.Host, *hostFiles) []harness.StepEffect) []harness.StepEffect {
 	hosts := slices.DeleteFunc(inspectable(t.site), func(h harness.Host) bool { return !s.AnyHost && h.Name() != s.Record.Host })
 	return slices.Concat(parallel.Map(hosts, func(h harness.Host) []harness.StepEffect {
@@ -200,20 +202,21 @@ func (t *Tracker) lastLook(host string) *hostFiles {
 	return t.hosts[host]
 }
 
-// isCurrent reports whether only steps have changed a host since the last look. On a game day, a fault may strike at any time.
+// isCurrent reports whether only steps have changed a host since its last inspection. On a game day, a fault may be injected at
+// any time.
 func (t *Tracker) isCurrent(h harness.Host, last *hostFiles) bool {
 	return last.of == h && last.faults == len(t.site.Recorder.Evidence().Faults)
 }
 
-// lookTimeout bounds a look, which takes milliseconds unless a disk hangs.
+// lookTimeout limits an inspection, which takes milliseconds unless a disk hangs.
 const lookTimeout = 3 * time.Second
 
-// look returns the changes on a host since the last look.
+// look inspects a host, and returns the changes since the last inspection.
 func (t *Tracker) look(ctx context.Context, h harness.Host, last *hostFiles) []harness.StepEffect {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 	query := t.site.Provider.Member(h.Name()).Files()
-	for path, f := range last.known.byPath { // a manifest that was moved away names no files
+	for path, f := range last.known.byPath { // keep tracking known files even if their manifest was moved away
 		query.Paths[path] = f.Object
 	}
 	state, err := h.(etcdfiles.Inspector).Inspect(ctx, query)
@@ -232,8 +235,8 @@ func (t *Tracker) look(ctx context.Context, h harness.Host, last *hostFiles) []h
 	return found
 }
 
-// etcdMakesData reports whether new data on a host are etcd's own: its last etcd was started without data, and had neither
-// made them nor exited at the last look.
+// etcdMakesData reports whether etcd, rather than a step, created any new data on a host. That is so if etcd was last started
+// without data, and had neither created data nor exited by the last inspection.
 func (last *hostFiles) etcdMakesData(ev *harness.Evidence, host string) bool {
 	for _, start := range slices.Backward(ev.Starts) {
 		if start.Host != host || start.At < ev.Gone[host] { // that was on another machine

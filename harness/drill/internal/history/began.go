@@ -7,24 +7,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Began returns when the recovered cluster's history began, by what etcd was started with on
-// each host. replaced is false if it is the history of before the strike.
+// Began reports whether the recovery replaced the cluster's history, as a restore does, and when. It decides by the data that
+// etcd was started with on each host.
 //
-// It is another one if at least as many members began with other data as went on with their own.
-// Members that join with an empty disk take the history that they find. If no start explains it, the
-// cluster's ID or its terms may.
+// The history counts as replaced if at least as many members began a new history as kept their own data. Members that join with
+// an empty disk are not counted. It also counts as replaced if the cluster ID changed or the Raft term decreased.
 func Began(ev *harness.Evidence) (at time.Duration, replaced bool) {
 	struck, ok := ev.At(harness.Struck)
 	if !ok || len(ev.Before) == 0 {
 		return 0, false
 	}
-	first := time.Duration(-1) // start with other data than before
+	first := time.Duration(-1) // time of the first start that began a new history
 	others, kept := 0, 0
 	for _, v := range ev.After {
 		if v.Error != "" {
 			continue
 		}
-		last := harness.EtcdStart{Data: harness.OwnData} // that decided what it holds
+		last := harness.EtcdStart{Data: harness.OwnData} // the last start that determined the member's data
 		for _, s := range ev.Starts {
 			if s.Host != v.Host || s.At < struck || s.EtcdStart == nil || (s.Data == harness.OwnData && !s.Forced) {
 				continue
@@ -47,14 +46,14 @@ func Began(ev *harness.Evidence) (at time.Duration, replaced bool) {
 	if !otherHistory(ev.Before, ev.After) {
 		return 0, false
 	}
-	if first < 0 { // nobody saw a start that explains it
+	if first < 0 { // no recorded start explains the new history
 		first, _ = ev.At(harness.ProcedureBegan)
 	}
 	return first, true
 }
 
-// otherHistory reports whether members cannot have the history that they had before: the cluster has
-// another ID, or its terms began again.
+// otherHistory reports whether any member has a new cluster ID or a lower Raft term, which proves that its history was
+// replaced.
 func otherHistory(before, after []harness.MemberView) bool {
 	var term uint64
 	var clusters []uint64

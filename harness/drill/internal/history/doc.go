@@ -1,5 +1,5 @@
-// Package history recognises when a recovered cluster's history began: whether it is the one of before the strike,
-// or another one that was made from a backup or from one survivor.
+// Package history determines whether a recovered cluster continues its history from before the fault, or has a new one that was
+// created from a backup or a single survivor.
 //
-// A documented step says so itself (harness.Step.Replaces). This is for manual recoveries.
+// It is needed only for runbooks and teams. A built-in procedure declares this in harness.Step.Replaces.
 package history

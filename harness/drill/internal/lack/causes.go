@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// causes returns the sightings that made a shell fail or hang.
+// causes returns the missing dependencies that made a shell fail or hang.
 func causes(trace *harness.RunbookTrace, shell harness.TracedShell) []harness.Sighting {
 	seen := trace.Sightings
 	failed, before := trace.FailedStep, trace.StepBefore
@@ -18,7 +18,7 @@ func causes(trace *harness.RunbookTrace, shell harness.TracedShell) []harness.Si
 	switch {
 	case shell.Hung:
 		return shell.Awaited
-	case !shell.Failed: // a runbook may end quietly if nobody confirms
+	case !shell.Failed: // a runbook may exit successfully if nobody answers its confirmation prompt
 		isCause = func(s harness.Sighting) bool {
 			return s.Missing.Kind == harness.LacksAnswer && (scriptFailedFor(shell.Commands, s) || trace.NoChanges)
 		}
@@ -42,8 +42,8 @@ func causes(trace *harness.RunbookTrace, shell harness.TracedShell) []harness.Si
 	return append(found, endingVariables(trace, shell)...)
 }
 
-// endingVariables returns the sightings of the variables that ended a shell because they were not set. Python and Ansible are not
-// traced, so their last error must name the variable.
+// endingVariables returns the unset variables that made a shell exit. Python and Ansible are not traced, so for them the last
+// error must name the variable.
 func endingVariables(trace *harness.RunbookTrace, shell harness.TracedShell) (found []harness.Sighting) {
 	names, place := traced.Script(shell.Commands).EndedByUnset(shell.Failed)
 	message := shell.LastError

@@ -46,7 +46,7 @@ func isAbout(c shellscan.Call, s harness.Sighting) bool {
 	return !c.Is(shellscan.Prints) && IsNamedIn(s, c.Text)
 }
 
-// Missed reports whether the sighting comes from this command, and not from another one on its line.
+// Missed reports whether the command c, and not another one on the same line, ran into the missing dependency s.
 func Missed(script traced.Script, c harness.TracedCommand, s harness.Sighting) bool {
 	if c.Function || !traced.IsWithin(s.Line, c.Place) {
 		return false

@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
 )
 
-// Earlier is the work that a recovery had finished, or had failed at, before its first fatal lack. A lack cannot explain the
-// results of that work.
+// Earlier describes which results of a recovery were already decided before it ran into its first fatal missing dependency. The
+// missing dependency cannot excuse those results.
 type Earlier struct {
 	// Service is true if a member could not serve, whatever the missing command would have done.
 	Service bool
@@ -19,7 +19,7 @@ type Earlier struct {
 	Data bool
 }
 
-// Before returns what had happened before the first fatal lack of a runbook.
+// Before returns the results that were decided before a runbook's first fatal missing dependency.
 func Before(ev *harness.Evidence) (earlier Earlier) {
 	lacked := firstFatal(ev)
 	if restoreFailedBefore(ev, lacked) {
@@ -39,7 +39,8 @@ func Before(ev *harness.Evidence) (earlier Earlier) {
 	return earlier
 }
 
-// BrokenBefore returns the hosts whose etcd the recovery had changed and started before a moment, and has been exiting since.
+// BrokenBefore returns the hosts on which the recovery had changed and started etcd before moment, and on which etcd has kept
+// exiting since.
 func BrokenBefore(ev *harness.Evidence, moment time.Duration) (hosts []string) {
 	for _, view := range ev.After {
 		start, ok := lastStartByRecovery(ev, view.Host)
@@ -53,7 +54,7 @@ func BrokenBefore(ev *harness.Evidence, moment time.Duration) (hosts []string) {
 	return hosts
 }
 
-// firstFatal returns the earliest time at which a fatal lack may have happened.
+// firstFatal returns the earliest time at which the runbook may have run into a fatal missing dependency.
 func firstFatal(ev *harness.Evidence) time.Duration {
 	first := time.Duration(math.MaxInt64)
 	for _, l := range ev.Runbook.FatalLacks() {
@@ -62,10 +63,11 @@ func firstFatal(ev *harness.Evidence) time.Duration {
 	return first
 }
 
-// timeOf returns the earliest time at which a lack may have happened. A lack within a step may be seen only in its output, so it
-// counts from the step's start, unless the step changed nothing after it.
+// timeOf returns the earliest time at which the runbook may have run into a missing dependency. Within a step, the dependency
+// may be noticed only from the output. So the step's start is used, unless the step did no more work after the affected
+// command.
 func timeOf(ev *harness.Evidence, l harness.Lack) time.Duration {
-	if l.Kind == harness.LacksVariable { // it has no time, but it ended the runbook
+	if l.Kind == harness.LacksVariable { // an unset variable has no timestamp, but it ended the runbook
 		return ev.Marks[harness.ProcedureEnded]
 	}
 	step := slices.IndexFunc(ev.Steps, func(s harness.StepRecord) bool { return s.Number == l.Step && s.Host == l.Host })
@@ -91,7 +93,8 @@ func callsOf(ev *harness.Evidence, step harness.StepRecord) (calls []harness.Ste
 	return calls
 }
 
-// restoreFailedBefore reports whether the last restore on some host had failed before a moment, against the runbook's expectation.
+// restoreFailedBefore reports whether the last restore on some host had failed before moment, and the runbook does not handle
+// that failure.
 func restoreFailedBefore(ev *harness.Evidence, moment time.Duration) bool {
 	restores := func(c harness.StepCall) bool { return c.Subcommand == "snapshot restore" }
 	restoredLater := map[string]bool{}
@@ -119,8 +122,8 @@ func lastStartByRecovery(ev *harness.Evidence, host string) (_ harness.HostStart
 	return harness.HostStart{}, false
 }
 
-// exitsAfterChange reports whether etcd exits by itself since a start, before which the recovery had changed its files. Without
-// a change, the start was only a first try, which met the disaster's damage.
+// exitsAfterChange reports whether the recovery changed etcd's files before a start, and etcd has been crashing since. Without
+// such a change, the crash is due to the disaster, and the start was only a first attempt.
 func exitsAfterChange(ev *harness.Evidence, start harness.HostStart) bool {
 	changedBefore := func(e harness.StepEffect) bool {
 		return e.Host == start.Host && slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool { return s.Number == e.Step && s.At < start.At })

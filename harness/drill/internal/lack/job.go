@@ -17,8 +17,9 @@ var (
 	notMounted = lazyregexp.New(`PathIsMountPoint|\.mount\b|(^|\s)(mountpoint|findmnt)([\s:]|$)`)
 )
 
-// OfJob returns why the drill's hosts may be the cause of a backup job's failure, or else the program that the job did not
-// find on its PATH. The first sighting that gives either decides. The job must have a Trace and a Failure.
+// OfJob explains the failure of a backup job. It returns either doubt, a reason why the drill's hosts may have caused the
+// failure, or offPath, a program that the job did not find on its PATH. The first missing dependency that yields either is
+// used. The job must have a Trace and a Failure.
 func OfJob(job harness.BackupJobRecord) (doubt, offPath string) {
 	trace, f := job.Trace, job.Failure
 	for _, s := range trace.Sightings {

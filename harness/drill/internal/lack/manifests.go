@@ -7,8 +7,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// OfManifests returns the parts of manifests that the imitated kubelet has ignored during the recovery. A part that was there
-// before counts only if it runs before etcd. A lack is fatal if the part may have done some of the recovery's work.
+// OfManifests returns, as missing dependencies, the parts of static Pod manifests that the simulated kubelet ignored during the
+// recovery. A part that existed before the recovery counts only if it runs before etcd. An entry is fatal if the part might
+// have done some of the recovery's work.
 func OfManifests(ev *harness.Evidence) (lacks []harness.Lack) {
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {

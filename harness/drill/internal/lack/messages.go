@@ -15,17 +15,17 @@ type message struct {
 	name    string // a template for Regexp.Expand
 }
 
-// says returns a message that names the dependency, in the first group of the pattern.
+// says returns a message whose pattern captures the dependency's name in its first group.
 func says(kind harness.LackKind, marker, pattern string) message {
 	return message{kind, marker, lazyregexp.New(pattern), "$1"}
 }
 
-// means returns a message that always stands for the same dependency.
+// means returns a message that always indicates the same dependency.
 func means(kind harness.LackKind, marker, name string) message {
 	return message{kind, marker, lazyregexp.New(""), name}
 }
 
-// Repository is the name of a lack for any package repository that cannot be reached.
+// Repository is the dependency name for any package repository that cannot be reached.
 const Repository = "a package repository"
 
 // ComposeFile is the name of a file that Compose did not find in the working directory.
@@ -40,7 +40,7 @@ const (
 	unlistedProfile = "S3 by a profile that cluster.yaml does not list"
 )
 
-// messages are those of Debian 12's programs, and of ansible-core 2.14. The first that matches counts.
+// messages lists the errors of Debian 12's programs and of ansible-core 2.14. The first match is used.
 var messages = []message{
 	says(harness.LacksProgram, "not found", `: ([^\s:]+): command not found`),         // bash, sudo
 	says(harness.LacksProgram, "not found", `\d: (?:exec: |eval: )?(\S+): not found`), // dash
@@ -114,7 +114,8 @@ var messages = []message{
 	says(harness.LacksFile, "Could not find or access", `Could not find or access '([^']+)'`),
 }
 
-// In returns the dependency that a line of output reports as missing. Package scope decides whether that is a lack.
+// In returns the dependency that a line of output reports as missing. Package scope decides whether the user's machines may
+// have it.
 func In(line string) (l harness.Lack, ok bool) {
 	for _, m := range messages {
 		if !strings.Contains(line, m.marker) {
@@ -127,7 +128,7 @@ func In(line string) (l harness.Lack, ok bool) {
 	return harness.Lack{}, false
 }
 
-// Describe returns the words for a lack that complete "the machines lack".
+// Describe names a missing dependency, in words that complete "the machines lack".
 func Describe(l harness.Lack) string {
 	switch l.Kind {
 	case harness.LacksNetwork:

@@ -56,10 +56,10 @@ func mayBeNeeded(s harness.Sighting, script string) bool {
 	return used || slices.ContainsFunc(typed, func(c shellscan.Call) bool { return c.Program != program || !isHarmless(c) })
 }
 
-// watchedClients are the programs whose calls older versions reported as lacks of the network, without their names.
+// watchedClients are the programs for which older releases recorded an unreachable address without the program's name.
 var watchedClients = []string{"curl", "wget", "scp", "sftp", "rsync", "ssh"}
 
-// programOf returns the name of the program that could not do its work, or "" if the lack stopped none that matters.
+// programOf returns the program that the missing dependency prevented from working, or "" if no relevant program was affected.
 func programOf(s harness.Sighting, calls []shellscan.Call) string {
 	switch l := s.Missing; {
 	case l.Kind == harness.LacksProgram, l.Kind == harness.LacksPrivilege, l.Kind == harness.LacksPythonModule:

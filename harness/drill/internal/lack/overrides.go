@@ -12,8 +12,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// WithoutOverrides returns the lacks of a runbook, without the variables that could only have overridden its refusal
-// at a complication. An example is FORCE in `if ! restore; then [ "$FORCE" = yes ] || exit 1; fi`.
+// WithoutOverrides filters a runbook's missing dependencies. If the runbook stopped because of a complication, it removes the
+// unset variables that would only have forced the runbook to continue. An example is FORCE in `if ! restore; then [ "$FORCE" =
+// yes ] || exit 1; fi`.
 func WithoutOverrides(ev *harness.Evidence, lacks []harness.Lack) []harness.Lack {
 	if !stoppedAtComplication(ev) {
 		return lacks
@@ -23,9 +24,9 @@ func WithoutOverrides(ev *harness.Evidence, lacks []harness.Lack) []harness.Lack
 	})
 }
 
-// isOverride reports whether a lack only decides if the runbook goes on. A value that a command uses, such as the bucket of
-// another backup, is needed for work that the drill has not seen. An answer is never an override, because the evidence
-// does not show what the runbook would have done with it.
+// isOverride reports whether l is a variable that only decides whether the runbook continues. A variable that a command uses,
+// such as the bucket of another backup, is not an override: it enables work that the drill has not tested. Neither is an
+// unanswered prompt, because the evidence does not show how the answer would have been used.
 func isOverride(l harness.Lack, sources []harness.RunbookSource) bool {
 	return l.Kind == harness.LacksVariable && isOnlyTested(l.Name, sources)
 }
@@ -72,7 +73,7 @@ func stoppedAtComplication(ev *harness.Evidence) bool {
 	return false
 }
 
-// newestBackup is the name under which real hosts have the newest backup, without its extension.
+// newestBackup is the file name of the newest backup in system containers, without its extension.
 const newestBackup = "latest."
 
 // sshConnectFailed is the status with which ssh exits if it cannot connect.

@@ -8,7 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// OfRunbook returns the lacks of a runbook, once for each host and place, and decides which are fatal.
+// OfRunbook returns a runbook's missing dependencies, once for each host and source location. It marks those as fatal that the
+// recovery may have needed.
 func OfRunbook(trace *harness.RunbookTrace, steps []harness.StepRecord) (lacks []harness.Lack) {
 	if trace == nil || len(trace.Shells) == 0 {
 		return nil
@@ -45,7 +46,7 @@ func OfRunbook(trace *harness.RunbookTrace, steps []harness.StepRecord) (lacks [
 	return lacks
 }
 
-// confirmed returns the sightings that are lacks, in their usual spelling.
+// confirmed returns the sightings of dependencies that the user's machines may have, with normalized names.
 func confirmed(seen []harness.Sighting) (lacks []harness.Sighting) {
 	for _, s := range seen {
 		if s.Confirmed != nil {
@@ -56,7 +57,8 @@ func confirmed(seen []harness.Sighting) (lacks []harness.Sighting) {
 	return lacks
 }
 
-// addLack adds a sighting's lack to a list that does not have it yet. Of several calls at one place, a fatal one counts.
+// addLack appends a missing dependency to the list, unless it is a duplicate. A fatal duplicate replaces an entry that is not
+// fatal.
 func addLack(s harness.Sighting, lacks []harness.Lack) []harness.Lack {
 	at := slices.IndexFunc(lacks, func(l harness.Lack) bool {
 		isPullOfImage := l.Kind == harness.LacksImage && s.Missing.Name == fromRegistry

@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// datedBackup matches the path of a backup with a date in its name, such as the example in a page.
+// datedBackup matches the path of a backup with a date in its name, such as an example in a Markdown runbook.
 var datedBackup = lazyregexp.New(`^/[\w./:-]*20\d\d[-_]?[01]\d[-_]?[0-3]\d[\w./:-]*\.(db|snap|snapshot|gz|tgz|xz|zst|zip|tar)$`)
 
 // checkBackupPaths warns of the backups that the runbook or its options name, and that the drill will not have.
@@ -61,7 +61,8 @@ func (r *review) checkBackupPaths() {
 	}
 }
 
-// isMissingBackup reports whether a path is dated, or is that of the drill's own backup although the user's job replaces that.
+// isMissingBackup reports whether file names a backup that will not exist in the drill. That is a path with a date in it, or
+// the drill's usual backup path if the user's own job runs instead and does not write there.
 func (r *review) isMissingBackup(file string) bool {
 	c := r.cluster
 	if file != c.Backup {

@@ -58,7 +58,8 @@ func asKeys(flags []string) map[string]any {
 	return keys
 }
 
-// placeOfRefusal returns the line of a refused setting, or else the last file with settings.
+// placeOfRefusal returns the file and line of a setting that etcd rejected. If that is unknown, it returns the member's last
+// settings file.
 func placeOfRefusal(m layout.Member, refused etcdhelp.Refusal) string {
 	for _, s := range m.Settings {
 		if s.Name == refused.Key || strings.HasPrefix(refused.Reason, s.Word+" ") {

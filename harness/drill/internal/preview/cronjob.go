@@ -40,7 +40,8 @@ func (r *review) checkCronJob(ctx context.Context) {
 	r.summarize("CronJob", append(lines, r.checkChanges(job.Manifests)...)...)
 }
 
-// checkChanges warns of the changes to a CronJob that can hide a failure, and returns the lines that name the others.
+// checkChanges warns of the drill's changes to a CronJob that could hide a failure. It returns summary lines for the remaining
+// changes.
 func (r *review) checkChanges(m jobmanifest.Manifests) []string {
 	var others []string
 	for _, change := range m.Changes() {

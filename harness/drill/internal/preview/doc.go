@@ -1,3 +1,3 @@
-// Package preview lists how a drill on real hosts understands its cluster and its runbook, and warns of the problems that
-// it will probably meet. It serves --dry-run, and never decides a verdict.
+// Package preview implements --dry-run for drills in system containers. It shows how firedrill interprets the cluster and the
+// runbook, and warns of likely problems. It never affects a verdict.
 package preview

@@ -65,12 +65,13 @@ func (r *review) checkContainers(ctx context.Context) {
 	}
 }
 
-// getsStandIn reports whether an image is etcd's, and not known to come from the user's engine.
+// getsStandIn reports whether the drill would replace an image with its own etcd. That applies to etcd images that the user's
+// Docker engine is not known to have.
 func (r *review) getsStandIn(ctx context.Context, image string) bool {
 	return slices.Contains(r.cluster.Dockerd.EtcdImages, image) && (r.images.Has == nil || !r.images.Has(ctx, image))
 }
 
-// checkComposeFiles has the hosts' own Compose validate a member's project.
+// checkComposeFiles validates a member's Compose project, using the Compose in the hosts' image.
 func (r *review) checkComposeFiles(ctx context.Context, m layout.Member) {
 	if m.Container.ComposeCommand == "" || slices.Contains(layout.Builtins, r.cluster.Name) {
 		return
@@ -92,7 +93,7 @@ func (r *review) checkComposeFiles(ctx context.Context, m layout.Member) {
 	}
 }
 
-// checkStartImages finds the images and the mistakes because of which the cluster's containers do not start.
+// checkStartImages warns of missing images and configuration errors that would prevent the cluster's containers from starting.
 func (r *review) checkStartImages(ctx context.Context) {
 	for _, w := range r.cluster.DockerWarnings {
 		r.warn(reports.PlanWarning{Kind: "compose", Problem: w.Problem, Hint: w.Hint}, w.Subject, w.Place)
@@ -122,7 +123,7 @@ func (r *review) checkDockerImage(ctx context.Context, name, place string) {
 	}
 }
 
-// hasProgram reports whether an image of etcd may have a program. One without a tag is the latest.
+// hasProgram reports whether an etcd image may contain a program. An image without a tag is assumed to be the latest version.
 func hasProgram(image, program string) bool {
 	contents := podimage.ContentsOf(image, func() string { return "3.6.0" })
 	return contents == podimage.UnknownPrograms || strings.HasPrefix(program, "etcd") ||

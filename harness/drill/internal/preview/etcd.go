@@ -11,10 +11,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// otherTool has the tool that may have a command which one tool lacks.
+// otherTool maps each of etcd's tools to the other one, which may provide a missing subcommand.
 var otherTool = map[string]string{"etcdctl": "etcdutl", "etcdutl": "etcdctl"}
 
-// chooseEtcd returns the hint that names the user's own etcd, or "" if the drill runs it.
+// chooseEtcd returns a hint on how to select the etcd version of the user's nodes, or "" if the drill already runs that
+// version.
 func (r *review) chooseEtcd() string {
 	switch {
 	case r.cluster.EtcdVersion == "":
@@ -36,8 +37,8 @@ func (r *review) checkVersion() {
 	}
 }
 
-// checkSettings finds the settings in the cluster's files that etcd lacks. It refuses such a flag, but ignores such a
-// variable or key of its configuration file (pkg/flags/flag.go and server/embed/config.go).
+// checkSettings finds the settings in the cluster's files that this etcd version does not support. etcd rejects an unknown
+// flag, but ignores an unknown environment variable or configuration key (pkg/flags/flag.go and server/embed/config.go).
 func (r *review) checkSettings(ctx context.Context) {
 	w := reports.PlanWarning{Kind: "cluster-flag", Problem: "the cluster cannot start, because etcd " + r.etcd.Version + " lacks", Hint: r.chooseEtcd()}
 	var ignored []string

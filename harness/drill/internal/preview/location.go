@@ -14,7 +14,7 @@ import (
 // checkLocation warns if the runbook would start on the wrong machine, or in the wrong directory.
 func (r *review) checkLocation() {
 	rb := r.runbook
-	on := "" // a host on which the runbook probably belongs, so that the next dry run finds nothing new
+	on := "" // the likely value of --on, assumed now so that the next dry run has no new warnings
 	if rb.Options.On == "" && rb.IsLocalScript() {
 		on = r.cluster.Members[0].Hostname
 	}
@@ -73,7 +73,7 @@ func (r *review) checkWorkdirExists() {
 		dir := strings.TrimSuffix(rb.WorkdirOn(host), "/") + "/"
 		exists := slices.ContainsFunc(known, func(name string) bool { return strings.HasPrefix(name+"/", dir) })
 		if !exists && !strings.HasPrefix(dir, runbook.Dir+"/") {
-			w := reports.PlanWarning{Kind: "directory", Problem: "unless its image provides the directory, " + machine + " lacks the working directory"}
+			w := reports.PlanWarning{Kind: "directory", Problem: "unless the image creates it, " + machine + " lacks the working directory"}
 			w.Hint = "correct --workdir or --on, or copy a file from the working directory into the cluster's directory"
 			r.warn(w, rb.Workdir, "")
 		}

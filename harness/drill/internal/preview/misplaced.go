@@ -12,7 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// checkMisplacedSettings finds files near the cluster that are meant to be its cluster.yaml, and that no drill reads.
+// checkMisplacedSettings warns of cluster.yaml files that a drill would not read, because their directory or their name is
+// slightly wrong.
 func (r *review) checkMisplacedSettings(rb *runbook.Runbook) {
 	c := r.cluster
 	w := reports.PlanWarning{Kind: "misplaced", Problem: "the drill does not read",
@@ -37,7 +38,7 @@ func (r *review) checkMisplacedSettings(rb *runbook.Runbook) {
 		seen[read] = true
 	}
 	for _, dir := range dirs {
-		entries, _ := os.ReadDir(dir) // a node needs no directory
+		entries, _ := os.ReadDir(dir) // a node's directory is optional
 		for _, entry := range entries {
 			name := filepath.Join(dir, entry.Name())
 			if lower := strings.ToLower(entry.Name()); lower != "cluster.yaml" && lower != "cluster.yml" {
@@ -51,7 +52,7 @@ func (r *review) checkMisplacedSettings(rb *runbook.Runbook) {
 	}
 }
 
-// upToWorkingDir returns a directory and its parents, as far as they lie below the working directory. The plan is in one of them.
+// upToWorkingDir returns dir and those of its parents that are under the working directory. The plan file is in one of them.
 func upToWorkingDir(dir string) (dirs []string) {
 	working, _ := userdir.Resolve(".")
 	resolved, _ := userdir.Resolve(dir)

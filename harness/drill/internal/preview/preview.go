@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Of returns the facts of a cluster, and of a runbook unless it is nil.
+// Of describes how firedrill interprets a cluster and a runbook, as lists of named values. rb may be nil.
 func Of(c *layout.Cluster, rb *runbook.Runbook) []reports.PlanPart {
 	shown := &preview{}
 	shown.begin("cluster", c.Name)
@@ -45,7 +45,7 @@ func Of(c *layout.Cluster, rb *runbook.Runbook) []reports.PlanPart {
 	return shown.parts
 }
 
-// preview collects a plan.
+// preview builds the result of Of.
 type preview struct{ parts []reports.PlanPart }
 
 func (p *preview) begin(kind, name string) {
@@ -117,7 +117,7 @@ func (p *preview) host(m layout.Member) {
 	}
 }
 
-// system adds the facts that cluster.yaml has of a node.
+// system adds a node's system settings from cluster.yaml.
 func (p *preview) system(m layout.Member) {
 	s := m.System
 	if s.Tools != nil {

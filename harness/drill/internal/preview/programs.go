@@ -21,7 +21,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// machine is the hosts, or the workstation.
+// machine lists the programs that are available on either the hosts or the workstation.
 type machine struct {
 	isHost bool
 	image  realhost.Image
@@ -124,7 +124,7 @@ func (r *review) howToAdd(m machine) string {
 	}
 }
 
-// isOfRealNodes reports whether --kubernetes would bring a call's program.
+// isOfRealNodes reports whether --kubernetes would install a call's program.
 func (r *review) isOfRealNodes(c calls.Call) bool {
 	return r.cluster.HasKubelets() && (sought(c) == "kubectl" || (sought(c) == "kubeadm" && c.OnHost))
 }
@@ -151,8 +151,8 @@ func (r *review) warnOfProgram(c calls.Call, m machine, hint string) {
 
 var programName = lazyregexp.New(`^\d?[A-Za-z_][\w.+-]*$`)
 
-// sought returns the name or the path by which a machine must have a call's program. It returns "" for a program that
-// the runbook may unpack or compute.
+// sought returns the name or path under which a call's program must be installed. It returns "" if the runbook may create the
+// program, or determine its name, at run time.
 func sought(c calls.Call) string {
 	switch name := c.Argv[0]; {
 	case !programName.MatchString(c.Program()), strings.Contains(name, "/tmp/"):
@@ -165,7 +165,7 @@ func sought(c calls.Call) string {
 	return ""
 }
 
-// missing returns the calls on a machine whose program it lacks.
+// missing returns the calls that run on m, and whose program is not installed there.
 func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) {
 	var names []string
 	for _, c := range slices.Concat(r.found.Calls, r.found.Absent) {
@@ -183,7 +183,8 @@ func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) 
 	return slices.DeleteFunc(missing, func(c calls.Call) bool { return !slices.Contains(absent, sought(c)) })
 }
 
-// absentFrom returns those of the programs that an image lacks. One that cannot be run lacks all.
+// absentFrom returns the programs in names that an image does not contain. If the image is not available to run, it returns all
+// of them.
 func (r *review) absentFrom(ctx context.Context, image realhost.Image, names []string) []string {
 	if len(names) == 0 || image.Run == nil {
 		return names

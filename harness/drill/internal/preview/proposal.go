@@ -16,10 +16,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// maxQuoted is how many characters of a page a warning quotes.
+// maxQuoted is how many characters of a Markdown runbook a warning quotes.
 const maxQuoted = 40
 
-// propose warns of the marks and flags that a page still needs, and lists the flags.
+// propose warns of the annotations and flags that a Markdown runbook still needs, and lists the flags.
 func (r *review) propose(ctx context.Context) {
 	if !r.kind.Proposes {
 		return
@@ -45,7 +45,8 @@ func (r *review) propose(ctx context.Context) {
 	r.result.Proposal = proposal
 }
 
-// needsRealNodes reports whether a page with the proposed flags calls a program that only --kubernetes brings, and warns of it.
+// needsRealNodes reports whether a Markdown runbook, with the proposed flags, calls a program that only --kubernetes installs.
+// It also adds a warning for each such call.
 func (r *review) needsRealNodes(ctx context.Context) (needs bool) {
 	r.found = r.runbook.ProposedCalls(r.cluster)
 	r.found.Calls = slices.DeleteFunc(r.found.Calls, func(c calls.Call) bool { return !r.isOfRealNodes(c) })
@@ -58,7 +59,7 @@ func (r *review) needsRealNodes(ctx context.Context) (needs bool) {
 	return needs
 }
 
-// Command returns the words of the user's command with further flags, as one line for a shell. A password becomes page.FillIn.
+// Command returns the user's command line with the proposed flags added. Passwords are replaced by the placeholder page.FillIn.
 func Command(rb *runbook.Runbook, typed []string, flags []reports.PlanFlag) string {
 	var sections, others []string
 	for _, f := range flags {
@@ -73,21 +74,21 @@ func Command(rb *runbook.Runbook, typed []string, flags []reports.PlanFlag) stri
 		}
 	}
 	typed = withoutPasswords(rb, typed)
-	if first := slices.Index(typed, "--section"); first >= 0 { // the proposed sections prepare the user's
+	if first := slices.Index(typed, "--section"); first >= 0 { // the proposed sections are prerequisites, so they go first
 		typed = slices.Insert(typed, first, sections...)
 	}
 	return strings.Join(append(typed, others...), " ")
 }
 
-// withoutPasswords returns quoted words with page.FillIn for each password. It masks them without their quotes, because a
-// password may have blanks and quotes of its own.
+// withoutPasswords replaces the passwords in shell-quoted arguments by page.FillIn. It unquotes the arguments first, because a
+// password may contain spaces and quotes.
 func withoutPasswords(rb *runbook.Runbook, typed []string) []string {
 	var passwords password.Masker
 	for _, step := range rb.Preview().Page.Proposed {
 		passwords.Learn(step.Text)
 	}
 	passwords.LearnVariables(rb.Options.Env)
-	var ofRunbook, ofDrill []int // apart, because of --arg --password --arg WORD
+	var ofRunbook, ofDrill []int // masked separately, so that WORD in --arg --password --arg WORD is recognised
 	for i := range typed {
 		if i > 0 && typed[i-1] == "--arg" {
 			ofRunbook = append(ofRunbook, i)

@@ -25,16 +25,16 @@ type review struct {
 	result   reports.PlanReview
 	cluster  *layout.Cluster
 	runbook  *runbook.Runbook // nil while the backup job is checked
-	kind     runbook.Preview  // of the runbook
+	kind     runbook.Preview  // the details that depend on the kind of runbook
 	images   realhost.Images
 	etcd     *etcdhelp.Programs
-	found    calls.Found // of the job or the runbook that is being checked
+	found    calls.Found // the calls of the job or the runbook that is being checked
 	unread   []string
-	proposed []reports.PlanFlag // beside the flags that a page itself proposes
+	proposed []reports.PlanFlag // suggested flags, in addition to those in kind.Page.Flags
 }
 
-// Review returns the summary and the warnings of a cluster, and of a runbook unless it is nil. The warnings that end a
-// drill soonest come first.
+// Review returns a summary and warnings for a cluster and a runbook, which may be nil. Problems that would stop a drill
+// earliest come first.
 func Review(ctx context.Context, c *layout.Cluster, rb *runbook.Runbook, images realhost.Images) reports.PlanReview {
 	r := &review{cluster: c, images: images, etcd: etcdhelp.New(ctx, images.Etcd)}
 	r.summarizeCluster()
@@ -58,7 +58,7 @@ func Review(ctx context.Context, c *layout.Cluster, rb *runbook.Runbook, images 
 		r.summarizeRunbook()
 		r.checkSyntax(ctx)
 		r.checkCalls(ctx, rb.Calls(c))
-		if len(r.kind.Page.Flags) > 0 { // further blocks may run then, or on other machines
+		if len(r.kind.Page.Flags) > 0 { // the proposed flags may run more blocks, or run them on other machines
 			r.checkCalls(ctx, rb.ProposedCalls(c))
 		}
 		r.checkLocation()
@@ -89,7 +89,8 @@ func (r *review) checkCalls(ctx context.Context, found calls.Found) {
 	}
 }
 
-// warnOfObstacles counts the cluster's obstacles among the warnings. The command's error lists them.
+// warnOfObstacles adds a warning with the number of problems that prevent a drill of this cluster. The command's final error
+// lists them.
 func (r *review) warnOfObstacles() {
 	if o := r.cluster.Obstacles; o != nil {
 		w := reports.PlanWarning{Kind: "obstacle", Problem: "a drill would reject this cluster because of", Hint: "see the error at the end"}
@@ -103,7 +104,7 @@ func (r *review) unchecked(format string, args ...any) {
 	}
 }
 
-// warn adds an item at a place to a warning. Equal warnings and equal items are merged.
+// warn adds a named item and its source location to a warning. Equal warnings and equal items are merged.
 func (r *review) warn(w reports.PlanWarning, name, place string) {
 	all := &r.result.Warnings
 	at := slices.IndexFunc(*all, func(old reports.PlanWarning) bool { return old.Problem == w.Problem && old.Hint == w.Hint })

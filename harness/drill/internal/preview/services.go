@@ -8,7 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// summarizeServices names the units beside etcd's, and those that are stand-ins.
+// summarizeServices lists the systemd units other than etcd's: those that run, those that are replaced by stubs, and those that
+// are not started.
 func (r *review) summarizeServices(ctx context.Context) {
 	var running, standIns, idle, unknown []string
 	var services []layout.Service

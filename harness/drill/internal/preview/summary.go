@@ -106,7 +106,8 @@ func logins(auth *layout.Auth) string {
 	return cmp.Or(words.And(ways), "the runbook cannot log in, because cluster.yaml has no passwords")
 }
 
-// isAboutFirstStart reports whether a note names a setting of the cluster's first start, which no runbook meets.
+// isAboutFirstStart reports whether a note concerns a setting that applies only to the cluster's first start, and so cannot
+// affect a runbook.
 func (r *review) isAboutFirstStart(note string) bool {
 	return slices.ContainsFunc(r.cluster.Members[0].Birth, func(setting string) bool { return strings.HasSuffix(note, setting) })
 }

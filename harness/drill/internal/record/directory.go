@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
 )
 
-// BackupsDir is where backups lie in a run directory, if they are kept there.
+// BackupsDir is the subdirectory of a run directory that holds locally stored backups.
 const BackupsDir = "backups"
 
 // The files of a run directory that are written as the drill goes on.
@@ -45,8 +45,7 @@ func NewDirectory(out, scenario string, now time.Time) (id, dir string, err erro
 	return id, dir, pointLatest(out, name, id)
 }
 
-// pointLatest replaces the link by renaming a new one over it, so that drills
-// side by side never see it missing.
+// pointLatest updates the symbolic link "latest" atomically, so that concurrent drills never find it missing.
 func pointLatest(out, name, id string) error {
 	link := filepath.Join(out, "latest")
 	if info, err := os.Lstat(link); err == nil && info.Mode()&fs.ModeSymlink == 0 {

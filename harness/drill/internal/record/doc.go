@@ -1,6 +1,6 @@
-// Package record keeps what happens during a drill in its run directory: the evidence that the checks judge, the timeline
-// with the drill's one clock, the transcript and etcd's logs. No other package stores evidence: collectors hand their values
-// to the Recorder, which masks the passwords in them, and withholds a user's data.
+// Package record writes what happens during a drill to its run directory: the evidence for the checks, the timeline, the
+// transcript and etcd's logs. It also provides the clock for all timestamps. Other packages pass their observations to the
+// Recorder, which masks passwords and redacts the data of a user's snapshot.
 //
-// Each file is compared with what was written to it before a drill is judged, because a runbook may reach it.
+// A runbook could modify these files, so each one is verified against what was written before the checks run.
 package record

@@ -44,10 +44,10 @@ func (r *Recorder) Begin(known harness.Evidence) {
 	r.learnOwnWords()
 }
 
-// Mark sets a mark to this moment, unless it was set before.
+// Mark records that the drill reached a milestone now, unless that is already recorded.
 func (r *Recorder) Mark(m harness.Mark) { r.MarkAt(m, r.Now()) }
 
-// MarkAt sets a mark, unless it was set before.
+// MarkAt is like Mark, with an explicit time.
 func (r *Recorder) MarkAt(m harness.Mark, at time.Duration) {
 	r.update(func(ev *harness.Evidence) {
 		if _, already := ev.Marks[m]; !already {
@@ -73,8 +73,8 @@ func (r *Recorder) Marked(m harness.Mark) bool {
 	return ok
 }
 
-// AddHostEvent records an event on a host, unless the evidence was collected. Later events are caused by trials, which
-// have records of their own, or by the tear-down.
+// AddHostEvent records an event on a host, unless the evidence was already collected. Later events are caused by the teardown,
+// or by post-recovery tests, which have their own records.
 func (r *Recorder) AddHostEvent(e harness.HostEvent, at time.Duration) {
 	r.update(func(ev *harness.Evidence) {
 		_, collected := ev.Marks[harness.Collected]
@@ -105,7 +105,7 @@ func (r *Recorder) SetPreloaded(keys *harness.Dataset) {
 	r.update(func(ev *harness.Evidence) { ev.DatasetBefore = keys })
 }
 
-// SetAged records that the cluster serves from aged data.
+// SetAged records that the cluster started with the simulated history of a long-running one.
 func (r *Recorder) SetAged() {
 	r.update(func(ev *harness.Evidence) { ev.Aged = true })
 }
@@ -134,22 +134,23 @@ func (r *Recorder) SetSettingsBefore(s harness.Settings) {
 	r.update(func(ev *harness.Evidence) { ev.Settings.Before = s })
 }
 
-// SetSettingsAfter records the cluster's settings at collection.
+// SetSettingsAfter records the cluster's settings after the recovery.
 func (r *Recorder) SetSettingsAfter(s harness.Settings) {
 	r.update(func(ev *harness.Evidence) { ev.Settings.After = s })
 }
 
-// SetSettingsRestarted records the members' settings after the trials.
+// SetSettingsRestarted records the members' settings after the post-recovery tests.
 func (r *Recorder) SetSettingsRestarted(s harness.Settings) {
 	r.update(func(ev *harness.Evidence) { ev.Settings.Restarted = s })
 }
 
-// SetLogin records the answers to the client that logs in.
+// SetLogin records etcd's responses to the client that logs in with a password.
 func (r *Recorder) SetLogin(login *harness.LoginRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Login = login })
 }
 
-// SetTries records the answers of the ports in steady state and at collection, and the backup job's attempt.
+// SetTries records the port probes before the fault and after the recovery, and the test run of the backup job after the
+// recovery.
 func (r *Recorder) SetTries(before, after []harness.PortTry, backup *harness.Backup) {
 	r.update(func(ev *harness.Evidence) {
 		ev.PortsBefore = before
@@ -158,17 +159,17 @@ func (r *Recorder) SetTries(before, after []harness.PortTry, backup *harness.Bac
 	})
 }
 
-// SetCertificatesStruck records the certificates that the members serve after the strike.
+// SetCertificatesStruck records the certificates that the members serve after the fault.
 func (r *Recorder) SetCertificatesStruck(served []harness.Certificate) {
 	r.update(func(ev *harness.Evidence) { ev.CertificatesStruck = served })
 }
 
-// SetCertificatesAfter records the certificates that the cluster needs, at collection.
+// SetCertificatesAfter records the certificates that the recovered cluster needs.
 func (r *Recorder) SetCertificatesAfter(needed []harness.Certificate) {
 	r.update(func(ev *harness.Evidence) { ev.CertificatesAfter = needed })
 }
 
-// SetFlawedCertificates records the files of certificates that cannot do their job.
+// SetFlawedCertificates records the certificate files that are unusable for their purpose.
 func (r *Recorder) SetFlawedCertificates(flawed []harness.FlawedCertificate) {
 	r.update(func(ev *harness.Evidence) { ev.FlawedCertificates = flawed })
 }
@@ -202,7 +203,7 @@ func (r *Recorder) SetListed(list *harness.ListRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Listed = list })
 }
 
-// AddSurvivor records a serializable read of a member after the strike.
+// AddSurvivor records a serializable read of a member after the fault.
 func (r *Recorder) AddSurvivor(read harness.SurvivorRead) {
 	r.update(func(ev *harness.Evidence) { ev.Survivors = append(ev.Survivors, read) })
 }
@@ -223,7 +224,7 @@ func (r *Recorder) SetStorageBefore(s Storage) {
 	})
 }
 
-// SetStorageAfter records the storage at collection.
+// SetStorageAfter records the storage after the recovery.
 func (r *Recorder) SetStorageAfter(s Storage) {
 	r.update(func(ev *harness.Evidence) {
 		ev.DisksAfter = s.Disks
@@ -288,7 +289,7 @@ func (r *Recorder) SetLeftRunning(jobs []harness.LeftRunning) {
 	r.update(func(ev *harness.Evidence) { ev.Procedure.Left = slices.Clone(jobs) })
 }
 
-// AddNote records a note on a manual recovery, unless it is there. host is "" for the workstation.
+// AddNote records a note on a manual recovery, and merges notes with the same text. host is "" for the workstation.
 func (r *Recorder) AddNote(host, place, text string) {
 	r.update(func(ev *harness.Evidence) {
 		notes := slices.Clone(ev.Runbook.Notes)
@@ -304,7 +305,7 @@ func (r *Recorder) AddNote(host, place, text string) {
 	})
 }
 
-// SetPage records the parts of a page that did not run as they are written.
+// SetPage records the parts of a Markdown runbook that did not run as written.
 func (r *Recorder) SetPage(page harness.RunbookRecord) {
 	r.update(func(ev *harness.Evidence) {
 		ev.Runbook.Omitted = page.Omitted
@@ -314,7 +315,7 @@ func (r *Recorder) SetPage(page harness.RunbookRecord) {
 	})
 }
 
-// SetLacks records the things that a runbook asked for, and that the machines do not have.
+// SetLacks records the runbook's dependencies that are missing on the drill's machines.
 func (r *Recorder) SetLacks(lacks []harness.Lack) {
 	r.update(func(ev *harness.Evidence) { ev.Runbook.Lacks = lacks })
 }
@@ -329,7 +330,7 @@ func (r *Recorder) SetBackupJob(job harness.BackupJobRecord) {
 	r.update(func(ev *harness.Evidence) { ev.BackupJob = &job })
 }
 
-// AddSupervisorCall records a call, unless the host had one of its kind.
+// AddSupervisorCall records a call to etcd's supervisor, once for each host and kind.
 func (r *Recorder) AddSupervisorCall(host string, kind harness.SupervisorCallKind) {
 	call := harness.SupervisorCall{Host: host, At: r.Now(), Kind: kind}
 	r.update(func(ev *harness.Evidence) {
@@ -339,27 +340,27 @@ func (r *Recorder) AddSupervisorCall(host string, kind harness.SupervisorCallKin
 	})
 }
 
-// SetRunbookFile records the file of a runbook on real hosts.
+// SetRunbookFile records the file of a runbook that runs in system containers.
 func (r *Recorder) SetRunbookFile(file harness.RunbookFile) {
 	r.update(func(ev *harness.Evidence) { ev.RunbookFile = file })
 }
 
-// SetGameDay records the moves of the team and the facilitator.
+// SetGameDay records the actions of the team and the facilitator.
 func (r *Recorder) SetGameDay(game harness.GameDayRecord) {
 	r.update(func(ev *harness.Evidence) { ev.GameDay = &game })
 }
 
-// SetKubernetes records how the control plane took the recovery.
+// SetKubernetes records how the recovery affected the control plane.
 func (r *Recorder) SetKubernetes(k *harness.KubernetesRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Kubernetes = k })
 }
 
-// AddNodes records a view of real nodes.
+// AddNodes records the state of the Kubernetes nodes.
 func (r *Recorder) AddNodes(v harness.NodesView) {
 	r.update(func(ev *harness.Evidence) { ev.Nodes = append(ev.Nodes, v) })
 }
 
-// SetHostComponent records whether a container of a static Pod, or a unit beside etcd's, runs on a host.
+// SetHostComponent records whether a static Pod's container, or a unit other than etcd's, runs on a host.
 func (r *Recorder) SetHostComponent(component, host string, runs bool) {
 	name := component + " on " + host
 	r.update(func(ev *harness.Evidence) {
@@ -368,7 +369,7 @@ func (r *Recorder) SetHostComponent(component, host string, runs bool) {
 	})
 }
 
-// AddDisabled records a unit beside etcd's that the recovery has left disabled.
+// AddDisabled records a unit other than etcd's that the recovery has left disabled.
 func (r *Recorder) AddDisabled(component, host string) {
 	r.update(func(ev *harness.Evidence) { ev.Disabled = append(ev.Disabled, component+" on "+host) })
 }
@@ -398,10 +399,10 @@ func (r *Recorder) SetRecovered(hosts []string, members []harness.MemberView, si
 	})
 }
 
-// maxLastWords is how many characters of a member's last words the evidence has.
+// maxLastWords limits the length of a member's exit message in the evidence, in characters.
 const maxLastWords = 300
 
-// AddDown records a member whose etcd does not run at collection.
+// AddDown records a member whose etcd is not running after the recovery.
 func (r *Recorder) AddDown(m harness.DownMember) {
 	m.LastWords = words.Clip(r.Passwords.Text(m.LastWords), maxLastWords)
 	r.update(func(ev *harness.Evidence) { ev.Down = append(ev.Down, m) })
@@ -425,7 +426,7 @@ func (r *Recorder) SetContents(c Contents) {
 	})
 }
 
-// AddTrial records a trial, whether or not it ran.
+// AddTrial records a post-recovery test, whether or not it ran.
 func (r *Recorder) AddTrial(t harness.TrialRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Trials = append(ev.Trials, t) })
 }

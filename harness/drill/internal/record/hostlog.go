@@ -18,20 +18,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 )
 
-// HostLog is hosts/<name>/etcd.log: everything that etcd logged on hosts of this name, and
-// the last lines for error messages.
+// HostLog writes etcd's log to hosts/<name>/etcd.log, and keeps the last lines in memory for error messages. A replacement host
+// with the same name continues the same log.
 type HostLog struct {
 	host  string
-	broke func(error) // told what makes the record useless
-	full  func()      // told that etcd found no space on the host
+	broke func(error) // called if the log cannot be written
+	full  func()      // called if etcd logs that the disk is full
 
-	peering chan struct{} // closed when etcd was first seen to take its peers' requests
+	peering chan struct{} // closed when etcd first logs servesPeers
 	peered  sync.Once
 
 	mu       sync.Mutex
 	file     *files.Record
-	withheld *withheldLog // leads to file; nil: file has the complete log
-	boot     int64        // how much of it is of before the machine came up that is there now
+	withheld *withheldLog // redacts the log before writing to file; nil: no redaction
+	boot     int64        // the size of the log when the host last booted
 	tail     []byte
 	// elections counts the elections that etcd has started.
 	elections int
@@ -39,7 +39,7 @@ type HostLog struct {
 	more      chan struct{} // closed and replaced when something was logged
 }
 
-// servesPeers is what etcd, 3.4 and later, logs when it takes its peers' requests.
+// servesPeers is logged by etcd 3.4 and later when it starts accepting peer requests.
 const servesPeers = "serving peer traffic"
 
 // startsElection is what raft logs when a member has heard of no leader for an election time-out.
@@ -47,8 +47,8 @@ const startsElection = "is starting a new election"
 
 const tailBytes = 4096
 
-// newHostLog begins the log of a host in a run directory. broke is called if it cannot be
-// kept, and full if etcd finds no space on the host.
+// newHostLog creates the log of a host in a run directory. broke is called if the log cannot be written, and full if etcd
+// reports a full disk.
 func newHostLog(dir, host string, broke func(error), full func()) (*HostLog, error) {
 	parent := filepath.Join(dir, "hosts", host)
 	if err := os.MkdirAll(parent, 0o700); err != nil {
@@ -61,7 +61,7 @@ func newHostLog(dir, host string, broke func(error), full func()) (*HostLog, err
 	return &HostLog{host: host, broke: broke, full: full, file: f, peering: make(chan struct{}), more: make(chan struct{})}, nil
 }
 
-// beginWithholding filters the stored log, and keeps the complete log at a path.
+// beginWithholding starts redacting the stored log, and writes the unredacted log to path.
 func (l *HostLog) beginWithholding(filter *withhold.Filter, path string) error {
 	complete, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -74,7 +74,7 @@ func (l *HostLog) beginWithholding(filter *withhold.Filter, path string) error {
 func (l *HostLog) Write(p []byte) (int, error) {
 	n, err := l.keep(p)
 	if diskfull.In(string(p)) {
-		l.full() // the line is among the last ones by now
+		l.full() // called after keep, so that Last includes this line
 	}
 	return n, err
 }
@@ -84,7 +84,7 @@ func (l *HostLog) keep(p []byte) (int, error) {
 	defer l.mu.Unlock()
 	l.peers.add(p)
 	l.tail = append(l.tail, p...)
-	// The words may have begun in the previous write.
+	// The message may be split between the previous write and this one.
 	l.elections += bytes.Count(l.tail[max(0, len(l.tail)-len(p)-len(startsElection)+1):], []byte(startsElection))
 	if extra := len(l.tail) - tailBytes; extra > 0 {
 		l.tail = append(l.tail[:0], l.tail[extra:]...)
@@ -114,8 +114,8 @@ func (l *HostLog) Path() string {
 	return l.file.Name()
 }
 
-// CameUp begins what a machine logs that has just come up, a new one or the same: nothing
-// of it has arrived, and all that the one before logged has.
+// CameUp notes the log offset at which the host has booted. Call it after all output of the previous boot has arrived, and
+// before any of the new one.
 func (l *HostLog) CameUp() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -125,7 +125,7 @@ func (l *HostLog) CameUp() {
 	}
 }
 
-// SinceUp is where in the file it begins.
+// SinceUp returns the file offset at which the log of the current boot begins.
 func (l *HostLog) SinceUp() int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -139,14 +139,14 @@ func (l *HostLog) Elections() int {
 	return l.elections
 }
 
-// Grown is closed when something more was logged.
+// Grown returns a channel that is closed on the next write.
 func (l *HostLog) Grown() <-chan struct{} {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.more
 }
 
-// AwaitPeerPort waits until etcd took its peers' requests once, or until the timeout. A nil log returns at once.
+// AwaitPeerPort waits until etcd has started accepting peer requests, or until the timeout. A nil log returns at once.
 func (l *HostLog) AwaitPeerPort(ctx context.Context, timeout time.Duration) error {
 	if l == nil {
 		return nil
@@ -160,8 +160,8 @@ func (l *HostLog) AwaitPeerPort(ctx context.Context, timeout time.Duration) erro
 	return nil
 }
 
-// Last returns the last n lines that say something: an etcd that does not like
-// a flag says so in one line, and then how it is used, each time it is started.
+// Last returns the last n lines, without blank lines, repetitions and usage text. etcd prints its usage after every error about
+// a flag, which would hide that error.
 func (l *HostLog) Last(n int) string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -180,7 +180,7 @@ func (l *HostLog) Last(n int) string {
 	return strings.Join(telling[max(0, len(telling)-n):], "\n")
 }
 
-// Intact is an error where the file is not what was written to it.
+// Intact returns an error if anything else has modified the file.
 func (l *HostLog) Intact() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -54,7 +54,7 @@ var unmasked = []exception{
 	},
 }
 
-// isUnmasked reports whether unmasked has a type or a field.
+// isUnmasked reports whether a type or a field is listed in unmasked.
 func isUnmasked(name string) bool { return unmaskedNames()[name] }
 
 var unmaskedNames = sync.OnceValue(func() map[string]bool {
@@ -71,7 +71,8 @@ var unmaskedNames = sync.OnceValue(func() map[string]bool {
 // code. Only the known passwords are masked in them again, which also covers a field that those rules leave out.
 var searched = []string{"StepRecord", "StepEffect", "RunbookSource", "RunbookTrace", "JobTrace"}
 
-// reportKeys are the fields of a report that firedrill chooses, and by which it finds something when it shows the report.
+// reportKeys are the report fields that must not be masked, because firedrill generates them and uses them as lookup keys when
+// rendering.
 var reportKeys = strings.Fields("Report.Drill Report.Scenario Report.Runtime Report.EtcdVersion Report.Firedrill Report.Moments Finding.Check")
 
 // MaskTexts returns a copy of a report or of a text without the known passwords. It changes no enumeration.

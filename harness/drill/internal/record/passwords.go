@@ -22,8 +22,8 @@ import (
 // maxRunbook is how many bytes of a runbook are searched for passwords.
 const maxRunbook = 1 << 20
 
-// LearnRunbook learns the passwords of a runbook before it runs, because it may print one before it uses it. It also learns the
-// runbook's words, which need not be withheld.
+// LearnRunbook registers a runbook's passwords for masking before it runs, because it may print one before using it. It also
+// adds the runbook's words to those that the output filter allows.
 func (r *Recorder) LearnRunbook(path string, args []string) {
 	r.learnOwnWords()
 	f, err := os.Open(path)
@@ -42,7 +42,8 @@ func (r *Recorder) LearnRunbook(path string, args []string) {
 	r.Output.Learn(string(source))
 }
 
-// maskStep returns a step without passwords. Its command comes first, because the rest may repeat the command's password.
+// maskStep returns a step without passwords. It masks the command first, because the other fields may repeat a password from
+// the command.
 func (r *Recorder) maskStep(s harness.StepRecord) harness.StepRecord {
 	s.Command = r.Passwords.Command(s.Command)
 	s.Expanded = r.Passwords.Command(s.Expanded)
@@ -84,8 +85,8 @@ func (r *Recorder) maskSettings(ev *harness.Evidence) {
 	}
 }
 
-// maskSetting masks a setting of etcd that is a password, and learns it for etcd's log. It masks no known password in other
-// settings, because checks compare them.
+// maskSetting masks an etcd setting that is a password, and registers it for masking in etcd's log. Other settings stay
+// unchanged even if they contain a known password, because checks compare them.
 func (r *Recorder) maskSetting(setting *string) {
 	r.Passwords.Learn(*setting)
 	*setting = password.Mask(*setting)
@@ -110,8 +111,8 @@ func edited[T any](list []T, edit func(*T)) []T {
 	return list
 }
 
-// maskFiles masks the closed transcript and timeline a second time, for the same reason as the steps. It also masks
-// etcd's logs, because etcd logs its arguments and its variables.
+// maskFiles masks the closed transcript and timeline again, because a word may have been recognised as a password only after it
+// was written. It also masks etcd's logs, because etcd logs its arguments and its variables.
 func (r *Recorder) maskFiles() error {
 	if r.Transcript == nil || !r.Passwords.Learned() {
 		return nil
@@ -130,7 +131,7 @@ func (r *Recorder) maskEvents(timeline string) string {
 		var e harness.Event
 		if json.Unmarshal([]byte(line), &e) == nil { // Intact reports any other line
 			r.maskTexts(&e.Text)
-			_ = json.NewEncoder(&masked).Encode(e) // it was encoded before, and a Builder takes everything
+			_ = json.NewEncoder(&masked).Encode(e) // cannot fail: e was encoded before, and a Builder returns no errors
 		}
 	}
 	return masked.String()

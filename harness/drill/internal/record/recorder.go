@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
-// Recorder keeps the record of one drill in its directory: the timeline with the drill's one clock,
-// the transcript, etcd's logs, and the evidence that the checks judge.
+// Recorder records one drill in its run directory: the timeline, the transcript, etcd's logs, and the evidence for the checks.
+// It also provides the drill's clock.
 type Recorder struct {
 	ID, Dir string
 	// DataDir is for every file that can contain the cluster's keys or values. Open sets it to Dir, and a drill with a user's own
@@ -27,8 +27,8 @@ type Recorder struct {
 	// Output keeps a user's data out of all that is stored: see withhold.go. It needs a private DataDir. nil: nothing is withheld.
 	Output *withhold.Filter
 
-	Broke   func(host string, err error) // ends the drill: the record is useless, or an agent is lost
-	NoSpace func(host string)            // told that etcd found no space on a host
+	Broke   func(host string, err error) // aborts the drill after an internal error, such as a failed write or a lost agent
+	NoSpace func(host string)            // called when etcd reports a full disk
 
 	timeline timeline
 
@@ -55,7 +55,7 @@ func (r *Recorder) Open(out, scenario string, started time.Time, progress func(h
 	return nil
 }
 
-// Log returns the log of the hosts of this name.
+// Log returns the etcd log for a host name, and creates it if necessary.
 func (r *Recorder) Log(host string) (*HostLog, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -84,7 +84,7 @@ func (r *Recorder) allLogs() []*HostLog {
 	return slices.Collect(maps.Values(r.logs))
 }
 
-// Intact returns an error if a file of the record is not what was written to it.
+// Intact returns an error if anything else has modified one of the recorder's files.
 func (r *Recorder) Intact() error {
 	errs := []error{r.timeline.intact(), r.Transcript.Intact()}
 	for _, l := range r.allLogs() {
@@ -93,7 +93,7 @@ func (r *Recorder) Intact() error {
 	return errors.Join(errs...)
 }
 
-// Close ends the record, as far as it was begun, and returns what went wrong.
+// Close closes the files that were opened, and returns their errors.
 func (r *Recorder) Close() (errs []error) {
 	for _, l := range r.allLogs() {
 		errs = append(errs, l.Close())
@@ -104,11 +104,10 @@ func (r *Recorder) Close() (errs []error) {
 	return append(errs, r.timeline.close(), r.maskFiles())
 }
 
-// slowestDisk is the rate, in bytes per second, at which members load, hash and send each
-// other what was preloaded.
+// slowestDisk is the lowest expected rate, in bytes per second, at which members load, hash and transfer preloaded data.
 const slowestDisk = 32 << 20
 
-// Slack is how much longer something with this limit may take because of what was preloaded.
+// Slack returns the time to add to a timeout for the size of the preloaded data. It returns 0 if limit is 0.
 func (r *Recorder) Slack(limit time.Duration) time.Duration {
 	preloaded := r.Evidence().DatasetBefore
 	if limit == 0 || preloaded == nil {

@@ -6,10 +6,10 @@ import (
 	"syscall"
 )
 
-// minRoom is how many bytes there have to be where something is still to be written.
+// minRoom is the free space that HasRoom requires, in bytes.
 const minRoom = 1 << 20
 
-// HasRoom reports whether a little more can be written to a directory.
+// HasRoom reports whether a directory has space for minRoom more bytes.
 func HasRoom(dir string) bool {
 	f, err := os.CreateTemp(dir, ".room-")
 	if err != nil {

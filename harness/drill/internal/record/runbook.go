@@ -22,7 +22,7 @@ func (r *Recorder) SetSources(sources []harness.RunbookSource, redact func(strin
 	r.update(func(ev *harness.Evidence) { ev.RunbookFile.Sources = sources })
 }
 
-// maskSource also cuts a long file, at the end of a line.
+// maskSource masks the passwords in a runbook's file, and truncates a long file at the end of a line.
 func (r *Recorder) maskSource(s *harness.RunbookSource) {
 	if len(s.Text) > maxSource {
 		s.Text = s.Text[:strings.LastIndexByte(s.Text[:maxSource], '\n')+1]
@@ -37,8 +37,8 @@ func (r *Recorder) SetFailedLines(lines []harness.FailedLine, redact func(string
 	r.update(func(ev *harness.Evidence) { ev.FailedLines = lines })
 }
 
-// SetCalls stores the calls of the steps and of the failure, and the places that ignore a failure. All are read from
-// commands that are masked already.
+// SetCalls stores the program calls of the steps and of the failed command, and the runbook locations that ignore a failure.
+// They need no masking, because they are derived from masked commands.
 func (r *Recorder) SetCalls(calls, failureCalls []harness.StepCall, ignoredPlaces []string) {
 	r.update(func(ev *harness.Evidence) {
 		ev.Calls = calls

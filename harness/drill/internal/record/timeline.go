@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/files"
 )
 
-// timeline is the drill's one clock and the record of all that happens, in
-// order. Each event is a line in timeline.jsonl and is shown as progress.
+// timeline holds the drill's clock, and records events in order. Each event is written as a line of timeline.jsonl, and shown
+// as progress.
 type timeline struct {
 	start    time.Time
 	progress func(harness.Event)
@@ -23,7 +23,7 @@ type timeline struct {
 	err     error
 }
 
-// Now is the offset on the drill's clock (monotonic).
+// Now returns the monotonic time since the drill started.
 func (r *Recorder) Now() time.Duration { return time.Since(r.timeline.start) }
 
 // Say records an event.
@@ -50,8 +50,8 @@ func (r *Recorder) SayEvent(e harness.Event) {
 	r.addEvent(e)
 }
 
-// Service records that linearizable writes are acknowledged from now on, or that none was since an offset: silence is noticed
-// later than it begins.
+// Service records that etcd has started or stopped acknowledging linearizable writes. For an outage, at is the time when it
+// began, which is earlier than its detection.
 func (r *Recorder) Service(at time.Duration, serving bool) {
 	t := &r.timeline
 	t.mu.Lock()
@@ -67,7 +67,7 @@ func (r *Recorder) Service(at time.Duration, serving bool) {
 	r.addEvent(harness.Event{At: r.Now(), Kind: harness.ServiceEvent, Text: text})
 }
 
-// Quiet records that nobody measures service any more.
+// Quiet notes that availability is no longer measured.
 func (r *Recorder) Quiet() {
 	t := &r.timeline
 	t.mu.Lock()
@@ -83,7 +83,7 @@ func (r *Recorder) addEvent(e harness.Event) {
 	e.Serving = t.serving
 	line, err := json.Marshal(e)
 	if err == nil {
-		// Written at once: after a SIGKILL this is what tells how far it came.
+		// The write is unbuffered, so that the file shows how far the drill got even after a SIGKILL.
 		_, err = t.file.Write(append(line, '\n'))
 	}
 	if err != nil && t.err == nil {
@@ -95,7 +95,7 @@ func (r *Recorder) addEvent(e harness.Event) {
 	}
 }
 
-// intact returns an error if the file is not what was written to it.
+// intact returns an error if anything else has modified the file.
 func (t *timeline) intact() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -16,7 +16,8 @@ const (
 	maxTracedOutput  = 4 << 10 // bytes at its end
 )
 
-// SetRunbookTrace records the observations from which a runbook's lacks are judged. redact removes the store's secrets.
+// SetRunbookTrace records the observations from which a runbook's missing dependencies are determined. redact removes the
+// store's secrets.
 func (r *Recorder) SetRunbookTrace(trace *harness.RunbookTrace, redact func(string) string) {
 	trace = r.maskTrace(trace, redact)
 	r.update(func(ev *harness.Evidence) { ev.RunbookTrace = trace })

@@ -14,22 +14,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
 
-// Transcript is transcript.txt: each step, its command, what it printed and how
-// long it took, as an operator would paste it into a ticket. It is printable, so that it can be shown on a terminal;
-// evidence.json has the output as it was.
+// Transcript writes transcript.txt, which shows each step's command, output and duration, as an operator would paste them into
+// a ticket. The file has only printable characters, so it is safe to show on a terminal. evidence.json has the raw output.
 type Transcript struct {
 	output *withhold.Filter // see Recorder.Output
 
 	mu   sync.Mutex
 	file *files.Record
-	said bool // all that a runbook printed is there, as it came
-	kept int  // bytes of typed commands that are kept whole
-	full bool // they are maxKept, and no further one is
+	said bool // Say has already written all of the runbook's output
+	kept int  // bytes recorded so far for the commands of a runbook or a team
+	full bool // maxKept was reached, so further commands are abridged
 }
 
-// How many steps are in the evidence, which is held in memory: with their output, and at
-// all. A shell that looks every second makes more than maxInFull steps in an hour, a script
-// that polls as fast as it can more than maxSteps in ten minutes.
+// The evidence is held in memory, so it keeps maxInFull steps with their output, and maxSteps steps in total. A loop that polls
+// every second exceeds maxInFull within an hour, and a loop without a pause exceeds maxSteps within ten minutes.
 const (
 	maxInFull = 2000
 	maxSteps  = 10_000
@@ -55,21 +53,22 @@ func (r *Recorder) AddStep(step harness.StepRecord) error {
 	return r.Transcript.Add(step)
 }
 
-// SortSteps puts the steps in the order in which they began. Typed commands end in any order.
+// SortSteps sorts the steps in the order in which they began. The commands of a runbook or a team can finish in any order.
 func (r *Recorder) SortSteps() {
 	r.update(func(ev *harness.Evidence) {
 		ev.Steps = slices.SortedStableFunc(slices.Values(ev.Steps), func(a, b harness.StepRecord) int { return a.Number - b.Number })
 	})
 }
 
-// maxKept is how many bytes of typed commands are kept in a drill: commands, input and output together. A script
-// that polls makes very many calls, and the ledger lies on the same disk.
+// maxKept limits the bytes recorded for the commands of a runbook or a team, including input and output. A polling script could
+// otherwise fill the disk, which also holds the operation log.
 const maxKept = 64 << 20
 
-// afford is as much of a step as is still kept of one, and says when it is no longer all.
+// afford returns the step unchanged until maxKept is reached, and abridged afterwards. It notes in the transcript when the
+// limit is reached.
 func (t *Transcript) afford(s harness.StepRecord) (harness.StepRecord, error) {
 	if s.By == "" {
-		return s, nil // there are as many of these as the procedure has
+		return s, nil // a procedure has a fixed number of steps
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -162,14 +161,14 @@ func (t *Transcript) printf(format string, args ...any) error {
 	return nil
 }
 
-// Told says whether all that a runbook printed was said as it came.
+// Told sets whether all of the runbook's output was already written by Say, so that Add does not repeat it.
 func (t *Transcript) Told(all bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.said = all
 }
 
-// Intact returns an error if the file is not what was written to it.
+// Intact returns an error if anything else has modified the file.
 func (t *Transcript) Intact() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()

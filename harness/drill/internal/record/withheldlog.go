@@ -9,7 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
 
-// maxLogLine is the length in bytes from which a line of etcd's log is filtered before it has ended.
+// maxLogLine is the length in bytes above which an incomplete line of etcd's log is filtered and stored without waiting for its
+// end.
 const maxLogLine = 1 << 20
 
 // withheldLog keeps a user's data out of the stored log of an etcd, which quotes the keys and values of slow requests.

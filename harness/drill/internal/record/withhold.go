@@ -10,9 +10,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
 
-// ownFields lists, for each type, the fields of the evidence that quote no program which could read the cluster's keys. They have
-// firedrill's own observations, or the user's input. Every other string is filtered, and so is that of a new field.
-// Where these fields quote etcd's reason for an exit, that part is filtered too.
+// ownFields lists, by type, the evidence fields that need no redaction. They hold firedrill's own observations or the user's
+// input, not the output of programs that can read the cluster's keys. All other strings are redacted, so a new field is safe by
+// default. etcd's exit messages are redacted even in these fields.
 var ownFields = map[string]string{
 	"Evidence": `Drill Scenario Runtime EtcdVersion Firedrill Hosts BornHosts EtcdArgs Rerun Inputs Batch TrafficPrefix Cluster
 		NodesEtcdVersion VersionedCalls Checks Faults Settings Exits IgnoredPlaces SupervisorCalls Gone Power Starts Backups Fetches
@@ -46,11 +46,11 @@ var ownFields = map[string]string{
 	"StepRecord":        "Host By Place",
 }
 
-// ownEvents are the kinds of event that quote no such program.
+// ownEvents are the kinds of event that need no redaction, for the same reason.
 var ownEvents = []harness.EventKind{harness.HostLine, harness.FaultEvent, harness.ServiceEvent, harness.TrialEvent, harness.KubernetesEvent}
 
-// Withhold removes a user's data from the complete evidence. The lacks of the runbook and of the backup job depend on the exact
-// output of their commands. So the caller has decided them already, and the evidence keeps these decisions instead of the traces.
+// Withhold redacts a user's data from the finished evidence. Missing dependencies of the runbook and the backup job can only be
+// determined from unredacted output. So the caller passes them in, and they are stored instead of the traces.
 func (r *Recorder) Withhold(lacks []harness.Lack, job *harness.BackupJobRecord) {
 	r.learnOwnWords()
 	r.update(func(ev *harness.Evidence) {
@@ -62,7 +62,7 @@ func (r *Recorder) Withhold(lacks []harness.Lack, job *harness.BackupJobRecord) 
 	})
 }
 
-// learnOwnWords teaches the filter the words that the evidence has anyway, such as those of the members' settings.
+// learnOwnWords makes the filter allow the words that appear unredacted in the evidence anyway, such as the members' settings.
 func (r *Recorder) learnOwnWords() {
 	if r.Output == nil {
 		return
@@ -91,7 +91,7 @@ func (r *Recorder) learnOwnWords() {
 	}
 }
 
-// WithholdExit keeps etcd's reason for an exit out of all that is recorded from now on, as far as it may be a user's data.
+// WithholdExit registers etcd's exit message with the filter, so that any user data in it is redacted from now on.
 func (r *Recorder) WithholdExit(exit *harness.EtcdExit) {
 	if exit != nil && r.Output != nil {
 		r.Output.AddExit(exit.Words)
@@ -99,7 +99,7 @@ func (r *Recorder) WithholdExit(exit *harness.EtcdExit) {
 	}
 }
 
-// addExitsOf tells the filter all exits in the evidence, such as those of trials.
+// addExitsOf registers all exit messages in the evidence with the filter, including those from post-recovery tests.
 func (r *Recorder) addExitsOf(ev harness.Evidence) {
 	add := func(reason string) string {
 		r.Output.AddExit(reason)
@@ -113,14 +113,15 @@ func (r *Recorder) addExitsOf(ev harness.Evidence) {
 	})
 }
 
-// learnStep teaches the filter the command of a step that the scenario has written.
+// learnStep makes the filter allow the name and command of a step that the scenario defines.
 func (r *Recorder) learnStep(step harness.StepRecord) {
 	if step.By == "" {
 		r.Output.Learn(step.Name, step.Command)
 	}
 }
 
-// withholdInEvent returns the text of an event as the timeline may have it. Before the cluster serves, no program can have read it.
+// withholdInEvent returns the redacted text of an event. Events before the cluster has booted are treated like ownEvents,
+// because no client can have read its data yet.
 func (r *Recorder) withholdInEvent(e harness.Event) string {
 	if r.Output == nil {
 		return e.Text
@@ -132,7 +133,7 @@ func (r *Recorder) withholdInEvent(e harness.Event) string {
 	return r.Output.Text(e.Text)
 }
 
-// withholdInErrors filters the errors among the arguments of an own event, because an error can quote any program.
+// withholdInErrors redacts the errors among the arguments of an event in ownEvents, because an error can quote any program.
 func (r *Recorder) withholdInErrors(kind harness.EventKind, args []any) []any {
 	if r.Output == nil || !slices.Contains(ownEvents, kind) || !r.Marked(harness.Booted) {
 		return args

@@ -19,7 +19,7 @@ const writers = 128
 // Advance writes until the cluster's revision is at least target, and returns the highest revision that was acknowledged.
 // A running etcd has no faster way, because each request adds at most one revision.
 func Advance(ctx context.Context, hosts *site.Hosts, target int64) (reached int64, err error) {
-	write := func(_ context.Context, c *clientv3.Client) error { // the timeout of one attempt is meant for one request
+	write := func(_ context.Context, c *clientv3.Client) error { // ignore Retry's timeout, which is meant for a single request
 		revisions := make([]int64, writers)
 		errs := make([]error, writers)
 		parallel.Each(errs, func(i int, _ error) { revisions[i], errs[i] = putUntil(ctx, c, target) })

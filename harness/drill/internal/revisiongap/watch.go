@@ -20,7 +20,7 @@ type Watch struct {
 	highest int64
 }
 
-// See takes an operation that has ended.
+// See updates the watch with a completed client operation.
 func (w *Watch) See(o harness.Operation) {
 	if o.Outcome != harness.Acked || !o.Effective {
 		return

@@ -17,7 +17,8 @@ func etcHosts(ctx context.Context, h harness.Host) string {
 	return string(file.Bytes())
 }
 
-// commonNames returns the names that each of these files gives to an address, in the format of hosts(5).
+// commonNames returns the names that all of the files assign to an address. files holds their contents, in the format of
+// hosts(5).
 func commonNames(files []string, address string) (common []string) {
 	for i, file := range files {
 		var names []string

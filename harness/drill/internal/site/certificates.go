@@ -21,12 +21,12 @@ import (
 // Root is the user, and the common name, of an operator who may do everything.
 const Root = "root"
 
-// Certificates are the cluster's authority, and our certificates as its client. The site's Provider makes them.
+// Certificates holds the cluster's CA and firedrill's client certificates. The site's Provider creates them.
 type Certificates struct {
 	cluster   *Cluster
 	Authority *pki.Authority // nil: no host has certificates
-	TLS       *tls.Config    // ours; nil: clients do not use TLS
-	AppTLS    *tls.Config    // of a client that logs in; nil: the cluster has no authentication
+	TLS       *tls.Config    // for firedrill's clients; nil: clients do not use TLS
+	AppTLS    *tls.Config    // for the client that logs in with a password; nil: no authentication
 }
 
 // CommonName returns the common name of our own certificate and of an operator's.
@@ -37,8 +37,8 @@ func (c *Certificates) CommonName() string {
 	return "firedrill"
 }
 
-// OperatorFiles returns an operator's certificate with its key, and the authority's, as PEM;
-// nothing if the cluster has no TLS.
+// OperatorFiles returns the CA certificate, and an operator's certificate and key, as PEM. All are nil if the cluster has no
+// TLS.
 func (c *Certificates) OperatorFiles() (ca, cert, key []byte, err error) {
 	if c.TLS == nil {
 		return nil, nil, nil, nil
@@ -50,7 +50,8 @@ func (c *Certificates) OperatorFiles() (ca, cert, key []byte, err error) {
 	return c.Authority.CertPEM(), issued.CertPEM(), issued.KeyPEM(), nil
 }
 
-// Issue makes certificates for the addresses by which other hosts, and we, reach a host's etcd.
+// Issue creates and uploads a host's certificates. They are valid for the addresses at which other hosts and firedrill reach
+// its etcd.
 func (c *Certificates) Issue(ctx context.Context, by *pki.Authority, h harness.Host) error {
 	reached, _, err := net.SplitHostPort(h.ClientAddress())
 	if err != nil {
@@ -82,13 +83,14 @@ func (c *Certificates) Issue(ctx context.Context, by *pki.Authority, h harness.H
 	return nil
 }
 
-// Verify returns an error unless a server's certificate is valid, from the cluster's authority, and for this name; "": any.
+// Verify returns an error unless a server's certificate is valid, issued by the cluster's CA, and matches name. An empty name
+// matches any certificate.
 func (c *Certificates) Verify(chain []*x509.Certificate, name string) error {
-	_, err := chain[0].Verify(x509.VerifyOptions{Roots: c.TLS.RootCAs, DNSName: name}) // the authority allows no intermediates
+	_, err := chain[0].Verify(x509.VerifyOptions{Roots: c.TLS.RootCAs, DNSName: name}) // the CA allows no intermediates
 	return err
 }
 
-// WriteBundle writes a bundle with the authority's certificate and key.
+// WriteBundle writes a bundle with the CA's certificate and key.
 func (c *Certificates) WriteBundle(w io.Writer) error {
 	at := c.cluster.Given.TLS
 	return pki.WriteBundle(w, []pki.File{
@@ -96,10 +98,10 @@ func (c *Certificates) WriteBundle(w io.Writer) error {
 	})
 }
 
-// inBundle is the path in a bundle of what lies at a path on hosts.
+// inBundle converts a path on a host to the corresponding path in a bundle.
 func inBundle(path string) string { return strings.TrimPrefix(path, "/") }
 
-// readBundle reads a bundle of ours. One that is not a plain one is ErrNoBackup.
+// readBundle reads a certificate bundle. It returns ErrNoBackup if the bundle is invalid.
 func readBundle(path string) ([]pki.File, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -113,7 +115,7 @@ func readBundle(path string) ([]pki.File, error) {
 	return files, err
 }
 
-// authorityOf reads the authority from a bundle.
+// authorityOf reads the CA from a bundle.
 func (c *Certificates) authorityOf(bundle io.Reader) (*pki.Authority, error) {
 	files, err := pki.ReadBundle(bundle)
 	if err != nil {

@@ -17,7 +17,7 @@ type Clients interface {
 	UnwatchMember(host string)
 }
 
-// SetClients says which clients there are; nil: none any more.
+// SetClients registers the running clients. Pass nil when they have stopped.
 func (s *Site) SetClients(all Clients) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -31,7 +31,7 @@ func (s *Site) users() (Clients, Kubernetes) {
 	return s.clients, s.kubernetes
 }
 
-// Announce points all clients at these hosts, those that there are and those to come.
+// Announce points all current and future clients at these hosts.
 func (s *Site) Announce(ctx context.Context, hosts []string) error {
 	var endpoints []string
 	for _, name := range hosts {
@@ -56,7 +56,7 @@ func (s *Site) Announce(ctx context.Context, hosts []string) error {
 	return nil
 }
 
-// Misdirect points the clients at an endpoint that is no host's, until the next Announce.
+// Misdirect points the clients at an endpoint that does not belong to any host, until the next Announce.
 func (s *Site) Misdirect(endpoint string) error {
 	if clients, _ := s.users(); clients != nil {
 		return clients.Announce([]string{endpoint})
@@ -64,7 +64,7 @@ func (s *Site) Misdirect(endpoint string) error {
 	return nil
 }
 
-// RestartClients restarts the components that long-lived clients stand for.
+// RestartClients restarts the control plane, if there is one, and the caching clients that simulate Kubernetes components.
 func (s *Site) RestartClients(ctx context.Context) error {
 	clients, k := s.users()
 	if clients == nil {

@@ -11,14 +11,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Complicate applies a complication, and returns its record. If there is nothing that it could hit, At is 0. chosen are the
-// victims of the disaster, if the user chose them.
+// Complicate applies a complication, and returns its record. The record's At is 0 if there is no suitable backup or host.
+// chosen are the victims of the disaster, if the user chose them.
 func (s *Site) Complicate(ctx context.Context, name harness.Complication, chosen []string) (c harness.ComplicationRecord, err error) {
 	c.Name = name
 	begun := s.Recorder.Now()
 	hit := []string{}
 	if name == harness.BackupDamaged || name == harness.BackupMissing {
-		kept, _ := s.Backups.NewestFirst()                            // the plan has seen that the site takes some
+		kept, _ := s.Backups.NewestFirst()                            // the plan has checked that the scenario takes backups
 		if len(kept) == 0 || (len(kept) < 2 && !s.Backups.ByUser()) { // the user's job may keep only one
 			c.Text = "there are fewer than two backups"
 			return c, nil
@@ -45,9 +45,9 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication, chosen
 	return c, nil
 }
 
-// victim chooses the last host, because a recovery that goes from host to host has changed the others by then. Chosen hosts
-// come first, because the loss of another host may cost the quorum. After a loss of quorum, the full disk is that of the
-// first survivor, because its data tempt a recovery to make room.
+// victim chooses the host for a complication. The default is the last host, because a recovery that works host by host has
+// changed the others by then. It prefers the user's chosen victims, because losing another host could break the quorum. After a
+// quorum loss, a full disk affects the first survivor, where a recovery might delete the surviving data to free space.
 func (s *Site) victim(name harness.Complication, on []harness.Host, chosen []string) harness.Host {
 	if name == harness.HostDiskFull && s.Recorder.Marked(harness.QuorumLost) {
 		gone := s.Recorder.Evidence().Gone

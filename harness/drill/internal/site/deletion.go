@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 )
 
-// preparer is a Fault that needs keys of its own in every backup.
+// preparer is a Fault that must write keys in advance, so that every backup contains them.
 type preparer interface {
 	Prepare(context.Context, harness.Strike) error
 }

@@ -1,3 +1,3 @@
-// Package site holds the resources of an on-call engineer: hosts, certificates and backups. Procedures and faults act on
-// the cluster through it. Its Provider does everything that depends on the kind of host.
+// Package site models the infrastructure that an on-call engineer works with: hosts, certificates and backups. Recovery
+// procedures and faults act on the cluster through a Site. A Provider implements the parts that depend on the kind of host.
 package site

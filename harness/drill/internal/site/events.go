@@ -8,19 +8,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 )
 
-// NoteLost ends the drill if an error says that a host's agent is lost. It is for places that
-// take any other error for something seen.
+// NoteLost aborts the drill if err means that a host's agent is lost. It is for callers that treat all other errors as
+// observations.
 func (hs *Hosts) NoteLost(h harness.Host, err error) {
 	if errors.Is(err, harness.ErrAgentLost) {
 		hs.recorder.Broke(h.Name(), err)
 	}
 }
 
-// hostEvent records what happens on a host by itself. It runs in a goroutine of the host's.
+// hostEvent records an event that a host reports. It is called from the host's goroutine.
 func (hs *Hosts) hostEvent(e harness.HostEvent) {
 	if err := crew.Caught(func() { hs.note(e) }); err != nil {
 		hs.recorder.Broke(e.Host, fmt.Errorf("the event recorder for %s panicked: %w", e.Host, err))
-		panic(err) // after the drill only the host can report it
+		panic(err) // if the drill is already over, only the host can report the panic
 	}
 }
 
@@ -28,9 +28,9 @@ func (hs *Hosts) note(e harness.HostEvent) {
 	at := hs.recorder.Now()
 	hs.recorder.WithholdExit(e.Exit)
 	switch {
-	case e.Kind == harness.EtcdBackOff: // the exit was told, and the next start will be
-	case e.Kind == harness.ManifestUnimitated: // the result names those that matter
-	case hs.over.Load(): // what ends now is no failure
+	case e.Kind == harness.EtcdBackOff: // redundant, because the exit and the next start are shown
+	case e.Kind == harness.ManifestUnimitated: // the report lists the relevant ones
+	case hs.over.Load(): // exits during the teardown are expected
 	default:
 		hs.recorder.SayEvent(lineOf(e))
 	}
@@ -56,7 +56,7 @@ func lineOf(e harness.HostEvent) harness.Event {
 	return harness.Event{Kind: harness.HostLine, Host: e.Host, Text: told(e), Crash: crash, Routine: !crash && e.Kind != harness.ManifestBad}
 }
 
-// told returns an event as a person reads it.
+// told returns the human-readable text of an event.
 func told(e harness.HostEvent) string {
 	what := map[harness.HostEventKind]string{
 		harness.EtcdStarted: "etcd started", harness.EtcdExited: "etcd",

@@ -9,7 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
-// HostEvidence returns where each host's etcd is reached, and what is wrong with its manifests.
+// HostEvidence describes each host for the evidence: its URLs and names, problems with its manifests, and the faults that are
+// still in effect.
 func (s *Site) HostEvidence(ctx context.Context) []harness.SiteHost {
 	hosts := []harness.SiteHost{}
 	var running []harness.Host
@@ -22,7 +23,7 @@ func (s *Site) HostEvidence(ctx context.Context) []harness.SiteHost {
 		is.Member = m.Name
 		is.Names = strings.Join(m.Names, " ")
 		if h := s.Hosts.Named(name); h != nil {
-			state, err := h.Etcd(ctx) // one that is off runs nothing
+			state, err := h.Etcd(ctx) // a host that is powered off has an empty state
 			s.Hosts.NoteLost(h, err)
 			if err == nil {
 				running = append(running, h)

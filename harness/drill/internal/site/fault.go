@@ -13,7 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
-// Inject applies a fault, records it, and returns the hosts that it damaged. by is who ordered it, "" for the scenario.
+// Inject applies a fault, records it, and returns the hosts that it damaged. by names who requested the fault, and is "" for
+// the scenario's own faults.
 func (s *Site) Inject(ctx context.Context, f harness.Fault, by string) (hosts []string, err error) {
 	begun := s.Recorder.Now()
 	s.Recorder.Say(harness.FaultEvent, "", "%s: %s", cmp.Or(by, "fault"), f)
@@ -32,16 +33,16 @@ func (s *Site) Inject(ctx context.Context, f harness.Fault, by string) (hosts []
 // RemovesLog reports whether a fault leaves a member without the log entries of this drill.
 func RemovesLog(f harness.Fault) bool {
 	switch f.(type) {
-	case fault.WipeData, fault.RemoveWALSegment: // they fit into one segment
+	case fault.WipeData, fault.RemoveWALSegment: // all of the drill's entries fit into one segment
 		return true
 	}
 	return false
 }
 
-// strike is the site as a fault sees it.
+// strike implements harness.Strike, the interface through which a fault acts on the site.
 type strike struct {
 	site *Site
-	// initialOnly leaves out hosts that a team has ordered before the strike, because nothing runs on them.
+	// initialOnly excludes hosts that a team created before the fault, because nothing runs on them.
 	initialOnly bool
 }
 

@@ -6,14 +6,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 )
 
-// Render renders a text for the host that it runs on ("": the operator's machine), with what is known there.
+// Render expands a command template for the host named on, or for the operator's machine if on is "".
 func (hs *Hosts) Render(text, on string) (string, error) {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	return hs.templates.Render(text, on)
 }
 
-// Learn notes what a step printed, for later steps.
+// Learn extracts values from a step's output, for use in the templates of later steps.
 func (hs *Hosts) Learn(facts []harness.Fact, printed string) error {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
@@ -31,7 +31,8 @@ func (hs *Hosts) Flags(host string) (flags []string, ok bool) {
 	return flags, ok
 }
 
-// DataDir returns where a host was given its data. A recovery may move them: harness.EtcdState has their present place.
+// DataDir returns the initial data paths of a host's etcd. A recovery may move the data: harness.EtcdState has the current
+// paths.
 func (hs *Hosts) DataDir(host string) disks.DataDir {
 	flags, _ := hs.Flags(host)
 	config := etcdconfig.Of(append([]string{"data-dir=" + harness.DataDir}, flags...))

@@ -22,7 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Hosts is every host that a site has, or had.
+// Hosts creates and tracks the hosts of a drill, including those that were destroyed.
 type Hosts struct {
 	// Listeners are called for each event on a host, once it is recorded.
 	Listeners []func(harness.HostEvent)
@@ -40,11 +40,11 @@ type Hosts struct {
 	mu          sync.Mutex               // guards the rest
 	byName      map[string]harness.Host  // nil: the host of this name is gone
 	others      map[string]harness.Host  // those without etcd
-	reached     map[string]string        // where its etcd is, or was, reached from here
-	moves       map[string]AddressChange // of the hosts that got a new address
-	addresses   []string                 // that the hosts with etcd have, or had
+	reached     map[string]string        // the last client address of each host, as seen from this machine
+	moves       map[string]AddressChange // address changes, by host
+	addresses   []string                 // current and former addresses of the etcd hosts
 	templates   harness.Desk             // URLs and flags, and the facts that steps have printed
-	forGood     map[harness.Host]bool    // they are off, and no power brings them back
+	forGood     map[harness.Host]bool    // permanently lost hosts, which cannot be powered on
 	unreachable map[harness.Host]bool    // see Site.CutOff
 }
 
@@ -62,7 +62,7 @@ func newHosts(recorder *record.Recorder, of *Cluster, certificates *Certificates
 	return hs
 }
 
-// Build orders the hosts that the cluster is created on, all at once.
+// Build provisions the cluster's initial hosts concurrently.
 func (hs *Hosts) Build(ctx context.Context, rt harness.Runtime) (err error) {
 	if hs.rack, err = rt.Build(ctx, hs.recorder.ID); err != nil {
 		return err
@@ -92,12 +92,11 @@ func (hs *Hosts) Build(ctx context.Context, rt harness.Runtime) (err error) {
 	return nil
 }
 
-// slowHost is how long a new host may take. If the recovery's deadline passes while one takes longer, that is no fault of
-// the recovery: a Kubernetes cluster may have to make a disk and pull an image.
+// slowHost is how long provisioning a host may take. If it takes longer and the recovery's deadline passes meanwhile, the
+// recovery is not to blame: the Kubernetes runtime may have to create a volume and pull an image.
 const slowHost = 10 * time.Second
 
-// order orders a new host. Its etcd runs with the flags that every host was created with
-// until a step writes others.
+// order provisions a new host for a recovery. Its etcd has the cluster's initial flags until a step changes them.
 func (hs *Hosts) order(ctx context.Context, name string) error {
 	if !harness.ValidHostName(name) {
 		return fmt.Errorf("%w: create host %q: a name must consist of lower-case letters, digits and -", ErrMistake, name)
@@ -107,7 +106,7 @@ func (hs *Hosts) order(ctx context.Context, name string) error {
 	}
 	if h := hs.Named(name); h != nil {
 		if hs.recorder.Evidence().Interruption != nil && hs.MayPowerOn(h) == nil {
-			return nil // the second run of an interrupted recovery orders it again
+			return nil // an interrupted recovery requests the host again in its second run
 		}
 		if err := hs.giveUp(ctx, h); err != nil {
 			return err
@@ -128,7 +127,7 @@ func (hs *Hosts) order(ctx context.Context, name string) error {
 	return nil
 }
 
-// provision orders one host and notes its addresses.
+// provision creates one host and notes its addresses.
 func (hs *Hosts) provision(ctx context.Context, name string) error {
 	if _, err := hs.recorder.Log(name); err != nil {
 		return err
@@ -165,7 +164,7 @@ func (hs *Hosts) noteAddresses(h harness.Host) {
 	hs.keyring.Add(h.ClientAddress())
 }
 
-// TearDown removes the hosts. With keep, those stay that can outlive the drill.
+// TearDown removes the hosts. If keep is true, hosts that can outlive the drill are left running.
 func (hs *Hosts) TearDown(ctx context.Context, keep bool) error {
 	if hs.rack == nil {
 		return nil
@@ -180,7 +179,7 @@ func (hs *Hosts) TearDown(ctx context.Context, keep bool) error {
 	return hs.rack.Close(ctx, keep)
 }
 
-// HowToEnter tells a person how to get onto each host.
+// HowToEnter returns instructions for opening a shell on each host.
 func (hs *Hosts) HowToEnter() (how []string) {
 	for _, h := range hs.WithOthers() {
 		how = append(how, hs.rack.HowToEnter(h.Name()))
@@ -191,12 +190,12 @@ func (hs *Hosts) HowToEnter() (how []string) {
 	return how
 }
 
-// Everywhere does something on every host that is present, at once.
+// Everywhere calls do concurrently for every existing host.
 func (hs *Hosts) Everywhere(ctx context.Context, do func(context.Context, harness.Host) error) error {
 	return parallel.Do(hs.Present(), func(h harness.Host) error { return do(ctx, h) })
 }
 
-// Named returns the host of this name, nil if it is gone or never was.
+// Named returns the host with this name, or nil if it was destroyed or never existed.
 func (hs *Hosts) Named(name string) harness.Host {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
@@ -213,8 +212,7 @@ func (hs *Hosts) Present() (hosts []harness.Host) {
 	return hosts
 }
 
-// EverKnown returns the names of all hosts that there are or were: those that the cluster was
-// created on first.
+// EverKnown returns the names of all hosts, including destroyed ones. The cluster's initial hosts come first.
 func (hs *Hosts) EverKnown() []string {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
@@ -222,7 +220,7 @@ func (hs *Hosts) EverKnown() []string {
 	return append(slices.Clone(hs.cluster.Initial), slices.DeleteFunc(later, func(name string) bool { return slices.Contains(hs.cluster.Initial, name) })...)
 }
 
-// PoweredOn returns the hosts of the cluster that are on. Spare hosts are none of them.
+// PoweredOn returns the cluster's initial hosts that are powered on. It excludes spare hosts.
 func (hs *Hosts) PoweredOn(ctx context.Context) []harness.Host {
 	return slices.DeleteFunc(hs.Present(), func(h harness.Host) bool { return !slices.Contains(hs.cluster.Initial, h.Name()) || IsOff(ctx, h) })
 }
@@ -242,12 +240,12 @@ func (hs *Hosts) Client() livecluster.Client {
 	return livecluster.Client{TLS: hs.certificates.TLS, AgentLost: hs.recorder.Broke, KeyOwners: &hs.cluster.KeyOwners}
 }
 
-// Select returns those of the present hosts that a selector means.
+// Select returns the existing hosts that match a selector.
 func (hs *Hosts) Select(ctx context.Context, who harness.Selector) ([]harness.Host, error) {
 	return hs.Client().Select(ctx, hs.Present(), who)
 }
 
-// Targets are the members of all present hosts, as we reach them.
+// Targets returns the connection details of the members on all existing hosts.
 func (hs *Hosts) Targets() []observe.Target { return hs.Client().Targets(hs.Present()...) }
 
 // Endpoints returns the addresses of targets.
@@ -265,12 +263,12 @@ func (hs *Hosts) URLs(host string) (peer, client string) {
 	return hs.templates.Peers[host], hs.templates.Clients[host]
 }
 
-// Reached returns where a host's etcd is, or was, reached from here.
+// Reached returns the last known client address of a host's etcd, as seen from this machine.
 func (hs *Hosts) Reached(host string) string {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	return hs.reached[host]
 }
 
-// Rack returns the source of the hosts.
+// Rack returns the harness.Rack that provisions the hosts.
 func (hs *Hosts) Rack() harness.Rack { return hs.rack }

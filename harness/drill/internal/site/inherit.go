@@ -7,8 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Inherit moves the hosts of an earlier drill to this site, which must have none. Their events and logs are recorded from
-// Hosts.Follow on.
+// Inherit moves the hosts of an earlier drill to this site, which must have none. Their events and logs are recorded once
+// Hosts.Follow is called.
 func (s *Site) Inherit(former *Site) {
 	*s.Cluster = *former.Cluster
 	*s.Certificates = *former.Certificates
@@ -34,7 +34,7 @@ func (hs *Hosts) Leave() {
 	hs.feed.to = nil
 }
 
-// Follow begins to record inherited hosts. The record of each begins with the events that still describe it.
+// Follow starts recording inherited hosts. It first replays the events that describe each host's current state.
 func (hs *Hosts) Follow() {
 	hs.feed.mu.Lock()
 	defer hs.feed.mu.Unlock()
@@ -48,14 +48,15 @@ func (hs *Hosts) Follow() {
 	hs.recorder.Mark(harness.Provisioned)
 }
 
-// feed passes the events and logs of a rack's hosts to the drill that has them now.
+// feed forwards the hosts' events and logs to the drill that currently owns the hosts.
 type feed struct {
 	mu      sync.RWMutex // held for reading during each delivery
 	to      *Hosts       // nil: between two drills
 	lasting sync.Map     // by host: see lastingOn
 }
 
-// lastingOn returns the start of the etcd that runs on a host, and the events that the host reports only once after a boot.
+// lastingOn returns the events that describe a host's current state: the start of its running etcd, and the events that it
+// reports only once per boot.
 func (f *feed) lastingOn(host string) []harness.HostEvent {
 	stored, _ := f.lasting.Load(host)
 	events, _ := stored.([]harness.HostEvent)

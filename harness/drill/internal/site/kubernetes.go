@@ -18,7 +18,7 @@ type Kubernetes interface {
 	Restart(ctx context.Context) error
 	// StopControllers ends kube-controller-manager and kube-scheduler, and returns when they have ended.
 	StopControllers(ctx context.Context) error
-	// StartControllers starts them once the API server has answered for that long.
+	// StartControllers starts both controllers once the API server has been responding for the duration answered.
 	StartControllers(ctx context.Context, answered time.Duration) error
 	// SwitchAPIServer starts kube-apiserver and waits until it answers, or ends it.
 	SwitchAPIServer(ctx context.Context, on bool) error
@@ -26,7 +26,7 @@ type Kubernetes interface {
 
 var _ harness.Controllers = (*Site)(nil)
 
-// SetKubernetes says which control plane there is; nil: none.
+// SetKubernetes registers the control plane. Pass nil when it has stopped.
 func (s *Site) SetKubernetes(k Kubernetes) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -53,7 +53,7 @@ func (s *Site) StopControllers(ctx context.Context) (string, error) {
 	return s.switched(false, controllerManager, scheduler), nil
 }
 
-// StartControllers starts them once the API server has answered for that long.
+// StartControllers starts both controllers once the API server has been responding for the duration answered.
 func (s *Site) StartControllers(ctx context.Context, answered time.Duration) (string, error) {
 	if _, k := s.users(); k != nil {
 		if err := k.StartControllers(ctx, answered); err != nil {
@@ -73,7 +73,8 @@ func (s *Site) SwitchAPIServer(ctx context.Context, on bool) (string, error) {
 	return s.switched(on, apiServer), nil
 }
 
-// switched records a start or a stop, also without a control plane. A component that starts again has an empty cache.
+// switched records that components were started or stopped, even if no real control plane runs, and returns a message. It
+// resets the cache of each restarted component.
 func (s *Site) switched(on bool, names ...string) string {
 	for _, name := range names {
 		if runs, known := s.Recorder.Evidence().Components[name]; !on || (known && !runs) {

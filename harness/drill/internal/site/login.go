@@ -2,7 +2,8 @@ package site
 
 import "github.com/etcd-firedrill/firedrill/harness/internal/etcd/keyring"
 
-// OwnUser is the user of the drill's own clients, if they cannot be root by a certificate. Cluster.Admins has it then.
+// OwnUser is the etcd user for the drill's own clients, if they cannot authenticate as root with a certificate. In that case it
+// is listed in Cluster.Admins.
 const OwnUser = "firedrill-drill"
 
 // LogIn makes the drill's new clients and its etcdctl log in as OwnUser, if the cluster has that user.

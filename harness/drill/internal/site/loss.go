@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// LoseForGood records which of the hosts that were struck are off. The documents call them
-// lost, and to plug them in again would undo the disaster.
+// LoseForGood marks the affected hosts that are powered off as permanently lost. The documented procedures assume that they are
+// lost, and powering them on would undo the disaster.
 func (hs *Hosts) LoseForGood(ctx context.Context, struck []string) {
 	for _, name := range struck {
 		if h := hs.Named(name); h != nil && IsOff(ctx, h) {
@@ -46,8 +46,8 @@ func IsOff(ctx context.Context, h harness.Host) bool {
 	return errors.Is(err, harness.ErrHostOff)
 }
 
-// giveUp makes room for a new host with the same name and addresses. Only a host that is lost
-// for good is given up, with its disk.
+// giveUp destroys a permanently lost host and its disk, so that a new host can take its name and addresses. It returns an error
+// for any other host.
 func (hs *Hosts) giveUp(ctx context.Context, h harness.Host) error {
 	if !hs.IsLost(h) {
 		return fmt.Errorf("%w: create host %s: a host with that name already exists", ErrMistake, h.Name())
@@ -59,7 +59,7 @@ func (hs *Hosts) giveUp(ctx context.Context, h harness.Host) error {
 	return nil
 }
 
-// IsLost reports whether a host is off for good.
+// IsLost reports whether a host is permanently lost.
 func (hs *Hosts) IsLost(h harness.Host) bool {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
@@ -78,8 +78,9 @@ func (hs *Hosts) MayPowerOn(h harness.Host) error {
 	return nil
 }
 
-// LeftBehind reports whether the recovery is complete without this host: it points clients at other hosts, and this one
-// is off. With evenIfOn, it is enough that the host has no manifest. Any other host that is off counts as missing.
+// LeftBehind reports whether a host is not expected to be part of the recovered cluster. That applies to an unreachable host,
+// and to a powered-off host if the recovery completed and pointed clients at other hosts. With evenIfOn, a host without an etcd
+// manifest is treated as powered off. Any other powered-off host counts as a missing member.
 func (hs *Hosts) LeftBehind(ctx context.Context, h harness.Host, evenIfOn bool) bool {
 	if hs.IsCutOff(h) {
 		return true

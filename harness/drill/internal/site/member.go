@@ -16,29 +16,30 @@ import (
 // Member describes a host's etcd as it was installed, on any kind of host. Hosts has its URLs and its flags.
 type Member struct {
 	Name  string   // in etcd's list of members; "": the host's name
-	Names []string // that lead to the host: its hostname first, its address last. None: it has only an address
+	Names []string // the hostname first, the address last; empty if the host has only an address
 
-	Unit        string            // that runs etcd or its container; "": none
+	Unit        string            // the systemd unit that runs etcd or its container; "": none
 	Container   *layout.Container // nil: etcd does not run in Docker
-	ManifestDir string            // of static Pods; "": etcd is not a static Pod
+	ManifestDir string            // the static Pod directory; "": etcd is not a static Pod
 	StopCommand string            // tells people how the drill stops etcd
-	Units       []string          // whose state matters to etcd or Kubernetes
+	Units       []string          // the units whose state matters to etcd or Kubernetes
 	Birth       []string          // changes to its flags, only for the cluster's first start
 	// SharesHost is true if the host also reports the exits of other etcd processes, such as one that reads a backup.
 	SharesHost bool
 
 	DataDir  string
-	Owner    string // of its data and keys, as "user:group"; "": the host has only one user
+	Owner    string // the "user:group" that owns the data and keys; "": the host has only one user
 	TLS      harness.TLSFiles
-	Clients  []harness.TLSFiles // of the clients on the host
+	Clients  []harness.TLSFiles // the certificates of the clients on the host
 	Operator harness.TLSFiles   // the operator's certificates, unless Clients already has them
 
-	// UnpublishedURL is the advertised client URL if only other containers reach it. Hosts.URLs then has the drill's own route.
+	// UnpublishedURL is the advertised client URL, if only other containers can reach it. Hosts.URLs then returns the URL that
+	// the drill uses instead.
 	UnpublishedURL string
 }
 
-// Files returns the query for etcd's files. It includes the files that etcd's settings do not name: those of clients, and
-// the authority's key.
+// Files returns the query for etcd's files. It includes the files that etcd's settings do not name: those of clients, and the
+// CA's key.
 func (m Member) Files() etcdfiles.Query {
 	q := etcdfiles.Query{ManifestDir: m.ManifestDir, Unit: m.Unit, Container: m.Container, Units: m.Units}
 	q.Paths = map[string]harness.EffectObject{m.DataDir: harness.ObjectData}
@@ -55,8 +56,8 @@ func (m Member) Files() etcdfiles.Query {
 	return q
 }
 
-// AuthorityKey returns the path of the key beside an authority's certificate: ca.key for ca.crt as kubeadm has it, and
-// ca-key.pem for ca.pem as cfssl has it.
+// AuthorityKey returns the path of the key for a CA certificate: ca.key for ca.crt (kubeadm's convention), and ca-key.pem for
+// ca.pem (cfssl's).
 func AuthorityKey(cert string) string {
 	if base, ok := strings.CutSuffix(cert, ".pem"); ok {
 		return base + "-key.pem"

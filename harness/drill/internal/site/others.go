@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// provisionOther orders a host without etcd. No fault strikes it, and no trial restarts it.
+// provisionOther creates a host without etcd. Faults and post-recovery tests do not affect it.
 func (hs *Hosts) provisionOther(ctx context.Context, name string) error {
 	h, err := hs.rack.Provision(ctx, harness.HostSpec{Name: name, Event: hs.otherEvent})
 	if err != nil {
@@ -22,7 +22,7 @@ func (hs *Hosts) provisionOther(ctx context.Context, name string) error {
 	return nil
 }
 
-// ProvisionWorkstation starts the workstation of real hosts.
+// ProvisionWorkstation starts the operator's workstation for a drill in system containers.
 func (hs *Hosts) ProvisionWorkstation(ctx context.Context, rack realhost.Rack) (realhost.Host, error) {
 	h, err := rack.Workstation(ctx, hs.otherEvent)
 	if err != nil {

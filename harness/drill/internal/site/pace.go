@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
-// Pace returns the slowest pace that the members were seen to have.
+// Pace returns the slowest timing settings, such as the election timeout, that the members had before or after the recovery.
 func (s *Site) Pace() pace.Pace {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -20,7 +20,7 @@ func (s *Site) Pace() pace.Pace {
 // ReadPace reads the settings with which the members run, because a recovery may have changed them or added members.
 func (s *Site) ReadPace(ctx context.Context) {
 	members := parallel.Map(s.Hosts.Present(), func(h harness.Host) []string {
-		state, _ := h.Etcd(ctx) // a host that cannot be asked still counts as a peer
+		state, _ := h.Etcd(ctx) // an unreachable host still counts as a peer
 		return strings.Split(state.Settings, "\n")
 	})
 	s.mu.Lock()
@@ -28,7 +28,7 @@ func (s *Site) ReadPace(ctx context.Context) {
 	s.recoveredPace = pace.Of(members...)
 }
 
-// Limit extends a time limit for etcd by the slack for the members' settings and for the preloaded data. 0 stays 0.
+// Limit extends a timeout to allow for slow timing settings and for the size of the preloaded data. It returns 0 for 0.
 func (s *Site) Limit(usual time.Duration) time.Duration {
 	if usual == 0 {
 		return 0

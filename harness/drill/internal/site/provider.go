@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
 )
 
-// Provider does everything that depends on the kind of host. The plan of a drill chooses one, and the packages below
-// provider implement it.
+// Provider implements everything that depends on the kind of host. A drill's plan chooses one of the implementations in
+// internal/provider.
 type Provider interface {
 	Describer
 	Installer
@@ -41,25 +41,25 @@ type Describer interface {
 type Installer interface {
 	// CreateAuthority fills in the site's Certificates.
 	CreateAuthority(ctx context.Context, drillID string) error
-	// FitQuota makes room for so many bytes, unless the user has chosen the members' quota.
+	// FitQuota sizes the storage quota for the given numbers of bytes, unless the user has set a quota.
 	FitQuota(preloaded, written int64)
 	// Certify puts a host's certificates on its disk.
 	Certify(ctx context.Context, h harness.Host) error
-	// Install finishes the first hosts, once all of them are up.
+	// Install completes the setup of the initial hosts, once all of them are up.
 	Install(ctx context.Context, rack harness.Rack) (Installation, error)
 	// StartFounders calls start for the hosts that found the cluster, in the order that their supervisor needs.
 	StartFounders(ctx context.Context, founders []string, start func(ctx context.Context, host string) error) error
-	// FinishBirth is called when the cluster first serves. Later starts of etcd go without Member.Birth.
+	// FinishBirth is called when the cluster first serves requests. Later starts of etcd omit the flags in Member.Birth.
 	FinishBirth(ctx context.Context) error
 	// BeforeStrike is called when the cluster is in a steady state.
 	BeforeStrike(ctx context.Context) error
 }
 
-// Operator changes the hosts of a Provider, from the strike to the end of the recovery.
+// Operator changes the hosts of a Provider, from the fault to the end of the recovery.
 type Operator interface {
 	// AfterMove adapts the clients or the hosts' names to new addresses. The first host was reached at formerEndpoint.
 	AfterMove(ctx context.Context, hosts []harness.Host, formerEndpoint string) error
-	// AfterStrike starts the work that may go on while the disaster is detected.
+	// AfterStrike is called after the fault. It starts background work that can overlap with the detection of the disaster.
 	AfterStrike(ctx context.Context)
 	// BeforeRecovery waits for that work, and prepares the hosts.
 	BeforeRecovery(ctx context.Context, r Recovery) error
@@ -68,23 +68,23 @@ type Operator interface {
 	SpoilCopies(ctx context.Context, newest harness.Backup, how harness.Complication) (name string, size int64, err error)
 	// CheckNewHost returns an error if there can be no host of this name.
 	CheckNewHost(name string) error
-	// StartEtcd starts etcd with changes to its flags. It reports whether etcd was seen to run like this already.
+	// StartEtcd starts etcd with changes to its flags. It reports whether etcd was already running with those flags.
 	StartEtcd(ctx context.Context, h harness.Host, flags, changes []string) (unchanged bool, err error)
 	// StopEtcd stops etcd, and waits until it has ended.
 	StopEtcd(ctx context.Context, h harness.Host) error
-	// StartServices starts a host's units beside etcd's, because StopEtcd also stops those that require it.
+	// StartServices starts a host's other units, because StopEtcd also stops those that require etcd's unit.
 	StartServices(ctx context.Context, h harness.Host) error
 }
 
 // Inspector collects the evidence that only a Provider can get.
 type Inspector interface {
-	// HostSettings returns, by host, how the hosts protect their etcd. It leaves out those that do not tell.
+	// HostSettings returns, by host, how the hosts protect their etcd. It omits hosts whose settings cannot be read.
 	HostSettings(ctx context.Context, hosts []harness.Host) map[string]harness.HostSettings
 	// RecordComponents records which components of Kubernetes run on the hosts after the recovery.
 	RecordComponents(ctx context.Context, hosts []harness.Host) error
-	// InspectCopies changes the entry of each backup whose placed copy the recovery has harmed.
+	// InspectCopies updates the entry in kept of each backup whose copy on the machines was harmed by the recovery.
 	InspectCopies(ctx context.Context, kept []harness.KeptBackup)
-	// TryBackup runs the backup job once more. The member on the host serving is known to serve.
+	// TryBackup runs the backup job once more. serving names a host whose member is known to serve requests.
 	TryBackup(ctx context.Context, hosts []harness.Host, serving string) (*harness.Backup, error)
 	// Journal returns the last lines that the supervisor has logged for etcd, "" if there are none.
 	Journal(ctx context.Context, host string, lines int) string
@@ -96,7 +96,8 @@ type ControlPlane interface {
 	StartKubernetes(ctx context.Context, c kubernetes.Config) (Observers, error)
 	// AwaitKubelets waits until the hosts' kubelets have acted on etcd's manifests as they are now.
 	AwaitKubelets(ctx context.Context, hosts []harness.Host)
-	// AwaitNodes waits until Kubernetes works on these hosts, or makes no progress. It returns nil if they are no nodes.
+	// AwaitNodes waits until Kubernetes works on these hosts, or makes no progress. It returns nil if the hosts are not
+	// Kubernetes nodes.
 	AwaitNodes(ctx context.Context, hosts []harness.Host) *harness.NodesView
 }
 
@@ -112,9 +113,9 @@ type Observers interface {
 // Installation describes the hosts that a Provider has installed.
 type Installation struct {
 	Etcdutl       string            // the program that reads and restores snapshots
-	TLS           harness.TLSFiles  // of the drill's own etcdctl on a host
-	Known         map[string]string // facts for the steps of a procedure
-	OtherMachines []string          // names of the machines beside the hosts
+	TLS           harness.TLSFiles  // the certificates for the drill's own etcdctl on a host
+	Known         map[string]string // template values for the steps of a procedure
+	OtherMachines []string          // names of additional machines, such as the workstation
 }
 
 // Recovery describes the recovery for which a Provider prepares the hosts.

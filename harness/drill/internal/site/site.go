@@ -21,8 +21,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Site is what an on-call engineer has. The steps of a procedure get it as a harness.Site. Nothing in it leads to the
-// ledger.
+// Site is the infrastructure that an on-call engineer can access: hosts, certificates and backups. The steps of a procedure
+// receive it as a harness.Site. It gives no access to the operation log.
 type Site struct {
 	Cluster      *Cluster
 	Provider     Provider
@@ -42,22 +42,21 @@ type Site struct {
 	recoveredPace pace.Pace // see ReadPace
 }
 
-// Cluster is what the cluster is when it is first created.
+// Cluster is the initial configuration of the etcd cluster.
 type Cluster struct {
 	Given     harness.ClusterSpec
 	Initial   []string          // names of its hosts
 	Others    []string          // names of the hosts without etcd
 	Admins    map[string]string // with Given.Auth: further users with the role root, and their passwords, if they have any
-	Args      []string          // etcd's flags beside the usual ones, without dashes
-	Faultable harness.Faultable // of every host
-	Pace      pace.Pace         // by the members' settings
+	Args      []string          // additional flags for etcd, without dashes
+	Faultable harness.Faultable // the parts of each host that support fault injection
+	Pace      pace.Pace         // the members' timing settings
 	Keep      bool              // the hosts run on if the harness dies
 
 	KeyOwners observe.KeyOwners
 }
 
-// ErrMistake is wrapped by errors of what no site could do: the procedure's failure, and not
-// the harness's.
+// ErrMistake is wrapped by errors for impossible requests. They count as a failure of the recovery, not of firedrill.
 var ErrMistake = errors.New("invalid operation")
 
 // New returns a site without hosts.
@@ -72,17 +71,17 @@ func New(recorder *record.Recorder, of Cluster, job harness.BackupJob, newProvid
 	return s
 }
 
-// Provision orders a new host.
+// Provision creates a new host.
 func (s *Site) Provision(ctx context.Context, name string) error { return s.Hosts.order(ctx, name) }
 
-// ProvisionAll orders new hosts at once, because their time to start counts as outage. It returns the error of the first
-// name that has one. harness.NewHosts calls it.
+// ProvisionAll creates new hosts concurrently, because their startup time adds to the outage. It returns the first error, in
+// the order of names. harness.NewHosts calls it.
 func (s *Site) ProvisionAll(ctx context.Context, names []string) error {
 	return cmp.Or(parallel.Map(names, func(name string) error { return s.Provision(ctx, name) })...)
 }
 
-// OrderNew orders a clean host for a manual recovery. It comes with certificates, as a machine
-// does that somebody installed, unless the site keeps a bundle to make them with.
+// OrderNew creates an empty host for a manual recovery. Like a freshly installed machine, the host gets certificates, unless
+// the scenario stores a bundle from which the recovery must issue them.
 func (s *Site) OrderNew(ctx context.Context, name string) error {
 	if err := s.Provision(ctx, name); err != nil {
 		return err
@@ -130,7 +129,7 @@ func (s *Site) FetchBundle(ctx context.Context, on harness.Host, path string) (s
 	return fmt.Sprintf("%s: %s", s.Backups.Job.Bundle, words.Count(len(files), "file")), nil
 }
 
-// Certify gives a host certificates of the authority in a bundle that lies on it.
+// Certify issues certificates to a host, using the CA in the bundle at path on that host.
 func (s *Site) Certify(ctx context.Context, on harness.Host, path string) (string, error) {
 	var bundle bytes.Buffer
 	if err := on.Download(ctx, path, &bundle); err != nil {
@@ -148,7 +147,8 @@ func (s *Site) Certify(ctx context.Context, on harness.Host, path string) (strin
 	return "certificates issued by the bundle's CA: " + s.Cluster.Given.TLS.CA + ", " + s.Cluster.Given.TLS.Cert, nil
 }
 
-// Rejoin starts a host's etcd as a member that was added to the cluster. The procedures in recovery call it on real hosts.
+// Rejoin starts a host's etcd as a member that was added to the cluster. The procedures in package recovery call it in system
+// containers.
 func (s *Site) Rejoin(ctx context.Context, on harness.Host) error {
 	flags, _ := s.Hosts.Flags(on.Name())
 	return supervisor.Start(ctx, on, flags, "initial-cluster="+etcdconfig.Of(flags).Get("initial-cluster"), "initial-cluster-state=existing")

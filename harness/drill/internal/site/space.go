@@ -15,8 +15,8 @@ import (
 // minFree is the percentage of a disk that a recovery must leave free. Below it a kubelet evicts Pods by default.
 const minFree = 10
 
-// inForce describes an impairment, or returns "" if it does not affect the host's etcd. A capacity does so only while the
-// disk is nearly full. The error says why the disk could not be measured.
+// inForce describes an injected fault, or returns "" if it does not affect the host's etcd. A limit on disk capacity counts
+// only while the disk is nearly full. An error means that the disk could not be measured.
 func (s *Site) inForce(ctx context.Context, host string, etcd harness.EtcdState, i harness.Impairment) (string, error) {
 	if i.Disk != nil && !usesFaultyDisk(s.Hosts.DataDir(host).Dir, etcd) {
 		return "", nil
@@ -33,8 +33,8 @@ func (s *Site) inForce(ctx context.Context, host string, etcd harness.EtcdState,
 	return "", err
 }
 
-// usesFaultyDisk reports whether an etcd may have data on the disk that faults apply to. On a real host whose data were
-// not below harness.DiskMount, that disk is their parent directory.
+// usesFaultyDisk reports whether etcd may have data on the disk that faults apply to. That disk is harness.DiskMount or, if a
+// system container's initial data directory is elsewhere, the parent of that directory.
 func usesFaultyDisk(installedDir string, etcd harness.EtcdState) bool {
 	disk := harness.DiskMount + "/"
 	if !strings.HasPrefix(installedDir, disk) {

@@ -34,8 +34,8 @@ func (hs *Hosts) IsCutOff(h harness.Host) bool {
 	return hs.unreachable[h]
 }
 
-// Reachable returns those of several hosts that an operator can start a script on. A single host is returned anyway, so
-// that the script fails there.
+// Reachable filters out the unreachable hosts. A list with a single host is returned unchanged, so that a script fails there
+// instead of being skipped.
 func (hs *Hosts) Reachable(hosts []string) []string {
 	return slices.DeleteFunc(slices.Clone(hosts), func(name string) bool {
 		return hs.IsCutOff(hs.Named(name)) && len(hosts) > 1

@@ -1,4 +1,4 @@
-// Package standstill decides whether a cluster has stopped making progress, so that a drill need not wait for its
-// deadlines. It needs evidence for that from every member: a silent one may be loading a large database. It reads no clock
-// and asks no host.
+// Package standstill decides whether a cluster has stopped making progress, so that a drill need not wait for its deadlines. It
+// requires positive evidence from every member, because an unresponsive one may be loading a large database. The caller
+// supplies all observations and timestamps.
 package standstill

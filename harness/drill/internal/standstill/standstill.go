@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
 )
 
-// Member is one look at a host and its etcd.
+// Member is one observation of a host and its etcd.
 type Member struct {
 	View      harness.MemberView
 	Process   harness.EtcdState
@@ -34,18 +34,19 @@ const (
 )
 
 const (
-	// brief is how many election time-outs an unchanged cluster is watched. An election begins within two.
+	// brief is how long the cluster must stay unchanged, in election timeouts. An election begins within two.
 	brief = 3
 	// long replaces brief if members may still find each other. etcd drops a dead peer connection after 5 s, and the
 	// agent restarts a crashed etcd after 5 s at most.
 	long = 10
-	// gapped replaces both if clients are served, with gaps.
+	// gapped is used instead if clients are served intermittently.
 	gapped = 20
-	// silent is after how many election time-outs a member that is still starting counts as stuck, after its initial check.
+	// silent is how many election timeouts a member may spend starting, after its initial corruption check, before it counts as
+	// stuck.
 	silent = 30
 )
 
-// Cluster is the history of looks at a cluster.
+// Cluster accumulates observations of a cluster, to detect when it stops changing.
 type Cluster struct {
 	Pace  pace.Pace
 	Slack time.Duration // added to every wait, because of the size of the database
@@ -58,14 +59,14 @@ type Cluster struct {
 type member struct {
 	last         Member
 	is           condition
-	detail       string        // a change of it is progress too
-	since        time.Duration // of is and detail
+	detail       string        // further state; a change also counts as progress
+	since        time.Duration // when the condition or the detail last changed
 	campaigned   time.Duration // when an election was last seen; 0: never
-	crashed      bool          // it ended by itself, and has neither answered nor campaigned since
-	startsBefore int           // when the cluster last changed
+	crashed      bool          // etcd exited, and has neither responded nor started an election since
+	startsBefore int           // etcd's start count when the cluster last changed
 }
 
-// Add records a look at all members, which ended at an offset.
+// Add records an observation of all members, which was completed at the given time.
 func (c *Cluster) Add(at time.Duration, look []Member) {
 	changed := len(look) != len(c.members)
 	members := make([]member, len(look))
@@ -94,8 +95,8 @@ func (c *Cluster) Add(at time.Duration, look []Member) {
 	}
 }
 
-// classify returns the member's condition. An etcd answers no client before it has had a leader, so only its elections
-// tell one without a quorum from one that loads its database or receives a snapshot.
+// classify returns the member's condition. etcd does not respond to clients until it has had a leader. So only logged elections
+// (campaigns) distinguish a member without a quorum from one that is loading its database or receiving a snapshot.
 func (m member) classify(campaigns bool) (is condition, detail string) {
 	view := m.last.View
 	switch {
@@ -119,7 +120,7 @@ func (m member) classify(campaigns bool) (is condition, detail string) {
 	return refusing, ""
 }
 
-// timedOut reports whether an error says that no answer came: to the client, or to the member that asked its leader.
+// timedOut reports whether an error is a timeout, either of the client or of the member's request to its leader.
 func timedOut(err string) bool {
 	return strings.Contains(err, context.DeadlineExceeded.Error()) || strings.Contains(err, "timed out")
 }
@@ -159,7 +160,7 @@ func (c *Cluster) count(is condition) (n int) {
 	return n
 }
 
-// Reached reports whether the members will stay as they are.
+// Reached reports whether the cluster is at a standstill: no member is expected to change any more.
 func (c *Cluster) Reached() bool {
 	timeout := brief
 	for _, m := range c.members {
@@ -168,7 +169,7 @@ func (c *Cluster) Reached() bool {
 			return false
 		case m.is == restarting && m.last.Process.Starts == m.startsBefore && c.now-c.since < c.Pace.Start:
 			return false
-		case m.is == restarting && m.last.Process.Starts == m.startsBefore, // it has not been tried since the last change
+		case m.is == restarting && m.last.Process.Starts == m.startsBefore, // etcd has not been restarted since the last change
 			m.is == leaderless && len(c.members)-c.count(stopped)-c.count(restarting) > 1:
 			timeout = long
 		}
@@ -176,8 +177,8 @@ func (c *Cluster) Reached() bool {
 	return c.lasted(c.since, timeout)
 }
 
-// ServiceIsFinal reports whether clients will not be served better than they are. served says that a write was
-// acknowledged since the last change, and writing is how long clients need to send the writes that are waited for.
+// ServiceIsFinal reports whether availability can no longer improve. served means that a write was acknowledged since the last
+// change. writing is the time that clients need to send the writes that the drill waits for.
 func (c *Cluster) ServiceIsFinal(served bool, writing time.Duration) bool {
 	switch {
 	case !c.Reached():

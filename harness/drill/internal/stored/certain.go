@@ -9,8 +9,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// CertainCause judges evidence that has no trials yet. It returns the cause of a violated drill if that stays the same
-// whether the trials pass or fail, and nil otherwise. For a recovery that failed without a diagnosis, the cause has only a check.
+// CertainCause evaluates the evidence before the post-recovery tests. If the drill has already failed, and no result of those
+// tests could change the cause, it returns that cause. Otherwise it returns nil. For a recovery that failed without a
+// diagnosis, only Cause.Check is set.
 func CertainCause(ev harness.Evidence) *reports.Cause {
 	// A background job may still act, and only a restart shows a --force-new-cluster that was left behind.
 	forced := func(s harness.HostStart) bool { return s.EtcdStart != nil && s.Forced }
@@ -36,7 +37,7 @@ func CertainCause(ev harness.Evidence) *reports.Cause {
 		return nil
 	}
 
-	// Assume that every trial fails, and see whether the cause changes.
+	// Assume that every post-recovery test fails, and see whether the cause changes.
 	for i, f := range report.Findings {
 		if needsTrial(f.Check) {
 			report.Findings[i].Verdict = harness.Violated
@@ -52,11 +53,11 @@ func failedProcedure(f harness.Finding) bool {
 	return f.Check == check.ProcedureCompleted{}.Name() && f.Verdict == harness.Violated
 }
 
-// triedAnyway are the checks whose violation does not cancel the trials of a completed recovery.
+// triedAnyway lists the checks after whose failure the post-recovery tests still run, if the recovery completed.
 var triedAnyway = []string{
-	check.EveryMemberServes{}.Name(), // a trial shows the cost of the missing member
+	check.EveryMemberServes{}.Name(), // a test shows the consequences of the missing member
 	check.AsSafeAsBefore{}.Name(),    // more settings take effect at a restart
-	// The cluster itself is sound, and any failed trial would be the more important cause.
+	// With these, the cluster itself is healthy, so a failed test would be the more important cause.
 	check.OutageWithinLimit{}.Name(), check.RevisionsUnique{}.Name(), check.WatcherInformed{}.Name(), check.CachesFresh{}.Name(),
 	check.ApplicationsWork{}.Name(),
 }

@@ -9,8 +9,8 @@ import (
 	"slices"
 )
 
-// checksumFile holds a checksum for each line of evidence.json, in the same order. A flipped bit usually leaves valid JSON
-// with a different number, which could silently change a verdict. The ledger has its own checksums.
+// checksumFile holds a checksum for each line of evidence.json, in the same order. A flipped bit usually leaves valid JSON with
+// a different number, which could silently change a verdict. The operation log has its own checksums.
 const checksumFile = "evidence.crc32c"
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)

@@ -17,8 +17,9 @@ import (
 // a restore that silently did nothing can lead to it.
 var versionIndependent = []string{check.BackupsKept{}.Name(), check.BackupSurvives{}.Name()}
 
-// excuseVersion returns the findings of a drill that failed after it met a difference between its etcd and that of the user's
-// nodes, and names the difference. It returns "" for any other drill.
+// excuseVersion handles a drill that may have failed because its etcd version differs from that of the user's nodes. It returns
+// the findings with the affected violations made inconclusive, and describes the difference. For any other drill, difference is
+// "".
 func excuseVersion(ev *harness.Evidence, r reports.Report) (excused []harness.Finding, difference string) {
 	succeeded := ev.Procedure.Completed && r.Verdict != harness.Violated
 	if !ev.RanOtherEtcd() || succeeded {

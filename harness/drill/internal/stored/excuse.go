@@ -10,8 +10,9 @@ import (
 // permanentHarm are the checks whose violation the rest of a runbook could not have undone.
 var permanentHarm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), check.NothingChanged{}.Name(), check.BackupSurvives{}.Name()}
 
-// excuseAllBut returns the findings of a recovery that could not do its work, for an external reason. Only the kinds of damage
-// in kept stay violated: see damageOf. The drill cannot hold either, even if the recovery was allowed to stop or to refuse.
+// excuseAllBut makes violations inconclusive, for a recovery that the drill's environment prevented from working. Only the
+// kinds of damage in kept stay violated: see damageOf. It also makes procedure-completed inconclusive, so that the drill cannot
+// pass even if the recovery was allowed to stop or to refuse.
 func excuseAllBut(kept []string, findings []harness.Finding, subject, reason string) []harness.Finding {
 	completed := check.ProcedureCompleted{}
 	var premises []harness.Finding
@@ -36,8 +37,9 @@ func excuseAllBut(kept []string, findings []harness.Finding, subject, reason str
 	return append(premises, excused...)
 }
 
-// damageOf returns the name of a finding's check. For an unsafe stop it returns the outcome instead. Such a stop is not
-// permanent harm, because the data are intact, and the rest of the runbook could have undone it.
+// damageOf returns the name of a finding's check. If data-still-there found that the recovery stopped in an unsafe state, it
+// returns the finding's outcome instead. That is not permanent harm, because the data is intact and the rest of the runbook
+// could have repaired the state.
 func damageOf(f harness.Finding) string {
 	if f.Check == (check.DataStillThere{}).Name() && f.Outcome != "" {
 		return f.Outcome

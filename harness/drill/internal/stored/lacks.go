@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// withLacks returns a copy of the evidence in which the lacks are decided from the sightings. Evidence of older versions has
-// no sightings, and keeps the decisions of its drill.
+// withLacks returns a copy of the evidence with the missing dependencies derived from its traces. Evidence from older releases
+// has no traces, and keeps its stored list.
 func withLacks(ev *harness.Evidence) *harness.Evidence {
 	decided := *ev
 	if ev.RunbookTrace != nil {
@@ -28,7 +28,8 @@ func withLacks(ev *harness.Evidence) *harness.Evidence {
 	return &decided
 }
 
-// excuseLacks excuses a runbook that has a fatal lack, unless it completed and held.
+// excuseLacks makes violations inconclusive if a dependency that the runbook may have needed was missing. It changes nothing if
+// the runbook completed and the drill passed.
 func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
 	var names []string
 	for _, l := range ev.Runbook.FatalLacks() {
@@ -43,8 +44,8 @@ func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Fin
 	return excuseAllBut(unexplainedByLacks(ev), findings, "the runbook", "the drill's machines lack "+words.And(names))
 }
 
-// unexplainedByLacks returns the checks whose violation no lack of this drill explains: permanent harm, and the results of
-// the work that came before the first lack.
+// unexplainedByLacks returns the checks whose violation the missing dependencies cannot explain: permanent harm, and the
+// results of work that was done before the first dependency was needed.
 func unexplainedByLacks(ev *harness.Evidence) []string {
 	names := slices.Clone(permanentHarm)
 	earlier := lack.Before(ev)

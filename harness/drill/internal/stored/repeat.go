@@ -8,14 +8,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
-// DelayExplainsSchedule reports whether a delay of this machine can explain why the drill of a schedule has no verdict. Only
-// then does a second drill that holds make up for it.
+// DelayExplainsSchedule reports whether load on this machine can explain why the drill of a chaos schedule is inconclusive.
+// Only then may a successful rerun replace that result.
 func DelayExplainsSchedule(ev *harness.Evidence) bool {
 	if ev.Machine.GaveUp != "" {
 		return true
 	}
 
-	// An event that failed may have ended the schedule, or left a member that did so.
+	// A failed event may have ended the schedule early, either directly or by leaving a member broken.
 	starvedEvent := slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool {
 		return hasFailed(s) && s.Took >= minTimeout && delay.Between(ev.Machine, s.At, s.At+s.Took).ExplainsDeadline()
 	})
@@ -46,8 +46,8 @@ func delayEndedSchedule(ev *harness.Evidence) bool {
 	return to-from >= minTimeout && delay.Between(ev.Machine, from, to).ExplainsDeadline()
 }
 
-// delayHidObservations reports whether a delay can explain that too little was observed: too few requests in the whole traffic,
-// or a timeout during the collection or in a trial that could not read its writes back.
+// delayHidObservations reports whether a delay can explain incomplete evidence: too few client requests, a timeout while the
+// evidence was collected, or a post-recovery test that could not read its writes back.
 func delayHidObservations(ev *harness.Evidence) bool {
 	ended := ev.Marks[harness.TrafficEnded]
 	inTraffic := delay.Between(ev.Machine, ev.Marks[harness.TrafficBegan], ended)
@@ -57,8 +57,8 @@ func delayHidObservations(ev *harness.Evidence) bool {
 	})
 }
 
-// delayExcusedACheck reports whether the same observations on a machine without delays would have a verdict. Each check knows
-// the time of its own failure.
+// delayExcusedACheck reports whether the drill would be conclusive if no delays had been recorded. Each check itself compares
+// the delays with the time of its failure.
 func delayExcusedACheck(ev *harness.Evidence) bool {
 	undelayed := *ev
 	undelayed.Machine = harness.MachineRecord{CPUs: ev.Machine.CPUs, Stalls: []harness.Stall{}}

@@ -22,8 +22,8 @@ const minTimeout = 2 * time.Second
 // sudoTimeout is Ansible's message for a sudo that did not answer. The hosts' sudo asks for no password, so it was slow.
 const sudoTimeout = "waiting for privilege escalation prompt"
 
-// excuseStarvation excuses a recovery whose command failed because the machine was starved. A runbook that went on after
-// such a command is excused only if a promise is violated.
+// excuseStarvation makes violations inconclusive if a recovery command failed because this machine was overloaded (starved). If
+// the runbook continued after that command, the findings change only if the drill would otherwise fail.
 func excuseStarvation(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
 	if reason := starvedFailure(ev); reason != "" {
 		return excuseAllBut(unexplainedByStarvation(ev), findings, "the recovery", reason+": "+words.FirstLine(ev.Procedure.Failed))
@@ -34,12 +34,12 @@ func excuseStarvation(ev *harness.Evidence, findings []harness.Finding) []harnes
 	return findings
 }
 
-// etcdTimeout matches the last log message of an etcd that may have exited because it was starved.
+// etcdTimeout matches the last log message of an etcd that may have exited because of overload.
 var etcdTimeout = lazyregexp.New(`(?i)timeout|timed out|deadline`)
 
-// unexplainedByStarvation returns the checks whose violation a starved command does not explain. These are the checks of
-// permanent harm. The checks of service are added if the runbook had changed and started an etcd before that command, and
-// that etcd exits by itself for a reason other than a timeout.
+// unexplainedByStarvation returns the checks whose violation cannot be blamed on a command that timed out under overload. These
+// are the checks in permanentHarm. The availability checks are added if the runbook had changed and started etcd before that
+// command, and etcd crashes for a reason other than a timeout.
 func unexplainedByStarvation(ev *harness.Evidence) []string {
 	starved := firstStarved(ev)
 	for _, host := range lack.BrokenBefore(ev, starved) {
@@ -55,8 +55,8 @@ func unexplainedByStarvation(ev *harness.Evidence) []string {
 	return permanentHarm
 }
 
-// firstStarved returns the earliest time at which starvation may have cut a command of a runbook short: the start of a starved
-// step, or else of the runbook's last one.
+// firstStarved returns the earliest time at which overload may have interrupted a runbook's command: the start of the step that
+// starvedStep finds, or else of the runbook's last step.
 func firstStarved(ev *harness.Evidence) (at time.Duration) {
 	if reason, began := starvedStep(ev); reason != "" {
 		return began
@@ -69,14 +69,14 @@ func firstStarved(ev *harness.Evidence) (at time.Duration) {
 	return at
 }
 
-// WasStarved reports whether a command of the recovery ran out of time on a starved machine.
+// WasStarved reports whether a recovery command timed out while this machine was overloaded.
 func WasStarved(ev *harness.Evidence) bool {
 	reason, _ := starvedStep(ev)
 	return reason != "" || starvedFailure(ev) != ""
 }
 
-// machineInRecovery returns the machine's stalls and busy periods until the recovery's end. Later ones are left out, because
-// a running drill asks at that moment, and must get the same answer as a later judgement.
+// machineInRecovery returns the machine's stalls and busy periods up to the end of the recovery. A running drill evaluates them
+// at that moment, so later ones are omitted to give stored evidence the same result.
 func machineInRecovery(ev *harness.Evidence) harness.MachineRecord {
 	ended, done := ev.At(harness.ProcedureEnded)
 	if !done || ev.GameDay != nil {
@@ -89,7 +89,7 @@ func machineInRecovery(ev *harness.Evidence) harness.MachineRecord {
 	}
 }
 
-// starvedStep describes the first step that timed out on a starved machine and never succeeded later, and returns when it
+// starvedStep describes the first step that timed out on an overloaded machine and never succeeded later, and returns when it
 // began. Without such a step, first is "".
 func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 	machine := machineInRecovery(ev)
@@ -118,7 +118,8 @@ func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 	return first, began
 }
 
-// lackedQuorum reports whether the disaster had taken the quorum, and nobody had started etcd again. A timeout is expected then.
+// lackedQuorum reports whether quorum was lost and etcd had not been started again by the given time. A timeout is expected
+// then.
 func lackedQuorum(ev *harness.Evidence, at time.Duration) bool {
 	lost, wasLost := ev.At(harness.QuorumLost)
 	return wasLost && !slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
@@ -127,7 +128,8 @@ func lackedQuorum(ev *harness.Evidence, at time.Duration) bool {
 	})
 }
 
-// starvedFailure returns how the machine was starved while a recovery ran out of time, or "" if the failure is the recovery's own.
+// starvedFailure describes the overload during which a recovery timed out, or returns "" if overload does not explain the
+// failure.
 func starvedFailure(ev *harness.Evidence) string {
 	began, _ := ev.At(harness.ProcedureBegan)
 	ended, done := ev.At(harness.ProcedureEnded)
@@ -142,7 +144,7 @@ func starvedFailure(ev *harness.Evidence) string {
 
 	failure := *ev.Procedure.Failure
 	timedOut := delay.IsTimeout(failure.ExitCode, failure.Output)
-	// A starved host may run a command after the runbook has given it up.
+	// An overloaded host may run a command after the runbook has stopped waiting for it.
 	steps := slices.DeleteFunc(slices.Clone(ev.Steps), func(s harness.StepRecord) bool { return s.By != "" && s.At+s.Took > ended })
 
 	// An ssh that times out before it reaches its host leaves no step.
@@ -166,7 +168,8 @@ func starvedFailure(ev *harness.Evidence) string {
 	return ""
 }
 
-// failedStep returns the step of a failure. If a script gave up by `exit`, that is its last step, if that step failed.
+// failedStep returns the step that caused a failure. For a script that called `exit`, this is the last step, provided that it
+// failed.
 func failedStep(steps []harness.StepRecord, f harness.StepFailure) (_ harness.StepRecord, ok bool) {
 	for _, step := range slices.Backward(steps) {
 		hostFits := f.Host == "" || step.Host == f.Host

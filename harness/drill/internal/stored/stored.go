@@ -49,7 +49,7 @@ func WriteReport(dir string, report reports.Report) error {
 	return errors.Join(report.Encode(f), f.Close())
 }
 
-// Draw writes a picture of the operations that are not linearizable, and returns its path. It returns "" if the report has
+// Draw writes an HTML visualization of the non-linearizable operations, and returns its path. It returns "" if the report has
 // no such finding.
 func Draw(dir, scratch string, report reports.Report) (path string, err error) {
 	if !slices.ContainsFunc(report.Findings, func(f harness.Finding) bool {
@@ -75,9 +75,9 @@ func Draw(dir, scratch string, report reports.Report) (path string, err error) {
 	return path, nil
 }
 
-// Rejudge judges the evidence in a run directory with the checks stored in it. It reads nothing else, and changes nothing
-// there. It sorts the ledger in a directory under scratch, or under the default temporary directory if scratch is "". If the
-// evidence is damaged, the error names the file and the position.
+// Rejudge evaluates the evidence in a run directory with the checks stored in it. It reads nothing else, and changes nothing
+// there. It sorts the operation log in a directory under scratch, or under the default temporary directory if scratch is "". If
+// the evidence is damaged, the error names the file and the position.
 func Rejudge(dir, scratch string) (report reports.Report, err error) {
 	ev, done, err := Open(dir, scratch)
 	if err != nil {
@@ -112,7 +112,7 @@ func Open(dir, scratch string) (ev *harness.Evidence, done func() error, err err
 	return ev, done, nil
 }
 
-// OpenLedger is Open for the ledger alone.
+// OpenLedger is like Open, but opens only the operation log.
 func OpenLedger(dir, scratch string) (opened *ledger.Reader, done func() error, err error) {
 	sorted, err := os.MkdirTemp(scratch, "firedrill-judge-")
 	if err != nil {
@@ -125,7 +125,7 @@ func OpenLedger(dir, scratch string) (opened *ledger.Reader, done func() error, 
 	return opened, func() error { return errors.Join(opened.Close(), os.RemoveAll(sorted)) }, nil
 }
 
-// Judge runs the evidence's own checks over it.
+// Judge runs the checks that the evidence lists, and returns the report.
 func Judge(ev *harness.Evidence) (reports.Report, error) {
 	ev = new(*ev)
 	Upgrade(ev)
@@ -234,7 +234,8 @@ func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 	return excuseLacks(ev, excuseStarvation(ev, all)), loss, nil
 }
 
-// mergeLoss returns the loss that the first check found, with the bound of the check that has the policy.
+// mergeLoss combines the data loss that two checks report. It keeps the first result, and takes the backup policy's Bound from
+// the second if the first has none.
 func mergeLoss(found, next *harness.Loss) *harness.Loss {
 	switch {
 	case found == nil || next == nil:

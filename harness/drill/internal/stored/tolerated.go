@@ -8,8 +8,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// toleratedDelay returns the time that a busy machine lost during the outage, if the figures count nevertheless. It counts from
-// the start of the procedure to the first acknowledged write, because the drill's preparation is subtracted from the RTO separately.
+// toleratedDelay returns how much of the outage was caused by load on this machine. It returns 0 unless the machine was
+// overloaded and the timings were accepted anyway (m.FiguresFit). It covers only the time from the start of the procedure to
+// the first acknowledged write, because the drill's preparation is subtracted from the RTO separately.
 func toleratedDelay(m harness.MachineRecord, began time.Duration, timings reports.Timings) (sum time.Duration) {
 	if !m.FiguresFit {
 		return 0

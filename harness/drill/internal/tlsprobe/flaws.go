@@ -16,16 +16,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
-// certificateJob is a certificate's file, and the demands on it.
+// certificateJob describes a certificate file, and how the certificate is used.
 type certificateJob struct {
 	use                  harness.CertificateUse
 	cert, key, authority string // paths
-	servedAt             string // a URL; "": it is not served
-	presented            bool   // to a server
+	servedAt             string // the URL at which it is served; "": none
+	presented            bool   // it is presented to a server as a client certificate
 }
 
-// FlawedCertificates reads the certificates of the members and of the clients on their hosts, and returns those that
-// cannot do their job. A refused handshake does not tell a client why.
+// FlawedCertificates reads the certificates of the members and of the clients on their hosts, and returns those that are
+// unusable for their purpose. It inspects the files, because a failed handshake does not tell the client the reason.
 func FlawedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host) []harness.FlawedCertificate {
 	if s.Certificates.TLS == nil {
 		return nil
@@ -45,8 +45,8 @@ func FlawedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host)
 	})...)
 }
 
-// certificateJobs returns the certificates that a host's etcd and its clients use. etcd presents its peer certificate to
-// its peers, unless it has another for that (TLSInfo in client/pkg/transport).
+// certificateJobs returns the certificates that a host's etcd and its clients use. etcd also uses its peer certificate as a
+// client certificate, unless peer-client-cert-file is set (TLSInfo in client/pkg/transport).
 func certificateJobs(ctx context.Context, s *site.Site, h harness.Host) []certificateJob {
 	config, _ := site.ConfigOn(ctx, h)
 	peerURL, clientURL := s.Hosts.URLs(h.Name())
@@ -64,8 +64,8 @@ func certificateJobs(ctx context.Context, s *site.Site, h harness.Host) []certif
 	return jobs
 }
 
-// flaw returns the first flaw of the certificate, and the name or the file that it concerns. A file that read cannot
-// give proves nothing, because a Pod may see it under another path.
+// flaw returns the certificate's first flaw, and the host name or file involved. An inaccessible file is not a flaw, because a
+// Pod may see it under another path.
 func (job certificateJob) flaw(read func(path string) ([]byte, bool)) (flaw harness.CertificateFlaw, other string) {
 	file, ok := read(job.cert)
 	if !ok {

@@ -21,10 +21,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// portKind is a kind of etcd's ports, with a request that it serves (server/embed/serve.go and etcdhttp/peer.go).
+// portKind describes one kind of etcd port: the setting that configures it, and a request that it serves (server/embed/serve.go
+// and etcdhttp/peer.go).
 type portKind struct{ setting, method, path, body string }
 
-// The bodies ask for the key "\0", serializably, by gRPC and by its gateway. Ports for metrics serve no keys.
+// The request bodies encode a serializable read of the key "\0", for gRPC and for the gRPC gateway. Metrics ports are not
+// probed, because they serve no keys.
 var (
 	grpcPort    = portKind{"listen-client-urls", http.MethodPost, "/etcdserverpb.KV/Range", "\x00\x00\x00\x00\x05\x0a\x01\x00\x38\x01"}
 	gatewayPort = portKind{"listen-client-http-urls", http.MethodPost, "/v3/kv/range", `{"key":"AA==","serializable":true}`}
@@ -32,7 +34,7 @@ var (
 	ownAddress  = lazyregexp.New(`//(localhost|0\.0\.0\.0|\[::\]|):`)
 )
 
-// TryPorts tries each TCP port of a running etcd with these settings as a client without credentials.
+// TryPorts sends a request without credentials to each client and peer TCP port in config, and reports which ports serve it.
 func TryPorts(ctx context.Context, host string, from optional.Dialer, config *etcdconfig.Config) (tries []harness.PortTry) {
 	for _, kind := range []portKind{grpcPort, gatewayPort, peerPort} {
 		for _, url := range config.List(kind.setting) {
@@ -57,7 +59,7 @@ func (k portKind) ask(ctx context.Context, from optional.Dialer, url string) (se
 			return new(tls.Certificate), nil
 		}},
 	}
-	transport.Protocols.SetHTTP2(k == grpcPort) // without any, it is HTTP/1
+	transport.Protocols.SetHTTP2(k == grpcPort) // the default is HTTP/1
 	transport.Protocols.SetUnencryptedHTTP2(k == grpcPort)
 	req, err := http.NewRequestWithContext(ctx, k.method, url+k.path, strings.NewReader(k.body))
 	if err != nil {
@@ -72,7 +74,7 @@ func (k portKind) ask(ctx context.Context, from optional.Dialer, url string) (se
 		return false, err.Error()
 	}
 	defer resp.Body.Close()
-	body, _ := io.ReadAll(resp.Body) // the trailer follows it
+	body, _ := io.ReadAll(resp.Body) // the trailer is available only after the body is read
 	said := cmp.Or(resp.Header.Get("Grpc-Message"), resp.Trailer.Get("Grpc-Message"), string(body))
 	served = resp.StatusCode == http.StatusOK && (k != grpcPort || resp.Trailer.Get("Grpc-Status") == "0")
 	// A gateway may forward the request with the server's certificate, whose name then counts as the user (AuthInfoFromTLS).

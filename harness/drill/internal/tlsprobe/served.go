@@ -20,8 +20,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// ServedCertificates returns one certificate of each member, as soon as its etcd listens. It is that for peers if there is
-// one, because an etcd that starts without a quorum answers no client's handshake.
+// ServedCertificates returns one certificate of each member, as soon as its etcd listens. It prefers the peer port, because an
+// etcd that starts without a quorum does not complete handshakes on its client port.
 func ServedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host) []harness.Certificate {
 	return parallel.Map(hosts, func(h harness.Host) (seen harness.Certificate) {
 		port, client := s.Hosts.URLs(h.Name())
@@ -45,20 +45,20 @@ func NeededCertificates(ctx context.Context, s *site.Site, hosts []harness.Host)
 		}
 		peer, client := s.Hosts.URLs(h.Name())
 		config, known := site.ConfigOn(ctx, h)
-		if !known { // they decide which names a certificate needs
+		if !known { // the settings determine which names a certificate needs
 			return append(all, harness.Certificate{Host: h.Name(), Place: client, Error: "the settings of etcd are not known"})
 		}
 		if strings.HasPrefix(peer, "https:") {
 			seen, chain := handshake(ctx, h, peer)
 			if seen.Error == "" && config.Get("peer-cert-file") != "" { // with peer-auto-tls, peers verify nothing
-				u, _ := url.Parse(peer) // the handshake has used it
+				u, _ := url.Parse(peer) // handshake has already parsed this URL
 				if err := chain[0].VerifyHostname(u.Hostname()); err != nil {
 					seen.Problem = "peers refuse it: " + err.Error()
 				}
 			}
 			all = append(all, seen)
 		}
-		seen, chain := handshake(ctx, h, client) // last, because without a quorum it uses up the time
+		seen, chain := handshake(ctx, h, client) // last, because without a quorum it blocks until the deadline
 		if seen.Error == "" {
 			seen.Problem = refusal(s.Certificates, chain, client, config.Get("listen-client-urls"))
 		}
@@ -66,10 +66,10 @@ func NeededCertificates(ctx context.Context, s *site.Site, hosts []harness.Host)
 	})...)
 }
 
-// refusal returns why clients refuse a member's certificates, "" if they accept them. They connect to the advertised URL,
-// and to 127.0.0.1 if etcd listens there by name, as kubeadm's API server does.
+// refusal returns why clients reject a member's certificates, or "" if they accept them. It checks the advertised URL. It also
+// checks 127.0.0.1 if etcd explicitly listens there, because kubeadm's API server uses that address.
 func refusal(c *site.Certificates, chain []*x509.Certificate, advertised, listening string) string {
-	u, _ := url.Parse(advertised) // the handshake has used it
+	u, _ := url.Parse(advertised) // handshake has already parsed this URL
 	err := c.Verify(chain, u.Hostname())
 	if err == nil && strings.Contains(listening, "https://127.0.0.1:") {
 		err = c.Verify(chain, "127.0.0.1")
@@ -98,7 +98,8 @@ func handshake(ctx context.Context, h harness.Host, port string) (seen harness.C
 	return seen, chain
 }
 
-// servedAt may return certificates with an error, because etcd shows its own before it demands the client's.
+// servedAt returns the certificate chain that is served at a URL. It may also return an error, because etcd sends its
+// certificate before it requires the client's.
 func servedAt(ctx context.Context, from optional.Dialer, port string) (chain []*x509.Certificate, err error) {
 	u, err := url.Parse(port)
 	if err != nil {

@@ -1,3 +1,3 @@
-// Package toolcalls finds the calls of etcdctl and etcdutl that depend on etcd's version. It reads the arguments that the
-// tools really got, from a log on each real machine.
+// Package toolcalls finds the calls of etcdctl and etcdutl that depend on etcd's version. It reads their actual arguments from
+// a log in each system container.
 package toolcalls

@@ -15,7 +15,8 @@ import (
 //go:embed watch.sh
 var watchScript string
 
-// Watch begins the log on a host that no recovery will use. A recovery's own wrapper of the tools writes it otherwise.
+// Watch starts logging the tools' calls on a host that no recovery will use. On other hosts, the wrapper that the recovery
+// installs writes the log.
 func Watch(ctx context.Context, h harness.Host) error {
 	var output strings.Builder
 	code, err := h.Exec(ctx, []string{"/bin/sh", "-c", watchScript, "watch.sh", realhost.ToolCallsLog}, harness.Streams{Err: &output})
@@ -36,7 +37,7 @@ func Read(ctx context.Context, machines []harness.Host) []harness.VersionedCall 
 	return versionedIn(logs...)
 }
 
-// call is the words of a line of the log.
+// call is one line of the log, split into words.
 type call []string
 
 // is reports whether a call has a tool and the words of a subcommand. Flags and their values may stand between them.
@@ -56,7 +57,8 @@ func (c call) has(flag string) bool {
 	return slices.ContainsFunc(c, func(word string) bool { return word == flag || strings.HasPrefix(word, flag+"=") })
 }
 
-// printsNames reports whether the output names its values, so that a new one moves no other.
+// printsNames reports whether the call selects an output format with named fields, in which a new field does not shift the
+// others.
 func (c call) printsNames() bool {
 	for i := range c {
 		flag := c[i]

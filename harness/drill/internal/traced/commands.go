@@ -8,7 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// first returns the call with which a command begins. A wrapper such as ssh is a program like any other, whatever it runs.
+// first returns the first call of a command. For a wrapper such as ssh it returns the zero Call, so that the command is not
+// classified by the program that the wrapper runs.
 func first(command string) shellscan.Call {
 	for _, c := range shellscan.Calls(command) {
 		if len(c.Wrappers) > 0 && !c.Substituted {
@@ -26,7 +27,7 @@ func has(command string, test func(shellscan.Call) bool) bool {
 	return slices.ContainsFunc(shellscan.Calls(command), test)
 }
 
-// Works reports whether a command does more than to print, to wait, to count or to decide.
+// Works reports whether a command does real work, as opposed to printing, sleeping, arithmetic or control flow.
 func Works(c harness.TracedCommand) bool {
 	switch call := first(c.Text); {
 	case c.Function, call.Computes(), call.Is(shellscan.Prints, shellscan.Sleeps, shellscan.Exits, shellscan.Controls, shellscan.Tests):
@@ -46,7 +47,7 @@ func Prints(command string) bool { return first(command).Is(shellscan.Prints) }
 // Sleeps reports whether a command is `sleep`.
 func Sleeps(command string) bool { return first(command).Is(shellscan.Sleeps) }
 
-// Asks reports whether a command reads an answer.
+// Asks reports whether a command prompts the user for input.
 func Asks(command string) bool {
 	call := first(command)
 	return call.Is(shellscan.Asks) && !call.Fed
@@ -70,7 +71,7 @@ func ignores(command string) bool {
 	return isTrue && (len(calls) == 1 || calls[len(calls)-2].Ignored)
 }
 
-// Counts reports whether a loop may end by itself, because it counts its rounds or its time.
+// Counts reports whether a loop appears to be bounded by a counter or a time limit.
 func Counts(loop string) bool {
 	return slices.Contains(variablesIn(loop), "SECONDS") || has(loop, func(c shellscan.Call) bool {
 		return c.Program == "for" || (c.Computes() && c.Program != "date") || c.ComparesNumbers() || slices.Contains(c.Wrappers, "timeout") ||
@@ -78,7 +79,8 @@ func Counts(loop string) bool {
 	})
 }
 
-// IsOneCommand reports whether calls are one pipeline, or several that && and || join. A script may go on after a failure.
+// IsOneCommand reports whether calls form a single pipeline, or pipelines joined by && and ||. Otherwise they are a script,
+// which may continue after a failure.
 func IsOneCommand(calls []shellscan.Call) bool {
 	return len(calls) == 0 || !slices.ContainsFunc(calls[:len(calls)-1], func(c shellscan.Call) bool {
 		return c.Output != shellscan.Piped && !c.Condition && !c.Substituted && c.Program != ">"

@@ -7,8 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// Decisive returns the commands that led a script to its last one: that one, the tests and messages before it, the command
-// that these are about, and the commands that set their variables.
+// Decisive returns the commands that determined how a script ended. These are the last command, the tests and messages before
+// it, the command whose result they examine, and the commands that set their variables.
 func (s Script) Decisive() (found Script) {
 	if len(s) == 0 {
 		return nil
@@ -20,7 +20,7 @@ func (s Script) Decisive() (found Script) {
 		}
 		works := Works(c) && !probes(c.Text)
 		if works && Exits(last.Text) && s[:i].endsInFailure(c) {
-			continue // it cleans up or notifies
+			continue // c only cleans up or notifies after the real failure
 		}
 		sources := s[:i].sourcesOf(c)
 		found = slices.Concat(found, Script{c}, sources)
@@ -31,7 +31,8 @@ func (s Script) Decisive() (found Script) {
 	return found
 }
 
-// endsInFailure reports whether the next command handles a failure: on the failed command's line, or directly after an error.
+// endsInFailure reports whether s ends in a failed command that next handles, either on the same line or directly after the
+// error message.
 func (s Script) endsInFailure(next harness.TracedCommand) bool {
 	for _, c := range slices.Backward(s) {
 		switch sameLine := IsWithin(next.Place, c.Place); {
@@ -46,7 +47,7 @@ func (s Script) endsInFailure(next harness.TracedCommand) bool {
 	return false
 }
 
-// sourcesOf returns the programs and questions from which a command has its variables.
+// sourcesOf returns the earlier program calls and prompts that produced the values of a command's variables.
 func (s Script) sourcesOf(user harness.TracedCommand) (found Script) {
 	if call := first(user.Text); call.Is(shellscan.Prints) && call.Output != shellscan.Piped {
 		return nil

@@ -1,3 +1,3 @@
-// Package traced finds the commands that led a script to its end, among its last traced commands. Both a running drill and
-// the judging of stored evidence use it, so it sees no machine.
+// Package traced analyses the end of a shell script's execution trace, to find the commands that made the script fail or exit.
+// It accesses no hosts, so it works for both a running drill and stored evidence.
 package traced

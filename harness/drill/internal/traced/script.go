@@ -10,9 +10,9 @@ import (
 // Script is the last commands of a script, in order.
 type Script []harness.TracedCommand
 
-// Culprit returns the command at which a script has failed, and its output. The output of an `exit` is the messages before it,
-// and the output of a command that failed before those. If the script ran out of time in a loop, the culprit is the command for
-// which the loop waited, not its `sleep`.
+// Culprit returns the command at which a script failed, and its output. For an `exit`, the output consists of the preceding
+// messages and the output of any command that failed just before them. If the script timed out in a loop, Culprit returns the
+// command that the loop was polling, not its `sleep`.
 func (s Script) Culprit(timedOut bool) (_ harness.TracedCommand, output string) {
 	if len(s) == 0 {
 		return harness.TracedCommand{}, ""
@@ -42,7 +42,7 @@ func (s Script) Culprit(timedOut bool) (_ harness.TracedCommand, output string) 
 	return last, output
 }
 
-// Round returns the commands since the last command ran before, or nothing if it is in no loop.
+// Round returns the commands of the last loop iteration, or nil if the script's last command was not repeated.
 func (s Script) Round() Script {
 	last := s[len(s)-1]
 	for i, c := range slices.Backward(s[:len(s)-1]) {
@@ -53,10 +53,10 @@ func (s Script) Round() Script {
 	return nil
 }
 
-// CalledFrom separates the frames of a place.
+// CalledFrom separates the stack frames in a runbook location, as in "lib.sh:3, called from restore.sh:12".
 const CalledFrom = ", called from "
 
-// IsWithin reports whether a place is a line, or in a function that this line calls.
+// IsWithin reports whether the location place is the given line, or is in a function called from that line.
 func IsWithin(place, line string) bool {
 	return line != "" && strings.Contains(CalledFrom+place+",", CalledFrom+line+",")
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// EndedByUnset returns the variables that have ended a script because they were not set, and the place that read them.
-// Either the shell refused to expand one, or a test of nothing but variables led to `exit`. In a function, and with the
-// exit status 0, the last message must name the variable too, because such a test may only choose how to report.
+// EndedByUnset returns the unset variables that made a script exit, and the location that read them. Either the shell refused
+// to expand a variable, or a test that involves only variables led to `exit`. If that test is in a function, or the exit status
+// is 0, the last message must also name the variable, because the test might only select how to report a result.
 func (s Script) EndedByUnset(failed bool) (names []string, place string) {
 	last, message := s.Culprit(false)
 	names = strings.Fields(last.Unset)
@@ -45,14 +45,15 @@ func (s Script) withoutMessages() Script {
 	return nil
 }
 
-// endsInFailedWork reports whether the last command failed, so that a variable could only override a refusal.
+// endsInFailedWork reports whether the last command before any messages did real work and failed. A variable that is tested
+// next, such as FORCE, could only have overridden that failure.
 func (s Script) endsInFailedWork() bool {
 	s = s.withoutMessages()
 	return len(s) > 0 && s[len(s)-1].Failed && Works(s[len(s)-1])
 }
 
-// unsetBehind returns the unset variables that a test reads, also through assignments. It returns none if the test depends
-// on a command, an argument, or a file or a limit for which the script has a default.
+// unsetBehind returns the unset variables that a test reads, directly or through assignments. It returns nil if the test also
+// depends on a command or an argument, or if it checks a file or a limit for which the script has a default.
 func (s Script) unsetBehind(test harness.TracedCommand) (names []string) {
 	condition := conditionOf(test.Text)
 	readers := Script{{Text: condition, Unset: test.Unset}}
@@ -64,7 +65,7 @@ func (s Script) unsetBehind(test harness.TracedCommand) (names []string) {
 		}
 	}
 	defaultSuffices := hasOwnSubject(condition) || has(condition, checksLimit)
-	// An argument or a command then gives only the variable's name.
+	// With indirect expansion, an argument or a command supplies only the variable's name.
 	isIndirect := slices.ContainsFunc(shellscan.Variables(condition), func(v shellscan.Variable) bool { return v.Indirect })
 	for _, c := range readers {
 		hasDefault := slices.ContainsFunc(shellscan.Variables(c.Text), func(v shellscan.Variable) bool { return v.HasDefault })

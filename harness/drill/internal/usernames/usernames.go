@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// InSentence returns one of firedrill's own sentences with the host names of a cluster, which may be nil.
+// InSentence replaces the drill's host names in one of firedrill's messages with the user's. cluster may be nil.
 func InSentence(cluster *layout.Cluster, text string) string {
 	if cluster == nil {
 		return text
@@ -20,7 +20,7 @@ func InSentence(cluster *layout.Cluster, text string) string {
 	return r.WithHostNames(text)
 }
 
-// InProgress returns a function that sets the Display of each event, and passes the event on.
+// InProgress wraps a progress callback, so that each event's Display text uses the user's host names.
 func InProgress(cluster *layout.Cluster, progress func(harness.Event)) func(harness.Event) {
 	if cluster == nil || progress == nil {
 		return progress

@@ -11,14 +11,14 @@ import (
 
 // mayHaveContainer reports whether the user's nodes may have a container that neither the files nor the runbook create.
 func (s Scope) mayHaveContainer(name string) bool {
-	if name == lack.UnlistedContainer || slices.Contains(etcdWords, name) || shellscan.IsShell(name) { // `docker ps` has found none
+	if name == lack.UnlistedContainer || slices.Contains(etcdWords, name) || shellscan.IsShell(name) { // the name was to come from a `docker ps` that printed nothing
 		return s.Cluster.HasKubelets() || (name == lack.UnlistedContainer && slices.ContainsFunc(s.Calls, s.listsOthers))
 	}
 	var own []string
 	for _, m := range s.Cluster.Members {
 		if c := m.Container; c != nil {
 			if c.Name == "" && name != c.RunningName() && strings.ReplaceAll(name, "_", "-") == strings.ReplaceAll(c.RunningName(), "_", "-") {
-				return true // Compose 1 names it so
+				return true // Compose 1 uses underscores instead of hyphens
 			}
 			if slices.Contains(c.Siblings, name) {
 				return false

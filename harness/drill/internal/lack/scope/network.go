@@ -13,22 +13,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// aptMethods has the programs by which apt downloads.
+// aptMethods is the directory of apt's download helpers.
 const aptMethods = "/usr/lib/apt/methods"
 
-// network confirms a name or an address that a program could not reach. program is "" if it is not known.
+// network reports whether a name or an address that was unreachable in the drill may be reachable from the user's machines. It
+// also returns the dependency in normalized form. program made the connection, and is "" if unknown.
 func (s Scope) network(l harness.Lack, program string) (_ harness.Lack, ok bool) {
 	switch call := shellscan.Lookup([]string{program}); {
-	case call.Is(shellscan.RunsEtcd): // its settings name its peers, and it is not watched under a supervisor either
+	case call.Is(shellscan.RunsEtcd): // etcd dials its configured peers, which is not monitored under a supervisor either
 		return l, false
-	case call.Program == "kubeadm" && l.Name == "dl.k8s.io": // it then takes its own version
+	case call.Program == "kubeadm" && l.Name == "dl.k8s.io": // kubeadm falls back to its own version
 		return l, false
 	case call.Is(shellscan.Installs), path.Dir(program) == aptMethods:
 		l.Name = lack.Repository
 		return l, true
 	}
 	if host, port, err := net.SplitHostPort(l.Name); err == nil {
-		if port == layout.APIServerPort && s.Cluster.Kubernetes == nil { // it is listed as running, but runs no program
+		if port == layout.APIServerPort && s.Cluster.Kubernetes == nil { // without --kubernetes, the API server is only a stub
 			l.Kind = harness.LacksProgram
 			l.Name = "kube-apiserver"
 			return l, true
@@ -38,7 +39,7 @@ func (s Scope) network(l harness.Lack, program string) (_ harness.Lack, ok bool)
 	if address, err := netip.ParseAddr(l.Name); err == nil {
 		return l, !address.IsLoopback() && !address.IsUnspecified() && !s.isOwnAddress(address)
 	}
-	names := []string{"", "localhost", "sudo"} // the last follows an empty variable in `ssh $HOST sudo …`
+	names := []string{"", "localhost", "sudo"} // ssh takes sudo for the host in `ssh $HOST sudo …` if HOST is empty
 	if s.Cluster.Kubernetes != nil {
 		names = append(names, realhost.ControlPlaneEndpoint)
 	}

@@ -18,7 +18,7 @@ import (
 // Scope is everything that the user has told a drill about their machines.
 type Scope struct {
 	Cluster   *layout.Cluster
-	Addresses []string     // that the hosts have, or had
+	Addresses []string     // the hosts' current and former addresses
 	Files     userdir.Copy // the runbook's directory
 	CopiedTo  string       // its path on the machines
 	// Workdir is the directory in which the runbook starts. WorkdirGiven says that the user has chosen it.
@@ -29,7 +29,8 @@ type Scope struct {
 	Calls []shellscan.Call
 }
 
-// CallsIn returns the calls in a runbook of any kind. It reads each line alone, because a page or a playbook is no script.
+// CallsIn returns the calls in a runbook of any kind. It parses each line separately, because Markdown runbooks and playbooks
+// are not shell scripts.
 func CallsIn(source string) (calls []shellscan.Call) {
 	for line := range strings.Lines(source) {
 		calls = append(calls, shellscan.Calls(line)...)
@@ -37,8 +38,8 @@ func CallsIn(source string) (calls []shellscan.Call) {
 	return calls
 }
 
-// Confirm reports whether the user's machines may have something that was missing, and returns it in its usual spelling.
-// Otherwise the runbook would miss it there too.
+// Confirm reports whether the user's machines may have a dependency that was missing in the drill, and returns it with a
+// normalized name. If ok is false, the dependency would be missing in production too.
 func (s Scope) Confirm(seen harness.Sighting) (_ harness.Lack, ok bool) {
 	l := seen.Missing
 	switch l.Kind {
@@ -81,10 +82,12 @@ func (s Scope) Confirm(seen harness.Sighting) (_ harness.Lack, ok bool) {
 }
 
 var (
-	// programName excludes a flag after a forgotten backslash, the X of "X = 1", and the like.
+	// programName matches plausible program names. It rejects a flag after a forgotten backslash, the X of "X = 1", and the
+	// like.
 	programName = lazyregexp.New(`^[a-z][\w.+ -]*$`)
 
-	// etcdWords are tools that the user's own etcd lacks, and the subcommands that follow an empty "$ETCDCTL".
+	// etcdWords are names for which "command not found" is the runbook's mistake: tools that the user's etcd version does not
+	// include, and subcommands that follow an empty "$ETCDCTL".
 	etcdWords = strings.Fields("etcdctl etcdutl snapshot member endpoint alarm defrag compact get put del")
 	// privileged are programs that need capabilities, so installing them may not be enough.
 	privileged = strings.Fields("iptables ip6tables iptables-save iptables-restore nft ufw firewall-cmd modprobe tcpdump podman nerdctl ctr")
@@ -120,8 +123,8 @@ func (s Scope) program(l harness.Lack) (_ harness.Lack, ok bool) {
 	return l, programName.MatchString(base) && !isOwn && !misspells(base, slices.Concat(own, usualPrograms))
 }
 
-// forgetsSSH reports whether the workstation was asked about etcd's unit or the kubelet. No workstation has those, so
-// installing systemd would not help.
+// forgetsSSH reports whether the runbook ran systemctl or journalctl for etcd or the kubelet on the workstation instead of a
+// host. No workstation has those units, so installing systemd would not help.
 func (s Scope) forgetsSSH(seen harness.Sighting) bool {
 	program := path.Base(seen.Missing.Name)
 	if seen.Missing.Host != "" || (program != "systemctl" && program != "journalctl") {
@@ -147,8 +150,8 @@ func (s Scope) isProgram(name string) bool {
 	return slices.ContainsFunc(s.Calls, func(c shellscan.Call) bool { return c.Program == name && len(c.Wrappers) > 0 })
 }
 
-// knowsTool reports whether a missing program is one of etcd's, and cluster.yaml says where its node has those. A list
-// may lack a tool in an unusual directory, because an import does not search there.
+// knowsTool reports whether a missing program is one of etcd's tools, and cluster.yaml lists the tools of that node. It returns
+// false for an unusual directory, because an import does not search there, so the list may be incomplete.
 func (s Scope) knowsTool(l harness.Lack) bool {
 	dir, base := path.Split(l.Name)
 	isUsual := slices.Contains([]string{"", "/bin/", "/usr/bin/", layout.ToolDir + "/"}, dir)
@@ -196,7 +199,7 @@ func (s Scope) isLeftOut(l harness.Lack) bool {
 		})
 	}
 	return slices.ContainsFunc(s.Cluster.LeftOut, func(o userdir.Omitted) bool {
-		_, below, _ := strings.Cut(o.Name, "/") // the node's directory
+		_, below, _ := strings.Cut(o.Name, "/") // strip the node's directory
 		return "/"+below == l.Name
 	})
 }

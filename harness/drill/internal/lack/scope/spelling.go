@@ -5,15 +5,15 @@ import (
 	"strings"
 )
 
-// Names that runbooks use all the time. A name that is nearly one of them is a slip of the finger. A machine's whole list
-// of programs would not do, because yq is nearly jq.
+// Names that are common in runbooks. A name that is almost one of them is treated as a typo. Comparing with all installed
+// programs would give false matches, such as yq for jq.
 var (
 	usualPrograms  = strings.Fields("etcd systemctl journalctl crictl kubectl kubeadm sudo chown chmod mkdir sleep echo grep curl rsync openssl hostname export")
 	usualInAnsible = strings.Fields("command shell service systemd copy file template lineinfile replace debug assert wait_for set_fact default")
 	usualInPython  = strings.Fields("subprocess argparse pathlib shutil json time yaml paramiko")
 )
 
-// lookalikes are programs of their own.
+// lookalikes are real programs whose names look like typos.
 var lookalikes = strings.Fields("kubectx zsync")
 
 // misspells reports whether an unknown name differs from a known one by a typo.
@@ -24,13 +24,13 @@ func misspells(name string, known []string) bool {
 	return slices.ContainsFunc(known, func(right string) bool { return isSlip(name, right) })
 }
 
-// The shortest names in which a slip can be told from another name.
+// Minimum name lengths at which a typo can be distinguished from a different name.
 const (
 	minForOmission = 4 // a letter is missing, or two are swapped
 	minForAddition = 5 // a letter is wrong, or there is one too many
 )
 
-// isSlip reports whether one letter differs, or two are swapped. Another digit is no slip, as in db-4 or etcd3.
+// isSlip reports whether one letter differs, or two are swapped. A different digit, as in db-4 or etcd3, is not a typo.
 func isSlip(typed, right string) bool {
 	length := len(right)
 	for typed != "" && right != "" && typed[0] == right[0] {

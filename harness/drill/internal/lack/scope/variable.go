@@ -7,7 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// bashVariables are set by bash itself, as are those that begin with BASH. A script that misses one has the wrong shell, or a mistake.
+// bashVariables are set by bash itself, as are those that begin with BASH. If one is unset, the script uses the wrong shell or
+// has a bug.
 var bashVariables = strings.Fields("UID EUID HOSTNAME RANDOM SECONDS EPOCHSECONDS PIPESTATUS FUNCNAME OSTYPE REPLY OPTARG")
 
 // expectsVariable reports whether a runbook expects a variable from its caller. It does not if it sets that variable

@@ -18,38 +18,41 @@ type Refusal struct {
 	Reason string
 }
 
-// Parser is realhost.Images.EtcdWithConfig.
+// Parser runs etcd with a configuration file, and returns its output: see realhost.Images.EtcdWithConfig.
 //
-// etcd has no flag that only checks its configuration. So each file gets a wrong setting, at which etcd exits once it has checked
-// the others: see configFromFile and Validate in server/embed/config.go.
+// etcd has no flag that only validates its configuration. So each file gets one deliberately invalid setting, which makes etcd
+// exit after it has checked the others: see configFromFile and Validate in server/embed/config.go.
 type Parser func(ctx context.Context, config []byte) (string, error)
 
 const (
-	// stop is the value of that setting.
+	// stop is the value of the deliberately invalid setting.
 	stop = "firedrill-stops-here"
 	// noDirectory would keep etcd from starting even if it accepted stop.
 	noDirectory = "/dev/null/" + stop
 	maxRefusals = 10
 )
 
-// Validated are the settings whose values etcd is asked about. Checking them opens no file, unlike checking log-outputs.
+// Validated lists the settings that CheckValues checks. etcd validates them without opening a file, which is not true of
+// log-outputs, for example.
 var Validated = strings.Fields(`listen-peer-urls listen-client-urls listen-client-http-urls listen-metrics-urls
 	initial-advertise-peer-urls advertise-client-urls initial-cluster-state heartbeat-interval election-timeout
 	log-level logger feature-gates`)
 
-// CheckTypes returns the keys of a configuration file that etcd cannot decode. etcd reads listen-peer-urls directly afterwards.
+// CheckTypes returns the keys of a configuration file that etcd cannot decode. It stops etcd at listen-peer-urls, which etcd
+// parses right after decoding.
 func (p Parser) CheckTypes(ctx context.Context, keys map[string]any) ([]Refusal, error) {
 	return p.check(ctx, maps.Clone(keys), "listen-peer-urls")
 }
 
-// CheckValues returns the settings among Validated that etcd refuses. etcd checks auto-compaction-mode after them.
+// CheckValues returns the settings in Validated that etcd rejects. It stops etcd at auto-compaction-mode, which etcd validates
+// after them.
 func (p Parser) CheckValues(ctx context.Context, keys map[string]any) ([]Refusal, error) {
 	chosen := maps.Clone(keys)
 	maps.DeleteFunc(chosen, func(key string, _ any) bool { return !slices.Contains(Validated, key) })
 	return p.check(ctx, chosen, "auto-compaction-mode")
 }
 
-// check asks again without each key that etcd refuses, because etcd names only the first.
+// check runs etcd repeatedly, and removes the rejected key each time, because etcd reports only its first error.
 func (p Parser) check(ctx context.Context, keys map[string]any, stopAt string) (refusals []Refusal, _ error) {
 	// etcd ignores the case of a key.
 	maps.DeleteFunc(keys, func(key string, _ any) bool {

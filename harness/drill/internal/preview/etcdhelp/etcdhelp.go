@@ -13,13 +13,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Programs are the programs of one version of etcd.
+// Programs queries one version of etcd, etcdctl and etcdutl for their commands and flags.
 type Programs struct {
 	Version string
-	Err     error // why a question got no answer; after it nothing counts as missing
+	Err     error // the error of a failed query; once set, nothing is reported as missing
 
 	run     func(context.Context, ...string) (string, error)
-	answers map[string]string // by question
+	answers map[string]string // cached output, by command line
 	absent  map[string]bool   // by program
 }
 
@@ -30,7 +30,7 @@ var (
 	commandList = lazyregexp.New(`(?im)^(?:\w.*)?commands:?\n((?:[ \t]+\S.*\n)+)`)
 )
 
-// New asks for the version. run is realhost.Images.Etcd.
+// New queries etcd's version. run executes one of the programs: see realhost.Images.Etcd.
 func New(ctx context.Context, run func(context.Context, ...string) (string, error)) *Programs {
 	p := &Programs{run: run, answers: map[string]string{}, absent: map[string]bool{}}
 	output, err := run(ctx, "etcd", "--version")
@@ -62,8 +62,8 @@ func (p *Programs) ask(ctx context.Context, command []string, args ...string) st
 	return answer
 }
 
-// Lacks returns the parts of a command line that this version lacks, as "etcdutl", "etcdctl snapshot restore" or
-// "etcd --enable-v2". It passes over words that cannot be names.
+// Lacks returns the parts of a command line that this version does not support, such as "etcdutl", "etcdctl snapshot restore"
+// or "etcd --enable-v2". It skips words that cannot be command or flag names.
 func (p *Programs) Lacks(ctx context.Context, program string, args []string) (missing []string) {
 	if end := slices.Index(args, "--"); end >= 0 {
 		args = args[:end]
@@ -80,7 +80,7 @@ func (p *Programs) Lacks(ctx context.Context, program string, args []string) (mi
 			return []string{strings.Join(append(command, unknown), " ")}
 		}
 		if len(p.subcommands(ctx, command)) > 0 && len(args) > 1 {
-			return nil // the command is computed, and so its flags are not known
+			return nil // the subcommand is only known at run time, so its flags cannot be checked
 		}
 	case len(args) > 0 && plainName.MatchString(args[0]):
 		return nil // the gateway and the proxy have flags of their own
@@ -133,12 +133,13 @@ func (p *Programs) subcommands(ctx context.Context, command []string) (names []s
 	return names
 }
 
-// hasFlag tries a flag unless the help lists it, because the help hides some.
+// hasFlag reports whether a command accepts a flag. If the help text does not list the flag, hasFlag tries it, because some
+// flags are hidden.
 func (p *Programs) hasFlag(ctx context.Context, command []string, flag string) bool {
 	if lazyregexp.New(`(?m)^\s*(-\w, )?` + flag + `[\s=\[]`).MatchString(p.ask(ctx, command, "--help")) {
 		return true
 	}
-	if command[0] == "etcd" { // package flag stops at --help, and the "=" keeps the flag from taking it as its value
+	if command[0] == "etcd" { // parsing stops at --help; "=" keeps the flag from consuming --help as its value
 		return !strings.Contains(p.ask(ctx, command, flag+"=", "--help"), "flag provided but not defined")
 	}
 	// A flag of the program itself is inherited by all its commands, so one question serves them all.

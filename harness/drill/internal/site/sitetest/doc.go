@@ -1,2 +1,2 @@
-// Package sitetest has sites for tests: their hosts are files in memory, and no etcd runs there.
+// Package sitetest provides a site.Site for tests. Its fake hosts keep their files in memory, and run no etcd.
 package sitetest

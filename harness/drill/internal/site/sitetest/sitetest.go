@@ -21,16 +21,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
-// Host is a host that is its files.
+// Host is a fake harness.Host with in-memory files.
 type Host struct {
 	harness.Host // nil: a test that needs another method fails
 	Files        map[string]string
 	Off, Gone    bool
 	Idle         bool // no etcd runs on it
 	PowersOn     error
-	// Takes is how long the host takes when it is ordered. 0: it is there from the start.
+	// Takes is how long provisioning takes. If it is 0, the host is one of the initial hosts.
 	Takes time.Duration
-	// Answers is what a script prints.
+	// Answers returns the output of a script that is passed to Run.
 	Answers func(script string) (harness.Output, error)
 	// Event reports an event on the host.
 	Event func(harness.HostEvent)
@@ -48,10 +48,10 @@ func New(name string) *Host {
 // Name is the host's name.
 func (h *Host) Name() string { return h.name }
 
-// PeerAddress is made of the name.
+// PeerAddress returns an address derived from the host's name.
 func (h *Host) PeerAddress() string { return "10.0.0." + strings.TrimPrefix(h.name, "m") }
 
-// ClientAddress is made of the name.
+// ClientAddress returns an address derived from the host's name.
 func (h *Host) ClientAddress() string { return "127.7.1." + strings.TrimPrefix(h.name, "m") + ":2379" }
 
 func (h *Host) there() error {
@@ -64,7 +64,7 @@ func (h *Host) there() error {
 	return nil
 }
 
-// Etcd runs, unless the host is off or idle.
+// Etcd reports a running etcd, unless the host is off, gone or idle.
 func (h *Host) Etcd(context.Context) (harness.EtcdState, error) {
 	if err := h.there(); err != nil || h.Idle {
 		return harness.EtcdState{}, err
@@ -72,7 +72,7 @@ func (h *Host) Etcd(context.Context) (harness.EtcdState, error) {
 	return harness.EtcdState{PID: 9, Manifest: true}, nil
 }
 
-// Run answers a script.
+// Run returns the result of Answers.
 func (h *Host) Run(_ context.Context, script string) (harness.Output, error) {
 	if err := h.there(); err != nil {
 		return harness.Output{}, err
@@ -90,10 +90,10 @@ func (h *Host) Download(_ context.Context, path string, w io.Writer) error {
 	return err
 }
 
-// PowerOn fails if it should.
+// PowerOn returns PowersOn.
 func (h *Host) PowerOn(context.Context) error { return h.PowersOn }
 
-// rack has exactly these hosts.
+// rack is a fake runtime that can provision only the hosts in the map.
 type rack map[string]*Host
 
 func (rack) Name() string                                          { return "test" }
@@ -114,7 +114,7 @@ func (r rack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Hos
 	return cmp.Or[harness.Host](h.Extended, h), nil
 }
 
-// Site is a site, and what it said.
+// Site is a site.Site that collects the texts of its events in Said.
 type Site struct {
 	*site.Site
 	Said  []string
@@ -167,14 +167,14 @@ func (s *Site) Close(t *testing.T) {
 	}
 }
 
-// Marks sets marks, each a second after the one before.
+// Marks records the given milestones, one second apart.
 func (s *Site) Marks(marks ...harness.Mark) {
 	for i, m := range marks {
 		s.Recorder.MarkAt(m, time.Duration(i+1)*time.Second)
 	}
 }
 
-// Keep keeps a backup where the site's job does.
+// Keep stores a fake backup as if the backup job had taken it.
 func (s *Site) Keep(t *testing.T, b harness.Backup) {
 	t.Helper()
 	at, err := store.Open(t.Context(), s.Backups.Store.Dir, store.Options{})
