@@ -76,7 +76,7 @@ func (d *drill) boot(ctx context.Context) error {
 	if err := d.bootstrap.Boot(ctx); err != nil {
 		return d.explainBoot(ctx, err)
 	}
-	if d.opts.PreloadFrom != "" && d.judges(check.ApplicationsWorked{}) {
+	if d.opts.PreloadFrom != "" && d.runsCheck(check.ApplicationsWorked{}) {
 		return d.bootstrap.TakeStock(ctx) // recount the keys, because the snapshot's summary includes those of the applications
 	}
 	return nil
@@ -91,11 +91,11 @@ func (d *drill) explainBoot(ctx context.Context, err error) error {
 	return err
 }
 
-// whyTooBusy checks whether err is a timeout caused by overload of this machine. If so, it ends the drill and returns the
+// endIfOverloaded checks whether err is a timeout caused by overload of this machine. If so, it ends the drill and returns the
 // explanation; otherwise it returns "". Neither firedrill nor etcd is at fault, so the drill still gets a verdict, with the
 // failed precondition machine-kept-up. A timeout of the user's backup store remains an error, because that store is not on this
 // machine.
-func (d *drill) whyTooBusy(ctx context.Context, err error) (why string) {
+func (d *drill) endIfOverloaded(ctx context.Context, err error) (why string) {
 	elsewhere := d.opts.Store != "" && errors.Is(err, store.ErrUnavailable)
 	if ctx.Err() != nil || elsewhere || !errors.Is(err, context.DeadlineExceeded) {
 		return ""
@@ -131,8 +131,8 @@ func (d *drill) breakOff(ctx context.Context, why outcome) {
 	d.reviseChecks(why)
 }
 
-// recordUnstruck records etcd's version and the hosts for a drill that ends before the fault.
-func (d *drill) recordUnstruck(ctx context.Context) {
+// recordWithoutFault records etcd's version and the hosts for a drill that ends before the fault.
+func (d *drill) recordWithoutFault(ctx context.Context) {
 	version := ""
 	for _, view := range d.site.Hosts.Client().Look(ctx, d.site.Hosts.Present()) {
 		version = cmp.Or(version, view.Version)

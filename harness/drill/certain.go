@@ -11,9 +11,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
 )
 
-// needlessTrials returns why a runbook's drill can skip the post-recovery tests, or "" if it cannot. To decide, it closes the
+// whySkipTrials returns why a runbook's drill can skip the post-recovery tests, or "" if it cannot. To decide, it closes the
 // operation log and evaluates the evidence so far. It ignores read errors, which the final evaluation reports.
-func (d *drill) needlessTrials() (why string, err error) {
+func (d *drill) whySkipTrials() (why string, err error) {
 	if d.plan.kind != byRunbook || len(trialsOf(d.scenario)) == 0 {
 		return "", nil
 	}
@@ -40,11 +40,11 @@ func (d *drill) needlessTrials() (why string, err error) {
 	return why, done()
 }
 
-// needlessNodes returns why waiting for the Kubernetes nodes cannot change the verdict or its cause, or "" if it can.
-func (d *drill) needlessNodes(ctx context.Context) string {
+// whySkipNodes returns why waiting for the Kubernetes nodes cannot change the verdict or its cause, or "" if it can.
+func (d *drill) whySkipNodes(ctx context.Context) string {
 	ev := d.recorder.Evidence()
 	switch {
-	case !slices.ContainsFunc(check.OfNodes(), d.judges) || !d.noJobs(ctx):
+	case !slices.ContainsFunc(check.OfNodes(), d.runsCheck) || !d.noJobs(ctx):
 		return ""
 	case ev.Procedure.Failed != "" && hasCheck(d.scenario.Promises, check.ProcedureCompleted{}):
 		return "the recovery did not complete"

@@ -44,8 +44,8 @@ const (
 	handshakeTimeout = 5 * time.Second
 )
 
-// seeExpiredCertificates records the certificates that the members serve after the fault, if a check needs them.
-func (d *drill) seeExpiredCertificates(ctx context.Context) {
+// recordExpiredCertificates records the certificates that the members serve after the fault, if a check needs them.
+func (d *drill) recordExpiredCertificates(ctx context.Context) {
 	if aboutCertificates(d.scenario) {
 		ctx, cancel := context.WithTimeout(ctx, d.site.Limit(listenTimeout))
 		defer cancel()
@@ -56,7 +56,7 @@ func (d *drill) seeExpiredCertificates(ctx context.Context) {
 // collectCertificates records the flawed certificates of the recovered cluster, and all of them if a check needs that.
 func (d *drill) collectCertificates(ctx context.Context, hosts []harness.Host) {
 	d.recorder.SetFlawedCertificates(tlsprobe.FlawedCertificates(ctx, d.site, hosts))
-	if d.judges(check.CertificatesValid{}) {
+	if d.runsCheck(check.CertificatesValid{}) {
 		ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 		defer cancel()
 		d.recorder.SetCertificatesAfter(tlsprobe.NeededCertificates(ctx, d.site, hosts))

@@ -87,7 +87,7 @@ func (d *drill) collect(ctx context.Context) error {
 	living := d.living(ctx)
 	d.recorder.SetStorageAfter(d.inspectStorage(ctx)) // first, because querying the members may be slow
 	views := d.finalViews(ctx, living)
-	ports := d.tryMembers(ctx, living, views)
+	ports := d.probeMembers(ctx, living, views)
 	d.collectCertificates(ctx, living)
 	d.recorder.SetRecovered(livecluster.Names(living), views, d.site.HostEvidence(ctx))
 	if err := d.site.Provider.RecordComponents(ctx, living); err != nil {
@@ -103,7 +103,7 @@ func (d *drill) collect(ctx context.Context) error {
 		var backup *harness.Backup
 		var jobErr error
 		tryJob := sync.OnceFunc(func() {
-			if d.judges(check.BackupJobWorks{}) {
+			if d.runsCheck(check.BackupJobWorks{}) {
 				backup, jobErr = d.site.Provider.TryBackup(ctx, living, source.Host)
 			}
 		})
@@ -154,15 +154,15 @@ func (d *drill) finishTraffic(ctx context.Context) (harness.WatcherRecord, error
 
 // inspectStorage inspects the hosts' disks and the backups, if a check needs them.
 func (d *drill) inspectStorage(ctx context.Context) (found record.Storage) {
-	if d.judges(check.NothingChanged{}) || d.judges(check.WALKept{}) {
+	if d.runsCheck(check.NothingChanged{}) || d.runsCheck(check.WALKept{}) {
 		found.Disks = d.site.Disks.List(ctx)
 	}
-	if d.judges(check.DataStillThere{}) {
+	if d.runsCheck(check.DataStillThere{}) {
 		found.Copies = d.site.Disks.Copies(ctx)
 	} else if d.plan.mayLack && !d.recorder.Marked(harness.ProcedureBegan) {
 		found.Copies = d.site.Disks.MemberData(ctx) // checksAfter may add DataStillThere later: see machinesLacked
 	}
-	if d.judges(check.BackupsKept{}) || d.judges(check.DataStillThere{}) {
+	if d.runsCheck(check.BackupsKept{}) || d.runsCheck(check.DataStillThere{}) {
 		found.Backups = d.site.Backups.Evidence(ctx)
 		if d.recorder.Marked(harness.ProcedureBegan) {
 			d.site.Provider.InspectCopies(ctx, found.Backups)

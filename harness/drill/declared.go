@@ -63,7 +63,7 @@ func (a *declaredApplication) confirm(ctx context.Context) error {
 // change runs the user's before-strike command, and then checks the application. This also lets the application see the
 // revisions that openRevisionGap wrote. A sweep skips this step, because its duration would count against the backup policy.
 func (a *declaredApplication) change(ctx context.Context) error {
-	if a.drill.judges(check.LossWithinPolicy{}) {
+	if a.drill.runsCheck(check.LossWithinPolicy{}) {
 		return nil
 	}
 	if a.declared.BeforeStrike == "" {

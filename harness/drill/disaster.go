@@ -47,11 +47,11 @@ func (d *drill) steady(ctx context.Context) error {
 		return err
 	}
 	if jobErr != nil {
-		d.recordUnstruck(ctx)
+		d.recordWithoutFault(ctx)
 		return jobErr
 	}
 
-	d.ports = d.tryMembers(ctx, d.site.Hosts.Present(), members)
+	d.ports = d.probeMembers(ctx, d.site.Hosts.Present(), members)
 	leases, err := d.readLeases(ctx, d.site.Hosts.Targets()[0])
 	d.recorder.SetSteadyState(members[len(members)-1].Version, members, leases)
 	if err != nil {
@@ -190,7 +190,7 @@ func (d *drill) inject(ctx context.Context) error {
 	}
 
 	d.recorder.Mark(harness.TookEffect)
-	d.seeExpiredCertificates(ctx)
+	d.recordExpiredCertificates(ctx)
 	d.site.Hosts.ForgetGone(ctx)
 	d.site.Provider.AfterStrike(ctx)
 	return nil
@@ -255,7 +255,7 @@ func (d *drill) detect(ctx context.Context) error {
 		d.recorder.SayRoutine(harness.DrillEvent, "", "detected: quorum is lost%s", describeMemberList(d.recorder.Evidence().Listed))
 		// No write is acknowledged any more, so this read shows the revisions that the survivors keep until they are stopped.
 		d.readSurvivors(ctx)
-	} else if d.judges(check.DataStillThere{}) && len(d.recorder.Evidence().Survivors) == 0 {
+	} else if d.runsCheck(check.DataStillThere{}) && len(d.recorder.Evidence().Survivors) == 0 {
 		d.readSurvivors(ctx) // on a busy machine the timeout comes before the first answer
 	}
 	if !wantsQuorumLoss {
@@ -419,8 +419,8 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	return err
 }
 
-// judges reports whether the scenario has this check.
-func (d *drill) judges(c harness.Check) bool {
+// runsCheck reports whether the scenario has this check.
+func (d *drill) runsCheck(c harness.Check) bool {
 	return hasCheck(slices.Concat(d.scenario.Premises, d.scenario.Promises, d.scenario.Hazards), c)
 }
 

@@ -28,7 +28,7 @@ func (d *drill) interimEvidence(ctx context.Context, unused []string) harness.Ev
 	ev.Hosts = livecluster.Names(hosts)
 	ev.After = client.Look(ctx, hosts)
 	ev.Site = d.site.HostEvidence(ctx)
-	if d.judges(check.CertificatesValid{}) {
+	if d.runsCheck(check.CertificatesValid{}) {
 		limited, cancel := context.WithTimeout(ctx, handshakeTimeout)
 		defer cancel()
 		ev.CertificatesAfter = tlsprobe.NeededCertificates(limited, d.site, hosts)

@@ -19,7 +19,7 @@ import (
 // drill early, or is "".
 func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	machine := d.machine.Finish(d.recorder.Dir)
-	machine.FiguresFit = figuresFit(machine, d.recorder.Evidence().Marks)
+	machine.FiguresFit = timingsAreValid(machine, d.recorder.Evidence().Marks)
 	machine.GaveUp = gaveUp
 	d.machine = nil
 
@@ -99,9 +99,9 @@ func OpenEvidence(dir string) (ev *harness.Evidence, done func() error, err erro
 // Judge runs the checks that the evidence lists, and returns the report.
 func Judge(ev *harness.Evidence) (reports.Report, error) { return stored.Judge(ev) }
 
-// figuresFit reports whether the measured timings are valid although this machine was overloaded at some point. They are valid
+// timingsAreValid reports whether the measured timings are valid although this machine was overloaded at some point. They are valid
 // if timers and disk were not delayed between the fault and the return of stable service, or if the delays were negligible.
-func figuresFit(m harness.MachineRecord, marks map[harness.Mark]time.Duration) bool {
+func timingsAreValid(m harness.MachineRecord, marks map[harness.Mark]time.Duration) bool {
 	struck, began := marks[harness.Struck]
 	settled, ended := marks[harness.Settled]
 	if m.Unfit == "" || !began || !ended {

@@ -89,7 +89,7 @@ func (k *kubernetesApplication) awaitRecord(ctx context.Context) *harness.Kubern
 		return k.observers.Record(ctx)
 	}
 
-	why := k.drill.needlessNodes(ctx)
+	why := k.drill.whySkipNodes(ctx)
 	if why == "" {
 		k.settle(ctx)
 		return k.observers.Record(ctx)

@@ -60,8 +60,8 @@ func TestStallsOutsideTheOutageLeaveFiguresFit(t *testing.T) {
 		if c.alter != nil {
 			c.alter(ev)
 		}
-		if got := figuresFit(ev.Machine, ev.Marks); got != c.fit {
-			t.Errorf("it stalled %s: got figuresFit=%v, want %v", name, got, c.fit)
+		if got := timingsAreValid(ev.Machine, ev.Marks); got != c.fit {
+			t.Errorf("it stalled %s: got timingsAreValid=%v, want %v", name, got, c.fit)
 		}
 	}
 }

@@ -30,7 +30,7 @@ type allServing struct {
 // the last member is back, which may be long before a runbook or a team finishes.
 func (d *drill) watchAllServing(ctx context.Context) (end func()) {
 	return inBackground(ctx, func(ctx context.Context) {
-		wait.Repeat(ctx, servingEvery, func(ctx context.Context) { d.allServe(ctx) })
+		wait.Repeat(ctx, servingEvery, func(ctx context.Context) { d.pollAllServing(ctx) })
 	})
 }
 
@@ -45,9 +45,9 @@ func inBackground(ctx context.Context, do func(context.Context)) (end func()) {
 	}
 }
 
-// allServe polls once, updates d.allServing, and reports whether every member serves requests. A restart of any member begins a
+// pollAllServing polls once, updates d.allServing, and reports whether every member serves requests. A restart of any member begins a
 // new period, because its earlier flags might have destroyed the cluster at the next start.
-func (d *drill) allServe(ctx context.Context) bool {
+func (d *drill) pollAllServing(ctx context.Context) bool {
 	asked := d.recorder.Now()
 	running := d.site.Hosts.Running(ctx)
 	members := observe.Whole(ctx, slices.DeleteFunc(d.site.Hosts.Targets(), func(t observe.Target) bool { return !slices.Contains(running, t.Host) }))
@@ -95,7 +95,7 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 	}
 
 	since := d.recorder.Now()
-	if d.allServe(ctx) && slices.EqualFunc(d.allServing.members, targets, func(host string, t observe.Target) bool { return host == t.Host }) {
+	if d.pollAllServing(ctx) && slices.EqualFunc(d.allServing.members, targets, func(host string, t observe.Target) bool { return host == t.Host }) {
 		since = d.allServing.since
 	}
 	d.recorder.MarkAt(harness.Redundant, since)

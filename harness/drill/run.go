@@ -131,13 +131,13 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		}
 		d.breakOff(ctx, backupJobFailed)
 	case errors.Is(err, errApplicationDown) && ctx.Err() == nil:
-		d.recordUnstruck(ctx)
+		d.recordWithoutFault(ctx)
 		d.breakOff(ctx, applicationFailed)
 	case err != nil && d.refusedNodesFlag(ctx):
 		d.breakOff(ctx, neverBooted)
 		return d.judge("") // there is no data to save, and no cluster to keep
 	case err != nil:
-		gaveUp = d.whyTooBusy(ctx, err)
+		gaveUp = d.endIfOverloaded(ctx, err)
 		if gaveUp == "" {
 			return reports.Report{}, err
 		}

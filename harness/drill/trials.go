@@ -32,7 +32,7 @@ func (d *drill) runTrials(ctx context.Context) error {
 		return nil // save time: the recovery has already failed, and many such drills run in a row
 	}
 
-	needless, err := d.needlessTrials()
+	needless, err := d.whySkipTrials()
 	if err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func (d *drill) runTrials(ctx context.Context) error {
 			t = kill
 		}
 
-		tried := harness.TrialRecord{Spec: spec, Reason: cmp.Or(brokenFor(spec, d.scenario.Promises, &ev), needless)}
+		tried := harness.TrialRecord{Spec: spec, Reason: cmp.Or(whyTooBroken(spec, d.scenario.Promises, &ev), needless)}
 		if tried.Reason == "" {
 			tried.Reason = d.awaitUnchanged(ctx)
 		}
@@ -93,10 +93,10 @@ func (d *drill) recovered() livecluster.Recovered {
 	}
 }
 
-// brokenFor returns why the cluster is too broken for a post-recovery test, or "" if the test should run. A test is skipped
+// whyTooBroken returns why the cluster is too broken for a post-recovery test, or "" if the test should run. A test is skipped
 // only if the required check every-member-serves has failed, so skipping cannot change the verdict. kill-one-member still runs
 // if any member serves requests, because it shows the consequences of the missing member.
-func brokenFor(spec harness.TrialSpec, promises []harness.Check, ev *harness.Evidence) string {
+func whyTooBroken(spec harness.TrialSpec, promises []harness.Check, ev *harness.Evidence) string {
 	promise := check.EveryMemberServes{}
 	if !hasCheck(promises, promise) || promise.Judge(ev).Verdict != harness.Violated {
 		return ""

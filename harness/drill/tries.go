@@ -12,9 +12,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
-// tryMembers tests whether the ports of the responding members serve clients without credentials, if a check needs that. It
+// probeMembers tests whether the ports of the responding members serve clients without credentials, if a check needs that. It
 // also fills in the storage quota in views from the member's settings, because etcd 3.5 does not report it.
-func (d *drill) tryMembers(ctx context.Context, hosts []harness.Host, views []harness.MemberView) (ports []harness.PortTry) {
+func (d *drill) probeMembers(ctx context.Context, hosts []harness.Host, views []harness.MemberView) (ports []harness.PortTry) {
 	for i, h := range hosts {
 		config, known := site.ConfigOn(ctx, h)
 		if !known || views[i].Error != "" {
@@ -22,7 +22,7 @@ func (d *drill) tryMembers(ctx context.Context, hosts []harness.Host, views []ha
 		}
 		quota, _ := strconv.ParseInt(config.Get("quota-backend-bytes"), 0, 64)
 		views[i].Quota = cmp.Or(views[i].Quota, quota, harness.QuotaDefault)
-		if from, ok := h.(optional.Dialer); ok && d.judges(check.CredentialsRequired{}) {
+		if from, ok := h.(optional.Dialer); ok && d.runsCheck(check.CredentialsRequired{}) {
 			ports = append(ports, tlsprobe.TryPorts(ctx, h.Name(), from, config)...)
 		}
 	}

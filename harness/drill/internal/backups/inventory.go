@@ -71,7 +71,7 @@ func (b *Backups) Copied(desk string) {
 	b.inventory.desk = desk
 }
 
-func (b *Backups) atDesk() string {
+func (b *Backups) operatorDir() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.inventory.desk
@@ -131,7 +131,7 @@ func each[T any](kept []harness.Backup, do func(harness.Backup) T) (all []T) {
 }
 
 func (b *Backups) stateOf(ctx context.Context, one harness.Backup) state {
-	desk := b.atDesk()
+	desk := b.operatorDir()
 	is, err := b.stat(ctx, desk, one.Name)
 	switch {
 	case isGone(err):
@@ -147,7 +147,7 @@ func (b *Backups) stateOf(ctx context.Context, one harness.Backup) state {
 	case desk == "" && is.SHA256 != one.SHA256:
 		return state{Changed: "it was overwritten, and has a different SHA-256"}
 	}
-	other, err := b.isOther(ctx, desk, one.Name, is.Modified)
+	other, err := b.contentDiffers(ctx, desk, one.Name, is.Modified)
 	switch {
 	case isGone(err):
 		return state{gone: true}
@@ -159,15 +159,15 @@ func (b *Backups) stateOf(ctx context.Context, one harness.Backup) state {
 	return state{}
 }
 
-// isOther reports whether a backup with the given modification time differs from the original. It reads the backup only if that
+// contentDiffers reports whether a backup with the given modification time differs from the original. It reads the backup only if that
 // time has changed since the content was last known.
-func (b *Backups) isOther(ctx context.Context, desk, name string, written time.Time) (bool, error) {
+func (b *Backups) contentDiffers(ctx context.Context, desk, name string, written time.Time) (bool, error) {
 	at := copyOf{desk != "", name}
 	b.mu.Lock()
 	known, ok := b.inventory.content[at]
 	b.mu.Unlock()
 	if !ok {
-		if was, began := b.asItBegan(name); began && was.Desk == at.desk && !was.Written.IsZero() {
+		if was, began := b.stateBeforeRecovery(name); began && was.Desk == at.desk && !was.Written.IsZero() {
 			known = writtenAs{at: was.Written}
 			ok = true
 		}
@@ -186,8 +186,8 @@ func (b *Backups) isOther(ctx context.Context, desk, name string, written time.T
 	return known.other, nil
 }
 
-// justKept caches the modification time of a backup that was just stored. An error from the store is harmless, and is ignored.
-func (b *Backups) justKept(ctx context.Context, name string) {
+// noteModTime caches the modification time of a backup that was just stored. An error from the store is harmless, and is ignored.
+func (b *Backups) noteModTime(ctx context.Context, name string) {
 	if is, err := b.Store.objects.Look(ctx, b.Store.prefix+name); err == nil {
 		b.know(copyOf{name: name}, writtenAs{at: is.Modified})
 	}
@@ -215,13 +215,13 @@ func (b *Backups) Evidence(ctx context.Context) []harness.KeptBackup {
 func (b *Backups) evidence(ctx context.Context, name string) harness.KeptBackup {
 	look, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
-	desk := b.atDesk()
+	desk := b.operatorDir()
 	is := harness.KeptBackup{Backup: name, Desk: desk != ""}
 	found, err := b.stat(look, desk, name)
 	is.Bytes = found.Bytes
 	is.SHA256 = found.SHA256
 	is.Written = found.Modified
-	switch was, ok := b.asItBegan(name); {
+	switch was, ok := b.stateBeforeRecovery(name); {
 	case !ok || err != nil:
 	case is.HarmedSince(was) == "" && !is.Written.Equal(was.Written):
 		is.Damage, err = b.damage(ctx, desk, name)
@@ -239,7 +239,7 @@ func (b *Backups) evidence(ctx context.Context, name string) harness.KeptBackup 
 // Harmed describes how a backup that the recovery requests was damaged or removed since the recovery began, and records that in
 // the evidence. It returns "" if it finds no harm.
 func (b *Backups) Harmed(ctx context.Context, name string) string {
-	was, ok := b.asItBegan(name)
+	was, ok := b.stateBeforeRecovery(name)
 	if !ok {
 		return ""
 	}
@@ -255,8 +255,8 @@ func isGone(err error) bool {
 	return errors.Is(err, store.ErrNotFound) || errors.Is(err, fs.ErrNotExist)
 }
 
-// asItBegan returns the state that a backup had when the recovery began.
-func (b *Backups) asItBegan(name string) (was harness.KeptBackup, ok bool) {
+// stateBeforeRecovery returns the state that a backup had when the recovery began.
+func (b *Backups) stateBeforeRecovery(name string) (was harness.KeptBackup, ok bool) {
 	ev := b.recorder.Evidence()
 	return ev.KeptAsBegan(name)
 }

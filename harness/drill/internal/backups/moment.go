@@ -42,7 +42,7 @@ func (b *Backups) AwaitAnother(ctx context.Context) error {
 		return err
 	}
 	b.hold()
-	return b.awaitLooked(ctx)
+	return b.awaitInspected(ctx)
 }
 
 // awaitKept waits until want runs of the job have stored a backup. It ignores runs that started before since.
@@ -65,7 +65,7 @@ func (b *Backups) awaitKept(ctx context.Context, want int, since time.Duration) 
 // since a given time.
 func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(since time.Duration) time.Duration) error {
 	if b.Job.Dies > 0 {
-		return b.awaitLongDead(ctx, late)
+		return b.awaitStaleBackup(ctx, late)
 	}
 	age := b.Job.Age
 	if age == 0 {
@@ -78,11 +78,11 @@ func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(sin
 	if err != nil {
 		return err
 	}
-	return b.awaitLooked(ctx)
+	return b.awaitInspected(ctx)
 }
 
-// awaitLooked waits until the drill knows the content of the newest backup.
-func (b *Backups) awaitLooked(ctx context.Context) error {
+// awaitInspected waits until the drill knows the content of the newest backup.
+func (b *Backups) awaitInspected(ctx context.Context) error {
 	return wait.Until(ctx, wait.Often, "the drill has inspected the newest backup", func(context.Context) (bool, string) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
@@ -91,10 +91,10 @@ func (b *Backups) awaitLooked(ctx context.Context) error {
 	})
 }
 
-// awaitLongDead waits until the job has stopped, and its newest backup is older than the backup policy could explain even on a
+// awaitStaleBackup waits until the job has stopped, and its newest backup is older than the backup policy could explain even on a
 // busy machine. That age is the sum of harness.DeadFor intervals, twice the duration of the slowest backup, and this machine's
 // stalls.
-func (b *Backups) awaitLongDead(ctx context.Context, late func(since time.Duration) time.Duration) error {
+func (b *Backups) awaitStaleBackup(ctx context.Context, late func(since time.Duration) time.Duration) error {
 	select {
 	case <-ctx.Done():
 		return fmt.Errorf("wait for the backup job to stop after %d backups: %w", b.Job.Dies, ctx.Err())

@@ -122,7 +122,7 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 	partial := filepath.Join(b.Store.scratch, one.Name)
 	defer func() { _ = os.Remove(partial) }() // Close removes what is left
 	var err error
-	if one.Bytes, err = copyOff(ctx, h, partial); err != nil {
+	if one.Bytes, err = downloadSnapshot(ctx, h, partial); err != nil {
 		one.Problem = err.Error()
 		return fmt.Errorf("store backup %s: %w", one.Name, err)
 	}
@@ -149,8 +149,8 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 		return err
 	}
 	// The backup counts as stored from now on. The fault is delayed until the drill has inspected it.
-	b.looks(true)
-	defer b.looks(false)
+	b.setInspecting(true)
+	defer b.setInspecting(false)
 	kept := b.recorder.Now()
 	one.Upload = kept - verified
 	one.Took = kept - one.Begun
@@ -160,7 +160,7 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 	return b.look(ctx, h, one)
 }
 
-func (b *Backups) looks(now bool) {
+func (b *Backups) setInspecting(now bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.pace.looking = now
@@ -170,7 +170,7 @@ func (b *Backups) looks(now bool) {
 // count towards the backup's duration. If they cannot be read, for example because the host is lost, the backup is removed from
 // the store: a restore from it could not be checked.
 func (b *Backups) look(ctx context.Context, h harness.Host, one *harness.Backup) error {
-	b.justKept(ctx, one.Name)
+	b.noteModTime(ctx, one.Name)
 	begun := b.recorder.Now()
 	known, err := b.status(ctx, h, one)
 	one.Status = b.recorder.Now() - begun
@@ -208,8 +208,8 @@ func (b *Backups) status(ctx context.Context, h harness.Host, one *harness.Backu
 	return true, nil
 }
 
-// copyOff copies the snapshot from its host and returns its size. The file is temporary, so it is not synced; the store syncs its copy.
-func copyOff(ctx context.Context, h harness.Host, path string) (size int64, err error) {
+// downloadSnapshot copies the snapshot from its host and returns its size. The file is temporary, so it is not synced; the store syncs its copy.
+func downloadSnapshot(ctx context.Context, h harness.Host, path string) (size int64, err error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return 0, err

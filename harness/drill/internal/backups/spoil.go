@@ -20,8 +20,8 @@ func (b *Backups) Truncate(ctx context.Context, one harness.Backup, size int64) 
 	if err := os.Truncate(path, size); err != nil {
 		return err
 	}
-	if _, err = b.Store.put(ctx, one.Name, path); err == nil && b.atDesk() != "" {
-		err = os.Truncate(filepath.Join(b.atDesk(), one.Name), size)
+	if _, err = b.Store.put(ctx, one.Name, path); err == nil && b.operatorDir() != "" {
+		err = os.Truncate(filepath.Join(b.operatorDir(), one.Name), size)
 	}
 	return err
 }
@@ -29,7 +29,7 @@ func (b *Backups) Truncate(ctx context.Context, one harness.Backup, size int64) 
 // Remove removes a backup from the store, and the operator's copy of it.
 func (b *Backups) Remove(ctx context.Context, one harness.Backup) error {
 	err := b.withdraw(ctx, one.Name)
-	if desk := b.atDesk(); desk != "" {
+	if desk := b.operatorDir(); desk != "" {
 		err = errors.Join(err, os.Remove(filepath.Join(desk, one.Name)))
 	}
 	b.mu.Lock()

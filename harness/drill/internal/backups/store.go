@@ -141,7 +141,7 @@ func (s *Store) fetch(ctx context.Context, name, sum, host string) (path string,
 	case errors.Is(err, store.ErrDamaged), errors.Is(err, store.ErrNotFound), errors.Is(err, store.ErrUnchecked):
 		return "", func() {}, fmt.Errorf("%w: %w", ErrUnfit, err)
 	case errors.Is(err, store.ErrUnavailable) && ctx.Err() != nil:
-		return "", func() {}, s.silent(ctx, name, err)
+		return "", func() {}, s.explainTimeout(ctx, name, err)
 	case err != nil:
 		return "", func() {}, err
 	case sum != "" && got.SHA256 != sum:
@@ -158,9 +158,9 @@ var ErrSilent = errors.New("the backup store does not respond")
 // silentTimeout is how long explainTimeout waits for the store to respond.
 const silentTimeout = 5 * time.Second
 
-// silent queries the store again after a download timed out, and wraps err in ErrSilent if there is still no response. A
+// explainTimeout queries the store again after a download timed out, and wraps err in ErrSilent if there is still no response. A
 // recovery must cope with a slow store, but is not to blame for one that is down.
-func (s *Store) silent(ctx context.Context, name string, err error) error {
+func (s *Store) explainTimeout(ctx context.Context, name string, err error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), silentTimeout)
 	defer cancel()
 	if _, again := s.objects.Look(ctx, s.prefix+name); !errors.Is(again, store.ErrUnavailable) {

@@ -157,7 +157,7 @@ func (s *story) begin(t *testing.T, kept string) {
 			t.Fatal(err)
 		}
 		one.Bytes = info.Size()
-		s.justKept(t.Context(), one.Name)
+		s.noteModTime(t.Context(), one.Name)
 		s.Add(one)
 	}
 }

@@ -27,7 +27,7 @@ func (b *Backups) ByUser() bool { return b.userLimit > 0 }
 func (b *Backups) Keep(ctx context.Context, one *harness.Backup, content io.ReaderAt) (err error) {
 	if one.SHA256, err = b.Store.putFrom(ctx, one.Name, one.Bytes, content); err == nil {
 		one.Verified = true
-		b.justKept(ctx, one.Name)
+		b.noteModTime(ctx, one.Name)
 	}
 	return err
 }

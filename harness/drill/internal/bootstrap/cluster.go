@@ -75,7 +75,7 @@ func (c *Cluster) awaitMembers(ctx context.Context, condition string) error {
 		views := observe.Members(ctx, c.Site.Hosts.Targets())
 		for _, v := range views {
 			if v.Error != "" || !v.Serves {
-				return false, fmt.Sprintf("%s: %s %s", v.Host, v.Error, v.ServeError), c.Site.Hosts.Everywhere(ctx, c.givenUp)
+				return false, fmt.Sprintf("%s: %s %s", v.Host, v.Error, v.ServeError), c.Site.Hosts.Everywhere(ctx, c.checkNotExited)
 			}
 		}
 		return true, "", nil
@@ -85,7 +85,7 @@ func (c *Cluster) awaitMembers(ctx context.Context, condition string) error {
 // ErrNoStart is wrapped by the error of Boot if an etcd has ended, and its supervisor does not start it again.
 var ErrNoStart = errors.New("etcd does not start")
 
-func (c *Cluster) givenUp(ctx context.Context, h harness.Host) error {
+func (c *Cluster) checkNotExited(ctx context.Context, h harness.Host) error {
 	if state, err := h.Etcd(ctx); err == nil && !state.Manifest && state.PID == 0 && state.LastExit != nil {
 		c.Site.Recorder.WithholdExit(state.LastExit) // the host's exit event may not have arrived yet
 		return fmt.Errorf("%w on %s: it %s", ErrNoStart, h.Name(), state.LastExit)

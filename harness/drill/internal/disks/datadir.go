@@ -57,7 +57,7 @@ func (s *Searcher) lookAt(ctx context.Context, h harness.Host) (is harness.HostD
 	if out.ExitCode != 0 || out.Dropped > 0 {
 		return is, fmt.Errorf("inspect the disk of %s: exit status %d: %s", h.Name(), out.ExitCode, strings.TrimSpace(out.Stderr))
 	}
-	if is.Manifest, is.Files, err = at.listed(out.Stdout, manifest); err != nil {
+	if is.Manifest, is.Files, err = at.parseListing(out.Stdout, manifest); err != nil {
 		return is, fmt.Errorf("inspect the disk of %s: %w", h.Name(), err)
 	}
 	heads, err := ReadHeads(ctx, h, at.DB, is.OldestLog())
@@ -79,8 +79,8 @@ if test -e "$d"; then find "$d" -exec ls -di {} ';'; fi
 done`, words.Quote(manifest), at.Dir, at.WAL)
 }
 
-// listed parses the script's output. It skips the temporary files that a running etcd creates and renames.
-func (at DataDir) listed(printed, manifestPath string) (manifest string, files []harness.DiskFile, err error) {
+// parseListing parses the script's output. It skips the temporary files that a running etcd creates and renames.
+func (at DataDir) parseListing(printed, manifestPath string) (manifest string, files []harness.DiskFile, err error) {
 	files = []harness.DiskFile{}
 	for line := range strings.Lines(printed) {
 		line = strings.TrimSuffix(line, "\n")

@@ -91,7 +91,7 @@ func TestALogApartFromTheDataIsListed(t *testing.T) {
 	if script := at.script(harness.ManifestPath); !strings.Contains(script, "'/data' '/fast/wal'") {
 		t.Error(script)
 	}
-	_, files, err := at.listed("1 /data\n2 /data/member\n3 /fast/wal\n4 /fast/wal/0.wal\n5 /fast/wal/1.tmp\n", harness.ManifestPath)
+	_, files, err := at.parseListing("1 /data\n2 /data/member\n3 /fast/wal\n4 /fast/wal/0.wal\n5 /fast/wal/1.tmp\n", harness.ManifestPath)
 	if err != nil || fmt.Sprint(files) != "[{/data 1} {/data/member 2} {/fast/wal 3} {/fast/wal/0.wal 4}]" {
 		t.Errorf("%v, %v", files, err)
 	}

@@ -15,13 +15,13 @@ type message struct {
 	name    string // a template for Regexp.Expand
 }
 
-// says returns a message whose pattern captures the dependency's name in its first group.
-func says(kind harness.LackKind, marker, pattern string) message {
+// capturing returns a message whose pattern captures the dependency's name in its first group.
+func capturing(kind harness.LackKind, marker, pattern string) message {
 	return message{kind, marker, lazyregexp.New(pattern), "$1"}
 }
 
-// means returns a message that always indicates the same dependency.
-func means(kind harness.LackKind, marker, name string) message {
+// fixed returns a message that always indicates the same dependency.
+func fixed(kind harness.LackKind, marker, name string) message {
 	return message{kind, marker, lazyregexp.New(""), name}
 }
 
@@ -42,76 +42,77 @@ const (
 
 // messages lists the errors of Debian 12's programs and of ansible-core 2.14. The first match is used.
 var messages = []message{
-	says(harness.LacksProgram, "not found", `: ([^\s:]+): command not found`),         // bash, sudo
-	says(harness.LacksProgram, "not found", `\d: (?:exec: |eval: )?(\S+): not found`), // dash
-	says(harness.LacksProgram, noFile, `\b(?:env|xargs|nice|failed to run command|failed to execute):? [‘']?([^\s’':]+)[’']?: No such file`),
-	says(harness.LacksProgram, noFile, `(?:line \d+|bash): (/\S*bin/[^\s/]+): No such file`),
-	says(harness.LacksProgram, noFile, `\[Errno 2\] No such file or directory: b'([^']+)'`), // Ansible's command
-	says(harness.LacksProgram, "required executable", `required executable \\?"?([\w.+-]+)`),
-	says(harness.LacksProgram, "the interpreter", `^the interpreter (\S+) is not installed`),
-	means(harness.LacksProgram, "the drill's crictl is an imitation", "crictl with this command or flag"),
+	capturing(harness.LacksProgram, "not found", `: ([^\s:]+): command not found`),         // bash, sudo
+	capturing(harness.LacksProgram, "not found", `\d: (?:exec: |eval: )?(\S+): not found`), // dash
+	capturing(harness.LacksProgram, noFile, `\b(?:env|xargs|nice|failed to run command|failed to execute):? [‘']?([^\s’':]+)[’']?: No such file`),
+	capturing(harness.LacksProgram, noFile, `(?:line \d+|bash): (/\S*bin/[^\s/]+): No such file`),
+	capturing(harness.LacksProgram, noFile, `\[Errno 2\] No such file or directory: b'([^']+)'`), // Ansible's command
+	capturing(harness.LacksProgram, "required executable", `required executable \\?"?([\w.+-]+)`),
+	capturing(harness.LacksProgram, "the interpreter", `^the interpreter (\S+) is not installed`),
+	fixed(harness.LacksProgram, "the drill's crictl is an imitation", "crictl with this command or flag"),
 
-	says(harness.LacksPythonModule, "No module named", `No module named '?([\w.]+)`),
-	says(harness.LacksPythonModule, "required Python library", `required Python library \((\w+)`),
-	says(harness.LacksPythonModule, "You need to install", `You need to install \\?"(\w+)`),
+	capturing(harness.LacksPythonModule, "No module named", `No module named '?([\w.]+)`),
+	capturing(harness.LacksPythonModule, "required Python library", `required Python library \((\w+)`),
+	capturing(harness.LacksPythonModule, "You need to install", `You need to install \\?"(\w+)`),
 
-	says(harness.LacksAnsibleModule, "resolve module", `couldn't resolve module/action '([^']+)'`),
-	says(harness.LacksAnsibleModule, "Could not load", `Could not load \\?"([\w.]+)\\?"`),
-	says(harness.LacksAnsibleModule, " named '", `[Nn]o (?:filter|test) named '([^']+)'`),
-	says(harness.LacksAnsibleModule, "lookup plugin", `lookup plugin \((\S+)\) not found`),
-	says(harness.LacksAnsibleModule, "Invalid callback", `Invalid callback for stdout specified: (\S+)`),
-	says(harness.LacksAnsibleModule, "the role", `the role '(\w+\.[\w.-]+)' was not found`),
+	capturing(harness.LacksAnsibleModule, "resolve module", `couldn't resolve module/action '([^']+)'`),
+	capturing(harness.LacksAnsibleModule, "Could not load", `Could not load \\?"([\w.]+)\\?"`),
+	capturing(harness.LacksAnsibleModule, " named '", `[Nn]o (?:filter|test) named '([^']+)'`),
+	capturing(harness.LacksAnsibleModule, "lookup plugin", `lookup plugin \((\S+)\) not found`),
+	capturing(harness.LacksAnsibleModule, "Invalid callback", `Invalid callback for stdout specified: (\S+)`),
+	capturing(harness.LacksAnsibleModule, "the role", `the role '(\w+\.[\w.-]+)' was not found`),
 	{harness.LacksFile, "the role", lazyregexp.New(`the role '([^']+)' was not found`), "../roles/$1"},
 
-	says(harness.LacksUnit, "Unit ", `Unit (?:file )?(\S+) (?:not found|not loaded|could not be found|does not exist)`),
-	says(harness.LacksUnit, "requested service", `Could not find the requested service ([^\s:]+)`),
-	says(harness.LacksUnit, "unrecognized service", `(\S+): unrecognized service`),
+	capturing(harness.LacksUnit, "Unit ", `Unit (?:file )?(\S+) (?:not found|not loaded|could not be found|does not exist)`),
+	capturing(harness.LacksUnit, "requested service", `Could not find the requested service ([^\s:]+)`),
+	capturing(harness.LacksUnit, "unrecognized service", `(\S+): unrecognized service`),
 
-	means(harness.LacksNetwork, "E: Unable to locate package", Repository),
-	means(harness.LacksNetwork, "has no installation candidate", Repository),
-	means(harness.LacksNetwork, "Failed to fetch http", Repository),
-	means(harness.LacksNetwork, "python3-apt must be installed", Repository),
-	means(harness.LacksNetwork, "No package matching", Repository),
-	says(harness.LacksNetwork, "failed to do request", `dial tcp: lookup ([\w.-]+)`), // containerd, which pulls an image for the runbook
-	means(harness.LacksNetwork, "NoSuchBucket", "an S3 bucket that cluster.yaml does not list"),
-	means(harness.LacksNetwork, "The config profile (", unlistedProfile),               // aws
-	means(harness.LacksNetwork, "didn't find section in config file", unlistedProfile), // rclone
+	fixed(harness.LacksNetwork, "E: Unable to locate package", Repository),
+	fixed(harness.LacksNetwork, "has no installation candidate", Repository),
+	fixed(harness.LacksNetwork, "Failed to fetch http", Repository),
+	fixed(harness.LacksNetwork, "python3-apt must be installed", Repository),
+	fixed(harness.LacksNetwork, "No package matching", Repository),
+	capturing(harness.LacksNetwork, "failed to do request", `dial tcp: lookup ([\w.-]+)`), // containerd, which pulls an image for the runbook
+	fixed(harness.LacksNetwork, "NoSuchBucket", "an S3 bucket that cluster.yaml does not list"),
+	fixed(harness.LacksNetwork, "The config profile (", unlistedProfile),               // aws
+	fixed(harness.LacksNetwork, "didn't find section in config file", unlistedProfile), // rclone
 
-	says(harness.LacksPrivilege, "mount: ", `\b(u?mount): .*(?:permission denied|must be superuser|not mounted|no mount point|special device|can't find|bad option|unknown filesystem|loop device)`),
-	says(harness.LacksPrivilege, "sysctl: ", `(sysctl): .*(?:permission denied|Read-only file system)`),
-	says(harness.LacksPrivilege, "Operation not permitted", `\b(chattr|dmesg|nsenter|swapoff|tcpdump|unshare): `),
-	means(harness.LacksPrivilege, "Permission denied (you must be root)", "iptables"),
-	means(harness.LacksPrivilege, "Failed to initialize nft", "iptables"),
-	means(harness.LacksPrivilege, "missing kernel module", "iptables"),
-	means(harness.LacksPrivilege, "RTNETLINK answers: Operation not permitted", "ip"),
+	capturing(harness.LacksPrivilege, "mount: ",
+		`\b(u?mount): .*(?:permission denied|must be superuser|not mounted|no mount point|special device|can't find|bad option|unknown filesystem|loop device)`),
+	capturing(harness.LacksPrivilege, "sysctl: ", `(sysctl): .*(?:permission denied|Read-only file system)`),
+	capturing(harness.LacksPrivilege, "Operation not permitted", `\b(chattr|dmesg|nsenter|swapoff|tcpdump|unshare): `),
+	fixed(harness.LacksPrivilege, "Permission denied (you must be root)", "iptables"),
+	fixed(harness.LacksPrivilege, "Failed to initialize nft", "iptables"),
+	fixed(harness.LacksPrivilege, "missing kernel module", "iptables"),
+	fixed(harness.LacksPrivilege, "RTNETLINK answers: Operation not permitted", "ip"),
 
 	// Messages of Docker and Compose.
-	says(harness.LacksImage, "Unable to find image", `Unable to find image '(\S+?)(?::latest)?' locally`),
+	capturing(harness.LacksImage, "Unable to find image", `Unable to find image '(\S+?)(?::latest)?' locally`),
 	{harness.LacksImage, " Error Get ", lazyregexp.New(`([\w.-]+) Error Get \\?"https?://\S+/v2/`), "of the service $1"},
 	{harness.LacksImage, "/v2/", lazyregexp.New(`Error response from daemon: Get \\?"https?://\S+/v2/`), fromRegistry},
-	means(harness.LacksImage, "cannot rebuild an image from changed files", "that the runbook rebuilds"),
-	says(harness.LacksContainer, "No such container", `No such container: ([\w.-]+)`),
+	fixed(harness.LacksImage, "cannot rebuild an image from changed files", "that the runbook rebuilds"),
+	capturing(harness.LacksContainer, "No such container", `No such container: ([\w.-]+)`),
 	{harness.LacksContainer, "requires at least", lazyregexp.New(`"docker (container )?(kill|restart|rm|stop)\\?" requires at least`), UnlistedContainer},
-	means(harness.LacksFile, "no configuration file provided", ComposeFile),
-	means(harness.LacksPrivilege, "NanoCPUs can not be set", "docker with --cpus"),
+	fixed(harness.LacksFile, "no configuration file provided", ComposeFile),
+	fixed(harness.LacksPrivilege, "NanoCPUs can not be set", "docker with --cpus"),
 
 	// Messages of kubectl. Nodes and static Pods are not listed, because the drill has those.
 	{harness.LacksObject, "(NotFound)", lazyregexp.New(`\(NotFound\): (deployment|daemonset|statefulset|service|namespace)s\S* \\?"([\w.-]+)`), "$1/$2"},
 
-	means(harness.LacksLogin, "Authentication Enabled", "a login for etcd"), // etcdctl
-	means(harness.LacksPassword, "authentication failed, invalid user ID or password", "a password for etcd"),
-	says(harness.LacksSSHPort, "Connection refused", `ssh: connect to host \S+ port (\d+)`),
+	fixed(harness.LacksLogin, "Authentication Enabled", "a login for etcd"), // etcdctl
+	fixed(harness.LacksPassword, "authentication failed, invalid user ID or password", "a password for etcd"),
+	capturing(harness.LacksSSHPort, "Connection refused", `ssh: connect to host \S+ port (\d+)`),
 
-	means(harness.LacksAnswer, "Not waiting for response to prompt", "pause"),
-	means(harness.LacksAnswer, "Not prompting as we are not in interactive mode", "vars_prompt"),
-	means(harness.LacksAnswer, "EOFError: EOF when reading a line", "input()"),
-	means(harness.LacksAnswer, "Vim: Error reading input", "vi"),
-	means(harness.LacksAnswer, "Standard input is not a terminal", "nano"),
-	means(harness.LacksAnswer, "Cannot edit units if not on a tty", "systemctl edit"),
+	fixed(harness.LacksAnswer, "Not waiting for response to prompt", "pause"),
+	fixed(harness.LacksAnswer, "Not prompting as we are not in interactive mode", "vars_prompt"),
+	fixed(harness.LacksAnswer, "EOFError: EOF when reading a line", "input()"),
+	fixed(harness.LacksAnswer, "Vim: Error reading input", "vi"),
+	fixed(harness.LacksAnswer, "Standard input is not a terminal", "nano"),
+	fixed(harness.LacksAnswer, "Cannot edit units if not on a tty", "systemctl edit"),
 
-	says(harness.LacksFile, noFile, `No such file or directory: '([^']+)'`),
-	says(harness.LacksFile, noFile, `([^\s‘’'"]+)[’'"]?(?: for reading| failed|: Cannot \w+)?: [Nn]o such file`),
-	says(harness.LacksFile, "Could not find or access", `Could not find or access '([^']+)'`),
+	capturing(harness.LacksFile, noFile, `No such file or directory: '([^']+)'`),
+	capturing(harness.LacksFile, noFile, `([^\s‘’'"]+)[’'"]?(?: for reading| failed|: Cannot \w+)?: [Nn]o such file`),
+	capturing(harness.LacksFile, "Could not find or access", `Could not find or access '([^']+)'`),
 }
 
 // In returns the dependency that a line of output reports as missing. Package scope decides whether the user's machines may

@@ -14,9 +14,9 @@ import (
 // otherTool maps each of etcd's tools to the other one, which may provide a missing subcommand.
 var otherTool = map[string]string{"etcdctl": "etcdutl", "etcdutl": "etcdctl"}
 
-// chooseEtcd returns a hint on how to select the etcd version of the user's nodes, or "" if the drill already runs that
+// etcdVersionHint returns a hint on how to select the etcd version of the user's nodes, or "" if the drill already runs that
 // version.
-func (r *review) chooseEtcd() string {
+func (r *review) etcdVersionHint() string {
 	switch {
 	case r.cluster.EtcdVersion == "":
 		return "if your nodes run a different etcd version, pass it with --etcd-version"
@@ -33,14 +33,15 @@ func (r *review) runsOtherEtcd() bool {
 // checkVersion warns if the nodes run another minor version of etcd, because commands and flags differ between those.
 func (r *review) checkVersion() {
 	if r.runsOtherEtcd() {
-		r.warn(reports.PlanWarning{Kind: "etcd-version", Problem: "the drill runs etcd " + r.etcd.Version + ", but your nodes run", Hint: r.chooseEtcd()}, r.cluster.EtcdVersion, "")
+		r.warn(reports.PlanWarning{Kind: "etcd-version", Problem: "the drill runs etcd " + r.etcd.Version + ", but your nodes run",
+			Hint: r.etcdVersionHint()}, r.cluster.EtcdVersion, "")
 	}
 }
 
 // checkSettings finds the settings in the cluster's files that this etcd version does not support. etcd rejects an unknown
 // flag, but ignores an unknown environment variable or configuration key (pkg/flags/flag.go and server/embed/config.go).
 func (r *review) checkSettings(ctx context.Context) {
-	w := reports.PlanWarning{Kind: "cluster-flag", Problem: "the cluster cannot start, because etcd " + r.etcd.Version + " lacks", Hint: r.chooseEtcd()}
+	w := reports.PlanWarning{Kind: "cluster-flag", Problem: "the cluster cannot start, because etcd " + r.etcd.Version + " lacks", Hint: r.etcdVersionHint()}
 	var ignored []string
 	seen := map[string]bool{}
 	for _, m := range r.cluster.Members {
@@ -71,7 +72,7 @@ func (r *review) checkEtcdCommands(ctx context.Context) {
 			continue
 		}
 		for _, missing := range r.etcd.Lacks(ctx, program, args) {
-			w := reports.PlanWarning{Kind: "etcd-command", Problem: "etcd " + r.etcd.Version + " lacks", Hint: r.chooseEtcd()}
+			w := reports.PlanWarning{Kind: "etcd-command", Problem: "etcd " + r.etcd.Version + " lacks", Hint: r.etcdVersionHint()}
 			name := "`" + missing + "`"
 			parts := strings.Fields(missing)
 			if other != "" && len(r.etcd.Lacks(ctx, other, parts[1:])) == 0 {

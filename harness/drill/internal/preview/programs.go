@@ -98,14 +98,14 @@ func (r *review) checkPrograms(ctx context.Context) {
 	station := r.newMachine(r.images.Workstation, false)
 	for _, c := range r.missing(ctx, hosts) {
 		hint := r.howToAdd(hosts)
-		if r.runbook == nil && path.IsAbs(sought(c)) {
+		if r.runbook == nil && path.IsAbs(requiredProgram(c)) {
 			hint = "the backup job needs this program: copy it with its path into the node's directory or all/, or install it in the cluster's Dockerfile"
 		}
 		r.warnOfProgram(c, hosts, hint)
 	}
 	for _, c := range r.missing(ctx, station) {
 		hint := r.howToAdd(station)
-		if hosts.has[sought(c)] {
+		if hosts.has[requiredProgram(c)] {
 			hint = cmp.Or(r.kind.HostsHint, hint)
 		}
 		r.warnOfProgram(c, station, hint)
@@ -126,7 +126,7 @@ func (r *review) howToAdd(m machine) string {
 
 // isOfRealNodes reports whether --kubernetes would install a call's program.
 func (r *review) isOfRealNodes(c calls.Call) bool {
-	return r.cluster.HasKubelets() && (sought(c) == "kubectl" || (sought(c) == "kubeadm" && c.OnHost))
+	return r.cluster.HasKubelets() && (requiredProgram(c) == "kubectl" || (requiredProgram(c) == "kubeadm" && c.OnHost))
 }
 
 func (r *review) warnOfProgram(c calls.Call, m machine, hint string) {
@@ -146,14 +146,14 @@ func (r *review) warnOfProgram(c calls.Call, m machine, hint string) {
 	if m.image.Unseen != "" {
 		problem = "unless " + m.image.Unseen + " adds such programs, " + problem
 	}
-	r.warn(reports.PlanWarning{Kind: "program", Problem: problem, Hint: hint}, sought(c), c.Place(c.Program()))
+	r.warn(reports.PlanWarning{Kind: "program", Problem: problem, Hint: hint}, requiredProgram(c), c.Place(c.Program()))
 }
 
 var programName = lazyregexp.New(`^\d?[A-Za-z_][\w.+-]*$`)
 
-// sought returns the name or path under which a call's program must be installed. It returns "" if the runbook may create the
+// requiredProgram returns the name or path under which a call's program must be installed. It returns "" if the runbook may create the
 // program, or determine its name, at run time.
-func sought(c calls.Call) string {
+func requiredProgram(c calls.Call) string {
 	switch name := c.Argv[0]; {
 	case !programName.MatchString(c.Program()), strings.Contains(name, "/tmp/"):
 		return ""
@@ -169,7 +169,7 @@ func sought(c calls.Call) string {
 func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) {
 	var names []string
 	for _, c := range slices.Concat(r.found.Calls, r.found.Absent) {
-		name := sought(c)
+		name := requiredProgram(c)
 		if c.OnHost != m.isHost || c.Image != "" || name == "" || c.Guarded || m.has[name] || r.runbookBrings(c) {
 			continue
 		}
@@ -180,7 +180,7 @@ func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) 
 		names = append(names, name)
 	}
 	absent := r.absentFrom(ctx, m.image, names)
-	return slices.DeleteFunc(missing, func(c calls.Call) bool { return !slices.Contains(absent, sought(c)) })
+	return slices.DeleteFunc(missing, func(c calls.Call) bool { return !slices.Contains(absent, requiredProgram(c)) })
 }
 
 // absentFrom returns the programs in names that an image does not contain. If the image is not available to run, it returns all

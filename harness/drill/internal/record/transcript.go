@@ -35,7 +35,7 @@ const (
 
 // AddStep records a step in the evidence and in the transcript.
 func (r *Recorder) AddStep(step harness.StepRecord) error {
-	step, err := r.Transcript.afford(r.maskStep(step))
+	step, err := r.Transcript.limitSize(r.maskStep(step))
 	if err != nil {
 		return err
 	}
@@ -64,9 +64,9 @@ func (r *Recorder) SortSteps() {
 // otherwise fill the disk, which also holds the operation log.
 const maxKept = 64 << 20
 
-// afford returns the step unchanged until maxKept is reached, and abridged afterwards. It notes in the transcript when the
+// limitSize returns the step unchanged until maxKept is reached, and abridged afterwards. It notes in the transcript when the
 // limit is reached.
-func (t *Transcript) afford(s harness.StepRecord) (harness.StepRecord, error) {
+func (t *Transcript) limitSize(s harness.StepRecord) (harness.StepRecord, error) {
 	if s.By == "" {
 		return s, nil // a procedure has a fixed number of steps
 	}

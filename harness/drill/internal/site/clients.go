@@ -75,7 +75,7 @@ func (s *Site) RestartClients(ctx context.Context) error {
 			return err
 		}
 	}
-	s.switched(true, apiServer, controllerManager, scheduler)
+	s.recordSwitch(true, apiServer, controllerManager, scheduler)
 	return clients.RestartCaches(ctx)
 }
 

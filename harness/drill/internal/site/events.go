@@ -53,11 +53,11 @@ func (hs *Hosts) note(e harness.HostEvent) {
 // lineOf returns a host's event for the timeline.
 func lineOf(e harness.HostEvent) harness.Event {
 	crash := e.Exit != nil && e.Exit.Code > 0
-	return harness.Event{Kind: harness.HostLine, Host: e.Host, Text: told(e), Crash: crash, Routine: !crash && e.Kind != harness.ManifestBad}
+	return harness.Event{Kind: harness.HostLine, Host: e.Host, Text: describeEvent(e), Crash: crash, Routine: !crash && e.Kind != harness.ManifestBad}
 }
 
-// told returns the human-readable text of an event.
-func told(e harness.HostEvent) string {
+// describeEvent returns the human-readable text of an event.
+func describeEvent(e harness.HostEvent) string {
 	what := map[harness.HostEventKind]string{
 		harness.EtcdStarted: "etcd started", harness.EtcdExited: "etcd",
 		harness.ManifestBad: "the manifest cannot be run", harness.HostPowered: "host powered on", harness.HostUnpowered: "host powered off",

@@ -33,7 +33,7 @@ func (s *Site) HostEvidence(ctx context.Context) []harness.SiteHost {
 			is.ByHand = state.ByHand
 			if h, ok := h.(harness.Impairable); ok {
 				for _, i := range h.Impairments() {
-					if text, err := s.inForce(ctx, name, state, i); err != nil {
+					if text, err := s.describeActiveFault(ctx, name, state, i); err != nil {
 						is.DiskError = err.Error()
 					} else if text != "" {
 						is.Impairments = strings.TrimPrefix(is.Impairments+"; "+text, "; ")

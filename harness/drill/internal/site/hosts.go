@@ -108,7 +108,7 @@ func (hs *Hosts) order(ctx context.Context, name string) error {
 		if hs.recorder.Evidence().Interruption != nil && hs.MayPowerOn(h) == nil {
 			return nil // an interrupted recovery requests the host again in its second run
 		}
-		if err := hs.giveUp(ctx, h); err != nil {
+		if err := hs.destroyLost(ctx, h); err != nil {
 			return err
 		}
 	}

@@ -50,7 +50,7 @@ func (s *Site) StopControllers(ctx context.Context) (string, error) {
 			return "", err
 		}
 	}
-	return s.switched(false, controllerManager, scheduler), nil
+	return s.recordSwitch(false, controllerManager, scheduler), nil
 }
 
 // StartControllers starts both controllers once the API server has been responding for the duration answered.
@@ -60,7 +60,7 @@ func (s *Site) StartControllers(ctx context.Context, answered time.Duration) (st
 			return "", err
 		}
 	}
-	return s.switched(true, controllerManager, scheduler), nil
+	return s.recordSwitch(true, controllerManager, scheduler), nil
 }
 
 // SwitchAPIServer starts or stops kube-apiserver.
@@ -70,12 +70,12 @@ func (s *Site) SwitchAPIServer(ctx context.Context, on bool) (string, error) {
 			return "", err
 		}
 	}
-	return s.switched(on, apiServer), nil
+	return s.recordSwitch(on, apiServer), nil
 }
 
-// switched records that components were started or stopped, even if no real control plane runs, and returns a message. It
+// recordSwitch records that components were started or stopped, even if no real control plane runs, and returns a message. It
 // resets the cache of each restarted component.
-func (s *Site) switched(on bool, names ...string) string {
+func (s *Site) recordSwitch(on bool, names ...string) string {
 	for _, name := range names {
 		if runs, known := s.Recorder.Evidence().Components[name]; !on || (known && !runs) {
 			s.Recorder.SetComponent(name, on)

@@ -46,9 +46,9 @@ func IsOff(ctx context.Context, h harness.Host) bool {
 	return errors.Is(err, harness.ErrHostOff)
 }
 
-// giveUp destroys a permanently lost host and its disk, so that a new host can take its name and addresses. It returns an error
+// destroyLost destroys a permanently lost host and its disk, so that a new host can take its name and addresses. It returns an error
 // for any other host.
-func (hs *Hosts) giveUp(ctx context.Context, h harness.Host) error {
+func (hs *Hosts) destroyLost(ctx context.Context, h harness.Host) error {
 	if !hs.IsLost(h) {
 		return fmt.Errorf("%w: create host %s: a host with that name already exists", ErrMistake, h.Name())
 	}

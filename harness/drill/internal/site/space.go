@@ -15,9 +15,9 @@ import (
 // minFree is the percentage of a disk that a recovery must leave free. Below it a kubelet evicts Pods by default.
 const minFree = 10
 
-// inForce describes an injected fault, or returns "" if it does not affect the host's etcd. A limit on disk capacity counts
+// describeActiveFault describes an injected fault, or returns "" if it does not affect the host's etcd. A limit on disk capacity counts
 // only while the disk is nearly full. An error means that the disk could not be measured.
-func (s *Site) inForce(ctx context.Context, host string, etcd harness.EtcdState, i harness.Impairment) (string, error) {
+func (s *Site) describeActiveFault(ctx context.Context, host string, etcd harness.EtcdState, i harness.Impairment) (string, error) {
 	if i.Disk != nil && !usesFaultyDisk(s.Hosts.DataDir(host).Dir, etcd) {
 		return "", nil
 	}

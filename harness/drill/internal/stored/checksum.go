@@ -38,7 +38,8 @@ func verify(dir string, text []byte) error {
 	for i := range max(len(found), len(want)) {
 		switch {
 		case i >= len(found):
-			return fmt.Errorf("%s:%d: the evidence is damaged: the file ends here, but %s has %d lines", filepath.Join(dir, evidenceFile), len(found), path, len(want))
+			return fmt.Errorf("%s:%d: the evidence is damaged: the file ends here, but %s has %d lines",
+				filepath.Join(dir, evidenceFile), len(found), path, len(want))
 		case i >= len(want):
 			return fmt.Errorf("%s:%d: the evidence is damaged: the checksums end here, but %s has %d lines", path, len(want), evidenceFile, len(found))
 		case !bytes.Equal(found[i], want[i]):

@@ -16,8 +16,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
-// certificateJob describes a certificate file, and how the certificate is used.
-type certificateJob struct {
+// certificateRole describes a certificate file, and how the certificate is used.
+type certificateRole struct {
 	use                  harness.CertificateUse
 	cert, key, authority string // paths
 	servedAt             string // the URL at which it is served; "": none
@@ -36,7 +36,7 @@ func FlawedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host)
 			ok := path != "" && h.Download(ctx, path, &file) == nil
 			return file.Bytes(), ok
 		}
-		for _, job := range certificateJobs(ctx, s, h) {
+		for _, job := range certificateRoles(ctx, s, h) {
 			if flaw, other := job.flaw(read); flaw != "" {
 				flawed = append(flawed, harness.FlawedCertificate{Host: h.Name(), Path: job.cert, Use: job.use, Flaw: flaw, Other: other})
 			}
@@ -45,13 +45,13 @@ func FlawedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host)
 	})...)
 }
 
-// certificateJobs returns the certificates that a host's etcd and its clients use. etcd also uses its peer certificate as a
+// certificateRoles returns the certificates that a host's etcd and its clients use. etcd also uses its peer certificate as a
 // client certificate, unless peer-client-cert-file is set (TLSInfo in client/pkg/transport).
-func certificateJobs(ctx context.Context, s *site.Site, h harness.Host) []certificateJob {
+func certificateRoles(ctx context.Context, s *site.Site, h harness.Host) []certificateRole {
 	config, _ := site.ConfigOn(ctx, h)
 	peerURL, clientURL := s.Hosts.URLs(h.Name())
 	trusted := config.Get("trusted-ca-file")
-	jobs := []certificateJob{
+	jobs := []certificateRole{
 		{use: harness.ServerCertificate, cert: config.Get("cert-file"), key: config.Get("key-file"), servedAt: clientURL},
 		{
 			use: harness.PeerCertificate, cert: config.Get("peer-cert-file"), key: config.Get("peer-key-file"),
@@ -59,14 +59,15 @@ func certificateJobs(ctx context.Context, s *site.Site, h harness.Host) []certif
 		},
 	}
 	for _, c := range s.Provider.Member(h.Name()).Clients {
-		jobs = append(jobs, certificateJob{use: harness.ClientCertificate, cert: c.ClientCert, key: c.ClientKey, authority: cmp.Or(trusted, c.CA), presented: true})
+		jobs = append(jobs, certificateRole{use: harness.ClientCertificate, cert: c.ClientCert, key: c.ClientKey,
+			authority: cmp.Or(trusted, c.CA), presented: true})
 	}
 	return jobs
 }
 
 // flaw returns the certificate's first flaw, and the host name or file involved. An inaccessible file is not a flaw, because a
 // Pod may see it under another path.
-func (job certificateJob) flaw(read func(path string) ([]byte, bool)) (flaw harness.CertificateFlaw, other string) {
+func (job certificateRole) flaw(read func(path string) ([]byte, bool)) (flaw harness.CertificateFlaw, other string) {
 	file, ok := read(job.cert)
 	if !ok {
 		return "", ""

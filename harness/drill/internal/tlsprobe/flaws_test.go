@@ -47,7 +47,7 @@ func TestCertificateFlaws(t *testing.T) {
 		return file, ok
 	}
 	const own = "https://m1:2380"
-	for job, want := range map[certificateJob]harness.CertificateFlaw{
+	for job, want := range map[certificateRole]harness.CertificateFlaw{
 		{cert: "any", key: "any.key", authority: "any", servedAt: own, presented: true}: "",
 		{cert: "elsewhere", presented: true}:                                            "",
 		{cert: "server", servedAt: own}:                                                 "",

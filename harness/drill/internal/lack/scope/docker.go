@@ -11,7 +11,7 @@ import (
 
 // mayHaveContainer reports whether the user's nodes may have a container that neither the files nor the runbook create.
 func (s Scope) mayHaveContainer(name string) bool {
-	if name == lack.UnlistedContainer || slices.Contains(etcdWords, name) || shellscan.IsShell(name) { // the name was to come from a `docker ps` that printed nothing
+	if name == lack.UnlistedContainer || slices.Contains(etcdWords, name) || shellscan.IsShell(name) { // `docker ps` printed no name
 		return s.Cluster.HasKubelets() || (name == lack.UnlistedContainer && slices.ContainsFunc(s.Calls, s.listsOthers))
 	}
 	var own []string

@@ -21,7 +21,7 @@ func misspells(name string, known []string) bool {
 	if slices.Contains(known, name) || slices.Contains(lookalikes, name) {
 		return false
 	}
-	return slices.ContainsFunc(known, func(right string) bool { return isSlip(name, right) })
+	return slices.ContainsFunc(known, func(right string) bool { return isTypo(name, right) })
 }
 
 // Minimum name lengths at which a typo can be distinguished from a different name.
@@ -30,8 +30,8 @@ const (
 	minForAddition = 5 // a letter is wrong, or there is one too many
 )
 
-// isSlip reports whether one letter differs, or two are swapped. A different digit, as in db-4 or etcd3, is not a typo.
-func isSlip(typed, right string) bool {
+// isTypo reports whether one letter differs, or two are swapped. A different digit, as in db-4 or etcd3, is not a typo.
+func isTypo(typed, right string) bool {
 	length := len(right)
 	for typed != "" && right != "" && typed[0] == right[0] {
 		typed = typed[1:]
