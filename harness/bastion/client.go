@@ -20,9 +20,9 @@ var ErrGone = errors.New("the drill is over or was stopped")
 // Do sends one call to the bastion at the path socket and returns its exit code. A nil In is an
 // empty input.
 //
-// With CodeRefused the error is a *Refusal: the request cannot be carried out. With CodeBroke it
-// wraps ErrGone if the drill is over, and is the cause of ctx or the error of a stream if those
-// ended the call. A call that fails Check is not sent.
+// If the code is CodeRefused, the error is a *Refusal: the request cannot be carried out. If the code is CodeBroke, the error
+// wraps ErrGone when the drill is over. When ctx or a failed stream interrupted the call, it is the cause of ctx or the
+// stream's error. A call that fails Check is not sent.
 func Do(ctx context.Context, socket string, c Call, s harness.Streams) (code int, err error) {
 	if err := c.Check(); err != nil {
 		return CodeBroke, err

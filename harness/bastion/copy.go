@@ -24,19 +24,19 @@ import (
 // it under the name of From. A directory is merged into one that exists.
 type Copy struct {
 	Socket, By string
-	Backups    string // what BackupsVariable holds; "": nothing
+	Backups    string // the value of BackupsVariable; may be empty
 	From, To   string
-	// Tree means that From is a directory. It is needed for one on a host whose path does not
-	// end in "/", and for "-", which is then a tar stream.
+	// Tree means that From is a directory. It must be set for a directory on a host whose path does not end in "/", and for "-"
+	// to be treated as a tar stream.
 	Tree bool
-	// Streams are those of "-". Err gets messages for the operator.
+	// Streams are read or written when an operand is "-". Err receives messages for the operator.
 	Streams harness.Streams
 }
 
 // streamMode is the mode of files that come from a stream or a store: they often hold secrets.
 const streamMode fs.FileMode = 0o600
 
-// Run copies. Its results are those of Do. Wrong operands are an error before anything is sent.
+// Run performs the copy, and returns a code and an error as Do does. Invalid operands are rejected before anything is sent.
 func (c Copy) Run(ctx context.Context) (code int, err error) {
 	from, to, tree, err := c.operands()
 	if err != nil {
@@ -113,7 +113,7 @@ func (c Copy) sendTree(ctx context.Context, from operand, call Call) (int, error
 		if err == nil {
 			err = archive.Close()
 		}
-		_ = packed.CloseWithError(err) // nil: at its end
+		_ = packed.CloseWithError(err) // a nil error signals EOF
 	})
 	code, err := c.do(ctx, call, in, nil)
 	_ = in.CloseWithError(errEnoughTaken)
@@ -157,7 +157,7 @@ func (c Copy) receive(ctx context.Context, call Call, to operand) (code int, err
 	return code, err
 }
 
-// behindLinks returns the file that a path leads to.
+// behindLinks resolves the symlinks in a path. If that fails, it returns the path unchanged.
 func behindLinks(name string) string {
 	if file, err := filepath.EvalSymlinks(name); err == nil {
 		return file
@@ -178,7 +178,7 @@ func (c Copy) receiveTree(ctx context.Context, call Call, to operand) (int, erro
 		_ = out.CloseWithError(unpacked)
 	})
 	code, err := c.do(ctx, call, nil, printed)
-	_ = printed.CloseWithError(err) // nil: at its end
+	_ = printed.CloseWithError(err) // a nil error signals EOF
 	unpacking.Wait()
 	switch {
 	case err != nil && (unpacked == nil || errors.Is(unpacked, err)):
@@ -191,7 +191,7 @@ func (c Copy) receiveTree(ctx context.Context, call Call, to operand) (int, erro
 	return code, nil
 }
 
-// unpackTo unpacks a tar stream under dir, which it makes once the first byte comes.
+// unpackTo extracts a tar stream under dir. It creates dir only when the first byte arrives.
 func unpackTo(dir string, r io.Reader) error {
 	arrived := bufio.NewReaderSize(r, 64<<10)
 	if _, err := arrived.Peek(1); errors.Is(err, io.EOF) {
@@ -210,13 +210,13 @@ func unpackTo(dir string, r io.Reader) error {
 	if err := files.Unpack(root, arrived, nil); err != nil {
 		return err
 	}
-	// The end of an archive comes before the end of its stream.
+	// Drain the stream, which may continue after the end of the archive.
 	_, err = io.Copy(io.Discard, arrived)
 	return err
 }
 
-// backupToHost copies a backup to a host. It starts to write there only when the backup comes, so
-// that a refused one leaves no trace.
+// backupToHost copies a backup to a host. It starts writing only when data arrives, so nothing is left on the host if the drill
+// refuses to send the backup.
 func (c Copy) backupToHost(ctx context.Context, from, to operand) (int, error) {
 	fetched, out := io.Pipe()
 	var fetching crew.Crew
@@ -228,7 +228,7 @@ func (c Copy) backupToHost(ctx context.Context, from, to operand) (int, error) {
 		if end == nil && code != 0 {
 			end = errors.New("the backup is incomplete")
 		}
-		_ = out.CloseWithError(end) // nil: at its end
+		_ = out.CloseWithError(end) // a nil error signals EOF
 	})
 	arrived := bufio.NewReaderSize(fetched, 64<<10)
 	putCode := 0

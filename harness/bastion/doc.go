@@ -1,6 +1,5 @@
-// Package bastion is the way from an operator's machine to the hosts of a drill: for a runbook of
-// the operator's own, in any language, and for the shells of a game day.
-// This package is for firedrill's own use.
+// Package bastion gives an operator's machine access to the hosts of a drill through a Unix socket. It serves the operator's
+// own runbooks, in any language, and the shells of a game day. This package is for firedrill's own use.
 //
 //	user's runbook (sh, python, …)
 //	  └─ firedrill host exec m1 -- CMD ──unix socket──▶ Server ──▶ Estate, the drill's
@@ -10,19 +9,17 @@
 // (harness/relay). Each verb is an entry of the table in harness/internal/wire/operation. Only the owner
 // of the socket's file can call.
 //
-// On a game day each shell takes part by a call that lasts as long as the shell (Join). The
-// socket then has another name, by which shells find it.
+// On a game day, each shell keeps a Join call open for as long as it runs. A game day's socket has a distinct file name, so
+// that shells can discover it.
 //
-// etcd's own tools run on the operator's machine. There they report to the bastion what they are
-// asked to do, and how it ended (Main, Tool), so that it is recorded. Without a bastion they just
-// run.
+// etcd's tools run on the operator's machine. They report their arguments and exit status to the bastion (see Main and Tool),
+// so that the drill can record them. Without a bastion they run unrecorded.
 //
-// On real hosts a runbook uses ssh, and the drill only records what runs there (harness/internal/wire/realstep). The agent of
-// each host carries the calls (Answer).
+// In system containers a runbook uses ssh, and the drill only records the commands (harness/internal/wire/realstep). The agent
+// of each host forwards those calls (see Answer).
 //
-// A program finds the socket by one environment variable; another has the name of the person who
-// types. Neither leads to the ledger or the evidence: an Estate offers what an on-call engineer
-// has.
+// One environment variable holds the socket's path, and another the name of the person who runs the commands. Neither gives
+// access to the operation log or the evidence: an Estate exposes only what an on-call engineer could see.
 //
 // The package is separate from the drill so that the command line does not need etcd, and so that
 // it can be tested alone. It does not import drills, agents, runtimes or clients.

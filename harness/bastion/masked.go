@@ -10,8 +10,8 @@ import (
 // Masked returns the arguments of etcdctl or etcdutl without passwords.
 func Masked(args []string) []string { return password.MaskArgs(args) }
 
-// MaskedCommand is Masked for the words after the name of one of etcd's tools. Others may come before that name: env, a
-// variable, a host.
+// MaskedCommand applies Masked to the words that follow the name of an etcd tool. The name need not be the first word: env, a
+// variable assignment or a host may precede it.
 func MaskedCommand(words []string) []string {
 	at := slices.IndexFunc(words, func(word string) bool { return slices.Contains(Tools, path.Base(word)) })
 	if at < 0 {

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// kind is where an operand of a copy is.
+// kind is the location of a copy's source or destination.
 type kind int
 
 const (
@@ -26,8 +26,8 @@ const (
 // operand is one end of a copy.
 type operand struct {
 	kind kind
-	host string // onHost
-	path string // a backup's name; "" for a stream
+	host string // set if kind is onHost
+	path string // a file's path or a backup's name; "" for a stream
 	into bool   // it ends in "/"
 }
 
@@ -81,7 +81,7 @@ func (c Copy) source(from *operand) (name string, tree bool, err error) {
 	return filepath.Base(whole), info.IsDir(), err
 }
 
-// lead adds the name of the copy, if the operand is a directory to copy into.
+// lead appends the source's name to the path, if the operand is a directory to copy into.
 func (o *operand) lead(name string, tree bool) error {
 	if o.kind == here && !o.into {
 		info, err := os.Stat(o.path)
@@ -101,7 +101,7 @@ func (o *operand) lead(name string, tree bool) error {
 	return nil
 }
 
-// parse returns where an operand is.
+// parse parses the source or the destination of a copy.
 func (c Copy) parse(text string) (operand, error) {
 	if text == "" {
 		return operand{}, errors.New("a path is empty")
@@ -124,7 +124,8 @@ func (c Copy) parse(text string) (operand, error) {
 	return operand{kind: onHost, host: host, path: rest, into: strings.HasSuffix(rest, "/")}, nil
 }
 
-// kept returns a backup, or else a local file with the error otherwise.
+// kept returns a backup operand if text is a path in the backup store. If not, it returns a local file operand, together with
+// the error passed as otherwise.
 func (c Copy) kept(text string, otherwise error) (operand, error) {
 	name, ok := "", false
 	if c.Backups != "" {
@@ -139,7 +140,7 @@ func (c Copy) kept(text string, otherwise error) (operand, error) {
 	return operand{kind: here, path: text, into: strings.HasSuffix(text, "/")}, otherwise
 }
 
-// below returns the name that a path has below the backups, "." for their directory itself.
+// below returns text relative to the backup store, or "." for the store itself. ok is false if text is outside the store.
 func below(backups, text string) (name string, ok bool) {
 	if harness.InS3(backups) {
 		name, ok = strings.CutPrefix(path.Clean(text), path.Clean(backups))

@@ -14,11 +14,11 @@ import (
 // Power is whether a host's machine runs.
 type Power string
 
-// What power can be.
+// The power states of a host.
 const (
 	PowerOn  Power = "on"
 	PowerOff Power = "off"
-	Gone     Power = "gone" // machine and disk; a new host may have the name
+	Gone     Power = "gone" // the machine and its disk were destroyed; a new host may reuse the name
 )
 
 // Host is what an operator sees of one host.
@@ -30,10 +30,10 @@ type Host struct {
 	Etcd      *Etcd  `json:"etcd,omitempty"` // nil: the host is not on
 }
 
-// Etcd is harness.EtcdState, for programs to read.
+// Etcd is the JSON form of harness.EtcdState.
 type Etcd struct {
-	Text     string            `json:"text"`     // for people
-	Manifest bool              `json:"manifest"` // it is meant to run
+	Text     string            `json:"text"`     // human-readable summary
+	Manifest bool              `json:"manifest"` // the manifest exists, so etcd should be running
 	PID      int               `json:"pid"`      // on the host; 0: it does not run
 	Paused   bool              `json:"paused"`
 	Starts   int               `json:"starts"` // since the host came up
@@ -59,7 +59,7 @@ type KeptBackup struct {
 	Bytes      int64         `json:"bytes"`                // of the file
 	Finished   time.Time     `json:"finished"`             // in UTC, in whole seconds
 	Unverified bool          `json:"unverified,omitempty"` // it was not checked
-	// Its state in the store now. Deleted ones are not listed.
+	// Changed and Unseen describe the backup's current state in the store. Deleted backups are not listed.
 	Changed string `json:"changed,omitempty"` // how it differs from what was stored
 	Unseen  string `json:"unseen,omitempty"`  // why it could not be read
 }

@@ -12,14 +12,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// record runs `firedrill record KIND ARG…`, which only real hosts and the workstation call. ran is false for other arguments.
-// Package wrapper has run the kind "ssh" before main.
+// record implements `firedrill record KIND ARG…`, with which system containers and the workstation report a step to the drill.
+// ran is false if the arguments match no kind. The kind "ssh" is handled by package wrapper before main starts.
 func record(args []string) (code int, ran bool) {
 	switch {
 	case len(args) == 2 && args[0] == string(realstep.Typed):
 		return wrapper.Step(realstep.Step{Kind: realstep.Typed, Command: args[1]}, func() (r realstep.Result) {
 			fmt.Println("begin")
-			_, _ = fmt.Scanln(&r.Code) // a shell that exits sends none
+			_, _ = fmt.Scanln(&r.Code) // a shell that exits sends no exit code
 			return r
 		}), true
 	case len(args) == 2 && args[0] == string(realstep.Note):

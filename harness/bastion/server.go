@@ -22,20 +22,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Estate carries out the calls: on hosts, backups and clients.
+// Estate is the backend of a Server. It carries out calls on a drill's hosts, backups and clients.
 type Estate interface {
-	// Do carries out one call, which has passed Call.Check. Several run at a time. When
-	// the caller hangs up or the bastion closes, ctx ends and the streams fail, and Do
-	// must return. A *Refusal means that the request cannot be carried out, any other error
-	// that the drill broke. The caller gets its text after the output.
+	// Do carries out one call, which has passed Call.Check. It is called concurrently. When the caller disconnects or the
+	// bastion closes, ctx is canceled and the streams fail, and Do must return. A *Refusal means that the request cannot be
+	// carried out; any other error is an internal error. The caller receives the error's text after the output.
 	Do(ctx context.Context, c Call, s harness.Streams) (code int, err error)
 }
 
-// Refusal is an error of an Estate that is not a fault of the drill: an unknown host, one that
-// is off, a damaged backup.
+// Refusal is the error of a request that an Estate cannot carry out, as opposed to an internal error. Examples are an unknown
+// host, a host that is powered off, and a damaged backup.
 type Refusal struct{ Err error }
 
-// Refuse returns a *Refusal with a text as of fmt.Errorf.
+// Refuse returns a *Refusal whose message is formatted by fmt.Errorf.
 func Refuse(format string, args ...any) error { return &Refusal{fmt.Errorf(format, args...)} }
 
 func (r *Refusal) Error() string { return r.Err.Error() }
@@ -46,13 +45,13 @@ func (r *Refusal) Unwrap() error { return r.Err }
 // The exit codes that Do returns with an error.
 const (
 	CodeRefused = 1 // the error is a *Refusal
-	CodeBroke   = 3 // any other
+	CodeBroke   = 3 // any other error
 )
 
-// MostPath is how many bytes the path of a Unix socket may have on every system.
+// MostPath is the maximum length in bytes of a Unix socket path that works on every system.
 const MostPath = 99
 
-// The names of the socket's file. A game day has another one, by which shells find it.
+// The file names of the socket. A game day uses a distinct name, so that shells can discover it.
 const (
 	socketName    = "bastion.sock"
 	gameDaySocket = "gameday.sock"
@@ -61,10 +60,10 @@ const (
 // errOver ends calls that are under way when the server is closed.
 var errOver = errors.New("the drill is over, so this command was stopped")
 
-// Server takes calls. Serve is called once.
+// Server accepts calls on a Unix socket and passes them to an Estate. Serve must be called only once.
 type Server struct {
 	listener *net.UnixListener
-	ctx      context.Context // of every call
+	ctx      context.Context // the parent context of every call
 	end      context.CancelCauseFunc
 
 	mu    sync.Mutex
@@ -77,7 +76,7 @@ func Listen(dir string) (*Server, error) { return listen(filepath.Join(dir, sock
 // ListenToTeam is Listen for a game day: see GameDaySocket.
 func ListenToTeam(dir string) (*Server, error) { return listen(GameDaySocket(dir)) }
 
-// GameDaySocket returns the path of the socket of a game day whose desk is in dir.
+// GameDaySocket returns the socket path of the game day whose workspace (operator.Desk) is dir.
 func GameDaySocket(dir string) string { return filepath.Join(dir, gameDaySocket) }
 
 func listen(path string) (*Server, error) {
@@ -87,7 +86,8 @@ func listen(path string) (*Server, error) {
 		return nil, fmt.Errorf("open the drill's control socket in %s: %w", dir, err)
 	}
 	if len(path) > MostPath {
-		return nil, hint.Add(fmt.Errorf("open the drill's control socket at %s: Unix socket paths are limited to %d bytes, but this path has %d", path, MostPath, len(path)),
+		return nil, hint.Add(fmt.Errorf("open the drill's control socket at %s: Unix socket paths are limited to %d bytes, but this path has %d",
+			path, MostPath, len(path)),
 			"set TMPDIR to a directory with a shorter path")
 	}
 	listener, err := net.ListenUnix("unix", &net.UnixAddr{Name: path, Net: "unix"})
@@ -131,15 +131,15 @@ func (s *Server) Serve(e Estate) error {
 	}
 }
 
-// acceptPause is how long no call is taken if there is no file descriptor for it.
+// acceptPause is how long Serve waits before it accepts again after running out of file descriptors or memory.
 const acceptPause = 50 * time.Millisecond
 
 func shortOfFiles(err error) bool {
 	return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) || errors.Is(err, syscall.ENOBUFS) || errors.Is(err, syscall.ENOMEM)
 }
 
-// Answer answers one call that came by another way than a Server's socket, and closes the connection. The call is ended
-// when ctx is. The error is a panic of the estate.
+// Answer serves one call on a connection that did not come from a Server's socket, and closes the connection. Canceling ctx
+// cancels the call. It returns an error only if the Estate panicked.
 func Answer(ctx context.Context, conn net.Conn, e Estate) error {
 	s := &Server{ctx: ctx}
 	s.answer(conn, e)
@@ -176,7 +176,7 @@ func (s *Server) answer(conn net.Conn, e Estate) {
 	})
 }
 
-// begun is a connection from which more than the call was read.
+// begun is a connection whose request line has been read. Further reads use the same buffer, which may hold the next bytes.
 type begun struct {
 	net.Conn
 	ahead *bufio.Reader
@@ -206,9 +206,8 @@ func (s *Server) do(ctx context.Context, e Estate, call Call, streams harness.St
 	return CodeBroke, err
 }
 
-// Close takes no more calls and ends those that are under way. Serve returns when they have
-// ended: a caller that reads nothing delays that by relay.HangUpLimit at most, an Estate that
-// ignores its context for as long as it runs.
+// Close stops accepting calls and cancels those in progress. Serve returns once they have finished. A caller that does not read
+// its output delays Serve by at most relay.HangUpLimit. An Estate that ignores its context delays Serve until it returns.
 func (s *Server) Close() error {
 	s.end(errOver)
 	if err := s.listener.Close(); !errors.Is(err, net.ErrClosed) {

@@ -22,20 +22,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// told is the directory in the name of a tool that was already reported. Unlike a variable it is
-// not inherited by what the tool itself starts, as `etcdctl lock` does.
+// told is a fake directory in argv[0]. It marks a child process whose command was already reported to the bastion, so that the
+// child does not report it again. An environment variable would not do: commands that the tool starts, as `etcdctl lock` does,
+// would inherit it.
 const told = "told"
 
-// tellLimit is how long a tool waits for the bastion to record its end.
+// tellLimit is how long a tool waits for the bastion to record its exit status.
 const tellLimit = 10 * time.Second
 
-// Main must be called first by a binary that contains etcd's tools. If it was started as one of
-// them in a runbook or a shell of a game day, Main reports the command to the bastion, runs the
-// tool as another process, because etcd's tools call os.Exit, reports how it ended, and exits
-// likewise. Otherwise, or if the bastion does not answer, it returns false, and the caller runs
-// the tool.
+// Main must be called first by a binary that embeds etcd's tools. If the binary was started as one of the tools from a runbook
+// or a game day shell, Main reports the command to the bastion and runs the tool in a child process, because the tools call
+// os.Exit. It then reports the exit status and exits with the same status. Otherwise, or if the bastion does not respond, Main
+// returns false, and the caller runs the tool.
 //
-// On real hosts, Main also runs `firedrill record`, which reports the steps that run there.
+// In system containers, Main also handles `firedrill record`, which reports the steps that run there.
 func Main(args []string) (ran bool) {
 	if len(args) > 1 && args[1] == "record" {
 		if code, ran := record(args[2:]); ran {
@@ -44,7 +44,7 @@ func Main(args []string) (ran bool) {
 	}
 	socket := os.Getenv(SocketVariable)
 	if len(args) == 0 || socket == "" || !slices.Contains(Tools, filepath.Base(args[0])) || filepath.Dir(args[0]) == told ||
-		(len(args) > 1 && strings.HasPrefix(args[1], "__complete")) { // a shell completes a word
+		(len(args) > 1 && strings.HasPrefix(args[1], "__complete")) { // shell tab completion
 		return false
 	}
 	self, err := os.Executable()
@@ -68,7 +68,7 @@ func (t tool) run() (code int, ran bool) {
 	ending, tell := io.Pipe()
 	begins := make(chan struct{})
 	over := make(chan struct{})
-	var ended error // of the call, once over is closed
+	var ended error // the call's error; valid once over is closed
 	go func() {
 		defer close(over)
 		call := Call{By: os.Getenv(ByVariable), Verb: Tool, Args: append([]string{t.name}, Masked(t.args)...)}
@@ -80,7 +80,7 @@ func (t tool) run() (code int, ran bool) {
 	case <-over:
 		var refused *Refusal
 		if !errors.As(ended, &refused) {
-			return 0, false // nothing records it
+			return 0, false // no bastion is available to record the command
 		}
 		fmt.Fprintf(os.Stderr, "%s: firedrill: %s\n", t.name, strings.TrimRight(ended.Error(), "\n"))
 		return CodeRefused, true
@@ -105,7 +105,7 @@ func (t tool) run() (code int, ran bool) {
 	return code, true
 }
 
-// onFirst calls then when something is written.
+// onFirst is a writer that discards its input and invokes a callback on each write.
 type onFirst struct{ then func() }
 
 func (o *onFirst) Write(p []byte) (int, error) {
@@ -113,7 +113,7 @@ func (o *onFirst) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// maxComplaint is how many bytes of each end of a tool's error output are recorded.
+// maxComplaint is how many bytes are recorded from the start, and from the end, of a tool's error output.
 const maxComplaint = 2 << 10
 
 // passed runs the tool with the streams and the environment of this process. It also returns the error output, unless that
@@ -133,8 +133,8 @@ func (t tool) passed() (_ *os.ProcessState, complaint string, err error) {
 	return state, printed(), err
 }
 
-// AwaitTool answers Tool: it lets the tool start and returns its exit code. s.Err, if it is set, gets the error output of a
-// tool that failed.
+// AwaitTool is the server side of the Tool verb: it lets the tool start and returns its exit code. If the tool fails and s.Err
+// is set, the tool's error output is written to s.Err.
 func AwaitTool(s harness.Streams) (code int, err error) {
 	if _, err := io.WriteString(s.Out, "begin\n"); err != nil {
 		return 0, err

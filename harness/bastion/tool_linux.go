@@ -6,8 +6,8 @@ import (
 	"syscall"
 )
 
-// dieTogether makes the kernel end a child when this process is killed. That needs the thread
-// that started it, which undo releases.
+// dieTogether makes the kernel kill the child when this process dies. The parent-death signal is tied to the thread that starts
+// the child, so the goroutine stays locked to its thread until undo is called.
 func dieTogether(child *exec.Cmd) (undo func()) {
 	runtime.LockOSThread()
 	child.SysProcAttr.Pdeathsig = syscall.SIGKILL

@@ -4,5 +4,5 @@ package bastion
 
 import "os/exec"
 
-// dieTogether does nothing: drills with a desk run only on Linux.
+// dieTogether does nothing, because runbooks and game days run only on Linux.
 func dieTogether(*exec.Cmd) (undo func()) { return func() {} }

@@ -18,13 +18,13 @@ import (
 const (
 	// SocketVariable holds the path of the Server's socket.
 	SocketVariable = realstep.SocketVariable
-	// ByVariable holds who types: "restore.sh", or the name of a shell on a game day.
+	// ByVariable holds the caller's name: a script such as "restore.sh", or the name of a shell on a game day.
 	ByVariable = realstep.ByVariable
 	// BackupsVariable holds where the backups are: a directory, or s3://BUCKET/PREFIX.
 	BackupsVariable = "FIREDRILL_BACKUPS"
 )
 
-// ByCompletion is the By of calls that a shell makes to complete a word.
+// ByCompletion is the value of Call.By in calls made for shell tab completion.
 const ByCompletion = "completion"
 
 // BundleName is the name of the certificates' bundle among the backups.
@@ -32,14 +32,14 @@ const BundleName = "pki.bundle.tar.gz"
 
 // Call is one request to an Estate.
 type Call struct {
-	By   string   // who types; may be ""
+	By   string   // the caller's name; may be ""
 	Verb string   // one of the verbs below
-	Args []string // as the verb takes them, in order; of any bytes but NUL
+	Args []string // the verb's arguments; they may contain any byte except NUL
 }
 
-// The verbs. SignatureOf returns the arguments of each, and Signature.Help says what those with a command do. NAME is a
-// host. PATH and DIR are on that host, relative to its root directory. Messages go to standard error if standard output
-// is a file. Only Exec, Tool, Shell and Goals have an exit code other than 0.
+// The verbs. SignatureOf returns a verb's arguments, and Signature.Help describes the verbs that have a CLI command. In the
+// arguments, NAME is a host, and PATH and DIR are relative to that host's root directory. Verbs that print a file write their
+// messages to standard error. Only Exec, Tool, Shell and Goals can have a nonzero exit code.
 const (
 	List              = "ls"       // prints as PrintHosts does
 	Exec              = "exec"     // runs a command as harness.Host.Exec does, with the call's streams
@@ -65,16 +65,16 @@ const (
 	Backup            = "backup"  // prints a backup; one that is damaged, deleted or changed is refused before the first byte
 	Bundle            = "bundle"  // prints the bundle of certificates
 	Env               = "env"     // prints the current environment, an operator.Kit, as one line of JSON
-	// Tool records that the caller runs one of etcd's tools (see Masked). The tool may start once something comes on
-	// standard output, and its exit code is sent in decimal on standard input. Its error output may follow in
-	// further lines. See Main and AwaitTool.
+	// Tool records that the caller runs one of etcd's tools (see Masked). The caller starts the tool once the call prints any
+	// output. It then sends the exit code in decimal as the call's input, optionally followed by lines of error output. See
+	// Main and AwaitTool.
 	Tool = "tool"
-	// Join takes part in a game day, under a name that no other shell has. It prints as Env does, and lasts until the
-	// caller hangs up or the game day is over. Standard error then says why. With a SESSION, which Shell and Resize
-	// then get too, one person may have several shells.
+	// Join adds a shell to a game day under a unique name. It prints as Env does, and blocks until the caller disconnects or
+	// the game day is over, with the reason on standard error. One person can open several shells by passing a SESSION argument
+	// to Join, Shell and Resize.
 	Join    = "join"
-	Shell   = "shell"    // runs a shell on the workstation of real hosts, with the call's streams; in a terminal, unless TERM is ""
-	Resize  = "resize"   // sets the size of the caller's terminal there
+	Shell   = "shell"    // runs a shell on the workstation container with the call's streams; in a terminal, unless TERM is ""
+	Resize  = "resize"   // resizes the terminal that Shell opened
 	Shells  = "shells"   // prints the names of the open shells, one on each line
 	Notice  = "notice"   // reports on a game day that something is wrong
 	Goals   = "goals"    // prints which goals of the recovery are met now
@@ -96,11 +96,11 @@ const (
 // Signature is how a verb is called.
 type Signature struct {
 	Verb   string
-	Args   string // as they are shown: "NAME DIR"
-	Least  int    // how many there are, an option not counted
+	Args   string // as shown in the usage: "NAME DIR"
+	Least  int    // the minimum number of arguments, not counting the option
 	Most   int
-	Hosts  int    // how many of the first are host names
-	Option string // may follow them; "": the verb has none
+	Hosts  int    // how many leading arguments are host names
+	Option string // an option that may follow the arguments, or ""
 }
 
 // Verbs lists the verbs.

@@ -11,7 +11,7 @@ type Crew struct {
 	running sync.WaitGroup
 
 	mu    sync.Mutex
-	crash error // the first
+	crash error // the first panic
 }
 
 // Go runs do in a new goroutine.
@@ -27,7 +27,7 @@ func (c *Crew) Go(do func()) {
 	})
 }
 
-// Wait returns when all have ended, and panics with a *Crash if one of them did.
+// Wait waits for all goroutines to return. If one of them panicked, Wait panics with a *Crash.
 func (c *Crew) Wait() {
 	c.running.Wait()
 	c.mu.Lock()
@@ -54,7 +54,7 @@ func Crashed(value any) *Crash {
 	return &Crash{Value: value, Stack: debug.Stack()}
 }
 
-// Surely runs do. If that panics, the error is the *Crash.
+// Surely calls do and returns its error, or a *Crash if do panics.
 func Surely(do func() error) (err error) {
 	if crash := Caught(func() { err = do() }); crash != nil {
 		return crash

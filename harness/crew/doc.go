@@ -2,10 +2,9 @@
 // into errors.
 // This package is for firedrill's own use.
 //
-// A panic that leaves its goroutine ends the program with exit code 2, which means
-// "inconclusive", and leaves every host running. So each goroutine that runs faults, steps,
-// sinks or callbacks belongs to a Crew, whose Wait panics instead, or uses Caught, which returns
-// an error. Either way the drill ends as a fault of the harness.
+// An unrecovered panic exits the program with code 2, which means "inconclusive", and leaves every host running. So each
+// goroutine that runs faults, steps, sinks or callbacks either belongs to a Crew, whose Wait re-raises the panic in the waiting
+// goroutine, or uses Caught, which returns an error. Either way the drill ends with an internal error.
 //
 // The package is separate because drills, their traffic, observers, faults and hosts all start goroutines.
 package crew

@@ -1,10 +1,8 @@
-// Package eviction ends all processes that match a rule.
-// This package is for firedrill's own use.
+// Package eviction kills all processes that match a rule. This package is for firedrill's own use.
 //
-// It opens a handle to each process (a pidfd) before it looks at it, so a process ID that
-// the kernel has given away again is never mistaken, and waits for the end by that handle.
-// Processes that are started meanwhile are found by the next look. End returns when a look
-// finds none.
+// It opens a pidfd for each process before inspecting it, so a reused process ID cannot be mistaken for the original process,
+// and uses the pidfd to wait for the exit. End scans /proc repeatedly to catch processes that start in the meantime, until a
+// scan finds none.
 //
-// It is apart because hosts that are processes and the operator's own programs both end like this. It needs Linux.
+// The package is separate because both the process runtime and the operator's programs need it. It requires Linux.
 package eviction

@@ -17,35 +17,33 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// Rule reports whether a process is to be ended. proc is its directory, /proc/<pid>.
+// Rule reports whether a process should be killed. proc is its directory, /proc/<pid>.
 type Rule func(proc string) bool
 
-// Process is one that was alive when it was found. The caller closes it.
+// Process is a handle to a process that was alive when it was found. The caller must close it.
 type Process struct {
 	PID int
 	fd  int
 }
 
-// Close lets go of the process.
+// Close releases the handle.
 func (p Process) Close() { _ = unix.Close(p.fd) }
 
-// Find lists the living processes that the rule means and that we may end.
-// Never this process itself.
+// Find lists the running processes that match the rule and that the current user can signal, except the current process.
 func Find(rule Rule) ([]Process, error) {
 	seen, err := look(rule)
 	return seen.found, err
 }
 
-// seen is the result of a look at all processes.
+// seen is the result of one scan of /proc.
 type seen struct {
-	found  []Process    // that the rule means, and that we may end
-	others []string     // that it means, and that are somebody else's
-	dead   map[int]bool // all that had ended when they were looked at
+	found  []Process    // matching processes that we can signal
+	others []string     // matching processes that belong to another user
+	dead   map[int]bool // processes that had exited by the time they were inspected
 }
 
-// missed reports whether the look may have missed a process: one that ended after processes
-// were listed, and before it was looked at, may have started another that is not in the list.
-// Those that had ended in the look before cannot have.
+// missed reports whether the scan may have missed a process. A process that exited between being listed and being inspected may
+// have started a child that is not in the list. This does not apply to processes that were already dead in the previous scan.
 func (s seen) missed(before map[int]bool) bool {
 	for pid := range s.dead {
 		if !before[pid] {
@@ -66,12 +64,12 @@ func look(rule Rule) (seen, error) {
 		if err != nil || pid == os.Getpid() {
 			continue
 		}
-		// First the handle, then the look: seen through an open handle of a
-		// living process, what is read is that process's.
+		// Open the pidfd before reading /proc. If the pidfd shows afterwards that the process is still alive, its ID was not
+		// reused in between.
 		fd, err := unix.PidfdOpen(pid, 0)
 		if errors.Is(err, unix.EMFILE) || errors.Is(err, unix.ENFILE) {
 			if len(s.found) > 0 {
-				break // these first: the next look finds the others
+				break // out of descriptors: the next scan finds the remaining processes
 			}
 			return s, fmt.Errorf("open a handle to process %d: %w", pid, err)
 		}
@@ -102,7 +100,7 @@ func look(rule Rule) (seen, error) {
 	return s, nil
 }
 
-// nameOf is the process's name, for people.
+// nameOf returns the process's name for use in messages.
 func nameOf(proc string) string {
 	text, err := os.ReadFile(filepath.Join(proc, "comm"))
 	if err != nil {
@@ -111,10 +109,9 @@ func nameOf(proc string) string {
 	return strings.TrimSpace(string(text))
 }
 
-// End ends every process that the rule means and returns how many there were,
-// once the last of their threads is gone, so that their ports are free. A
-// process of another user's that we may not end is an error, and is not waited
-// for; so is one that is still there when ctx ends.
+// End kills every process that matches the rule and returns their number. It waits until all their threads have exited, so that
+// their ports are free. It returns an error for a process that it has no permission to kill, without waiting for that process,
+// and for a process that still exists when ctx is done.
 func End(ctx context.Context, rule Rule) (ended int, err error) {
 	var before map[int]bool
 	for {
@@ -150,7 +147,7 @@ func spared(others []string) error {
 		"inspect the processes, and stop them with: sudo kill -9 PID")
 }
 
-// Signal sends the process a signal; 0 only checks whether we may.
+// Signal sends a signal to the process. Signal 0 only checks for permission.
 func (p Process) Signal(sig unix.Signal) error {
 	if err := unix.PidfdSendSignal(p.fd, sig, nil, 0); err != nil {
 		return fmt.Errorf("signal process %d: %w", p.PID, err)
@@ -158,18 +155,17 @@ func (p Process) Signal(sig unix.Signal) error {
 	return nil
 }
 
-// ended reports whether all threads of the process are gone. That nobody has
-// reaped it yet does not matter: where orphans are reaped by nobody, they stay
-// for ever.
+// ended reports whether all threads of the process have exited. Zombies count as exited, because they remain forever on systems
+// where nothing reaps orphans.
 func (p Process) ended() bool {
 	n, _ := p.poll(0)
 	return n == 1
 }
 
-// Await waits until the process has ended, or ctx has. A pidfd becomes readable when the whole
-// thread group has, which is later than /proc's first sign of it.
+// Await waits until the process has exited or ctx is done. A pidfd becomes readable only when the whole thread group has
+// exited, which is later than /proc first shows the exit.
 func (p Process) Await(ctx context.Context) error {
-	const slice = 20 * time.Millisecond // how late ctx's end may be noticed
+	const slice = 20 * time.Millisecond // how often ctx is checked
 	for {
 		n, err := p.poll(slice)
 		if n == 1 {

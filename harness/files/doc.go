@@ -1,11 +1,9 @@
-// Package files keeps what is written to a disk whole and in its place.
+// Package files provides atomic file replacement, checksummed append-only files, and safe tar archiving.
 // This package is for firedrill's own use.
 //
-// A file is replaced at once or not at all. A record that grows is summed up, and held
-// against the sum before it is believed. A directory is packed into a tar stream,
-// and unpacked so that nothing ever lands outside the directory that was named:
-// neither by an entry's name, nor through a link in the archive, nor through one that
-// lies there already.
+// Replace replaces a file atomically. A Record keeps a checksum while it is written, so that the file can be verified before it
+// is trusted. Pack archives a directory as a tar stream. Unpack never writes outside the target directory, whether through an
+// entry's name, a symlink in the archive, or an existing symlink.
 //
-// It is apart because the agent on a host, the command line and the ledger all use it.
+// The package is separate because the host agent, the command line and the operation log all use it.
 package files

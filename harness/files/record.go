@@ -10,8 +10,7 @@ import (
 	"os"
 )
 
-// ErrAltered is wrapped by what Record.Intact returns where the file is not what
-// was written to it.
+// ErrAltered is wrapped by the error of Record.Intact if the file's content differs from what was written.
 var ErrAltered = errors.New("it was altered while it was being written")
 
 // Record is a file that is written from its beginning to its end. It keeps a checksum of
@@ -23,7 +22,7 @@ type Record struct {
 	size int64
 }
 
-// Begin makes the file of a record, mode 0600. It fails if the file exists.
+// Begin creates the file of a Record with mode 0600. It fails if the file exists.
 func Begin(path string) (*Record, error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -32,13 +31,13 @@ func Begin(path string) (*Record, error) {
 	return &Record{file: f, sum: sha256.New()}, nil
 }
 
-// Name is the path that the record was begun at.
+// Name returns the path that was passed to Begin.
 func (r *Record) Name() string { return r.file.Name() }
 
 // Size is how many bytes were written.
 func (r *Record) Size() int64 { return r.size }
 
-// Write is on its way to the disk when it returns: nothing is held back.
+// Write appends p to the file without buffering.
 func (r *Record) Write(p []byte) (int, error) {
 	n, err := r.file.Write(p)
 	r.sum.Write(p[:n])
@@ -49,11 +48,11 @@ func (r *Record) Write(p []byte) (int, error) {
 // Sync returns once all that was written is on the disk.
 func (r *Record) Sync() error { return r.file.Sync() }
 
-// Close ends the writing.
+// Close closes the file.
 func (r *Record) Close() error { return r.file.Close() }
 
-// Intact reads what is found under the record's name, before or after Close, and
-// is an error where that is not what was written so far.
+// Intact reopens the file by name, and returns an error if its content differs from what was written so far. It can be called
+// before or after Close.
 func (r *Record) Intact() error {
 	f, err := os.Open(r.Name())
 	if err != nil {

@@ -8,15 +8,14 @@ import (
 	"path/filepath"
 )
 
-// Draft is a file beside another, hidden and without its ending, so that nobody
-// takes it for one. Its mode is 0600.
+// Draft creates a temporary file with mode 0600 next to path. The file is hidden and has a random extension, so that it is not
+// mistaken for a finished file.
 func Draft(path string) (*os.File, error) {
 	return os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
 }
 
-// Replace replaces a file at once, by what write writes, or not at all: after an
-// error path is as it was. The file is on disk when it returns. A link at path is
-// replaced and not what it leads to.
+// Replace atomically replaces the file at path with the output of write, and syncs the content to disk. After an error the file
+// is unchanged. If path is a symlink, the symlink itself is replaced.
 func Replace(path string, mode fs.FileMode, write func(io.Writer) error) error {
 	draft, err := Draft(path)
 	if err != nil {

@@ -12,18 +12,16 @@ import (
 	"syscall"
 )
 
-// Unpack unpacks a tar stream into root, to its archive's end, which may come before
-// the stream's. An entry that would land elsewhere, by its name or through a link, is
-// an error, and so is what is neither a file, a directory nor a symbolic link. What
-// lies where an entry lands is replaced, but for a directory that holds anything.
-// named, if not nil, is called for every entry.
+// Unpack extracts a tar stream into root. It stops at the end of the archive, which may come before the end of r. It rejects
+// entries that would escape root by their name or through a symlink, and entries that are not files, directories or symlinks.
+// Anything that exists at an entry's path is replaced, except a non-empty directory. named, if not nil, is called for every
+// entry.
 //
-// A stream that breaks off must end in an error, because one that ends between two entries
-// is taken for whole. To stop it, have the stream return an error; what was unpacked by then
-// stays.
+// A truncated r must return an error other than io.EOF, because EOF between two entries looks like a complete archive. To
+// cancel Unpack, make r return an error. Entries that were already extracted remain.
 func Unpack(root *os.Root, r io.Reader, named func(string)) error {
 	archive := tar.NewReader(r)
-	dirs := map[string]fs.FileMode{} // modes that would keep us out, set at the end
+	dirs := map[string]fs.FileMode{} // directory modes that would deny us access; applied last
 	for {
 		header, err := archive.Next()
 		if errors.Is(err, io.EOF) {
@@ -85,8 +83,7 @@ func unpackEntry(root *os.Root, name string, header *tar.Header, content io.Read
 	return fmt.Errorf("it is neither a file, a directory nor a symbolic link (type %q)", header.Typeflag)
 }
 
-// makeWay removes what is in a file's place, so that nothing is ever written
-// through a link that lies there.
+// makeWay removes any existing file at name, so that nothing is written through an existing symlink.
 func makeWay(root *os.Root, name string) error {
 	err := root.Remove(name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -110,12 +107,10 @@ func unpackFile(root *os.Root, name string, mode fs.FileMode, header *tar.Header
 	return root.Chtimes(name, header.ModTime, header.ModTime)
 }
 
-// Pack writes what lies under start, a path within root ("." for all of it), to the
-// archive, names relative to root. It does not close the archive. etcd may be at
-// work in there: a file that is gone when its turn comes is left out, one that grew
-// is cut to the size it had, one that shrank is an error. Sockets, pipes and
-// devices are left out. named, if not nil, is called for every entry. To stop
-// it, have the archive's stream return an error.
+// Pack writes the tree at start, a path within root ("." for all of it), to the archive, with names relative to root. It does
+// not close the archive. etcd may be modifying the tree: a file that disappears is skipped, a file that grows is truncated to
+// its earlier size, and a file that shrinks is an error. Sockets, pipes and devices are skipped. named, if not nil, is called
+// for every entry. To cancel Pack, make the archive's writer return an error.
 func Pack(root *os.Root, start string, archive *tar.Writer, named func(string)) error {
 	return fs.WalkDir(root.FS(), start, func(name string, entry fs.DirEntry, err error) error {
 		if err == nil {

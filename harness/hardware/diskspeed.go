@@ -19,8 +19,8 @@ const (
 	fsyncRounds  = 101
 )
 
-// MeasureDisk measures the disk of a directory with a temporary file of at most 128 MiB. The two figures are those that a restore
-// and etcd's write-ahead log depend on.
+// MeasureDisk measures the disk of a directory with a temporary file of at most 128 MiB. It returns the sequential write speed,
+// which a restore depends on, and the fsync latency, which etcd's write-ahead log depends on.
 func MeasureDisk(ctx context.Context, dir string) (reports.DiskSpeed, error) {
 	probe, err := createProbe(dir)
 	if err != nil {

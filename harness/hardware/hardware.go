@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// This is the machine that we run on; disk is a directory on the file system that
-// hosts lie on, "" where they lie somewhere else.
+// This describes the local machine. disk is a directory on the file system that stores the hosts' data, or "" if that data is
+// stored elsewhere.
 func This(disk string) reports.Machine {
 	return machineOf("/proc", disk)
 }
@@ -29,11 +29,10 @@ func machineOf(proc, disk string) reports.Machine {
 	return m
 }
 
-// PeakMemory is the most memory that this process ever had resident, in bytes; 0
-// where the kernel does not tell.
+// PeakMemory returns the peak resident memory of this process in bytes, or 0 if the kernel does not report it.
 func PeakMemory() int64 { return bytesIn("/proc/self/status", "VmHWM") }
 
-// bytesIn is a value that the kernel gives in kB, in bytes; 0 where it gives none.
+// bytesIn reads a value in kB from a /proc file and returns it in bytes, or 0 if it is missing.
 func bytesIn(path, name string) int64 {
 	number, _, _ := strings.Cut(valueIn(path, name), " ")
 	kib, err := strconv.ParseInt(number, 10, 64)
@@ -60,8 +59,8 @@ func valueIn(path string, names ...string) string {
 	return ""
 }
 
-// fileSystem is the type of what is mounted where a path lies: the last one at the
-// longest mount point above it (see proc(5) on mountinfo).
+// fileSystem returns the type of the file system that contains path. It uses the last mount at the longest matching mount point
+// (see mountinfo in proc(5)).
 func fileSystem(mountinfo, path string) string {
 	text, err := os.ReadFile(mountinfo)
 	if err != nil {

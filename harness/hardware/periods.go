@@ -13,8 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// slowdowns records each second in which too many threads wanted a CPU. It then measures the slowdown, because the number of
-// threads includes those with a low priority.
+// slowdowns records each second in which too many threads were runnable. It then measures the actual slowdown, because the
+// count includes low-priority threads, which may delay nothing.
 func (w *Watch) slowdowns() {
 	for {
 		from := w.now()
@@ -39,11 +39,12 @@ func (w *Watch) queue() (queued, samples int) {
 	return w.queued, w.samples
 }
 
-// isCrowded reports whether too many threads wanted a CPU, given their sum in some samples.
+// isCrowded reports whether too many threads were runnable on average. queued is the sum over all samples.
 func (w *Watch) isCrowded(queued, samples int) bool { return queued > queueLimit*w.record.CPUs*samples }
 
-// MeasureHosts records the periods in which a host is starved, until ctx ends. To cost little, it asks one host a second,
-// in turns, and stays with a starved one. The pause counts only after a starved answer, so that one hiccup stays short.
+// MeasureHosts records the periods in which a host is overloaded, until ctx is done. To keep the overhead low, it queries one
+// host per second in rotation, and repeats a host while it is overloaded. The second between two queries counts as overloaded
+// only if the previous query also found overload, so that a brief spike is not exaggerated.
 func (w *Watch) MeasureHosts(ctx context.Context, present func() []harness.Host) {
 	turn := 0
 	starved := false
@@ -59,8 +60,8 @@ func (w *Watch) MeasureHosts(ctx context.Context, present func() []harness.Host)
 	}
 }
 
-// measureHost asks one host, and reports whether it is starved. Each second without an answer is a stall, because the
-// answer may come only after the command has failed.
+// measureHost queries one host, and reports whether it is overloaded. Each second without a response is recorded as a stall at
+// once, because the response may arrive only after the overload has made a recovery command fail.
 func (w *Watch) measureHost(ctx context.Context, host harness.Host, from time.Duration) (starved bool) {
 	record := func(p harness.BusyPeriod) {
 		p.From = from
@@ -105,7 +106,7 @@ func slowdownOn(ctx context.Context, host harness.Host) int {
 	return factor
 }
 
-// maxPeriods bounds the evidence. The oldest periods give way.
+// maxPeriods limits the size of the evidence. The oldest periods are dropped first.
 const maxPeriods = 3600
 
 // addPeriod records a period. The caller holds w.mu.

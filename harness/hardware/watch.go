@@ -14,15 +14,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
-// Figures are unfit where the machine itself was late by more than these: an
-// outage is measured from probes every 20 ms and gaps of 250 ms.
+// Timings are unreliable if the machine stalled, or an fsync took, longer than these limits. For scale, outages are measured
+// with a probe every 20 ms and a gap threshold of 250 ms.
 const (
 	StallLimit = delay.StallLimit
 	FsyncLimit = delay.FsyncLimit
 )
 
-// queueLimit is how many threads may want a CPU on average. What computes then takes so many times
-// longer, although timers, whose threads sleep most of the time, are hardly late.
+// queueLimit is the highest acceptable average of runnable threads per CPU. CPU-bound work slows down by that factor, although
+// timers are hardly delayed, because their threads mostly sleep.
 const queueLimit = 4
 
 // Watch measures how busy the machine is while a drill or a rehearsal runs.
@@ -35,8 +35,8 @@ type Watch struct {
 	queued, samples int // threads that ran or waited for a CPU, in all samples
 }
 
-// Begin measures how late a 10 ms timer fires, and how long an fsync in dir
-// takes. now returns the offset of the present moment. broke is called if it cannot go on.
+// Begin starts measuring how late a 10 ms timer fires, and how long an fsync in dir takes. now returns the time since the start
+// of the run. broke is called if the measurement fails with an internal error.
 func Begin(dir string, now func() time.Duration, broke func(error)) *Watch {
 	w := &Watch{stop: make(chan struct{}), done: make(chan struct{}), now: now, record: harness.MachineRecord{CPUs: runtime.NumCPU(), Stalls: []harness.Stall{}}}
 	probe := openProbe(dir)
@@ -83,7 +83,7 @@ func (w *Watch) stalls() {
 	}
 }
 
-// sample counts the threads that want a CPU now, ours left out: proc_loadavg(5) of Linux.
+// sample counts the runnable threads other than the calling one. See proc_loadavg(5).
 func (w *Watch) sample() {
 	text, err := os.ReadFile("/proc/loadavg")
 	if fields := strings.Fields(string(text)); err == nil && len(fields) > 3 {
@@ -97,7 +97,7 @@ func (w *Watch) sample() {
 	}
 }
 
-// note keeps the worst stall of a second: a drill on a busy machine has thousands.
+// note records a stall. Only the worst stall of each second is listed, because a drill on a busy machine has thousands.
 func (w *Watch) note(s harness.Stall) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -114,14 +114,14 @@ func (w *Watch) note(s harness.Stall) {
 	}
 }
 
-// LateSince is by how much a timer was late at worst since a moment (an offset).
+// LateSince returns the longest timer delay since the offset at.
 func (w *Watch) LateSince(at time.Duration) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.record.WorstStall(at, w.now())
 }
 
-// Busy says how busy the machine was until now, "" if it kept up. dir is where an fsync is tried again.
+// Busy describes how the machine has been overloaded so far, or returns "" if it has not. It times one more fsync in dir.
 func (w *Watch) Busy(dir string) string {
 	if unfit := w.unfit(dir); unfit != "" {
 		return unfit
@@ -134,7 +134,7 @@ func (w *Watch) Busy(dir string) string {
 	return ""
 }
 
-// unfit says why figures that were measured until now are unfit, "" if they are not.
+// unfit returns why the timings measured so far are unreliable, or "" if they are reliable.
 func (w *Watch) unfit(dir string) string {
 	probe := openProbe(dir)
 	defer probe.close()
@@ -151,7 +151,7 @@ func (w *Watch) unfit(dir string) string {
 	return ""
 }
 
-// Finish ends the measuring and judges whether figures are fit.
+// Finish stops measuring and returns the record, which says whether the timings are reliable.
 func (w *Watch) Finish(dir string) harness.MachineRecord {
 	close(w.stop)
 	<-w.done

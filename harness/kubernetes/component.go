@@ -16,26 +16,26 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// component is one program of the control plane. While it is wanted, it is started again whenever it ends, as a
-// kubelet does.
+// component supervises one program of the control plane. Like a kubelet, it restarts the program whenever it exits, until the
+// component is stopped.
 type component struct {
 	name   string
-	dir    string // of the programs
-	logs   string // directory
+	dir    string // the directory of the binaries
+	logs   string // the directory for logs
 	args   func() []string
 	parent *agent.Parent
-	// told is called when a process starts or ends. asked: because somebody wanted it.
+	// told is called when a process starts or exits. asked is true if the start or stop was requested.
 	told func(name string, started, asked bool)
-	// broke is called if this package failed, and not the program.
+	// broke is called on an internal error, as opposed to a failure of the supervised program.
 	broke func(error)
 
 	mu   sync.Mutex
-	stop context.CancelFunc // nil: it is not wanted
-	over chan struct{}      // closed when it has ended for good
-	by   atomic.Int32       // the signal that ends it
+	stop context.CancelFunc // nil while the component is stopped
+	over chan struct{}      // closed when supervision has ended
+	by   atomic.Int32       // the signal that stops the process
 }
 
-// grace is how long a program may take to end: an API server waits for its watchers.
+// grace is how long a program may take to exit. An API server waits for its watchers first.
 const grace = 10 * time.Second
 
 // start starts the component, unless it runs.
@@ -57,7 +57,7 @@ func (c *component) start() {
 	}()
 }
 
-// end ends the component by a signal and returns when its process is gone. It reports whether it was wanted.
+// end stops the component with a signal and waits for its process to exit. It reports whether the component had been started.
 func (c *component) end(by syscall.Signal) (wanted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -111,7 +111,7 @@ func (c *component) open() (*os.File, error) {
 	return os.OpenFile(filepath.Join(c.logs, c.name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 }
 
-// note adds how a process ended to its log.
+// note appends the reason for a process's exit to its log.
 func (c *component) note(why error) {
 	if log, err := c.open(); err == nil {
 		fmt.Fprintf(log, "firedrill: %s exited: %v\n", c.name, why)

@@ -28,23 +28,23 @@ import (
 // Config is what a control plane needs. Fields that may be empty say so.
 type Config struct {
 	Programs  string   // directory of the programs
-	Dir       string   // for logs, and for keys as long as it runs
-	Endpoints []string // etcd's, host:port; others later, see Announce
-	// CA, Cert and Key are PEM: etcd's authority, and a client's certificate; TLS is the same. Empty: etcd does not use
-	// TLS.
+	Dir       string   // the directory for logs, and for keys while the control plane runs
+	Endpoints []string // etcd's initial endpoints as host:port; Announce changes them
+	// CA, Cert and Key are etcd's CA certificate and a client certificate and key, in PEM. TLS holds the same credentials. All
+	// are empty if etcd does not use TLS.
 	CA, Cert, Key []byte
 	TLS           *tls.Config
 	// ControllerManagerArgs are more flags of kube-controller-manager, with dashes.
 	ControllerManagerArgs []string
 	Now                   func() time.Duration // offset from the drill's start
 	Say                   func(format string, args ...any)
-	Broke                 func(error) // told if this package fails
+	Broke                 func(error) // called on an internal error
 }
 
-// controlPlane is the processes, and how they are reached.
+// controlPlane holds the Kubernetes processes, and the port and token for accessing them.
 type controlPlane struct {
 	Config
-	port   *port.Port // of the API server, also while that is restarted
+	port   *port.Port // the API server's port, reserved across restarts
 	token  string
 	parent *agent.Parent
 
@@ -54,7 +54,7 @@ type controlPlane struct {
 	mu       sync.Mutex // guards Endpoints too
 	events   []harness.ComponentEvent
 	complete bool // every workload runs
-	stopping bool // the drill is over: what ends now is no event
+	stopping bool // the drill is over, so exits are no longer recorded
 	// managerRuns, unless it is nil, is called when kube-controller-manager starts and ends.
 	managerRuns func(runs bool)
 }
@@ -72,7 +72,7 @@ func newControlPlane(c Config) (*controlPlane, error) {
 	p.apiServer = p.component(programs.APIServer, p.apiServerFlags)
 	managerFlags := []string{
 		"--kubeconfig=kubeconfig", "--secure-port=0", "--service-account-private-key-file=serviceaccounts.key", "--use-service-account-credentials",
-		"--leader-elect=false", // it runs on while the API server is away, as it does for 10 s with leader election
+		"--leader-elect=false", // keep running while the API server is down, as it does for 10 s with leader election
 	}
 	for _, flag := range c.ControllerManagerArgs {
 		managerFlags = append(managerFlags, "--"+strings.TrimLeft(flag, "-")) // people also leave the dashes out
@@ -117,7 +117,7 @@ func (p *controlPlane) apiServerFlags() []string {
 	defer p.mu.Unlock()
 	return append(apiserverconfig.Flags(p.port.Number, p.Endpoints, len(p.CA) > 0),
 		"--etcd-prefix="+harness.KubernetesPrefix, "--audit-policy-file=audit.yaml", "--audit-log-path=audit.log",
-		// Pods have no use for an account, and would wait until theirs is there.
+		// The pods need no service account, and this plugin would hold them back until one exists.
 		"--disable-admission-plugins=ServiceAccount")
 }
 
@@ -125,12 +125,12 @@ func (p *controlPlane) apiServerFlags() []string {
 func (p *controlPlane) auditLog(context.Context) ([]byte, error) {
 	log, err := os.ReadFile(filepath.Join(p.Dir, "audit.log"))
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, nil // the API server makes it with its first line
+		return nil, nil // the API server creates the file with its first entry
 	}
 	return log, err
 }
 
-// config is that of an administrator's client.
+// config returns the client configuration of an administrator.
 func (p *controlPlane) config() *rest.Config {
 	return &rest.Config{
 		Host: "https://127.0.0.1:" + strconv.Itoa(p.port.Number), BearerToken: p.token,
@@ -139,7 +139,7 @@ func (p *controlPlane) config() *rest.Config {
 	}
 }
 
-// endsAllowed is after how many ends by itself a program counts as one that does not start.
+// endsAllowed is the number of unexpected exits after which a program is considered unable to start.
 const endsAllowed = 2
 
 // note records that a process started or ended.
@@ -169,7 +169,7 @@ func (p *controlPlane) note(name string, started, asked bool) {
 	}
 }
 
-// endedByItself counts the ends of a program that nobody asked for. The caller holds mu.
+// endedByItself counts the unexpected exits of a program. The caller holds mu.
 func (p *controlPlane) endedByItself(name string) (n int) {
 	for _, e := range p.events {
 		if e.Component == name && !e.Started && !e.Asked {

@@ -1,9 +1,8 @@
-// Package kubernetes runs a real Kubernetes control plane on the cluster of a drill, and records what it makes of the
-// disaster and of the recovery.
-// This package is for firedrill's own use.
+// Package kubernetes runs a real Kubernetes control plane on a drill's etcd cluster, and records how the disaster and the
+// recovery affect it. This package is for firedrill's own use.
 //
-// kube-apiserver, kube-controller-manager and kube-scheduler are processes on this machine. Nodes and their kubelets
-// are played by a client: a pod that is bound to a node runs, and one that is deleted ends. Clients create, change and
-// delete objects before the strike, and informers are compared with etcd until the end. Which controller deleted which
-// pod is in the API server's audit log.
+// kube-apiserver, kube-controller-manager and kube-scheduler run as local processes. A client simulates the nodes and their
+// kubelets: it marks scheduled pods as running, and removes pods that are being deleted. Other clients create, change and
+// delete objects before the fault, and informer caches are compared with etcd until the drill ends. The API server's audit log
+// shows which controller deleted which pod.
 package kubernetes

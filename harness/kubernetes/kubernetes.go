@@ -21,12 +21,13 @@ import (
 // Kubernetes is a control plane with its nodes, and the clients that watch it.
 type Kubernetes struct {
 	*controlPlane
-	observers *kubeobserve.Observers // nil before clients
+	observers *kubeobserve.Observers // nil until Start has created them
 	version   string
 	struck    time.Duration
 }
 
-// Start starts a control plane and returns when all workloads run on it. After an error, or a panic, everything is ended.
+// Start starts a control plane and returns when all workloads are running. After an error or a panic, it stops everything that
+// it started.
 func Start(ctx context.Context, c Config) (*Kubernetes, error) {
 	plane, err := newControlPlane(c)
 	if err != nil {
@@ -67,7 +68,7 @@ func (k *Kubernetes) begin(ctx context.Context) error {
 	return nil
 }
 
-// clients makes the clients, which ask nothing yet.
+// clients creates the observers, without sending any requests yet.
 func (k *Kubernetes) clients() (err error) {
 	k.observers, err = kubeobserve.New(kubeobserve.Config{
 		Version: k.version,
@@ -77,7 +78,7 @@ func (k *Kubernetes) clients() (err error) {
 	return err
 }
 
-// Change creates, changes and deletes objects, and returns when the pods are as asked for.
+// Change creates, changes and deletes objects, and waits until the pods match the desired state.
 func (k *Kubernetes) Change(ctx context.Context) error { return k.observers.Change(ctx) }
 
 // Struck notes that the disaster begins now.
@@ -96,7 +97,7 @@ func (k *Kubernetes) Announce(_ context.Context, endpoints []string) error {
 		return nil
 	}
 	k.observers.SetEndpoints(endpoints)
-	if k.apiServer.end(syscall.SIGTERM) { // one that the recovery has stopped stays so
+	if k.apiServer.end(syscall.SIGTERM) { // do not start an API server that the recovery has stopped
 		k.apiServer.start()
 	}
 	return nil
@@ -111,7 +112,7 @@ func (k *Kubernetes) Restart(ctx context.Context) error {
 	return k.SwitchAPIServer(ctx, true)
 }
 
-// SwitchAPIServer starts kube-apiserver and waits until it answers, or ends it.
+// SwitchAPIServer starts kube-apiserver and waits until it responds. If on is false, it stops kube-apiserver instead.
 func (k *Kubernetes) SwitchAPIServer(ctx context.Context, on bool) error {
 	if !on {
 		k.apiServer.end(syscall.SIGTERM)
@@ -130,7 +131,8 @@ func (k *Kubernetes) StopControllers(context.Context) error {
 	return nil
 }
 
-// StartControllers starts them once the API server has answered for that long.
+// StartControllers starts kube-controller-manager and kube-scheduler once the API server has been responding for the given
+// duration.
 func (k *Kubernetes) StartControllers(ctx context.Context, answered time.Duration) error {
 	err := wait.Until(ctx, wait.Often, fmt.Sprintf("the API server has been responding for %v", answered), func(context.Context) (bool, string) {
 		has := k.observers.Answering()
@@ -142,10 +144,11 @@ func (k *Kubernetes) StartControllers(ctx context.Context, answered time.Duratio
 	return err
 }
 
-// Settle waits for a limited time until the controllers act, every informer is right and no object changes any more.
+// Settle waits, for a limited time, until the controllers are active, every informer matches etcd, and objects have stopped
+// changing.
 func (k *Kubernetes) Settle(ctx context.Context) { k.observers.Settle(ctx) }
 
-// Record ends the observers, and returns their observations since the strike.
+// Record stops the observers, and returns their observations since the fault.
 func (k *Kubernetes) Record(ctx context.Context) *harness.KubernetesRecord {
 	r := k.observers.Record(ctx)
 	k.mu.Lock()
@@ -158,9 +161,9 @@ func (k *Kubernetes) Record(ctx context.Context) *harness.KubernetesRecord {
 	return r
 }
 
-// Close ends everything.
+// Close stops the control plane and the observers.
 func (k *Kubernetes) Close() error {
-	err := k.close() // first: a controller manager that starts meanwhile would restart its informers
+	err := k.close() // before the observers, whose informers would restart if the controller manager started
 	if k.observers != nil {
 		err = errors.Join(err, k.observers.Close())
 	}

@@ -2,7 +2,8 @@ package kubernetes
 
 import "syscall"
 
-// apart keeps a terminal's signals from a process: Ctrl-C is for the drill. The kernel ends it if this process is killed.
+// apart returns attributes that start a child in its own session, so that Ctrl-C reaches only the drill. The kernel kills the
+// child if this process dies.
 func apart() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
 }

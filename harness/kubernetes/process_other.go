@@ -4,5 +4,5 @@ package kubernetes
 
 import "syscall"
 
-// apart keeps a terminal's signals from a process: Ctrl-C is for the drill.
+// apart returns attributes that start a child in its own session, so that Ctrl-C reaches only the drill.
 func apart() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Names returns up to three names that begin with name, or differ in at most a third of it, the
-// closest first.
+// Names returns up to three suggestions for name, closest first. A suggestion begins with name, or is within an edit distance
+// of about a third of name's length.
 func Names(name string, names []string) []string {
 	type candidate struct {
 		name     string

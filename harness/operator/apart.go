@@ -16,8 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// firstProcess is the number that a guard has in a PID namespace of its own, and that
-// nothing which firedrill starts has in another.
+// firstProcess is the PID of a guard that has its own PID namespace. A guard cannot have this PID otherwise.
 const firstProcess = 1
 
 // apart reports whether this guard is the first process of a PID namespace.
@@ -30,15 +29,15 @@ func numberAnew() error {
 	if err := unix.Mount("proc", "/proc", "proc", flags, ""); err != nil {
 		return fmt.Errorf("mount /proc for its PID namespace: %w", err)
 	}
-	// A script that names a file by $$ counts on no earlier run of it having had that number,
-	// and here all would count from 2. Not every kernel lets us choose.
-	const lowest, highest = 300, 30_000 // of those that no kernel reserves, and every one has
+	// Randomize the next PID. Scripts that name files after $$ expect a different PID on each run, but every new namespace
+	// would count from 2. Not every kernel allows this, so errors are ignored.
+	const lowest, highest = 300, 30_000 // PIDs that are valid and unreserved on every kernel
 	last := strconv.Itoa(lowest + rand.IntN(highest-lowest))
 	_ = os.WriteFile("/proc/sys/kernel/ns_last_pid", []byte(last), 0)
 	return nil
 }
 
-// tryHiding runs a guard that only hides a directory.
+// tryHiding tests whether dir can be hidden, by running a guard without a program.
 func tryHiding(ctx context.Context, dir string, apart bool) error {
 	w := watched{mark: markBit, apart: apart, timeout: guardLimit}
 	if err := w.start(Program{Unseen: dir}, "/", ""); err != nil {
@@ -60,8 +59,7 @@ func (w *watched) collect() (waited, stuck error) {
 	return nil, stuck
 }
 
-// gone waits until the guard's namespace has ended with it, for as long as we would wait for
-// output that something holds open.
+// gone waits up to outputLinger for the guard, and with it the whole PID namespace, to exit.
 func (w *watched) gone() error {
 	if !w.apart {
 		return nil

@@ -17,9 +17,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// The directories on a desk.
+// The directories of a Desk.
 const (
-	deskDir    = "desk" // in the drill's own
+	deskDir    = "desk" // the Desk itself, in the drill's directory
 	binDir     = "bin"
 	pkiDir     = "pki"
 	backupsDir = "backups"
@@ -33,21 +33,20 @@ const (
 	keyFile  = "client.key"
 )
 
-// tools are the names by which our binary is on the desk.
+// tools are the names under which the firedrill binary is installed in the desk's bin directory.
 var tools = []string{"firedrill", "etcdctl", "etcdutl"}
 
-// maxSocket is how long in bytes the path of a Unix socket may be on every
-// system (Linux takes 107, others 103), and socketName how long the name of one
-// on a desk.
+// maxSocket is a length in bytes that every system allows for a Unix socket path (Linux allows 107, others 103). socketName is
+// the part of it that is reserved for the file name.
 const (
 	maxSocket  = 99
 	socketName = 16
 )
 
-// CheckTemp returns an error if the path of TMPDIR is too long for the desk of a drill with such an ID. It makes nothing.
+// CheckTemp returns an error if the path of TMPDIR is too long for the desk of a drill with this ID. It creates nothing.
 func CheckTemp(drill string) error {
 	base := owner.DefaultBase()
-	if temp, err := owner.Resolve(filepath.Dir(base)); err == nil { // otherwise it is yet to be made
+	if temp, err := owner.Resolve(filepath.Dir(base)); err == nil { // fails if the directory does not exist yet
 		base = filepath.Join(temp, filepath.Base(base))
 	}
 	return checkLength(base, drill)
@@ -61,18 +60,17 @@ func checkLength(base, drill string) error {
 	return nil
 }
 
-// Desk is the operator's working place during a drill. Its methods may be
-// called at once, but for Close.
+// Desk is the operator's workspace during a drill: a private directory with tools, certificates and backups. All methods except
+// Close are safe for concurrent use.
 type Desk struct {
-	dir      string       // its real path
-	own      *owner.Owner // nil: the drill's rack holds the lock
+	dir      string       // absolute, with symlinks resolved
+	own      *owner.Owner // nil if the runtime holds the drill's lock
 	certs    atomic.Bool
 	programs atomic.Uint64 // how many were started
 }
 
-// OpenDesk makes the desk of a drill, whose ID it is given, under base ("" is
-// owner.DefaultBase). The runtime has usually claimed that ID there, and gives it up after
-// the desk. Otherwise the desk claims it.
+// OpenDesk creates the desk for a drill ID under base ("" means owner.DefaultBase). Usually the runtime already holds the lock
+// for that ID, and releases it after the desk is closed. Otherwise the desk takes the lock.
 func OpenDesk(base, drill string) (_ *Desk, err error) {
 	defer func() {
 		if err != nil {
@@ -90,7 +88,7 @@ func OpenDesk(base, drill string) (_ *Desk, err error) {
 		return nil, err
 	}
 	if err := os.Mkdir(d.dir, 0o700); err != nil {
-		return nil, errors.Join(err, d.release(false)) // it is another's, if it is there
+		return nil, errors.Join(err, d.release(false)) // an existing directory is not ours to remove
 	}
 	if err := d.furnish(); err != nil {
 		return nil, errors.Join(err, d.clear(false))
@@ -134,7 +132,7 @@ func installExecutable(path string) error {
 	}
 	source := known
 	if now, err := os.Stat(running); err == nil {
-		source = running // its own path may lead to another file by now
+		source = running // the executable may have been replaced at its original path
 		if named, err := os.Stat(known); err == nil && os.SameFile(now, named) && os.Link(known, path) == nil {
 			return nil
 		}
@@ -152,7 +150,7 @@ func installExecutable(path string) error {
 	return errors.Join(err, to.Close())
 }
 
-// Dir is the desk itself, for a socket: its path leaves room for a name of 16 bytes.
+// Dir returns the desk's directory. The path is short enough to hold a Unix socket with a 16-byte name.
 func (d *Desk) Dir() string { return d.dir }
 
 // Work is the directory that programs work in.
@@ -161,8 +159,8 @@ func (d *Desk) Work() string { return filepath.Join(d.dir, workDir) }
 // Backups is a directory for copies of backups: see Keep.
 func (d *Desk) Backups() string { return filepath.Join(d.dir, backupsDir) }
 
-// Certify puts a client's certificates on the desk, in PEM, in place of those
-// that are there. Environment leads to them from then on.
+// Certify writes the PEM-encoded CA certificate, client certificate and key to the desk, replacing earlier ones. From then on,
+// Environment points etcdctl to them.
 func (d *Desk) Certify(ca, cert, key []byte) error {
 	for _, f := range []struct {
 		name string
@@ -179,10 +177,10 @@ func (d *Desk) Certify(ca, cert, key []byte) error {
 	return nil
 }
 
-// kubeconfigFile leads kubectl at the desk to the drill's Kubernetes.
+// kubeconfigFile is the kubeconfig that points kubectl to the drill's Kubernetes cluster.
 const kubeconfigFile = "kubeconfig"
 
-// noKubernetes leads kubectl nowhere. Left alone it would take the caller's own cluster.
+// noKubernetes is a kubeconfig with an invalid server. Without it, kubectl would use the caller's real cluster.
 const noKubernetes = `apiVersion: v1
 kind: Config
 clusters: [{name: none, cluster: {server: "https://this-drill-has-no-kubernetes.invalid"}}]
@@ -203,7 +201,7 @@ func (d *Desk) Kubeconfig(text []byte) error {
 	return nil
 }
 
-// copyChunk is how much is copied between two looks at ctx.
+// copyChunk is how many bytes are copied between checks for cancellation.
 const copyChunk = 64 << 20
 
 // Keep puts a copy of a file among the backups, under a name that may have directories in it. It is a copy, so that a
@@ -256,7 +254,7 @@ func (d *Desk) replace(name string, write func(*os.File) error) (err error) {
 	return err
 }
 
-// closeLimit bounds Close and the clearing of a desk: kills, and unlinking files.
+// closeLimit is the time limit for cleaning up a desk, which only kills processes and removes files.
 const closeLimit = time.Minute
 
 // Close kills the remaining processes of the desk's programs and removes the desk; with keep its files stay, until
@@ -275,7 +273,7 @@ func (d *Desk) clear(keep bool) error {
 	if !keep {
 		err = errors.Join(err, owner.RemoveTree(d.dir))
 	}
-	return errors.Join(err, d.release(keep || err != nil)) // a sweep must remove the leftovers
+	return errors.Join(err, d.release(keep || err != nil)) // after an error, keep the lock file so that Sweep finds the leftovers
 }
 
 func (d *Desk) release(keep bool) error {
@@ -285,9 +283,9 @@ func (d *Desk) release(keep bool) error {
 	return d.own.Release(keep)
 }
 
-// Sweep kills the processes that the programs of a dead drill have started, and removes its desk, if it had one. dir is
-// the drill's directory, by its real path, and its lock is the caller's (owner.Inherit). It returns how many processes it
-// killed.
+// Sweep cleans up after a drill whose process has exited: it kills the processes that the drill's programs started, and removes
+// the desk, if any. dir is the drill's directory with symlinks resolved. The caller must hold its lock (owner.Inherit). Sweep
+// returns the number of processes killed.
 func Sweep(ctx context.Context, dir string) (ended int, err error) {
 	desk := filepath.Join(dir, deskDir)
 	if ended, err = endAll(ctx, desk); err == nil {

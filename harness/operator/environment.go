@@ -12,44 +12,42 @@ import (
 	"strings"
 )
 
-// The variables that lead a program of the operator's own to its drill. Nothing
-// else does.
+// These environment variables are the only link from an operator's program to its drill.
 const (
 	BastionVariable = "FIREDRILL_BASTION" // the path of the socket
 	ByVariable      = "FIREDRILL_BY"      // the author of the commands
 )
 
-// nowhere is where etcdctl is sent while the drill has no endpoint. Left alone it would take 127.0.0.1:2379, where the
-// user's own etcd may be.
+// nowhere is the invalid endpoint that etcdctl gets while the drill has none. Otherwise etcdctl would default to
+// 127.0.0.1:2379, which may be the user's real etcd.
 const nowhere = "http://no-endpoint-is-known.invalid:2379"
 
 // Facts are the drill's information for the operator, in the environment. An empty fact becomes an empty variable, so that
 // a script under `set -u` can read it. An empty token or backup directory stays unset, because a script would make a wrong
 // command or path from it.
 type Facts struct {
-	Bastion string // the path of the socket that leads to the hosts
+	Bastion string // the path of the drill's control socket
 	By      string // the author of the commands, e.g. the program's name
 
-	Endpoints []string // for etcdctl: client URLs as they are reached from here; none: it is sent nowhere
-	Token     string   // the cluster's, at birth
+	Endpoints []string // client URLs for etcdctl on this machine; if empty, an invalid URL is used
+	Token     string   // the initial cluster token
 	Backups   string   // a directory, or the s3:// URL of a bucket; "": no backups
-	S3        *S3      // the drill's own server, where backups are there
+	S3        *S3      // the drill's own S3 server, if it stores the backups
 
-	// Hosts are all that the cluster was born on, and that were ordered since; Up and
-	// Lost divide them; Spares are ready to be used. By name.
+	// Hosts names the cluster's original hosts and those created since. Each of them is in either Up or Lost. Spares names the
+	// hosts that are ready for use.
 	Hosts, Up, Lost, Spares []string
-	// PeerURLs and ClientURLs are by host, as the hosts reach each other.
+	// PeerURLs and ClientURLs map host names to the URLs that the hosts use among themselves.
 	PeerURLs, ClientURLs map[string]string
 }
 
-// S3 is an S3 server of the drill's own. However it is printed, the secret is
-// not in it.
+// S3 describes an S3 server that the drill runs. Formatting it never reveals the secret key.
 type S3 struct{ Endpoint, Region, AccessKey, SecretKey string }
 
-// Format prints that this is a server, whatever the verb.
+// Format prints a fixed placeholder for every verb.
 func (S3) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "(S3 server)") }
 
-// defaultPath is where programs are found where the caller's environment does not say.
+// defaultPath is used if the caller's environment has no PATH.
 const defaultPath = "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin"
 
 // Environment returns the whole environment of a program at this desk. It begins with own, the caller's variables
@@ -67,20 +65,20 @@ const defaultPath = "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin"
 //	AWS_*                       the drill's own S3 server's, in place of the caller's
 func (d *Desk) Environment(own []string, f Facts) []string { return d.Kit(f).Environment(own) }
 
-// Kit is the part that a desk adds to the environment of a program that is started by another
-// process, in a terminal of the user's. Its JSON holds the secrets of the facts.
+// Kit holds a desk's additions to the environment, so that they can be sent to another process, which starts a shell in the
+// user's terminal. Its JSON form includes the secrets in Facts.
 type Kit struct {
 	Bin string            `json:"bin"` // the directory of the desk's tools
-	Set map[string]string `json:"set"` // variables, but PATH
-	// Workstation: the hosts are real ones, and a shell runs on their workstation instead of this machine.
+	Set map[string]string `json:"set"` // the variables to set, except PATH
+	// Workstation is true if the hosts are system containers. The shell then runs on their workstation instead of this machine.
 	Workstation bool `json:"workstation,omitempty"`
 	// Greeting describes the cluster to a person who joins a game day.
 	Greeting string `json:"greeting,omitempty"`
-	// News is the socket at which a call to join prints the news of a game day, up to its verdict.
+	// News is the path of a socket on which a join call streams the game day's updates, up to the verdict.
 	News string `json:"news,omitempty"`
 }
 
-// Kit makes the desk's kit of these facts.
+// Kit returns the environment additions for this desk and these facts.
 func (d *Desk) Kit(f Facts) Kit {
 	set := map[string]string{
 		BastionVariable: f.Bastion, ByVariable: f.By,
@@ -159,5 +157,5 @@ func foreign(name string) bool {
 		strings.HasPrefix(name, "FIREDRILL_") || strings.HasPrefix(name, "ETCDCTL_")
 }
 
-// variable is a host's name as part of a variable's.
+// variable converts a host name for use in the name of an environment variable.
 func variable(host string) string { return strings.ReplaceAll(host, "-", "_") }

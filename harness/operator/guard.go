@@ -23,14 +23,14 @@ import (
 )
 
 const (
-	// guardCommand makes a guard of our binary. Its arguments are the mark, the program's working directory, its path and its
-	// arguments; its environment and its streams are the guard's own.
+	// guardCommand is the subcommand that runs the firedrill binary as a guard. Its arguments are the mark and the program's
+	// working directory, path and arguments. The program inherits the guard's environment and standard streams.
 	guardCommand = "guard"
-	// lifelineFD and reportFD are the guard's ends of two pipes: one that is
-	// closed when the program is to end, one for the report.
+	// lifelineFD and reportFD are the guard's ends of two pipes. The drill closes the lifeline to stop the program, and reads
+	// the guard's report from the other pipe.
 	lifelineFD, reportFD = 3, 4
-	// endOfPath ends each of the two words that are written to the lifeline: the path of the directory that the program is not
-	// to see, and lingers if background jobs may keep running.
+	// endOfPath terminates each of the two strings that the drill writes to the lifeline: the directory to hide from the
+	// program, and a mode. The mode is lingers if background jobs may keep running.
 	endOfPath = "\x00"
 	lingers   = "lingers"
 )
@@ -38,26 +38,26 @@ const (
 const (
 	// grace is how long a program has to end by itself after SIGTERM to its process group, so that a script can clean up.
 	grace = 2 * time.Second
-	// endLimit bounds how long its descendants may take to end of SIGKILL, which
-	// takes effect at once but for processes stuck in the kernel.
+	// endLimit is how long the program's descendants may take to exit after SIGKILL. Only processes stuck in the kernel do not
+	// exit at once.
 	endLimit = 10 * time.Second
 )
 
-// report is a guard's last message. Without one, the guard was killed. Where a program left
-// something running that is to go on, there is one more when the program has ended.
+// report is the result that a guard sends before it exits. A missing report means that the guard was killed. If background jobs
+// are left running, the guard also sends an earlier report when the program exits.
 type report struct {
-	Running []string // the commands that are to go on; there is another report
-	Still   []string // the ones that ran until they were killed
+	Running []string // background jobs that keep running; if set, another report follows
+	Still   []string // background jobs that ran until they were killed
 
 	Problem string        // why nothing was started
-	Refused syscall.Errno // by the kernel; 0: it started
+	Refused syscall.Errno // the error from exec; 0 if the program started
 	Code    int           // the program's exit status (128+n: ended by signal n); -1: it could not be ended
-	Told    bool          // it ended only after SIGTERM
+	Told    bool          // the program was still running when it was told to stop with SIGTERM
 	Left    string        // the processes that could not be killed, and why
 }
 
-// Main must be called first by a binary that runs programs. If args, a whole command line, ask for a guard, it becomes one
-// and never returns; otherwise it returns false.
+// Main must be called first by a binary that runs operators' programs. If args, the full command line, selects the guard
+// subcommand, Main runs the guard and never returns. Otherwise it returns false.
 func Main(args []string) (ran bool) {
 	if len(args) < 2 || args[1] != guardCommand {
 		return false
@@ -74,8 +74,8 @@ const (
 )
 
 func guardMain(args []string) int {
-	// The kernel kills the program when the thread that started it ends, and this one never does. So the program ends at once
-	// if the guard is killed.
+	// The parent-death signal kills the program when the thread that started it exits. Locking keeps this thread alive, so the
+	// signal is sent exactly when the guard dies.
 	runtime.LockOSThread()
 	lifeline, told, err := inherited()
 	var n uint64
@@ -105,8 +105,8 @@ func guardMain(args []string) int {
 	return 0
 }
 
-// inherited takes the pipes, and closes all other descriptors but the standard streams, because a drill passes on those
-// that its own caller left open.
+// inherited returns the two pipes from the drill. It closes all other inherited descriptors except the standard streams,
+// because the drill passes on any that its own parent left open.
 func inherited() (lifeline, told *os.File, err error) {
 	for _, fd := range []int{lifelineFD, reportFD} {
 		var st unix.Stat_t
@@ -126,7 +126,7 @@ func inherited() (lifeline, told *os.File, err error) {
 		if err != nil || fd <= 2 {
 			continue
 		}
-		// Descriptors that the Go runtime has opened since the start have the flag.
+		// Skip descriptors with FD_CLOEXEC: the Go runtime opened those in this process.
 		flags, err := unix.FcntlInt(uintptr(fd), unix.F_GETFD, 0)
 		if err != nil || flags&unix.FD_CLOEXEC != 0 {
 			continue
@@ -153,14 +153,14 @@ func readPath(lifeline io.Reader) (string, error) {
 	}
 }
 
-// guard waits for a program and its descendants, and sees to their end.
+// guard supervises a program and makes sure that all its descendants exit.
 type guard struct {
-	children chan os.Signal // one of them ended
-	ended    chan struct{}  // closed when the lifeline was
+	children chan os.Signal // receives SIGCHLD
+	ended    chan struct{}  // closed when the lifeline is closed
 	reports  *json.Encoder
 	lingers  bool // background jobs keep running
 
-	program int // its process ID; 0: it ended, and the number may be another's
+	program int // the program's PID; 0 once it is reaped, because the PID may be reused
 	status  unix.WaitStatus
 	alone   bool // no child is left, and so no descendant
 }
@@ -169,7 +169,7 @@ type guard struct {
 func (g *guard) hidden(unseen string, m mark, dir string, argv []string) report {
 	if unseen != "" {
 		if err := hide(unseen); err != nil {
-			return report{Problem: fmt.Sprintf("hide %s from the program: %v", unseen, err)}
+			return report{Problem: fmt.Sprintf("cannot hide %s from the program: %v", unseen, err)}
 		}
 	}
 	if argv[0] == "" {
@@ -178,9 +178,9 @@ func (g *guard) hidden(unseen string, m mark, dir string, argv []string) report 
 	return g.watch(m, dir, argv)
 }
 
-// hide makes a directory look empty to this process and its descendants. The process is in a mount namespace of its own,
-// which ends with the last of them, and leaves nothing behind. If its PID namespace is its own too, /proc shows that
-// namespace. The directories of this machine's etcd are read-only there.
+// hide makes a directory look empty to this process and its descendants, and makes the local etcd's directories read-only. The
+// process must be in its own mount namespace, so the mounts disappear with its last descendant. If it also has its own PID
+// namespace, hide mounts a matching /proc.
 func hide(dir string) error {
 	// Mounts propagate into this namespace, but not out of it.
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, ""); err != nil {
@@ -207,9 +207,9 @@ func hide(dir string) error {
 
 // watch runs the program until it and all its descendants have ended.
 func (g *guard) watch(m mark, dir string, argv []string) report {
-	// Caught and dropped, not ignored, because a program inherits ignored signals.
+	// Catch and discard these signals. If the guard ignored them, the program would inherit that.
 	for _, s := range []os.Signal{unix.SIGHUP, unix.SIGINT, unix.SIGQUIT, unix.SIGTERM, unix.SIGPIPE, unix.SIGALRM, unix.SIGUSR1, unix.SIGUSR2} {
-		// One that is ignored, as nohup has it, is to be so in the program too.
+		// A signal that is already ignored, as under nohup, stays ignored in the program.
 		if !signal.Ignored(s) {
 			signal.Notify(make(chan os.Signal, 1), s)
 		}
@@ -219,9 +219,9 @@ func (g *guard) watch(m mark, dir string, argv []string) report {
 		return report{Problem: err.Error()}
 	}
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
-		return report{Problem: fmt.Sprintf("adopt the program's orphaned processes: %v", err)}
+		return report{Problem: fmt.Sprintf("cannot adopt the program's orphaned processes: %v", err)}
 	}
-	// Not os.StartProcess: every child is reaped here, by its number.
+	// Avoid os.StartProcess, because the guard reaps all its children itself with wait4.
 	pid, err := syscall.ForkExec(argv[0], argv, &syscall.ProcAttr{
 		Dir: dir, Env: os.Environ(), Files: []uintptr{0, 1, 2},
 		Sys: &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL},
@@ -234,8 +234,8 @@ func (g *guard) watch(m mark, dir string, argv []string) report {
 		return report{Problem: err.Error()}
 	}
 	g.program = pid
-	// We let go of the program's streams, so that a writer notices when the program closes
-	// its input. Our own standard error stays, for a panic.
+	// Close our copies of the program's stdin and stdout, so that a writer notices when the program closes its input. Keep
+	// stderr for panics.
 	if none, err := os.OpenFile(os.DevNull, os.O_RDWR, 0); err == nil {
 		_ = unix.Dup3(int(none.Fd()), 0, 0)
 		_ = unix.Dup3(int(none.Fd()), 1, 0)
@@ -272,17 +272,17 @@ func (g *guard) await() (told bool) {
 			}
 			told = true
 			over = time.After(grace)
-			// The group's number is not another's before its leader is reaped.
+			// The process group ID cannot be reused until its leader is reaped.
 			_ = unix.Kill(-g.program, unix.SIGTERM)
-			_ = unix.Kill(-g.program, unix.SIGCONT) // one that is stopped hears nothing
+			_ = unix.Kill(-g.program, unix.SIGCONT) // a stopped process cannot handle SIGTERM
 		case <-over:
 			return told
 		}
 	}
 }
 
-// lingerGrace is how long a program's children may take to exit with it, or to exec, because a subshell is identified by
-// the command that it runs.
+// lingerGrace is how long the guard waits after the program exits before listing its background jobs. This lets short-lived
+// children exit, and lets a subshell exec the command under which it is reported.
 const lingerGrace = 100 * time.Millisecond
 
 // linger lets background jobs run until they exit or the lifeline closes, and returns the jobs that ran until then.
@@ -319,8 +319,8 @@ func (g *guard) linger(m mark) (still []string) {
 func (g *guard) end() error {
 	ctx, cancel := context.WithTimeout(context.Background(), endLimit)
 	defer cancel()
-	// One may be missed while it changes parents: a look is not taken at one
-	// moment. That no child is left is known when the kernel says so.
+	// A scan of /proc is not atomic, so it can miss a process that is being reparented. Repeat until wait4 reports that no
+	// child is left.
 	const again = 5 * time.Millisecond
 	for {
 		g.reap()
@@ -375,7 +375,7 @@ func (g *guard) reap() {
 	}
 }
 
-// childOf are the children of a process.
+// childOf returns a rule that matches the children of a process.
 func childOf(parent int) eviction.Rule {
 	want := []byte(strconv.Itoa(parent))
 	return func(proc string) bool {

@@ -14,7 +14,7 @@ type Left struct {
 	err   error
 }
 
-// Ended is closed when nothing of it runs any more.
+// Ended returns a channel that is closed when all the processes have exited.
 func (l *Left) Ended() <-chan struct{} { return l.ended }
 
 // End kills the processes that still run, and returns their command lines.

@@ -12,8 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// Living lists the desks, by their directories, of drills under base ("" is
-// owner.DefaultBase) that have a living owner at this moment.
+// Living returns the desk directories of the drills under base ("" means owner.DefaultBase) whose process is still running.
 func Living(base string) (desks []string, err error) {
 	base, err = owner.Resolve(base)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -23,7 +22,7 @@ func Living(base string) (desks []string, err error) {
 		return nil, fmt.Errorf("list running drills: %w", err)
 	}
 	entries, err := os.ReadDir(base)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the last of them may just have ended
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the last drill may just have removed base
 		return nil, fmt.Errorf("list running drills: %w", err)
 	}
 	for _, e := range entries {

@@ -18,20 +18,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// mark identifies the descendants of a program: a number in the place
-// of the soft limit on file locks. The upper part is the desk's, worked out from
-// its path, so that no record of it is needed; the lower one is the program's.
+// mark identifies the descendants of a program. It is stored as the soft limit on file locks, which child processes inherit.
+// The high bits are a hash of the desk's path, so they need not be recorded anywhere. The low bits number the programs of that
+// desk.
 type mark uint64
 
 const (
-	// markBit is set in every mark, and in no limit that anybody would set.
+	// markBit is set in every mark. No realistic limit is that large.
 	markBit = 1 << 62
-	// programBits are those by which the programs of one desk differ.
+	// programBits is the number of low bits that distinguish the programs of one desk.
 	programBits = 16
 	programMask = 1<<programBits - 1
 )
 
-// deskMark is the mark of the desk that lies in dir, its real path.
+// deskMark returns the mark of the desk in dir, which must have its symlinks resolved.
 func deskMark(dir string) mark {
 	sum := fnv.New64a()
 	_, _ = sum.Write([]byte(dir)) // it never fails
@@ -58,12 +58,12 @@ func (m mark) put() error {
 	return nil
 }
 
-// bearers are the processes that bear this mark.
+// bearers returns a rule that matches the processes with this mark.
 func (m mark) bearers() eviction.Rule {
 	return func(proc string) bool { return markOf(proc) == m }
 }
 
-// commands are the command lines of the processes that bear this mark, but for our own.
+// commands returns the command lines of the processes with this mark, except the current process.
 func (m mark) commands() (lines []string) {
 	found, _ := eviction.Find(m.bearers()) // a process that cannot be inspected cannot be identified
 	for _, p := range found {
@@ -76,12 +76,13 @@ func (m mark) commands() (lines []string) {
 	return lines
 }
 
-// ofDesk are the processes that bear the mark of any of the desk's programs.
+// ofDesk returns a rule that matches the processes of all programs of the same desk.
 func (m mark) ofDesk() eviction.Rule {
 	return func(proc string) bool { return markOf(proc)&^programMask == m&^programMask }
 }
 
-// markOf is a process's limit on file locks, as anybody may read it; 0: it has none.
+// markOf reads a process's soft limit on file locks from /proc, which requires no privileges. It returns 0 if there is no
+// limit.
 func markOf(proc string) mark {
 	text, err := os.ReadFile(filepath.Join(proc, "limits"))
 	if err != nil {
@@ -106,7 +107,7 @@ func markOf(proc string) mark {
 	return 0
 }
 
-// endAll ends all that the programs of the desk in dir have started.
+// endAll kills every process that was started by the programs of the desk in dir.
 func endAll(ctx context.Context, dir string) (ended int, err error) {
 	return eviction.End(ctx, deskMark(dir).ofDesk())
 }

@@ -15,22 +15,22 @@ var errSystem = hint.Add(errors.New("runbooks require Linux, so that firedrill c
 
 func supported() error { return errSystem }
 
-// Main is never asked for a guard here.
+// Main returns false, because guard processes exist only on Linux.
 func Main([]string) (ran bool) { return false }
 
-// Run says that no program is run here.
+// Run returns an error, because it requires Linux.
 func (d *Desk) Run(context.Context, Program) (code int, err error) { return -1, errSystem }
 
-// RunAndLeave says that no program is run here.
+// RunAndLeave returns an error, because it requires Linux.
 func (d *Desk) RunAndLeave(context.Context, Program) (code int, left *Left, err error) {
 	return -1, nil, errSystem
 }
 
-// Hides says that no program is run here.
+// Hides returns an error, because it requires Linux.
 func Hides(context.Context, string) error { return errSystem }
 
-// endAll finds nothing: nothing can have been started here.
+// endAll does nothing, because no program can have been started on this system.
 func endAll(context.Context, string) (ended int, err error) { return 0, nil }
 
-// Run says that no program is run here.
+// Run returns an error, because it requires Linux.
 func (Shell) Run(context.Context) (code int, err error) { return -1, errSystem }

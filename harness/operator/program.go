@@ -20,18 +20,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// Program is a program of the operator's own.
+// Program describes an operator's program, such as a runbook, for Desk.Run.
 type Program struct {
-	Path string   // of an executable file; absolute, or from our working directory
+	Path string   // the executable; absolute, or relative to firedrill's working directory
 	Args []string // the arguments after its name
-	Env  []string // all that is in its environment: see Desk.Environment
-	Dir  string   // its working directory; "": the desk's
-	// Unseen is a directory that it, and all that it starts, finds empty, by any path; "": none. Run fails where Hides says
-	// that this cannot be done. With it, this machine's /var/lib/etcd and /etc/kubernetes are read-only for the program.
+	Env  []string // the complete environment; see Desk.Environment
+	Dir  string   // the working directory; "" means Desk.Work
+	// Unseen, if set, is a directory that appears empty to the program and its descendants, by any path. Setting it also makes
+	// the local /var/lib/etcd and /etc/kubernetes read-only for the program. Run fails if the system does not allow this; see
+	// Hides.
 	Unseen string
-	// Streams are the program's. A file is handed to it as it is. Another In may still be read from after the
-	// program has ended, until a Read returns. A process that is stuck in the kernel may write to Out and Err after
-	// that. If Out and Err are one writer, they are one stream.
+	// Streams are the program's standard streams. An *os.File is passed to the program directly. With any other In, a Read may
+	// still be pending after the program has exited. A process that is stuck in the kernel may also write to Out and Err later.
+	// If Out and Err are the same writer, they share one stream.
 	Streams harness.Streams
 }
 
@@ -39,8 +40,7 @@ var (
 	// ErrUnfit is wrapped by errors that say why a file is not a program that can be
 	// run here. Nothing was started.
 	ErrUnfit = errors.New("it cannot be run")
-	// ErrUnguarded is wrapped by Run's error where the guard was killed under its
-	// program, which was ended therefore.
+	// ErrUnguarded is wrapped by Run's error if the guard was killed while the program ran. The program is then killed too.
 	ErrUnguarded = errors.New("its supervising process was killed")
 )
 
@@ -52,9 +52,8 @@ func (unfitError) Is(target error) bool { return target == ErrUnfit }
 
 func unfit(text, advice string) error { return hint.Add(unfitError(text), "%s", advice) }
 
-// Check reports whether a file is a program that can be run here, so that this is
-// known before a drill is begun. The error is ErrUnfit where the file is to
-// blame. A file that passes may still be refused by the kernel.
+// Check verifies, before a drill starts, that a file can be executed on this system. The error wraps ErrUnfit if the problem is
+// with the file. The kernel may still refuse a file that passes.
 func Check(path string) error {
 	if err := supported(); err != nil {
 		return err
@@ -85,7 +84,8 @@ func Check(path string) error {
 	return checkContent(path)
 }
 
-// permissionHint distinguishes a file's mode from a file system that allows no programs.
+// permissionHint returns advice for a file that cannot be executed, depending on whether its mode or a noexec mount is the
+// cause.
 func permissionHint(path string) string {
 	var st unix.Statfs_t
 	const noexec = 0x8 // ST_NOEXEC on Linux
@@ -143,7 +143,7 @@ func checkInterpreter(path, line string) error {
 func checkLoader(path string, file io.ReaderAt) error {
 	program, err := elf.NewFile(file)
 	if err != nil {
-		return nil // the kernel will say more
+		return nil // exec will report the problem
 	}
 	for _, p := range program.Progs {
 		if p.Type != elf.PT_INTERP || p.Filesz > headBytes {
@@ -155,13 +155,14 @@ func checkLoader(path string, file io.ReaderAt) error {
 		}
 		loader := strings.TrimRight(string(name), "\x00")
 		if _, err := os.Stat(loader); err != nil {
-			return unfit(fmt.Sprintf("%s requires the dynamic loader %s, which does not exist", path, loader), "use a binary that was built for this system, or a static binary")
+			return unfit(fmt.Sprintf("%s requires the dynamic loader %s, which does not exist", path, loader),
+				"use a binary that was built for this system, or a static binary")
 		}
 	}
 	return nil
 }
 
-// refused says why the kernel did not run a program that seemed fit.
+// refused explains why the kernel could not execute a program that had passed Check.
 func refused(path string, errno syscall.Errno) error {
 	if err := Check(path); err != nil {
 		return err // it has changed meanwhile
@@ -173,12 +174,11 @@ func refused(path string, errno syscall.Errno) error {
 	return unfit(fmt.Sprintf("%s: %v", path, errno), advice)
 }
 
-// Shell is an interactive program in the operator's own terminal, one that is not of
-// the drill's process: see Run.
+// Shell is an interactive program in the operator's terminal, which is separate from the drill's terminal. See Shell.Run.
 type Shell struct {
 	Path string
 	Args []string // the arguments after its name
-	Env  []string // all that is in its environment: see Kit
+	Env  []string // the complete environment; see Kit
 	// The standard streams.
 	In, Out, Err *os.File
 }

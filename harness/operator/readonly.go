@@ -13,9 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// protectEtcd makes the directories of this machine's own etcd read-only, because a runbook may change them in the place
-// of a host's. The mounts must be isolated by now. A directory that does not exist is skipped, because creating it would
-// change the machine.
+// protectEtcd makes the directories of this machine's own etcd read-only, because a runbook may mistakenly change them instead
+// of those on a drill's host. The mount namespace must already be isolated. A missing directory is skipped, because creating it
+// would change the machine.
 func protectEtcd() error {
 	for _, dir := range []string{harness.DataDir, "/etc/kubernetes"} {
 		if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
@@ -28,7 +28,7 @@ func protectEtcd() error {
 	return nil
 }
 
-// readOnly mounts a directory over itself, with the mounts below it.
+// readOnly bind-mounts a directory read-only over itself, including its submounts.
 func readOnly(dir string) error {
 	if err := unix.Mount(dir, dir, "", unix.MS_BIND|unix.MS_REC, ""); err != nil {
 		return err

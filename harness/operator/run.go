@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	// outputLinger is how long the output of an ended program is still read if
-	// something that could not be ended holds it open.
+	// outputLinger is how long output is still read after a program has exited, if a process that could not be killed holds the
+	// pipe open.
 	outputLinger = 5 * time.Second
 	// guardLimit is how long a guard may take to end a program after the request to stop it.
 	guardLimit = grace + endLimit + 3*time.Second
@@ -35,9 +35,10 @@ func supported() error { return nil }
 // Run runs a program at the desk and returns when it has ended and nothing that
 // it started is left. code is its exit status (128+n: ended by signal n).
 //
-// When ctx ends, the program gets SIGTERM in its process group, and 2 s later it and its remaining descendants are killed;
-// the error is ctx's, unless the program had ended by itself. Its output until then has been written to its streams. Other
-// errors are ErrUnfit, ErrUnguarded, or name the processes or the action that failed; code is -1 where no program ended.
+// When ctx is done, the program's process group gets SIGTERM, and 2 s later the program and its remaining descendants are
+// killed. Run then returns the cause of ctx, unless the program had already exited. All output up to then has been written to
+// the streams. Other errors wrap ErrUnfit or ErrUnguarded, or name the processes or the action that failed. code is -1 if there
+// is no exit status.
 func (d *Desk) Run(ctx context.Context, p Program) (code int, err error) {
 	code, _, err = d.run(ctx, p, "")
 	return code, err
@@ -70,7 +71,8 @@ func (d *Desk) run(ctx context.Context, p Program, mode string) (code int, left 
 		return -1, nil, err
 	}
 	w := watched{mark: deskMark(d.dir).ofProgram(d.programs.Add(1)), path: path, timeout: guardLimit}
-	// Tried first: a guard that finds itself refused may have taken some of the input.
+	// Test for PID namespace support with a separate guard. Retrying the real guard is unsafe, because a failed attempt may
+	// have consumed input.
 	w.apart = p.Unseen != "" && tryHiding(ctx, p.Unseen, true) == nil
 	if err := w.start(p, dir, mode); err != nil {
 		return -1, nil, err
@@ -78,13 +80,11 @@ func (d *Desk) run(ctx context.Context, p Program, mode string) (code int, left 
 	return w.await(ctx)
 }
 
-// Hides returns why a program cannot be kept from seeing an existing directory; nil if it
-// can. It tries: that needs root, or the same capabilities, and a container engine may still
-// forbid it.
+// Hides tests whether an existing directory can be hidden from a program, and returns the reason if not. Hiding requires root
+// or equivalent capabilities, and a container engine may still forbid it.
 func Hides(ctx context.Context, dir string) error { return tryHiding(ctx, dir, false) }
 
-// place is where a program works. The desk's own is made anew where an earlier
-// program removed it.
+// place returns a program's working directory. The default directory is recreated if an earlier program removed it.
 func (d *Desk) place(dir string) (string, error) {
 	if dir == "" {
 		return d.Work(), os.MkdirAll(d.Work(), 0o700)
@@ -100,20 +100,21 @@ func (d *Desk) place(dir string) (string, error) {
 	return dir, err
 }
 
-// watched is a program with its guard.
+// watched is the drill's handle to a running program and its guard, the process that supervises it.
 type watched struct {
 	mark     mark
-	path     string        // "": none, and the guard only hides
+	path     string        // the program; if "", the guard only hides a directory
 	apart    bool          // the guard is the first process of a PID namespace
-	timeout  time.Duration // with the guard, once the program was asked to stop
+	timeout  time.Duration // how long to wait for the guard after asking it to stop the program
 	guard    *exec.Cmd
-	lifeline *os.File // closed: the program is to end
+	lifeline *os.File // closing this pipe stops the program
 	report   *os.File
-	reports  *json.Decoder // the data that come through it
+	reports  *json.Decoder // decodes the report pipe
 	still    []string      // the jobs that ran until they were killed
 }
 
-// errNoMain ends a program that was started as a guard and went on as itself: it would start guards without end.
+// errNoMain is returned if this binary was started as a guard but ran its normal main function, which would start guards
+// recursively.
 var errNoMain = hint.Add(errors.New("this program does not call operator.Main first"), "begin main with: if operator.Main(os.Args) { return }")
 
 // start starts the guard, which starts the program.
@@ -136,13 +137,13 @@ func (w *watched) start(p Program, dir, mode string) (err error) {
 		// This works even if our binary's path now leads to another file.
 		Path: "/proc/self/exe",
 		Args: append([]string{"firedrill", guardCommand, strconv.FormatUint(uint64(w.mark), 10), dir, w.path}, p.Args...),
-		// Not nil, which would be ours.
+		// A nil Env would inherit our environment.
 		Env: append([]string{}, p.Env...),
 		// The program's parent must not reveal our working directory.
 		Dir:    "/",
 		Stdout: p.Streams.Out, Stderr: p.Streams.Err,
 		ExtraFiles: []*os.File{theirEnd, ourReport},
-		// A terminal's Ctrl-C is for us: we take the program down in order.
+		// Use a new session, so that Ctrl-C reaches only the drill, which then stops the program cleanly.
 		SysProcAttr: &syscall.SysProcAttr{Setsid: true},
 		WaitDelay:   outputLinger,
 	}
@@ -154,13 +155,13 @@ func (w *watched) start(p Program, dir, mode string) (err error) {
 	}
 	feed, err := input(w.guard, p.Streams)
 	if err == nil {
-		// Not an argument or a variable, because the program can read its guard's.
+		// Send the hidden path through the pipe, because the program can read its guard's arguments and environment.
 		_, err = lifeline.WriteString(p.Unseen + endOfPath + mode + endOfPath)
 	}
 	if err == nil {
 		err = w.guard.Start()
 	}
-	// Ours must not hold the guard's ends open: its death has to end the report.
+	// Close our copies of the guard's pipe ends, so that reading the report fails if the guard dies.
 	err = errors.Join(err, theirEnd.Close(), ourReport.Close())
 	if err != nil {
 		return errors.Join(fmt.Errorf("start the supervising process: %w", err), w.close())
@@ -206,14 +207,15 @@ func (w *watched) await(ctx context.Context) (code int, left *Left, err error) {
 		return r.Code, w.leave(r.Running), nil
 	}
 	w.still = r.Still
-	// Only now, because the processes that hold its output open have been killed, as far as possible.
+	// Wait for the output only now, after killing the processes that could hold it open.
 	waited, stuck := w.collect()
-	_ = w.close() // both have served
+	_ = w.close() // the pipes are no longer needed
 	if err != nil {
 		return -1, nil, errors.Join(err, stuck)
 	}
 	if w.apart {
-		// The kernel has killed the processes that the guard could not kill, and had named by the PIDs of its own namespace.
+		// The kernel has killed any processes that the guard reported as left over, and their PIDs were valid only in its
+		// namespace.
 		r.Left = ""
 	}
 	if stuck != nil {
@@ -260,7 +262,7 @@ func (w *watched) avenge(ctx context.Context) error {
 		why = fmt.Errorf("%w: %w", context.Cause(ctx), ErrUnguarded)
 	}
 	if w.apart {
-		_ = w.guard.Process.Kill() // should its report be all that ended
+		_ = w.guard.Process.Kill() // in case the report pipe closed while the guard is still alive
 		return hint.Add(fmt.Errorf("%w (process %d); the kernel killed all its descendants", why, w.guard.Process.Pid),
 			"the supervising process was killed by the program or a user, or memory ran out (see dmesg)")
 	}
@@ -271,7 +273,7 @@ func (w *watched) avenge(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w, but others were not: %w", told, err)
 	}
-	return hint.Add(told, "the program killed its parent, or memory ran out (see dmesg)")
+	return hint.Add(told, "your program killed firedrill's supervising process, or memory ran out (see dmesg)")
 }
 
 func (w *watched) judge(ctx context.Context, r report, waited error) (code int, err error) {

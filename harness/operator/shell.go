@@ -23,8 +23,8 @@ import (
 // If In is our terminal, the shell controls it, like any nested shell: Ctrl-C goes to its commands, and if it is
 // suspended, so are we. It is not guarded, and its background jobs keep running.
 //
-// When ctx ends it is hung up on, as where a terminal is closed (SIGHUP, to its group
-// and to the one that has the terminal), and killed 2 s later; the error is ctx's.
+// When ctx is done, the shell's process group and the foreground process group get SIGHUP, as if the terminal had closed, and
+// SIGKILL 2 s later. Run then returns the cause of ctx.
 func (s Shell) Run(ctx context.Context) (code int, err error) {
 	if ctx.Err() != nil {
 		return -1, context.Cause(ctx)
@@ -42,12 +42,12 @@ func (s Shell) Run(ctx context.Context) (code int, err error) {
 	if err != nil {
 		return -1, hint.Add(fmt.Errorf("start %s: %w", s.Path, err), "set SHELL to the shell that you want to use")
 	}
-	// Taking the terminal back from the background would stop us. Only now, because a program
-	// inherits which signals are ignored.
+	// Reclaiming the terminal from the background raises SIGTTOU, which would stop this process. Ignore it only after starting
+	// the shell, because children inherit ignored signals.
 	signal.Ignore(syscall.SIGTTOU)
 	defer signal.Reset(syscall.SIGTTOU)
 	r := running{pid: process.Pid, terminal: has, ended: make(chan struct{})}
-	_ = process.Release() // it is waited for here, its suspensions included
+	_ = process.Release() // r.wait reaps the shell, and also notices when it is suspended
 	go r.wait()
 	select {
 	case <-r.ended:
@@ -69,9 +69,9 @@ func (s Shell) Run(ctx context.Context) (code int, err error) {
 	return code, err
 }
 
-// terminal is one that is ours to hand over.
+// terminal is the controlling terminal, with the state to restore after the shell has used it.
 type terminal struct {
-	fd, group int // ours, which has it
+	fd, group int // group is our process group, which was in the foreground
 	modes     *unix.Termios
 }
 
@@ -106,10 +106,10 @@ func (t *terminal) restore() {
 type running struct {
 	pid      int
 	terminal *terminal
-	ended    chan struct{} // closed when it has
+	ended    chan struct{} // closed when the shell has exited
 	hungUp   bool
 
-	mu     sync.Mutex // while it is held, pid can belong only to the shell
+	mu     sync.Mutex // held while reaping and signaling, so that a reused PID is never signaled
 	gone   bool
 	status syscall.WaitStatus
 	err    error
@@ -119,7 +119,7 @@ type running struct {
 func (r *running) wait() {
 	defer close(r.ended)
 	for {
-		// Not reaped yet, so that a signal cannot reach another process with its PID.
+		// WNOWAIT leaves the shell unreaped until mu is held, so that its PID cannot be reused before then.
 		err := unix.Waitid(unix.P_PID, r.pid, nil, unix.WEXITED|unix.WSTOPPED|unix.WNOWAIT, nil)
 		if errors.Is(err, unix.EINTR) {
 			continue
@@ -139,7 +139,7 @@ func (r *running) wait() {
 	}
 }
 
-// suspended suspends us as well, until we are resumed.
+// suspended suspends this process after the shell was suspended, and resumes the shell when this process is resumed.
 func (r *running) suspended() {
 	t := r.terminal
 	if t == nil {
@@ -155,7 +155,7 @@ func (r *running) suspended() {
 	r.signal(syscall.SIGCONT)
 }
 
-// signal sends a signal to the shell's group, and to the one that has its terminal.
+// signal sends a signal to the shell's process group and to the terminal's foreground process group.
 func (r *running) signal(sig syscall.Signal) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -13,20 +13,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// DefaultBase is the directory under which drills have theirs unless somebody
-// says otherwise: one for each user, so that none meets another's files.
+// DefaultBase returns the default parent of the drills' directories. Each user has a separate one.
 func DefaultBase() string {
 	return filepath.Join(os.TempDir(), "firedrill-"+strconv.Itoa(os.Geteuid()))
 }
 
-// Base makes dir ("" means DefaultBase) if need be, and returns its real path,
-// absolute and free of links. It is an error if it is not ours: where anybody
-// may write, anybody may have made a directory of that name before us.
+// Base creates dir ("" means DefaultBase) if necessary, and returns its absolute path with symlinks resolved. It fails if
+// another user owns the directory, because anyone could have created it first in a world-writable location such as /tmp.
 func Base(dir string) (base string, err error) {
 	if dir == "" {
 		dir = DefaultBase()
 	}
-	// Other drills remove it when they are done and it is empty, also between two of our steps.
+	// Retry, because another drill that finishes may remove the empty directory at any moment.
 	for range claimAttempts {
 		if base, err = makeBase(dir); !errors.Is(err, errVanished) {
 			break

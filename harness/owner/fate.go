@@ -12,15 +12,15 @@ import (
 	"syscall"
 )
 
-// Fate is what became of a drill's owner.
+// Fate is the state of the process that owns a drill.
 type Fate int
 
-// The fates of an owner. Only what a killed one left is surely wanted by nobody.
+// The possible states. Only the leftovers of a Killed owner are certain to be unwanted.
 const (
-	Unknown Fate = iota // the lock is gone, as after a reboot that cleared TMPDIR, or does not tell, or is another machine's
-	Living              // or it cannot be found out
-	Killed              // it died without giving the drill up
-	Kept                // it ended, and left the drill's cluster standing on purpose
+	Unknown Fate = iota // the lock file is missing (a reboot may clear TMPDIR), unrecognized, or from another machine
+	Living              // the process is running, or its lock cannot be checked
+	Killed              // the process died without releasing the drill
+	Kept                // the process exited, and kept the drill's cluster on purpose
 )
 
 // FateOf returns the fate of a drill's owner at this moment.

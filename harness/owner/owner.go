@@ -14,16 +14,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// ErrAlive means that the drill has a living owner.
+// ErrAlive means that a running process holds the drill's lock.
 var ErrAlive = errors.New("the drill is in use by a running process")
 
-// LockFile is the lock's file name in a drill's directory. A directory without
-// it is no drill's.
+// LockFile is the name of the lock file in a drill's directory. A directory without it does not belong to a drill.
 const LockFile = "owner.lock"
 
 var validDrill = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$`)
 
-// What a lock's file says, before the process and its machine.
+// The states in a lock file. The PID and the machine's name follow the state.
 const (
 	running = "running"
 	kept    = "kept"
@@ -33,16 +32,14 @@ const (
 type Owner struct {
 	base, drill string
 	lock        *os.File
-	heir        bool // of somebody who died
+	heir        bool // the lock was taken over from a dead process
 }
 
-// claimAttempts bounds how often Claim begins anew because somebody else's
-// release or sweep removed a directory between two of its steps.
+// claimAttempts limits how often Claim retries after another process's cleanup removed a directory concurrently.
 const claimAttempts = 1000
 
-// Claim makes the drill's directory under base and takes its lock. If somebody
-// holds it, this process included, the error is ErrAlive; if somebody who is
-// dead claimed it before and was not swept yet, it is fs.ErrExist.
+// Claim creates the drill's directory under base and takes its lock. It returns ErrAlive if any process, including this one,
+// holds the lock, and fs.ErrExist if a dead process's lock file has not been cleaned up yet.
 func Claim(base, drill string) (o *Owner, err error) {
 	if !validDrill.MatchString(drill) {
 		return nil, fmt.Errorf("claim drill %q: an ID must consist of at most 100 letters, digits, '.', '_' and '-'", drill)
@@ -58,16 +55,15 @@ func Claim(base, drill string) (o *Owner, err error) {
 	return o, nil
 }
 
-// errVanished means that a directory was removed under claim.
+// errVanished means that another process removed a directory while claim was running.
 var errVanished = errors.New("the drill's directory was removed in the meantime")
 
 func claim(base, drill string) (_ *Owner, err error) {
 	dir := filepath.Join(base, drill)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, vanished(err) // also what it makes of a parent that was there and then not
+		return nil, vanished(err) // MkdirAll also fails if a parent is removed concurrently
 	}
-	// Locked first and named second: nobody ever sees the lock of a living
-	// drill that is not held.
+	// Lock a temporary file and then link it into place, so that a running drill's lock file is never seen unlocked.
 	lock, err := os.CreateTemp(dir, ".claim-")
 	if err != nil {
 		return nil, vanished(err)
@@ -95,8 +91,8 @@ func claim(base, drill string) (_ *Owner, err error) {
 	return &Owner{base: base, drill: drill, lock: lock}, nil
 }
 
-// vanished marks what another's removal can cause. An os.Mkdir of what exists
-// is not an error of MkdirAll's unless it is gone, or no directory, when it looks.
+// vanished wraps errVanished around errors that a concurrent removal can cause. These include fs.ErrExist, which MkdirAll
+// returns if a path exists at mkdir but is gone, or is not a directory, when checked afterwards.
 func vanished(err error) error {
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("%w: %w", errVanished, err)
@@ -174,9 +170,9 @@ func flock(file *os.File, how int) error {
 // Dir is the drill's directory, <base>/<drill>.
 func (o *Owner) Dir() string { return filepath.Join(o.base, o.drill) }
 
-// Release gives the drill up. Without keep it removes the lock, and the drill's
-// and the base directory if they are empty then. With keep everything stays, to
-// be swept later; after the one who claimed the drill, that is Kept.
+// Release releases the drill's lock. Without keep, it removes the lock file, and then the drill's directory and the base
+// directory if they are empty. With keep, everything stays for a later cleanup, and the drill's Fate becomes Kept, unless the
+// lock came from Inherit.
 func (o *Owner) Release(keep bool) error {
 	var err error
 	if keep && !o.heir {
@@ -187,7 +183,7 @@ func (o *Owner) Release(keep bool) error {
 		err = ignoreMissing(os.Remove(filepath.Join(o.Dir(), LockFile)))
 		for _, dir := range []string{o.Dir(), o.base} {
 			if os.Remove(dir) != nil {
-				break // another's files are in it, and they will remove it
+				break // not empty: its last user will remove it
 			}
 		}
 	}
@@ -197,8 +193,8 @@ func (o *Owner) Release(keep bool) error {
 	return nil
 }
 
-// Alive reports whether the drill has a living owner at this moment. It is true if that
-// cannot be found out, so that no living drill is swept, and false without a directory.
+// Alive reports whether a running process holds the drill's lock. It returns false if there is no lock file, and true if the
+// lock cannot be checked, so that a running drill is never cleaned up.
 func Alive(base, drill string) bool {
 	lock, err := os.Open(filepath.Join(base, drill, LockFile))
 	if err != nil {

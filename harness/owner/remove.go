@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 )
 
-// RemoveTree removes a directory of a drill's. An ordinary user may not look into
-// a directory whose permissions a runbook has taken away, but may give them back.
+// RemoveTree is like os.RemoveAll, but restores directory permissions if access is denied. A runbook may have removed them,
+// which would stop a non-root user from deleting the contents.
 func RemoveTree(dir string) error {
 	err := os.RemoveAll(dir)
 	if !errors.Is(err, fs.ErrPermission) {

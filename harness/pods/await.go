@@ -12,13 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// How long a pod may take to run, with its volume made and its image pulled, and how often it is looked at.
+// How long a pod may take to start, including volume provisioning and the image pull, and how often it is polled.
 const (
 	startLimit    = 4 * time.Minute
 	startInterval = 200 * time.Millisecond
 )
 
-// awaitRunning waits until the one pod that a selector means runs.
+// awaitRunning waits until the single pod that matches the selector is running.
 func (c *cluster) awaitRunning(ctx context.Context, selector string) (*corev1.Pod, error) {
 	ctx, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
@@ -50,7 +50,8 @@ func look(pod *corev1.Pod) (seen string, err error) {
 		switch {
 		case c.Name != hostContainer && c.Name != drillContainer: // a sidecar
 		case c.State.Terminated != nil:
-			return "", hint.Add(fmt.Errorf("the main process of the pod %s exited: %s (status %d) %s", pod.Name, c.State.Terminated.Reason, c.State.Terminated.ExitCode, c.State.Terminated.Message),
+			return "", hint.Add(fmt.Errorf("the main process of the pod %s exited: %s (status %d) %s",
+				pod.Name, c.State.Terminated.Reason, c.State.Terminated.ExitCode, c.State.Terminated.Message),
 				"the image %s must have the same build of firedrill as this machine; choose another image with --image", c.Image)
 		case c.State.Waiting != nil:
 			why := c.State.Waiting

@@ -13,8 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// Sweep removes what is left of drills in the namespace that the options name: hosts that were kept, and what Kubernetes
-// has not removed by itself. It returns a line for people about each drill. Drills that run are not touched.
+// Sweep removes the leftovers of finished drills from the configured namespace: hosts that were kept, and objects that
+// Kubernetes has not garbage-collected. It returns one message per drill. Running drills are not touched.
 func Sweep(ctx context.Context, o Options) (lines []string, err error) {
 	c, err := connect(ctx, o)
 	if err != nil {
@@ -31,7 +31,7 @@ func (c *cluster) sweep(ctx context.Context) (lines []string, err error) {
 	for _, job := range jobs.Items {
 		kept := job.Spec.TTLSecondsAfterFinished != nil && *job.Spec.TTLSecondsAfterFinished > 0
 		if !kept && job.Status.Succeeded+job.Status.Failed == 0 {
-			continue // it hears from its harness
+			continue // the drill is still running
 		}
 		drill := job.Labels[drillLabel]
 		if gone := c.remove(ctx, drill); gone != nil {
@@ -43,11 +43,11 @@ func (c *cluster) sweep(ctx context.Context) (lines []string, err error) {
 	return lines, err
 }
 
-// remove deletes all that a drill has, and returns when it is gone.
+// remove deletes a drill's Job and pods, and waits until they are gone.
 func (c *cluster) remove(ctx context.Context, drill string) error {
 	ctx, cancel := context.WithTimeout(ctx, closeLimit)
 	defer cancel()
-	// In the foreground: an object goes after all that it owns, a pod after its claim.
+	// With foreground deletion an object disappears only after its dependents, so a pod outlasts its volume claim.
 	deletion := metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationForeground)}
 	jobs := c.jobs()
 	pods := c.pods()

@@ -14,16 +14,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// cluster is a namespace of a Kubernetes cluster that answered.
+// cluster is a client for one namespace of a reachable Kubernetes cluster.
 type cluster struct {
 	config    *rest.Config
 	api       *api
 	namespace string
-	// inside: we run in a pod of this cluster, and reach other pods by their addresses.
+	// inside is true if firedrill runs in a pod of this cluster, and can reach other pods directly.
 	inside bool
 }
 
-// answerLimit is how long a cluster may take to say what it is.
+// answerLimit is the timeout of the initial request for the cluster's version.
 const answerLimit = 15 * time.Second
 
 // connect returns the cluster that kubectl would use with these options.
@@ -48,12 +48,12 @@ func connect(ctx context.Context, o Options) (*cluster, error) {
 	}
 	config.WarningHandler = rest.NoWarnings{}
 	if c.api, err = newAPI(*config); err != nil {
-		return nil, fmt.Errorf("use the Kubernetes cluster at %s: %w", config.Host, err)
+		return nil, fmt.Errorf("cannot use the Kubernetes cluster at %s: %w", config.Host, err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
 	if err := c.api.core.Get().AbsPath("/version").Do(ctx).Error(); err != nil {
-		return nil, hint.Add(fmt.Errorf("reach the Kubernetes cluster at %s: %w", config.Host, err),
+		return nil, hint.Add(fmt.Errorf("cannot reach the Kubernetes cluster at %s: %w", config.Host, err),
 			"check that kubectl version works, or choose another cluster with --kubeconfig and --context")
 	}
 	return c, nil

@@ -1,12 +1,12 @@
-// Package pods makes hosts out of pods on a Kubernetes cluster of the user's.
+// Package pods is the runtime that runs each host as a pod in the user's Kubernetes cluster.
 //
-// A host is a pod with a PersistentVolumeClaim at /var/lib. The pod lives as long as the drill, because only so a host
-// keeps its IP address: power off ends all processes but the first (see Main), and a destroyed host's disk is emptied.
-// The agent is started by an exec, and its session is that exec's streams. Another exec carries the connections of the
-// clients outside the cluster to the host's etcd.
+// A host is a pod with a PersistentVolumeClaim at /var/lib. The pod lives as long as the drill, so that the host keeps its IP
+// address: powering off kills all processes except PID 1 (see Main), and destroying a host empties its disk. The host's agent
+// is started by a pod exec, and communicates over that exec's streams. A second exec forwards connections from clients outside
+// the cluster to the host's etcd.
 //
-// Each drill has a Job, which owns everything else. Its pod ends when it does not hear from the harness any more. Then
-// Kubernetes removes the Job, and with it all that it owns: nothing has to be swept.
+// Each drill has a Job that owns all its other objects. The Job's pod exits when firedrill stops sending heartbeats. Kubernetes
+// then deletes the Job and everything that it owns, so no manual cleanup is needed.
 //
-// It is apart because only this package runs drills on a Kubernetes cluster.
+// The package is separate because only it runs drills on a Kubernetes cluster.
 package pods

@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// forward carries connections to a port of ours to a host's etcd, by one command in its pod. kubectl port-forward leads
-// to the pod's loopback address, where no etcd of a drill listens.
+// forward tunnels connections from a local port to a host's etcd through a single exec in the host's pod. Kubernetes port
+// forwarding cannot be used, because it connects to the pod's loopback address, where a drill's etcd does not listen.
 type forward struct {
 	listener net.Listener
 	mux      *yamux.Session
@@ -21,7 +21,7 @@ type forward struct {
 	work     crew.Crew
 }
 
-// forward begins to listen at our address. lost is called when the way to the pod breaks.
+// forward starts forwarding the local address ours to the address theirs in the pod. lost is called if the tunnel breaks.
 func (c *cluster) forward(pod, ours, theirs string, lost func()) (*forward, error) {
 	listener, err := net.Listen("tcp", ours)
 	if err != nil {
@@ -79,7 +79,8 @@ func join(a, b io.ReadWriteCloser) {
 	both.Wait()
 }
 
-// muxConfig is how both ends multiplex. Nothing times out on its own: what is starved by a busy machine is slow, not lost.
+// muxConfig returns the yamux settings for both ends. Timeouts are effectively disabled, so that an overloaded machine is not
+// mistaken for a lost connection.
 func muxConfig() *yamux.Config {
 	config := yamux.DefaultConfig()
 	config.EnableKeepAlive = false

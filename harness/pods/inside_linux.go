@@ -25,7 +25,7 @@ const mainWord = "pod"
 
 // Main runs one of the commands of pods if args, a whole command line, ask for it, and does not return then.
 //
-//	firedrill pod guard             the pod of a drill's Job: ends when nobody is heard any more
+//	firedrill pod guard             the pod of a drill's Job: exits when the heartbeats stop
 //	firedrill pod hold              the first process of a host
 //	firedrill pod on HOST           start the host's agent, and relay the standard streams to it
 //	firedrill pod forward ADDRESS   carry connections between the standard streams and the host's etcd
@@ -62,7 +62,7 @@ func Main(args []string) (ran bool) {
 	return true
 }
 
-// hold reaps the orphans of a host until the pod is to end.
+// hold runs as PID 1 of a host. It reaps orphaned processes until the pod is terminated.
 func hold() {
 	signals := make(chan os.Signal, 16)
 	signal.Notify(signals, syscall.SIGCHLD, syscall.SIGTERM, syscall.SIGINT)
@@ -78,7 +78,7 @@ func hold() {
 	}
 }
 
-// own is our program: the first process's, which is there even if a runbook removed the file.
+// own is the firedrill binary, reached through PID 1 so that it works even if a runbook deleted the file.
 const own = "/proc/1/exe"
 
 // socketPath is where the agent listens.
@@ -93,7 +93,7 @@ func powerOn(host string) error {
 		return err
 	}
 	defer log.Close()
-	// It outlives this command, as a host outlives a login.
+	// The agent gets its own session, because it must outlive this command.
 	inmate := exec.Command(own)
 	inmate.Args = []string{"firedrill", "agent", "socket", socketPath, host}
 	inmate.Dir = "/"
@@ -106,7 +106,7 @@ func powerOn(host string) error {
 	return agent.Attach(socketPath)
 }
 
-// furnish makes what every host has, whatever a runbook did to the disk.
+// furnish creates a host's standard directories and links to the etcd tools, which a runbook may have removed.
 func furnish() error {
 	for _, dir := range []string{"/etc/kubernetes/manifests", "/root", "/run", "/usr/local/bin", "/var/lib", "/var/log"} {
 		if err := os.MkdirAll(dir, 0o755); err != nil {
@@ -130,7 +130,7 @@ func furnish() error {
 // offLimit bounds how long killed processes may take to end.
 const offLimit = 30 * time.Second
 
-// powerOff kills all processes but the first and this one, at once, and returns when they are gone.
+// powerOff kills all processes except PID 1 and this one, and waits until they have exited.
 func powerOff() error {
 	ctx, cancel := context.WithTimeout(context.Background(), offLimit)
 	defer cancel()
@@ -159,7 +159,7 @@ func wipe() error {
 	return err
 }
 
-// stdio is the standard streams as one.
+// stdio combines standard input and output into one connection.
 type stdio struct {
 	io.Reader
 	io.Writer
@@ -167,7 +167,7 @@ type stdio struct {
 
 func (stdio) Close() error { return nil }
 
-// carry is the pod's end of a forward.
+// carry is the pod's end of a forward tunnel: it connects each incoming stream to etcd.
 func carry(etcd string) error {
 	mux, err := yamux.Server(stdio{os.Stdin, os.Stdout}, muxConfig())
 	if err != nil {
@@ -176,7 +176,7 @@ func carry(etcd string) error {
 	for {
 		stream, err := mux.Accept()
 		if err != nil {
-			return nil // nobody wants it any more
+			return nil // the other end closed the tunnel
 		}
 		go func() {
 			conn, err := net.Dial("tcp", etcd)

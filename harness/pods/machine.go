@@ -11,14 +11,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// machine is one host's power and place (see agent.Power).
+// machine powers a pod-based host on and off, and provides its addresses. It implements agent.Power.
 type machine struct {
 	rack  *rack
 	host  string
 	place *place
 
 	mu      sync.Mutex
-	forward *forward // nil: the host is off, or we reach the pod itself
+	forward *forward // nil if the host is off, or if the pod is reachable directly
 	gone    bool
 }
 
@@ -48,7 +48,7 @@ func (m *machine) PowerOn(context.Context) (io.ReadWriteCloser, error) {
 		return session, nil
 	}
 	var err error
-	// Without the way to its etcd the host is lost to us, and that is not etcd's doing.
+	// If the tunnel breaks, close the agent's session too, so that the failure is not blamed on etcd.
 	lost := func() { _ = session.Close() }
 	if m.forward, err = m.rack.cluster.forward(m.place.pod, m.ClientAddress(), m.etcd(), lost); err != nil {
 		return nil, errors.Join(err, session.Close())
@@ -66,7 +66,7 @@ func (m *machine) PowerOff(ctx context.Context) error {
 	return m.end(ctx, "off")
 }
 
-// end runs a command in the pod that ends all others there.
+// end closes the tunnel and runs "off" or "wipe" in the pod, which kills the host's processes.
 func (m *machine) end(ctx context.Context, command string) error {
 	if m.forward != nil {
 		m.forward.close()
@@ -75,8 +75,7 @@ func (m *machine) end(ctx context.Context, command string) error {
 	return m.rack.cluster.exec(ctx, m.place.pod, nil, nil, command)
 }
 
-// Destroy empties the disk. The pod stays for a new host of this name, which has the same address, unless the drill is
-// over.
+// Destroy empties the disk, unless the drill is over. The pod stays, so that a new host with this name gets the same address.
 func (m *machine) Destroy(ctx context.Context) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()

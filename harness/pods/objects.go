@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Labels of everything that is ours.
+// The labels on the objects that firedrill creates.
 const (
 	drillLabel = "firedrill.drill" // the drill's ID
 	hostLabel  = "firedrill.host"  // the host's name; the pod of the drill's Job has none
@@ -27,16 +27,17 @@ const lifetime = 12 * time.Hour
 // diskPath is where a host's volume is mounted. Recoveries rename /var/lib/etcd, which a mount point does not allow.
 const diskPath = "/var/lib"
 
-// ourName is the name of a drill's Job, and begins those of its pods.
+// ourName returns the name of a drill's Job, which is also the prefix of its pod names.
 func ourName(drill string) string { return "firedrill-" + drill }
 
-// job returns the Job that owns all of a drill. It is deleted as soon as its pod ends.
+// job returns the Job that owns all objects of a drill. Kubernetes deletes it as soon as its pod exits.
 func (s shape) job(drill string) *batchv1.Job {
 	labels := map[string]string{drillLabel: drill}
 	spec := s.pod(drillContainer, "guard")
 	spec.Containers[0].Stdin = true
 	spec.Containers[0].StdinOnce = true
-	// Without requests a quota would refuse it, and a node without memory would evict it first, and the drill with it.
+	// Without resource requests, a quota would reject this pod, and a node under memory pressure would evict it first, ending
+	// the drill.
 	spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("64Mi")}
 	return &batchv1.Job{
 		ObjectMeta: metav1.ObjectMeta{Name: ourName(drill), Labels: labels},
@@ -66,7 +67,7 @@ func (s shape) host(job *batchv1.Job, drill, host string) *corev1.Pod {
 	spec.Volumes = []corev1.Volume{{Name: "disk", VolumeSource: corev1.VolumeSource{Ephemeral: &corev1.EphemeralVolumeSource{
 		VolumeClaimTemplate: &corev1.PersistentVolumeClaimTemplate{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: claim},
 	}}}}
-	// Preferred, so that a cluster of one node does too.
+	// Anti-affinity is only preferred, so that a single-node cluster works too.
 	spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{
 			TopologyKey: corev1.LabelHostname,
@@ -86,7 +87,7 @@ func (s shape) host(job *batchv1.Job, drill, host string) *corev1.Pod {
 	}
 }
 
-// pod returns what our pods have in common. Their first process is a command of Main's.
+// pod returns the spec that all of a drill's pods share. command is the subcommand of Main that runs as PID 1.
 func (s shape) pod(container, command string) corev1.PodSpec {
 	spec := corev1.PodSpec{
 		RestartPolicy:                 corev1.RestartPolicyNever,

@@ -12,13 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// Options are the settings of a runtime. The zero value needs an Image alone.
+// Options are the settings of a runtime. Only Image is required.
 type Options struct {
 	// Kubeconfig is the path of a kubeconfig. "": KUBECONFIG, then ~/.kube/config, then the service account of the pod
 	// that we run in.
 	Kubeconfig string
-	Context    string // of the kubeconfig; "": its current one
-	Namespace  string // "": that of the context
+	Context    string // the kubeconfig context; "" means the current one
+	Namespace  string // "" means the context's namespace
 
 	// Image is firedrill's own image, of the same build as this program.
 	Image      string
@@ -32,20 +32,20 @@ type Options struct {
 	NodeSelector map[string]string // labels of the nodes that hosts may run on
 }
 
-// What a host gets unless the options say otherwise. The requests are those of etcd's pod in a cluster of kubeadm's.
+// The default resources of a host. The requests match those of kubeadm's etcd pod.
 const (
 	DefaultStorageSize = "10Gi"
 	DefaultRequests    = "cpu=100m,memory=100Mi"
 )
 
-// shape is what all hosts have in common, as Kubernetes has it.
+// shape holds the options with their defaults applied and their quantities parsed.
 type shape struct {
 	Options
 	size     resource.Quantity
 	requests corev1.ResourceList
 }
 
-// shape returns an error for options that Kubernetes would refuse only later.
+// shape parses the options, so that invalid values are reported before anything is created.
 func (o Options) shape() (shape, error) {
 	s := shape{Options: o, requests: corev1.ResourceList{}}
 	if o.Image == "" {

@@ -13,22 +13,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// How often the pod of a drill's Job hears from us, and for how long it may hear nothing before it ends.
+// How often a heartbeat is sent to the pod of a drill's Job, and how long the pod waits for one before it exits.
 const (
 	beatInterval = 20 * time.Second
 	maxSilence   = 5 * time.Minute
 )
 
-// pulse is what the pod of a drill's Job hears. With it the drill ends.
+// pulse sends heartbeats to the pod of a drill's Job. When they stop, the pod exits and Kubernetes deletes the drill's objects.
 type pulse struct {
 	end  context.CancelFunc
 	work crew.Crew
 
-	begun chan struct{} // closed when the pod hears it, or never will
-	err   error         // why it never will
+	begun chan struct{} // closed when the pod is running, or has failed to start
+	err   error         // why the pod failed to start
 }
 
-// beat begins a pulse as soon as the pod of the drill's Job runs.
+// beat starts sending heartbeats as soon as the pod of the drill's Job is running.
 func (c *cluster) beat(drill string) *pulse {
 	beating, end := context.WithCancel(context.Background())
 	p := &pulse{end: end, begun: make(chan struct{})}
@@ -53,7 +53,7 @@ func (c *cluster) beat(drill string) *pulse {
 	return p
 }
 
-// await returns when the pulse has begun.
+// await waits until the heartbeats have started.
 func (p *pulse) await(ctx context.Context) error {
 	select {
 	case <-p.begun:
@@ -63,13 +63,13 @@ func (p *pulse) await(ctx context.Context) error {
 	}
 }
 
-// stop ends the pulse. The pod ends then, and Kubernetes removes the drill.
+// stop stops the heartbeats. The pod then exits, and Kubernetes deletes the drill's objects.
 func (p *pulse) stop() {
 	p.end()
 	p.work.Wait()
 }
 
-// listen reads a pulse until it stops.
+// listen reads heartbeats until the input ends, or until none arrives for the duration silence.
 func listen(in io.Reader, silence time.Duration) {
 	beats := make(chan struct{})
 	go func() {

@@ -19,7 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 )
 
-// rack is the hosts of one cluster. It implements harness.Rack.
+// rack creates and removes the pods that act as a drill's hosts. It implements harness.Rack.
 type rack struct {
 	cluster *cluster
 	shape   shape
@@ -31,20 +31,20 @@ type rack struct {
 	hosts   agent.Hosts[*place]
 }
 
-// place is what a host name keeps: a pod, and the port by which we reach it.
+// place is the pod and the forwarded local port assigned to a host name. A replacement host with the same name reuses them.
 type place struct {
 	pod     string
-	address string     // "": the pod is yet to be made
-	port    *port.Port // nil: we reach the pod itself
+	address string     // the pod's IP address; "" until the pod is created
+	port    *port.Port // nil if the pod is reachable directly
 }
 
 func newRack(ctx context.Context, r *Runtime, drill string) (_ *rack, err error) {
 	k := &rack{cluster: r.cluster, shape: r.shape, drill: drill, job: &batchv1.Job{}}
 	err = k.cluster.jobs().create(ctx, k.shape.job(drill), k.job)
 	if apierrors.IsAlreadyExists(err) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err) {
-		return nil, k.cluster.explain(err) // there is no Job, or it is another drill's
+		return nil, k.cluster.explain(err) // nothing to clean up: no Job was created, or it belongs to another drill
 	}
-	if err != nil { // the Job may be there all the same
+	if err != nil { // the Job may have been created despite the error
 		clean, cancel := closing(ctx)
 		defer cancel()
 		return nil, errors.Join(err, k.cluster.remove(clean, drill))
@@ -53,7 +53,7 @@ func newRack(ctx context.Context, r *Runtime, drill string) (_ *rack, err error)
 	return k, nil
 }
 
-// Provision makes a host's pod, powers it on and shakes hands with its agent.
+// Provision creates a host's pod, powers the host on and connects to its agent.
 func (k *rack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Host, error) {
 	return k.hosts.Provision(ctx, spec, func(int) (*place, error) { return k.findPlace(spec.Name) },
 		func(at *place) (*agent.Host, error) { return k.build(ctx, spec, at) })
@@ -105,7 +105,7 @@ func (k *rack) create(ctx context.Context, host string, at *place) error {
 	return err
 }
 
-// HowToEnter returns instructions to run a program on a host that was kept, which runs on.
+// HowToEnter returns instructions for running a command on a host that was left running after the drill.
 func (k *rack) HowToEnter(host string) string {
 	at, ok := k.hosts.Place(host)
 	if !ok {
@@ -118,13 +118,13 @@ func (k *rack) HowToEnter(host string) string {
 // closeLimit bounds Close: a node may take long to end a pod.
 const closeLimit = time.Minute
 
-// closing is a context for cleaning up, also when ctx has ended.
+// closing returns a context for cleanup that stays valid after ctx is canceled.
 func closing(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), closeLimit)
 }
 
-// Close removes all that belongs to the drill, also when ctx has ended: an interrupted drill must clean up too. With
-// keep the hosts run on, until `firedrill clean` removes them or their time is up.
+// Close removes all objects of the drill, even if ctx is done, because an interrupted drill must clean up too. With keep, the
+// hosts continue to run until `firedrill clean` removes them or their lifetime expires.
 func (k *rack) Close(ctx context.Context, keep bool) error {
 	ctx, cancel := closing(ctx)
 	defer cancel()
@@ -158,7 +158,7 @@ func (k *rack) Close(ctx context.Context, keep bool) error {
 	return nil
 }
 
-// keep lets the drill's Job, which ends without us, stay with all that it owns.
+// keep extends the Job's TTL, so that the Job and the pods that it owns remain after firedrill stops sending heartbeats.
 func (k *rack) keep(ctx context.Context) error {
 	stay := fmt.Appendf(nil, `{"spec":{"ttlSecondsAfterFinished":%d}}`, lifetime/time.Second)
 	return k.cluster.explain(k.cluster.jobs().patch(ctx, k.job.Name, stay, &batchv1.Job{}))

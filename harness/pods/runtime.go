@@ -15,7 +15,7 @@ type Runtime struct {
 
 var _ harness.Runtime = (*Runtime)(nil)
 
-// New returns the runtime, or why it cannot work and what to do about it. It creates nothing.
+// New returns the runtime, or an error with a hint if it cannot work. It creates no Kubernetes objects.
 func New(ctx context.Context, o Options) (*Runtime, error) {
 	s, err := o.shape()
 	if err != nil {
@@ -31,7 +31,7 @@ func New(ctx context.Context, o Options) (*Runtime, error) {
 // Name is "kubernetes".
 func (r *Runtime) Name() string { return "kubernetes" }
 
-// Build returns an empty rack: the drill's Job, which hears from us.
+// Build creates the drill's Job, starts sending heartbeats to it, and returns a rack without hosts.
 func (r *Runtime) Build(ctx context.Context, drill string) (harness.Rack, error) {
 	k, err := newRack(ctx, r, drill)
 	if err != nil {

@@ -15,7 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 )
 
-// exec runs a command of Main's in a pod until it ends. Its first process is our program, also when the file is gone.
+// exec runs a subcommand of Main in a pod and waits for it. It uses /proc/1/exe, which works even if the firedrill binary was
+// deleted.
 func (c *cluster) exec(ctx context.Context, pod string, in io.Reader, out io.Writer, command ...string) error {
 	var complaint bounded
 	err := c.stream(ctx, pod, "exec",
@@ -31,7 +32,7 @@ func (c *cluster) exec(ctx context.Context, pod string, in io.Reader, out io.Wri
 func (c *cluster) stream(ctx context.Context, pod, subresource string, options runtime.Object, s remotecommand.StreamOptions) error {
 	at := c.api.core.Post().Resource("pods").Namespace(c.namespace).Name(pod).SubResource(subresource).
 		VersionedParams(options, c.api.parameters).URL()
-	// As kubectl does: what lies on the way may know only one of the two protocols.
+	// Try WebSocket and fall back to SPDY, as kubectl does, because a proxy may support only one of them.
 	old, err := remotecommand.NewSPDYExecutor(c.config, "POST", at)
 	if err != nil {
 		return err
@@ -75,7 +76,7 @@ func (c *cluster) open(pod string, command ...string) *session {
 func (s *session) Read(p []byte) (int, error)  { return s.out.Read(p) }
 func (s *session) Write(p []byte) (int, error) { return s.in.Write(p) }
 
-// Close ends the streams. What the command started runs on.
+// Close closes the streams. Processes that the command started keep running.
 func (s *session) Close() error {
 	s.stop()
 	err := errors.Join(s.in.Close(), s.out.Close())
@@ -83,7 +84,7 @@ func (s *session) Close() error {
 	return err
 }
 
-// maxComplaint is how many bytes of a command's complaint are kept.
+// maxComplaint is how many bytes of a command's error output are kept.
 const maxComplaint = 4 << 10
 
 // bounded keeps the beginning of what is written to it.

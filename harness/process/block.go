@@ -14,23 +14,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// Loopback blocks are 127.x.y.0/24 with x within these, away from 127.0.0.1
-// and from 127.0.1.1 and 127.0.0.53, which distributions use.
+// Loopback blocks are 127.x.y.0/24 with x from firstOctet to lastOctet. This avoids 127.0.0.1, and also 127.0.1.1 and
+// 127.0.0.53, which distributions use.
 const (
 	firstOctet, lastOctet = 16, 250
-	// keeper is the address within a block whose ports say that it is taken.
+	// keeper is the last octet of the address on which a block's owner listens to reserve the block.
 	keeper = 254
 	// maxHosts is how many addresses a block has for hosts, .1 to .253.
 	maxHosts = 253
-	// blockAttempts bounds the search. Blocks are drawn at random from 60,000:
-	// that this many in a row are taken means that all are.
+	// blockAttempts limits the search for a free block. Blocks are picked at random from 60,000, so this many failures in a row
+	// mean that none is free.
 	blockAttempts = 64
 )
 
-// block is a rack's own part of the loopback network. It is held by listening
-// on etcd's ports at its keeper address: unlike a file, that also holds against
-// other users and other base directories, is bounded by the network namespace
-// as the addresses themselves are, and cannot outlive us.
+// block is a range of loopback addresses reserved for one drill's hosts. It is reserved by listening on etcd's ports at the
+// keeper address. Unlike a lock file, a listener works across users and base directories, is scoped to the network namespace
+// like the addresses, and cannot outlive this process.
 type block struct {
 	prefix string // "127.20.3."
 	holds  []net.Listener
@@ -57,7 +56,7 @@ func claimBlock(draw func() (prefix string)) (*block, error) {
 	return nil, hint.Add(fmt.Errorf("claim a block of loopback addresses: %w", last), "%s", advice)
 }
 
-// anyPrefix draws one of all blocks.
+// anyPrefix returns the prefix of a random block.
 func anyPrefix() string {
 	return fmt.Sprintf("127.%d.%d.", firstOctet+rand.IntN(lastOctet-firstOctet+1), rand.IntN(256))
 }
@@ -65,7 +64,7 @@ func anyPrefix() string {
 // address returns the block's nth host address, from 1.
 func (b *block) address(n int) string { return b.prefix + strconv.Itoa(n) }
 
-// vacant reports whether nothing listens on etcd's ports at an address.
+// vacant returns an error unless etcd's ports are free at an address.
 func (b *block) vacant(address string) error {
 	holds, err := listenEtcdPorts(address)
 	return errors.Join(err, closeAll(holds))
@@ -73,7 +72,7 @@ func (b *block) vacant(address string) error {
 
 func (b *block) release() error { return closeAll(b.holds) }
 
-// listenEtcdPorts listens on both or on none.
+// listenEtcdPorts listens on etcd's client and peer ports. After an error, neither stays open.
 func listenEtcdPorts(address string) ([]net.Listener, error) {
 	var holds []net.Listener
 	for _, port := range []int{harness.ClientPort, harness.PeerPort} {

@@ -19,9 +19,8 @@ import (
 const (
 	// binDir is where a host has its etcd tools.
 	binDir = "usr/local/bin"
-	// firmwareDir and agentPath are where a host has its agent: apart from
-	// its disk's ordinary places, and put back whenever the host is powered on, so that a
-	// runbook that empties a disk leaves a machine which still boots.
+	// firmwareDir and agentPath locate the agent on a host, outside the usual directories. The agent is reinstalled at every
+	// power-on, so that a host still boots after a runbook has wiped its disk.
 	firmwareDir = ".firedrill"
 	agentFile   = "firedrill"
 	agentPath   = "/" + firmwareDir + "/" + agentFile
@@ -29,15 +28,14 @@ const (
 
 var etcdTools = []string{"etcd", "etcdctl", "etcdutl"}
 
-// stock fills a rack's directory of programs, from which its hosts get hard
-// links: the agent, which is a copy of this very executable, and the etcd tools,
-// which are that same file unless etcdBin names a directory to take them from.
+// stock fills the directory from which hosts hard-link their programs. The agent is a copy of the running executable. The etcd
+// tools are links to that copy, or are copied from etcdBin if it is set.
 func stock(dir, etcdBin string) error {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
 	}
 	agent := filepath.Join(dir, agentFile)
-	// Not os.Executable: its path may lead to another file by now.
+	// Avoid os.Executable, because the file at that path may have been replaced.
 	if err := copyProgram("/proc/self/exe", agent); err != nil {
 		return fmt.Errorf("copy the firedrill binary: %w", err)
 	}
@@ -65,10 +63,9 @@ func copyTools(from, to string) error {
 	return nil
 }
 
-// copyProgram copies a program that is going to be run. While it is open for
-// writing nothing of ours may fork: a child holds the descriptor until it
-// executes, and the kernel runs no program that anybody has open for writing
-// ("text file busy", seen with drills side by side).
+// copyProgram copies an executable. It blocks forks while the copy is open for writing: a forked child would hold the
+// descriptor until it calls exec, and the kernel refuses to run a file that is open for writing ("text file busy", which
+// affects concurrent drills).
 func copyProgram(from, to string) (err error) {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
@@ -86,8 +83,8 @@ func copyProgram(from, to string) (err error) {
 	return err
 }
 
-// format makes a new host's root directory, with the etcd tools in a directory of the rack's, and if there are others
-// to upgrade to, with those too.
+// format creates a new host's root directory and installs the etcd tools from the directory tools. If upgrade is set, the
+// version in that directory is made available too.
 func format(root, tools, upgrade string) error {
 	dirs := []struct {
 		path string
@@ -101,7 +98,7 @@ func format(root, tools, upgrade string) error {
 		if err := os.MkdirAll(path, 0o755); err != nil {
 			return err
 		}
-		// The umask had its say in MkdirAll.
+		// MkdirAll applied the umask, so set the exact mode.
 		if err := os.Chmod(path, d.mode); err != nil {
 			return err
 		}
@@ -109,7 +106,7 @@ func format(root, tools, upgrade string) error {
 	if upgrade == "" {
 		return linkTools(tools, filepath.Join(root, binDir))
 	}
-	// Copies: an upgrade writes over them, and links would lead to the programs of all hosts.
+	// Copy the active tools, because an upgrade overwrites them, and hard links would spread the change to all hosts.
 	return errors.Join(copyTools(tools, filepath.Join(root, binDir)),
 		linkTools(tools, filepath.Join(root, harness.OldEtcd)), linkTools(upgrade, filepath.Join(root, harness.NewEtcd)))
 }
@@ -126,9 +123,8 @@ func linkTools(from, to string) error {
 	return nil
 }
 
-// flash puts the agent into a host's root. The disk has had its own life, so
-// nothing on it is trusted: a link in the place of the directory is removed,
-// not followed.
+// flash installs the agent in a host's root directory. A runbook may have changed anything there, so a symlink at the agent's
+// directory is removed, not followed.
 func flash(root, programs string) error {
 	disk, err := os.OpenRoot(root)
 	if err != nil {

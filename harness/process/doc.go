@@ -13,9 +13,8 @@
 //   - Death of the harness. The agent ends when its standard input does, and has a
 //     parent-death signal; see agent.Parent.
 //
-// A chroot does not hold a hostile program of root's. It need not: hosts run etcd, its tools
-// and the agent's own commands. The fence makes paths, links and `rm -rf` mean the host's disk.
+// A chroot cannot contain a hostile program that runs as root, but hosts run only etcd, its tools and the agent's own commands.
+// The chroot's purpose is to confine paths, symlinks and `rm -rf` to the host's disk.
 //
-// The package is apart from harness/container because it does the same by other means. It knows no containers, clients or
-// scenarios.
+// Package harness/container is an alternative runtime. This package does not depend on containers, clients or scenarios.
 package process

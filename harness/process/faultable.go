@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// Supports returns why hosts cannot have these parts on this machine, nil if they can.
+// Supports returns an error if this machine cannot inject the requested network or disk faults.
 func Supports(parts harness.Faultable) error {
 	if parts.Network {
 		if err := checkSenders(); err != nil {
@@ -24,7 +24,7 @@ func Supports(parts harness.Faultable) error {
 	if !parts.Disk {
 		return nil
 	}
-	if (fence{pids: true}).try("/proc") != nil { // that takes CAP_SYS_ADMIN, as a mount does
+	if (fence{pids: true}).try("/proc") != nil { // a PID namespace requires CAP_SYS_ADMIN, as mounting does
 		return hint.Add(errors.New("disk faults require permission to mount a file system"), "run firedrill with sudo, or use --runtime container")
 	}
 	device, err := disk.OpenDevice()
@@ -34,7 +34,8 @@ func Supports(parts harness.Faultable) error {
 	return device.Close()
 }
 
-// equip gives the agent what agent.FaultableChroot promises. The caller closes the files that it adds.
+// equip adds the environment variable and the files that the agent needs to inject faults; see agent.FaultableChroot. The
+// caller must close the added files.
 func (m *machine) equip(attr *os.ProcAttr) error {
 	if m.parts == (harness.Faultable{}) {
 		return nil

@@ -13,11 +13,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userns"
 )
 
-// fence is how a host is kept apart from the operator's machine, as far as the
-// kernel lets us. It is found out once, by trying.
+// fence lists the namespaces that, in addition to a chroot, isolate a host from the operator's machine. The combination that
+// the kernel allows is probed once.
 type fence struct {
 	user bool // a user namespace, in which an ordinary user may chroot
-	pids bool // a PID namespace, so that the host dies as one
+	pids bool // a PID namespace, so that all of the host's processes die together
 }
 
 func (f fence) String() string {
@@ -31,12 +31,11 @@ func (f fence) String() string {
 	return text
 }
 
-// attr is what a process needs to be born as the first one of a host whose
-// disk is root.
+// attr returns the attributes for starting the first process of a host whose root directory is root.
 func (f fence) attr(root string) *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{
 		Chroot:    root,
-		Setsid:    true, // a terminal's Ctrl-C is for the harness: it takes the hosts down in order
+		Setsid:    true, // Ctrl-C must reach only firedrill, which then stops the hosts cleanly
 		Pdeathsig: syscall.SIGKILL,
 	}
 	if f.pids {
@@ -50,13 +49,12 @@ func (f fence) attr(root string) *syscall.SysProcAttr {
 	return attr
 }
 
-// bestFence tries the fences, best first, with dir as the host's disk; it must
-// exist and hold no program called nothing.
+// bestFence returns the most preferred isolation that works on this system. It tests each with a chroot into dir, which must
+// exist and must not contain a program named "nothing".
 func bestFence(dir string) (fence, error) {
 	candidates := []fence{{user: true, pids: true}, {user: true}}
 	if os.Geteuid() == 0 {
-		// Plain first: a root that needs no user namespace can also chown, and
-		// is not stopped where these are switched off.
+		// As root, avoid a user namespace if possible: chown then works, and user namespaces may be disabled.
 		candidates = []fence{{pids: true}, {}, {user: true, pids: true}}
 	}
 	var tried []error
@@ -82,7 +80,8 @@ func (f fence) try(dir string) error {
 	return err
 }
 
-// fenceHint names the capability that root lacks, or for another user the switch that is off, where one can be seen.
+// fenceHint returns advice for a failed chroot. For root it names the missing capability. For other users it names the setting
+// that disables user namespaces, if one is found.
 func fenceHint(user int) string {
 	if user == 0 {
 		return "add the SYS_CHROOT capability to this container: use securityContext.capabilities.add in a pod, or --cap-add with docker run"

@@ -9,14 +9,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
 )
 
-// inmates are the processes whose root directory is dir or lies in it. The root
-// is what makes a process part of a host: it is inherited by all descendants,
-// whatever session or process group they move to, nobody else on the machine
-// has it, and no record that could be stale is needed to find them.
+// inmates returns a rule that matches the processes chrooted into dir or a subdirectory. The root directory reliably identifies
+// a host's processes: all descendants inherit it, whatever their session or process group, no other process has it, and it
+// requires no PID list that could go stale.
 func inmates(dir string) eviction.Rule {
 	return func(proc string) bool {
 		root, err := os.Readlink(proc + "/root")
-		return err == nil && within(dir, root) // an error: another user's, or a zombie
+		return err == nil && within(dir, root) // Readlink fails for zombies and other users' processes
 	}
 }
 

@@ -22,34 +22,34 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// rootDir is a disk's directory in its host's.
+// rootDir is the subdirectory of a host's directory that serves as its root file system.
 const rootDir = "root"
 
-// machine is one host's power and place (see agent.Power).
+// machine powers a chroot-based host on and off, and provides its addresses. It implements agent.Power.
 type machine struct {
 	name      string
 	dir       string // holds root and agent.log
-	programs  string // the rack's, to link from
+	programs  string // the shared directory from which programs are hard-linked
 	fence     fence
 	parent    *agent.Parent
 	parts     harness.Faultable
-	addressOf func(host string) (address string, ok bool) // of any host in the rack
+	addressOf func(host string) (address string, ok bool) // looks up any host of the drill
 
 	mu   sync.Mutex
 	on   *running // nil: powered off
 	gone bool
 }
 
-// running is one life of a machine, from power on to power off.
+// running is the state of a machine from power-on to power-off.
 type running struct {
 	agent *os.Process
 	// over is closed once the agent was reaped and nothing of the host runs.
 	over chan struct{}
-	err  error // why that could not be seen to; set before over is closed
+	err  error // why the host's processes could not be stopped; set before over is closed
 }
 
-// evictionLimit bounds how long the remains of a host may take to end after its agent
-// did. SIGKILL takes effect at once but for processes stuck in the kernel.
+// evictionLimit is how long a host's other processes may take to exit after its agent. Only processes stuck in the kernel
+// survive SIGKILL for long.
 const evictionLimit = 30 * time.Second
 
 func (m *machine) PeerAddress() string {
@@ -64,8 +64,8 @@ func (m *machine) ClientAddress() string {
 func (m *machine) root() string { return filepath.Join(m.dir, rootDir) }
 func (m *machine) log() string  { return filepath.Join(m.dir, "agent.log") }
 
-// PowerOn starts the agent in the host's root. The stream is its standard
-// input and output; the former is also its lifeline.
+// PowerOn starts the agent in the host's root directory, and returns a stream connected to its standard input and output. The
+// agent exits when its input is closed.
 func (m *machine) PowerOn(context.Context) (io.ReadWriteCloser, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -93,7 +93,7 @@ func (m *machine) PowerOn(context.Context) (io.ReadWriteCloser, error) {
 		Files: []*os.File{theirs.in, theirs.out, log},
 		Sys:   m.fence.attr(m.root()),
 	})
-	// Ours must not hold the agent's ends open: its death has to end the session.
+	// Close our copies of the agent's pipe ends, so that the session ends if the agent dies.
 	err = errors.Join(err, theirs.Close())
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("start the agent in %s: %w", m.root(), err), session.Close())
@@ -115,8 +115,8 @@ func (m *machine) startAgent(attr *os.ProcAttr) (*os.Process, error) {
 	return startFrom(m.parent, agentPath, []string{"firedrill", "agent", "stdio", m.name}, attr)
 }
 
-// watch reaps the agent and, where no PID namespace does it, ends what the
-// agent leaves behind: a host without its agent has no power.
+// watch reaps the agent and kills the host's remaining processes, unless a PID namespace does that. A host without an agent
+// counts as powered off.
 func (m *machine) watch(r *running) {
 	defer close(r.over)
 	r.err = crew.Surely(func() error { return m.reap(r.agent) })
@@ -182,8 +182,8 @@ func (m *machine) powerOff(ctx context.Context) error {
 
 func (m *machine) kill(ctx context.Context) error {
 	if !m.fence.pids {
-		// All handles are taken before the first kill, so that every end is
-		// awaited, also of those that follow their parent by themselves.
+		// End opens a pidfd for every process before it kills any, so it also waits for processes that exit because their
+		// parent died.
 		if _, err := eviction.End(ctx, inmates(m.root())); err != nil {
 			return err
 		}

@@ -7,9 +7,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/sandbox"
 )
 
-// Main is what a binary calls first (but for embedded.Main) if its hosts are to
-// run their agent from it. If args, a whole command line, ask for the agent, or
-// for the sandbox of a rehearsal's API server, it never returns; otherwise it returns false.
+// Main must be called at the start of main, right after embedded.Main, by a binary that also serves as the hosts' agent. If
+// args, the full command line, selects the agent or the sandbox of a rehearsal's API server, Main runs it and never returns.
+// Otherwise it returns false.
 func Main(args []string) (ran bool) {
 	status, ran := agent.Main(args)
 	if !ran {

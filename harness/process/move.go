@@ -11,8 +11,8 @@ import (
 
 var _ optional.MovingRack = (*rack)(nil)
 
-// Move gives a host that is off the block's next address. Any process can listen at any loopback address, so the block
-// holds etcd's ports at the old one from then on, and never answers there.
+// Move assigns the next free loopback address to a powered-off host. Any process can bind any loopback address, so to make the
+// old address unusable, Move occupies etcd's ports there with listeners that never respond.
 func (k *rack) Move(_ context.Context, host string) error {
 	return k.hosts.Move(host, func(old string, taken int) (string, error) {
 		holds, err := listenEtcdPorts(old)

@@ -22,16 +22,16 @@ type Options struct {
 	UpgradeTo string
 }
 
-// Runtime cannot be had here.
+// Runtime is a stub, because the process runtime requires Linux.
 type Runtime struct{}
 
-// New says that there is no such runtime here.
+// New returns an error, because the process runtime requires Linux.
 func New(Options) (*Runtime, error) { return nil, errSystem }
 
 // Name is "process".
 func (r *Runtime) Name() string { return "process" }
 
-// Build says that there is no such runtime here.
+// Build returns an error, because the process runtime requires Linux.
 func (r *Runtime) Build(context.Context, string) (harness.Rack, error) { return nil, errSystem }
 
 // Sweep finds nothing: nothing can have been started here.
@@ -40,5 +40,5 @@ func Sweep(context.Context, string) ([]string, error) { return nil, nil }
 // RemoveKilled finds nothing: nothing can have been started here.
 func RemoveKilled(context.Context) []string { return nil }
 
-// Supports leaves it to New to say that there is no such runtime here.
+// Supports returns nil. New reports that the system is unsupported.
 func Supports(harness.Faultable) error { return nil }

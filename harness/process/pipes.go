@@ -26,8 +26,9 @@ func newPipes() (ours, theirs pipes, err error) {
 	return ours, theirs, nil
 }
 
-// widen lets a pipe hold several frames of a session, so that a snapshot is copied faster. The default of 64 KiB does not
-// hold one. All pipes of a user share 64 MiB (pipe(7)), and a pipe that is refused more still works.
+// widen enlarges a pipe's buffer to hold several frames of the agent protocol, so that snapshots are copied faster. The default
+// of 64 KiB is less than one frame. The request can fail, because a user's pipes share 64 MiB (pipe(7)), but the pipe then
+// still works.
 func widen(pipe *os.File) {
 	if conn, err := pipe.SyscallConn(); err == nil {
 		_ = conn.Control(func(fd uintptr) { _, _ = unix.FcntlInt(fd, unix.F_SETPIPE_SZ, 256<<10) })

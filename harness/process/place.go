@@ -19,9 +19,8 @@ import (
 
 var _ agent.Placer = (*machine)(nil)
 
-// Place puts a file of ours on the host's disk: as a hard link, which takes no time, where
-// both are on one file system, else as a copy. What is on the disk already is not trusted,
-// so no link there is followed out of it.
+// Place puts a local file on the host's disk. It uses a hard link if both are on the same file system, and copies otherwise. It
+// does not follow symlinks that point outside the host's disk.
 func (m *machine) Place(ctx context.Context, at string, mode fs.FileMode, file *os.File) error {
 	at = strings.TrimPrefix(path.Clean("/"+at), "/")
 	if at == "" {
@@ -46,7 +45,7 @@ func (m *machine) Place(ctx context.Context, at string, mode fs.FileMode, file *
 	if err := file.Chmod(mode.Perm()); err != nil {
 		return err
 	}
-	// By way of /proc a file without a name gets one.
+	// Linking through /proc also works for a file that has no name.
 	from := fmt.Sprintf("/proc/self/fd/%d", file.Fd())
 	err = unix.Linkat(unix.AT_FDCWD, from, int(dir.Fd()), path.Base(at), unix.AT_SYMLINK_FOLLOW)
 	if err == nil {
@@ -55,7 +54,7 @@ func (m *machine) Place(ctx context.Context, at string, mode fs.FileMode, file *
 	return copyTo(ctx, disk, at, mode, file)
 }
 
-// copyChunk is how much is copied between two looks at ctx.
+// copyChunk is how many bytes are copied between checks for cancellation.
 const copyChunk = 64 << 20
 
 func copyTo(ctx context.Context, disk *os.Root, at string, mode fs.FileMode, file *os.File) (err error) {
@@ -68,7 +67,7 @@ func copyTo(ctx context.Context, disk *os.Root, at string, mode fs.FileMode, fil
 		return err
 	}
 	defer func() { err = errors.Join(err, to.Close()) }()
-	// Read at an offset of its own, because the same file may be on its way to other hosts.
+	// Do not use the file's shared offset, because the file may be copied to other hosts concurrently.
 	copied := int64(0)
 	for content := io.NewSectionReader(file, 0, info.Size()); ctx.Err() == nil; {
 		n, err := io.CopyN(to, content, copyChunk)

@@ -19,7 +19,7 @@ import (
 // program, and two preallocated 64 MB segments of write-ahead log for each.
 const enoughBytes = 1 << 30
 
-// checkFileSystem finds early what would otherwise end etcd in the middle of a drill.
+// checkFileSystem detects a noexec mount or a shortage of space before either can make etcd fail during a drill.
 func checkFileSystem(base string) error {
 	var st unix.Statfs_t
 	if err := unix.Statfs(base, &st); err != nil {
@@ -40,7 +40,7 @@ func judgeFileSystem(base string, st unix.Statfs_t) error {
 	return nil
 }
 
-// checkKernel asks for the one call that has no older form.
+// checkKernel checks for pidfd_open, the only system call for which there is no fallback on older kernels.
 func checkKernel() error {
 	fd, err := unix.PidfdOpen(os.Getpid(), 0)
 	if err != nil {

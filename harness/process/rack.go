@@ -15,24 +15,24 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// rackDir is a rack's directory in its drill's.
+// rackDir is the rack's subdirectory in the drill's directory.
 const rackDir = "rack"
 
-// rack is the hosts of one cluster. It implements harness.Rack.
+// rack creates and removes the chroots that act as a drill's hosts. It implements harness.Rack.
 type rack struct {
 	dir     string // holds the programs and the hosts
-	upgrade string // where it has the etcd that members can be upgraded to; "": there is none
+	upgrade string // the directory of the etcd version to upgrade to, or ""
 	fence   fence
 	owner   *owner.Owner
 	block   *block
 	parent  *agent.Parent
 
 	taken int                 // addresses looked at so far; only findAddress uses it
-	hosts agent.Hosts[string] // by their addresses
+	hosts agent.Hosts[string] // the hosts, each with its loopback address
 }
 
 func newRack(r *Runtime, drill string) (_ *rack, err error) {
-	// Again: the base directory goes with the last drill in it.
+	// Create the base directory again, because it is removed whenever it becomes empty.
 	base, err := owner.Base(r.opt.Dir)
 	if err != nil {
 		return nil, err
@@ -77,10 +77,10 @@ func (k *rack) root(host string) string { return filepath.Join(k.hostDir(host), 
 
 func (k *rack) hostDir(host string) string { return filepath.Join(k.dir, "hosts", host) }
 
-// ownTools is where the rack has the etcd tools of a host that has not the same as the others.
+// ownTools returns the directory of etcd tools for a host that uses different binaries from the other hosts.
 func (k *rack) ownTools(host string) string { return filepath.Join(k.dir, "bin-"+host) }
 
-// Provision makes a host's disk, powers it on and shakes hands with its agent.
+// Provision creates a host's disk, powers the host on and connects to its agent.
 func (k *rack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Host, error) {
 	return k.hosts.Provision(ctx, spec, k.findAddress, func(string) (*agent.Host, error) { return k.build(ctx, spec) })
 }
@@ -139,13 +139,11 @@ func (k *rack) HowToEnter(host string) string {
 		root, address, harness.ClientPort, enter, root, binDir)
 }
 
-// closeLimit bounds Close: ends are SIGKILLs, and the rest is unlinking files.
+// closeLimit is the time limit for Close, which only kills processes and removes files.
 const closeLimit = time.Minute
 
-// Close ends every host and removes all that belongs to the rack, also when ctx
-// has ended: an interrupted drill must clean up too. Hosts cannot outlive us
-// here, so with keep it is their disks that stay, until `firedrill clean`
-// removes them.
+// Close stops every host and removes the rack's files, even if ctx is done, because an interrupted drill must clean up too. In
+// this runtime hosts cannot outlive firedrill, so keep preserves only their disks, until `firedrill clean` removes them.
 func (k *rack) Close(ctx context.Context, keep bool) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeLimit)
 	defer cancel()
@@ -168,7 +166,7 @@ func (k *rack) Close(ctx context.Context, keep bool) error {
 	return nil
 }
 
-// dismantle gives back what the rack itself took, as far as it got.
+// dismantle releases the rack's own resources. The rack may be partially initialized.
 func (k *rack) dismantle(keep bool) error {
 	var errs []error
 	if k.parent != nil {

@@ -23,8 +23,8 @@ type Options struct {
 	// EtcdBin is a directory to take etcd, etcdctl and etcdutl from. "" means
 	// those in our own binary.
 	EtcdBin string
-	// EtcdOn has other such directories for single hosts, by their names; nil: there are none. It is a pointer because
-	// programs may compare options.
+	// EtcdOn, if not nil, overrides EtcdBin for individual hosts, by host name. It is a pointer so that Options stays
+	// comparable.
 	EtcdOn *map[string]string
 	// UpgradeTo is a directory with the etcd that members can be upgraded to. Hosts then have both versions, in
 	// harness.OldEtcd and harness.NewEtcd.
@@ -40,16 +40,15 @@ func (o Options) etcdOn() map[string]string {
 
 // Runtime makes hosts out of processes. It implements harness.Runtime.
 type Runtime struct {
-	opt   Options // Dir is made, and not ""
+	opt   Options // Dir is resolved and never empty
 	fence fence
 }
 
 var _ harness.Runtime = (*Runtime)(nil)
 
-// New returns the runtime, or why it cannot work here and what to do about it.
-// It starts nothing that stays.
+// New returns the runtime, or an error with a hint if it cannot work on this machine. It leaves no processes running.
 func New(opt Options) (*Runtime, error) {
-	if len(os.Args) > 3 && os.Args[1] == "agent" { // or each host would start hosts of its own, without end
+	if len(os.Args) > 3 && os.Args[1] == "agent" { // otherwise each host would start hosts recursively
 		return nil, hint.Add(errors.New("this program does not call process.Main first"), "begin main with: if process.Main(os.Args) { return }")
 	}
 	r := &Runtime{opt: opt}
@@ -63,7 +62,7 @@ func New(opt Options) (*Runtime, error) {
 	if r.opt.Dir, err = owner.Base(opt.Dir); err != nil {
 		return nil, hint.Default(fmt.Errorf("prepare the directory for hosts: %w", err), "set TMPDIR to a directory that you can write to")
 	}
-	defer os.Remove(r.opt.Dir) // unless drills are in it
+	defer os.Remove(r.opt.Dir) // fails harmlessly if it contains drills
 	if err := checkFileSystem(r.opt.Dir); err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
 )
 
-// checkSenders returns an error if this kernel does not say who has a socket.
+// checkSenders returns an error if the kernel cannot report the owner of a socket.
 func checkSenders() error {
 	if err := socketowner.Check(); err != nil {
 		return hint.Add(fmt.Errorf("network faults require sock_diag: %w", err), "modprobe tcp_diag, or use --runtime container")
@@ -22,8 +22,8 @@ func checkSenders() error {
 	return nil
 }
 
-// tellSenders answers an agent until it ends. On loopback every connection comes from 127.0.0.1, so only /proc shows which
-// host has opened it.
+// tellSenders answers an agent's queries about which host opened a connection, until the agent exits. On loopback every
+// connection comes from 127.0.0.1, so only /proc can identify the host.
 func (m *machine) tellSenders(session *os.File) {
 	defer session.Close()
 	for questions := bufio.NewScanner(session); questions.Scan(); {

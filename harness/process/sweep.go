@@ -19,12 +19,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// Sweep removes what drills whose owners are dead left under base ("" is
-// owner.DefaultBase): first their processes, those of hosts, which are known by
-// their root directory, and those of operators' own programs, then their
-// directories, on whichever runtime the drills ran. It spares whatever has a living owner and
-// touches nothing outside base. It returns a line for people about each drill
-// swept.
+// Sweep cleans up under base ("" means owner.DefaultBase) after drills whose process has exited, whichever runtime they used.
+// It kills the hosts' processes, identified by their root directory, and the processes of operators' programs, and removes
+// their directories. It does not touch running drills or anything outside base. It returns one message per drill.
 func Sweep(ctx context.Context, base string) ([]string, error) {
 	base, err := owner.Resolve(base)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -54,8 +51,9 @@ func Sweep(ctx context.Context, base string) ([]string, error) {
 	return lines, errors.Join(errs...)
 }
 
-// RemoveKilled removes what killed drills on this runtime or on pods left under owner.DefaultBase, and the private
-// directories of killed drills on any runtime. It does not wait for that. It returns a line for people about them.
+// RemoveKilled starts a background cleanup under owner.DefaultBase, and returns a message that lists the affected drills. It
+// removes the leftovers of killed drills on the process and Kubernetes runtimes, and the private directories of killed drills
+// on any runtime.
 func RemoveKilled(ctx context.Context) (lines []string) {
 	base, err := owner.Resolve("")
 	if err != nil {
@@ -76,7 +74,7 @@ func RemoveKilled(ctx context.Context) (lines []string) {
 	}
 	go func() {
 		for _, drill := range killed {
-			_, _ = sweepDrill(ctx, base, drill) // what stays is found again by the next drill
+			_, _ = sweepDrill(ctx, base, drill) // after an error, the next drill tries again
 		}
 	}()
 	return []string{fmt.Sprintf("cleaning up after killed drills in %s: %s", base, strings.Join(killed, ", "))}
@@ -95,7 +93,7 @@ func hasFilesToRemove(dir string) bool {
 func sweepDrill(ctx context.Context, base, drill string) (line string, err error) {
 	heir, err := owner.Inherit(base, drill)
 	if errors.Is(err, owner.ErrAlive) || errors.Is(err, fs.ErrNotExist) {
-		return "", nil // it is somebody's, or no drill's
+		return "", nil // the drill is running, or this is not a drill's directory
 	}
 	if err != nil {
 		return "", err
@@ -110,7 +108,7 @@ func sweepDrill(ctx context.Context, base, drill string) (line string, err error
 	programs, perr := operator.Sweep(ctx, heir.Dir())
 	ended += programs
 	if err = errors.Join(err, perr); err != nil {
-		return "", errors.Join(err, heir.Release(true)) // for the next sweep
+		return "", errors.Join(err, heir.Release(true)) // keep the lock file, so that the next cleanup retries
 	}
 	line = fmt.Sprintf("drill %s: removed %s", drill, heir.Dir())
 	if ended > 0 {

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 )
 
-// RemoteError is an error of the side that has the command, in its words.
+// RemoteError is an error message from the server that ran the command.
 type RemoteError struct{ Text string }
 
 func (e *RemoteError) Error() string { return e.Text }
@@ -26,10 +26,9 @@ func (e *RemoteError) Error() string { return e.Text }
 // returns ctx's cause. It also hangs up when a stream of s fails, and returns that
 // error. If the connection breaks first, the error wraps ErrCut.
 //
-// One goroutine writes to Out and Err, in the order in which the command printed. It
-// writes nothing after Call has returned, unless a write was still not done HangUpLimit
-// after ctx had ended. A read of In, as of a terminal, may go on when Call returns; its
-// result is lost.
+// A single goroutine writes to Out and Err, in the order in which the command printed. Nothing is written after Call returns,
+// except by a write that was still blocked HangUpLimit after ctx was done. A read of In, such as from a terminal, may still be
+// pending when Call returns; its result is discarded.
 //
 // Call closes conn.
 func Call(ctx context.Context, conn Conn, s harness.Streams) (int, error) {
@@ -38,7 +37,7 @@ func Call(ctx context.Context, conn Conn, s harness.Streams) (int, error) {
 	server := newPeer(conn)
 	arrived := make(chan frame, window)
 	var end ending
-	var cut error // why the end did not come
+	var cut error // why no exit status was received
 	var own sync.WaitGroup
 	own.Go(func() {
 		defer close(arrived)
@@ -65,7 +64,7 @@ func Call(ctx context.Context, conn Conn, s harness.Streams) (int, error) {
 	_ = conn.SetReadDeadline(time.Now())
 	closed := conn.Close()
 	own.Wait()
-	for range arrived { // nothing more is written to a stream that was stuck
+	for range arrived { // drain the queue, so that a blocked writer finds nothing more to write
 	}
 	switch {
 	case why != nil:
@@ -78,7 +77,7 @@ func Call(ctx context.Context, conn Conn, s harness.Streams) (int, error) {
 	return end.Code, nil
 }
 
-// readServer reads what the server sends until the command's end, which it returns.
+// readServer reads frames from the server until the command's result arrives, and returns that result.
 func readServer(server *peer, output chan<- frame) (end ending, err error) {
 	for {
 		f, err := readFrame(server.conn)

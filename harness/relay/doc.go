@@ -1,10 +1,8 @@
-// Package relay carries the three streams of one command, and how it ended, over one
-// byte connection. Output arrives as it is printed, and nothing is dropped.
-// This package is for firedrill's own use.
+// Package relay carries a command's standard streams and exit status over a single connection. Output arrives as it is printed,
+// and nothing is dropped. This package is for firedrill's own use.
 //
-// Serve is the side that has the command, and Call the side that wants it. The
-// connection is a stream of an agent's session, or a Unix socket. Who may call, and
-// for what, was settled on the same connection before.
+// Serve runs the command, and Call is the client. The connection is a stream of an agent's session, or a Unix socket.
+// Authorization and the choice of command happen earlier on the same connection.
 //
 //	caller                        server
 //	  input, its end        ──▶
@@ -12,11 +10,9 @@
 //	  taken                 ◀─▶   taken
 //	  hang up               ──▶
 //
-// Neither side sends more frames than the other has room for, and each frame that is
-// taken out makes room for another. So a gigabyte passes in constant memory, and a slow
-// reader slows the command down. Because both sides always read the connection, a
-// caller can hang up although nobody reads the input or the output.
+// A window provides flow control: neither side sends more frames than the other can buffer, and each consumed frame is
+// acknowledged ("taken"). Memory use is therefore constant, and a slow reader slows the command down. Both sides always read
+// the connection, so a caller can hang up even if the input or the output is not being consumed.
 //
-// The package is apart from the agent because the bastion, the way from an operator's machine to a drill, uses it too. It
-// knows no host and no drill.
+// The package is separate from the agent because package bastion uses it too. It does not depend on hosts or drills.
 package relay

@@ -14,25 +14,25 @@ import (
 const (
 	headSize   = 5
 	maxPayload = 64 << 10 // bytes
-	// window is how many frames of one direction wait at most where they arrive.
+	// window is the maximum number of unacknowledged frames in each direction.
 	window = 16
 	// batch is how many frames are sent, and acknowledged, in one write. Each write wakes the other process, and that costs more
 	// than copying a frame.
 	batch = window / 2
-	// Buffered is how many bytes a window has. A connection has to take more: otherwise a large input that nobody reads
-	// blocks the frames that would end the command.
+	// Buffered is the size of a full window in bytes. A connection must be able to buffer more than this. Otherwise a large
+	// unread input would block the frames that stop the command.
 	Buffered = window * (headSize + maxPayload)
 )
 
 type kind byte
 
 const (
-	kindInput  kind = 1 + iota // caller: bytes of the command's input; without any: its end
-	kindHangUp                 // caller: the command is not wanted any more
+	kindInput  kind = 1 + iota // caller: the command's input; an empty payload means EOF
+	kindHangUp                 // caller: cancel the command
 	kindOut                    // server: bytes of standard output
 	kindErr                    // server: bytes of standard error
-	kindEnd                    // server: JSON of an ending; the last frame
-	kindTaken                  // both: a frame was taken out, so there is room for another
+	kindEnd                    // server: the command's result as JSON; the last frame
+	kindTaken                  // both: acknowledges one frame, making room for another
 )
 
 type frame struct {
@@ -57,7 +57,7 @@ func (f frame) release() {
 	}
 }
 
-// errUnread means that the bytes on the connection are not those of a call.
+// errUnread means that the received bytes violate the protocol.
 var errUnread = errors.New("protocol error")
 
 func unread(format string, args ...any) error {
@@ -82,7 +82,7 @@ func readFrame(r io.Reader) (frame, error) {
 	return f, err
 }
 
-// put adds a frame to those that wait where they arrived.
+// put queues a received frame. It fails if the peer has exceeded the window.
 func put(waiting chan<- frame, f frame) error {
 	select {
 	case waiting <- f:
@@ -92,14 +92,14 @@ func put(waiting chan<- frame, f frame) error {
 	}
 }
 
-// peer is the other side, as frames are sent to it.
+// peer sends frames to the other side of the connection, with flow control.
 type peer struct {
 	conn Conn
-	room chan struct{} // a value for each frame that it has room for
+	room chan struct{} // one token for each frame that the other side can still buffer
 
-	unacknowledged int // frames that were taken out; only the goroutine that takes them uses it
+	unacknowledged int // frames consumed since the last acknowledgment; used only by the consuming goroutine
 
-	turn  chan struct{} // holds one value, which is taken out while a frame is written
+	turn  chan struct{} // a one-token semaphore that serializes writes
 	frame []byte
 	err   error // why nothing more can be written: a frame may have been written in part
 }
@@ -164,8 +164,8 @@ func (p *peer) write(k kind, payloads ...[]byte) error {
 	return p.err
 }
 
-// took counts a frame that was taken out, and acknowledges each whole batch. The other side never waits for an incomplete batch,
-// because the window is larger.
+// took counts a consumed frame, and acknowledges each complete batch. An incomplete batch never blocks the sender, because the
+// window is larger than a batch.
 func (p *peer) took() {
 	p.unacknowledged++
 	if p.unacknowledged < batch {
@@ -175,7 +175,7 @@ func (p *peer) took() {
 	_ = p.write(kindTaken, make([][]byte, batch)...) // if it fails, so does reading the connection
 }
 
-// taken notes that the other side took a frame out.
+// taken handles an acknowledgment from the other side.
 func (p *peer) taken() error {
 	select {
 	case p.room <- struct{}{}:

@@ -13,9 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Conn is the connection of one call: a net.Conn, or one stream of a multiplexed
-// session. A deadline must unblock what waits; one side may close while the other
-// still reads.
+// Conn is the connection of one call: a net.Conn, or one stream of a multiplexed session. A deadline must interrupt pending
+// reads and writes. One side may close while the other is still reading.
 type Conn interface {
 	io.ReadWriteCloser
 	SetReadDeadline(time.Time) error
@@ -26,14 +25,14 @@ type Conn interface {
 // closed the connection.
 var ErrHungUp = errors.New("the client disconnected")
 
-// ErrCut means that the connection broke before it carried the command's end.
+// ErrCut means that the connection was lost before the command's exit status was delivered.
 var ErrCut = errors.New("the connection was lost before the command's exit status was received")
 
 // HangUpLimit is how long the other side may take, after a context has ended, to read
 // what is sent to it and to report the command's end.
 const HangUpLimit = 5 * time.Second
 
-// maxText is how many bytes of an error's text are sent. In JSON a byte can take six.
+// maxText is how many bytes of an error message are sent. JSON escaping can expand each byte to six.
 const maxText = 8 << 10
 
 // ending is how a command ended.
@@ -47,14 +46,12 @@ type ending struct {
 // ended: the code, and the text of err if there is one. It calls run once, in this
 // goroutine, and returns when run has returned and no goroutine of Serve is left.
 //
-// The context of run ends when ctx does, and with ErrHungUp as its cause when the
-// caller hangs up. From then on the streams fail. In also fails if the caller's input
-// broke off, so io.EOF is its true end. Out and Err may be written to from several
-// goroutines. A write returns when the caller has room for it, and fails once run has
-// returned.
+// The context of run is canceled when ctx is, or with the cause ErrHungUp when the caller hangs up. From then on the streams
+// fail. In also fails if the caller's input was interrupted, so io.EOF always means complete input. Out and Err are safe for
+// concurrent use. A write blocks until the caller has room for it, and fails once run has returned.
 //
-// The error is nil if the end was sent, and wraps ErrCut if not. Serve does not close
-// conn, which is of no use afterwards.
+// Serve returns nil if the result was sent, and otherwise an error that wraps ErrCut. It does not close conn, but conn cannot
+// be reused.
 func Serve(ctx context.Context, conn Conn, run func(context.Context, harness.Streams) (code int, err error)) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	caller := newPeer(conn)
@@ -89,12 +86,12 @@ func Serve(ctx context.Context, conn Conn, run func(context.Context, harness.Str
 	return nil
 }
 
-// readCaller reads what the caller sends and returns why the command is not wanted any more.
+// readCaller reads the caller's frames until the caller hangs up or the connection fails, and returns the reason.
 func readCaller(caller *peer, input chan<- frame) error {
 	for {
 		f, err := readFrame(caller.conn)
 		switch {
-		case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET): // reset: it had not read everything
+		case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET): // a reset means that the caller closed with unread data
 			return ErrHungUp
 		case err != nil:
 		case f.kind == kindHangUp:
@@ -132,7 +129,7 @@ type input struct {
 	caller  *peer
 	arrived <-chan frame
 	last    frame
-	rest    []byte // of the last frame
+	rest    []byte // the unread part of the last frame
 	ended   bool
 }
 

@@ -16,18 +16,17 @@ import (
 // The environment that makes a test binary a child harness.
 const (
 	childDrill = "FIREDRILL_CHILD_DRILL" // the drill's ID
-	childEnds  = "FIREDRILL_CHILD_ENDS"  // "killed": it waits for that; "closed": it closes its rack and exits
-	// childServes begins the line with the client address of its etcd.
+	childEnds  = "FIREDRILL_CHILD_ENDS"  // "killed": the child waits to be killed; "closed": it closes its rack and exits
+	// childServes is the prefix of the line in which the child prints its etcd's client address.
 	childServes = "serves at "
 )
 
-// childLimit bounds a child's life until its etcd serves.
+// childLimit is how long a child may take until its etcd serves requests.
 const childLimit = time.Minute
 
-// Child makes this process what a spec started it for, if it did: a program on
-// a host, or a harness of its own, which builds a rack with one etcd on it, tells
-// the address, and waits to be killed. It returns false, having done nothing, in
-// any other process, and exits with status 1 when something went wrong.
+// Child runs the test binary as a helper process, if a spec started it as one. The helper is either a test program on a host,
+// or a separate harness that starts one etcd, prints its address and waits to be killed. A helper exits with status 1 on
+// failure. In any other process, Child does nothing and returns false.
 func Child(newRuntime func() (harness.Runtime, error)) (ran bool) {
 	if program(os.Args) {
 		return true
@@ -46,8 +45,7 @@ func Child(newRuntime func() (harness.Runtime, error)) (ran bool) {
 	return true
 }
 
-// ChildEnv is the environment that makes a process a child harness which ends
-// by itself, its rack closed, once its etcd has acknowledged a write.
+// ChildEnv returns the environment for a child harness that closes its rack and exits once its etcd has acknowledged a write.
 func ChildEnv(drill string) []string {
 	return []string{childDrill + "=" + drill, childEnds + "=closed"}
 }
@@ -84,7 +82,7 @@ func child(ctx context.Context, newRuntime func() (harness.Runtime, error), dril
 	return err
 }
 
-// serving is awaitServing without Gomega, which a child has not.
+// serving is like awaitServing, but does not use Gomega, which is not set up in a child process.
 func serving(ctx context.Context, host harness.Host) error {
 	return wait.Until(ctx, 20*time.Millisecond, "etcd on "+host.Name()+" serves", func(ctx context.Context) (bool, string) {
 		err := put(ctx, host, "serving", host.Name())

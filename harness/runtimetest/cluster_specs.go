@@ -29,7 +29,7 @@ func (b *bench) threeMembers(ctx SpecContext) {
 	Expect(get(ctx, hosts[2], "kept")).To(Equal("by the majority"))
 }
 
-// provisionAll provisions hosts at once, as a drill does.
+// provisionAll provisions hosts concurrently, as a drill does.
 func provisionAll(ctx SpecContext, rack harness.Rack, names ...string) []harness.Host {
 	hosts := make([]harness.Host, len(names))
 	errs := make(chan error, len(names))
@@ -46,7 +46,7 @@ func provisionAll(ctx SpecContext, rack harness.Rack, names ...string) []harness
 	return hosts
 }
 
-// twoClusters gives both the same host names, ports, paths and token.
+// twoClusters checks that two clusters with the same host names, ports, paths and token do not interfere.
 func (b *bench) twoClusters(ctx SpecContext) {
 	other := b.build(ctx, newDrill())
 	here := b.host(ctx, "m1")
@@ -93,7 +93,7 @@ func (b *bench) closed(ctx SpecContext) {
 	Expect(err).To(MatchError(harness.ErrHostGone))
 }
 
-// closedLate is what Ctrl-C makes of a drill: its context has ended.
+// closedLate checks that Close cleans up even if its context is already canceled, as after Ctrl-C.
 func (b *bench) closedLate(ctx SpecContext) {
 	drill := newDrill()
 	rack := b.build(ctx, drill)

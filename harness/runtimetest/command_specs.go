@@ -81,7 +81,7 @@ func (b *bench) muchOutput(ctx SpecContext) {
 	Expect(out.Dropped).To(BeNumerically("~", total-2*kept, 1024), "what was dropped is counted")
 }
 
-// sideBySide runs scripts each of which waits for all others.
+// sideBySide checks that scripts run concurrently, by making each wait for all the others.
 func (b *bench) sideBySide(ctx SpecContext) {
 	host := b.host(ctx, "m1")
 	const scripts = 20
@@ -104,7 +104,7 @@ func (b *bench) sideBySide(ctx SpecContext) {
 	}
 }
 
-// endless is a reader of one byte, again and again.
+// endless is a reader that repeats one byte forever.
 type endless byte
 
 func (e endless) Read(b []byte) (int, error) {

@@ -50,7 +50,7 @@ func (b *bench) killed(ctx SpecContext) {
 	Expect(b.leftovers(drill)).To(BeEmpty())
 	Expect(b.opt.Sweep(ctx)).To(BeEmpty(), "nothing is left to sweep")
 
-	awaitServing(ctx, mine) // the living were spared
+	awaitServing(ctx, mine) // the cleanup must not affect a running drill
 	Expect(run(ctx, mine, "echo here")).To(Equal("here\n"))
 }
 
@@ -64,10 +64,9 @@ func dial(ctx context.Context, address string) error {
 
 func refused() types.GomegaMatcher { return MatchError(syscall.ECONNREFUSED) }
 
-// StartChild starts a harness in a process of its own (see Child), waits until
-// the etcd on its host "m1" serves and returns that etcd's client address. kill
-// is a SIGKILL to the harness alone, and waits for its end. adjust, if not nil,
-// changes the command before it starts.
+// StartChild starts a harness in a child process (see Child), waits until etcd on its host "m1" serves requests, and returns
+// that etcd's client address. kill sends SIGKILL to the child only, and waits for it to exit. adjust, if not nil, can change
+// the command before it starts.
 func StartChild(ctx context.Context, drill string, env []string, adjust func(*exec.Cmd)) (address string, kill func()) {
 	GinkgoHelper()
 	self, err := os.Executable()
@@ -78,7 +77,7 @@ func StartChild(ctx context.Context, drill string, env []string, adjust func(*ex
 	if adjust != nil {
 		adjust(child)
 	}
-	_, err = child.StdinPipe() // its end ends the child, should we die first
+	_, err = child.StdinPipe() // if this process dies first, the child exits on EOF
 	Expect(err).NotTo(HaveOccurred())
 	out, err := child.StdoutPipe()
 	Expect(err).NotTo(HaveOccurred())

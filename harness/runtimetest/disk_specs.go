@@ -117,7 +117,8 @@ func (b *bench) powerCut(ctx SpecContext) {
 	}
 }
 
-// damagedLog looks for each damage in etcd's own words. Damage is not healed: the member gets an empty data directory.
+// damagedLog checks that etcd's log shows the effect of each kind of WAL damage. The damage cannot be healed, so the data
+// directory is removed after each case.
 func (b *bench) damagedLog(ctx SpecContext) {
 	hosts := b.faultable(ctx, harness.Faultable{}, 1)
 	m1, who := hosts[0], harness.Everyone
@@ -127,7 +128,7 @@ func (b *bench) damagedLog(ctx SpecContext) {
 	}{
 		{fault.FlipBitInWAL{Who: who}, "walpb: crc mismatch"},
 		{fault.TruncateWAL{Who: who}, "repairing"},
-		{fault.RemoveWALSegment{Who: who}, `(?s)("starting local member".*){4}`}, // once more than there were empty directories
+		{fault.RemoveWALSegment{Who: who}, `(?s)("starting local member".*){4}`}, // three starts with an empty data directory, and one caused by this fault
 	} {
 		boot(ctx, m1)
 		hosts.inject(ctx, c.fault)

@@ -1,9 +1,8 @@
-// Package runtimetest is the conformance suite that every runtime passes. It holds what a
-// host promises (see harness.Host).
+// Package runtimetest is the conformance suite that every runtime must pass. It tests the contract of harness.Host.
 // This package is for firedrill's own use.
 //
-// It is apart from the runtimes so that none can have its own idea of a host. It reaches hosts through harness alone and
-// etcd through harness/client, and knows no runtime.
+// It is separate from the runtimes so that all of them are held to the same contract. It accesses hosts only through package
+// harness and etcd through harness/client, and imports no runtime.
 //
 // A runtime's own test package needs two calls:
 //

@@ -18,7 +18,7 @@ import (
 // named condition holds or the spec's deadline passes.
 const attempt = 2 * time.Second
 
-// flags are etcd's on one host of a cluster, as "name=value".
+// flags returns the etcd flags for one host of a cluster, as "name=value".
 func flags(host harness.Host, cluster ...harness.Host) []string {
 	peer := func(h harness.Host) string { return fmt.Sprintf("http://%s:%d", h.PeerAddress(), harness.PeerPort) }
 	client := fmt.Sprintf("http://%s:%d", host.PeerAddress(), harness.ClientPort)
@@ -38,7 +38,7 @@ func flags(host harness.Host, cluster ...harness.Host) []string {
 	}
 }
 
-// order puts the manifest of one member in place.
+// order uploads a member's manifest, which makes the host start etcd.
 func order(ctx context.Context, host harness.Host, flags []string) error {
 	manifest := harness.Manifest(host.Name(), flags)
 	return host.Upload(ctx, harness.ManifestPath, 0o600, strings.NewReader(manifest))
@@ -55,17 +55,17 @@ func boot(ctx context.Context, hosts ...harness.Host) {
 	}
 }
 
-// awaitServing waits until one member, asked by itself, acknowledges a write.
+// awaitServing waits until a write sent directly to this member succeeds.
 func awaitServing(ctx context.Context, host harness.Host) {
 	GinkgoHelper()
 	Eventually(ctx, func() error { return put(ctx, host, "serving", host.Name()) }).
 		Should(Succeed(), "etcd on %s acknowledges a write", host.Name())
 }
 
-// silence is how long a host that must not serve is listened to.
+// silence is how long a request must go unanswered for a host to count as unavailable.
 const silence = 300 * time.Millisecond
 
-// expectNoService sees that a write is not acknowledged.
+// expectNoService asserts that a write is not acknowledged.
 func expectNoService(ctx context.Context, host harness.Host) {
 	GinkgoHelper()
 	ctx, cancel := context.WithTimeout(ctx, silence)
@@ -89,8 +89,8 @@ func await(ctx context.Context, host harness.Host, what string, cond func(harnes
 	return state
 }
 
-// withClient asks one member through a client of its own: a connection made
-// before a disaster would add its back-off to the answer.
+// withClient calls use with a new client for one member. A connection from before a fault would be delayed by its reconnect
+// backoff.
 func withClient(ctx context.Context, host harness.Host, use func(context.Context, *clientv3.Client) error) error {
 	ctx, cancel := context.WithTimeout(ctx, attempt)
 	defer cancel()

@@ -71,7 +71,7 @@ func (b *bench) exitsZero(ctx SpecContext) {
 	host := provision(ctx, b.rack, harness.HostSpec{Name: "m1", Event: heard.note})
 	Expect(order(ctx, host, []string{"version"})).To(Succeed()) // etcd --version prints and exits 0
 	state := await(ctx, host, "etcd exited twice", func(s harness.EtcdState) bool { return s.Exits >= 2 })
-	Expect(state.LastExit).To(HaveField("Code", 0)) // of a signal it is -1
+	Expect(state.LastExit).To(HaveField("Code", 0)) // it would be -1 after a signal
 	Expect(state.Manifest).To(BeTrue())
 	Eventually(ctx, heard.kinds).Should(ContainElement(harness.EtcdBackOff), "the wait before the next start is reported")
 }

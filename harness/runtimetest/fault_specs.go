@@ -14,8 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 )
 
-// faultSpecs show of each fault that it takes effect and, if it lasts, that it ends when it is healed. That nothing is left
-// behind is checked after every spec.
+// faultSpecs checks that each fault takes effect, and that persistent faults end when they are healed. The check for leftovers
+// runs after every spec.
 func (b *bench) faultSpecs() {
 	for _, spec := range []struct {
 		text string
@@ -50,7 +50,7 @@ func (b *bench) refusedFaults(ctx SpecContext) {
 	}
 }
 
-// faultable provisions so many hosts, or skips the spec if this machine cannot give them these parts.
+// faultable provisions count hosts that support the given faults, or skips the spec if this machine cannot inject them.
 func (b *bench) faultable(ctx context.Context, parts harness.Faultable, count int) (hosts struck) {
 	if err := b.opt.Supports(parts); err != nil {
 		Skip(err.Error())
@@ -61,7 +61,7 @@ func (b *bench) faultable(ctx context.Context, parts harness.Faultable, count in
 	return hosts
 }
 
-// struck is hosts m1, m2, … as faults see them.
+// struck adapts the hosts m1, m2, … to the interface through which faults are injected.
 type struck []harness.Host
 
 func (s struck) Select(_ context.Context, who harness.Selector) ([]harness.Host, error) {
@@ -93,7 +93,7 @@ func (s struck) heal(ctx context.Context) {
 	}
 }
 
-// timed returns how long a script took that must succeed.
+// timed runs a script that must succeed, and returns its duration.
 func timed(ctx context.Context, h harness.Host, script string) time.Duration {
 	GinkgoHelper()
 	began := time.Now()

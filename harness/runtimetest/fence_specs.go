@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// up leads out of any directory by which a host could be kept.
+// up has enough ".." elements to escape any directory that could contain a host.
 const up = "../../../../../../../../../../../.."
 
 func (b *bench) fenceSpecs() {
@@ -22,7 +22,7 @@ func (b *bench) fenceSpecs() {
 	b.it("holds against etcd's own flags", b.hostileFlags)
 }
 
-// canary is something on the operator's machine that no host may see or touch.
+// canary is a file on the operator's machine that hosts must not be able to read or change.
 type canary struct{ dir, file string }
 
 const song = "the operator's own"
@@ -31,7 +31,7 @@ func newCanary() canary {
 	dir := GinkgoT().TempDir()
 	c := canary{dir: dir, file: filepath.Join(dir, "canary")}
 	Expect(os.WriteFile(c.file, []byte(song), 0o666)).To(Succeed())
-	Expect(os.Chmod(dir, 0o777)).To(Succeed()) // whatever user the host is: only the fence protects it
+	Expect(os.Chmod(dir, 0o777)).To(Succeed()) // world-writable, so that only the host's isolation protects it
 	return c
 }
 
@@ -62,7 +62,7 @@ func (b *bench) hostileScripts(ctx SpecContext) {
 			c.expectAlive()
 		}
 	}
-	// The whole disk, and then more of the same, is the host's own affair.
+	// Wiping the host's whole disk, even with ".." in a path, must affect only that host.
 	_, err := host.Run(ctx, "rm -rf /var /etc /root /tmp /srv "+up+"/tmp")
 	Expect(err).NotTo(HaveOccurred())
 	c.expectAlive()
@@ -76,7 +76,7 @@ func (b *bench) hostileNames(ctx SpecContext) {
 	host := b.host(ctx, "m1")
 	for _, name := range []string{c.file, up + c.file, "/var/" + up + c.file} {
 		var seen bytes.Buffer
-		_ = host.Download(ctx, name, &seen) // refused or not found: that is all the same, if only it is not ours
+		_ = host.Download(ctx, name, &seen) // any result is fine, except reading the canary
 		Expect(seen.String()).NotTo(ContainSubstring(song), name)
 		_ = host.Upload(ctx, name, 0o600, strings.NewReader("overwritten"))
 		c.expectAlive()
@@ -90,8 +90,8 @@ func (b *bench) hostileNames(ctx SpecContext) {
 	}
 }
 
-// hostileFlags gives etcd a data directory on the operator's machine: what it
-// means there is a directory of that name on the host.
+// hostileFlags sets etcd's data directory to a path on the operator's machine, and checks that the directory is created inside
+// the host instead.
 func (b *bench) hostileFlags(ctx SpecContext) {
 	c := newCanary()
 	host := b.host(ctx, "m1")

@@ -50,8 +50,8 @@ func (b *bench) interruptedUpload(ctx SpecContext) {
 	Expect(run(ctx, host, "ls /srv")).To(Equal("file\n"), "no half file stays")
 }
 
-// trees sends 2,000 small files and a large one, and compares what comes back
-// by its sums: neither side may hold it in memory, so neither does the test.
+// trees uploads 2,000 small files and a large one, downloads them again, and compares checksums. The test streams the data,
+// because the runtime must not hold it in memory either.
 func (b *bench) trees(ctx SpecContext) {
 	host := b.host(ctx, "m1")
 	reader, writer := io.Pipe()
@@ -112,7 +112,7 @@ func readTree(r io.Reader) (map[string]string, error) {
 	for {
 		h, err := in.Next()
 		if errors.Is(err, io.EOF) {
-			_, err = io.Copy(io.Discard, r) // the stream's padding, or its writer never ends
+			_, err = io.Copy(io.Discard, r) // drain the padding, or the writer blocks forever
 			return sums, err
 		}
 		if err != nil {

@@ -19,12 +19,12 @@ func (b *bench) networked(ctx context.Context) struck {
 	return hosts
 }
 
-// ping asks the peer port of a host for something that needs no quorum.
+// ping returns a command that sends a request to a host's peer port. The request needs no quorum.
 func ping(to harness.Host) string {
 	return fmt.Sprintf("wget -qO- http://%s:%d/version", to.PeerAddress(), harness.PeerPort)
 }
 
-// expectCut sees that a request gets neither an answer nor an error.
+// expectCut asserts that a request between two hosts hangs, with neither a response nor an error.
 func expectCut(ctx context.Context, from, to harness.Host) {
 	GinkgoHelper()
 	ctx, cancel := context.WithTimeout(ctx, silence)
@@ -64,7 +64,8 @@ func (b *bench) partitions(ctx SpecContext) {
 	awaitServing(ctx, m2)
 }
 
-// oneDirection asks a member for its health from another host. If only the answer is lost, etcd counts the request.
+// oneDirection tests one-way partitions with a health request from another host. etcd's metrics count the request only if it
+// arrived, which shows whether the request or the response was blocked.
 func (b *bench) oneDirection(ctx SpecContext) {
 	hosts := b.faultable(ctx, harness.Faultable{Network: true}, 2)
 	m1, m2 := hosts[0], hosts[1]
@@ -81,7 +82,7 @@ func (b *bench) oneDirection(ctx SpecContext) {
 
 	hosts.inject(ctx, fault.Partition{Who: harness.Hosts("m2"), Direction: harness.Inbound})
 	Expect(checks()).To(ContainSubstring(none))
-	Expect(m2.PowerOff(ctx)).To(Succeed()) // with the request that still waits
+	Expect(m2.PowerOff(ctx)).To(Succeed()) // discards the request that is still pending
 	hosts.heal(ctx)
 	Expect(m2.PowerOn(ctx)).To(Succeed())
 	awaitServing(ctx, m2)

@@ -100,7 +100,7 @@ func (b *bench) badNames(ctx SpecContext) {
 	}
 }
 
-// expectEvery asks everything of a host that cannot answer.
+// expectEvery asserts that every operation on an unavailable host fails with want, and that the error names the host.
 func expectEvery(ctx context.Context, host harness.Host, want error) {
 	GinkgoHelper()
 	asked := map[string]error{

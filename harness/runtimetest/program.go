@@ -11,11 +11,11 @@ import (
 	"syscall"
 )
 
-// programName is what this test binary is called when it is a program on a host.
+// programName is the file name under which the test binary acts as a helper program on a host.
 const programName = "firedrill-test-program"
 
-// program is that program: `parent ADDRESS` starts `listen ADDRESS` and waits
-// for it, `dial ADDRESS` succeeds if that answers, and `die SIGNAL` dies of it.
+// program runs the helper if args selects it. `parent ADDRESS` starts `listen ADDRESS` as a child and waits for it, `dial
+// ADDRESS` succeeds if it can connect, and `die SIGNAL` kills itself with the signal.
 func program(args []string) (ran bool) {
 	if len(args) != 3 || filepath.Base(args[0]) != programName {
 		return false

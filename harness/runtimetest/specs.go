@@ -14,19 +14,19 @@ import (
 
 // Options say what a runtime does differently from others.
 type Options struct {
-	// Within bounds each spec. 0: one minute.
+	// Within is the timeout of each spec. Zero means one minute.
 	Within time.Duration
 	// Leftovers lists what is left of a drill on this machine: processes,
 	// directories, containers, networks, volumes. It must be empty after Close.
 	Leftovers func(drill string) []string
-	// DiesWithHarness: hosts lose their power with the process that made them,
-	// without anybody's doing. Otherwise Sweep has to end them.
+	// DiesWithHarness is true if hosts stop automatically when the process that created them dies. Otherwise Sweep has to stop
+	// them.
 	DiesWithHarness bool
-	// RemovedWithHarness: all that a drill has is removed soon after its harness died, without Sweep.
+	// RemovedWithHarness is true if all of a drill's resources are removed soon after its process dies, without Sweep.
 	RemovedWithHarness bool
 	// Sweep is what `firedrill clean` does for this runtime.
 	Sweep func(context.Context) ([]string, error)
-	// Supports returns why hosts cannot have these parts here. nil: the specs of faults are left out.
+	// Supports returns an error if this machine cannot inject the given faults. If it is nil, the fault specs are omitted.
 	Supports func(harness.Faultable) error
 	// ChildEnv is added to the environment of child harnesses (see Child), on
 	// top of this process's own.
@@ -55,7 +55,7 @@ func Specs(newRuntime func() (harness.Runtime, error), opt Options) {
 	}
 }
 
-// bench is where one spec works: a runtime and one rack on it.
+// bench is the fixture of one spec: a runtime and a rack of hosts.
 type bench struct {
 	opt        Options
 	newRuntime func() (harness.Runtime, error)
@@ -80,7 +80,7 @@ func (b *bench) setUp(ctx SpecContext) {
 // newDrill returns a drill ID that no other test, parallel ones included, uses.
 func newDrill() string { return fmt.Sprintf("rt-%08x", rand.Uint32()) }
 
-// build returns a rack that is closed, and looked after, at the spec's end.
+// build returns a rack that is closed and checked for leftovers when the spec ends.
 func (b *bench) build(ctx context.Context, drill string) harness.Rack {
 	rack, err := b.runtime.Build(ctx, drill)
 	Expect(err).NotTo(HaveOccurred())
@@ -98,7 +98,7 @@ func (b *bench) leftovers(drill string) []string {
 	return b.opt.Leftovers(drill)
 }
 
-// host provisions a host that nobody listens to.
+// host provisions a host whose events and log are discarded.
 func (b *bench) host(ctx context.Context, name string) harness.Host {
 	return provision(ctx, b.rack, harness.HostSpec{Name: name})
 }

@@ -78,7 +78,7 @@ func (b *bench) exitCodes(ctx SpecContext) {
 	Expect(err).To(MatchError(ContainSubstring("m1")), "no command at all")
 }
 
-// told passes on what is printed, in whole lines.
+// told is a writer that sends each complete line to a channel.
 type told struct {
 	lines chan string
 	rest  []byte
@@ -96,7 +96,7 @@ func (t *told) Write(p []byte) (int, error) {
 	}
 }
 
-// conversation talks to a shell: every answer comes while it runs, or never.
+// conversation drives a shell interactively, to check that output arrives while the command is still running.
 func (b *bench) conversation(ctx SpecContext) {
 	host := b.host(ctx, "m1")
 	in, typed := io.Pipe()
@@ -155,8 +155,8 @@ func (b *bench) megabytes(ctx SpecContext) {
 	Expect(code).To(BeZero(), "input that never ends is no reason to go on")
 }
 
-// unwanted ends commands that would go on for ever, one with a program in it that
-// has started another: all have to go, and etcd has to stay.
+// unwanted cancels commands that would run forever, one of which has started a child process. All of them must exit, and etcd
+// must keep running.
 func (b *bench) unwanted(ctx SpecContext) {
 	host := b.host(ctx, "m1")
 	boot(ctx, host)

@@ -26,7 +26,7 @@ var (
 func parseAWSFile(text string) (awsFile, error) {
 	file := awsFile{}
 	var section map[string]string
-	var name string // of the last setting in the section
+	var name string // the most recent setting in the section
 	var nameIndent int
 	for i, raw := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
 		line := strings.TrimSpace(raw)

@@ -31,15 +31,15 @@ type bucket struct {
 	name      string
 	prefix    string // empty, or ends in a slash
 	onePut    int64  // objects up to this many bytes are sent in one request
-	part      int64  // bytes of each part of larger ones
+	part      int64  // the part size for larger objects, in bytes
 }
 
 const (
-	// An upload in one request carries a checksum of the whole, which the server
-	// verifies before there is an object; in parts, each has its own.
+	// A single-request upload carries a checksum that the server verifies before it creates the object. In a multipart upload,
+	// each part has its own checksum.
 	onePut   = 1 << 30
 	partSize = 64 << 20
-	attempts = 3 // for each request that is not answered, or with 503
+	attempts = 3 // for a request that gets no response, or a 503
 	// Metadata that Get verifies.
 	metaSum   = "Firedrill-Sha256"
 	metaBytes = "Firedrill-Bytes"
@@ -71,20 +71,19 @@ func openBucket(ctx context.Context, where string, o Options) (Store, error) {
 	return b, nil
 }
 
-// errNoLocation is the error of an invalid S3 location, which is not repeated, because a
-// password may stand before an @.
+// errNoLocation reports an invalid S3 location. It does not quote the location, which may contain a password before an @.
 var errNoLocation = hint.Add(errors.New("open store: an S3 location must be s3://BUCKET or s3://BUCKET/PREFIX"),
 	"put credentials in the environment or the AWS configuration files, and the server's address in the S3 endpoint")
 
 // connect finds the server's address and the credentials, and sends no request to S3.
 func (b *bucket) connect(ctx context.Context, o Options) error {
-	var p profile // none for a drill's own server
+	var p profile // stays empty with explicit credentials, as for a drill's own server
 	if o.Credentials == (Credentials{}) {
 		p = readProfile()
 	}
 	server := cmp.Or(o.Endpoint, p.server("s3"))
 	outsideProfile := cmp.Or(o.Endpoint, profile{}.server("s3")) != ""
-	if p.invalid != nil && !outsideProfile { // the profile may name a server, and then no request may go to Amazon
+	if p.invalid != nil && !outsideProfile { // the unreadable profile may name another server, so do not fall back to Amazon
 		return p.invalid
 	}
 	host, secure, err := endpoint(cmp.Or(server, "s3.amazonaws.com"))
@@ -96,7 +95,7 @@ func (b *bucket) connect(ctx context.Context, o Options) error {
 	}
 	if path := cmp.Or(os.Getenv("AWS_CA_BUNDLE"), p.get("ca_bundle")); path != "" {
 		tls := b.transport.TLSClientConfig
-		system, _ := x509.SystemCertPool() // they stay trusted, because the bundle may be meant for another server
+		system, _ := x509.SystemCertPool() // keep trusting the system CAs, because the bundle may be meant for another server
 		tls.RootCAs = cmp.Or(tls.RootCAs, system, x509.NewCertPool())
 		if bundle, err := os.ReadFile(path); !tls.RootCAs.AppendCertsFromPEM(bundle) && secure {
 			if err == nil {
@@ -111,13 +110,14 @@ func (b *bucket) connect(ctx context.Context, o Options) error {
 	}
 	options := minio.Options{Creds: credentials.New(b.known), Secure: secure, Transport: b.transport, MaxRetries: attempts}
 	options.Region = cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
-	// The profile's region is for the profile's server, or chooses a partition of Amazon. Other servers tell a bucket's region.
+	// Use the profile's region only for the profile's own endpoint, or to select an AWS partition. Other servers are asked for
+	// the bucket's region.
 	region := p.get("region")
 	otherPartition := strings.HasPrefix(region, "cn-") || strings.HasPrefix(region, "us-gov-")
 	if !outsideProfile && (server != "" || otherPartition) {
 		options.Region = cmp.Or(options.Region, region)
 	}
-	if net.ParseIP((&url.URL{Host: host}).Hostname()) == nil { // an IP address has no room for a bucket's name
+	if net.ParseIP((&url.URL{Host: host}).Hostname()) == nil { // virtual-hosted addressing does not work with an IP address
 		options.BucketLookup = map[string]minio.BucketLookupType{"virtual": minio.BucketLookupDNS, "path": minio.BucketLookupPath}[p.get("s3.addressing_style")]
 	}
 	if b.client.Client, err = minio.New(host, &options); err != nil {
@@ -163,7 +163,7 @@ func (b *bucket) Get(ctx context.Context, name string, w io.Writer) (Object, err
 	return o, nil
 }
 
-// get writes the object of a key to w. With take it accepts one without a SHA-256 of ours.
+// get writes the object with this key to w. If take is true, it accepts an object without firedrill's SHA-256 metadata.
 func (b *bucket) get(ctx context.Context, a attempt, key string, take bool, w io.Writer) (Object, error) {
 	body, info, _, err := b.client.GetObject(ctx, b.name, key, minio.GetObjectOptions{})
 	if err != nil {
@@ -224,7 +224,7 @@ func (b *bucket) List(ctx context.Context) ([]Object, error) {
 	return slices.DeleteFunc(all, func(o Object) bool { return checkName(o.Name) != nil }), nil
 }
 
-// below lists the objects whose keys begin with a prefix, by key.
+// below lists the objects whose keys begin with prefix, sorted by key.
 func (b *bucket) below(ctx context.Context, a attempt, prefix string) ([]Object, error) {
 	var all []Object
 	for found := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true, WithRestoreStatus: true}) {
@@ -246,8 +246,7 @@ func (b *bucket) below(ctx context.Context, a attempt, prefix string) ([]Object,
 	return all, nil
 }
 
-// Remove first asks whose the object is, because S3 also deletes missing objects and
-// those of others without an error.
+// Remove first checks that the object exists and that firedrill stored it, because S3's delete succeeds regardless.
 func (b *bucket) Remove(ctx context.Context, name string) error {
 	a, err := b.on("remove", name)
 	if err != nil {

@@ -24,17 +24,17 @@ type Credentials struct{ AccessKey, SecretKey string }
 
 const redacted = "(S3 credentials)"
 
-// Format prints that these are credentials, whatever the verb.
+// Format prints a fixed placeholder for every verb.
 func (Credentials) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redacted) }
 
-// MarshalText encodes that these are credentials, in JSON too.
+// MarshalText returns a fixed placeholder, which JSON encoding uses too.
 func (Credentials) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
 const hintCredentials = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE to a profile in ~/.aws/credentials"
 const hintAuthority = "set AWS_CA_BUNDLE, or the profile's ca_bundle, to a PEM file with the server's CA"
 
-// known provides credentials and remembers all that it ever returned, because minio-go
-// may read them again later.
+// known wraps a credentials provider and remembers every value that it returned, so that all can be redacted even after
+// minio-go has refreshed them.
 type known struct {
 	credentials.Provider
 	mu  sync.Mutex
@@ -68,7 +68,7 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 	secret := os.Getenv("AWS_SECRET_ACCESS_KEY") + os.Getenv("AWS_SECRET_KEY")
 	task := os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") + os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI")
 	profileHasSource := p.get("aws_access_key_id")+p.get("source_profile")+p.get("web_identity_token_file")+p.get("sso_role_name")+p.get("credential_process") != ""
-	var source string // the credential_source that means the chosen provider
+	var source string // the chosen provider, as a value of credential_source
 	switch {
 	case given.AccessKey != "" && given.SecretKey != "":
 		k.Provider = &credentials.Static{Value: credentials.Value{AccessKeyID: given.AccessKey, SecretAccessKey: given.SecretKey, SignerType: credentials.SignatureV4}}
@@ -123,7 +123,8 @@ func (k *known) read(ctx context.Context, client *http.Client, p profile) error 
 	return nil
 }
 
-// ofProfile returns a profile's credentials, as in AWS's "Assume role credential provider". chain lists the profiles that need them.
+// ofProfile returns a profile's credentials, as in AWS's "Assume role credential provider". chain lists the profiles that led
+// to p through source_profile.
 func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.Provider, err error) {
 	if p.get("role_arn") == "" || (len(chain) > 0 && p.get("aws_access_key_id") != "") {
 		return p.ownKeys(), nil
@@ -154,7 +155,8 @@ func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.
 	case source.name != "" && len(chain) < 10:
 		r.source, err = k.ofProfile(source, s3, chain)
 	case r.source == nil:
-		return nil, hint.Add(fmt.Errorf("the profile %q has a role, but its source_profile or credential_source provides no credentials", p.name), hintCredentials)
+		return nil, hint.Add(fmt.Errorf("the profile %q has a role, but its source_profile or credential_source provides no credentials", p.name),
+			hintCredentials)
 	}
 	return r, err
 }

@@ -19,13 +19,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// directory keeps objects as files of mode 0600, each with its checksum beside
-// it in NAME.sha256, as sha256sum writes and checks it. Unfinished uploads are hidden
-// files, also those that a killed process left.
+// directory is a Store that keeps objects as files of mode 0600, each with a checksum file NAME.sha256 in the format of
+// sha256sum. Unfinished uploads, including those left by a killed process, are hidden files.
 type directory struct {
-	root *os.Root // symbolic links do not lead out of it
+	root *os.Root // keeps symlinks from escaping the directory
 	path string
-	mu   sync.Mutex // two files are renamed as one
+	mu   sync.Mutex // held while an object and its checksum file are changed together
 }
 
 func openDirectory(where string) (Store, error) {
@@ -41,7 +40,7 @@ func openDirectory(where string) (Store, error) {
 
 const gone = "list the store to see which backups it has"
 
-// notThere makes a missing file ErrNotFound.
+// notThere adds ErrNotFound and a hint to an error about a missing file.
 func notThere(err error, advice string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return hint.Add(fmt.Errorf("%w (%w)", err, ErrNotFound), "%s", advice)
@@ -85,8 +84,8 @@ func (d *directory) Put(ctx context.Context, name string, size int64, content io
 	return Object{Name: name, Bytes: size, SHA256: sum, Modified: put.Modified, Checked: true}, nil
 }
 
-// publish gives the draft its name. The checksum goes first: between the two there
-// is no object, or the old one with a checksum that is not its own.
+// publish renames a finished upload into place. The checksum file is renamed first, so between the two renames a reader sees
+// either no object, or the old object with a mismatched checksum.
 func (d *directory) publish(a attempt, draft, name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -103,7 +102,7 @@ func (d *directory) publish(a attempt, draft, name string) error {
 	return nil
 }
 
-// Remove removes the object before its checksum, because a checksum alone is not shown.
+// Remove removes the object before its checksum file, because a leftover checksum file is not listed.
 func (d *directory) Remove(ctx context.Context, name string) error {
 	a, err := d.on("remove", name)
 	if err != nil {
@@ -127,7 +126,7 @@ func (d *directory) Remove(ctx context.Context, name string) error {
 		return a.failed(err)
 	}
 	if at := path.Dir(name); strings.HasPrefix(path.Base(at), DrillPrefix) {
-		_ = d.root.Remove(at) // of a drill, if it is empty
+		_ = d.root.Remove(at) // remove the drill's directory if it is now empty
 	}
 	return nil
 }
@@ -204,7 +203,7 @@ func (d *directory) Look(ctx context.Context, name string) (Object, error) {
 	return o, err
 }
 
-// look describes an object with the SHA-256 beside it, which is "" if that file is missing or holds something else.
+// look describes an object. Its SHA256 comes from the checksum file, and is "" if that file is missing or invalid.
 func (d *directory) look(a attempt, name string) (o Object, hasSumFile bool, err error) {
 	if o, err = d.stat(name); err != nil {
 		return Object{}, false, notThere(a.failed(err), gone)
@@ -212,7 +211,7 @@ func (d *directory) look(a attempt, name string) (o Object, hasSumFile bool, err
 	text, err := d.root.ReadFile(name + sumSuffix)
 	hasSumFile = err == nil
 	if errors.Is(err, fs.ErrNotExist) {
-		_, err = d.stat(name) // it may just have been removed, because an object goes before its checksum
+		_, err = d.stat(name) // a concurrent Remove deletes the object before its checksum file
 	}
 	if err != nil {
 		return Object{}, false, notThere(a.failed(err), gone)
@@ -234,7 +233,7 @@ func (d *directory) List(ctx context.Context) ([]Object, error) {
 	err := fs.WalkDir(d.root.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist) && name != ".":
-			return nil // a directory went with what it held
+			return nil // the directory was removed concurrently
 		case err != nil:
 			return err
 		case ctx.Err() != nil:
@@ -248,7 +247,7 @@ func (d *directory) List(ctx context.Context) ([]Object, error) {
 		}
 		o, err := d.stat(name)
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil // it went just now
+			return nil // the file was removed concurrently
 		}
 		if err == nil {
 			all = append(all, o)

@@ -17,8 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// failure is an error with a text of ours, because that of the library or the server may
-// hold credentials.
+// failure is an error with a redacted message. The original message from the library or the server may contain credentials.
 type failure struct {
 	text  string
 	kinds []error
@@ -72,7 +71,7 @@ var (
 
 const hintCustomerKey = "firedrill cannot send that key, so download the object with `aws s3 cp --sse-c --sse-c-key KEY`, and pass the file"
 
-// meaning returns the kind of error of an answer, and a hint.
+// meaning maps an S3 error response to sentinel errors and a hint.
 func meaning(told minio.ErrorResponse) (kinds []error, advice string) {
 	// These come first, because a server may give them a general code such as AccessDenied.
 	if refusesPathStyle.MatchString(told.Code + " " + told.Message) {

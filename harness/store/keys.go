@@ -11,12 +11,12 @@ import (
 	"github.com/minio/minio-go/v7"
 )
 
-// Bucket is a bucket of somebody else's, for reading only. Unlike a Store it shows every
-// object whatever its key is, so that the newest can be found.
+// Bucket gives read-only access to an S3 bucket that other tools write to. Unlike a Store, it lists objects with any key, so
+// that the newest backup can be found.
 type Bucket struct{ bucket bucket }
 
-// OpenBucket opens the bucket of a location, s3://BUCKET[/KEY], and returns the key, or
-// beginning of keys, in it. It sends no request yet.
+// OpenBucket opens the bucket at s3://BUCKET[/KEY], and also returns KEY, which may be a key or a prefix. It sends no S3
+// request.
 func OpenBucket(ctx context.Context, location string, o Options) (b *Bucket, key string, err error) {
 	where, ok := strings.CutPrefix(location, "s3://")
 	name, key, _ := strings.Cut(where, "/")
@@ -30,19 +30,18 @@ func OpenBucket(ctx context.Context, location string, o Options) (b *Bucket, key
 	return b, key, nil
 }
 
-// Below returns the objects whose keys begin with a prefix, by key, without their SHA-256.
-// Their names are their keys.
+// Below returns the objects whose keys begin with prefix, sorted by key and without their SHA-256. Their names are their keys.
 func (b *Bucket) Below(ctx context.Context, prefix string) ([]Object, error) {
 	return b.bucket.below(ctx, attempt{"list", b.At(prefix)}, prefix)
 }
 
-// Get writes the object with exactly this key to w, as a Store does. It accepts one
-// without a SHA-256 of ours; see Object.Checked.
+// Get writes the object with exactly this key to w, as a Store does. It also accepts an object without firedrill's checksum;
+// see Object.Checked.
 func (b *Bucket) Get(ctx context.Context, key string, w io.Writer) (Object, error) {
 	return b.bucket.get(ctx, attempt{"get", b.At(key)}, key, true, w)
 }
 
-// Look describes the object with exactly this key. It needs only the right to get that object.
+// Look describes the object with exactly this key. It requires only permission to get that object.
 func (b *Bucket) Look(ctx context.Context, key string) (Object, error) {
 	return b.bucket.look(ctx, attempt{"stat", b.At(key)}, key)
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// profile is a profile of the AWS files. Variables precede its settings, as the AWS SDKs and Tools Reference Guide says.
+// profile is a named profile in the AWS config and credentials files. Environment variables take precedence over its settings,
+// as the AWS SDKs and Tools Reference Guide specifies.
 type profile struct {
 	name                string
 	config, credentials awsFile
@@ -25,7 +26,7 @@ func readProfile() profile {
 		if rest, ok := strings.CutPrefix(path, "~/"); ok {
 			path = os.Getenv("HOME") + "/" + rest
 		}
-		text, _ := os.ReadFile(path) // the AWS CLI passes over a file that it cannot read
+		text, _ := os.ReadFile(path) // the AWS CLI also ignores an unreadable file
 		file, err := parseAWSFile(string(text))
 		if err != nil {
 			p.invalid = hint.Add(fmt.Errorf("read the profile %q: %s is not an INI file: %w", p.name, path, err), "check it with `aws configure list`")
@@ -51,8 +52,8 @@ func (p profile) get(setting string) string {
 	return cmp.Or(p.credentials[p.name][setting], p.config[p.name][setting])
 }
 
-// server returns the URL for "s3" or "sts" in the order of the guide's "Service-specific endpoints", or "" for Amazon's.
-// A URL that is nested in the profile itself is the form of awscli-plugin-endpoint.
+// server returns the endpoint URL for "s3" or "sts", or "" for Amazon's default. The precedence follows "Service-specific
+// endpoints" in the AWS guide. It also accepts a URL nested directly in the profile, as awscli-plugin-endpoint does.
 func (p profile) server(service string) string {
 	if strings.EqualFold(cmp.Or(os.Getenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), p.get("ignore_configured_endpoint_urls")), "true") {
 		return ""

@@ -32,7 +32,8 @@ func (p profile) ownKeys() credentials.Provider {
 	}}
 }
 
-// errProcess begins the errors of a credentialProcess. They quote neither its arguments nor its output, which may hold secrets.
+// errProcess is the prefix of a credentialProcess's errors. These never quote the command's arguments or output, which may
+// contain secrets.
 var errProcess = errors.New("the credential_process")
 
 // credentialProcess runs a profile's command, without a shell, as botocore's ProcessProvider does. It runs it again only
@@ -85,7 +86,7 @@ func (p *credentialProcess) run(ctx context.Context) (value credentials.Value, e
 	}
 	value = credentials.Value{AccessKeyID: answer.AccessKeyID, SecretAccessKey: answer.SecretAccessKey, SessionToken: answer.SessionToken, SignerType: credentials.SignatureV4}
 	if value.Expiration, err = time.Parse(time.RFC3339, answer.Expiration); err != nil && answer.Expiration != "" {
-		value.Expiration = time.Now() // botocore reads more forms of a date; asking again is always right
+		value.Expiration = time.Now() // botocore accepts more date formats; treating the credentials as expired is always safe
 	}
 	return value, nil
 }

@@ -13,20 +13,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Secrets are the parts of credentials for S3 servers that must not be recorded
-// where a program prints them. Nor do they print or encode themselves. The zero
-// value has none.
+// Secrets holds the S3 credential strings that must be redacted from recorded program output. Printing or encoding a Secrets
+// does not reveal them. The zero value is empty.
 type Secrets struct{ parts []string } // the longest first
 
-// Format prints that these are credentials, whatever the verb.
+// Format prints a fixed placeholder for every verb.
 func (Secrets) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redacted) }
 
-// MarshalText encodes that these are credentials, in JSON too.
+// MarshalText returns a fixed placeholder, which JSON encoding uses too.
 func (Secrets) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
-// minSecret is the length from which a part counts as a secret. A shorter one is
-// an access key that is also a name, such as "admin", and would be found in other
-// words; servers do not accept secrets that short.
+// minSecret is the minimum length of a string to redact. Servers do not accept shorter secret keys, so a shorter string is an
+// access key such as "admin", which would also match ordinary text.
 const minSecret = 8
 
 // SecretsOf returns the credentials that a store was opened with, if any (it may be
@@ -50,7 +48,7 @@ func secretsOf(parts []string) Secrets {
 	return Secrets{slices.Compact(parts)}
 }
 
-// Redact replaces them in a text.
+// Redact replaces the secrets in text with a placeholder.
 func (s Secrets) Redact(text string) string {
 	var pairs []string
 	for _, part := range s.parts {
@@ -59,8 +57,8 @@ func (s Secrets) Redact(text string) string {
 	return strings.NewReplacer(pairs...).Replace(text)
 }
 
-// Writer replaces them in what is written to it, even if they come in pieces. It
-// holds back what may be the beginning of one until more comes, or Close.
+// Writer returns a writer that redacts the secrets, even if one is split across writes. It buffers a possible prefix of a
+// secret until the next Write or Close.
 func (s Secrets) Writer(to io.Writer) io.WriteCloser {
 	var quoted []string
 	for _, part := range s.parts {
@@ -69,7 +67,7 @@ func (s Secrets) Writer(to io.Writer) io.WriteCloser {
 	return &redacting{secrets: s, any: lazyregexp.New(strings.Join(quoted, "|")), to: to}
 }
 
-// redacting takes writes from several goroutines, as what it writes to may.
+// redacting is the writer that Secrets.Writer returns. It is safe for concurrent use, because the underlying writer may be.
 type redacting struct {
 	secrets Secrets
 	any     *lazyregexp.Regexp // finds the first secret, and the longest of those that begin there
@@ -88,7 +86,7 @@ func (r *redacting) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Close writes what is still held, and leaves the writer below open.
+// Close flushes the buffered text. It does not close the underlying writer.
 func (r *redacting) Close() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -105,7 +103,7 @@ func (r *redacting) pass(text []byte, last bool) error {
 			end = r.secrets.begun(text)
 		}
 		found := r.any.FindIndex(text)
-		if len(r.secrets.parts) == 0 || found == nil || found[0] >= end { // a longer one may begin at end
+		if len(r.secrets.parts) == 0 || found == nil || found[0] >= end { // a longer secret may begin at end
 			out = append(out, text[:end]...)
 			r.held = text[end:]
 			break
@@ -120,8 +118,7 @@ func (r *redacting) pass(text []byte, last bool) error {
 	return err
 }
 
-// begun returns where the beginning of a secret stands at the end of a text; the
-// text's length if none does.
+// begun returns the start of the longest suffix of text that is an incomplete secret, or len(text) if there is none.
 func (s Secrets) begun(text []byte) int {
 	first := len(text)
 	for _, part := range s.parts {

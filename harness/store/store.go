@@ -18,20 +18,17 @@ import (
 
 // Store is a place where objects are kept under names.
 //
-// A name is a relative path of slash-separated words, such as
-// "nightly/backup-001.db": valid UTF-8 without control characters, no word
-// begins with a dot or is longer than 200 bytes, all are 700 bytes at most, and
-// it does not end in ".sha256". The store does not show other files and keys; a
-// Bucket does.
+// A name is a relative, slash-separated path such as "nightly/backup-001.db". It must be valid UTF-8 without control
+// characters, be at most 700 bytes long, and not end in ".sha256". No element may begin with a dot or exceed 200 bytes. A Store
+// ignores files and keys with other names; a Bucket lists them.
 //
 // Errors name the operation, the store and the object, and say what to do. They wrap
 // ErrNotFound, ErrDamaged or ErrUnavailable if callers may act on that, and the error
 // of ctx if that ended.
 type Store interface {
-	// Put keeps the first size bytes of content under a name with their SHA-256, in
-	// place of an older object. After an error nothing of them is kept, except that an
-	// S3 server whose answer was lost (ErrUnavailable, or ctx ended) may have kept all.
-	// Content that is empty or shorter is ErrDamaged.
+	// Put stores the first size bytes of content and their SHA-256, replacing any object with that name. After an error nothing
+	// is stored, except that an S3 server whose response was lost (ErrUnavailable, or ctx is done) may have stored the complete
+	// object. Put returns ErrDamaged if content is empty or shorter than size.
 	Put(ctx context.Context, name string, size int64, content io.ReaderAt) (Object, error)
 
 	// Get writes an object to w and verifies it. After an error, w has received bytes
@@ -42,14 +39,12 @@ type Store interface {
 	// was put, "" if there was none. A missing object is ErrNotFound.
 	Look(ctx context.Context, name string) (Object, error)
 
-	// List returns the objects by name, without their SHA-256 and without unfinished
-	// uploads.
+	// List returns the objects sorted by name, without their SHA-256. It omits unfinished uploads.
 	List(ctx context.Context) ([]Object, error)
 
-	// Remove removes an object. A missing one is ErrNotFound. One without a SHA-256 of
-	// ours belongs to somebody else: it stays, and the error is ErrUnchecked. After any
-	// other error the object may or may not be there. An S3 bucket with versioning keeps
-	// the removed version.
+	// Remove removes an object. It returns ErrNotFound if the object is missing. An object without firedrill's checksum belongs
+	// to another tool, so Remove leaves it and returns ErrUnchecked. After any other error the object may or may not exist. An
+	// S3 bucket with versioning keeps the removed version.
 	Remove(ctx context.Context, name string) error
 
 	// String is the store's location, without credentials.
@@ -61,9 +56,9 @@ type Store interface {
 
 // Object is what a store keeps under a name.
 type Object struct {
-	Name     string // of a Bucket's: its key, which may be any
+	Name     string // from a Bucket: the full key, which need not be a valid name
 	Bytes    int64
-	SHA256   string // in hex; empty in lists, and see Look
+	SHA256   string // in hex; empty in listings; see also Store.Look
 	Modified time.Time
 	// Checked reports whether the SHA-256 was stored with the object. It is false in
 	// lists, and for objects that a Bucket returned without one.
@@ -82,11 +77,11 @@ var (
 	ErrDamaged = errors.New("damaged")
 	// ErrUnavailable: the server could not be reached, or its answer ended early.
 	ErrUnavailable = errors.New("unavailable")
-	// ErrUnchecked: the object has no SHA-256 of ours, because somebody else put it.
+	// ErrUnchecked: the object lacks firedrill's checksum, because another tool stored it.
 	ErrUnchecked = errors.New("missing checksum")
 )
 
-// Options complete a location.
+// Options configure access to an S3 location.
 type Options struct {
 	// Endpoint is the URL of an S3 server, such as http://127.0.0.1:7070; without
 	// a scheme it is https. Empty: that of the AWS variables or the profile, or Amazon's.
@@ -131,8 +126,8 @@ func Open(ctx context.Context, location string, o Options) (Store, error) {
 
 const (
 	sumSuffix = ".sha256"
-	maxWord   = 200 // bytes: room for what surrounds it in a file's name
-	maxName   = 700 // bytes: with a prefix, S3 takes 1,024
+	maxWord   = 200 // bytes; leaves room for the prefix and suffixes of temporary files
+	maxName   = 700 // bytes; S3 allows 1,024 including the prefix
 	chunk     = 256 << 10
 )
 
@@ -158,10 +153,10 @@ func checkName(name string) error {
 	return nil
 }
 
-// attempt is an operation on a store, as errors name it.
+// attempt names an operation and its target, for use in error messages.
 type attempt struct{ doing, on string }
 
-// on is the attempt on an object in a place. It refuses a name that is not valid.
+// on validates an object's name, and returns the attempt for that object in the store at place.
 func on(doing, place, name string) (attempt, error) {
 	if err := checkName(name); err != nil {
 		return attempt{}, attempt{doing + " an object in", place}.failed(err)
@@ -177,7 +172,7 @@ func (a attempt) damaged(format string, args ...any) error {
 
 const hintDamaged = "use an older backup, or take a new one; the object was not changed"
 
-// whole compares what came with what was put.
+// whole verifies a downloaded object against the size and checksum that were stored with it.
 func (a attempt) whole(o Object, bytes int64, sum string) error {
 	switch {
 	case o.Bytes == 0:
@@ -190,9 +185,10 @@ func (a attempt) whole(o Object, bytes int64, sum string) error {
 	return nil
 }
 
-// foreign is unchecked, of what is not to be removed.
+// foreign returns the ErrUnchecked with which Remove refuses to delete another tool's object.
 func (a attempt) foreign() error {
-	return hint.Add(fmt.Errorf("%s %s: %w: no SHA-256 was stored with the object, so firedrill did not create it and will not remove it", a.doing, a.on, ErrUnchecked),
+	return hint.Add(fmt.Errorf("%s %s: %w: no SHA-256 was stored with the object, so firedrill did not create it and will not remove it",
+		a.doing, a.on, ErrUnchecked),
 		"remove the object with the tool that created it")
 }
 
@@ -201,7 +197,7 @@ func (a attempt) unchecked() error {
 		"store it with firedrill")
 }
 
-// sumOf reads all of what is to be put.
+// sumOf returns the SHA-256 of the content to upload.
 func (a attempt) sumOf(ctx context.Context, size int64, content io.ReaderAt) (string, error) {
 	if size <= 0 {
 		return "", hint.Add(a.damaged("it is empty, so it was not stored"), "take the backup again")
@@ -209,7 +205,7 @@ func (a attempt) sumOf(ctx context.Context, size int64, content io.ReaderAt) (st
 	return a.copy(ctx, io.Discard, size, content)
 }
 
-// copy copies what is to be put and sums it up.
+// copy copies size bytes of content to w and returns their SHA-256.
 func (a attempt) copy(ctx context.Context, w io.Writer, size int64, content io.ReaderAt) (string, error) {
 	sum := sha256.New()
 	n, err := pump(ctx, io.MultiWriter(w, sum), io.NewSectionReader(content, 0, size))
@@ -222,12 +218,12 @@ func (a attempt) copy(ctx context.Context, w io.Writer, size int64, content io.R
 	return hex.EncodeToString(sum.Sum(nil)), nil
 }
 
-// readError is an error of where bytes come from, and not of where they go.
+// readError marks an error of a copy's source, as opposed to its destination.
 type readError struct{ error }
 
 func (e readError) Unwrap() error { return e.error }
 
-// pump copies until the end of from, or of ctx.
+// pump is like io.Copy, but stops when ctx is done.
 func pump(ctx context.Context, to io.Writer, from io.Reader) (n int64, err error) {
 	buffer := make([]byte, chunk)
 	for {
@@ -248,9 +244,8 @@ func pump(ctx context.Context, to io.Writer, from io.Reader) (n int64, err error
 	}
 }
 
-// Fetch gets an object as a file of mode 0600, in place of what is at path. The
-// file is there once it was verified and is on disk; until then, and after
-// every error, path is as it was, and path.part is gone.
+// Fetch downloads an object to path with mode 0600, replacing any existing file. It writes to path.part, and renames that file
+// once it is verified and synced. After an error, path is unchanged and path.part is removed.
 func Fetch(ctx context.Context, s Store, name, path string) (o Object, err error) {
 	partial := path + ".part"
 	f, err := os.OpenFile(partial, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)

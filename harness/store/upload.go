@@ -27,7 +27,7 @@ func (b *bucket) Put(ctx context.Context, name string, size int64, content io.Re
 	if err != nil {
 		return Object{}, err
 	}
-	// Like minio-go's PutObject, send no parts to Google Cloud Storage.
+	// Like minio-go's PutObject, avoid multipart uploads to Google Cloud Storage.
 	if size > b.onePut && !s3utils.IsGoogleEndpoint(*b.client.EndpointURL()) {
 		err = b.putParts(ctx, a, name, size, content, sum)
 	} else {
@@ -46,7 +46,7 @@ func metadata(size int64, sum string) map[string]string {
 	return map[string]string{metaSum: sum, metaBytes: strconv.FormatInt(size, 10)}
 }
 
-// putWhole sends everything in one request, and again if that is not answered.
+// putWhole uploads an object in one request, and retries if the server is unavailable.
 func (b *bucket) putWhole(ctx context.Context, a attempt, name string, size int64, content io.ReaderAt, sum string) error {
 	digest, _ := hex.DecodeString(sum) // sumOf has encoded it
 	options := minio.PutObjectOptions{DisableMultipart: true, UserMetadata: metadata(size, sum)}
@@ -72,8 +72,8 @@ func (b *bucket) retry(ctx context.Context, a attempt, send func() error) error 
 	}
 }
 
-// putParts sends parts, of which the server makes an object when all have arrived. It does not leave that to PutObject,
-// because minio-go rewinds a part for a retry while the transport may still be reading it.
+// putParts performs a multipart upload. It does not leave that to PutObject, because minio-go rewinds a part for a retry while
+// the transport may still be reading it.
 func (b *bucket) putParts(ctx context.Context, a attempt, name string, size int64, content io.ReaderAt, sum string) (err error) {
 	key := b.prefix + name
 	id, err := b.client.NewMultipartUpload(ctx, b.name, key, minio.PutObjectOptions{UserMetadata: metadata(size, sum)})
@@ -118,7 +118,7 @@ func body(size int64, content io.ReaderAt) io.Reader {
 	return ownReader{io.NewSectionReader(content, 0, size)}
 }
 
-// ownReader marks errors of what is put: they are not the server's.
+// ownReader wraps errors from reading the local content, so that they are not mistaken for server errors.
 type ownReader struct{ io.Reader }
 
 func (r ownReader) Read(p []byte) (int, error) {

@@ -75,8 +75,8 @@ func Clip(text string, limit int) string {
 	return text
 }
 
-// ClipMiddle cuts a text to at most limit characters, and keeps both of its ends. A command ends with its operands, and a
-// message with its reason.
+// ClipMiddle shortens a text to at most limit characters by cutting out the middle. The end is kept because it has a command's
+// operands, or a message's reason.
 func ClipMiddle(text string, limit int) string {
 	letters := []rune(text)
 	if len(letters) <= limit {
@@ -97,7 +97,7 @@ func LastLine(text string) string {
 	return text[strings.LastIndexByte(text, '\n')+1:]
 }
 
-// Quote returns a word as a POSIX shell reads it back.
+// Quote quotes a word for a POSIX shell.
 func Quote(word string) string {
 	quoted, err := syntax.Quote(word, syntax.LangPOSIX)
 	if err != nil { // POSIX has no way to write characters that cannot be printed

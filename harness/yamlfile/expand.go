@@ -13,10 +13,10 @@ import (
 // maxValues is the limit of a file's keys and values. A few lines of aliases can stand for billions.
 const maxValues = 100_000
 
-// expansion copies nodes without their aliases and merge keys.
+// expansion copies a node tree, expanding aliases and merge keys.
 type expansion struct {
 	values  int
-	parents []*yaml.Node // of the current node
+	parents []*yaml.Node // the ancestors of the current node
 }
 
 func (e *expansion) of(n *yaml.Node) (_ *yaml.Node, err error) {
@@ -48,7 +48,8 @@ func (e *expansion) of(n *yaml.Node) (_ *yaml.Node, err error) {
 	return &copied, err
 }
 
-// checkScalar refuses the characters of word processors, unless quotes or a block show that they are meant.
+// checkScalar rejects invisible spaces and leading curly quotes, which word processors insert. Quoted and block scalars may
+// contain them.
 func checkScalar(n *yaml.Node) error {
 	switch {
 	case n.Style != 0:
@@ -64,7 +65,7 @@ func checkScalar(n *yaml.Node) error {
 // and of several merged mappings the first wins (yaml.org/type/merge.html).
 func merged(content []*yaml.Node) ([]*yaml.Node, error) {
 	var own, inherited, sources []*yaml.Node
-	lines := map[string]int{} // by key
+	lines := map[string]int{} // the line number of each key
 	for pair := range slices.Chunk(content, 2) {
 		key, value := pair[0], pair[1]
 		switch first, repeated := lines[key.Value]; {

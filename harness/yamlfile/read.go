@@ -18,8 +18,8 @@ import (
 // maxBytes is the limit of a file's size.
 const maxBytes = 1 << 20
 
-// Read returns the top of a file with one document, or nil if the file has only comments. Aliases and merge keys ("<<") are
-// replaced by their values, and each key is a scalar that its mapping has once. An error names the line of the first mistake.
+// Read returns the root node of a single-document file, or nil if the file has only comments. Aliases and merge keys ("<<") are
+// expanded, and all mapping keys are unique scalars. An error names the line of the first mistake.
 func Read(file io.Reader) (top *yaml.Node, err error) {
 	documents, err := readDocuments(file)
 	switch {

@@ -12,7 +12,7 @@ type Inspector interface {
 	Inspect(context.Context, Query) (State, error)
 }
 
-// Query says where a host's files are. The container, the unit or the manifest leads to the others.
+// Query says which files to inspect. etcd's other files are discovered from its container, unit or manifest.
 type Query struct {
 	Container   *layout.Container
 	Unit        string
@@ -36,13 +36,13 @@ const (
 	Masked   = "masked"
 )
 
-// File is a file or a directory of data. Its Mode is "" if it does not exist.
+// File describes a file or a data directory. Its Mode is "" if it does not exist.
 type File struct {
 	harness.FileAccess
-	// Identity changes with the content of a file, and when data are replaced. It is "" if the file does not exist, and
-	// for a directory without data.
+	// Identity is a fingerprint that changes when a file's content changes or a data directory is replaced. It is "" for a
+	// missing file, and for a directory without data.
 	Identity string `json:",omitempty"`
-	// Parts names the files of a directory with data that etcd needs at its start.
+	// Parts lists the files in a data directory that etcd needs in order to start.
 	Parts []string `json:",omitempty"`
 	// Text is the content of a configuration file, unless that has a private key or is very large.
 	Text string `json:",omitempty"`

@@ -1,2 +1,3 @@
-// Package parallel calls a function for several hosts or backups at once, because their delays count as outage.
+// Package parallel calls a function concurrently for several hosts or backups, because sequential calls would lengthen the
+// measured outage.
 package parallel

@@ -31,12 +31,13 @@ func Join(a, b net.Conn) {
 	_ = b.Close()
 }
 
-// halfCloser is a connection that can end its writing half alone.
+// halfCloser is a connection that can be closed for writing only.
 type halfCloser interface{ CloseWrite() error }
 
 var _, _ halfCloser = (*net.TCPConn)(nil), (*net.UnixConn)(nil)
 
-// pass copies one direction, and passes its end on. Closing a stream of the session ends only its writing half.
+// pass copies one direction and propagates EOF. A stream of the agent's session needs no CloseWrite, because its Close is a
+// half-close.
 func pass(to, from net.Conn) {
 	_, err := io.Copy(to, from)
 	if half, ok := to.(halfCloser); ok && err == nil {
@@ -46,6 +47,6 @@ func pass(to, from net.Conn) {
 	_ = to.Close()
 	if err != nil {
 		_ = from.Close()
-		_, _ = io.Copy(io.Discard, from) // the sender of a stream would wait for ever
+		_, _ = io.Copy(io.Discard, from) // drain the stream, or its sender would block forever
 	}
 }

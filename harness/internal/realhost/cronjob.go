@@ -1,8 +1,9 @@
 package realhost
 
-// The contract between a drill and a node's runc for the containers of the user's CronJob.
+// These names let a drill control when a node's runc starts the containers of the user's CronJob.
 const (
-	// JobRunVariable has a directory of the node, which exists only while the container's run is wanted.
+	// JobRunVariable is an environment variable that names a directory on the node. The directory exists only while the drill
+	// wants this run of the job.
 	JobRunVariable = "FIREDRILL_JOB_RUN"
 	// JobWaitsFile appears in that directory when the first container is about to be created.
 	JobWaitsFile = "waits"

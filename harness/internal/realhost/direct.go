@@ -1,15 +1,16 @@
 package realhost
 
-// The direct socket leads from a drill to the first process of a container whose host has a user namespace. It takes one line
-// with a mode of the agent, and then behaves like an engine's exec of that mode.
+// The direct socket connects a drill to PID 1 of a container whose host has a user namespace, bypassing the container engine.
+// The drill sends one line with an agent mode. The connection then behaves like an engine exec of the agent in that mode.
 const (
-	// DirectDir is an empty directory of the drill, if the engine can mount one. It is outside the host's root.
+	// DirectDir is where an empty directory of the drill is mounted, if the engine supports that. It is outside the host's root
+	// file system.
 	DirectDir = "/.firedrill-direct"
 	// DirectSocket is the socket's name in DirectDir.
 	DirectSocket = "socket"
 )
 
-// The modes of the agent that the direct socket takes.
+// The agent modes that the direct socket accepts.
 const (
 	ModeEnter    = "enter"
 	ModePowerOff = "power-off"

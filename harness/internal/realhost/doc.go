@@ -1,3 +1,3 @@
-// Package realhost is the contract between a drill, a runtime and the agent for real hosts: Debian with systemd and sshd,
-// on which the user's runbook runs unchanged.
+// Package realhost defines the interfaces and paths that a drill, a runtime and the agent share for system containers. These
+// are Debian containers with systemd and sshd, in which the user's runbook runs unchanged.
 package realhost

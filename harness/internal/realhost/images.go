@@ -16,7 +16,7 @@ const HowToAddImage = "fetch the image with docker pull, or specify its Dockerfi
 
 // ImageReader is a Runtime or an Inspector that can tell package layout about the images of the user's engine.
 type ImageReader interface {
-	// ReadImages calls read with the engine, which is valid until it returns. It is nil if there is none.
+	// ReadImages calls read with the container engine, or with nil if there is none. The engine is valid only during the call.
 	ReadImages(ctx context.Context, read func(layout.Engine))
 }
 
@@ -24,7 +24,8 @@ type ImageReader interface {
 const (
 	// ContainerShim is mounted over the etcd of a user's image, and reports each start.
 	ContainerShim = "/usr/lib/firedrill-etcd-shim"
-	// ChosenEtcdPath names the member's image if the drill's etcd replaces the server of that image.
+	// ChosenEtcdPath contains the name of the member's image, if the etcd binary in that image is to be replaced by the
+	// drill's.
 	ChosenEtcdPath = "/usr/lib/firedrill-etcd-is-chosen"
 	// BuildSumsPath has the checksums of the files from which the images of Compose were built. docker-command.bash reads it.
 	BuildSumsPath = "/usr/lib/firedrill-build-sums"
@@ -32,7 +33,7 @@ const (
 	ContainerNamesPath = "/usr/lib/firedrill-container-names"
 )
 
-// Inspector shows a dry run the images of a cluster. It builds and pulls nothing, and also works without an engine.
+// Inspector lets a dry run examine a cluster's images. It builds and pulls nothing, and also works without a container engine.
 type Inspector interface {
 	// Inspect calls look with the images, which are valid until it returns.
 	Inspect(ctx context.Context, of *layout.Cluster, look func(Images))
@@ -45,21 +46,24 @@ type Images struct {
 	Lacks func(ctx context.Context, name string) bool
 	// Has is the opposite of Lacks, but also reports false without an engine.
 	Has func(ctx context.Context, name string) bool
-	// EtcdIsChosen reports whether a flag has chosen the version of etcd, which then replaces that of the nodes.
+	// EtcdIsChosen reports whether a flag selected an etcd version, which then overrides the version on the user's nodes.
 	EtcdIsChosen bool
-	// Etcd runs etcd, etcdctl or etcdutl of the chosen version, and returns both its outputs, whatever its exit status. The
-	// error is fs.ErrNotExist if that version has no such program. It may run on this machine, so ask only for help.
+	// Etcd runs etcd, etcdctl or etcdutl of the chosen version, and returns its combined output regardless of the exit status.
+	// The error is fs.ErrNotExist if that version has no such program. The program may run directly on this machine, so use it
+	// only to print help text.
 	Etcd func(ctx context.Context, argv ...string) (string, error)
-	// EtcdWithConfig runs that etcd with a configuration file of this content, which must be one that etcd refuses.
+	// EtcdWithConfig runs the chosen etcd with this configuration file. The configuration must be invalid, so that no server
+	// starts.
 	EtcdWithConfig func(ctx context.Context, config []byte) (string, error)
 }
 
 // Image is the image of the hosts or of the workstation, without firedrill and etcd.
 type Image struct {
-	Programs []string // that Debian's packages bring in any case
+	Programs []string // the programs that the Debian packages always install
 	Built    bool     // the engine has all its layers
-	Unseen   string   // the user's base image or Dockerfile, if the engine lacks its layer
-	// Run runs a command in a container without a network, which has the layers that exist. It is nil if none does.
+	Unseen   string   // the user's base image or Dockerfile, if it cannot be inspected because the engine lacks its layer
+	// Run runs a command in a container without a network, created from the layers that are already built. Run is nil if there
+	// are none.
 	Run func(context.Context, Command) (output string, code int, err error)
 }
 

@@ -20,13 +20,13 @@ import (
 type TLSFile struct {
 	Name           string
 	Mode           fs.FileMode
-	Certificate    *x509.Certificate // its first one, or that of its key
+	Certificate    *x509.Certificate // the file's first certificate, or the certificate that matches its key
 	HasCertificate bool
 	HasKey         bool
 }
 
-// TLSFiles returns the listed and the omitted files that have a certificate, or the key of one. The keys themselves stay
-// in this function.
+// TLSFiles returns the files, copied or omitted, that contain a certificate or a certificate's key. The result contains no key
+// material.
 func (c Copy) TLSFiles() (found []TLSFile) {
 	var keys []string
 	for _, o := range c.Omitted {
@@ -36,7 +36,7 @@ func (c Copy) TLSFiles() (found []TLSFile) {
 	}
 	names := slices.Clone(keys)
 	for _, f := range c.Files {
-		if f.Mode.IsRegular() && f.Size <= windowOverlap { // a larger one is a bundle of public authorities
+		if f.Mode.IsRegular() && f.Size <= windowOverlap { // a larger file would be a bundle of public CAs
 			names = append(names, f.Name)
 		}
 	}
@@ -54,7 +54,7 @@ func (c Copy) TLSFiles() (found []TLSFile) {
 	return found
 }
 
-// KeysWithoutCertificate returns the omitted files that are one key in PEM, and no TLSFiles.
+// KeysWithoutCertificate returns the omitted files that consist of one PEM key and are not listed by TLSFiles.
 func (c Copy) KeysWithoutCertificate() (names []string) {
 	tlsFiles := sync.OnceValue(c.TLSFiles)
 	for _, o := range c.Omitted {
@@ -74,8 +74,8 @@ func (c Copy) mode(name string) fs.FileMode {
 	return info.Mode().Perm()
 }
 
-// pemStart matches the beginning of a file in PEM, also after the description that openssl prints. A script or a
-// manifest that has PEM inside begins otherwise.
+// pemStart matches the beginning of a PEM file, including the description that openssl may print first. It does not match a
+// script or manifest with embedded PEM.
 var pemStart = lazyregexp.New(`\A\s*(-----BEGIN |Certificate:\n|Bag Attributes|subject=)`)
 
 // firstCertificate returns the first certificate of a file in PEM, or nil.
@@ -92,8 +92,8 @@ func firstCertificate(content []byte) *x509.Certificate {
 	return cert
 }
 
-// certificateOfKey returns the certificate that fits a file with only a key, or nil. An encrypted key cannot be compared,
-// so it belongs to the certificate with its name.
+// certificateOfKey returns the certificate that matches a key-only file, or nil. An encrypted key cannot be compared, so it is
+// matched by file name.
 func certificateOfKey(name string, content []byte, certificates []TLSFile) *x509.Certificate {
 	if !pemStart.Match(content) || bytes.Contains(content, certificate) {
 		return nil

@@ -20,8 +20,8 @@ var (
 	keyStores = []string{".p12", ".pfx", ".jks"}
 )
 
-// keys match private keys in text. Each needs the key's data too, so that a script may mention a key. Each begins with
-// literal text, because that makes the search fast.
+// keys match private keys in text. The patterns require key data too, so that a script that only mentions a key does not match.
+// Each begins with literal text, which makes the search fast.
 var keys = []*lazyregexp.Regexp{
 	// PEM, OpenSSH, PGP and ssh.com, also indented, or in a string of JSON.
 	lazyregexp.New(`PRIVATE KEY(?: BLOCK)? ?-{4,5}(?:[\s"',+#>]|\\+[rn]|[\w-]+: [^\n\\]*)*[A-Za-z0-9+/]{20}`),
@@ -33,7 +33,7 @@ var keys = []*lazyregexp.Regexp{
 	lazyregexp.New(`UFJJVkFURSBLRVktLS0t`), lazyregexp.New(`BSSVZBVEUgS0VZLS0tL`), lazyregexp.New(`QUklWQVRFIEtFWS0tLS`),
 }
 
-// KeyCues returns texts for a search by grep. Each private key in a text file has one of them.
+// KeyCues returns literal strings for prefiltering with grep. Every private key in a text file contains one of them.
 func KeyCues() (cues []string) {
 	for _, key := range keys {
 		cue, _ := key.LiteralPrefix()
@@ -65,15 +65,16 @@ func HasPrivateKey(content []byte) bool {
 
 var errPrivateKey = errors.New("it contains a private key")
 
-// A large file is searched in windows. They overlap by more than the beginning of a key with its headers.
+// A large file is searched in overlapping windows. The overlap is longer than the start of a key with its headers, so no match
+// is missed.
 const (
 	windowSize    = 1 << 20
 	windowOverlap = 16 << 10
 )
 
-// searchKeys returns errPrivateKey if a file has one. It needs no memory but the window.
+// searchKeys returns errPrivateKey if a file contains a private key. It uses window as its only buffer.
 func searchKeys(file io.Reader, window []byte) error {
-	const byteOrderMark = 2 // stays in the window
+	const byteOrderMark = 2 // the file's first two bytes stay in every window, to detect UTF-16
 	for kept := 0; ; kept = byteOrderMark + copy(window[byteOrderMark:], window[len(window)-windowOverlap:]) {
 		n, err := io.ReadFull(file, window[kept:])
 		switch {
@@ -90,8 +91,8 @@ func searchKeys(file io.Reader, window []byte) error {
 // keyFile matches the beginning of a file that is one key.
 var keyFile = lazyregexp.New(`\A\s*-----BEGIN (\w+ )?PRIVATE KEY-----`)
 
-// SSHKeys returns the omitted files that are keys for ssh: those in OpenSSH's format, and other keys without a certificate
-// in their directory that are no TLSFiles.
+// SSHKeys returns the omitted files that look like ssh keys. These are the KeysWithoutCertificate that are in OpenSSH's format,
+// or that have no certificate in their directory.
 func (c Copy) SSHKeys() (names []string) {
 	for _, name := range c.KeysWithoutCertificate() {
 		start := c.start(name)

@@ -9,8 +9,9 @@ import (
 // projectFiles are at the top of a project in "Sample Ansible setup" of Ansible's manual.
 var projectFiles = []string{"roles", "group_vars", "inventory", "inventories", "inventory.ini", "inventory.yml", "inventory.yaml"}
 
-// ProjectRoot returns the directory from which the files of dir are run. That is the nearest one with ansible.cfg, or else the
-// nearest that has roles or an inventory, or else the repository that has dir as bin, scripts or playbooks, or else dir.
+// ProjectRoot returns the directory from which the files in dir are meant to be run. Searching upward, it prefers the nearest
+// directory with ansible.cfg, and then the nearest with roles or an inventory. Failing that, it returns the repository root if
+// dir is its bin, scripts or playbooks directory, and otherwise dir.
 func ProjectRoot(dir string) string {
 	var candidates []string
 	for at := dir; !tooWide(at); at = filepath.Dir(at) {
@@ -23,7 +24,7 @@ func ProjectRoot(dir string) string {
 		return candidates[at]
 	}
 	if n := len(candidates); n > 2 && !hasAny(candidates[n-1], ".git") {
-		candidates = candidates[:2] // further up, such a name may be chance
+		candidates = candidates[:2] // outside a repository, a match further up may be a coincidence
 	}
 	if at := slices.IndexFunc(candidates, func(dir string) bool { return hasAny(dir, projectFiles...) }); at >= 0 {
 		return candidates[at]

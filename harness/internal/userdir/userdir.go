@@ -23,7 +23,7 @@ const (
 	MaxFiles = 10_000
 )
 
-// ErrTooWide says that a directory has more than one project's files.
+// ErrTooWide means that a directory, such as a home directory, is too general to be copied as one project.
 var ErrTooWide = errors.New("it is a home directory or a system directory")
 
 // Copy lists the files to copy, in the order of their names.
@@ -70,13 +70,14 @@ func List(dir string) (Copy, error) {
 	return list(resolved, ".", nil, false)
 }
 
-// Around lists the directory of a file, or only the file if its directory is too wide. It fails if the file is omitted.
-// Links to directories inside stay links. omit names directories of evidence and the user's backups, which need not exist.
+// Around lists the directory that contains file, or only the file if that is a home or system directory. It fails if the file
+// itself is omitted. Symlinks to directories within the tree are preserved. omit lists paths to exclude, such as evidence and
+// the user's backups; they need not exist.
 func Around(file string, omit ...string) (Copy, error) {
 	return Holding(filepath.Dir(file), filepath.Base(file), omit...)
 }
 
-// Holding is Around for any directory above the file. name is relative to dir.
+// Holding is like Around, but lists dir, which can be any ancestor of the file. name is the file's path relative to dir.
 func Holding(dir, name string, omit ...string) (Copy, error) {
 	file := filepath.Join(dir, name)
 	start := "."
@@ -212,7 +213,8 @@ func inspect(dir, name string, omit []string) (info fs.FileInfo, reason string) 
 	return info, reason
 }
 
-// isEvidence reports whether a directory has the files that a drill or a sweep writes first. So --out may have had any name.
+// isEvidence reports whether a directory contains the files that a drill or a sweep writes first. It checks the content because
+// --out can have any name.
 func isEvidence(dir string) bool {
 	return (hasAny(dir, "timeline.jsonl") && hasAny(dir, "transcript.txt")) || (hasAny(dir, "sweep.json") && hasAny(dir, "runs.jsonl"))
 }

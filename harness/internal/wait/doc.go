@@ -1,3 +1,2 @@
-// Package wait waits for a condition that has a name, so that a wait that ends in vain says
-// what it waited for and what it saw last.
+// Package wait polls named conditions, so that a timeout error says what was expected and what was last observed.
 package wait

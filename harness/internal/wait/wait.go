@@ -6,12 +6,10 @@ import (
 	"time"
 )
 
-// Often is the interval for conditions that etcd or an agent is asked about: each look costs
-// more than the wait.
+// Often is the polling interval for conditions that query etcd or an agent. Each query costs more than this wait.
 const Often = 50 * time.Millisecond
 
-// Until looks at a condition at an interval until it holds. If ctx ends first, the error
-// names the condition, and what was last seen before that.
+// Until polls a condition until it holds. If ctx is done first, the error names the condition and the last observation.
 func Until(ctx context.Context, every time.Duration, what string, look func(context.Context) (ok bool, seen string)) error {
 	return UntilOr(ctx, every, what, func(ctx context.Context) (bool, string, error) {
 		ok, seen := look(ctx)
@@ -41,7 +39,7 @@ func UntilOr(ctx context.Context, every time.Duration, what string, look func(co
 	}
 }
 
-// Within does something within a limit; 0: there is none. An error of a wait then names the limit.
+// Within calls do with a timeout, or without one if limit is 0. Errors from waits that time out inside do then name the limit.
 func Within(ctx context.Context, limit time.Duration, do func(context.Context) error) error {
 	if limit > 0 {
 		var cancel context.CancelFunc

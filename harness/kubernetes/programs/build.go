@@ -14,7 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// program is one file with the programs in links. A link to it runs the program that the link is named after.
+// program is a multi-call binary that contains all the programs listed in links. The name of the symlink selects which one
+// runs.
 const program = "controlplane"
 
 var links = []string{APIServer, ControllerManager, Scheduler, "kubectl"}
@@ -85,7 +86,7 @@ func builtAt(source string) (string, error) {
 	sum := crc32.NewIEEE()
 	for _, name := range []string{"go.mod", "ldflags", "main.go", "kubelet/main.go"} {
 		content, err := os.ReadFile(filepath.Join(source, name))
-		if err != nil && !errors.Is(err, os.ErrNotExist) { // the build reports a file that it needs
+		if err != nil && !errors.Is(err, os.ErrNotExist) { // go build reports any required file that is missing
 			return "", err
 		}
 		_, _ = sum.Write(content)

@@ -18,7 +18,7 @@ const (
 	Scheduler         = "kube-scheduler"
 )
 
-// OfNodes returns the names of the programs that a real node needs.
+// OfNodes returns the names of the programs that a Kubernetes node needs.
 func OfNodes() []string {
 	return []string{APIServer, ControllerManager, Scheduler, "kubelet", "kubeadm", "kubectl", "crictl"}
 }
@@ -38,9 +38,9 @@ var (
 // Variable is the environment variable that usually holds the directory with Kubernetes' programs for tests.
 const Variable = "KUBEBUILDER_ASSETS"
 
-// Find returns a directory with the programs of the control plane: dir, unless it is "". Otherwise it takes them from the
-// directory in Variable or from beside this program, where a release has them, or builds them from fixtures/controlplane
-// in a checkout. It calls say before a build.
+// Find returns a directory with the control plane's binaries. It uses dir if that is set. Otherwise it tries
+// $KUBEBUILDER_ASSETS, then the directory of the firedrill binary, where releases ship them, and finally builds them from
+// fixtures/controlplane in a checkout. It calls say before building.
 func Find(ctx context.Context, dir string, say func(format string, args ...any)) (string, error) {
 	return controlPlane.find(ctx, dir, say)
 }

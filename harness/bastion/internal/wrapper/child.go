@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// passedOn are the signals that are sent on to a child. It inherits those that are ignored.
+// passedOn are the signals that are forwarded to a child. Those that this process ignores stay ignored in the child too.
 var passedOn = []os.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
 
 // Run starts a child, and sends it the signals of this process until it has ended.
@@ -44,14 +44,14 @@ func ExitOf(state *os.ProcessState) (code int, status syscall.WaitStatus) {
 	return state.ExitCode(), status
 }
 
-// EndBy ends this process by the signal that ended its child, so that a shell sees it.
+// EndBy kills this process with the signal that killed its child, so that the calling shell sees the same exit status.
 func EndBy(sig syscall.Signal) {
 	if !slices.Contains([]syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE, syscall.SIGKILL}, sig) {
 		return // Go's runtime handles the others itself
 	}
 	signal.Reset(sig)
 	if syscall.Kill(os.Getpid(), sig) == nil {
-		<-time.After(time.Second) // for the kernel; it may be ignored
+		<-time.After(time.Second) // wait for delivery, but not forever, because the signal may be ignored
 	}
 }
 

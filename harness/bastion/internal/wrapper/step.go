@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// hostSocket is the bastion on real hosts and on the workstation: realhost.BastionSocket.
+// hostSocket is the drill's control socket in system containers and on the workstation. It equals realhost.BastionSocket.
 const hostSocket = "/run/firedrill/bastion.sock"
 
 // exitRefused is bastion.CodeRefused.
@@ -20,7 +20,8 @@ const exitRefused = 1
 // Socket returns the path of the bastion's socket.
 func Socket() string { return cmp.Or(os.Getenv(realstep.SocketVariable), hostSocket) }
 
-// Step runs a step, unless the drill refuses it. Without a drill it just runs.
+// Step announces a step to the drill, calls run unless the drill refuses the step, and reports the result. If no drill is
+// reachable, it only calls run.
 func Step(s realstep.Step, run func() realstep.Result) (code int) {
 	conn, err := unixsocket.Dial(Socket())
 	if err != nil {

@@ -14,13 +14,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// maxStream is how many bytes a Result has of each end of a stream.
+// maxStream is how many bytes are recorded from the start, and from the end, of each stream.
 const maxStream = 8 << 10
 
-// streams are the standard streams of a child. Each is that of this process, unless it is tapped by a pipe.
+// streams holds the standard streams for a child process. Each is either inherited from this process, or tapped: routed through
+// a pipe so that its data can be recorded.
 type streams struct {
 	files           []*os.File // by descriptor
-	pipes           []*os.File // those of files that are taps
+	pipes           []*os.File // the entries of files that are pipes
 	printing        sync.WaitGroup
 	in, out, errOut *clip.Clip
 }
@@ -32,10 +33,11 @@ func newStreams() *streams {
 	}
 }
 
-// tapLog keeps only standard error, and does not pass it on. So the files that sftp copies go through no further pipe.
+// tapLog records standard error without forwarding it. The other streams stay untapped, so that sftp's file data avoids an
+// extra pipe.
 func (s *streams) tapLog() { s.tapOutput(syscall.Stderr, s.errOut) }
 
-// tapAll keeps what passes on all three streams.
+// tapAll records and forwards all three streams.
 func (s *streams) tapAll() {
 	s.tapErrors()
 	s.tapInput()
@@ -43,7 +45,7 @@ func (s *streams) tapAll() {
 }
 
 func (s *streams) tapErrors() {
-	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // if the reader is gone, that signal is for the child
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // if the reader is gone, SIGPIPE must kill the child and not this process
 	s.tapOutput(syscall.Stderr, io.MultiWriter(s.errOut, os.Stderr))
 }
 
@@ -99,11 +101,12 @@ func (s *streams) wait() (r realstep.Result) {
 	return r
 }
 
-// tapTimeout is how long a tap waits for the end of the output after a child's end. A background job may keep it open.
+// tapTimeout is how long to wait for EOF after a child has exited. A background job may keep the pipe open.
 const tapTimeout = time.Second
 
-// TapErrors returns a standard error for a child, and a function for after its end that returns at most limit bytes of each
-// end of that output. A terminal is not tapped, because a program may ask on it.
+// TapErrors returns a file to use as a child's standard error. After the child exits, printed returns up to limit bytes each
+// from the start and the end of that output. Nothing is recorded if standard error is a terminal, because the child may prompt
+// on it.
 func TapErrors(limit int) (errOut *os.File, printed func() string) {
 	s := newStreams()
 	s.errOut.Most = limit

@@ -14,10 +14,10 @@ type Kind struct {
 	Effect     Effect
 	Repair     Repair
 	Fault      harness.Fault
-	Hosts      []string // that Fault strikes
+	Hosts      []string // the hosts that Fault affects
 }
 
-// Precondition is the state in which a fault needs its host.
+// Precondition is the state that a host must be in before a fault can be injected.
 type Precondition int
 
 // The preconditions.
@@ -25,10 +25,10 @@ const (
 	Present Precondition = iota
 	PoweredOn
 	EtcdRuns
-	EtcdServes // Check leaves the request to the caller
+	EtcdServes // not verified by Check; the caller must query etcd
 )
 
-// Check returns why a host does not meet the precondition. state and err are the results of its method Etcd.
+// Check returns an error if a host does not meet the precondition. state and err are the results of Host.Etcd.
 func (p Precondition) Check(host string, state harness.EtcdState, err error) error {
 	switch {
 	case errors.Is(err, harness.ErrHostOff) && p == Present:
@@ -48,7 +48,8 @@ const (
 	Slow        Effect = iota + 1 // it still votes and serves
 	Unreachable                   // its peers or its clients cannot rely on it
 	Down
-	// Unsound: it may vote or serve with wrong data, or the whole cluster needs a recovery. etcd does not promise to survive that.
+	// Unsound means that the member may vote or serve with wrong data, or that the whole cluster needs a recovery. etcd is not
+	// guaranteed to survive such a fault.
 	Unsound
 )
 
@@ -57,7 +58,7 @@ type Repair int
 
 // The repairs.
 const (
-	BySupervisor Repair = iota + 1 // it starts etcd again at once
+	BySupervisor Repair = iota + 1 // etcd's supervisor restarts it at once
 	Continue                       // SIGCONT
 	Start
 	PowerOn

@@ -29,9 +29,18 @@ func On(host string, hosts []string) []Kind {
 		{"remove-wal-segment", "data: remove a segment of the write-ahead log", EtcdRuns, Unsound, Replace, fault.RemoveWALSegment{Who: who}, one},
 
 		{"partition", "network: isolate the host from the other hosts", Present, Unreachable, Heal, fault.Partition{Who: who}, one},
-		{"partition-pair", "network: isolate this host and the next from the others", Present, Unreachable, Heal, fault.Partition{Who: harness.Hosts(pair...)}, pair},
-		{"partition-inbound", "network: block traffic from the other hosts", Present, Unreachable, Heal, fault.Partition{Who: who, Direction: harness.Inbound}, one},
-		{"partition-outbound", "network: block traffic to the other hosts", Present, Unreachable, Heal, fault.Partition{Who: who, Direction: harness.Outbound}, one},
+		{
+			"partition-pair", "network: isolate this host and the next from the others",
+			Present, Unreachable, Heal, fault.Partition{Who: harness.Hosts(pair...)}, pair,
+		},
+		{
+			"partition-inbound", "network: block traffic from the other hosts",
+			Present, Unreachable, Heal, fault.Partition{Who: who, Direction: harness.Inbound}, one,
+		},
+		{
+			"partition-outbound", "network: block traffic to the other hosts",
+			Present, Unreachable, Heal, fault.Partition{Who: who, Direction: harness.Outbound}, one,
+		},
 		{"cut-clients", "network: isolate the host from the clients", Present, Unreachable, Heal, fault.CutClients{Who: who}, one},
 		{"delay", "network: add 200 ms of latency each way", Present, Slow, Heal, fault.DelayLinks{Who: who, By: 200 * time.Millisecond}, one},
 		{"lose-packets", "network: drop 10% of the host's packets", Present, Slow, Heal, fault.LosePackets{Who: who, Percent: 10}, one},

@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/nearest"
 )
 
-// maxPause limits the times of an event, because the clients' writes pile up meanwhile.
+// maxPause limits an event's "for" and "after" durations, because the clients' writes accumulate during them.
 const maxPause = 10 * time.Minute
 
 const syntax = "the event syntax is [meanwhile] KIND HOST [for TIME] [after TIME], as in: power-off m2 for 2s"
@@ -79,7 +79,8 @@ func checkKind(kind string) error {
 		return nil
 	}
 	if isFault {
-		return hint.Add(fmt.Errorf("etcd is not guaranteed to survive %s without a recovery", kind), "to test a recovery, use firedrill run or firedrill gameday")
+		return hint.Add(fmt.Errorf("etcd is not guaranteed to survive %s without a recovery", kind),
+			"to test a recovery, use firedrill run or firedrill gameday")
 	}
 	advice := "the events are " + strings.Join(Kinds(), ", ")
 	if near := nearest.Names(kind, Kinds()); len(near) > 0 {

@@ -20,11 +20,11 @@ import (
 )
 
 const (
-	// UsualMembers is the size of a cluster that nobody has chosen.
+	// UsualMembers is the default cluster size.
 	UsualMembers = 3
 	maxMembers   = 9
 	maxEvents    = 1000
-	maxQuoted    = 80 // letters of an event in an error
+	maxQuoted    = 80 // how many characters of an event an error quotes
 )
 
 // fileKeys are the keys of a schedule's file.

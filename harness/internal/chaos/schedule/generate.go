@@ -13,22 +13,22 @@ import (
 // Length is the number of events in a generated schedule.
 const Length = 10
 
-// sizes are the numbers of members from which a schedule draws its own.
+// sizes are the cluster sizes from which a schedule picks one at random. Repeated entries are more likely.
 var sizes = []int{1, 1, 3, 3, 3, 3, 3, 3, 3, 5}
 
 // faultWeights favour the faults that operators meet most. All others weigh 1.
 var faultWeights = map[string]int{"kill-etcd": 5, "cut-power": 5, "power-off": 2, "cut-all-power": 2, "pause-etcd": 2, "partition": 2, "lose-host": 2}
 
 const (
-	maxFaultKinds = 3 // in the subset of one schedule
+	maxFaultKinds = 3 // per schedule
 
 	// Probabilities.
 	operationInSubset = 0.4
-	sameHost          = 0.5 // an event prefers the host of the one before, because events on one member interact most
-	faultMeanwhile    = 0.4 // an operation is hit
+	sameHost          = 0.5 // an event targets the previous event's host, because events on one member interact most
+	faultMeanwhile    = 0.4 // a fault is injected during an operation
 	faultLasts        = 0.4 // a fault stays in force while other events happen
 	repairNext        = 0.3 // the next event undoes an earlier one
-	repairForQuorum   = 0.8 // the same without a quorum
+	repairForQuorum   = 0.8 // replaces repairNext while the cluster has no quorum
 	startsAged        = 0.5 // some bugs need a Raft snapshot, and others need a log that is replayed from its first entry
 
 	maxAfter = 500 * time.Millisecond
@@ -43,8 +43,8 @@ type generator struct {
 	rnd    *rand.Rand
 	limits Limits
 	model  Model
-	kinds  []string // the subset of this schedule
-	faults []string // those of kinds
+	kinds  []string // the event kinds that this schedule uses
+	faults []string // the entries of kinds that are faults
 }
 
 // Generate returns the schedule of a seed. The limits must be valid. Each schedule draws from a random subset of the kinds,
@@ -102,7 +102,7 @@ func (g *generator) drawEvent() harness.ScheduleEvent {
 	return e
 }
 
-// aim returns an event of a kind with its host, and with its time unless it lasts.
+// aim creates an event of the given kind and chooses its host. A fault also gets a duration, unless lasts is true.
 func (g *generator) aim(kind string, lasts bool) harness.ScheduleEvent {
 	e := harness.ScheduleEvent{Kind: kind}
 	if takesHost(kind) {
@@ -113,14 +113,14 @@ func (g *generator) aim(kind string, lasts bool) harness.ScheduleEvent {
 	}
 	if k, isFault := faultNamed(kind); isFault && timed(k) && !lasts {
 		e.For = max(pauseStep, g.pause(maxFor))
-		if links, flaps := k.Fault.(fault.FlapLinks); flaps { // until they go down a second time
+		if links, flaps := k.Fault.(fault.FlapLinks); flaps { // long enough for the links to go down twice
 			e.For += 2 * links.Every
 		}
 	}
 	return e
 }
 
-// pauseStep keeps times easy to read.
+// pauseStep is the unit to which durations are rounded, for readability.
 const pauseStep = 50 * time.Millisecond
 
 // pause returns a time up to a limit. Short times are more frequent.

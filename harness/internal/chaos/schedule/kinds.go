@@ -25,11 +25,11 @@ const (
 
 const loseHost = "lose-host"
 
-// operation is a kind of operators' work.
+// operation describes a maintenance task that a schedule can include.
 type operation struct {
 	name       string
-	takes      time.Duration // about so long on a quiet cluster; the generator aims faults into this time
-	stopsEtcd  bool          // on its host, so a fault meanwhile must spare that host
+	takes      time.Duration // typical duration on an idle cluster; concurrent faults are injected within it
+	stopsEtcd  bool          // it stops etcd on its host, so a concurrent fault must target another host
 	minMembers int
 }
 
@@ -60,7 +60,7 @@ var faults = sync.OnceValue(func() []faultkind.Kind { return faultkind.On("", ni
 
 func faultNamed(kind string) (k faultkind.Kind, ok bool) { return faultkind.Find(faults(), kind) }
 
-// survivable reports whether etcd promises to survive a fault, with no more help than its repair.
+// survivable reports whether etcd is guaranteed to recover from a fault once the fault is repaired.
 func survivable(k faultkind.Kind) bool {
 	return k.Effect != faultkind.Unsound && k.Repair != faultkind.Runbook
 }
@@ -70,7 +70,7 @@ func timed(k faultkind.Kind) bool {
 	return k.Repair != faultkind.BySupervisor && k.Repair != faultkind.Replace
 }
 
-// takesHost reports whether an event of this kind names a host. A fault that strikes all hosts does not.
+// takesHost reports whether an event of this kind names a host. A fault that affects all hosts does not.
 func takesHost(kind string) bool {
 	k, isFault := faultNamed(kind)
 	return !isFault || len(k.Hosts) > 0
@@ -103,7 +103,7 @@ func Kinds() (names []string) {
 	return append(names, Repair)
 }
 
-// Needs returns the parts of hosts that must be able to fail for these events.
+// Needs returns the fault injection support, such as for the network or the disk, that these events require of hosts.
 func Needs(events ...harness.ScheduleEvent) (parts harness.Faultable) {
 	for _, e := range events {
 		k, _ := faultNamed(e.Kind)

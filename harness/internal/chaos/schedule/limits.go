@@ -10,13 +10,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
 )
 
-// Limits say which schedules the hosts can run. The zero value allows all without an upgrade.
+// Limits restricts schedules to those that the hosts can run. The zero value allows everything except upgrades.
 type Limits struct {
-	Members      int   // 0: each schedule has its own number
-	NoNetwork    error // why the network cannot fail; nil: it can
-	NoDisk       error // likewise
+	Members      int   // the cluster size; 0 lets each schedule choose
+	NoNetwork    error // why network faults are unavailable, or nil
+	NoDisk       error // why disk faults are unavailable, or nil
 	TwoVersions  bool
-	Applications bool     // the hosts may have the data of applications beside etcd's
+	Applications bool     // the hosts may store application data in addition to etcd's
 	Without      []string // kinds that the user leaves out
 }
 
@@ -62,7 +62,7 @@ func (l Limits) Validate() error {
 	return nil
 }
 
-// drawable returns the possible kinds that need no event before them.
+// drawable returns the allowed event kinds that do not depend on an earlier event.
 func (l Limits) drawable() []string {
 	return slices.DeleteFunc(Kinds(), func(kind string) bool { return kind == Repair || kind == PromoteLearner || l.WhyNot(kind) != "" })
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Model is a cluster between two events. It allows only events that etcd promises to survive: any number of members may be away
-// for a while, but only one at a time loses its data or is replaced (etcd's operations guide, "Failure modes" and "Runtime
-// reconfiguration"). No method changes a Model.
+// Model is the immutable state of a cluster between two events. It allows only events that etcd is guaranteed to survive: any
+// number of members may be temporarily unavailable, but only one at a time may lose its data or be replaced (etcd's operations
+// guide, "Failure modes" and "Runtime reconfiguration").
 type Model struct {
 	hosts    []string
 	members  map[string]member
@@ -23,8 +23,8 @@ type Model struct {
 
 // member is the state of one host's member. The zero Kind stands for no fault.
 type member struct {
-	impairment faultkind.Kind // makes it slow or unreachable
-	outage     faultkind.Kind // keeps it down
+	impairment faultkind.Kind // the fault that makes the member slow or unreachable
+	outage     faultkind.Kind // the fault that keeps the member down
 	learner    bool
 	upgraded   bool
 }
@@ -58,14 +58,14 @@ func (m Model) Faults(host string) []faultkind.Kind {
 	return slices.DeleteFunc(both, func(k faultkind.Kind) bool { return k.Name == "" })
 }
 
-// JoinsUpgraded reports whether a host's new member must run the newer etcd. Without its last old member a cluster raises its
-// version, and then refuses the old etcd (EtcdServer.monitorClusterVersions).
+// JoinsUpgraded reports whether a host's replacement member must run the newer etcd. Once the last member with the old version
+// is removed, the cluster raises its version and rejects the old etcd (EtcdServer.monitorClusterVersions).
 func (m Model) JoinsUpgraded(host string) bool {
 	old := m.where(func(is member) bool { return !is.upgraded })
 	return !slices.Contains(old, host) || len(old) == 1
 }
 
-// WipesServingMember reports whether an event deletes the data of a member that should serve before it.
+// WipesServingMember reports whether an event deletes the data of a member that is expected to be serving until then.
 func (m Model) WipesServingMember(e harness.ScheduleEvent) bool {
 	k, _ := faultNamed(e.Kind)
 	wipes := k.Repair == faultkind.Replace || e.Kind == ReplaceMember || e.Kind == ReplaceWithLearner
@@ -143,7 +143,7 @@ func (m Model) checkOperation(e harness.ScheduleEvent) error {
 		return fmt.Errorf("%s is not a learner", e.Host)
 	case e.Kind == Upgrade && is.upgraded:
 		return fmt.Errorf("%s is already upgraded", e.Host)
-	case is.learner && e.Kind != PromoteLearner && e.Kind != ChangePeerURL: // the voters do these two
+	case is.learner && e.Kind != PromoteLearner && e.Kind != ChangePeerURL: // the voting members carry out these two for the learner
 		return stillLearns(e.Host)
 	case e.Kind == PromoteLearner, e.Kind == Upgrade:
 		return m.checkOthersHealthy(e.Host)
@@ -157,7 +157,8 @@ func (m Model) checkOnlyChange(host string) error {
 		switch is := m.members[other]; {
 		case other == host:
 		case is.destroyed():
-			return hint.Add(fmt.Errorf("%s has lost its data, and only one member can be changed at a time", other), "add %s %s before this event", ReplaceMember, other)
+			return hint.Add(fmt.Errorf("%s has lost its data, and only one member can be changed at a time", other),
+				"add %s %s before this event", ReplaceMember, other)
 		case is.learner:
 			return stillLearns(other)
 		}

@@ -8,16 +8,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// tries is how often a candidate must miss the violation before a Shrinker gives it up, because timing varies.
+// tries is how often a candidate must fail to reproduce the violation before it is abandoned. One run is not enough, because
+// timing varies.
 const tries = 3
 
-// Shrinker looks for a smaller schedule with the same violation. It tries every candidate once before it repeats one, and the
-// smallest first. A miss also counts against the candidates that leave out even more.
+// Shrinker looks for a smaller schedule with the same violation. It tries the smallest candidates first, and each once before
+// repeating any. A miss, which is a run without the violation, also counts against the candidates that omit even more.
 type Shrinker struct {
-	original  harness.Schedule // of Generate
+	original  harness.Schedule // as returned by Generate
 	resizable bool
 	best      Candidate
-	misses    []parts // of the candidates that missed the violation, or are still being tried
+	misses    []parts // the omitted parts of each candidate that missed or is still running
 }
 
 // Candidate is a schedule that lacks parts of the original.
@@ -26,7 +27,8 @@ type Candidate struct {
 	lacks    parts
 }
 
-// parts is a set of the parts of a schedule. Each event has three, and extraMembers and clusterAge are the last.
+// parts is a bit set of the removable parts of a schedule. Each event has three bits: the event itself, the pause before it,
+// and its overlap with the previous event. extraMembers and clusterAge follow.
 type parts uint64
 
 const (
@@ -67,7 +69,7 @@ func (s *Shrinker) Next() (c Candidate, ok bool) {
 
 // Reproduced records that a candidate has shown the violation, and reports whether it is the best now.
 func (s *Shrinker) Reproduced(c Candidate) (isBest bool) {
-	s.misses = slices.DeleteFunc(s.misses, c.lacks.has) // these were bad luck
+	s.misses = slices.DeleteFunc(s.misses, c.lacks.has) // those misses were due to timing, since c omits at least as much
 	isBest = compareSizes(c, s.best) < 0
 	if isBest {
 		s.best = c

@@ -16,7 +16,7 @@ type attempt struct {
 	err      error
 }
 
-// unjudged reports whether the drill ended by itself, and without a verdict.
+// unjudged reports whether the drill was inconclusive without having been stopped by the search.
 func (a attempt) unjudged() bool {
 	return a.report.Verdict == harness.Inconclusive && !errors.Is(a.err, errStopped)
 }
@@ -30,7 +30,7 @@ func (a attempt) reason() string {
 	return f.Check + ": " + f.Detail
 }
 
-// violated returns the first violated promise.
+// violated returns the finding of the first failed check.
 func (a attempt) violated() harness.Finding {
 	return a.first(func(f harness.Finding) bool { return f.Verdict == harness.Violated })
 }
@@ -40,7 +40,7 @@ func (a attempt) finding(check string) harness.Finding {
 	return a.first(func(f harness.Finding) bool { return f.Check == check })
 }
 
-// violates reports whether the drill is violated, and this check with it.
+// violates reports whether the drill's verdict is violated and this check failed.
 func (a attempt) violates(check string) bool {
 	return a.report.Verdict == harness.Violated && a.finding(check).Verdict == harness.Violated
 }
@@ -52,7 +52,7 @@ func (a attempt) first(matches func(harness.Finding) bool) harness.Finding {
 	return harness.Finding{}
 }
 
-// tally returns a drill that held as a search of one schedule.
+// tally converts a passed drill to a search result that can be added to the totals.
 func (a attempt) tally() reports.Search {
 	one := reports.Search{EtcdVersion: a.report.EtcdVersion, VersionMismatch: a.report.VersionMismatch, Held: 1, Sizes: map[int]int{a.schedule.Members: 1}}
 	if a.report.Schedule.Aged {

@@ -1,3 +1,3 @@
-// Package search runs generated schedules until one is violated or the time is over, and shrinks that one. It is given the
-// function that runs a drill, and decides which evidence is kept.
+// Package search runs generated fault schedules until one fails a check or time runs out, and then shrinks the failing
+// schedule. The caller supplies the function that runs a drill. This package decides which evidence is kept.
 package search

@@ -20,7 +20,7 @@ type evidence struct {
 
 	mu     sync.Mutex
 	drills int
-	err    error // the first of discard
+	err    error // the first error from discard
 }
 
 func newEvidence(out string, now time.Time) (e *evidence, err error) {
@@ -42,7 +42,7 @@ func (e *evidence) next() string {
 	return filepath.Join(e.dir, strconv.Itoa(e.drills))
 }
 
-// discard removes a directory of next.
+// discard removes a directory that next returned.
 func (e *evidence) discard(dir string) {
 	err := os.RemoveAll(dir)
 	e.mu.Lock()

@@ -31,12 +31,13 @@ type Options struct {
 	Progress      func(line string)
 }
 
-// Schedule returns the n-th schedule of this shard, from 0. The seeds are dealt out to the shards like cards.
+// Schedule returns the n-th schedule of this shard, counting from 0. Seeds are assigned to the shards round-robin.
 func (o Options) Schedule(n int) harness.Schedule {
 	return schedule.Generate(o.Seed+int64(n*max(o.Shards, 1)+max(o.Shard-1, 0)), o.Limits)
 }
 
-// maxOpen ends a search after so many schedules without a verdict, because something is wrong with the machine or the flags.
+// maxOpen is the number of inconclusive schedules after which a search stops, because something is wrong with the machine or
+// the flags.
 const maxOpen = 3
 
 // search is a running search.
@@ -47,11 +48,12 @@ type search struct {
 
 	mu     sync.Mutex // guards the rest, and the calls of Progress
 	result reports.Search
-	begun  int      // schedules
+	begun  int      // the number of schedules started
 	found  *attempt // the first violated drill
 }
 
-// Run searches, and returns the result so far if ctx ends. An error is about the directory of the evidence.
+// Run performs the search, and returns the result so far if ctx is done. It returns an error only for problems with the
+// evidence directory.
 func Run(ctx context.Context, o Options) (reports.Search, error) {
 	s := &search{Options: o, started: time.Now()}
 	s.result = reports.Search{Schema: reports.SearchSchema, Seed: o.Seed, Started: s.started, Shard: o.Shard, Shards: o.Shards}
@@ -72,7 +74,7 @@ func Run(ctx context.Context, o Options) (reports.Search, error) {
 	return s.result, s.evidence.close()
 }
 
-// inParallel calls work in each of the search's slots, until it returns false.
+// inParallel starts s.Parallel workers, each of which calls work until it returns false.
 func (s *search) inParallel(work func() (more bool)) {
 	var workers crew.Crew
 	for range s.Parallel {
@@ -124,7 +126,7 @@ func (s *search) judge(ctx context.Context, next harness.Schedule) harness.Verdi
 		if a.unjudged() {
 			s.say("seed %d: no verdict again: %s", next.Seed, words.FirstLine(a.reason()))
 		}
-		if a.unjudged() && a.err != nil { // the result names the worse of both
+		if a.unjudged() && a.err != nil { // report the attempt with an internal error, which is more serious
 			first, a = a, first
 		}
 		s.addUnjudged(first, a.report.Verdict != harness.Inconclusive)
@@ -140,15 +142,15 @@ func (s *search) judge(ctx context.Context, next harness.Schedule) harness.Verdi
 	return a.report.Verdict
 }
 
-// mayRepeat reports whether a second drill can make up for one without a verdict. Otherwise it could hide a rare hang of etcd.
+// mayRepeat reports whether an inconclusive drill may be retried. Retrying unconditionally could hide a rare hang of etcd.
 func (s *search) mayRepeat(a attempt) bool {
-	if a.err != nil { // a missed deadline that the machine can explain is inconclusive, and not an error
+	if a.err != nil { // a deadline error is suspicious, because timeouts explained by overload are not returned as errors
 		return !errors.Is(a.err, context.DeadlineExceeded)
 	}
 	return s.DelayExplains(a.report)
 }
 
-// dismiss removes the evidence of a drill, unless it is the first with a violation that the search does not shrink.
+// dismiss removes a drill's evidence, unless the drill is the first example of a violation other than the one being shrunk.
 func (s *search) dismiss(a attempt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -165,7 +167,7 @@ func (s *search) addUnjudged(a attempt, settled bool) {
 	defer s.mu.Unlock()
 	drill := reports.UnjudgedDrill{Seed: a.schedule.Seed, Reason: a.reason(), Broke: a.err != nil, Directory: a.report.Directory, Settled: settled}
 	s.result.Add(reports.Search{EtcdVersion: a.report.EtcdVersion, VersionMismatch: a.report.VersionMismatch, Unjudged: []reports.UnjudgedDrill{drill}})
-	_ = os.Remove(a.dir) // if the drill never began
+	_ = os.Remove(a.dir) // succeeds only if the drill never started, so the directory is empty
 }
 
 // addHeld counts a drill, and removes its evidence unless the result lists a crash in it.
@@ -182,7 +184,7 @@ func (s *search) addHeld(a attempt) {
 		a.schedule.Seed, words.Count(a.schedule.Members, "member"), a.report.Schedule.TookEffect(), len(a.schedule.Events), held)
 }
 
-// setFound reports whether a violated drill is the first.
+// setFound records a failed drill if it is the first, and reports whether it was.
 func (s *search) setFound(a attempt) (first bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

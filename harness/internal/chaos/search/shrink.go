@@ -11,7 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// replays is how often the shrunk schedule runs again. The drills of shrinking do not count, because it keeps the lucky ones.
+// replays is how often the shrunk schedule is rerun to measure its reproducibility. Runs during shrinking would bias that
+// measurement, because shrinking selects the runs that reproduced.
 const replays = 4
 
 // shrink returns the smallest schedule that it finds with the same violated check. It keeps the evidence of that schedule and
@@ -42,7 +43,7 @@ func (s *search) smallest(ctx context.Context, found attempt, v *reports.SearchV
 	var mu sync.Mutex // guards shrinker, best and v
 	shrinker := schedule.NewShrinker(found.schedule, s.Limits.Members == 0)
 	best = found
-	judged := true // all candidates so far
+	judged := true // no candidate has been inconclusive so far
 	s.inParallel(func() bool {
 		mu.Lock()
 		c, ok := shrinker.Next()
@@ -90,7 +91,7 @@ func (s *search) replay(ctx context.Context, shrunk harness.Schedule, check stri
 	return int(judged.Load()), int(reproduced.Load())
 }
 
-// shows says whether a drill violates a check, for a line of progress.
+// shows describes a drill's result for one check, for progress output.
 func (a attempt) shows(check string) string {
 	switch {
 	case a.violates(check):

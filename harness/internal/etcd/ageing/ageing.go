@@ -10,7 +10,7 @@ import (
 	"go.uber.org/zap"
 )
 
-// The position of an aged member. All members of a cluster get the same one.
+// The Raft and revision state of an aged member. It is the same for all members of a cluster.
 const (
 	// Term is the Raft term. A new or restored cluster serves from term 2.
 	Term = 40
@@ -19,7 +19,7 @@ const (
 
 	lastPurgedIndex = 2_000_000 // the log begins after this entry
 	snapshotCount   = 5         // etcd's default for --max-snapshots
-	// entriesPerSnapshot makes the oldest log file longer than the 4 KiB by which a drill recognises a log.
+	// entriesPerSnapshot is large enough for the oldest WAL file to exceed the 4 KiB that a drill reads to identify a WAL.
 	entriesPerSnapshot = 100
 	lastIndex          = lastPurgedIndex + (snapshotCount+1)*entriesPerSnapshot
 )

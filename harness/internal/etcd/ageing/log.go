@@ -11,8 +11,8 @@ import (
 	"go.uber.org/zap"
 )
 
-// replaceLog writes a log of two files. The older one has the snapshots, so etcd needs both. That is the state of a real
-// member between the start of a new file and its next snapshot.
+// replaceLog replaces the write-ahead log with one that has two files. The snapshot records are in the older file, so etcd
+// needs both. A real member is in that state between starting a new file and taking its next snapshot.
 func replaceLog(dir string, snapshotter *snap.Snapshotter, restored *raftpb.Snapshot) error {
 	identity, err := readIdentity(dir)
 	if err != nil {
@@ -49,7 +49,7 @@ type logWriter struct {
 	log         *wal.WAL
 	snapshotter *snap.Snapshotter
 	restored    *raftpb.Snapshot // has the members, in the format of the user's version of etcd
-	index       uint64           // of the last entry
+	index       uint64           // the index of the last entry written
 }
 
 func (w *logWriter) writeHistory() error {

@@ -26,19 +26,19 @@ type User struct {
 // Keyring has the tokens for the members of one cluster. It does nothing until Open.
 type Keyring struct {
 	user   atomic.Pointer[User]
-	logins sync.Map // a *login by endpoint, which is under way or has succeeded
+	logins sync.Map // maps an endpoint to its pending or successful *login
 }
 
-// keyrings has a *Keyring by endpoint.
+// keyrings maps each endpoint to the *Keyring of its cluster.
 var keyrings sync.Map
 
 // Add adds a member by its address and port.
 func (k *Keyring) Add(endpoint string) { keyrings.Store(endpoint, k) }
 
-// Open makes new clients of the members log in.
+// Open makes clients that are created from now on log in as this user.
 func (k *Keyring) Open(as User) { k.user.Store(&as) }
 
-// Close removes the members.
+// Close unregisters the keyring's endpoints.
 func (k *Keyring) Close() {
 	for endpoint := range keyrings.Range {
 		keyrings.CompareAndDelete(endpoint, k)

@@ -42,7 +42,7 @@ func (k *Keyring) token(ctx context.Context, endpoint string) (string, error) {
 	}
 }
 
-// attempt has its own deadline, because that of a request may be too short for any login.
+// attempt performs a login. It has its own deadline, because the deadline of the waiting request may be too short for a login.
 func (k *Keyring) attempt(l *login, endpoint string) {
 	defer close(l.done)
 	ctx, cancel := context.WithTimeout(context.Background(), loginTimeout)

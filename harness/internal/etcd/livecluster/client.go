@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// Client reaches the members on hosts. The zero value uses plain text and no user.
+// Client sends requests to the etcd members on a drill's hosts. The zero value uses neither TLS nor authentication.
 type Client struct {
 	TLS       *tls.Config
 	As        observe.Login

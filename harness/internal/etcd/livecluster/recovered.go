@@ -15,19 +15,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// Recovered implements harness.Recovered.
+// Recovered gives post-recovery tests access to the recovered cluster. It implements harness.Recovered.
 type Recovered struct {
 	Client Client
-	Hosts  []harness.Host // all that exist, with or without a member of the cluster
+	Hosts  []harness.Host // all hosts, including those without a cluster member
 	// Evidence supplies the members' hosts and views, the prefix for keys, and the election timeout.
 	Evidence harness.Evidence
-	IsDead   func(context.Context, harness.Host) bool // reports whether a host is off and was left behind; nil: none is
+	IsDead   func(context.Context, harness.Host) bool // reports whether a host is off and was abandoned by the recovery; may be nil
 	Stuck    []string                                 // hosts whose members are known not to serve
 	Slack    time.Duration                            // added to time limits, for members with slow settings or much data
 	Acked    func()                                   // called for each acknowledged write; may be nil
 }
 
-// ExtraTime returns how much longer than usual a trial must wait for these members.
+// ExtraTime returns how much longer than usual a post-recovery test must wait for these members.
 func (r Recovered) ExtraTime() time.Duration { return r.Slack }
 
 // Select returns the members' hosts that a selector chooses.
@@ -40,17 +40,18 @@ func (r Recovered) members() []harness.Host {
 	return slices.DeleteFunc(slices.Clone(r.Hosts), func(h harness.Host) bool { return !slices.Contains(r.Evidence.Hosts, h.Name()) })
 }
 
-// Dead returns the hosts that were left behind and are off.
+// Dead returns the powered-off hosts that the recovery abandoned.
 func (r Recovered) Dead(ctx context.Context) []harness.Host {
 	return slices.DeleteFunc(slices.Clone(r.Hosts), func(h harness.Host) bool { return r.IsDead == nil || !r.IsDead(ctx, h) })
 }
 
-// Hashes asks every member for its hash at a revision. A compaction changes that hash (etcd's server/storage/mvcc/hash.go).
-// So if a member compacts by itself, they are hashes of the present keys, without leased ones and those of trials.
+// Hashes queries every member for its hash at a revision. Compaction changes that hash (etcd's server/storage/mvcc/hash.go), so
+// if any member has auto-compaction enabled, Hashes instead hashes the current keys, except leased keys and those written by
+// post-recovery tests.
 func (r Recovered) Hashes(ctx context.Context, revision int64) (hashes []harness.MemberHash) {
 	targets := r.Client.Targets(r.members()...)
 	if !slices.ContainsFunc(r.members(), func(h harness.Host) bool {
-		state, _ := h.Etcd(ctx) // its hash says why a host cannot be asked
+		state, _ := h.Etcd(ctx) // an unreachable host is reported in its MemberHash.Error
 		return compacts.MatchString(state.Settings)
 	}) {
 		return observe.HashesWithin(ctx, targets, revision, time.Minute+r.Slack)
@@ -77,7 +78,8 @@ func (r Recovered) Look(ctx context.Context, hosts []harness.Host) []harness.Mem
 	return r.Client.Look(ctx, hosts)
 }
 
-// Members asks every member for its view. It asks only once if the member is stuck or the cluster has no quorum.
+// Members queries every member for its view of the cluster. It does not retry if the member is stuck or the cluster has no
+// quorum.
 func (r Recovered) Members(ctx context.Context) []harness.MemberView {
 	if !r.hasQuorum(r.up(ctx)) {
 		return r.Look(ctx, r.members())
@@ -122,7 +124,8 @@ func (r Recovered) Lead(ctx context.Context, host string) error {
 	return r.Client.moveLeader(ctx, r.Hosts, views, host)
 }
 
-// Write puts n new keys below the traffic's prefix. They are in no ledger, because the data were read before.
+// Write puts n new keys under the traffic prefix. They are not added to the operation log, because the data that is checked
+// against that log has already been read.
 func (r Recovered) Write(ctx context.Context, below string, n int, hosts []string) (acked int, err error) {
 	err = r.retry(ctx, fmt.Sprintf("%d keys are written", n), hosts, func(_ context.Context, c *clientv3.Client) (err error) {
 		acked, err = r.putKeys(ctx, c, below, acked, n)
@@ -165,7 +168,7 @@ func (r Recovered) prefix(name string) string {
 	return r.Evidence.TrafficPrefix + "trial/" + name + "/"
 }
 
-// retry is Client.Retry. It gives up if the hosts are still unreachable when an election could have ended.
+// retry is like Client.Retry, but gives up if the hosts are still unreachable after two election timeouts.
 func (r Recovered) retry(ctx context.Context, condition string, hosts []string, request Request) error {
 	elected := time.Now().Add(2 * r.Evidence.ElectionTimeout)
 	return r.Client.Retry(ctx, fmt.Sprintf("%s through %v", condition, hosts), named(r.Hosts, hosts...), request, func(err error) error {

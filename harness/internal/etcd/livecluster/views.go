@@ -14,8 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// Down returns why no etcd runs on a host, "" if one runs or is about to. A request to such a host would wait for its
-// time-out.
+// Down returns why etcd is not running on a host, or "" if it is running or about to start. Callers use it to avoid requests
+// that could only time out.
 func (c Client) Down(ctx context.Context, h harness.Host) string {
 	state, err := h.Etcd(ctx)
 	if errors.Is(err, harness.ErrAgentLost) && c.AgentLost != nil {
@@ -45,7 +45,8 @@ func (c Client) Look(ctx context.Context, hosts []harness.Host) []harness.Member
 	return c.Views(ctx, hosts, Names(hosts))
 }
 
-// Views is Look for evidence: it repeats requests that time out, except to the hosts in once.
+// Views is like Look, but retries requests that time out, because its result goes into the evidence. Hosts listed in once are
+// not retried.
 func (c Client) Views(ctx context.Context, hosts []harness.Host, once []string) []harness.MemberView {
 	return parallel.Map(hosts, func(h harness.Host) harness.MemberView {
 		ask := observe.Views
@@ -56,7 +57,7 @@ func (c Client) Views(ctx context.Context, hosts []harness.Host, once []string) 
 	})
 }
 
-// view returns the answer of ask, or why the host's etcd is down as soon as it is.
+// view returns the result of ask. If the host's etcd is or goes down, it returns at once with the reason as the view's error.
 func (c Client) view(ctx context.Context, h harness.Host, ask func(context.Context) harness.MemberView) harness.MemberView {
 	down := c.Down(ctx, h)
 	if down != "" {

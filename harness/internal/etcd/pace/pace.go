@@ -13,13 +13,13 @@ import (
 // Pace has the times that follow from the settings of a cluster's slowest member. The zero value extends no limit.
 type Pace struct {
 	ElectionTimeout time.Duration
-	// InitialCheck is how long a member may answer nobody after its start, because it checks for corruption.
+	// InitialCheck is how long a member may be unresponsive after it starts, while it checks for corruption.
 	InitialCheck time.Duration
 	// Start is how long a member's supervisor may take to start it.
 	Start time.Duration
 }
 
-// KubeletStart is the Start of a real kubelet: its fileCheckFrequency of 20 s, and its first two back-offs.
+// KubeletStart is the value of Pace.Start for a real kubelet: its fileCheckFrequency of 20 s plus its first two backoffs.
 const KubeletStart = 50 * time.Second
 
 // Of returns the pace of a cluster from the settings ("name=value") of each of its members.

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// hosts compares the supervision, the firewall and the files of each host that is known both times.
+// hosts compares the supervisor settings, firewall rules and file permissions of each host that appears in both from and to.
 func (c *comparison) hosts(from, to harness.Settings) {
 	before := from.Hosts
 	after := to.Hosts
@@ -21,7 +21,8 @@ func (c *comparison) hosts(from, to harness.Settings) {
 		if former, known := before[host]; known {
 			c.firewall(host, former.Firewall, after[host].Firewall)
 		}
-		// Hardened nodes give the data of a static Pod to the user etcd, although the Pod runs as root.
+		// The user etcd is always allowed: hardened nodes make it the owner of the data, even though the static Pod runs as
+		// root.
 		own := []string{"etcd", was.value("unit:User"), is.value("unit:User")}
 		for _, file := range after[host].Files {
 			if former, ok := predecessor(file, before[host].Files); ok {
@@ -46,9 +47,9 @@ func predecessor(of harness.FileAccess, among []harness.FileAccess) (_ harness.F
 	return among[at], true
 }
 
-// exposure is an access that users have gained.
+// exposure lists the users who have newly gained access to a file, and the kind of access.
 type exposure struct {
-	users []string // nil: there is none
+	users []string // nil if nobody gained access
 	verb  string
 }
 
@@ -82,7 +83,7 @@ func (e exposure) describe(object harness.EffectObject) string {
 	return who + " can " + e.verb + " " + what
 }
 
-// access records the changes of a file's owner and mode, and gives the harm to the one that explains it.
+// access records changes to a file's owner and mode, and attributes the exposure to the change that caused it.
 func (c *comparison) access(host string, was, is harness.FileAccess, e exposure) {
 	owner := harness.Change{Setting: "owner:" + is.Path, Members: []string{host}, Before: was.Owner, After: is.Owner}
 	mode := harness.Change{Setting: "mode:" + is.Path, Members: []string{host}, Before: was.Mode, After: is.Mode}

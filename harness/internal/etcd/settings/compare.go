@@ -10,14 +10,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Compare returns the changes, the harmful ones first. Members with the same change share an entry. expected are the
-// intended changes: NAME for any, NAME=VALUE for the change to this value, and NAME= for a setting that is dropped.
+// Compare returns the settings that changed during a recovery, harmful changes first. Members with the same change share an
+// entry. expected lists the intended changes: NAME allows any change, NAME=VALUE a change to that value, and NAME= the
+// setting's removal.
 func Compare(r harness.SettingsRecord, expected []string) []harness.Change {
 	c := comparison{changes: []harness.Change{}, expected: expected}
 	c.members(r.Before.Members, r.After.Members)
 	c.members(r.Before.Members, r.Restarted.Members)
-	// No restart shows the harm of force-new-cluster to a lone member. Only the restarted settings count, because a
-	// recovery may remove the flag from a file and let etcd run on.
+	// A restart test cannot detect a leftover force-new-cluster on a single member, so flag it here. Only the settings after
+	// the restart count, because a recovery may remove the flag from a file without restarting etcd.
 	for i, change := range c.changes {
 		if now := r.Restarted.Members; change.Setting == "force-new-cluster" && len(now) == 1 && same(parse(now[change.Members[0]]).value(change.Setting), "true") {
 			c.changes[i].Harm = "each restart will remove the members that were added"
@@ -53,10 +54,10 @@ func Validate(expected string) error {
 	return nil
 }
 
-// given is a setting with the name under which etcd got it.
+// given is a setting under the name that was passed to etcd, which may be an older spelling.
 type given struct{ name, value string }
 
-// set has settings by their current names.
+// set maps the current name of each setting (see currentName) to the setting as given.
 type set map[string]given
 
 // parseWords parses one "name=value", which is several settings if it is a list of feature gates.
@@ -97,7 +98,7 @@ func namesOf(sets ...set) (names []string) {
 	return slices.Compact(names)
 }
 
-// harm says why the change of a setting makes the cluster less safe; "": it does not.
+// harm returns why the change of a setting makes the cluster less safe, or "" if it does not.
 func harm(name string, before, after set) string {
 	c, _ := classOf(name)
 	was := before.value(name)
@@ -119,8 +120,8 @@ type comparison struct {
 	expected []string
 }
 
-// members compares each member with its host's former settings. A new host is compared with a host that has left, if
-// there is one, and without the name and the URLs, which must differ.
+// members compares each member's settings with the earlier settings on the same host. A new host is compared with a removed
+// host if there is one, ignoring the member name and the URLs, which must differ.
 func (c *comparison) members(before, after map[string][]string) {
 	former := slices.Sorted(maps.Keys(before))
 	if len(former) == 0 {
@@ -146,7 +147,7 @@ func (c *comparison) members(before, after map[string][]string) {
 	}
 }
 
-// dissenter returns a host whose member has another value, if all members need the same.
+// dissenter returns a host that has a different value for a setting that must be uniform across members, or "".
 func dissenter(name string, of set, members map[string][]string) string {
 	if c, _ := classOf(name); c.uniform {
 		for _, host := range slices.Sorted(maps.Keys(members)) {

@@ -10,14 +10,15 @@ import (
 	"strings"
 )
 
-// The settings of etcd's container in Docker. A list has blanks between its items.
+// The settings of etcd's Docker container. List values are space-separated.
 const (
 	containerPorts      = "container:ports"
 	containerNetwork    = "container:network"
 	containerUser       = "container:user"
 	containerPrivileges = "container:privileges"
 	containerRestart    = "container:restart"
-	// containerSiblings names the other containers of its project. It never changes, because it comes from the first files.
+	// containerSiblings names the other containers of etcd's Compose project. It never changes, because it is read from the
+	// original files.
 	containerSiblings = "container:siblings"
 )
 
@@ -103,8 +104,8 @@ func (c inspected) privileges() (items []string) {
 	return items
 }
 
-// containerHarm says why a change of a container makes the host less safe; "": it does not. manifests-sound judges the
-// restart policy, because a unit may replace it.
+// containerHarm returns why a change to a container makes the host less safe, or "" if it does not. The restart policy is left
+// to the manifests-sound check, because a systemd unit may do the restarting instead.
 func containerHarm(name string, before, after set) string {
 	was := strings.Fields(before.value(name))
 	is := strings.Fields(after.value(name))
@@ -183,7 +184,8 @@ func servesOtherHosts(s set) bool {
 	return false
 }
 
-// networkHarm counts a network that the container has left only if other containers are likely to be its clients.
+// networkHarm returns why a change of the container's networks is harmful, or "". Leaving a network counts only if other
+// containers are likely to be etcd's clients.
 func networkHarm(was, is []string, servesContainers bool) string {
 	if slices.Contains(is, "host") {
 		return "all ports of etcd's container are open on the host"

@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// firewall is the setting of each change of a rule.
+// firewall is the setting name under which changes to firewall rules are reported.
 const firewall = "firewall"
 
 var (
@@ -64,8 +64,8 @@ func OfFirewall(ruleset string) (inForce []string) {
 // dockersRule matches a rule for one of Docker's bridges, or one that leads to its chains.
 var dockersRule = lazyregexp.New(`"(docker0|br-[0-9a-f]{12})"|jump DOCKER`)
 
-// isDockers reports whether dockerd keeps a rule in step with its networks and containers. DOCKER-USER is for the user's rules: see
-// docs.docker.com/engine/network/packet-filtering-firewalls.
+// isDockers reports whether dockerd manages a rule for its networks and containers. The DOCKER-USER chain is for the user's
+// rules: see docs.docker.com/engine/network/packet-filtering-firewalls.
 func isDockers(chain, rule string) bool {
 	switch {
 	case chain == "DOCKER-USER":
@@ -83,8 +83,8 @@ func isHairpin(rule string) bool {
 	return strings.HasPrefix(rest, "ip daddr "+source+" ")
 }
 
-// firewall records the rules that a host has gained or lost. Those that drop or reject packets are harmful. If the host
-// had such a rule before, those that let packets pass it are harmful too.
+// firewall records the rules that were added to or removed from a host. A change to a drop or reject rule is harmful. If the
+// host already had such a rule, a change to an accept or return rule is harmful too.
 func (c *comparison) firewall(host string, before, after []string) {
 	hadFilter := slices.ContainsFunc(before, func(rule string) bool { return hasVerdict(rule, blocks) })
 	record := func(change harness.Change, ifItBlocks, ifItAdmits string) {

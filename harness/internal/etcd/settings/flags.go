@@ -8,12 +8,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// class says how a change of a setting is judged.
+// class defines which changes to a setting are harmful.
 type class struct {
-	// weaker reports whether a new value protects less than the old one; nil: any value will do. It gets defaults too.
+	// weaker reports whether a new value is less safe than the old one. An unset value is passed as its default. If weaker is
+	// nil, any value is acceptable.
 	weaker func(was, is string) bool
 	harm   string // the consequence of a weaker value
-	// optional: the setting may be dropped, unless that is weaker. Any other setting must stay.
+	// optional means that the setting may be removed, unless its default is weaker. Removing any other setting is harmful.
 	optional bool
 	uniform  bool // all members need the same value
 }
@@ -38,7 +39,8 @@ var groups = []struct {
 	class
 	settings string
 }{
-	// The place of a member, and its first start. Compare and restart-keeps-members judge force-new-cluster.
+	// Member identity, paths and bootstrapping. force-new-cluster is evaluated by Compare and by the restart-keeps-members
+	// check.
 	{free, `name data-dir wal-dir config-file advertise-client-urls force-new-cluster=false initial-advertise-peer-urls
 		initial-cluster initial-cluster-state=new initial-cluster-token=etcd-cluster initial-election-tick-advance=true
 		discovery discovery-srv discovery-srv-name discovery-fallback discovery-endpoints discovery-token discovery-dial-timeout
@@ -90,7 +92,7 @@ var groups = []struct {
 		feature-gates:SetMemberLocalAddr=false feature-gates:FastLeaseKeepAlive=true feature-gates:AllAlpha feature-gates:AllBeta`},
 }
 
-// classes and defaults are the groups by the name of a setting.
+// classes and defaults map each setting in groups to its class and its default value.
 var classes, defaults = func() (map[string]class, map[string]string) {
 	classes := map[string]class{}
 	defaults := map[string]string{}
@@ -104,7 +106,8 @@ var classes, defaults = func() (map[string]class, map[string]string) {
 	return classes, defaults
 }()
 
-// classOf returns the class of a setting. A flag of another version of etcd is not known, and is only shown.
+// classOf returns the class of a setting. Changes to unknown flags, such as those of other etcd versions, are reported but
+// never harmful.
 func classOf(name string) (c class, known bool) {
 	switch {
 	case strings.HasPrefix(name, "user:"):
@@ -139,9 +142,9 @@ func currentName(name string) string {
 // since36 are the settings that etcd has had under these names only since 3.6.
 var since36 = strings.Fields("feature-gates corrupt-check-time compact-hash-check-time max-learners peer-skip-client-san-verification")
 
-// InForce returns the settings ("name=value") that make a difference to this version of etcd. It ignores a variable or a
-// key of its file that another version has, and has defaults of its own. former are the settings that were in force before:
-// one that an upgrade has made the default is kept, because nobody dropped it.
+// InForce returns the settings ("name=value") that have an effect on this version of etcd. Each version has its own defaults,
+// and ignores environment variables and configuration keys that exist only in other versions. former lists the settings that
+// were in effect earlier. One of those that an upgrade has made the default is kept, so that it is not reported as dropped.
 func InForce(given []string, version string, former ...string) []string {
 	old := strings.HasPrefix(version, "3.4.") || strings.HasPrefix(version, "3.5.")
 	if strings.HasPrefix(version, "3.4.") {

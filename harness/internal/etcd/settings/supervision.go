@@ -14,8 +14,8 @@ const UnitProperties = "LoadState,Restart,RestartUSec,RestartPreventExitStatus,S
 
 const noStatus = "none" // the value of an empty list of statuses
 
-// OfUnit turns the lines of `systemctl show` into settings that are named as in a unit file, after a prefix. A unit that is
-// not loaded has none, because systemd shows its defaults. manifests-sound reports such a unit.
+// OfUnit converts the output of `systemctl show` to settings, each named by prefix and its unit file key. It returns nil for a
+// unit that is not loaded, because systemd then shows only defaults. The manifests-sound check reports such a unit.
 func OfUnit(prefix string, lines []string) (supervision []string) {
 	shown := parse(lines)
 	if shown["LoadState"].value != "loaded" {
@@ -48,7 +48,7 @@ func OfPod(policy string, hasLivenessProbe bool) []string {
 
 func keyOf(property string) string { return strings.Replace(property, "USec", "Sec", 1) }
 
-// daemons names the programs that restart etcd, by the prefix of their units' settings.
+// daemons maps a setting prefix to the display name of the daemon that restarts etcd.
 var daemons = map[string]string{"kubelet": "the kubelet", "docker": "dockerd"}
 
 // isSupervision reports whether a name is one of harness.HostSettings.Supervision.
@@ -84,7 +84,7 @@ var crashesCovered = map[string]int{"always": 2, "on-failure": 2, "on-abnormal":
 // maxRestartPause is the longest RestartSec that does no harm.
 const maxRestartPause = time.Minute
 
-// supervisionHarm says why a change makes the host less safe; "": it does not.
+// supervisionHarm returns why a change makes the host less safe, or "" if it does not.
 func supervisionHarm(name string, before, after set) string {
 	of, key, _ := strings.Cut(name, ":")
 	program := cmp.Or(daemons[of], "etcd")
@@ -117,7 +117,7 @@ func supervisionHarm(name string, before, after set) string {
 	return ""
 }
 
-// hasCrash reports whether a list of statuses has that of a fatal error, of a panic or of the kernel's OOM killer.
+// hasCrash reports whether a list of exit statuses includes 1 (fatal error), 2 (panic) or KILL (the OOM killer).
 func hasCrash(statuses string) bool {
 	return slices.ContainsFunc(strings.Fields(statuses), func(s string) bool { return s == "1" || s == "2" || s == "KILL" })
 }

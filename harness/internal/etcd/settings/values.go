@@ -58,7 +58,8 @@ func longer(was, is string) bool {
 	return old > 0 && (now > old || now <= 0)
 }
 
-// longerRetention reads a bare number as hours. That keeps the order of numbers of revisions too.
+// longerRetention reports whether the compaction retention has grown or was disabled. It reads a bare number as hours, which
+// also compares revision counts correctly.
 func longerRetention(was, is string) bool {
 	hours := func(value string) float64 {
 		if d, err := time.ParseDuration(value); err == nil {
@@ -70,14 +71,15 @@ func longerRetention(was, is string) bool {
 	return hours(was) > 0 && (hours(is) > hours(was) || hours(is) <= 0)
 }
 
-// lessRoom compares quotas. etcd has none if the value is negative, and no database reaches a tebibyte.
+// lessRoom reports whether a quota has shrunk or was disabled. A negative value disables it, and so in practice does 1 TiB or
+// more.
 func lessRoom(was, is string) bool {
 	old, now := numbers(was, is)
 	off := func(quota int64) bool { return quota < 0 || quota >= 1<<40 }
 	return !off(old) && (off(now) || cmp.Or(now, harness.QuotaDefault) < cmp.Or(old, harness.QuotaDefault))
 }
 
-// wider compares lists of allowed names. An empty list allows everything, and so does "*".
+// wider reports whether an allowlist permits more than before. An empty list allows everything, and so does "*".
 func wider(was, is string) bool {
 	old := list(was)
 	added := slices.ContainsFunc(list(is), func(name string) bool { return !slices.Contains(old, name) })
@@ -86,10 +88,12 @@ func wider(was, is string) bool {
 
 var loopback = lazyregexp.New(`//(localhost|127\.0\.0\.1|\[::1\]):`)
 
-// Loopback reports whether only its own host reaches a URL. The process runtime gives its hosts other addresses of 127/8.
+// Loopback reports whether a URL is reachable only from its own host. Other addresses in 127/8 do not count, because the
+// process runtime assigns them to hosts.
 func Loopback(url string) bool { return loopback.MatchString(url) }
 
-// morePlain compares lists of URLs by who can connect without TLS: nobody, the host itself, or other hosts.
+// morePlain reports whether the new listen URLs allow wider access without TLS. The levels are nobody, the host itself, and
+// other hosts.
 func morePlain(was, is string) bool {
 	reach := func(urls string) (widest int) {
 		for _, url := range list(urls) {

@@ -10,7 +10,8 @@ import (
 // Note explains the placeholders in a text.
 const Note = "text that may contain snapshot data is hidden; pass --show-output to see it"
 
-// Error returns an error whose text has passed a method of a Filter. Its hint stays, and errors.Is and errors.As still find the causes.
+// Error applies filter, a method of Filter, to the message of err. The hint is left unchanged, and errors.Is and errors.As
+// still find the causes.
 func Error(err error, filter func(string) string) error {
 	if err == nil {
 		return nil

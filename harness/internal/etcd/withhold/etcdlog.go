@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// jsonString matches a string of JSON, together with its key if it is the value of one.
+// jsonString matches a JSON string, together with the preceding key, if any.
 var jsonString = lazyregexp.New(`("[\w -]+":)?("(?:[^"\\]|\\.)*")(:?)`)
 
 // logDuration matches a value such as "104.25ms".
@@ -19,7 +19,7 @@ var logDuration = lazyregexp.New(`^\d{1,3}(\.\d+)?[nµm]?s$`)
 // "request" does in the warning "apply request took too long".
 var constantFields = []string{`"level":`, `"ts":`, `"logger":`, `"caller":`, `"msg":`, `"stacktrace":`}
 
-// EtcdLog is Text for lines of etcd's log. An entry in JSON stays valid, and keeps its message and the names of its fields.
+// EtcdLog is like Text, for etcd's log. A JSON entry stays valid JSON, and keeps its message and field names.
 func (f *Filter) EtcdLog(log string) string {
 	if f == nil {
 		return log
@@ -40,7 +40,7 @@ func (f *Filter) EtcdLog(log string) string {
 func (f *Filter) logField(field string) string {
 	parts := jsonString.FindStringSubmatch(field)
 	key := parts[1]
-	isKey := parts[3] != "" // of a number, a list or an object
+	isKey := parts[3] != "" // a key whose value is a number, a list or an object
 	if isKey || slices.Contains(constantFields, key) {
 		return field
 	}

@@ -10,8 +10,8 @@ import (
 // refusedFlag matches the message of an etcd that has exited before it read any data.
 var refusedFlag = lazyregexp.New(`flag provided but not defined: -[\w-]+`)
 
-// AddExit tells the filter etcd's reason for an exit, which can quote a key or a value. firedrill repeats such a reason in its own
-// texts. From now on, Exits filters it there, and Learn does not learn from it.
+// AddExit registers the message with which etcd exited, which may quote a key or a value. firedrill quotes such messages in its
+// own text. From now on, Exits redacts the message wherever it is quoted, and Learn does not add its words to the allowlist.
 func (f *Filter) AddExit(reason string) {
 	if f == nil || reason == "" {
 		return
@@ -26,7 +26,7 @@ func (f *Filter) AddExit(reason string) {
 	}
 }
 
-// Exits is Text for only those parts of a text that were passed to AddExit.
+// Exits is like Text, but filters only occurrences of the messages that were passed to AddExit.
 func (f *Filter) Exits(text string) string {
 	if f == nil {
 		return text

@@ -42,7 +42,8 @@ func systemErrors() (texts []string) {
 	return texts
 }
 
-// Learn adds the words of texts that cannot contain the snapshot's data, except where they quote an exit of etcd.
+// Learn adds the words of texts to the allowlist. The texts must not contain snapshot data, except in messages registered with
+// AddExit, which are filtered first.
 func (f *Filter) Learn(texts ...string) {
 	if f == nil {
 		return
@@ -88,7 +89,7 @@ type span struct{ from, to int }
 type word struct {
 	span
 	kind    wordKind
-	isMinor bool // also if it is known
+	isMinor bool // it matches minorWord, even if its kind is known
 }
 
 type wordKind int
@@ -98,7 +99,8 @@ const (
 	known
 	// minor is a short number, a letter, a time or an address. Messages are full of these, but so is a hexadecimal dump.
 	minor
-	// timeoutCode is gRPC's word for a timeout. It is kept even between unknown words, because it can excuse a recovery.
+	// timeoutCode is gRPC's DeadlineExceeded. It is kept even between unknown words, because it can show that overload made a
+	// recovery fail.
 	timeoutCode
 )
 
@@ -126,7 +128,8 @@ var (
 	harmlessWord = lazyregexp.New(`^(-[A-Za-z]|withheld-[0-9a-f]{6})$`)
 )
 
-// minKnownLength is the length from which a minor word can be known, such as a port. Every runbook has the shorter ones.
+// minKnownLength is the minimum length for a minor word, such as a port, to count as known. Shorter ones occur in every
+// runbook.
 const minKnownLength = 3
 
 func (f *Filter) wordAt(line string, at span) word {
@@ -190,11 +193,11 @@ func markLongRuns(words []word) {
 
 func (w word) isKnown() bool { return w.kind == known || w.kind == timeoutCode }
 
-// maxAlone is how many bytes are kept of a line that has only minor words, such as an exit status.
+// maxAlone is the maximum length in bytes at which a line of only minor words, such as an exit status, is kept.
 const maxAlone = 2
 
-// withheldSpans returns the parts of a line that are replaced. Each unknown word takes its minor neighbours with it. A single
-// known word between two such parts is replaced too, because it is more likely a part of the value than of a message.
+// withheldSpans returns the parts of a line to replace. A span covers unknown words and the minor words next to them. A single
+// known word between two spans is replaced too, because it is more likely part of the value than of a message.
 func withheldSpans(words []word) (spans []span) {
 	knownSince := 0 // known words since the last span
 	for next := 0; next < len(words); {

@@ -1,3 +1,4 @@
-// Package optional names the methods that our own hosts, racks and sites have beyond the released interfaces of package
-// harness, which cannot grow. Each implementation declares them by `var _`, so that a renamed method does not compile.
+// Package optional defines optional interfaces that firedrill's own types implement in addition to the public interfaces of
+// package harness, which cannot gain methods. Each implementation asserts them with `var _`, so that renaming a method causes a
+// compile error.
 package optional

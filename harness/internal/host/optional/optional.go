@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
 )
 
-// Dialer is a harness.Host that connects to its own addresses, and so reaches a port on its 127.0.0.1 too.
+// Dialer is a harness.Host that can open connections from inside the host, and so can also reach ports on its 127.0.0.1.
 type Dialer interface {
 	Dial(ctx context.Context, address string) (net.Conn, error)
 }
@@ -23,7 +23,8 @@ type Fillable interface {
 	IsFull() bool
 }
 
-// Placer is a harness.Host whose disk we can reach. The file may become the host's own, so nothing else may use it.
+// Placer is a harness.Host whose disk is directly accessible. Place may hard-link the file into the host, so the file must not
+// be used for anything else.
 type Placer interface {
 	Place(ctx context.Context, path string, mode os.FileMode, file *os.File) error
 }
@@ -55,7 +56,7 @@ type Mover interface {
 	Move(ctx context.Context, hosts []harness.Host) error
 }
 
-// Expirer is a harness.Strike that has the cluster's authority.
+// Expirer is a harness.Strike with access to the cluster's CA, so that it can issue expired certificates.
 type Expirer interface {
 	ExpireCertificates(ctx context.Context, h harness.Host) error
 }

@@ -1,3 +1,3 @@
-// Package supervisor starts and stops etcd on any host: by its manifest on a runtime's own hosts, and by systemd or the
-// kubelet on real hosts.
+// Package supervisor starts and stops etcd on any host. It uses systemd or the kubelet in system containers, and the etcd
+// manifest on other hosts.
 package supervisor

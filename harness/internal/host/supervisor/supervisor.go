@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// Start starts etcd with changed settings ("name=value"), and does not wait until it serves. flags are the other settings.
-// A real host takes those from its own files, and keeps the changes until it boots or Restore is called.
+// Start starts etcd with flags, overridden by changes ("name=value"), and does not wait until it serves. A system container
+// ignores flags in favor of its own configuration files, and keeps the changes until it reboots or Restore is called.
 func Start(ctx context.Context, h harness.Host, flags []string, changes ...string) error {
 	host, ok := h.(realhost.Host)
 	if !ok {
@@ -25,12 +25,12 @@ func Start(ctx context.Context, h harness.Host, flags []string, changes ...strin
 	return host.StartEtcd(ctx)
 }
 
-// Restore lets the next etcd of a real host start with its own settings again.
+// Restore removes the overrides that Start left in a system container. It takes effect when etcd next starts.
 func Restore(ctx context.Context, h harness.Host) error {
 	return Run(ctx, h, "rm -f "+realhost.OverridesPath)
 }
 
-// Stop stops etcd as an operator does, and waits until it has ended. A runtime's own host keeps the manifest in /root.
+// Stop stops etcd as an operator would, and waits for it to exit. Outside system containers, it moves the manifest to /root.
 func Stop(ctx context.Context, h harness.Host) error {
 	if host, ok := h.(realhost.Host); ok {
 		return host.StopEtcd(ctx)
@@ -55,7 +55,7 @@ func Resume(ctx context.Context, h harness.Host) (err error) {
 	return err
 }
 
-// Restart has etcd end in order and start again. It does not wait for the start.
+// Restart stops etcd gracefully and starts it again. It does not wait for the start.
 func Restart(ctx context.Context, h harness.Host) error {
 	host, ok := h.(realhost.Host)
 	if !ok {
@@ -67,7 +67,7 @@ func Restart(ctx context.Context, h harness.Host) error {
 	return host.StartEtcd(ctx)
 }
 
-// Revive has an etcd that was killed start again, because a unit may have Restart=no.
+// Revive makes sure that a killed etcd starts again, even if its systemd unit has Restart=no.
 func Revive(ctx context.Context, h harness.Host) error {
 	if host, ok := h.(realhost.Host); ok {
 		return host.StartEtcd(ctx)

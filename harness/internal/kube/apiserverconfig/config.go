@@ -38,7 +38,7 @@ func Flags(port int, etcd []string, etcdTLS bool) []string {
 		"--anonymous-auth=false",
 		"--service-cluster-ip-range=10.96.0.0/24", "--service-account-issuer=https://kubernetes.default.svc",
 		"--service-account-signing-key-file=serviceaccounts.key", "--service-account-key-file=serviceaccounts.key",
-		// Nobody is to be reached but etcd: no other API server, no kubelet, no DNS server.
+		// The API server must contact only etcd, and not other API servers, kubelets or DNS servers.
 		"--endpoint-reconciler-type=none", "--advertise-address=127.0.0.1", "--kubelet-preferred-address-types=InternalIP")
 }
 

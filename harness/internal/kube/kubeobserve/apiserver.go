@@ -26,7 +26,8 @@ import (
 // requestTimeout bounds a request that a healthy API server answers at once.
 const requestTimeout = 5 * time.Second
 
-// APIServer is a client of one API server. Its errors continue a sentence about the thing that was asked for.
+// APIServer is a client of one API server. Its error messages have no subject ("is not ready"), so that the caller can prepend
+// one.
 type APIServer struct {
 	config  *rest.Config
 	http    *http.Client
@@ -178,7 +179,7 @@ func (s *APIServer) Schedules(ctx context.Context, name string) error {
 		return errors.New("has no pod created by " + programs.ControllerManager)
 	}
 	if node, _, _ := unstructured.NestedString(pods.Items[0].Object, "spec", "nodeName"); node == "" {
-		return errors.New("has a pod that was not scheduled by " + programs.Scheduler)
+		return errors.New("has a pod that has not been scheduled by " + programs.Scheduler)
 	}
 	return nil
 }

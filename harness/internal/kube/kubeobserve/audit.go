@@ -20,7 +20,7 @@ type deletion struct {
 func deletions(log []byte) (list []deletion, err error) {
 	for line := range bytes.Lines(log) {
 		if !bytes.HasSuffix(line, []byte("\n")) {
-			break // it was cut off with its API server, and its request was not answered
+			break // the API server died while writing this line, before it responded
 		}
 		var event struct {
 			User           struct{ Username string }
@@ -38,12 +38,12 @@ func deletions(log []byte) (list []deletion, err error) {
 		}
 		list = append(list, deletion{pod: "pod/" + event.ObjectRef.Name, by: by, at: event.Received})
 	}
-	slices.SortStableFunc(list, func(a, b deletion) int { return a.at.Compare(b.at) }) // the log has the order of the answers
+	slices.SortStableFunc(list, func(a, b deletion) int { return a.at.Compare(b.at) }) // the log is ordered by response time
 	return list, nil
 }
 
-// controllerOf returns the name of a controller. Most have a service account of their own in kube-system. It is "" for a
-// kubelet, which only confirms that a pod has ended, and for people with kubectl.
+// controllerOf returns the controller that sent a request. Most controllers have their own service account in kube-system. It
+// returns "" for kubectl users, and for a kubelet, which only confirms that a pod has terminated.
 func controllerOf(user, agent string) string {
 	if name, is := strings.CutPrefix(user, "system:serviceaccount:kube-system:"); is {
 		return name

@@ -11,12 +11,12 @@ import (
 	"k8s.io/client-go/dynamic"
 )
 
-// canary is a deployment without pods that is changed to see whether controllers act on the cluster: one of them then
-// writes down that it has observed the change.
+// canary is a Deployment without pods, used to detect whether the controllers are active. After it is patched, an active
+// controller updates its status.observedGeneration.
 type canary struct {
 	client  dynamic.ResourceInterface
 	changes int
-	first   int64 // the generation of the first change since the strike; 0: there was none
+	first   int64 // the generation of the first patch since the fault; 0 before that patch
 }
 
 const canaryName = "firedrill-canary"
@@ -33,8 +33,8 @@ func (c *canary) create(ctx context.Context) error {
 	return nil
 }
 
-// observed changes the canary again, because a controller may have missed the changes before, and reports whether one has
-// observed any change since the strike.
+// observed patches the canary, and reports whether a controller has observed any patch since the fault. It patches on every
+// call, because a controller may have missed earlier patches.
 func (c *canary) observed(ctx context.Context) (bool, string) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()

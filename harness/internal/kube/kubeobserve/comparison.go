@@ -14,21 +14,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// comparison compares informers with etcd again and again.
+// comparison periodically compares informer caches with etcd, to detect stale caches.
 type comparison struct {
 	etcd func(context.Context) (versions, error) // read linearizably
 	of   []*compared
 	now  func() time.Duration
 
 	mu   sync.Mutex
-	back time.Duration // since when etcd has answered every read; 0: it did so all the time, or does not
+	back time.Duration // when etcd last responded again after a failed read; 0 if that has not happened
 	away bool          // the last read failed
-	seen versions      // what etcd held last
-	// moved is when an object was last seen to change, an informer to differ, or etcd not to answer.
+	seen versions      // the result of the last read from etcd
+	// moved is the last time at which an object changed, an informer differed from etcd, or a read failed.
 	moved time.Duration
 }
 
-// compared is one informer, or something like it.
+// compared is a cache that is compared with etcd: a set of informers, or the API server's cache.
 type compared struct {
 	name  string
 	holds func(context.Context) (versions, error)
@@ -49,7 +49,7 @@ func (c *comparison) once(ctx context.Context) {
 		return
 	}
 	at := c.now()
-	held := make([]versions, len(c.of)) // nil: it cannot be asked
+	held := make([]versions, len(c.of)) // an entry is nil if that cache cannot be read
 	for i, one := range c.of {
 		held[i], _ = one.holds(ctx)
 	}
@@ -66,7 +66,7 @@ func (c *comparison) once(ctx context.Context) {
 	for i, one := range c.of {
 		r := &one.rec
 		if held[i] == nil {
-			*r = harness.InformerRecord{} // its earlier content says nothing about the next
+			*r = harness.InformerRecord{} // earlier results do not apply to the cache once it is back
 			c.moved = at
 			continue
 		}
@@ -105,15 +105,15 @@ func (c *comparison) read(ctx context.Context) (versions, error) {
 	return is, err
 }
 
-// calm returns for how long nothing has moved.
+// calm returns how long objects have been unchanged and all caches have matched etcd.
 func (c *comparison) calm() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.now() - c.moved
 }
 
-// differ lists the objects that are held otherwise than etcd had them both before and after. What changed in between
-// may be on its way.
+// differ lists the objects whose cached version, in held, differs from etcd's. It skips objects that changed between the etcd
+// reads before and after, because their update may still be in flight.
 func differ(held, before, after versions) []string {
 	differing := []string{}
 	names := maps.Clone(before)
@@ -126,7 +126,7 @@ func differ(held, before, after versions) []string {
 	return differing
 }
 
-// records returns what was found so far, and since when etcd answers.
+// records returns the results so far, and the time at which etcd became available again.
 func (c *comparison) records() (informers []harness.InformerRecord, back time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -141,7 +141,7 @@ func (c *comparison) records() (informers []harness.InformerRecord, back time.Du
 	return informers, c.back
 }
 
-// stored returns how the API server stores the drill's objects: by their revisions in etcd.
+// stored reads the revisions of the drill's objects directly from etcd.
 func stored(ctx context.Context, client *clientv3.Client, prefix string) (versions, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()

@@ -1,3 +1,3 @@
-// Package kubeobserve watches a Kubernetes cluster through its API, wherever its control plane runs. It also plays two
-// workers, on which the drill's workloads run.
+// Package kubeobserve watches a Kubernetes cluster through its API, wherever its control plane runs. It also simulates two
+// worker nodes for the drill's workloads.
 package kubeobserve

@@ -17,7 +17,7 @@ import (
 // versions are the resourceVersions of the drill's objects, by name: "pod/web-7f9c-x2k4".
 type versions map[string]int64
 
-// informers is an informer of client-go for each kind, as every controller, operator and kubelet has them.
+// informers runs one client-go informer per kind, as controllers, operators and kubelets do.
 type informers struct {
 	stop    context.CancelFunc
 	running sync.WaitGroup
@@ -70,7 +70,7 @@ func (i *informers) versions(context.Context) (versions, error) {
 	return held, nil
 }
 
-// listed returns what the API server's own cache holds: a list at resourceVersion 0 comes from there.
+// listed returns a function that reads the API server's cache, by listing at resourceVersion 0.
 func listed(client dynamic.Interface) func(context.Context) (versions, error) {
 	return func(ctx context.Context) (versions, error) {
 		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -89,14 +89,14 @@ func listed(client dynamic.Interface) func(context.Context) (versions, error) {
 	}
 }
 
-// restartable is the informers of something that is restarted during the drill.
+// restartable is a set of informers that can be stopped and restarted during the drill, like those of a controller.
 type restartable struct {
 	client dynamic.Interface
 	mu     sync.Mutex
-	now    *informers // nil: it does not run
+	now    *informers // nil while stopped
 }
 
-// restart starts the informers anew; with runs false they only end.
+// restart stops the informers and, if runs is true, starts new ones.
 func (r *restartable) restart(runs bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -109,7 +109,7 @@ func (r *restartable) restart(runs bool) {
 	}
 }
 
-// errStopped: nothing runs whose informers could be right.
+// errStopped means that the informers are stopped, so there is no cache to compare.
 var errStopped = errors.New("the controllers are not running")
 
 func (r *restartable) versions(ctx context.Context) (versions, error) {

@@ -10,10 +10,10 @@ import (
 // namespace is where the objects of a drill are.
 const namespace = "default"
 
-// aside is another namespace, for objects that are not compared.
+// aside is the namespace for helper objects, which are excluded from the comparison of caches with etcd.
 const aside = "kube-public"
 
-// kind is a kind of object that a drill has.
+// kind is a Kubernetes resource type that a drill creates and watches.
 type kind struct {
 	name     string // as kubectl prints it: "deployment"
 	resource schema.GroupVersionResource
@@ -37,7 +37,7 @@ var (
 	crds       = schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"}
 )
 
-// kindOf returns the kind with this name, in any case: "ConfigMap".
+// kindOf looks up a kind by its case-insensitive name, such as "ConfigMap".
 func kindOf(name string) kind {
 	i := slices.IndexFunc(kinds, func(k kind) bool { return strings.EqualFold(k.name, name) })
 	return kinds[i]

@@ -17,19 +17,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// kubelets plays the nodes and their kubelets. Like those it learns of pods by an informer that is never restarted, and
-// a pod runs until that says that it was deleted.
+// kubelets simulates the worker nodes and their kubelets. Like a real kubelet, it learns about pods from an informer that is
+// never restarted, and considers a pod running until the informer reports its deletion.
 type kubelets struct {
 	client dynamic.Interface
-	names  []string                            // of the nodes
+	names  []string                            // the node names
 	pods   func() []*unstructured.Unstructured // what the informer holds
 	now    func() time.Duration
 
 	mu      sync.Mutex
 	running map[types.UID]running
-	// without are the workloads that have no running pod, and since when.
+	// without maps each workload that has no running pod to the time at which its last pod stopped.
 	without map[string]time.Duration
-	longest map[string]time.Duration // without a pod, since the strike
+	longest map[string]time.Duration // each workload's longest time without a pod since the fault
 }
 
 // running is a pod that runs.
@@ -73,10 +73,10 @@ func (k *kubelets) heartbeat(ctx context.Context) error {
 	return nil
 }
 
-// heartbeatEvery is far below the 50 s after which a node that says nothing is lost.
+// heartbeatEvery is well below the 50 s without a heartbeat after which Kubernetes considers a node lost.
 const heartbeatEvery = 5 * time.Second
 
-// run plays the kubelets until ctx ends. What the API server does not take is tried again.
+// run simulates the kubelets until ctx is done. Failed requests are retried on the next tick.
 func (k *kubelets) run(ctx context.Context) {
 	look := time.NewTicker(100 * time.Millisecond)
 	beat := time.NewTicker(heartbeatEvery)
@@ -94,7 +94,7 @@ func (k *kubelets) run(ctx context.Context) {
 	}
 }
 
-// sync runs and ends pods as the informer has them.
+// sync starts and stops simulated pods to match the informer's list.
 func (k *kubelets) sync(ctx context.Context, pods []*unstructured.Unstructured) {
 	there := map[types.UID]bool{}
 	for _, pod := range pods {
@@ -117,7 +117,7 @@ func (k *kubelets) sync(ctx context.Context, pods []*unstructured.Unstructured) 
 	k.endAllBut(there)
 }
 
-// remove deletes a pod for good, whose containers have ended.
+// remove completes the deletion of a terminating pod, as a kubelet does once the containers have stopped.
 func (k *kubelets) remove(ctx context.Context, pod *unstructured.Unstructured) {
 	uid := pod.GetUID()
 	now := int64(0)
@@ -129,7 +129,7 @@ func (k *kubelets) of(pod *unstructured.Unstructured) dynamic.ResourceInterface 
 	return k.client.Resource(kindOf("pod").resource).Namespace(pod.GetNamespace())
 }
 
-// report says what became of a pod.
+// report sets a pod's status to the given phase.
 func (k *kubelets) report(ctx context.Context, pod *unstructured.Unstructured, phase string) {
 	state := map[string]any{"running": map[string]any{"startedAt": stamp()}}
 	ready := phase == "Running"
@@ -141,7 +141,7 @@ func (k *kubelets) report(ctx context.Context, pod *unstructured.Unstructured, p
 		conditions = append(conditions, condition("Initialized", nil), condition("ContainersReady", nil), condition("Ready", nil))
 	}
 	_, _ = k.of(pod).Patch(ctx, pod.GetName(), types.MergePatchType, patch(map[string]any{
-		"metadata": map[string]any{"uid": pod.GetUID()}, // another pod of this name is not meant
+		"metadata": map[string]any{"uid": pod.GetUID()}, // do not patch a different pod with the same name
 		"status": map[string]any{
 			"phase": phase, "startTime": stamp(), "conditions": conditions,
 			"containerStatuses": []any{map[string]any{
@@ -159,11 +159,11 @@ func condition(name string, more map[string]any) map[string]any {
 
 func stamp() string { return time.Now().UTC().Format(time.RFC3339) }
 
-// patch is a merge patch.
+// patch encodes fields as a JSON merge patch.
 func patch(fields map[string]any) []byte {
 	text, err := json.Marshal(fields)
 	if err != nil {
-		panic(err) // no JSON can be made of it: a mistake in this package
+		panic(err) // only a bug in this package can cause this
 	}
 	return text
 }
@@ -209,12 +209,12 @@ func workloadOf(pod *unstructured.Unstructured) string {
 	return kind + "/" + pod.GetLabels()["app"]
 }
 
-// struck begins to measure, and returns the pods that run.
+// struck resets the measurements when the fault is injected, and returns the running pods.
 func (k *kubelets) struck() map[string]running {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	clear(k.longest)
-	clear(k.without) // what has no pod now had none before the strike either
+	clear(k.without) // these workloads had no pod even before the fault
 	pods := map[string]running{}
 	for _, one := range k.running {
 		pods[one.name] = one
@@ -222,7 +222,7 @@ func (k *kubelets) struck() map[string]running {
 	return pods
 }
 
-// unready returns the workloads that had no pod for a while since the strike, of those that there are.
+// unready returns the existing workloads that have been without a running pod at some time since the fault.
 func (k *kubelets) unready(exists func(workload string) bool) []harness.UnreadyWorkload {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -31,16 +31,17 @@ var objectsYAML []byte
 //go:embed definition.yaml
 var definitionYAML []byte
 
-// change is the annotation with the number of an object's last change by objects.
+// change is the key of an annotation that counts how often the drill has written an object.
 const change = "firedrill.example.com/change"
 
-// objects is a client that creates, changes and deletes objects, and remembers what it was told.
+// objects creates, changes and deletes the drill's Kubernetes objects, and remembers the state that the API server
+// acknowledged.
 type objects struct {
 	client dynamic.Interface
 	told   map[string]told // by the object's name: "deployment/web"
 }
 
-// told is what the API server answered last about an object.
+// told is the last acknowledged state of an object.
 type told struct {
 	kind     kind
 	name     string
@@ -53,10 +54,10 @@ func newObjects(client dynamic.Interface) *objects {
 	return &objects{client: client, told: map[string]told{}}
 }
 
-// deployments are those of the drill, with their replicas before and after the backup. 0 means that the deployment does not
-// exist then. After a restore controllers may combine old pods with new numbers of replicas, or new pods with old numbers.
-// In the first case deployments that were scaled down have too many pods, in the second those that were scaled up. Which
-// pods a controller deletes is chance, so there are two deployments of each kind.
+// deployments lists the drill's Deployments with their replica counts before and after the backup; 0 means that the Deployment
+// does not exist then. After a restore, controllers may combine old pods with new replica counts, or new pods with old counts.
+// They then see too many pods in the scaled-down or the scaled-up Deployments, respectively. Which pods a controller deletes is
+// random, so there are two Deployments of each kind.
 var deployments = []struct {
 	name          string
 	before, after int64
@@ -95,7 +96,7 @@ func (o *objects) create(ctx context.Context) error {
 	return o.awaitPods(ctx)
 }
 
-// alter does what comes after the backup, and is lost if that is restored.
+// alter makes the changes that follow the backup. Restoring the backup loses them.
 func (o *objects) alter(ctx context.Context) error {
 	for _, d := range deployments {
 		name := "deployment/" + d.name
@@ -228,7 +229,7 @@ func (o *objects) awaitPods(ctx context.Context) error {
 	})
 }
 
-// compare returns the objects that are not as clients were told. Each is read from etcd, and not from a cache.
+// compare returns the objects that differ from their last acknowledged state. Each is read from etcd, and not from a cache.
 func (o *objects) compare(ctx context.Context) (wrong []harness.WrongObject, err error) {
 	wrong = []harness.WrongObject{}
 	for _, name := range slices.Sorted(maps.Keys(o.told)) {
@@ -244,7 +245,7 @@ func (o *objects) compare(ctx context.Context) (wrong []harness.WrongObject, err
 	return wrong, nil
 }
 
-// get returns an object; nil: it is not there.
+// get returns an object, or nil if it does not exist.
 func (o *objects) get(ctx context.Context, one told) (*unstructured.Unstructured, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -255,7 +256,7 @@ func (o *objects) get(ctx context.Context, one told) (*unstructured.Unstructured
 	return is, err
 }
 
-// wrong says what is wrong with an object, "" if nothing is; nil: it is not there.
+// wrong returns how an object differs from its acknowledged state, or "" if it does not. Pass nil for a missing object.
 func (t told) wrong(is *unstructured.Unstructured) harness.ObjectWrong {
 	switch {
 	case is == nil && t.deleted:

@@ -25,14 +25,14 @@ import (
 
 // Config describes a cluster to its observers.
 type Config struct {
-	Version string       // for the record
-	Client  *rest.Config // an administrator's
+	Version string       // the Kubernetes version, copied to the record
+	Client  *rest.Config // must have administrator permissions
 	// AuditLog returns the lines that all API servers have logged under apiserverconfig.AuditPolicy.
 	AuditLog func(context.Context) ([]byte, error)
-	Prefix   string   // of the cluster's keys in etcd
+	Prefix   string   // the prefix of the cluster's keys in etcd
 	Workers  []string // the names of the simulated nodes
-	// Pause is between comparisons of the informers with etcd, and so the error of their figures. The probe writes five
-	// times as often.
+	// Pause is the interval between comparisons of the informers with etcd, and therefore the resolution of their timings. The
+	// availability probe writes five times per interval.
 	Pause time.Duration
 
 	Endpoints []string    // etcd's, as host:port
@@ -40,10 +40,11 @@ type Config struct {
 
 	Now   func() time.Duration // offset from the drill's start
 	Say   func(format string, args ...any)
-	Broke func(error) // is called if this package fails
+	Broke func(error) // called on an internal error
 }
 
-// Observers are the clients that watch a cluster.
+// Observers is a set of clients that record how a drill affects Kubernetes: API availability, stale caches, lost objects and
+// deleted pods.
 type Observers struct {
 	config     Config
 	admin      dynamic.Interface
@@ -55,13 +56,13 @@ type Observers struct {
 	restarted  *restartable // informers that are restarted whenever kube-controller-manager is
 	comparison *comparison
 	etcd       *clientv3.Client
-	election   string // as in the record
+	election   string // whether leader election is "on" or "off"
 
-	begun  time.Time // wall clock at offset began
+	begun  time.Time // when New was called; began is the same moment as an offset from the drill's start
 	began  time.Duration
 	struck time.Duration
-	ready  map[string]running // pods that ran at the strike
-	// controllersBack is since when the controllers act on the recovered cluster; 0: they were not seen to.
+	ready  map[string]running // the pods that were running when the fault was injected
+	// controllersBack is when the controllers were first seen acting on the recovered cluster, or 0.
 	controllersBack time.Duration
 
 	watching sync.WaitGroup
@@ -69,7 +70,7 @@ type Observers struct {
 	stop     context.CancelFunc
 }
 
-// New returns observers that ask nothing before Start. The caller must close them.
+// New returns observers that send no requests until Start. The caller must close them.
 func New(c Config) (_ *Observers, err error) {
 	made := map[string]dynamic.Interface{}
 	for _, agent := range []string{"firedrill", "kubelet", "controllers", "probe"} {
@@ -96,15 +97,15 @@ func New(c Config) (_ *Observers, err error) {
 func (o *Observers) Answers(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	// The namespace is created when the API server is up, and roles by then too.
+	// The API server creates this namespace once it is up. Its default roles exist by then too.
 	_, err := o.admin.Resource(namespaces).Get(ctx, aside, metav1.GetOptions{})
 	return err
 }
 
-// Answering returns for how long every write through the API server has succeeded; 0: the last one did not.
+// Answering returns how long writes through the API server have been succeeding, or 0 if they are failing.
 func (o *Observers) Answering() time.Duration { return o.probe.answering() }
 
-// SetEndpoints names other members of etcd.
+// SetEndpoints changes the etcd endpoints that the observers use.
 func (o *Observers) SetEndpoints(endpoints []string) { o.etcd.SetEndpoints(endpoints...) }
 
 // Start creates workers and objects, begins to watch, and returns when all workloads run.
@@ -153,7 +154,7 @@ func (o *Observers) stored(ctx context.Context) (versions, error) {
 	return stored(ctx, o.etcd, o.config.Prefix)
 }
 
-// Change creates, changes and deletes objects, and returns when the pods are as asked for.
+// Change creates, changes and deletes objects, and waits until the pods match the desired state.
 func (o *Observers) Change(ctx context.Context) error {
 	o.config.Say("clients create, change and delete objects")
 	return o.objects.alter(ctx)
@@ -166,15 +167,15 @@ func (o *Observers) Struck() {
 }
 
 const (
-	// quiet is for how long controllers must have acted, and nothing may have changed, before the control plane counts
-	// as settled.
+	// quiet is how long the controllers must have been active, and the objects unchanged, for the control plane to count as
+	// settled.
 	quiet = 5 * time.Second
-	// settleTimeout is how long that may take. With leader election, a controller manager that was restarted leads about 20 s
-	// later.
+	// settleTimeout limits Settle. With leader election, a restarted controller manager takes about 20 s to become the leader.
 	settleTimeout = 40 * time.Second
 )
 
-// Settle waits until the controllers act, every informer is right and no object changes any more, or settleTimeout ends.
+// Settle waits up to settleTimeout until the controllers are active, every informer matches etcd, and objects have stopped
+// changing.
 func (o *Observers) Settle(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
 	defer cancel()
@@ -189,7 +190,7 @@ func (o *Observers) Settle(ctx context.Context) {
 		o.config.Say("Kubernetes has not settled: %v", err)
 	}
 	if o.config.Now()-o.controllersBack < quiet {
-		o.controllersBack = 0 // too late to tell what they do
+		o.controllersBack = 0 // the controllers resumed too late for their effects to be observed
 	}
 }
 
@@ -205,12 +206,12 @@ func (o *Observers) controllersAct(ctx context.Context) (bool, string) {
 	return o.config.Now()-o.controllersBack > quiet, "the controllers have only just resumed"
 }
 
-// offset returns the offset of a moment by the wall clock.
+// offset converts a wall-clock time to an offset from the drill's start.
 func (o *Observers) offset(at time.Time) time.Duration { return o.began + at.Sub(o.begun) }
 
-// Record ends the watch, and returns the observations since the strike, without Components.
+// Record stops watching and returns the observations since the fault. It leaves the Components field empty.
 func (o *Observers) Record(ctx context.Context) *harness.KubernetesRecord {
-	gaps := o.probe.since(o.struck) // before the probe ends, which is no gap
+	gaps := o.probe.since(o.struck) // read first, so that stopping the probe is not counted as an outage
 	o.stop()
 	o.watching.Wait()
 	r := &harness.KubernetesRecord{
@@ -219,7 +220,7 @@ func (o *Observers) Record(ctx context.Context) *harness.KubernetesRecord {
 	}
 	r.Informers, r.EtcdBack = o.comparison.records()
 	if r.EtcdBack < o.struck {
-		r.EtcdBack = 0 // a read had failed before
+		r.EtcdBack = 0 // that interruption ended before the fault
 	}
 	var auditErr error
 	r.Disturbed, auditErr = o.disturbed(ctx)
@@ -238,7 +239,7 @@ func (o *Observers) Record(ctx context.Context) *harness.KubernetesRecord {
 	return r
 }
 
-// disturbed returns the pods that ran at the strike, and that a controller has deleted since.
+// disturbed returns the pods that were running when the fault was injected, and that a controller has deleted since.
 func (o *Observers) disturbed(ctx context.Context) ([]harness.DisturbedPod, error) {
 	pods := []harness.DisturbedPod{}
 	log, err := o.config.AuditLog(ctx)

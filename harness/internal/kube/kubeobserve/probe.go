@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// probe is a client that writes through the API server all the time.
+// probe writes through the API server continuously, and records the gaps in which no write succeeded.
 type probe struct {
 	client dynamic.ResourceInterface
 	now    func() time.Duration
@@ -32,7 +32,7 @@ const (
 )
 
 func newProbe(client dynamic.Interface, now func() time.Duration) *probe {
-	// Not among the objects that are compared: it changes all the time.
+	// The probe's ConfigMap changes constantly, so it is kept out of the namespace whose caches are compared with etcd.
 	return &probe{client: client.Resource(kindOf("configmap").resource).Namespace(aside), now: now}
 }
 
@@ -68,7 +68,7 @@ func (p *probe) succeeded() {
 	p.last = now
 }
 
-// answering returns for how long every write has succeeded; 0: the last one did not.
+// answering returns how long writes have been succeeding without a gap, or 0 during a gap.
 func (p *probe) answering() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -78,7 +78,7 @@ func (p *probe) answering() time.Duration {
 	return p.last - p.from
 }
 
-// since returns the gaps that ended after an offset, and the one that has not ended.
+// since returns the gaps that ended after offset, and the current gap, if any.
 func (p *probe) since(offset time.Duration) []harness.KubernetesGap {
 	p.mu.Lock()
 	defer p.mu.Unlock()

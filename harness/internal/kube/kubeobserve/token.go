@@ -25,10 +25,10 @@ type Token struct {
 	Expires time.Time
 }
 
-// ErrTokenRefused says that an API server does not take a token as proof of any identity.
+// ErrTokenRefused means that an API server rejected a token as unauthenticated.
 var ErrTokenRefused = errors.New("refuses the token of a service account")
 
-// IssueToken creates a service account without rights, unless it exists, and returns a token of it.
+// IssueToken returns a token for a service account without permissions, which it creates if necessary.
 func (s *APIServer) IssueToken(ctx context.Context) (*Token, error) {
 	const name = "firedrill-token"
 	accounts := s.objects.Resource(serviceAccounts).Namespace(aside)

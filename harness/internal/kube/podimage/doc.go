@@ -1,5 +1,6 @@
-// Package podimage knows the programs in the images of etcd and Kubernetes, and makes such images for real nodes.
+// Package podimage knows which programs the etcd and Kubernetes images contain, and builds stub images for a drill's Kubernetes
+// nodes.
 //
-// These images hold only links. The programs lie in directories of the node that each container gets as read-only mounts, so
-// no drill has to unpack them.
+// The stub images contain only symlinks. The programs are in directories of the node that are mounted read-only into each
+// container, so a drill does not have to extract them.
 package podimage

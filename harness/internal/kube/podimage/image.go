@@ -23,10 +23,10 @@ var Mounts = map[string]string{nodeUsr: "/usr", realhost.EtcdDir: realhost.EtcdD
 // Pause is the name of the image that holds a Pod's namespaces.
 const Pause = "registry.k8s.io/pause:3.10"
 
-// Image is an image for a real node, or for a host with Docker.
+// Image is a stub image for a Kubernetes node, or for a host with Docker.
 type Image struct {
 	name    string
-	links   map[string]string // their targets by their paths
+	links   map[string]string // maps each symlink's path to its target
 	command []string
 	hasShim bool
 }
@@ -103,7 +103,7 @@ func Archive(images []Image) ([]byte, error) {
 func (i Image) writeLayer(w io.Writer) error {
 	out := tar.NewWriter(w)
 	errs := []error{out.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: "tmp/", Mode: 0o1777})}
-	for _, dir := range []string{"bin", "usr", "usr/local", "usr/local/bin"} { // Docker would let only root enter them
+	for _, dir := range []string{"bin", "usr", "usr/local", "usr/local/bin"} { // if Docker created these implicitly, only root could enter them
 		if i.links[dir] == "" {
 			errs = append(errs, out.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: dir + "/", Mode: 0o755}))
 		}

@@ -14,18 +14,18 @@ const (
 	StallLimit = 200 * time.Millisecond
 	// FsyncLimit is how long a small fsync may take before the disk counts as slow.
 	FsyncLimit = 500 * time.Millisecond
-	// StarvedFactor is the slowdown that separates a starved machine from a busy one. A program that needs 0.1 s of CPU then
-	// misses etcdctl's dial timeout of 2 s.
+	// StarvedFactor is the slowdown at which a machine counts as overloaded instead of merely busy. A program that needs 0.1 s
+	// of CPU then misses etcdctl's dial timeout of 2 s.
 	StarvedFactor = 20
 	// MinForTimeout is the least lost time that can explain the timeout of a request or a command.
 	MinForTimeout = time.Second
 )
 
-// Delay is the time that the machine lost between two moments.
+// Delay describes how much stalls and other load delayed the local machine between two moments.
 type Delay struct {
 	// Span is the time between the two moments.
 	Span time.Duration
-	// Lost is the part of Span in which the machine was stalled or starved.
+	// Lost is the part of Span in which the machine was stalled or overloaded.
 	Lost time.Duration
 	// Slowed is the time that a computation lost in the rest of Span, because it had to share the CPUs. A program that mostly
 	// waits loses far less.
@@ -34,8 +34,8 @@ type Delay struct {
 	Stalled bool
 	// WorstTimer is how late a timer fired at worst, also if that was less than StallLimit.
 	WorstTimer time.Duration
-	// Untimed describes a delay whose time and extent are unknown, or is "". That is a slow disk or a stall in evidence of
-	// older versions. It may have fallen into any span.
+	// Untimed describes a delay without a timestamp or extent, or is "". Evidence from older releases records slow disks and
+	// stalls this way. Such a delay may have occurred in any span.
 	Untimed string
 
 	// worstFsync is the longest slow fsync that may have fallen into Span.
@@ -47,7 +47,7 @@ func Between(m harness.MachineRecord, from, to time.Duration) Delay {
 	d := Delay{Span: max(to-from, 0), WorstTimer: m.WorstStall(from, to)}
 	switch {
 	case slices.ContainsFunc(m.BusyPeriods, isOfDisk):
-		// Every delay has its time. Stalls may still be nil, because stored evidence omits an empty list.
+		// This record has timestamps for all delays. Stalls may still be nil, because stored evidence omits an empty list.
 	case m.Stalls == nil:
 		d.Untimed = m.Unfit
 	case m.FsyncWorst > FsyncLimit:
@@ -113,14 +113,14 @@ func covered(periods []harness.BusyPeriod, from, to time.Duration) (sum time.Dur
 // MayHaveStalled reports whether a stall, however short, may have fallen into the span.
 func (d Delay) MayHaveStalled() bool { return d.Stalled || d.Untimed != "" }
 
-// ExplainsOverrun reports whether work that needs the CPU may have taken so much longer because of the delay.
+// ExplainsOverrun reports whether the delay can account for CPU-bound work finishing late by overrun.
 func (d Delay) ExplainsOverrun(overrun time.Duration) bool {
 	lost := d.Lost + d.Slowed
 	return d.Untimed != "" || (lost > 0 && lost >= overrun)
 }
 
-// ExplainsDeadline reports whether work that had the whole span may have missed its deadline because of the delay. Nobody knows
-// how much more time the work needed, so the machine must have lost half of the span.
+// ExplainsDeadline reports whether the delay can account for work not finishing within the span. How much more time the work
+// needed is unknown, so the threshold is a delay of half the span.
 func (d Delay) ExplainsDeadline() bool { return d.ExplainsOverrun(d.Span / 2) }
 
 // ExplainsTimeout reports whether a request in the span may have timed out because of the delay. A machine that was short of
@@ -129,8 +129,8 @@ func (d Delay) ExplainsTimeout() bool {
 	return d.Lost >= MinForTimeout || d.ExplainsDeadline()
 }
 
-// ExplainsElection reports whether a healthy member may have missed its leader because of the delay: a timer was late by the
-// election timeout, or the disk by half of it.
+// ExplainsElection reports whether the delay can have caused a leader election in a healthy cluster: a timer was late by the
+// election timeout, or an fsync took half that long.
 func (d Delay) ExplainsElection(timeout time.Duration) bool {
 	if timeout <= 0 || !d.MayHaveStalled() {
 		return false

@@ -1,4 +1,4 @@
-// Package delay says how much time the machine lost between two moments. It is the only reader of the machine's record that
-// decides a verdict, so that a delay excuses a failure only if it falls into the failure's time and can explain it. It reads
-// nothing but its arguments.
+// Package delay computes how much overload delayed the local machine between two moments. All verdicts that depend on
+// harness.MachineRecord go through this package, so that a failure is attributed to overload only if the delay occurred at the
+// same time and was long enough. Its functions depend only on their arguments.
 package delay

@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// A long command is judged by its last seconds, because the timeout passed there. These cover the default of etcdctl, and
-// those of Ansible.
+// For a long command, only overload during its last seconds counts, because that is when its timeout expired. These two windows
+// cover the default timeouts of etcdctl and Ansible.
 const (
 	shortTimeout = 5 * time.Second
 	longTimeout  = 15 * time.Second
@@ -27,12 +27,13 @@ func IsTimeout(exitCode int, output string) bool {
 	return exitCode == exitOfTimeout || timeoutMessage.MatchString(output)
 }
 
-// StarvedAtTheEnd describes the starvation in the last seconds of a command, or returns "".
+// StarvedAtTheEnd describes the machine's overload during the last seconds of a command, or returns "".
 func StarvedAtTheEnd(machine harness.MachineRecord, began, ended time.Duration) string {
 	return cmp.Or(StarvedDuring(machine, max(began, ended-longTimeout), ended), StarvedDuring(machine, max(began, ended-shortTimeout), ended))
 }
 
-// StarvedDuring describes the starvation between two moments, or returns "" if it took less than half of that time.
+// StarvedDuring describes the machine's overload between two moments. It returns "" if the overload lasted less than half of
+// that time, or less than MinForTimeout.
 func StarvedDuring(machine harness.MachineRecord, from, to time.Duration) string {
 	d := Between(machine, from, to)
 	if d.Lost < max(MinForTimeout, d.Span/2) {

@@ -9,17 +9,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Port is a TCP port on 127.0.0.1 that is a host's for good, also while the
-// host is off and nobody listens there. It is held by a socket that is bound to
-// it and does not listen: connections are refused as if it were not there,
-// others who look for a free port are not given it, and whoever asks
-// for it by number and lets addresses be reused, as an engine does, may listen.
+// Port is a TCP port on 127.0.0.1 that stays reserved for a host, even while nothing listens on it. It is held by a socket that
+// is bound but not listening. Connections are refused as usual, and the kernel does not hand the port out as a free one. A
+// program that binds it explicitly with SO_REUSEADDR, as a container engine does, can still listen on it.
 type Port struct {
 	Number  int
 	Release func() error
 }
 
-// Reserve returns a port that nobody has.
+// Reserve reserves a free port.
 func Reserve() (*Port, error) {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
@@ -33,7 +31,7 @@ func Reserve() (*Port, error) {
 }
 
 func bindAnyPort(socket int) (int, error) {
-	// Without reuse, so that the kernel gives us a port that nobody has reserved.
+	// Bind before setting SO_REUSEADDR, so that the kernel does not pick a port that is already reserved.
 	if err := unix.Bind(socket, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil {
 		return 0, os.NewSyscallError("bind", err)
 	}

@@ -1,6 +1,6 @@
 // Package privatedir gives a drill a directory for the files that contain a user's own data.
 //
-// The directory lies below owner.DefaultBase, and never with the evidence, because people upload and commit evidence. It has an
-// owner's lock of its own, because it is needed before the first host and after the last, on every runtime. If the drill is
-// killed, process.RemoveKilled and process.Sweep remove the directory.
+// The directory is under owner.DefaultBase, and never with the evidence, because people upload and commit evidence. It has its
+// own lock (see package owner), because on every runtime it must exist before the first host is created and after the last is
+// removed. If the drill is killed, process.RemoveKilled and process.Sweep remove the directory.
 package privatedir

@@ -32,7 +32,8 @@ func Main(args []string) (status int, ran bool) {
 	return 1, true
 }
 
-// startError finds why a program did not start. It stops at a quotation, which may be a name or a value.
+// startError extracts the reason why a program did not start. It stops at a quotation mark, because quoted text may be a
+// private name or value.
 var startError = lazyregexp.New(`(?m)(?:^[\d/: ]*Error: |"command failed" err=")([^"'\\\n]+)`)
 
 // Run runs the program until it exits, ctx ends or this process dies, and returns its standard output and why it ended.
@@ -61,8 +62,8 @@ func (s Sandbox) Run(ctx context.Context) ([]byte, error) {
 	return out, err
 }
 
-// runInside moves its thread into a new network, where the program starts. Other threads stay in the machine's network.
-// The end of the program, or of its way to etcd, is sent to ended.
+// runInside moves its thread into a new network namespace and starts the program there. Other threads stay in the machine's
+// network. When the program exits or forwarding to etcd fails, the result is sent to ended.
 func runInside(ended chan<- error) error {
 	var s Sandbox
 	if err := json.NewDecoder(os.Stdin).Decode(&s); err != nil {
@@ -84,7 +85,7 @@ func runInside(ended chan<- error) error {
 		return err
 	}
 	cmd := &exec.Cmd{Path: "/program", Args: s.Command, Dir: "/", Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}
-	if err := cmd.Start(); err != nil { // it exists, so a missing file is its interpreter
+	if err := cmd.Start(); err != nil { // the program exists, so ENOENT refers to its interpreter
 		return fmt.Errorf("the program may be dynamically linked, or a script: %w", err)
 	}
 	go func() { ended <- cmd.Wait() }()
@@ -94,7 +95,7 @@ func runInside(ended chan<- error) error {
 
 // changeRoot enters a root directory in memory. The machine sees no mount, because Unshareflags makes them private.
 func (s Sandbox) changeRoot() error {
-	const root = "/proc/" // it exists, and the program is never below it
+	const root = "/proc/" // a mount point that always exists and never contains the program
 	if err := unix.Mount("tmpfs", root, "tmpfs", 0, "mode=0700"); err != nil {
 		return os.NewSyscallError("mount", err)
 	}

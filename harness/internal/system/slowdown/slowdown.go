@@ -10,7 +10,8 @@ import (
 // computeTime is longer than the time slice that a thread gets when it wakes.
 const computeTime = 10 * time.Millisecond
 
-// Measure computes for 10 ms, and returns how many times longer that took; 0 if the system does not tell.
+// Measure uses 10 ms of CPU time, and returns the ratio of elapsed time to CPU time. It returns 0 if the thread's CPU clock is
+// unavailable.
 func Measure() int {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()

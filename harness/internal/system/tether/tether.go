@@ -12,8 +12,8 @@ import (
 	"syscall"
 )
 
-// Run is like cmd.Run, but it also kills the program's process group when the program has ended or this process has died.
-// On a machine without /bin/sh, such as firedrill's own image, it cannot do that after its own death.
+// Run is like cmd.Run, but also kills the program's process group when the program exits or this process dies. The second case
+// requires /bin/sh, which some systems lack, including firedrill's own image.
 func Run(cmd *exec.Cmd) error {
 	wait, err := start(cmd)
 	if err != nil {
@@ -83,6 +83,6 @@ func startWatcher() (input io.Writer, stop func(), err error) {
 	}
 	return input, func() {
 		_ = shell.Process.Kill() // it may have ended
-		_ = shell.Wait()         // it reports that signal
+		_ = shell.Wait()         // the error only reports the kill
 	}, nil
 }

@@ -2,8 +2,7 @@ package clip
 
 import "sync"
 
-// MostKept is how many bytes a Clip keeps of the beginning of a stream, and as
-// many of its end, unless it says otherwise.
+// MostKept is the default number of bytes that a Clip keeps from the start, and from the end, of a stream.
 const MostKept = 512 << 10
 
 // Clip keeps the beginning and the end of what is written to it and counts the

@@ -14,11 +14,12 @@ type Operation struct {
 	Raw     bool // its output is a file, a log or a secret, and is not recorded
 	GameDay bool // it works only on a game day
 
-	// Command is typed between "firedrill" and the arguments. Typed is the whole line, if it has another form. Summary is
-	// the line in the timeline, if it differs from the typed one. In both, the words of Args stand for the arguments.
+	// Command is the subcommand that a user types after "firedrill". Typed is the whole command line, if it is not simply
+	// Command and the arguments. Summary is the text for the timeline, if it differs from the command line. In Typed and
+	// Summary, the names from Args are placeholders for the arguments.
 	Command, Typed, Summary string
 
-	// An operation with help gets a command that is generated from its entry.
+	// Short, Long and Example are help texts. A CLI command is generated for each operation that has them.
 	Short, Long, Example string
 }
 
@@ -28,12 +29,12 @@ type Effect int
 // The effects. The zero value is invalid, because a change that is taken for a read would be missed by the checks.
 const (
 	Reads       Effect = iota + 1
-	Changes            // changes a host, or where clients go
+	Changes            // changes a host, or the clients' endpoints
 	WritesFiles        // changes a host, and may overwrite its data
 	RunsCommand        // runs its arguments, so the effect depends on them
 )
 
-// Many is the number of arguments, or hosts, of an operation that takes any number.
+// Many stands for an unlimited number of arguments or hosts.
 const Many = 1 << 20
 
 // Of returns the operation of a verb, or the zero value if there is none.

@@ -20,7 +20,7 @@ var Table = []Operation{
 			"# Run two commands in a shell on m1\nfiredrill host exec m1 -- sh -c 'pidof etcd; ls /var/lib/etcd'",
 	},
 
-	// `firedrill host cp` sends these four, and backup and bundle.
+	// `firedrill host cp` uses the next four verbs, and also the verbs backup and bundle.
 	{Verb: "put", Args: "NAME PATH MODE", Check: checkMode, Effect: WritesFiles, Typed: "firedrill host cp - NAME:PATH", Summary: "copy to PATH"},
 	{Verb: "put-tree", Args: "NAME DIR", Effect: WritesFiles, Typed: "firedrill host cp - NAME:DIR", Summary: "copy to DIR"},
 	{Verb: "get", Args: "NAME PATH", Effect: Reads, Raw: true, Typed: "firedrill host cp NAME:PATH -", Summary: "copy PATH"},
@@ -125,8 +125,9 @@ var Table = []Operation{
 	},
 	{
 		Verb: "backups", Option: "--json", Effect: Reads, Command: "backups",
-		Short:   "list the backups",
-		Long:    "List this drill's backups, newest first: name, age, revision, keys, hash, size and completion time (UTC).\nFetch a backup with `firedrill host cp`.",
+		Short: "list the backups",
+		Long: "List this drill's backups, newest first: name, age, revision, keys, hash, size and completion time (UTC).\n" +
+			"Fetch a backup with `firedrill host cp`.",
 		Example: "# Find the newest backup\nfiredrill backups",
 	},
 	{Verb: "backup", Args: "FILE", Effect: Reads, Raw: true, Typed: `firedrill host cp "$FIREDRILL_BACKUPS"/FILE -`, Summary: "copy a backup: FILE"},

@@ -16,14 +16,13 @@ type Call = struct {
 	Args     []string
 }
 
-// protocol is sent with every call, to recognise other JSON.
+// protocol is the version number that is sent with every call, so that unrelated JSON is rejected.
 const protocol = 2
 
 // MostLine is how many bytes a call's line may have. Command lines are much shorter.
 const MostLine = 1 << 20
 
-// line is a call as it is sent. Arguments need not be text, and JSON would replace
-// what is not.
+// line is the wire format of a call. Arguments are byte slices, because JSON strings would replace invalid UTF-8.
 type line struct {
 	Protocol int      `json:"firedrill"`
 	By       string   `json:"by,omitempty"`
@@ -42,17 +41,18 @@ func WriteCall(w io.Writer, c Call) error {
 		return err
 	}
 	if len(text) >= MostLine {
-		return hint.Add(fmt.Errorf("the command is %d bytes long, but must be shorter than %d", len(text), MostLine), "pass long text in a file or on standard input")
+		return hint.Add(fmt.Errorf("the command is %d bytes long, but must be shorter than %d", len(text), MostLine),
+			"pass long text in a file or on standard input")
 	}
 	_, err = w.Write(append(text, '\n'))
 	return err
 }
 
-// ErrNoCall is the answer to anything else that comes over a connection.
+// ErrNoCall is returned for input that is not a valid call.
 var ErrNoCall = hint.Add(errors.New("the request did not come from this version of firedrill"), "use the `firedrill` in the PATH of the runbook or shell")
 
-// ReadCall reads a call's line, which must fit into r's buffer. The error is ErrNoCall if
-// something else came, or that of reading if nothing came.
+// ReadCall reads one call, which must fit into r's buffer. It returns ErrNoCall for invalid input, and the read error if there
+// was no input.
 func ReadCall(r *bufio.Reader) (Call, error) {
 	text, err := r.ReadSlice('\n')
 	if len(text) == 0 {

@@ -1,2 +1,3 @@
-// Package realstep has the steps that real hosts and their workstation report to the bastion, which only records them.
+// Package realstep defines how system containers, including the workstation, report a runbook's steps to the drill. The drill
+// records these steps but does not run them.
 package realstep

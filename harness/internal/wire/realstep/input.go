@@ -5,11 +5,12 @@ import (
 	"os"
 )
 
-// InputPath has the lines of --input. It is the standard input of a runbook on real hosts.
+// InputPath is the file with the answers passed with --input. It is the standard input of a runbook in system containers.
 const InputPath = "/usr/local/lib/firedrill/input"
 
-// PeekAnswers returns a copy of the unread answers if in is the file at InputPath, and else in itself. A program that reads
-// ahead would otherwise use up the answers to the runbook's later questions.
+// PeekAnswers returns in unchanged, unless in is the file at InputPath. For that file it returns a reader of the remaining
+// answers that does not advance the file offset. A program that reads ahead would otherwise consume the answers to the
+// runbook's later prompts.
 func PeekAnswers(in io.Reader) io.Reader {
 	file, isFile := in.(*os.File)
 	answers, err := os.Stat(InputPath)

@@ -7,10 +7,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
 )
 
-// placeMark begins the argument that has a place. No ordinary argument has its first character.
+// placeMark is the prefix of an extra argument that carries a runbook location, such as "restore.sh:12". It starts with a
+// control character, so that it cannot match an ordinary argument.
 const placeMark = "\036place="
 
-// WithPlace adds its place in the runbook to the call of one of etcd's tools. place may be "".
+// WithPlace appends a runbook location to the call of an etcd tool. It does nothing if place is "".
 func WithPlace(c operation.Call, place string) operation.Call {
 	if place != "" {
 		c.Args = append(slices.Clone(c.Args), placeMark+place)

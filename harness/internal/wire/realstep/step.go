@@ -15,16 +15,16 @@ import (
 // Verb is the verb of the call that records a step.
 const Verb = "step"
 
-// The variables of a step's environment. ssh carries the last two to a real host.
+// The environment variables of a step. ssh forwards the last two to the hosts.
 const (
 	SocketVariable = "FIREDRILL_BASTION" // the bastion's socket
 	ByVariable     = "FIREDRILL_BY"      // who runs the step
 	PlaceVariable  = "FIREDRILL_AT"      // the line of the runbook
 )
 
-// Step is something that runs on a real host or on the workstation. Its caller runs it, and the drill only records it.
+// Step is a command or task that runs on a host or on the workstation. The caller runs it, and the drill only records it.
 //
-// The call has none of the frames of package relay, so that Ansible's plugin can make it too:
+// The call does not use the framing of package relay, so that the Ansible plugin can implement it too:
 //
 //	caller                  drill
 //	  the call's line  ──▶
@@ -33,9 +33,9 @@ const (
 type Step struct {
 	Kind    Kind
 	Host    string // "": the workstation
-	Place   string // in the runbook, as in "restore.sh:12"; may be ""
-	Command string // for a shell; of a task that runs no command, the name of its module
-	Title   string // of a task or a block; the text of a note
+	Place   string // the location in the runbook, such as "restore.sh:12"; may be ""
+	Command string // a shell command, or the module name of an Ansible task that runs no command
+	Title   string // the title of a task or code block, or the text of a note
 	Key     string // steps with the same key are one step on several hosts; may be ""
 }
 
@@ -46,25 +46,26 @@ type Kind string
 const (
 	SSH        Kind = "ssh"    // a command that sshd runs
 	Typed      Kind = "typed"  // a line in an interactive shell
-	Line       Kind = "line"   // a command of a script or a page that runs on a host
-	Block      Kind = "block"  // a block of a page. Its commands are steps of their own
+	Line       Kind = "line"   // a command of a script or Markdown runbook that runs on a host
+	Block      Kind = "block"  // a code block of a Markdown runbook; its commands are separate steps
 	ShellTask  Kind = "task"   // an Ansible task that runs a command
 	ModuleTask Kind = "module" // any other Ansible task
 	Note       Kind = "note"   // a note for the report; no command runs
 
-	// These are no steps either. Title is the name of a missing thing, Key its harness.LackKind, and Command its arguments.
-	Lack  Kind = "lack"  // the runbook needs it
-	Probe Kind = "probe" // the runbook asks whether it is there
+	// The remaining kinds are notifications, not steps. For Lack and Probe, Title names a missing dependency, Key is its
+	// harness.LackKind, and Command holds its arguments.
+	Lack  Kind = "lack"  // the runbook requires the dependency
+	Probe Kind = "probe" // the runbook only checks whether the dependency exists
 	Retry Kind = "retry" // Ansible tries a task again. Only Command is set: the output of the last attempt
 
-	// Unreached is no step: the program Key, with the arguments Command, could not reach the name or the address Title.
+	// Unreached reports a failed connection. Key is the program, Command its arguments, and Title the host name or address.
 	Unreached Kind = "unreached"
 
-	// Call is no step: a program that can stop etcd is about to run. Key is its name, and Command its arguments.
+	// Call reports that a program that can stop etcd is about to run. Key is its name, and Command its arguments.
 	Call Kind = "call"
 
-	// Script is no step: a script begins behind ssh or sudo. Until its Result, the call carries the events of the script's
-	// commands, and the drill's replies.
+	// Script reports that a script starts under ssh or sudo. Until the Result is sent, the connection carries trace events for
+	// the script's commands, and the drill's replies.
 	Script Kind = "script"
 )
 
@@ -91,7 +92,8 @@ type Result struct {
 	Expanded              string // see harness.StepRecord
 }
 
-// Text returns what a step printed, and adds the rest to Dropped. Output that is not text is dropped whole.
+// Text returns the retained output of a step, and adds the number of omitted bytes to Dropped. Binary output is dropped
+// entirely.
 func (r *Result) Text(printed interface{ Kept() ([]byte, int64) }) string {
 	text, dropped := printed.Kept()
 	if bytes.IndexByte(text, 0) >= 0 {
@@ -102,7 +104,7 @@ func (r *Result) Text(printed interface{ Kept() ([]byte, int64) }) string {
 	return string(text)
 }
 
-// begin lets a step begin.
+// begin is the reply that allows a step to start.
 const begin = "begin\n"
 
 // Begin announces a step on a connection to the bastion, and waits until it may begin. end reports its result, waits

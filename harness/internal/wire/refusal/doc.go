@@ -1,3 +1,3 @@
-// Package refusal adds to an error the names of the options that cause it. The command line reads them by the error's
-// method Options, to name the wrong line of a plan.
+// Package refusal annotates an error with the names of the options that caused it. The CLI reads them through the error's
+// Options method, to point to the offending line of a plan.
 package refusal

@@ -10,8 +10,8 @@ type optionsError struct {
 func (e *optionsError) Unwrap() error     { return e.error }
 func (e *optionsError) Options() []string { return e.names }
 
-// Of returns err with the names of its options: flags without their dashes, the likeliest cause first. It returns nil for
-// nil. An error that has names keeps them, because they are more exact.
+// Of annotates err with the options that caused it: flag names without dashes, the most likely first. It returns nil if err is
+// nil. An error that is already annotated is returned unchanged, because its names are more specific.
 func Of(err error, names ...string) error {
 	if _, hasNames := errors.AsType[*optionsError](err); err == nil || hasNames {
 		return err
