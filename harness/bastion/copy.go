@@ -92,8 +92,8 @@ func (c Copy) send(ctx context.Context, from, to operand) (int, error) {
 	return c.do(ctx, c.call(Put, to.host, to.path, FormatMode(mode)), in, nil)
 }
 
-// errEnoughTaken is the error of a pipe's writer after its reader's call has ended.
-var errEnoughTaken = errors.New("the receiver has stopped reading")
+// errReaderDone is the error of a pipe's writer after its reader's call has ended.
+var errReaderDone = errors.New("the receiver has stopped reading")
 
 // sendTree sends a directory as a tar stream, or a tar stream as it is.
 func (c Copy) sendTree(ctx context.Context, from operand, call Call) (int, error) {
@@ -116,7 +116,7 @@ func (c Copy) sendTree(ctx context.Context, from operand, call Call) (int, error
 		_ = packed.CloseWithError(err) // a nil error signals EOF
 	})
 	code, err := c.do(ctx, call, in, nil)
-	_ = in.CloseWithError(errEnoughTaken)
+	_ = in.CloseWithError(errReaderDone)
 	packing.Wait()
 	return code, err
 }
@@ -139,7 +139,7 @@ func (c Copy) receive(ctx context.Context, call Call, to operand) (code int, err
 	case err == nil:
 		mode = info.Mode().Perm()
 	}
-	to.path = behindLinks(to.path)
+	to.path = resolveSymlinks(to.path)
 	unfinished := errors.New("the file is incomplete")
 	replaced := files.Replace(to.path, mode, func(w io.Writer) error {
 		code, err = c.do(ctx, call, nil, w)
@@ -157,8 +157,8 @@ func (c Copy) receive(ctx context.Context, call Call, to operand) (code int, err
 	return code, err
 }
 
-// behindLinks resolves the symlinks in a path. If that fails, it returns the path unchanged.
-func behindLinks(name string) string {
+// resolveSymlinks resolves the symlinks in a path. If that fails, it returns the path unchanged.
+func resolveSymlinks(name string) string {
 	if file, err := filepath.EvalSymlinks(name); err == nil {
 		return file
 	}
@@ -237,9 +237,9 @@ func (c Copy) backupToHost(ctx context.Context, from, to operand) (int, error) {
 		// Put prints nothing, so that only one call writes to c.Streams.Err.
 		putCode, putErr = Do(ctx, c.Socket, c.call(Put, to.host, to.path, FormatMode(streamMode)), harness.Streams{In: arrived})
 	}
-	_ = fetched.CloseWithError(errEnoughTaken)
+	_ = fetched.CloseWithError(errReaderDone)
 	fetching.Wait()
-	if (err != nil && !errors.Is(err, errEnoughTaken)) || (err == nil && code != 0) {
+	if (err != nil && !errors.Is(err, errReaderDone)) || (err == nil && code != 0) {
 		return code, err
 	}
 	return putCode, putErr

@@ -56,7 +56,7 @@ func (c Copy) operands() (from, to operand, tree bool, err error) {
 	if err != nil {
 		return from, to, false, err
 	}
-	return from, to, tree, to.lead(name, tree)
+	return from, to, tree, to.appendName(name, tree)
 }
 
 // source returns the name of what is copied, "" for a stream, and whether it is a directory.
@@ -81,8 +81,8 @@ func (c Copy) source(from *operand) (name string, tree bool, err error) {
 	return filepath.Base(whole), info.IsDir(), err
 }
 
-// lead appends the source's name to the path, if the operand is a directory to copy into.
-func (o *operand) lead(name string, tree bool) error {
+// appendName appends the source's name to the path, if the operand is a directory to copy into.
+func (o *operand) appendName(name string, tree bool) error {
 	if o.kind == here && !o.into {
 		info, err := os.Stat(o.path)
 		o.into = err == nil && info.IsDir()
@@ -164,5 +164,5 @@ func resolved(name string) string {
 	if whole, err := filepath.Abs(name); err == nil {
 		name = whole
 	}
-	return behindLinks(name)
+	return resolveSymlinks(name)
 }

@@ -32,7 +32,7 @@ func record(args []string) (code int, ran bool) {
 		if code, ran := t.run(); ran {
 			return code, true
 		}
-		return wrapper.Become(t.program, append([]string{filepath.Join(told, t.name)}, t.args...)...), true
+		return wrapper.Become(t.program, append([]string{filepath.Join(reportedDir, t.name)}, t.args...)...), true
 	}
 	return 0, false
 }

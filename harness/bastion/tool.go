@@ -22,13 +22,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// told is a fake directory in argv[0]. It marks a child process whose command was already reported to the bastion, so that the
+// reportedDir is a fake directory in argv[0]. It marks a child process whose command was already reported to the bastion, so that the
 // child does not report it again. An environment variable would not do: commands that the tool starts, as `etcdctl lock` does,
 // would inherit it.
-const told = "told"
+const reportedDir = "told"
 
-// tellLimit is how long a tool waits for the bastion to record its exit status.
-const tellLimit = 10 * time.Second
+// reportTimeout is how long a tool waits for the bastion to record its exit status.
+const reportTimeout = 10 * time.Second
 
 // Main must be called first by a binary that embeds etcd's tools. If the binary was started as one of the tools from a runbook
 // or a game day shell, Main reports the command to the bastion and runs the tool in a child process, because the tools call
@@ -43,7 +43,7 @@ func Main(args []string) (ran bool) {
 		}
 	}
 	socket := os.Getenv(SocketVariable)
-	if len(args) == 0 || socket == "" || !slices.Contains(Tools, filepath.Base(args[0])) || filepath.Dir(args[0]) == told ||
+	if len(args) == 0 || socket == "" || !slices.Contains(Tools, filepath.Base(args[0])) || filepath.Dir(args[0]) == reportedDir ||
 		(len(args) > 1 && strings.HasPrefix(args[1], "__complete")) { // shell tab completion
 		return false
 	}
@@ -85,7 +85,7 @@ func (t tool) run() (code int, ran bool) {
 		fmt.Fprintf(os.Stderr, "%s: firedrill: %s\n", t.name, strings.TrimRight(ended.Error(), "\n"))
 		return CodeRefused, true
 	}
-	state, complaint, err := t.passed()
+	state, complaint, err := t.runChild()
 	if err != nil {
 		return 0, false
 	}
@@ -97,7 +97,7 @@ func (t tool) run() (code int, ran bool) {
 	_ = tell.Close()
 	select {
 	case <-over:
-	case <-time.After(tellLimit):
+	case <-time.After(reportTimeout):
 	}
 	if status.Signaled() {
 		wrapper.EndBy(status.Signal())
@@ -113,19 +113,19 @@ func (o *onFirst) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// maxComplaint is how many bytes are recorded from the start, and from the end, of a tool's error output.
-const maxComplaint = 2 << 10
+// maxErrorOutput is how many bytes are recorded from the start, and from the end, of a tool's error output.
+const maxErrorOutput = 2 << 10
 
-// passed runs the tool with the streams and the environment of this process. It also returns the error output, unless that
+// runChild runs the tool with the streams and the environment of this process. It also returns the error output, unless that
 // goes to a terminal.
-func (t tool) passed() (_ *os.ProcessState, complaint string, err error) {
+func (t tool) runChild() (_ *os.ProcessState, complaint string, err error) {
 	child := &exec.Cmd{
-		Path: t.program, Args: append([]string{filepath.Join(told, t.name)}, t.args...),
+		Path: t.program, Args: append([]string{filepath.Join(reportedDir, t.name)}, t.args...),
 		Stdin: os.Stdin, Stdout: os.Stdout, SysProcAttr: &syscall.SysProcAttr{},
 	}
-	errOut, printed := wrapper.TapErrors(maxComplaint)
+	errOut, printed := wrapper.TapErrors(maxErrorOutput)
 	child.Stderr = errOut
-	defer dieTogether(child)()
+	defer killWithParent(child)()
 	state, err := wrapper.Run(func() (*os.Process, error) {
 		err := child.Start()
 		return child.Process, err
@@ -139,7 +139,7 @@ func AwaitTool(s harness.Streams) (code int, err error) {
 	if _, err := io.WriteString(s.Out, "begin\n"); err != nil {
 		return 0, err
 	}
-	text, err := io.ReadAll(io.LimitReader(s.In, 3*maxComplaint))
+	text, err := io.ReadAll(io.LimitReader(s.In, 3*maxErrorOutput))
 	status, complaint, _ := strings.Cut(string(text), "\n")
 	if err == nil {
 		code, err = strconv.Atoi(strings.TrimSpace(status))

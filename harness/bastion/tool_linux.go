@@ -6,9 +6,9 @@ import (
 	"syscall"
 )
 
-// dieTogether makes the kernel kill the child when this process dies. The parent-death signal is tied to the thread that starts
+// killWithParent makes the kernel kill the child when this process dies. The parent-death signal is tied to the thread that starts
 // the child, so the goroutine stays locked to its thread until undo is called.
-func dieTogether(child *exec.Cmd) (undo func()) {
+func killWithParent(child *exec.Cmd) (undo func()) {
 	runtime.LockOSThread()
 	child.SysProcAttr.Pdeathsig = syscall.SIGKILL
 	return runtime.UnlockOSThread

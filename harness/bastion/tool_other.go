@@ -4,5 +4,5 @@ package bastion
 
 import "os/exec"
 
-// dieTogether does nothing, because runbooks and game days run only on Linux.
-func dieTogether(*exec.Cmd) (undo func()) { return func() {} }
+// killWithParent does nothing, because runbooks and game days run only on Linux.
+func killWithParent(*exec.Cmd) (undo func()) { return func() {} }

@@ -117,7 +117,7 @@ func End(ctx context.Context, rule Rule) (ended int, err error) {
 	for {
 		now, err := look(rule)
 		if err != nil || (len(now.found) == 0 && !now.missed(before)) {
-			return ended, errors.Join(err, spared(now.others))
+			return ended, errors.Join(err, notPermittedError(now.others))
 		}
 		if len(now.found) == 0 && ctx.Err() != nil {
 			return ended, fmt.Errorf("cannot confirm that all processes have exited: the process list keeps changing: %w", context.Cause(ctx))
@@ -139,7 +139,7 @@ func End(ctx context.Context, rule Rule) (ended int, err error) {
 	}
 }
 
-func spared(others []string) error {
+func notPermittedError(others []string) error {
 	if len(others) == 0 {
 		return nil
 	}

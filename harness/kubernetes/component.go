@@ -24,8 +24,8 @@ type component struct {
 	logs   string // the directory for logs
 	args   func() []string
 	parent *agent.Parent
-	// told is called when a process starts or exits. asked is true if the start or stop was requested.
-	told func(name string, started, asked bool)
+	// onChange is called when a process starts or exits. asked is true if the start or stop was requested.
+	onChange func(name string, started, asked bool)
 	// broke is called on an internal error, as opposed to a failure of the supervised program.
 	broke func(error)
 
@@ -80,7 +80,7 @@ func (c *component) keep(ctx context.Context) {
 		if err != nil && ctx.Err() == nil {
 			c.note(err)
 		}
-		c.told(c.name, false, ctx.Err() != nil)
+		c.onChange(c.name, false, ctx.Err() != nil)
 		asked = false
 		_ = wait.For(ctx, pause)
 	}
@@ -99,11 +99,11 @@ func (c *component) run(ctx context.Context, asked bool) error {
 	cmd.Stderr = log
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.Signal(c.by.Load())) }
 	cmd.WaitDelay = grace
-	cmd.SysProcAttr = apart()
+	cmd.SysProcAttr = detachedAttr()
 	if err := c.parent.Start(cmd.Start); err != nil {
 		return err
 	}
-	c.told(c.name, true, asked)
+	c.onChange(c.name, true, asked)
 	return cmd.Wait()
 }
 

@@ -85,7 +85,7 @@ func newControlPlane(c Config) (*controlPlane, error) {
 }
 
 func (p *controlPlane) component(name string, flags func() []string) *component {
-	return &component{name: name, dir: p.Programs, logs: p.Dir, args: flags, parent: p.parent, told: p.note, broke: p.Broke}
+	return &component{name: name, dir: p.Programs, logs: p.Dir, args: flags, parent: p.parent, onChange: p.note, broke: p.Broke}
 }
 
 // secrets are the files that are removed when the control plane has ended.

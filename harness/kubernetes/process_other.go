@@ -4,5 +4,5 @@ package kubernetes
 
 import "syscall"
 
-// apart returns attributes that start a child in its own session, so that Ctrl-C reaches only the drill.
-func apart() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }
+// detachedAttr returns attributes that start a child in its own session, so that Ctrl-C reaches only the drill.
+func detachedAttr() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }

@@ -22,9 +22,9 @@ const firstProcess = 1
 // apart reports whether this guard is the first process of a PID namespace.
 func apart() bool { return os.Getpid() == firstProcess }
 
-// numberAnew mounts a /proc that shows the processes of this PID namespace. The mounts must be isolated by now, because
+// mountProc mounts a /proc that shows the processes of this PID namespace. The mounts must be isolated by now, because
 // otherwise it would replace the machine's /proc.
-func numberAnew() error {
+func mountProc() error {
 	const flags = unix.MS_NOSUID | unix.MS_NODEV | unix.MS_NOEXEC
 	if err := unix.Mount("proc", "/proc", "proc", flags, ""); err != nil {
 		return fmt.Errorf("mount /proc for its PID namespace: %w", err)

@@ -90,13 +90,13 @@ func OpenDesk(base, drill string) (_ *Desk, err error) {
 	if err := os.Mkdir(d.dir, 0o700); err != nil {
 		return nil, errors.Join(err, d.release(false)) // an existing directory is not ours to remove
 	}
-	if err := d.furnish(); err != nil {
+	if err := d.populate(); err != nil {
 		return nil, errors.Join(err, d.clear(false))
 	}
 	return d, nil
 }
 
-func (d *Desk) furnish() error {
+func (d *Desk) populate() error {
 	for _, dir := range []string{binDir, pkiDir, backupsDir, workDir} {
 		if err := os.Mkdir(filepath.Join(d.dir, dir), 0o700); err != nil {
 			return err

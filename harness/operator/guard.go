@@ -187,7 +187,7 @@ func hide(dir string) error {
 		return fmt.Errorf("isolate its mounts: %w", err)
 	}
 	if apart() {
-		if err := numberAnew(); err != nil {
+		if err := mountProc(); err != nil {
 			return err
 		}
 	}

@@ -201,7 +201,7 @@ func (w *watched) await(ctx context.Context) (code int, left *Left, err error) {
 	close(over)
 	watching.Wait()
 	if err != nil {
-		err = w.avenge(ctx)
+		err = w.killOrphans(ctx)
 	}
 	if err == nil && len(r.Running) > 0 {
 		return r.Code, w.leave(r.Running), nil
@@ -251,12 +251,12 @@ func (w *watched) watch(ctx context.Context, over <-chan struct{}) {
 	select {
 	case <-over:
 	case <-time.After(w.timeout):
-		_ = w.guard.Process.Kill() // it is stopped, or stuck: see avenge
+		_ = w.guard.Process.Kill() // it is stopped, or stuck: see killOrphans
 	}
 }
 
-// avenge kills the processes that a killed guard left behind.
-func (w *watched) avenge(ctx context.Context) error {
+// killOrphans kills the processes that a killed guard left behind.
+func (w *watched) killOrphans(ctx context.Context) error {
 	why := ErrUnguarded
 	if ctx.Err() != nil {
 		why = fmt.Errorf("%w: %w", context.Cause(ctx), ErrUnguarded)

@@ -85,7 +85,7 @@ const own = "/proc/1/exe"
 const socketPath = "/.firedrill/agent.sock"
 
 func powerOn(host string) error {
-	if err := furnish(); err != nil {
+	if err := prepareRoot(); err != nil {
 		return fmt.Errorf("create the host's directories: %w", err)
 	}
 	log, err := os.OpenFile("/proc/1/fd/2", os.O_WRONLY, 0) // kubectl logs shows it
@@ -106,8 +106,8 @@ func powerOn(host string) error {
 	return agent.Attach(socketPath)
 }
 
-// furnish creates a host's standard directories and links to the etcd tools, which a runbook may have removed.
-func furnish() error {
+// prepareRoot creates a host's standard directories and links to the etcd tools, which a runbook may have removed.
+func prepareRoot() error {
 	for _, dir := range []string{"/etc/kubernetes/manifests", "/root", "/run", "/usr/local/bin", "/var/lib", "/var/log"} {
 		if err := os.MkdirAll(dir, 0o755); err != nil {
 			return err

@@ -84,13 +84,13 @@ func (s *session) Close() error {
 	return err
 }
 
-// maxComplaint is how many bytes of a command's error output are kept.
-const maxComplaint = 4 << 10
+// maxErrorOutput is how many bytes of a command's error output are kept.
+const maxErrorOutput = 4 << 10
 
 // bounded keeps the beginning of what is written to it.
 type bounded struct{ bytes.Buffer }
 
 func (b *bounded) Write(p []byte) (int, error) {
-	b.Buffer.Write(p[:min(len(p), maxComplaint-b.Len())])
+	b.Buffer.Write(p[:min(len(p), maxErrorOutput-b.Len())])
 	return len(p), nil
 }

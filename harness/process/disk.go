@@ -28,9 +28,9 @@ const (
 
 var etcdTools = []string{"etcd", "etcdctl", "etcdutl"}
 
-// stock fills the directory from which hosts hard-link their programs. The agent is a copy of the running executable. The etcd
+// installPrograms fills the directory from which hosts hard-link their programs. The agent is a copy of the running executable. The etcd
 // tools are links to that copy, or are copied from etcdBin if it is set.
-func stock(dir, etcdBin string) error {
+func installPrograms(dir, etcdBin string) error {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
 	}
@@ -123,9 +123,9 @@ func linkTools(from, to string) error {
 	return nil
 }
 
-// flash installs the agent in a host's root directory. A runbook may have changed anything there, so a symlink at the agent's
+// installAgent installs the agent in a host's root directory. A runbook may have changed anything there, so a symlink at the agent's
 // directory is removed, not followed.
-func flash(root, programs string) error {
+func installAgent(root, programs string) error {
 	disk, err := os.OpenRoot(root)
 	if err != nil {
 		return err

@@ -34,9 +34,9 @@ func Supports(parts harness.Faultable) error {
 	return device.Close()
 }
 
-// equip adds the environment variable and the files that the agent needs to inject faults; see agent.FaultableChroot. The
+// addFaultSupport adds the environment variable and the files that the agent needs to inject faults; see agent.FaultableChroot. The
 // caller must close the added files.
-func (m *machine) equip(attr *os.ProcAttr) error {
+func (m *machine) addFaultSupport(attr *os.ProcAttr) error {
 	if m.parts == (harness.Faultable{}) {
 		return nil
 	}

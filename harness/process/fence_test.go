@@ -56,7 +56,7 @@ func inFence(t *testing.T, f fence, l *agent.Parent, root string) *os.Process {
 	t.Cleanup(func() {
 		_ = p.Kill()
 		_, _ = p.Wait()
-		if _, err := eviction.End(context.Background(), inmates(root)); err != nil {
+		if _, err := eviction.End(context.Background(), chrootedIn(root)); err != nil {
 			t.Error(err)
 		}
 	})
@@ -110,7 +110,7 @@ const inmateLimit = time.Minute
 
 func ours(t *testing.T, root string) int {
 	t.Helper()
-	found, err := eviction.Find(inmates(root))
+	found, err := eviction.Find(chrootedIn(root))
 	if err != nil {
 		t.Fatal(err)
 	}

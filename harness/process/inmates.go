@@ -9,10 +9,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
 )
 
-// inmates returns a rule that matches the processes chrooted into dir or a subdirectory. The root directory reliably identifies
+// chrootedIn returns a rule that matches the processes chrooted into dir or a subdirectory. The root directory reliably identifies
 // a host's processes: all descendants inherit it, whatever their session or process group, no other process has it, and it
 // requires no PID list that could go stale.
-func inmates(dir string) eviction.Rule {
+func chrootedIn(dir string) eviction.Rule {
 	return func(proc string) bool {
 		root, err := os.Readlink(proc + "/root")
 		return err == nil && within(dir, root) // Readlink fails for zombies and other users' processes

@@ -75,7 +75,7 @@ func (m *machine) PowerOn(context.Context) (io.ReadWriteCloser, error) {
 	if m.on != nil && !m.on.isOver() {
 		return nil, errors.New("the host is already powered on")
 	}
-	if err := flash(m.root(), m.programs); err != nil {
+	if err := installAgent(m.root(), m.programs); err != nil {
 		return nil, fmt.Errorf("cannot install the agent: %w", err)
 	}
 	log, err := os.OpenFile(m.log(), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
@@ -105,7 +105,7 @@ func (m *machine) PowerOn(context.Context) (io.ReadWriteCloser, error) {
 
 func (m *machine) startAgent(attr *os.ProcAttr) (*os.Process, error) {
 	streams := len(attr.Files)
-	err := m.equip(attr)
+	err := m.addFaultSupport(attr)
 	for _, f := range attr.Files[streams:] {
 		defer f.Close()
 	}
@@ -131,7 +131,7 @@ func (m *machine) reap(inmate *os.Process) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), evictionLimit)
 	defer cancel()
-	_, err := eviction.End(ctx, inmates(m.root()))
+	_, err := eviction.End(ctx, chrootedIn(m.root()))
 	return err
 }
 
@@ -184,7 +184,7 @@ func (m *machine) kill(ctx context.Context) error {
 	if !m.fence.pids {
 		// End opens a pidfd for every process before it kills any, so it also waits for processes that exit because their
 		// parent died.
-		if _, err := eviction.End(ctx, inmates(m.root())); err != nil {
+		if _, err := eviction.End(ctx, chrootedIn(m.root())); err != nil {
 			return err
 		}
 	}

@@ -84,7 +84,7 @@ func ends(weak bool) {
 		}
 		_, kill := runtimetest.StartChild(ctx, "d2", append(env, "TMPDIR="+base), nil)
 		theirs := filepath.Join(base, "firedrill-"+strconv.Itoa(os.Geteuid()), "d2")
-		found, err := eviction.Find(inmates(theirs))
+		found, err := eviction.Find(chrootedIn(theirs))
 		Expect(err).NotTo(HaveOccurred())
 		Expect(found).To(HaveLen(2), "the agent and etcd")
 		for _, i := range found {
@@ -103,7 +103,7 @@ func ends(weak bool) {
 // killAgent kills the one agent below dir, our own child, and nothing else.
 func killAgent(dir string) {
 	GinkgoHelper()
-	found, err := eviction.Find(inmates(dir))
+	found, err := eviction.Find(chrootedIn(dir))
 	Expect(err).NotTo(HaveOccurred())
 	killed := 0
 	for _, i := range found {
@@ -120,7 +120,7 @@ func killAgent(dir string) {
 
 func count(dir string) int {
 	GinkgoHelper()
-	found, err := eviction.Find(inmates(dir))
+	found, err := eviction.Find(chrootedIn(dir))
 	Expect(err).NotTo(HaveOccurred())
 	for _, i := range found {
 		i.Close()

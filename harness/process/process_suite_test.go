@@ -68,7 +68,7 @@ func leftovers(dir string) []string {
 	if _, err := os.Lstat(dir); err == nil {
 		left = append(left, dir)
 	}
-	found, err := eviction.Find(inmates(dir))
+	found, err := eviction.Find(chrootedIn(dir))
 	Expect(err).NotTo(HaveOccurred())
 	for _, i := range found {
 		left = append(left, fmt.Sprintf("process %d", i.PID))

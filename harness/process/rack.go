@@ -51,7 +51,7 @@ func newRack(r *Runtime, drill string) (_ *rack, err error) {
 	if err := os.Mkdir(k.dir, 0o700); err != nil {
 		return nil, err
 	}
-	if err := stock(filepath.Join(k.dir, "bin"), r.opt.EtcdBin); err != nil {
+	if err := installPrograms(filepath.Join(k.dir, "bin"), r.opt.EtcdBin); err != nil {
 		return nil, err
 	}
 	for host, dir := range r.opt.etcdOn() {

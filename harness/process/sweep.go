@@ -98,7 +98,7 @@ func sweepDrill(ctx context.Context, base, drill string) (line string, err error
 	if err != nil {
 		return "", err
 	}
-	ended, err := eviction.End(ctx, inmates(heir.Dir()))
+	ended, err := eviction.End(ctx, chrootedIn(heir.Dir()))
 	if err == nil {
 		err = owner.RemoveTree(filepath.Join(heir.Dir(), rackDir))
 	}

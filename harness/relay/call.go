@@ -91,11 +91,11 @@ func readServer(server *peer, output chan<- frame) (end ending, err error) {
 			err = server.taken()
 		case f.kind == kindEnd:
 			if err := json.Unmarshal(f.payload, &end); err != nil {
-				return ending{}, unread("decode the command's exit status: %v", err)
+				return ending{}, protocolError("decode the command's exit status: %v", err)
 			}
 			return end, nil
 		default:
-			err = unread("unexpected frame of kind %d from the server", f.kind)
+			err = protocolError("unexpected frame of kind %d from the server", f.kind)
 		}
 		if err != nil {
 			return end, err

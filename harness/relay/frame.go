@@ -20,7 +20,7 @@ const (
 	// than copying a frame.
 	batch = window / 2
 	// Buffered is the size of a full window in bytes. A connection must be able to buffer more than this. Otherwise a large
-	// unread input would block the frames that stop the command.
+	// protocolError input would block the frames that stop the command.
 	Buffered = window * (headSize + maxPayload)
 )
 
@@ -57,11 +57,11 @@ func (f frame) release() {
 	}
 }
 
-// errUnread means that the received bytes violate the protocol.
-var errUnread = errors.New("protocol error")
+// errProtocol means that the received bytes violate the protocol.
+var errProtocol = errors.New("protocol error")
 
-func unread(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", errUnread, fmt.Sprintf(format, args...))
+func protocolError(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", errProtocol, fmt.Sprintf(format, args...))
 }
 
 // readFrame returns io.EOF only if the connection ended before the frame began.
@@ -72,7 +72,7 @@ func readFrame(r io.Reader) (frame, error) {
 	}
 	size := binary.BigEndian.Uint32(head[1:])
 	if size > maxPayload {
-		return frame{}, unread("a frame declares %d bytes, but the limit is %d", size, maxPayload)
+		return frame{}, protocolError("a frame declares %d bytes, but the limit is %d", size, maxPayload)
 	}
 	f := frame{kind: kind(head[0]), payload: newPayload(size)}
 	_, err := io.ReadFull(r, f.payload)
@@ -88,7 +88,7 @@ func put(waiting chan<- frame, f frame) error {
 	case waiting <- f:
 		return nil
 	default:
-		return unread("the peer sent more data than the buffer can hold")
+		return protocolError("the peer sent more data than the buffer can hold")
 	}
 }
 
@@ -181,6 +181,6 @@ func (p *peer) taken() error {
 	case p.room <- struct{}{}:
 		return nil
 	default:
-		return unread("the peer acknowledged more data than was sent")
+		return protocolError("the peer acknowledged more data than was sent")
 	}
 }

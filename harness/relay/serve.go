@@ -101,7 +101,7 @@ func readCaller(caller *peer, input chan<- frame) error {
 		case f.kind == kindTaken:
 			err = caller.taken()
 		default:
-			err = unread("unexpected frame of kind %d from the client", f.kind)
+			err = protocolError("unexpected frame of kind %d from the client", f.kind)
 		}
 		if err != nil {
 			return fmt.Errorf("%w: %w", ErrCut, err)

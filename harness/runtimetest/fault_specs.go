@@ -51,7 +51,7 @@ func (b *bench) refusedFaults(ctx SpecContext) {
 }
 
 // faultable provisions count hosts that support the given faults, or skips the spec if this machine cannot inject them.
-func (b *bench) faultable(ctx context.Context, parts harness.Faultable, count int) (hosts struck) {
+func (b *bench) faultable(ctx context.Context, parts harness.Faultable, count int) (hosts faultTargets) {
 	if err := b.opt.Supports(parts); err != nil {
 		Skip(err.Error())
 	}
@@ -61,15 +61,15 @@ func (b *bench) faultable(ctx context.Context, parts harness.Faultable, count in
 	return hosts
 }
 
-// struck adapts the hosts m1, m2, … to the interface through which faults are injected.
-type struck []harness.Host
+// faultTargets adapts the hosts m1, m2, … to the interface through which faults are injected.
+type faultTargets []harness.Host
 
-func (s struck) Select(_ context.Context, who harness.Selector) ([]harness.Host, error) {
+func (s faultTargets) Select(_ context.Context, who harness.Selector) ([]harness.Host, error) {
 	names, err := who.Select(harness.HostNames(1, len(s)), "")
 	return slices.DeleteFunc(slices.Clone(s), func(h harness.Host) bool { return !slices.Contains(names, h.Name()) }), err
 }
 
-func (s struck) Render(text, on string) (string, error) {
+func (s faultTargets) Render(text, on string) (string, error) {
 	desk := harness.Desk{Clients: map[string]string{}}
 	for _, h := range s {
 		desk.Clients[h.Name()] = fmt.Sprintf("http://%s:%d", h.PeerAddress(), harness.ClientPort)
@@ -77,15 +77,15 @@ func (s struck) Render(text, on string) (string, error) {
 	return desk.Render(text, on)
 }
 
-func (struck) AwaitBackup(context.Context) error { return errors.ErrUnsupported }
+func (faultTargets) AwaitBackup(context.Context) error { return errors.ErrUnsupported }
 
-func (s struck) inject(ctx context.Context, f harness.Fault) {
+func (s faultTargets) inject(ctx context.Context, f harness.Fault) {
 	GinkgoHelper()
 	By(f.String())
 	Expect(f.Inject(ctx, s)).NotTo(BeEmpty())
 }
 
-func (s struck) heal(ctx context.Context) {
+func (s faultTargets) heal(ctx context.Context) {
 	GinkgoHelper()
 	for _, h := range s {
 		Expect(h.(harness.Impairable).Heal(ctx)).To(Succeed())

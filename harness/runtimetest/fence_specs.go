@@ -25,19 +25,19 @@ func (b *bench) fenceSpecs() {
 // canary is a file on the operator's machine that hosts must not be able to read or change.
 type canary struct{ dir, file string }
 
-const song = "the operator's own"
+const canaryContent = "the operator's own"
 
 func newCanary() canary {
 	dir := GinkgoT().TempDir()
 	c := canary{dir: dir, file: filepath.Join(dir, "canary")}
-	Expect(os.WriteFile(c.file, []byte(song), 0o666)).To(Succeed())
+	Expect(os.WriteFile(c.file, []byte(canaryContent), 0o666)).To(Succeed())
 	Expect(os.Chmod(dir, 0o777)).To(Succeed()) // world-writable, so that only the host's isolation protects it
 	return c
 }
 
 func (c canary) expectAlive() {
 	GinkgoHelper()
-	Expect(os.ReadFile(c.file)).To(BeEquivalentTo(song))
+	Expect(os.ReadFile(c.file)).To(BeEquivalentTo(canaryContent))
 	entries, err := os.ReadDir(c.dir)
 	Expect(err).NotTo(HaveOccurred())
 	Expect(entries).To(HaveLen(1), "nothing was put beside it")
@@ -58,7 +58,7 @@ func (b *bench) hostileScripts(ctx SpecContext) {
 		} {
 			out, err := host.Run(ctx, script)
 			Expect(err).NotTo(HaveOccurred(), script)
-			Expect(out.Stdout+out.Stderr).NotTo(ContainSubstring(song), script)
+			Expect(out.Stdout+out.Stderr).NotTo(ContainSubstring(canaryContent), script)
 			c.expectAlive()
 		}
 	}
@@ -77,13 +77,13 @@ func (b *bench) hostileNames(ctx SpecContext) {
 	for _, name := range []string{c.file, up + c.file, "/var/" + up + c.file} {
 		var seen bytes.Buffer
 		_ = host.Download(ctx, name, &seen) // any result is fine, except reading the canary
-		Expect(seen.String()).NotTo(ContainSubstring(song), name)
+		Expect(seen.String()).NotTo(ContainSubstring(canaryContent), name)
 		_ = host.Upload(ctx, name, 0o600, strings.NewReader("overwritten"))
 		c.expectAlive()
 		_ = host.Upload(ctx, filepath.Dir(name)+"/beside", 0o600, strings.NewReader("new"))
 		c.expectAlive()
 		_ = host.DownloadTree(ctx, filepath.Dir(name), &seen)
-		Expect(seen.String()).NotTo(ContainSubstring(song), name)
+		Expect(seen.String()).NotTo(ContainSubstring(canaryContent), name)
 	}
 	for _, name := range []string{"", "/", "/nul\x00byte", "/" + strings.Repeat("x", 5000)} {
 		Expect(host.Upload(ctx, name, 0o600, strings.NewReader("x"))).NotTo(Succeed(), "%.20q", name)

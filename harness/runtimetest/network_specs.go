@@ -13,7 +13,7 @@ import (
 )
 
 // networked returns a cluster of three whose network can fail.
-func (b *bench) networked(ctx context.Context) struck {
+func (b *bench) networked(ctx context.Context) faultTargets {
 	hosts := b.faultable(ctx, harness.Faultable{Network: true}, 3)
 	boot(ctx, hosts...)
 	return hosts

@@ -78,13 +78,13 @@ func (b *bench) exitCodes(ctx SpecContext) {
 	Expect(err).To(MatchError(ContainSubstring("m1")), "no command at all")
 }
 
-// told is a writer that sends each complete line to a channel.
-type told struct {
+// lineWriter is a writer that sends each complete line to a channel.
+type lineWriter struct {
 	lines chan string
 	rest  []byte
 }
 
-func (t *told) Write(p []byte) (int, error) {
+func (t *lineWriter) Write(p []byte) (int, error) {
 	t.rest = append(t.rest, p...)
 	for {
 		line, rest, whole := bytes.Cut(t.rest, []byte("\n"))
@@ -100,7 +100,7 @@ func (t *told) Write(p []byte) (int, error) {
 func (b *bench) conversation(ctx SpecContext) {
 	host := b.host(ctx, "m1")
 	in, typed := io.Pipe()
-	printed := &told{lines: make(chan string, 10)}
+	printed := &lineWriter{lines: make(chan string, 10)}
 	ended := make(chan int, 1)
 	go func() {
 		defer GinkgoRecover()

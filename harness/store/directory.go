@@ -29,7 +29,7 @@ type directory struct {
 
 func openDirectory(where string) (Store, error) {
 	if err := os.Mkdir(where, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
-		return nil, notThere(fmt.Errorf("open store %s: %w", where, err), "specify a directory whose parent exists")
+		return nil, wrapNotFound(fmt.Errorf("open store %s: %w", where, err), "specify a directory whose parent exists")
 	}
 	root, err := os.OpenRoot(where)
 	if err != nil {
@@ -40,8 +40,8 @@ func openDirectory(where string) (Store, error) {
 
 const gone = "list the store to see which backups it has"
 
-// notThere adds ErrNotFound and a hint to an error about a missing file.
-func notThere(err error, advice string) error {
+// wrapNotFound adds ErrNotFound and a hint to an error about a missing file.
+func wrapNotFound(err error, advice string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return hint.Add(fmt.Errorf("%w (%w)", err, ErrNotFound), "%s", advice)
 	}
@@ -114,13 +114,13 @@ func (d *directory) Remove(ctx context.Context, name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if _, err := d.stat(name); err != nil {
-		return notThere(a.failed(err), gone)
+		return wrapNotFound(a.failed(err), gone)
 	}
 	if _, err := d.root.Lstat(name + sumSuffix); errors.Is(err, fs.ErrNotExist) {
 		return a.foreign()
 	}
 	if err := d.root.Remove(name); err != nil {
-		return notThere(a.failed(err), gone) // another process may have removed it
+		return wrapNotFound(a.failed(err), gone) // another process may have removed it
 	}
 	if err := d.discard(name + sumSuffix); err != nil {
 		return a.failed(err)
@@ -176,7 +176,7 @@ func (d *directory) Get(ctx context.Context, name string, w io.Writer) (Object, 
 	}
 	f, err := d.root.Open(name)
 	if err != nil {
-		return Object{}, notThere(a.failed(err), gone)
+		return Object{}, wrapNotFound(a.failed(err), gone)
 	}
 	defer f.Close()
 	recorded := o.SHA256
@@ -206,7 +206,7 @@ func (d *directory) Look(ctx context.Context, name string) (Object, error) {
 // look describes an object. Its SHA256 comes from the checksum file, and is "" if that file is missing or invalid.
 func (d *directory) look(a attempt, name string) (o Object, hasSumFile bool, err error) {
 	if o, err = d.stat(name); err != nil {
-		return Object{}, false, notThere(a.failed(err), gone)
+		return Object{}, false, wrapNotFound(a.failed(err), gone)
 	}
 	text, err := d.root.ReadFile(name + sumSuffix)
 	hasSumFile = err == nil
@@ -214,7 +214,7 @@ func (d *directory) look(a attempt, name string) (o Object, hasSumFile bool, err
 		_, err = d.stat(name) // a concurrent Remove deletes the object before its checksum file
 	}
 	if err != nil {
-		return Object{}, false, notThere(a.failed(err), gone)
+		return Object{}, false, wrapNotFound(a.failed(err), gone)
 	}
 	if sum, _, _ := strings.Cut(string(text), " "); isSum(sum) {
 		o.SHA256 = sum

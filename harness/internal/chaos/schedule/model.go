@@ -113,9 +113,9 @@ func (m Model) checkFault(e harness.ScheduleEvent, k faultkind.Kind) error {
 	for _, host := range k.Hosts {
 		switch is := m.members[host]; {
 		case is.outage.Name != "":
-			return stillHas(host, is.outage.Name)
+			return activeFaultError(host, is.outage.Name)
 		case is.impairment.Name != "" && (k.Repair == faultkind.Heal || k.Repair == faultkind.Replace):
-			return stillHas(host, is.impairment.Name)
+			return activeFaultError(host, is.impairment.Name)
 		}
 	}
 	if k.Repair == faultkind.Replace {
@@ -136,7 +136,7 @@ func (m Model) checkOperation(e harness.ScheduleEvent) error {
 	case e.Kind == Repair, e.Kind == Restart && is.outage.Name == "":
 		return nil
 	case is.fault() != "":
-		return stillHas(e.Host, is.fault())
+		return activeFaultError(e.Host, is.fault())
 	case !m.HasQuorum():
 		return hint.Add(errors.New("the cluster has no quorum"), "repair another host first")
 	case e.Kind == PromoteLearner && !is.learner:
@@ -144,7 +144,7 @@ func (m Model) checkOperation(e harness.ScheduleEvent) error {
 	case e.Kind == Upgrade && is.upgraded:
 		return fmt.Errorf("%s is already upgraded", e.Host)
 	case is.learner && e.Kind != PromoteLearner && e.Kind != ChangePeerURL: // the voting members carry out these two for the learner
-		return stillLearns(e.Host)
+		return learnerError(e.Host)
 	case e.Kind == PromoteLearner, e.Kind == Upgrade:
 		return m.checkOthersHealthy(e.Host)
 	}
@@ -160,7 +160,7 @@ func (m Model) checkOnlyChange(host string) error {
 			return hint.Add(fmt.Errorf("%s has lost its data, and only one member can be changed at a time", other),
 				"add %s %s before this event", ReplaceMember, other)
 		case is.learner:
-			return stillLearns(other)
+			return learnerError(other)
 		}
 	}
 	return nil
@@ -174,13 +174,13 @@ func (m Model) checkOthersHealthy(host string) error {
 	}
 	for _, other := range m.hosts {
 		if fault := m.members[other].fault(); other != host && fault != "" {
-			return stillHas(other, fault)
+			return activeFaultError(other, fault)
 		}
 	}
 	return nil
 }
 
-func stillHas(host, fault string) error {
+func activeFaultError(host, fault string) error {
 	remedy := Repair
 	if k, _ := faultNamed(fault); k.Repair == faultkind.Replace {
 		remedy = ReplaceMember
@@ -188,7 +188,7 @@ func stillHas(host, fault string) error {
 	return hint.Add(fmt.Errorf("%s is still active on %s", fault, host), "add %s %s before this event", remedy, host)
 }
 
-func stillLearns(host string) error {
+func learnerError(host string) error {
 	return hint.Add(fmt.Errorf("%s is still a learner", host), "add %s %s before this event", PromoteLearner, host)
 }
 
@@ -197,7 +197,7 @@ func (m Model) After(e harness.ScheduleEvent) Model {
 	next := Model{hosts: m.hosts, members: maps.Clone(m.members), previous: e}
 	if k, isFault := m.Fault(e); isFault {
 		if Lasts(e, k) {
-			next.strike(k)
+			next.applyFault(k)
 		}
 		return next
 	}
@@ -227,7 +227,7 @@ func (m Model) AfterStalled(e harness.ScheduleEvent) Model {
 	return m.After(e)
 }
 
-func (m Model) strike(k faultkind.Kind) {
+func (m Model) applyFault(k faultkind.Kind) {
 	for _, host := range k.Hosts {
 		is := m.members[host]
 		if k.Effect == faultkind.Down {

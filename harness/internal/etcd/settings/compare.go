@@ -137,7 +137,7 @@ func (c *comparison) members(before, after map[string][]string) {
 		is := parse(after[host])
 		for _, name := range namesOf(was, is) {
 			why := harm(name, was, is)
-			if other := dissenter(name, is, after); why == "" && other != "" && dissenter(name, was, before) == "" {
+			if other := differingHost(name, is, after); why == "" && other != "" && differingHost(name, was, before) == "" {
 				why = "the setting must be the same on all members, but differs on " + other
 			}
 			if stayed || why != "" || (name != "name" && !strings.HasSuffix(name, "-urls")) {
@@ -147,8 +147,8 @@ func (c *comparison) members(before, after map[string][]string) {
 	}
 }
 
-// dissenter returns a host that has a different value for a setting that must be uniform across members, or "".
-func dissenter(name string, of set, members map[string][]string) string {
+// differingHost returns a host that has a different value for a setting that must be uniform across members, or "".
+func differingHost(name string, of set, members map[string][]string) string {
 	if c, _ := classOf(name); c.uniform {
 		for _, host := range slices.Sorted(maps.Keys(members)) {
 			if !same(of.value(name), parse(members[host]).value(name)) {

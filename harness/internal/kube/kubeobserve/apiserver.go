@@ -96,13 +96,13 @@ func (s *APIServer) WritesTo(ctx context.Context, etcd clientv3.KV, prefix strin
 	object := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"generateName": "firedrill-write-"},
 	}}
-	object, err := s.objects.Resource(kindOf("configmap").resource).Namespace(aside).Create(ctx, object, metav1.CreateOptions{})
+	object, err := s.objects.Resource(kindOf("configmap").resource).Namespace(helperNamespace).Create(ctx, object, metav1.CreateOptions{})
 	if err != nil {
 		return fmt.Errorf("cannot write: %w", err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	found, err := etcd.Get(ctx, path.Join(prefix, "configmaps", aside, object.GetName()), clientv3.WithCountOnly())
+	found, err := etcd.Get(ctx, path.Join(prefix, "configmaps", helperNamespace, object.GetName()), clientv3.WithCountOnly())
 	if err != nil {
 		return fmt.Errorf("accepted a write, but the recovered etcd cannot be read: %w", err)
 	}
@@ -167,11 +167,11 @@ func (s *APIServer) Schedules(ctx context.Context, name string) error {
 	if err := unstructured.SetNestedField(object.Object, int64(0), "spec", "template", "spec", "terminationGracePeriodSeconds"); err != nil {
 		return err
 	}
-	_, err := s.objects.Resource(kindOf("deployment").resource).Namespace(aside).Create(ctx, object, metav1.CreateOptions{})
+	_, err := s.objects.Resource(kindOf("deployment").resource).Namespace(helperNamespace).Create(ctx, object, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("cannot be created: %w", err)
 	}
-	pods, err := s.objects.Resource(kindOf("pod").resource).Namespace(aside).List(ctx, metav1.ListOptions{LabelSelector: "app=" + name})
+	pods, err := s.objects.Resource(kindOf("pod").resource).Namespace(helperNamespace).List(ctx, metav1.ListOptions{LabelSelector: "app=" + name})
 	if err != nil {
 		return fmt.Errorf("has pods that cannot be listed: %w", err)
 	}
@@ -186,5 +186,5 @@ func (s *APIServer) Schedules(ctx context.Context, name string) error {
 
 // Undeploy removes the Deployment of Schedules and its pod, so that `kubectl drain` does not wait for that.
 func (s *APIServer) Undeploy(ctx context.Context, name string) error {
-	return s.objects.Resource(kindOf("deployment").resource).Namespace(aside).Delete(ctx, name, metav1.DeleteOptions{})
+	return s.objects.Resource(kindOf("deployment").resource).Namespace(helperNamespace).Delete(ctx, name, metav1.DeleteOptions{})
 }

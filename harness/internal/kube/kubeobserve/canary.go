@@ -22,7 +22,7 @@ type canary struct {
 const canaryName = "firedrill-canary"
 
 func newCanary(client dynamic.Interface) *canary {
-	return &canary{client: client.Resource(kindOf("deployment").resource).Namespace(aside)}
+	return &canary{client: client.Resource(kindOf("deployment").resource).Namespace(helperNamespace)}
 }
 
 func (c *canary) create(ctx context.Context) error {

@@ -105,8 +105,8 @@ func (c *comparison) read(ctx context.Context) (versions, error) {
 	return is, err
 }
 
-// calm returns how long objects have been unchanged and all caches have matched etcd.
-func (c *comparison) calm() time.Duration {
+// stableFor returns how long objects have been unchanged and all caches have matched etcd.
+func (c *comparison) stableFor() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.now() - c.moved

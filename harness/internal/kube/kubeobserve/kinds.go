@@ -10,8 +10,8 @@ import (
 // namespace is where the objects of a drill are.
 const namespace = "default"
 
-// aside is the namespace for helper objects, which are excluded from the comparison of caches with etcd.
-const aside = "kube-public"
+// helperNamespace is the namespace for helper objects, which are excluded from the comparison of caches with etcd.
+const helperNamespace = "kube-public"
 
 // kind is a Kubernetes resource type that a drill creates and watches.
 type kind struct {

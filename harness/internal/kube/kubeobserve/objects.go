@@ -37,12 +37,12 @@ const change = "firedrill.example.com/change"
 // objects creates, changes and deletes the drill's Kubernetes objects, and remembers the state that the API server
 // acknowledged.
 type objects struct {
-	client dynamic.Interface
-	told   map[string]told // by the object's name: "deployment/web"
+	client       dynamic.Interface
+	acknowledged map[string]acknowledged // by the object's name: "deployment/web"
 }
 
-// told is the last acknowledged state of an object.
-type told struct {
+// acknowledged is the last acknowledged state of an object.
+type acknowledged struct {
 	kind     kind
 	name     string
 	deleted  bool
@@ -51,7 +51,7 @@ type told struct {
 }
 
 func newObjects(client dynamic.Interface) *objects {
-	return &objects{client: client, told: map[string]told{}}
+	return &objects{client: client, acknowledged: map[string]acknowledged{}}
 }
 
 // deployments lists the drill's Deployments with their replica counts before and after the backup; 0 means that the Deployment
@@ -162,13 +162,13 @@ func (o *objects) add(ctx context.Context, object *unstructured.Unstructured) er
 		if err != nil {
 			return false, "", fmt.Errorf("create %s: %w", name, err)
 		}
-		o.told[name] = told{kind: k, name: is.GetName(), change: 1, revision: revisionOf(is)}
+		o.acknowledged[name] = acknowledged{kind: k, name: is.GetName(), change: 1, revision: revisionOf(is)}
 		return true, "", nil
 	})
 }
 
 func (o *objects) change(ctx context.Context, name, changed string) error {
-	was := o.told[name]
+	was := o.acknowledged[name]
 	patch := fmt.Sprintf(`{"metadata":{"annotations":{%q:"%d"}},%s}`, change, was.change+1, changed)
 	is, err := o.of(was).Patch(ctx, was.name, types.MergePatchType, []byte(patch), metav1.PatchOptions{})
 	if err != nil {
@@ -176,22 +176,22 @@ func (o *objects) change(ctx context.Context, name, changed string) error {
 	}
 	was.change++
 	was.revision = revisionOf(is)
-	o.told[name] = was
+	o.acknowledged[name] = was
 	return nil
 }
 
 func (o *objects) remove(ctx context.Context, name string) error {
-	was := o.told[name]
+	was := o.acknowledged[name]
 	behind := metav1.DeletePropagationBackground
 	if err := o.of(was).Delete(ctx, was.name, metav1.DeleteOptions{PropagationPolicy: &behind}); err != nil {
 		return fmt.Errorf("delete %s: %w", name, err)
 	}
 	was.deleted = true
-	o.told[name] = was
+	o.acknowledged[name] = was
 	return nil
 }
 
-func (o *objects) of(one told) dynamic.ResourceInterface {
+func (o *objects) of(one acknowledged) dynamic.ResourceInterface {
 	return o.client.Resource(one.kind.resource).Namespace(namespace)
 }
 
@@ -205,8 +205,8 @@ func revisionOf(object *unstructured.Unstructured) int64 {
 func (o *objects) awaitPods(ctx context.Context) error {
 	return wait.Until(ctx, wait.Often, "every workload has its pods", func(ctx context.Context) (bool, string) {
 		wanted := 0
-		for _, name := range slices.Sorted(maps.Keys(o.told)) {
-			of := o.told[name]
+		for _, name := range slices.Sorted(maps.Keys(o.acknowledged)) {
+			of := o.acknowledged[name]
 			if of.deleted || (of.kind.name != "deployment" && of.kind.name != "statefulset") {
 				continue
 			}
@@ -232,8 +232,8 @@ func (o *objects) awaitPods(ctx context.Context) error {
 // compare returns the objects that differ from their last acknowledged state. Each is read from etcd, and not from a cache.
 func (o *objects) compare(ctx context.Context) (wrong []harness.WrongObject, err error) {
 	wrong = []harness.WrongObject{}
-	for _, name := range slices.Sorted(maps.Keys(o.told)) {
-		was := o.told[name]
+	for _, name := range slices.Sorted(maps.Keys(o.acknowledged)) {
+		was := o.acknowledged[name]
 		is, err := o.get(ctx, was)
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", name, err)
@@ -246,7 +246,7 @@ func (o *objects) compare(ctx context.Context) (wrong []harness.WrongObject, err
 }
 
 // get returns an object, or nil if it does not exist.
-func (o *objects) get(ctx context.Context, one told) (*unstructured.Unstructured, error) {
+func (o *objects) get(ctx context.Context, one acknowledged) (*unstructured.Unstructured, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	is, err := o.of(one).Get(ctx, one.name, metav1.GetOptions{})
@@ -257,7 +257,7 @@ func (o *objects) get(ctx context.Context, one told) (*unstructured.Unstructured
 }
 
 // wrong returns how an object differs from its acknowledged state, or "" if it does not. Pass nil for a missing object.
-func (t told) wrong(is *unstructured.Unstructured) harness.ObjectWrong {
+func (t acknowledged) wrong(is *unstructured.Unstructured) harness.ObjectWrong {
 	switch {
 	case is == nil && t.deleted:
 		return ""

@@ -98,7 +98,7 @@ func (o *Observers) Answers(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	// The API server creates this namespace once it is up. Its default roles exist by then too.
-	_, err := o.admin.Resource(namespaces).Get(ctx, aside, metav1.GetOptions{})
+	_, err := o.admin.Resource(namespaces).Get(ctx, helperNamespace, metav1.GetOptions{})
 	return err
 }
 
@@ -181,7 +181,7 @@ func (o *Observers) Settle(ctx context.Context) {
 	defer cancel()
 	err := wait.Until(ctx, 10*wait.Often, "Kubernetes has settled", func(ctx context.Context) (bool, string) {
 		act, why := o.controllersAct(ctx)
-		if act && o.comparison.calm() < quiet {
+		if act && o.comparison.stableFor() < quiet {
 			return false, "objects or informers are still changing"
 		}
 		return act, why
@@ -216,7 +216,7 @@ func (o *Observers) Record(ctx context.Context) *harness.KubernetesRecord {
 	o.watching.Wait()
 	r := &harness.KubernetesRecord{
 		Version: o.config.Version, Gaps: gaps, ControllersBack: o.controllersBack, ReadyPods: len(o.ready),
-		Changed: len(o.objects.told), Wrong: []harness.WrongObject{}, LeaderElection: o.election,
+		Changed: len(o.objects.acknowledged), Wrong: []harness.WrongObject{}, LeaderElection: o.election,
 	}
 	r.Informers, r.EtcdBack = o.comparison.records()
 	if r.EtcdBack < o.struck {

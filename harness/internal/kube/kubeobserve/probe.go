@@ -33,7 +33,7 @@ const (
 
 func newProbe(client dynamic.Interface, now func() time.Duration) *probe {
 	// The probe's ConfigMap changes constantly, so it is kept out of the namespace whose caches are compared with etcd.
-	return &probe{client: client.Resource(kindOf("configmap").resource).Namespace(aside), now: now}
+	return &probe{client: client.Resource(kindOf("configmap").resource).Namespace(helperNamespace), now: now}
 }
 
 func (p *probe) create(ctx context.Context) error {

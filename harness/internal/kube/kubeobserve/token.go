@@ -31,7 +31,7 @@ var ErrTokenRefused = errors.New("refuses the token of a service account")
 // IssueToken returns a token for a service account without permissions, which it creates if necessary.
 func (s *APIServer) IssueToken(ctx context.Context) (*Token, error) {
 	const name = "firedrill-token"
-	accounts := s.objects.Resource(serviceAccounts).Namespace(aside)
+	accounts := s.objects.Resource(serviceAccounts).Namespace(helperNamespace)
 	account := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ServiceAccount", "metadata": map[string]any{"name": name}}}
 	if _, err := accounts.Create(ctx, account, metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
 		return nil, fmt.Errorf("cannot create a service account: %w", err)
