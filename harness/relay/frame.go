@@ -20,7 +20,7 @@ const (
 	// than copying a frame.
 	batch = window / 2
 	// Buffered is the size of a full window in bytes. A connection must be able to buffer more than this. Otherwise a large
-	// protocolError input would block the frames that stop the command.
+	// unread input would block the frames that stop the command.
 	Buffered = window * (headSize + maxPayload)
 )
 
