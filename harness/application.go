@@ -2,12 +2,12 @@ package harness
 
 import "time"
 
-// ApplicationRecord has the results of the check of an application that cluster.yaml declares.
+// ApplicationRecord holds the health check results of an application that is declared in cluster.yaml.
 type ApplicationRecord struct {
 	Name   string `json:"name"`
-	Prefix string `json:"prefix"` // of its keys
+	Prefix string `json:"prefix"` // the prefix of the application's keys
 	Host   string `json:"host"`   // the user's name of the host that runs the check
-	// States has the first result, and each result with another status or with another output of a passing check.
+	// States holds the first result, and each later result in which the status, or the output of a passing check, changed.
 	States []ApplicationState `json:"states"`
 	// Waits has the drill's waits for the application, in order.
 	Waits []ApplicationWait `json:"waits"`
@@ -56,7 +56,8 @@ type ApplicationStage string
 const (
 	BeforeStrike  ApplicationStage = "before-strike"
 	AfterRecovery ApplicationStage = "after-recovery"
-	// AfterRevisionAdvanced only finds the cause of a failure after the recovery: the drill has closed the RevisionGap.
+	// AfterRevisionAdvanced is used only to diagnose a failure at AfterRecovery. The drill advances the revision past the
+	// RevisionGap, and checks the application again.
 	AfterRevisionAdvanced ApplicationStage = "after-revision-advanced"
 	AfterPowerCuts        ApplicationStage = "after-power-cuts"
 )

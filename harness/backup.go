@@ -4,37 +4,38 @@ import (
 	"time"
 )
 
-// Backup is one backup that the site's backup job took.
+// Backup describes one backup that the backup job took during a drill.
 type Backup struct {
-	Name     string        `json:"name"` // file name where backups are kept
-	Host     string        `json:"host"` // taken from
+	Name     string        `json:"name"` // file name in the backup store
+	Host     string        `json:"host"` // the host whose member was backed up
 	Begun    time.Duration `json:"begun_ns"`
-	Took     time.Duration `json:"took_ns"` // until it was kept, or given up
+	Took     time.Duration `json:"took_ns"` // time until the backup was stored, or failed
 	Bytes    int64         `json:"bytes"`
-	Verified bool          `json:"verified"`          // its trailer hash is right
-	Problem  string        `json:"problem,omitempty"` // it was not kept
+	Verified bool          `json:"verified"`          // the checksum at the end of the snapshot is correct
+	Problem  string        `json:"problem,omitempty"` // why the backup was not stored
 	Revision int64         `json:"revision"`
 	Keys     int64         `json:"keys"`
 	Hash     uint32        `json:"hash"`
-	SHA256   string        `json:"sha256"`     // of the file, as it was kept
-	Size     int64         `json:"total_size"` // of the database, as etcdutl reports it: Bytes without the trailer
+	SHA256   string        `json:"sha256"`     // checksum of the stored file
+	Size     int64         `json:"total_size"` // database size as etcdutl reports it: Bytes minus the checksum
 
-	// Unverified: it was kept without a check of its trailer hash.
+	// Unverified is true if the backup was stored without verifying its checksum.
 	Unverified bool `json:"unverified,omitempty"`
-	// The parts of Took, in order. 0: the part was not reached, or the evidence is of an older version.
-	Snapshot time.Duration `json:"snapshot_ns,omitempty"` // saved on its host, and pulled off it
-	Verify   time.Duration `json:"verify_ns,omitempty"`   // its trailer hash computed
-	Upload   time.Duration `json:"upload_ns,omitempty"`   // put where backups are kept
-	// Status is how long the drill took to inspect it with etcdutl snapshot status, after it was kept. No other backup
-	// begins meanwhile. In older versions it came before, and was part of Took or Snapshot.
+	// Snapshot, Verify and Upload are the phases of Took, in order. A phase is 0 if it was not reached, and in evidence of
+	// older versions.
+	Snapshot time.Duration `json:"snapshot_ns,omitempty"` // saving the snapshot and downloading it from the host
+	Verify   time.Duration `json:"verify_ns,omitempty"`   // computing the checksum
+	Upload   time.Duration `json:"upload_ns,omitempty"`   // uploading to the backup store
+	// Status is how long `etcdutl snapshot status` took to inspect the stored backup. No other backup starts during that time.
+	// In evidence of older versions, the inspection is included in Took or Snapshot.
 	Status time.Duration `json:"status_ns,omitempty"`
-	// Removed is when it was removed from the store, because there were newer ones; 0: it was not.
+	// Removed is when the backup was pruned from the store, or 0 if it was not.
 	Removed time.Duration `json:"removed_ns,omitempty"`
-	// Run numbers the run of the user's own job that took it, from 1; 0: the drill's job took it. With a Run, Keys and
-	// Hash are unknown, and Bytes and SHA256 are of the unpacked snapshot.
+	// Run is the number of the run of the user's backup job that took the backup, counted from 1, or 0 for the built-in job.
+	// For the user's job, Keys and Hash are unknown, and Bytes and SHA256 describe the extracted snapshot.
 	Run int `json:"run,omitempty"`
-	// File is the name of its copy on real hosts, without the directory. It is empty if the drill placed no copy there, and in
-	// evidence of older versions.
+	// File is the name of its copy in system containers, without the directory. It is empty if the drill placed no copy there,
+	// and in evidence of older versions.
 	File string `json:"file,omitempty"`
 }
 
@@ -56,18 +57,18 @@ func (b Backup) KeptAt(at time.Duration) bool {
 	return b.Kept() && b.Begun+b.Took <= at && (b.Removed == 0 || b.Removed > at)
 }
 
-// FetchRecord is one backup that was examined in order to copy it to a host. A procedure that asks for an older one
-// examines the newer ones too.
+// FetchRecord describes one backup that was examined in order to copy it to a host. If a procedure requests an older backup,
+// the newer backups are examined and recorded too.
 type FetchRecord struct {
 	Backup  string        `json:"backup"`
 	Host    string        `json:"host"`
 	At      time.Duration `json:"at_ns"`
-	Read    time.Duration `json:"read_ns"`   // out of the store; 0 where backups are plain files
-	Verify  time.Duration `json:"verify_ns"` // its trailer hash computed
-	Carry   time.Duration `json:"carry_ns"`  // onto the host
+	Read    time.Duration `json:"read_ns"`   // time to read from the store; 0 if backups are plain files
+	Verify  time.Duration `json:"verify_ns"` // time to compute the checksum
+	Carry   time.Duration `json:"carry_ns"`  // time to copy to the host
 	Bytes   int64         `json:"bytes"`
-	Brought bool          `json:"brought"`           // it is on the host now
-	Problem string        `json:"problem,omitempty"` // it was passed over: missing, damaged, or another than was kept
+	Brought bool          `json:"brought"`           // the backup was copied to the host
+	Problem string        `json:"problem,omitempty"` // why the backup was skipped: missing, damaged or replaced
 }
 
 // PassedOver returns why a backup was skipped when backups were fetched, or "" if it was

@@ -2,19 +2,20 @@ package harness
 
 import "time"
 
-// BackupJobRecord describes the user's own backup job on real hosts.
+// BackupJobRecord describes the user's own backup job in system containers.
 type BackupJobRecord struct {
-	Name      string   `json:"name"`      // of its script, its timer or its cron file
+	Name      string   `json:"name"`      // the name of the job's script, timer or cron file
 	Locations []string `json:"locations"` // the directories and buckets of its files
 	// Delivered counts the runs before the recovery that left a new, usable backup in every location.
 	Delivered int `json:"delivered"`
-	// Failure is of one of its first runs, and FailureAfter of its run on the recovered cluster.
+	// Failure describes a failure in one of the job's first runs. FailureAfter describes a failure on the recovered cluster.
 	Failure      *JobFailure `json:"failure,omitempty"`
 	FailureAfter *JobFailure `json:"failure_after,omitempty"`
-	// Trace is nil unless the run of Failure was traced, and in evidence of older versions. If it is set, judging derives
-	// the failure's Doubt and OffPath from it.
+	// Trace is the trace of the run that Failure describes. It is nil if that run was not traced, and in evidence of older
+	// versions. If it is set, Failure.Doubt and Failure.OffPath are derived from it when the evidence is evaluated.
 	Trace *JobTrace `json:"trace,omitempty"`
-	// Files are its usable files at the strike, the newest first; nil: they were not listed after the strike.
+	// Files lists the usable backup files that existed at the time of the fault, newest first. It is nil if they were not
+	// listed after the fault.
 	Files []BackupFile `json:"files,omitzero"`
 	// Runs has the last run of each occasion, for each host. Absent in evidence of older versions.
 	Runs []JobRun `json:"runs,omitempty"`
@@ -25,8 +26,8 @@ type BackupJobRecord struct {
 // BackupSchedule says when cron or a timer starts the user's backup job.
 type BackupSchedule struct {
 	Lines []string `json:"lines"` // as the user wrote them
-	// Interval is the longest time between two runs. If the job's commands or hosts have different schedules, it is that of all
-	// of them together, and RarestInterval is that of the rarest command. Otherwise they are equal.
+	// Interval is the longest time between two runs. If the job's commands or hosts have different schedules, Interval
+	// considers all their runs together, and RarestInterval only the least frequent command. Otherwise the two are equal.
 	Interval       time.Duration `json:"interval_ns"`
 	RarestInterval time.Duration `json:"rarest_interval_ns"`
 	// RandomDelay is a timer's longest RandomizedDelaySec. The intervals include the delay.
@@ -38,7 +39,7 @@ type JobRun struct {
 	Occasion JobOccasion `json:"occasion"`
 	Host     string      `json:"host"`
 	ExitCode int         `json:"exit_code"`
-	Output   string      `json:"output,omitempty"` // both streams, or the journal of its service; only both ends of a very long one
+	Output   string      `json:"output,omitempty"` // stdout and stderr, or the service's journal; very long output is cut in the middle
 }
 
 // JobOccasion says when a drill ran the user's backup job.
@@ -53,10 +54,10 @@ const (
 
 // BackupFile is a file of the user's backup job that holds a snapshot.
 type BackupFile struct {
-	Host   string `json:"host,omitempty"` // "": it is in a bucket
+	Host   string `json:"host,omitempty"` // "" if it is in a bucket
 	Path   string `json:"path"`
-	Packed string `json:"packed,omitempty"` // its wrappings from the outside in, such as "gzip, tar"
-	Lost   bool   `json:"lost,omitempty"`   // by the strike
+	Packed string `json:"packed,omitempty"` // the layers around the snapshot, outermost first, such as "gzip, tar"
+	Lost   bool   `json:"lost,omitempty"`   // the fault destroyed the file
 }
 
 // JobFailure is a run of the user's backup job that failed.
@@ -67,13 +68,14 @@ type JobFailure struct {
 	// Begun and Took are the time of the run. They are 0 if the job removed a backup, and in evidence of older versions.
 	Begun time.Duration `json:"begun_ns,omitempty"`
 	Took  time.Duration `json:"took_ns,omitempty"`
-	// Unscheduled: its timer or cron would not start it.
+	// Unscheduled is true if the job's timer or cron would not start the job.
 	Unscheduled bool `json:"unscheduled,omitempty"`
-	// InOutage: etcd did not answer, and the job destroyed its newest good backup.
+	// InOutage is true if etcd did not answer, and the job destroyed its newest good backup.
 	InOutage bool `json:"in_outage,omitempty"`
-	// AmongOldBackups: the job found many old backups, and removed the wrong ones.
+	// AmongOldBackups is true if the job found many old backups, and removed the wrong ones.
 	AmongOldBackups bool `json:"among_old_backups,omitempty"`
-	// Doubt says why the drill may be the cause; "": it is not.
+	// Doubt explains why the drill's environment, and not the job, may have caused the failure. It is empty if the job is to
+	// blame.
 	Doubt string `json:"doubt,omitempty"`
 
 	// The line that failed, or else the line that starts the job. File is on the user's machine.

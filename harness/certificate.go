@@ -2,22 +2,23 @@ package harness
 
 import "time"
 
-// Certificate is one that a member served in a handshake, or that a client on its host has in a file.
+// Certificate describes a certificate that a member presented in a TLS handshake, or a client certificate file on a member's
+// host.
 type Certificate struct {
 	Host    string        `json:"host"`
 	Place   string        `json:"place"`             // the URL of the port, or the path of the file
-	Left    time.Duration `json:"left_ns"`           // from the look until it expires; negative: it has expired
-	Problem string        `json:"problem,omitempty"` // why it is of no use, whatever its dates
-	Error   string        `json:"error,omitempty"`   // why it was not seen
+	Left    time.Duration `json:"left_ns"`           // remaining validity when inspected; negative if expired
+	Problem string        `json:"problem,omitempty"` // why the certificate is unusable, apart from its expiry
+	Error   string        `json:"error,omitempty"`   // why the certificate could not be inspected
 }
 
-// FlawedCertificate is a certificate's file on a host that cannot do its job.
+// FlawedCertificate describes a certificate file on a host that is not valid for its intended use.
 type FlawedCertificate struct {
 	Host string          `json:"host"`
 	Path string          `json:"path"`
 	Use  CertificateUse  `json:"use"`
 	Flaw CertificateFlaw `json:"flaw"`
-	// Other is the name that it lacks, the authority's file, or the key's file.
+	// Other depends on Flaw: it is the name that the certificate lacks, the path of the CA file, or the path of the key file.
 	Other string `json:"other,omitempty"`
 }
 

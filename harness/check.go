@@ -39,21 +39,21 @@ type FindingKind string
 
 // The kinds of finding.
 const (
-	Premise FindingKind = "premise" // must have happened for the drill to mean anything: unmet gives Inconclusive
-	Promise FindingKind = "promise" // must hold
-	Hazard  FindingKind = "hazard"  // a weakness, measured and shown; a promise only with --strict, unless it is accepted
+	Premise FindingKind = "premise" // a precondition of the drill; if it is not met, the verdict is Inconclusive
+	Promise FindingKind = "promise" // a required check
+	Hazard  FindingKind = "hazard"  // a weakness that is only reported; --strict makes it required, unless it is accepted
 )
 
 // Check is a pure function from evidence to a result. It uses no network, file or clock. Its exported fields are its
-// parameters, which are stored with the evidence, so that it can be judged again.
+// parameters, which are stored with the evidence, so that it can be evaluated again.
 type Check interface {
-	// Name is stable and spelled-like-this; reports and controls use it.
+	// Name returns the check's stable kebab-case identifier, by which reports and tests refer to it.
 	Name() string
-	// Claim is the one sentence that Held affirms.
+	// Claim returns the statement that is true if the check passes.
 	Claim() string
-	// Needs lists the trials without whose evidence the check is Inconclusive.
+	// Needs lists the post-recovery tests whose results the check requires. Without them, it is Inconclusive.
 	Needs() []TrialSpec
-	// Judge judges the evidence. If that is not enough, it returns the zero Verdict, and Detail says what is missing.
+	// Judge evaluates the evidence. If that is not enough, it returns the zero Verdict, and Detail says what is missing.
 	Judge(*Evidence) Result
 }
 
@@ -62,18 +62,18 @@ type Result struct {
 	Verdict   Verdict
 	Detail    string   // one line for people: the observation
 	Outcome   string   // the observed outcome, "" for none; see the check's constants
-	Offending []string // Violated: the operations or members that show it, the first few
-	Loss      *Loss    // by the checks that find a cut
+	Offending []string // the first few operations or members that show a violation
+	Loss      *Loss    // set by the checks that measure data loss
 }
 
-// Outcomes of the checks that look for a consistent cut, if they are violated.
+// The outcomes of a failed check for data loss.
 const (
-	OlderBackup = "older-backup" // the data come from an older backup than the right one
-	NewerBackup = "newer-backup" // they come from a backup from after the deletion
-	TwoClusters = "two-clusters" // another cluster acknowledged writes after the new history began
+	OlderBackup = "older-backup" // the data comes from an older backup than the right one
+	NewerBackup = "newer-backup" // the data comes from a backup taken after the deletion
+	TwoClusters = "two-clusters" // a second cluster acknowledged writes after the recovered cluster had started
 )
 
-// Finding is a result in its place in a drill.
+// Finding is the result of a check, together with the check's name and its role in the drill.
 type Finding struct {
 	Check     string      `json:"check"`
 	Kind      FindingKind `json:"kind"`
@@ -85,7 +85,7 @@ type Finding struct {
 	Accepted  bool        `json:"accepted,omitempty"` // the user has accepted this hazard
 }
 
-// CountsAsPromise reports whether a finding is a promise, or a hazard of a strict drill that the user has not accepted.
+// CountsAsPromise reports whether a finding is a required check, or a hazard of a strict drill that the user has not accepted.
 func (f Finding) CountsAsPromise(strict bool) bool {
 	if f.Kind == Hazard {
 		return strict && !f.Accepted
@@ -93,14 +93,14 @@ func (f Finding) CountsAsPromise(strict bool) bool {
 	return f.Kind == Promise
 }
 
-// Loss is the acknowledged writes that are gone.
+// Loss summarizes the acknowledged writes that the recovery lost.
 type Loss struct {
-	AckedWrites int64         // acknowledged, effective writes to the history that was replaced
-	LostWrites  int64         // of these, gone
+	AckedWrites int64         // acknowledged writes that changed the original cluster's data
+	LostWrites  int64         // how many of AckedWrites are lost
 	LostSpan    time.Duration // from the first lost acknowledgement to the last
-	BackTo      time.Duration // how long before the first fault the oldest of them was acknowledged; 0: after it
-	Cut         int64         // the revision up to which everything is there; 0 where history was never replaced
-	Bound       time.Duration // the longest LostSpan expected under a snapshot policy; 0: it was not judged by any
+	BackTo      time.Duration // age of the oldest lost write at the first fault; 0 if it was acknowledged later
+	Cut         int64         // the recovery point: the last revision preserved; 0 without a restore or forced restart
+	Bound       time.Duration // the longest LostSpan that the snapshot policy allows; 0 without a policy
 }
 
 // StoredCheck is a check with its parameters, as evidence keeps it.
@@ -112,9 +112,9 @@ type StoredCheck struct {
 	Accepted bool `json:"accepted,omitempty"` // the user has accepted this hazard
 }
 
-// Judge returns the verdict of a drill. It is Inconclusive if a premise does not hold, because violations are not the
-// procedure's fault then. Else it is Violated if a promise is; else Inconclusive if a promise could not be judged, or
-// the scenario has no promise; else Held. With strict, the hazards that are not accepted count as promises.
+// Judge returns the verdict of a drill. If a precondition is not met, the verdict is Inconclusive, because failures then say
+// nothing about the procedure. Otherwise it is Violated if a required check failed, Inconclusive if a required check could not
+// be evaluated or there is none, and else Held. If strict is true, hazards that are not accepted count as required checks.
 func Judge(findings []Finding, strict bool) Verdict {
 	verdict, promises := Held, 0
 	for _, f := range findings {

@@ -34,15 +34,16 @@ func (c Complication) Validate() error {
 // Needs returns the features that hosts need for the complication.
 func (c Complication) Needs() Faultable { return Faultable{Disk: c == HostDiskFull} }
 
-// ComplicationRecord is a complication as it struck.
+// ComplicationRecord describes the complication that a drill injected.
 type ComplicationRecord struct {
 	Name   Complication  `json:"name"`
-	Host   string        `json:"host,omitempty"`   // that it hit
-	Backup string        `json:"backup,omitempty"` // that it hit
-	Text   string        `json:"text,omitempty"`   // a description, for people
-	At     time.Duration `json:"at_ns,omitempty"`  // 0: it did not take effect
-	// Served: the cluster served a new client between the complication and the recovery. Absent in evidence of older versions.
+	Host   string        `json:"host,omitempty"`   // the affected host
+	Backup string        `json:"backup,omitempty"` // the affected backup
+	Text   string        `json:"text,omitempty"`   // a description, for display
+	At     time.Duration `json:"at_ns,omitempty"`  // 0 if it did not take effect
+	// Served is true if the cluster served a new client between the complication and the recovery. Absent in evidence of older
+	// versions.
 	Served bool `json:"served,omitempty"`
-	// Absent: the host was not a serving member when the cluster was judged, so no promise applies to it.
+	// Absent is true if the host was not a serving member when the cluster was evaluated, so no required check applies to it.
 	Absent bool `json:"absent,omitempty"`
 }

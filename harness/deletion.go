@@ -9,15 +9,15 @@ import (
 )
 
 const (
-	// AppPrefix has the keys of an application that only reads them. A fault writes them early in a drill, and deletes
-	// them at the strike. No client of the drill uses them.
+	// AppPrefix is the key prefix of an imaginary read-only application. fault.DeletePrefix writes these keys early in a drill,
+	// and deletes them to cause the disaster. The test clients do not use them.
 	AppPrefix = "/firedrill-app/"
-	// IncidentFile is on every host after that strike, with the lines "prefix: PREFIX" and "time: TIME". The time is in
-	// UTC, in whole seconds, as RFC 3339 writes it.
+	// IncidentFile is written to every host after the deletion. It contains the lines "prefix: PREFIX" and "time: TIME", where
+	// TIME is in RFC 3339 format, in UTC and whole seconds.
 	IncidentFile = "/var/tmp/incident.txt"
 )
 
-// AppKeys returns the keys below AppPrefix, and their true values.
+// AppKeys returns the keys under AppPrefix, and their true values.
 func AppKeys() map[string]string {
 	keys := map[string]string{}
 	for i := 1; i <= 20; i++ {
@@ -26,10 +26,10 @@ func AppKeys() map[string]string {
 	return keys
 }
 
-// AppState is a cluster's data below AppPrefix.
+// AppState is a cluster's data under AppPrefix.
 type AppState struct {
 	Intact int    `json:"intact"`          // how many keys have their true value, and no lease
-	Wrong  string `json:"wrong,omitempty"` // one of the other keys
+	Wrong  string `json:"wrong,omitempty"` // one of the keys that are not intact
 	// WrongValue is the beginning of that key's value, and WrongLease says whether it has a lease.
 	WrongValue string `json:"wrong_value,omitempty"`
 	WrongLease bool   `json:"wrong_lease,omitempty"`
@@ -41,11 +41,11 @@ type Deletion struct {
 	Keys     int   `json:"keys"`
 }
 
-// FetchBackupBefore is an Action on a host: copy the newest backup to it that verifies, and was finished before a time.
+// FetchBackupBefore is an Action that copies to a host the newest valid backup that was finished before a given time.
 type FetchBackupBefore struct {
 	To   string // path on the host
-	Time string // a template that gives it as in IncidentFile
-	Back int    // 0: the newest of those; n: the one n places older
+	Time string // a template that expands to a time in the format of IncidentFile
+	Back int    // how many of the newest matching backups to skip
 }
 
 func (a FetchBackupBefore) String() string {

@@ -14,11 +14,11 @@ import (
 //	{{peer "m2"}}            peer URL of m2
 //	{{client "m2"}}          client URL of m2
 //	{{endpoints "m1" "m2"}}  client URLs, comma-separated
-//	{{etcdctl "m1" "m2"}}    etcdctl asked of these hosts, with the certificates of
+//	{{etcdctl "m1" "m2"}}    etcdctl for these hosts, with the certificates of
 //	                         the host it runs on where the cluster has any
 //	{{cluster "m1" "m2"}}    m1=PEER,m2=PEER, as --initial-cluster wants it
-//	{{token}}                the token the cluster was born with
-//	{{known "ID of m2"}}     a fact that an earlier step learnt
+//	{{token}}                the initial cluster token
+//	{{known "ID of m2"}}     a fact that an earlier step printed
 //	{{manifest "m2" "initial-cluster-state=existing"}}
 //	                         the static-pod manifest of m2: its own flags, these replaced or added
 //
@@ -26,15 +26,15 @@ import (
 type Desk struct {
 	Explain bool
 	Token   string
-	TLS     TLSFiles            // where every host has its certificates; zero: none
-	User    string              // etcdctl's --user; "": none
+	TLS     TLSFiles            // where every host has its certificates; zero means none
+	User    string              // etcdctl's --user; "" means none
 	Peers   map[string]string   // peer URL by host
 	Clients map[string]string   // client URL by host, as the hosts themselves reach it
 	Flags   map[string][]string // etcd's flags by host, "name=value" without dashes, in order
 	Known   map[string]string   // facts by name
 }
 
-// Render renders a step's text for the host it runs on ("" at the desk).
+// Render expands the template text of a step. on is the host that the step runs on, or "" for the operator's machine.
 func (d *Desk) Render(text, on string) (string, error) {
 	t, err := template.New("step").Option("missingkey=error").Funcs(template.FuncMap{
 		"name": func() (string, error) {
@@ -128,7 +128,7 @@ func (d *Desk) manifest(host string, changes ...string) (string, error) {
 	return ChangedManifest(flags, changes...), nil
 }
 
-// Learn records the facts in a step's output.
+// Learn extracts the given facts from a step's output, and stores them in d.Known for later steps.
 func (d *Desk) Learn(facts []Fact, stdout string) error {
 	for _, f := range facts {
 		re, err := regexp.Compile(f.Pattern)

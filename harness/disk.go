@@ -5,25 +5,25 @@ import (
 	"time"
 )
 
-// HostDisk is etcd's manifest and data on one host. A running etcd writes to its files all the time, so they are
-// identified by properties that do not change: their inodes, and how they begin.
+// HostDisk describes etcd's manifest and data files on one host. A running etcd writes to its files all the time, so they are
+// identified by properties that do not change: their inodes and their first bytes.
 type HostDisk struct {
 	Host  string        `json:"host"`
-	At    time.Duration `json:"at_ns"`           // when it had been looked at
-	Off   bool          `json:"off,omitempty"`   // the host was off: nothing below was seen
-	Error string        `json:"error,omitempty"` // it could not be looked at: nothing below was seen
+	At    time.Duration `json:"at_ns"`           // when the inspection finished
+	Off   bool          `json:"off,omitempty"`   // the host was powered off, so the remaining fields are unset
+	Error string        `json:"error,omitempty"` // why the inspection failed; the remaining fields are then unset
 
 	// Manifest is the SHA-256 of etcd's manifest, hexadecimal; "" if there is none.
 	Manifest string `json:"manifest_sha256,omitempty"`
-	// Files are the data directory and its contents: directories, the database, the write-ahead log, snapshots. A log
-	// directory elsewhere is included. By path; none: there are no data.
+	// Files lists the data directory and its contents, sorted by path: directories, the database, the write-ahead log and
+	// snapshots. A separate WAL directory is included. It is empty if the host has no data.
 	Files []DiskFile `json:"files"`
-	// Database: the database file begins as one.
+	// Database is true if the database file begins with a database header.
 	Database bool `json:"database"`
-	// LogHead is the SHA-256 of the first 4 KiB of the oldest log file, which are not written again, hexadecimal; "" if
-	// there is none, or they were not full yet.
+	// LogHead is the hexadecimal SHA-256 of the first 4 KiB of the oldest WAL file, which etcd never rewrites. It is empty if
+	// there is no WAL file, or if etcd has not yet written that much.
 	LogHead string `json:"log_head_sha256,omitempty"`
-	// LogRestored: a snapshot restore created the oldest log file.
+	// LogRestored is true if a snapshot restore created the oldest log file.
 	LogRestored bool `json:"log_restored,omitempty"`
 }
 
@@ -48,8 +48,8 @@ func (d HostDisk) OldestLog() string {
 	return ""
 }
 
-// The endings of the files of which etcd itself makes new ones and removes the oldest, and how many it keeps by default.
-// Their names give their order.
+// LogExt and SnapshotExt are the extensions of the files that etcd rotates, and whose names sort by age. KeptFiles is how many
+// of each kind etcd keeps by default.
 const (
 	LogExt      = ".wal"
 	SnapshotExt = ".snap"

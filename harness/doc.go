@@ -9,19 +9,19 @@
 //   - [Procedure] is the recovery under test. Each [Step] is a command that an operator could type.
 //   - [Site] has the resources of an on-call engineer: hosts, backups and a shell.
 //   - [Trial] is a test of the recovered cluster, such as a restart of every host.
-//   - [Evidence] has all observations of a drill, including the ledger of every response to a client.
+//   - [Evidence] has all observations of a drill, including the log of every response to a client.
 //   - [Check] is a pure function from evidence to a result.
 //   - [Verdict] is Held, Violated or Inconclusive.
 //
-// This package depends on no implementation. A procedure receives only a Site, so it cannot see the ledger. A check receives
-// only Evidence, so it can be repeated years later.
+// This package depends on no implementation. A procedure receives only a Site, so it cannot see the operation log. A check
+// receives only Evidence, so it can be repeated years later.
 //
 // # Packages for your own programs
 //
 // Start with the examples of harness/drill and harness/rehearse. These packages are meant for users:
 //
 //	harness            the types that all other packages share
-//	harness/drill      runs a scenario, and judges stored evidence
+//	harness/drill      runs a scenario, and evaluates stored evidence
 //	harness/rehearse   tests whether a backup restores
 //	harness/sweep      measures a snapshot policy
 //	harness/container  provides hosts as containers

@@ -2,8 +2,8 @@ package harness
 
 import "time"
 
-// StepEffect is a change of one of etcd's files, of its unit or of a member, which was seen after a step of the recovery.
-// etcd's own writes into its data directory are not effects.
+// StepEffect is a change to one of etcd's files, its systemd unit or the member list that was observed after a recovery step.
+// etcd's own writes to its data directory do not count.
 type StepEffect struct {
 	// Step is the StepRecord.Number of the step after which it was seen.
 	Step int `json:"step"`
@@ -47,7 +47,7 @@ const (
 	ChangeCreated  EffectChange = "created"
 	ChangeRemoved  EffectChange = "removed"  // a file, a directory or a member
 	ChangeModified EffectChange = "modified" // a file has another content, or a data directory has lost files
-	ChangeReplaced EffectChange = "replaced" // a data directory is another one now
+	ChangeReplaced EffectChange = "replaced" // a data directory was replaced by a different directory
 	ChangeMode     EffectChange = "mode"
 	ChangeOwner    EffectChange = "owner"
 	ChangeEnabled  EffectChange = "enabled"

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// VersionedCall is a call of etcdctl or etcdutl that does something else from a minor version of etcd on.
+// VersionedCall is an etcdctl or etcdutl command whose behaviour changed in a minor version of etcd.
 type VersionedCall struct {
 	Call    string `json:"call"`              // without its arguments, as in "etcdctl snapshot restore"
-	Since   string `json:"since"`             // that version, as in "3.6"
-	Removed bool   `json:"removed,omitempty"` // otherwise only its output changed
+	Since   string `json:"since"`             // the version that changed the command, as in "3.6"
+	Removed bool   `json:"removed,omitempty"` // the command was removed; otherwise only its output changed
 }
 
 // MinorOf returns the minor version of an etcd: 5 for "3.5.21" or "3.5", and 0 for another text.
@@ -26,9 +26,9 @@ func (e *Evidence) RanOtherEtcd() bool {
 	return ours != 0 && theirs != 0 && ours != theirs
 }
 
-// RefusedFlag returns the first flag because of which an etcd did not start, as in "--enable-v2", or "".
+// RefusedFlag returns the first unknown flag that prevented etcd from starting, such as "--enable-v2", or "".
 func (e *Evidence) RefusedFlag() string {
-	const message = "flag provided but not defined: " // of Go's package flag
+	const message = "flag provided but not defined: " // printed by Go's flag package
 	at := slices.IndexFunc(e.Exits, func(exit HostExit) bool { return strings.Contains(exit.Words, message) })
 	if at < 0 {
 		return ""

@@ -13,9 +13,8 @@ const EvidenceSchema = 2
 // Mark names a moment of a drill. A mark that did not occur is absent.
 type Mark string
 
-// The marks, in the order in which they usually occur. All are offsets on the
-// drill's one clock. Where the strike comes while the cluster is first created,
-// it and the procedure precede Booted, TrafficBegan and SteadyStateSeen.
+// The marks, in the order in which they usually occur. Their times are offsets from the start of the drill. If the fault is
+// injected while the cluster is being created, the fault and the procedure precede Booted, TrafficBegan and SteadyStateSeen.
 const (
 	Provisioned     Mark = "provisioned" // every host is up
 	Booted          Mark = "booted"      // every member serves for the first time
@@ -23,22 +22,23 @@ const (
 	SteadyStateSeen Mark = "steady-state-seen"
 	Struck          Mark = "struck"           // the first fault begins
 	TookEffect      Mark = "took-effect"      // the last fault has taken effect
-	Detected        Mark = "detected"         // a fresh client's probe failed
-	QuorumLost      Mark = "quorum-lost"      // seen: no member reports a leader, a fresh client is not served
-	ElectionAwaited Mark = "election-awaited" // the wait for a majority with a long election timeout has ended
+	Detected        Mark = "detected"         // a new client's probe failed
+	QuorumLost      Mark = "quorum-lost"      // no member reports a leader, and a new client's request fails
+	ElectionAwaited Mark = "election-awaited" // the drill has finished waiting for a majority with a long election timeout to elect a leader
 	ProcedureBegan  Mark = "procedure-began"  //
 	Fetched         Mark = "fetched"          // backup and keys are on the hosts
 	Restored        Mark = "restored"         // data directories are ready
-	HistoryReplaced Mark = "history-replaced" // members start from data that differ from the responses to clients
+	HistoryReplaced Mark = "history-replaced" // members start from restored or forced data, which may lack acknowledged writes
 	ProcedureEnded  Mark = "procedure-ended"  // completed, refused or failed
 	Redundant       Mark = "redundant"        // every expected voter healthy, caught up, hashes equal; often before ProcedureEnded
-	Settled         Mark = "settled"          // 2 s without a gap after the procedure ended
+	Settled         Mark = "settled"          // writes have run for 2 s without interruption after the procedure
 	TrafficEnded    Mark = "traffic-ended"    // every operation has returned
 	Collected       Mark = "collected"
 )
 
-// Evidence is all that a drill observed. Its JSON form is evidence.json; the ledger is stored beside it. A fact that could
-// not be observed is absent or has an error text, and counts as not seen.
+// Evidence holds everything that a drill observed. It is stored as evidence.json, next to the operation log. A fact that could
+// not be observed is absent or has an error text, and checks treat it as unknown. "Collection" in the comments below is the
+// final inspection of the cluster, which follows the recovery and precedes the post-recovery tests.
 type Evidence struct {
 	Schema        int       `json:"schema"`
 	Drill         string    `json:"drill"`
@@ -48,23 +48,24 @@ type Evidence struct {
 	Firedrill     string    `json:"firedrill_version"`
 	Seed          int64     `json:"seed"`
 	Strict        bool      `json:"strict"`
-	Started       time.Time `json:"started"` // wall clock at offset 0; for people only
-	Hosts         []string  `json:"hosts"`   // hosts of the recovered cluster's site that are neither lost nor dead, in order
+	Started       time.Time `json:"started"` // when the drill started; only for display
+	Hosts         []string  `json:"hosts"`   // the recovered cluster's hosts, in order, excluding lost ones
 	BornHosts     []string  `json:"born_hosts"`
-	EtcdArgs      []string  `json:"etcd_args,omitempty"` // server flags of every member beyond those that make it one, without dashes
-	Rerun         string    `json:"rerun,omitempty"`     // the command that runs this drill again; "": scenario, runtime and seed say all
-	Batch         *Batch    `json:"batch,omitempty"`     // nil: the command asked for this drill alone, or the evidence is of an older version
+	EtcdArgs      []string  `json:"etcd_args,omitempty"` // additional server flags of every member, without dashes
+	Rerun         string    `json:"rerun,omitempty"`     // the command that repeats this drill; empty if scenario, runtime and seed suffice
+	Batch         *Batch    `json:"batch,omitempty"`     // nil means the command asked for this drill alone, or the evidence is of an older version
 	TrafficPrefix string    `json:"traffic_prefix"`
 	Writers       int       `json:"writers"`
 	// Rate is the intended number of writes per second by all writers together, and ValueSize the size of each value.
 	// Absent in evidence of older versions.
 	Rate      int `json:"rate_per_second,omitempty"`
 	ValueSize int `json:"value_size_bytes,omitempty"`
-	// Cluster names the cluster of real hosts: "systemd", "kubeadm" or a directory; "": the hosts were the runtime's own.
+	// Cluster is the value of --cluster: "systemd", "kubeadm" or a directory. It is empty if the drill ran on the runtime's
+	// plain hosts.
 	Cluster string `json:"cluster,omitempty"`
 	// Inputs is absent in evidence of older versions.
 	Inputs *Inputs `json:"inputs,omitempty"`
-	// Occurrence is absent unless the disaster was to strike twice.
+	// Occurrence is set only if the disaster was to be injected twice on the same hosts.
 	Occurrence Occurrence `json:"occurrence,omitempty"`
 	// NodesEtcdVersion is the version that the cluster's directory names for the user's nodes. Absent in evidence of older versions.
 	NodesEtcdVersion string `json:"nodes_etcd_version,omitempty"`
@@ -77,17 +78,18 @@ type Evidence struct {
 
 	// Aged says that the cluster began with Raft snapshots and a log whose beginning was purged, as a long-running one has.
 	Aged bool `json:"aged,omitempty"`
-	// RevisionGap is nil unless the drill wrote one.
+	// RevisionGap is nil unless the drill advanced the revision between the last backup and the fault.
 	RevisionGap *RevisionGap `json:"revision_gap,omitempty"`
 
-	// OutputWithheld: the cluster had a user's own data, so words in the output of programs are replaced by placeholders.
+	// OutputWithheld is true if the cluster had a user's own data, so words in the output of programs are replaced by
+	// placeholders.
 	OutputWithheld bool `json:"output_withheld,omitempty"`
 
 	Checks    []StoredCheck          `json:"checks"`
 	Marks     map[Mark]time.Duration `json:"marks_ns"`
 	Faults    []FaultRecord          `json:"faults"`
 	Steps     []StepRecord           `json:"steps"`
-	StepsMore int                    `json:"steps_more,omitempty"` // that were made by hand, and are not in Steps because those are very many
+	StepsMore int                    `json:"steps_more,omitempty"` // the number of manual steps omitted from Steps to limit its size
 	Procedure ProcedureRecord        `json:"procedure"`
 	Runbook   RunbookRecord          `json:"runbook,omitzero"`
 	Settings  SettingsRecord         `json:"settings,omitzero"`
@@ -95,20 +97,20 @@ type Evidence struct {
 	// Effects are the changes that the steps made to etcd's files and members, in order. Absent in evidence of older
 	// versions.
 	Effects []StepEffect `json:"effects,omitempty"`
-	// Calls are the calls of the steps, in their order. FailureCalls are those of Procedure.Failure, which may not be a
-	// step. Both are derived when evidence of older versions is opened.
+	// Calls lists the programs that the steps invoked, in order. FailureCalls lists those in Procedure.Failure, which need not
+	// be a step. For evidence of older versions, both are derived on loading.
 	Calls        []StepCall `json:"calls,omitzero"`
 	FailureCalls []StepCall `json:"failure_calls,omitempty"`
 	// FailedLines are the commands of a script on the workstation whose last run failed, in order. They are not steps.
 	// Absent in evidence of older versions.
 	FailedLines []FailedLine `json:"failed_lines,omitempty"`
-	// IgnoredPlaces are the places of failed commands whose line ignores a failure, as by `|| true`. Absent in evidence of
-	// older versions.
+	// IgnoredPlaces holds the file and line of each failed command whose failure the script ignores, for example with `||
+	// true`. Absent in evidence of older versions.
 	IgnoredPlaces []string `json:"ignored_places,omitempty"`
 	// Down are the members that were down at collection, on hosts that were on. It is derived when evidence of older versions
 	// is opened.
 	Down []DownMember `json:"down,omitempty"`
-	// SupervisorCalls are absent unless a runbook ran on real hosts, and in evidence of older versions.
+	// SupervisorCalls are absent unless a runbook ran in system containers, and in evidence of older versions.
 	SupervisorCalls []SupervisorCall `json:"supervisor_calls,omitempty"`
 	// Gone is when each host was first seen to be destroyed, by name, until collection.
 	Gone map[string]time.Duration `json:"gone_ns"`
@@ -118,29 +120,29 @@ type Evidence struct {
 	// older versions.
 	Starts    []HostStart    `json:"starts"`
 	Backups   []Backup       `json:"backups"`
-	Fetches   []FetchRecord  `json:"fetches"` // backups that were looked at to be brought onto a host; absent in evidence of older versions
+	Fetches   []FetchRecord  `json:"fetches"` // backups examined for copying to a host; absent in evidence of older versions
 	Survivors []SurvivorRead `json:"survivors"`
-	// Listed is the answer to a request for the member list while quorum was lost; nil: nobody asked.
+	// Listed is the answer to a request for the member list while quorum was lost; nil means nobody asked.
 	Listed *ListRecord  `json:"listed,omitempty"`
-	Before []MemberView `json:"before"` // each host's view in steady state; none if the strike came before it
+	Before []MemberView `json:"before"` // each member's status in steady state; empty if the fault came earlier
 	After  []MemberView `json:"after"`  // each host's view at collection
 	// DisksBegan and DisksAfter are etcd's files on every host when the procedure began, and at collection. Absent if
 	// no check compares them, and in evidence of older versions.
 	DisksBegan []HostDisk `json:"disks_began,omitempty"`
 	DisksAfter []HostDisk `json:"disks_after,omitempty"`
-	// KeptBegan and KeptAfter are the state of the stored backups: of all when the procedure began and at collection,
-	// and in between of any that was requested and had changed. Absent if no check compares them, and in evidence of
-	// older versions.
+	// KeptBegan holds the state of every stored backup when the procedure began. KeptAfter holds their state at collection, and
+	// also the state of any backup that was found changed when the recovery requested it. Both are absent if no check compares
+	// them, and in evidence of older versions.
 	KeptBegan []KeptBackup `json:"kept_began,omitempty"`
 	KeptAfter []KeptBackup `json:"kept_after,omitempty"`
 	// CopiesBegan and CopiesAfter are the databases of etcd on all hosts when the procedure began, and at collection.
 	// Absent if no check looks for them.
 	CopiesBegan []DataCopy `json:"copies_began,omitempty"`
 	CopiesAfter []DataCopy `json:"copies_after,omitempty"`
-	// RunbookFile is zero unless a runbook ran on real hosts, and in evidence of older versions.
+	// RunbookFile is zero unless a runbook ran in system containers, and in evidence of older versions.
 	RunbookFile RunbookFile `json:"runbook_file,omitzero"`
-	// RunbookTrace is nil unless a runbook on real hosts missed something, and in evidence of older versions. If it is set,
-	// judging derives Runbook.Lacks from it.
+	// RunbookTrace is set if a runbook in system containers did not find something that it needed. Runbook.Lacks is then
+	// derived from it when the evidence is evaluated. Absent in evidence of older versions.
 	RunbookTrace *RunbookTrace `json:"runbook_trace,omitempty"`
 	// Interruption is nil if the recovery was not interrupted.
 	Interruption *InterruptionRecord `json:"interruption,omitempty"`
@@ -148,13 +150,14 @@ type Evidence struct {
 	Victims *VictimsRecord `json:"victims,omitempty"`
 	// Complication is nil if the drill had none.
 	Complication *ComplicationRecord `json:"complication,omitempty"`
-	// Schedule is nil unless the drill played one.
+	// Schedule is nil unless the drill ran a fault schedule.
 	Schedule *ScheduleRecord `json:"schedule,omitempty"`
 	// Site lists every host of the drill, at collection. Absent in evidence of older versions.
 	Site []SiteHost `json:"site,omitempty"`
-	// Unobserved describes the events EtcdUnobserved, until collection.
+	// Unobserved holds the descriptions of the EtcdUnobserved events until collection.
 	Unobserved []string `json:"unobserved,omitempty"`
-	// Unimitated has the events ManifestUnimitated, until collection. Judging derives lacks from them.
+	// Unimitated holds the manifest parts that the imitated kubelet ignored, until collection. Missing dependencies are derived
+	// from them when the evidence is evaluated.
 	Unimitated []ManifestPart `json:"unimitated,omitempty"`
 	// FilledDisks are the hosts on which etcd found no space left because of a fault, in order.
 	FilledDisks []string `json:"filled_disks,omitempty"`
@@ -163,36 +166,38 @@ type Evidence struct {
 	Hashes        []MemberHash  `json:"hashes"` // HashKV of every member at one revision
 	DatasetBefore *Dataset      `json:"dataset_before,omitempty"`
 	DatasetAfter  *Dataset      `json:"dataset_after,omitempty"`
-	Witnesses     int           `json:"witnesses,omitempty"` // how many keys faults wrote below WitnessPrefix
-	Deletion      *Deletion     `json:"deletion,omitempty"`  // nil: no fault deleted AppPrefix
+	Witnesses     int           `json:"witnesses,omitempty"` // how many keys faults wrote under WitnessPrefix
+	Deletion      *Deletion     `json:"deletion,omitempty"`  // nil means no fault deleted AppPrefix
 	LeasesBefore  []LeaseView   `json:"leases_before"`       // in steady state
 	LeasesAfter   []LeaseView   `json:"leases_after"`
 	Watcher       WatcherRecord `json:"watcher"`
-	Replay        *ReplayRecord `json:"replay,omitempty"` // nil: it could not be had, or the evidence is of an older version
+	Replay        *ReplayRecord `json:"replay,omitempty"` // nil if the history could not be read, and in evidence of older versions
 	Caches        []CacheRecord `json:"caches"`
-	Login         *LoginRecord  `json:"login,omitempty"` // nil: the cluster has no authentication
+	Login         *LoginRecord  `json:"login,omitempty"` // nil if the cluster has no authentication
 	Trials        []TrialRecord `json:"trials"`
 	// MemberWatches has a record for each etcd process that sent its watcher anything. Absent in evidence of older versions.
 	MemberWatches []MemberWatch `json:"member_watches,omitempty"`
-	// PortsBefore, PortsAfter and BackupAfter were tried in steady state and at collection, if a check needs them. That
-	// backup is not kept.
+	// PortsBefore and PortsAfter are the results of connecting without credentials, in steady state and at collection.
+	// BackupAfter is a test backup at collection, which is not stored. Each is set only if a check needs it.
 	PortsBefore []PortTry `json:"ports_before,omitempty"`
 	PortsAfter  []PortTry `json:"ports_after,omitempty"`
 	BackupAfter *Backup   `json:"backup_after,omitempty"`
 	// BackupJob is nil unless the user's own job took the backups.
 	BackupJob *BackupJobRecord `json:"backup_job,omitempty"`
-	// CertificatesStruck has one that each member served after the strike. CertificatesAfter has all that the cluster needs,
-	// at collection. Absent if no check needs them.
+	// CertificatesStruck holds a certificate that each member presented after the fault. CertificatesAfter holds all
+	// certificates that the cluster needs, at collection. Both are absent if no check needs them.
 	CertificatesStruck []Certificate `json:"certificates_struck,omitempty"`
 	CertificatesAfter  []Certificate `json:"certificates_after,omitempty"`
 	// FlawedCertificates are the files of certificates that cannot do their job, at collection. No check reads them.
 	FlawedCertificates []FlawedCertificate `json:"flawed_certificates,omitempty"`
 	// Peerings are the peers of each host's etcd, at collection. No check reads them.
 	Peerings []Peering `json:"peerings,omitempty"`
-	// Components says whether each runs at the end: those that the recovery stopped, and on real hosts the containers of
-	// static Pods, as "kube-scheduler on m1". Absent in evidence of older versions.
+	// Components maps a component's name to whether it is running at the end. It covers the components that the recovery
+	// stopped and, in system containers, the containers of static Pods, named as in "kube-scheduler on m1". Absent in evidence
+	// of older versions.
 	Components map[string]bool `json:"components,omitempty"`
-	// ComponentHosts has the host of each of the Components that runs on a real host. Absent in evidence of older versions.
+	// ComponentHosts has the host of each of the Components that runs in a system container. Absent in evidence of older
+	// versions.
 	ComponentHosts map[string]string `json:"component_hosts,omitempty"`
 	// Disabled has the units among the Components that were enabled before the recovery, and are not at the end.
 	Disabled []string `json:"disabled,omitempty"`
@@ -200,9 +205,9 @@ type Evidence struct {
 	Kubernetes *KubernetesRecord `json:"kubernetes,omitempty"`
 	// Applications are those that cluster.yaml declares, in the order of their names.
 	Applications []ApplicationRecord `json:"applications,omitempty"`
-	// Nodes is absent unless the hosts were real nodes.
+	// Nodes is absent unless the hosts were Kubernetes nodes.
 	Nodes   []NodesView    `json:"nodes,omitempty"`
-	GameDay *GameDayRecord `json:"game_day,omitempty"` // nil: no people recovered it
+	GameDay *GameDayRecord `json:"game_day,omitempty"` // nil unless the drill was a game day
 	Machine MachineRecord  `json:"machine"`
 
 	Ledger Ledger `json:"-"`
@@ -224,7 +229,7 @@ func (e *Evidence) Clusters() (ids []uint64) {
 	return ids
 }
 
-// Trial returns the record of a trial that ran; ok is false if none did.
+// Trial returns the record of a post-recovery test that ran; ok is false if none did.
 func (e *Evidence) Trial(spec TrialSpec) (record TrialRecord, ok bool) {
 	for _, t := range e.Trials {
 		if t.Spec == spec {
@@ -241,18 +246,19 @@ func (e *Evidence) Trial(spec TrialSpec) (record TrialRecord, ok bool) {
 	return record, false
 }
 
-// FaultRecord is one fault as it struck.
+// FaultRecord describes one injected fault.
 type FaultRecord struct {
 	Fault string        `json:"fault"`
 	By    string        `json:"by,omitempty"` // the facilitator of a game day; "" for the scenario's own
 	Hosts []string      `json:"hosts"`
 	At    time.Duration `json:"at_ns"`
 	Took  time.Duration `json:"took_ns"`
-	// LogRemoved: it removed its hosts' write-ahead log, or the newest file of it. Absent in evidence of older versions.
+	// LogRemoved is true if the fault removed the write-ahead log, or its newest file, on its hosts. Absent in evidence of
+	// older versions.
 	LogRemoved bool `json:"log_removed,omitempty"`
 }
 
-// PowerRecord is a host that was seen to go on or off, with its disk.
+// PowerRecord records that a host was powered on or off. The host keeps its disk.
 type PowerRecord struct {
 	Host string        `json:"host"`
 	At   time.Duration `json:"at_ns"`
@@ -271,7 +277,7 @@ type HostStart struct {
 type StepRecord struct {
 	Number  int    `json:"number"` // from 1
 	Name    string `json:"name"`
-	Host    string `json:"host,omitempty"` // "" at the desk
+	Host    string `json:"host,omitempty"` // "" on the operator's machine
 	By      string `json:"by,omitempty"`   // who typed it: a runbook, or a shell of a game day; "" for a step of a procedure
 	Command string `json:"command"`
 	// Expanded is Command with the values of its variables, or a task's module with its arguments. It is "" if that
@@ -283,30 +289,32 @@ type StepRecord struct {
 	// Input is the beginning of the standard input, if it is text; InputDropped counts the bytes of the rest.
 	Input        string        `json:"input,omitempty"`
 	InputDropped int64         `json:"input_dropped_bytes,omitempty"`
-	Output       Output        `json:"output"`          // of the last attempt
+	Output       Output        `json:"output"`          // the output of the last attempt
 	Error        string        `json:"error,omitempty"` // why it was not run to its end; the exit code then means nothing
 	Attempts     int           `json:"attempts"`
 	At           time.Duration `json:"at_ns"`
 	Took         time.Duration `json:"took_ns"`
-	// Completes is the phase that ended with it; "" if none does, or it failed.
+	// Completes is the phase that this step completed. It is empty if the step ends no phase, or failed.
 	Completes Phase `json:"completes,omitempty"`
-	// Looks: it was typed by hand, and changed nothing.
+	// Looks is true if the step is a read-only command of a manual recovery.
 	Looks bool `json:"looks,omitempty"`
-	// Place is its file and line in a runbook on real hosts, as in "restore.sh:12"; "" if that is not known.
+	// Place is its file and line in a runbook in system containers, as in "restore.sh:12"; "" if that is not known.
 	Place string `json:"place,omitempty"`
-	// Change is the Interruption.Step that stops a runbook after it; 0 if it does not count, and in evidence of older versions.
+	// Change is the value of Interruption.Step that interrupts a runbook after this step. It is 0 if the step does not count as
+	// a change, and in evidence of older versions.
 	Change int `json:"change,omitempty"`
-	// DataVanished: the data that its host had when the recovery began were nowhere on it after this step. Only a drill
-	// with a complication looks.
+	// DataVanished is true if, after this step, the host no longer had any copy of the data that it had when the recovery
+	// began. Only drills with a complication check this.
 	DataVanished bool `json:"data_vanished,omitempty"`
-	// ExitUnknown: it began, and its end was never reported. Error says why. Absent in evidence of older versions.
+	// ExitUnknown is true if the step started, but its exit was never reported. Error says why. Absent in evidence of older
+	// versions.
 	ExitUnknown bool `json:"exit_unknown,omitempty"`
 }
 
 // Title returns the step's number and name, as messages quote them.
 func (s StepRecord) Title() string { return fmt.Sprintf("step %d (%s)", s.Number, s.Name) }
 
-// FullDisk is a host on whose disk etcd found no space left, and when it did first.
+// FullDisk records when etcd first ran out of disk space on a host.
 type FullDisk struct {
 	Host string        `json:"host"`
 	At   time.Duration `json:"at_ns"`
@@ -318,19 +326,19 @@ type ProcedureRecord struct {
 	Completed bool          `json:"completed"`
 	Refused   string        `json:"refused,omitempty"`   // a precondition did not hold: its step and output
 	Failed    string        `json:"failed,omitempty"`    // a step failed or the deadline passed: which, and its output
-	TimedOut  bool          `json:"timed_out,omitempty"` // Failed: because the deadline passed; absent in evidence of older versions
-	Failure   *StepFailure  `json:"failure,omitempty"`   // Failed, as fields; absent in evidence of older versions
+	TimedOut  bool          `json:"timed_out,omitempty"` // the failure is a missed deadline; absent in evidence of older versions
+	Failure   *StepFailure  `json:"failure,omitempty"`   // the structured form of Failed; absent in evidence of older versions
 	Announced []string      `json:"announced,omitempty"`
 	Skipped   []string      `json:"skipped,omitempty"`      // names of steps that were left out on request
-	Left      []LeftRunning `json:"left_running,omitempty"` // when a recovery by hand had ended
+	Left      []LeftRunning `json:"left_running,omitempty"` // processes still running when a manual recovery ended
 	Within    time.Duration `json:"within_ns"`              // its deadline
 }
 
 // LeftRunning is a program that a manual recovery left running.
 type LeftRunning struct {
-	Host    string        `json:"host,omitempty"` // "" at the desk
+	Host    string        `json:"host,omitempty"` // "" on the operator's machine
 	Command string        `json:"command"`
-	Ended   time.Duration `json:"ended_ns,omitempty"` // when it was seen to have ended; 0: it still ran when the checks were done
+	Ended   time.Duration `json:"ended_ns,omitempty"` // when it was seen to have ended; 0 if it still ran when the checks were done
 }
 
 func (l LeftRunning) String() string {
@@ -340,7 +348,7 @@ func (l LeftRunning) String() string {
 	return l.Command + " on " + l.Host
 }
 
-// SurvivorRead is the result of a serializable read of a host between the strike and the procedure.
+// SurvivorRead is the result of a serializable read of a host between the fault and the procedure.
 type SurvivorRead struct {
 	Host      string        `json:"host"`
 	At        time.Duration `json:"at_ns"`
@@ -357,31 +365,31 @@ type SiteHost struct {
 	// ProblemKind and ByHand are copied from EtcdState. Absent in evidence of older versions.
 	ProblemKind ProblemKind `json:"problem_kind,omitempty"`
 	ByHand      string      `json:"by_hand,omitempty"`
-	// Impairments describes the faults of its network and of the disk with etcd's data, "" if none is in force.
+	// Impairments describes the faults of its network and of the disk with etcd's data, "" if none is in effect.
 	Impairments string `json:"impairments,omitempty"`
 	// DiskError says why the free space of a disk with a capacity could not be measured.
 	DiskError string `json:"disk_error,omitempty"`
-	// Member is the name of a real host's member. Names are its hostname, its other names and its address, with spaces
+	// Member is the name of a system container's member. Names are its hostname, its other names and its address, with spaces
 	// between them.
 	Member string `json:"member,omitempty"`
 	Names  string `json:"names,omitempty"`
 	// Aliases are the names that /etc/hosts gives its address on every running host, with spaces between them.
 	Aliases string `json:"aliases,omitempty"`
-	// FormerAddress and NewAddress are its addresses before and after a move; "": it did not move.
+	// FormerAddress and NewAddress are its addresses before and after a move; "" means it did not move.
 	FormerAddress string `json:"former_address,omitempty"`
 	NewAddress    string `json:"new_address,omitempty"`
 }
 
-// ListRecord is the result of a linearizable request for the member list, by a fresh client of all members. Without a
-// quorum etcd does not answer it.
+// ListRecord is the result of a linearizable request for the member list, by a new client of all members. Without a quorum etcd
+// does not answer it.
 type ListRecord struct {
 	At    time.Duration `json:"at_ns"`
 	Took  time.Duration `json:"took_ns"`
-	Error string        `json:"error,omitempty"` // it was not answered
+	Error string        `json:"error,omitempty"` // why the request failed
 }
 
-// WatcherRecord is the held watcher. It is opened before the strike on the traffic's prefix, and resumes after the last
-// revision that it saw.
+// WatcherRecord describes the long-lived watcher. It starts watching the traffic's prefix before the fault, and after a
+// disconnection resumes from the last revision that it saw.
 type WatcherRecord struct {
 	Opened   bool          `json:"opened"`
 	From     int64         `json:"from_revision"`        // first revision it watches
@@ -395,6 +403,6 @@ type WatcherRecord struct {
 // ReplayRecord is the recovered cluster's own history of the traffic's keys, as a new watcher received it after the
 // traffic. It shows which writes of unknown outcome took effect, and when.
 type ReplayRecord struct {
-	From int64 `json:"from_revision"` // first revision of which every change is there: later than asked for after a compaction
+	From int64 `json:"from_revision"` // the first revision replayed in full; after a compaction, later than requested
 	To   int64 `json:"to_revision"`
 }

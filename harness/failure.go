@@ -7,13 +7,13 @@ type StepFailure struct {
 	Place   string `json:"place,omitempty"`   // its file and line in a runbook, as in "restore.sh:12"; "" if that is not known
 	Task    string `json:"task,omitempty"`    // the name of Ansible's task, or of a documented step
 	Command string `json:"command,omitempty"` // without passwords
-	Host    string `json:"host,omitempty"`    // the drill's name for it; "": the workstation, or the desk
-	Step    int    `json:"step,omitempty"`    // its StepRecord.Number; 0: it is not a step
+	Host    string `json:"host,omitempty"`    // the drill's name for the host; empty on the workstation or the operator's machine
+	Step    int    `json:"step,omitempty"`    // its StepRecord.Number; 0 if it is not a step
 	// Expanded is Command with the values of its variables; "" if that adds nothing, and in evidence of older versions.
 	Expanded string `json:"expanded,omitempty"`
 	// ExitCode is 0 if the command did not run to its end.
 	ExitCode int `json:"exit_code,omitempty"`
-	// Output is the one or two lines of the command's own output that say what is wrong; "": it printed nothing.
+	// Output is the one or two lines of the command's own output that say what is wrong; "" means it printed nothing.
 	Output string `json:"output,omitempty"`
 }
 
@@ -30,48 +30,49 @@ type DownMember struct {
 	State string `json:"state,omitempty"` // such as "etcd.service is failed" or "it was never started"
 	// LastWords says why the member is down. It comes from etcd's log or from the journal, and is empty if neither has a reason.
 	LastWords string `json:"last_words,omitempty"`
-	// SinceDisaster: it had these last words before the recovery began, and the recovery did not start it.
+	// SinceDisaster is true if the member logged LastWords before the recovery began, and the recovery did not start it.
 	SinceDisaster bool `json:"since_disaster,omitempty"`
 }
 
-// Lack is something that a runbook asked for, and that the drill's machines do not have. The user's machines may have it.
+// Lack is a missing dependency: something that a runbook needed and the drill's machines do not have, although the user's
+// machines may.
 type Lack struct {
 	Kind  LackKind      `json:"kind"`
 	Name  string        `json:"name"`
-	Host  string        `json:"host,omitempty"`  // "": the workstation
+	Host  string        `json:"host,omitempty"`  // "" means the workstation
 	Place string        `json:"place,omitempty"` // in the runbook, as in "restore.sh:12"; "" if that is not known
-	Step  int           `json:"step,omitempty"`  // the StepRecord.Number of the step that ran; 0: none
-	At    time.Duration `json:"at_ns"`           // when it was first seen at this place
-	// Fatal: the runbook failed or hung because of it, or WentOn is set.
+	Step  int           `json:"step,omitempty"`  // the StepRecord.Number of the step that ran; 0 means none
+	At    time.Duration `json:"at_ns"`           // when it was first missed at Place
+	// Fatal is true if the missing dependency made the runbook fail or hang, or if WentOn is set.
 	Fatal bool `json:"fatal,omitempty"`
-	// WentOn: the runbook went on without a command that it may have needed.
+	// WentOn is true if the runbook went on without a command that it may have needed.
 	WentOn bool `json:"went_on,omitempty"`
 }
 
 // LackKind is the kind of thing that a Lack names.
 type LackKind string
 
-// The kinds of lack.
+// The kinds of missing dependency.
 const (
 	LacksProgram       LackKind = "program"
 	LacksPythonModule  LackKind = "python-module"
-	LacksAnsibleModule LackKind = "ansible-module" // or a collection, a plugin or a role of one
-	LacksUnit          LackKind = "unit"           // of systemd
-	LacksImage         LackKind = "image"          // in a host's Docker
-	LacksContainer     LackKind = "container"      // likewise
-	LacksObject        LackKind = "object"         // of Kubernetes, on real nodes
+	LacksAnsibleModule LackKind = "ansible-module" // an Ansible module, a collection, or a collection's plugin or role
+	LacksUnit          LackKind = "unit"           // a systemd unit
+	LacksImage         LackKind = "image"          // a Docker image on a host
+	LacksContainer     LackKind = "container"      // a Docker container on a host
+	LacksObject        LackKind = "object"         // a Kubernetes object, on Kubernetes nodes
 	LacksNetwork       LackKind = "network"        // a name or an address outside the drill
 	LacksPrivilege     LackKind = "privilege"      // the name is a program that cannot do its work in a container
 	LacksFile          LackKind = "file"           // the user has it, and the drill did not copy it
-	LacksAnswer        LackKind = "answer"         // the name is the command or the task that asked
+	LacksAnswer        LackKind = "answer"         // input for a prompt; Name is the command or task that prompted
 	LacksLogin         LackKind = "login"          // the runbook enabled authentication, which cluster.yaml does not have
 	LacksPassword      LackKind = "password"       // etcd refused a login that cluster.yaml does not list
 	LacksSSHPort       LackKind = "ssh-port"
 	LacksManifestPart  LackKind = "manifest-part" // the imitated kubelet ignores it
-	LacksVariable      LackKind = "variable"      // of the environment
+	LacksVariable      LackKind = "variable"      // an environment variable
 )
 
-// FatalLacks returns the lacks that may have kept the runbook from its work.
+// FatalLacks returns the missing dependencies that may have prevented the runbook from working.
 func (r RunbookRecord) FatalLacks() (fatal []Lack) {
 	for _, l := range r.Lacks {
 		if l.Fatal {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// Fault damages a cluster and leaves it damaged. It is a plain value that prints as its action, e.g. "ruin the data
-// directory on every host but m1".
+// Fault damages a cluster and leaves it damaged. It is a plain value whose String method describes the damage, such as "corrupt
+// the data directory on every host but m1".
 type Fault interface {
 	fmt.Stringer
 	// Inject damages its targets and returns the names of their hosts once the damage has taken effect. An error means
@@ -14,14 +14,13 @@ type Fault interface {
 	Inject(ctx context.Context, s Strike) ([]string, error)
 }
 
-// Strike is the input of a fault at the moment of disaster.
+// Strike gives a Fault access to the cluster while the fault is being injected.
 type Strike interface {
 	// Select resolves a selector against the cluster as it is now.
 	Select(ctx context.Context, who Selector) ([]Host, error)
-	// Render renders a template for a host, as a step's text (see Desk): a fault that uses etcd's own tools needs the
-	// certificates too.
+	// Render expands a command template for the host on, like the text of a step (see Desk). Faults use it to run etcd's tools
+	// with the right certificates.
 	Render(text, on string) (string, error)
-	// AwaitBackup waits until the site's backup job has begun and finished a backup that verifies. It is an error if
-	// there is no such job.
+	// AwaitBackup waits until the backup job has begun and finished a valid backup. It is an error if there is no such job.
 	AwaitBackup(ctx context.Context) error
 }

@@ -26,7 +26,7 @@ func BirthFlags(name, peer, client, initial, state, token string) []string {
 	}
 }
 
-// ElectionTimeoutOf returns the --election-timeout of an etcd with these flags; 0: the value is not valid.
+// ElectionTimeoutOf returns the --election-timeout of an etcd with these flags; 0 means the value is not valid.
 func ElectionTimeoutOf(flags []string) time.Duration {
 	timeout := ElectionTimeout
 	for _, flag := range flags {

@@ -5,19 +5,19 @@ import (
 	"time"
 )
 
-// GameDayRecord records people's actions in a drill that they recovered themselves. Their commands are in Steps. Offsets
-// include pauses; 0 stands for a moment that did not come.
+// GameDayRecord records the team's actions in a game day, a drill in which people recover the cluster by hand. Their commands
+// are in Evidence.Steps. Times are offsets that include pauses, and are 0 for events that did not happen.
 type GameDayRecord struct {
-	// Surprise: the scenario was kept secret.
+	// Surprise is true if the scenario was kept secret.
 	Surprise bool          `json:"surprise,omitempty"`
 	Shells   []ShellRecord `json:"shells"` // in the order in which they were opened
-	// FalseAlarms are the reports of a disaster that came before the strike. They got the same reply as a correct one.
+	// FalseAlarms are the reports of a disaster that came before the fault. They got the same reply as a correct one.
 	FalseAlarms []Deed        `json:"false_alarms,omitempty"`
-	Alarm       time.Duration `json:"alarm_ns,omitempty"` // the wall's alarm rang: service was seen to be lost
+	Alarm       time.Duration `json:"alarm_ns,omitempty"` // when the dashboard raised its alarm about the outage
 	Noticed     Deed          `json:"noticed"`            // the team's report of the disaster, or else its first reaction
 	Decided     Deed          `json:"decided"`            // the first command that changed the cluster
-	Ended       Deed          `json:"ended"`              // somebody said that it is done, or stopped it
-	// Left: the team said that it leaves the cluster as it is, because there is nothing to recover, or nothing may be
+	Ended       Deed          `json:"ended"`              // the team declared the recovery done, or the game day was stopped
+	// Left is true if the team said that it leaves the cluster as it is, because there is nothing to recover, or nothing may be
 	// touched.
 	Left bool `json:"left,omitempty"`
 	// Stopped: why the facilitator ended the game day before the team did.
@@ -25,13 +25,13 @@ type GameDayRecord struct {
 	Pauses     []PauseRecord `json:"pauses"`
 	Hints      []HintRecord  `json:"hints"`
 	WrongMoves []WrongMove   `json:"wrong_moves"`
-	// GivenUp is data that was destroyed in a scenario whose recovery restores a backup and gives up everything else. That is
-	// not a mistake.
+	// GivenUp lists data that the team destroyed in a scenario that is recovered from a backup. The data was not needed, so
+	// these entries are not mistakes.
 	GivenUp []WrongMove `json:"given_up,omitempty"`
 
 	// The remaining fields are absent in evidence of older versions.
 
-	Summary     string       `json:"summary,omitempty"` // of a disaster; absent for a documented scenario
+	Summary     string       `json:"summary,omitempty"` // the disaster's summary; absent for a documented scenario
 	Symptom     string       `json:"symptom,omitempty"` // the reason for the alarm
 	Checkpoints []Checkpoint `json:"checkpoints,omitempty"`
 }
@@ -50,7 +50,7 @@ type Checkpoint struct {
 	FlawedCertificates []FlawedCertificate `json:"flawed_certificates,omitempty"`
 }
 
-// Deed is something that a person did. The zero value: nobody did.
+// Deed records who performed an action, and when. The zero value means that the action did not happen.
 type Deed struct {
 	By string        `json:"by,omitempty"`
 	At time.Duration `json:"at_ns,omitempty"`
@@ -61,16 +61,16 @@ type Deed struct {
 
 // ShellRecord is one shell of the team.
 type ShellRecord struct {
-	Name   string        `json:"name"` // no other shell of the game day has it
+	Name   string        `json:"name"` // unique within the game day
 	Opened time.Duration `json:"opened_ns"`
-	Closed time.Duration `json:"closed_ns,omitempty"` // 0: it was open in the end
+	Closed time.Duration `json:"closed_ns,omitempty"` // 0 if it was open in the end
 }
 
 // PauseRecord is a pause of the game day: no command was run, and the team's clock stopped. The cluster and its clients
 // went on.
 type PauseRecord struct {
 	From time.Duration `json:"from_ns"`
-	To   time.Duration `json:"to_ns,omitempty"` // 0: it ended with the game day
+	To   time.Duration `json:"to_ns,omitempty"` // 0 if it ended with the game day
 }
 
 // HintRecord is a hint that the facilitator gave to the team.
@@ -79,20 +79,20 @@ type HintRecord struct {
 	Text string        `json:"text"`
 }
 
-// WrongMove is the loss of data that were still needed and of which there was no other copy. It is seen on the host,
-// whatever was typed.
+// WrongMove records that the team destroyed the only copy of data that was still needed. It is detected by inspecting the host,
+// not by analysing commands.
 type WrongMove struct {
 	At   time.Duration `json:"at_ns"`
-	Step int           `json:"step"` // the StepRecord's number of the call that had ended when it was seen
+	Step int           `json:"step"` // the StepRecord.Number of the command after which the loss was detected
 	By   string        `json:"by"`   // "ann or bob" where it may have been either
 	Host string        `json:"host"`
-	Text string        `json:"text"` // the loss, for people
-	// During are the numbers of all commands that ran on the host since its data were last seen there, Step among them,
-	// if there was more than one.
+	Text string        `json:"text"` // the loss, for display
+	// During lists the numbers of all commands, including Step, that ran on the host since the data was last seen there. It is
+	// set only if there were several.
 	During []int `json:"during,omitempty"`
 }
 
-// Steps returns the numbers of the commands of which one destroyed the data.
+// Steps returns the numbers of the commands that may have destroyed the data.
 func (w WrongMove) Steps() []int {
 	if len(w.During) > 0 {
 		return w.During

@@ -28,11 +28,10 @@ var ErrHostOff = errors.New("the host is powered off")
 // ErrHostGone is returned by the methods of a Host that was destroyed.
 var ErrHostGone = errors.New("the host and its disk were destroyed")
 
-// ErrAgentLost is returned when the session to a host's agent ended although the host was not powered off: a fault of
-// the harness.
+// ErrAgentLost is returned when the session to a host's agent ended although the host was not powered off: an internal error.
 var ErrAgentLost = errors.New("the connection to the host's agent was lost")
 
-// Machine is the power and the addresses of a host, which is all that a runtime provides.
+// Machine is the part of a Host that a runtime implements: power control and network addresses.
 type Machine interface {
 	// PeerAddress is an IP address by which other hosts of the rack reach this one.
 	PeerAddress() string
@@ -80,12 +79,12 @@ type Host interface {
 	AwaitEtcd(ctx context.Context, what string, cond func(EtcdState) bool) (EtcdState, error)
 }
 
-// Streams are the standard streams of a command while it runs. Out and Err are written by one goroutine, in the order
-// of the output, and not after the command has returned. A slow reader slows the command down. A read of In may still
-// be pending when the command has ended; its data are lost.
+// Streams are the standard streams of a command while it runs. Out and Err are written by one goroutine, in the order of the
+// output, and not after the command has returned. A slow reader slows the command down. A read of In may still be pending when
+// the command has ended; its data is lost.
 type Streams struct {
-	In       io.Reader // nil: at its end from the start
-	Out, Err io.Writer // nil: dropped
+	In       io.Reader // nil means empty input
+	Out, Err io.Writer // nil means dropped
 }
 
 // Output is a script's output and exit status. Each stream keeps at most the first and last 512 KiB; Dropped counts the
@@ -98,23 +97,25 @@ type Output struct {
 	Duration time.Duration `json:"duration_ns"`
 }
 
-// EtcdState is the state of etcd on one host as its supervisor sees it. Only a client can find out whether it serves.
+// EtcdState is the state of the etcd process on one host, as its supervisor sees it. It does not show whether etcd serves
+// requests.
 type EtcdState struct {
 	Manifest bool      // etcd is meant to run: its manifest is present, or its unit is active or about to be
-	PID      int       // of the running process, on the host; 0: not running
+	PID      int       // the process ID on the host, or 0 if etcd is not running
 	Paused   bool      // stopped by SIGSTOP
 	Starts   int       // how often it was started since the agent came up
 	Exits    int       // how often it exited since then
-	LastExit *EtcdExit // nil: it never exited
-	// Problem says what is wrong with the files in the manifest directory, "" if nothing is: a kubelet may run another
-	// etcd from them, or none after a restart. With systemd, it says why another etcd or none would run after a reboot.
+	LastExit *EtcdExit // nil if it never exited
+	// Problem explains why a restart or reboot might start etcd with different settings, or not at all. It concerns the files
+	// in the manifest directory, or the systemd unit. It is empty if nothing is wrong.
 	Problem     string
 	ProblemKind ProblemKind
-	// Outdated: the manifest has just changed, and a real kubelet has not yet ended the etcd of the former one.
+	// Outdated is true if the manifest has just changed, and a real kubelet has not yet stopped the etcd that it started from
+	// the old manifest.
 	Outdated bool
 	// ByHand has the listen-client-urls of an etcd that runs outside its unit, with commas between them.
 	ByHand string
-	// LeftRunning lists the commands of Exec that left background processes which still run. Real hosts list none.
+	// LeftRunning lists the commands of Exec that left background processes which still run. System containers list none.
 	LeftRunning string
 	// Unit is the state of etcd's unit, such as "etcd.service is failed", or of its container in Docker; "" if etcd has neither.
 	Unit string
@@ -160,13 +161,14 @@ func (s EtcdState) String() string {
 	return text
 }
 
-// EtcdExit is one end of an etcd process.
+// EtcdExit describes how an etcd process exited.
 type EtcdExit struct {
 	Code   int    `json:"code"`             // exit status; -1 if a signal ended it
 	Signal string `json:"signal,omitempty"` // "killed", "terminated", …
 	Asked  bool   `json:"asked,omitempty"`  // the supervisor itself stopped it: manifest removed or changed, or unit stopped
 	Words  string `json:"words,omitempty"`  // the last reason that it logged, if it exited by itself
-	// Unknown: there is no status, because etcd was started by hand or its unit failed before it. Code is -1.
+	// Unknown is true if there is no exit status, because etcd was started by hand or its unit failed before starting etcd.
+	// Code is then -1.
 	Unknown bool `json:"unknown,omitempty"`
 }
 
@@ -184,7 +186,7 @@ func (e EtcdExit) String() string {
 	return text
 }
 
-// EtcdStart is how an etcd was started, as seen on the host just before.
+// EtcdStart describes the data and flags that etcd was started with, as observed on the host just before the start.
 type EtcdStart struct {
 	// Data describes the contents of the data directory.
 	Data DataOrigin `json:"data,omitempty"`
@@ -193,9 +195,9 @@ type EtcdStart struct {
 	MemberID  uint64 `json:"member_id,string,omitempty"`
 	Forced    bool   `json:"force_new_cluster,omitempty"` // --force-new-cluster
 	Joins     bool   `json:"joins,omitempty"`             // --initial-cluster-state=existing
-	// Unasked: its supervisor started it again, after it had ended by itself or when the host came up.
+	// Unasked is true if the supervisor started etcd automatically, after etcd had exited or at boot.
 	Unasked bool `json:"unasked,omitempty"`
-	ByHand  bool `json:"by_hand,omitempty"` // it has a unit, and was started outside it
+	ByHand  bool `json:"by_hand,omitempty"` // etcd was started outside its systemd unit
 }
 
 // DataOrigin says where the data of an etcd came from. The zero value: unknown.
@@ -205,7 +207,7 @@ type DataOrigin string
 const (
 	NoData    DataOrigin = "none"  // the directory held no write-ahead log
 	OwnData   DataOrigin = "own"   // the log is as the last etcd on this host left it
-	OtherData DataOrigin = "other" // it is another one: restored, copied, or moved there
+	OtherData DataOrigin = "other" // a different log was restored, copied or moved there
 )
 
 // BeginsAnew reports whether this start begins a new history: from a restored snapshot, by force, or on an empty disk
@@ -219,7 +221,7 @@ type HostEvent struct {
 	Host string
 	Kind HostEventKind
 	Exit *EtcdExit // EtcdExited only
-	Text string    // for people
+	Text string    // a human-readable description
 	// Start describes how an etcd was started. EtcdStarted only.
 	Start *EtcdStart
 	Part  *ManifestPart // ManifestUnimitated only
@@ -233,11 +235,11 @@ const (
 	EtcdStarted   HostEventKind = "etcd-started"
 	EtcdExited    HostEventKind = "etcd-exited"
 	EtcdBackOff   HostEventKind = "etcd-back-off" // exited again; the agent waits before the next start
-	ManifestBad   HostEventKind = "manifest-bad"  // no etcd can be run from the host's files, or a kubelet may do otherwise; Text says why
+	ManifestBad   HostEventKind = "manifest-bad"  // the host's files cannot start etcd, or a real kubelet may treat them differently; see Text
 	HostPowered   HostEventKind = "host-on"
 	HostUnpowered HostEventKind = "host-off"
 	HostDestroyed HostEventKind = "host-destroyed"
-	AgentLost     HostEventKind = "agent-lost" // the harness broke
+	AgentLost     HostEventKind = "agent-lost" // an internal error of firedrill
 	// EtcdUnobserved: the agent did not see an etcd start, or cannot follow a manifest's script. So the evidence is incomplete.
 	EtcdUnobserved HostEventKind = "etcd-unobserved"
 	// ManifestUnimitated: a manifest has a part that the imitated kubelet ignores.

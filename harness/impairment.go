@@ -5,26 +5,26 @@ import (
 	"time"
 )
 
-// Faultable names the parts of a host that are built so that they can fail. Each costs time, so hosts have them only if a
-// drill needs them.
+// Faultable lists the kinds of fault injection that a host supports. Each slows the drill down, so hosts support only the kinds
+// that the drill needs.
 type Faultable struct {
-	// Network: connections to etcd pass through a relay on its host.
+	// Network means that connections to etcd pass through a relay on its host.
 	Network bool
-	// Disk: DiskMount is a file system of our own, which loses unsynced data when the host loses its power.
+	// Disk means that DiskMount is a file system of our own, which loses unsynced data when the host loses its power.
 	Disk bool
-	// Address: the host can come back at another address.
+	// Address means that the host can come back at another address.
 	Address bool
 }
 
 // DiskMount is the directory that faults of the disk apply to.
 const DiskMount = "/var/lib"
 
-// With returns the parts that either of both has.
+// With returns the union of f and other.
 func (f Faultable) With(other Faultable) Faultable {
 	return Faultable{Network: f.Network || other.Network, Disk: f.Disk || other.Disk, Address: f.Address || other.Address}
 }
 
-// demanding is a Fault that needs parts of a host that can fail.
+// demanding is implemented by a Fault that requires hosts to support network, disk or address faults.
 type demanding interface{ Needs() Faultable }
 
 // NeededBy returns the features that hosts need for these faults. A Fault declares them by a method Needs.
@@ -37,38 +37,38 @@ func NeededBy(faults ...Fault) (parts Faultable) {
 	return parts
 }
 
-// Impairable is a Host whose network and disk can fail, as far as its HostSpec says so.
+// Impairable is a Host that supports the network and disk faults that its HostSpec enables.
 type Impairable interface {
 	// Faultable returns the parts that can fail.
 	Faultable() Faultable
-	// Impair adds an impairment, and returns when it is in force on every host that it concerns.
+	// Impair adds an impairment, and returns when it is in effect on every host that it concerns.
 	Impair(context.Context, Impairment) error
 	// Heal ends all impairments of the host. Nothing else does, not even a reboot.
 	Heal(context.Context) error
-	// Impairments returns those that are in force.
+	// Impairments returns the active impairments.
 	Impairments() []Impairment
 }
 
 // Impairment is a lasting fault of one host's network or disk.
 type Impairment struct {
-	Text string // for people
+	Text string // a human-readable description
 	Link *LinkFault
 	Disk *DiskFault
 }
 
-// LinkFault is a fault that affects the data between a host and the other hosts.
+// LinkFault is a network fault between a host and the other hosts.
 type LinkFault struct {
-	Clients   bool     // it happens between the host and etcd's clients instead
-	Except    []string // addresses of hosts on the same side
+	Clients   bool     // affect the traffic with etcd's clients instead
+	Except    []string // addresses of hosts that stay reachable
 	Direction Direction
 
 	Cut   bool          // nothing arrives, and the sender gets no error
-	Flap  time.Duration // the link is cut for so long, works for so long, and so on
+	Flap  time.Duration // the link is alternately down and up for this long
 	Delay time.Duration
-	Loss  int // percent of the segments, which TCP has to send again
+	Loss  int // the percentage of segments that TCP has to retransmit
 }
 
-// Direction is which data of a host a LinkFault applies to.
+// Direction selects whether a LinkFault affects a host's incoming traffic, outgoing traffic, or both.
 type Direction string
 
 // The directions.
@@ -78,15 +78,15 @@ const (
 	Outbound Direction = "outbound"
 )
 
-// DiskFault is a fault that affects changes below DiskMount.
+// DiskFault is a fault that affects writes under DiskMount.
 type DiskFault struct {
-	Error                 DiskError // "": they succeed
+	Error                 DiskError // empty if writes succeed
 	WriteDelay, SyncDelay time.Duration
-	// Capacity is how many bytes the files may take; 0: there is no limit. A disk without free space refuses every write.
+	// Capacity is how many bytes the files may take; 0 means there is no limit. A disk without free space refuses every write.
 	Capacity int64
 }
 
-// DiskError is how a disk refuses changes.
+// DiskError is the error that writes to a faulty disk return.
 type DiskError string
 
 // The errors of a disk.
@@ -96,8 +96,8 @@ const (
 	IOError  DiskError = "EIO"
 )
 
-// Heal is an Action on a host: repair its network and its disk. It stands for the work of other teams, such as a new
-// switch, or a faster or larger volume. Damaged data stay damaged.
+// Heal is an Action on a host: repair its network and its disk. It stands for the work of other teams, such as a new switch, or
+// a faster or larger volume. Damaged data stays damaged.
 type Heal struct{}
 
 func (Heal) String() string { return "firedrill host heal {{name}}" }

@@ -11,8 +11,8 @@ import (
 
 // Interruption stops a recovery once, and the recovery is then started again from the beginning. The zero value stops nothing.
 type Interruption struct {
-	Step  int           // of the procedure, or command of a runbook that changes something; from 1
-	After time.Duration // the step is stopped so long after it began; 0: it is done before
+	Step  int           // the number of a procedure step, or of a runbook command that changes something, from 1
+	After time.Duration // how long after its start the step is stopped; 0 lets the step finish
 	Power bool          // the hosts that the step worked on lose their power, and come back
 }
 
@@ -92,7 +92,7 @@ type InterruptionRecord struct {
 	Name  string        `json:"name,omitempty"` // of the step, or the command
 	After time.Duration `json:"after_ns,omitempty"`
 	Power bool          `json:"power,omitempty"`
-	At    time.Duration `json:"at_ns,omitempty"`    // 0: the recovery ended before
+	At    time.Duration `json:"at_ns,omitempty"`    // 0 if the recovery ended before the interruption
 	Again time.Duration `json:"again_ns,omitempty"` // when the second run began
 	Late  bool          `json:"late,omitempty"`     // the step had ended by itself before it could be stopped
 }
@@ -105,11 +105,12 @@ func (i InterruptionRecord) Original(s StepRecord) (original StepRecord, ok bool
 	return s, s.By == "" && s.Number > 0
 }
 
-// WritesLost is the outcome of the check data-still-there if the recovery's source is intact, but the cluster serves
-// without writes that it acknowledged. A second restore does that to the clients' writes after the first.
+// WritesLost is the outcome of the check data-still-there if the recovery's source is intact, but the cluster serves requests
+// with acknowledged writes missing. For example, a second restore loses the writes that clients made after the first restore.
 const WritesLost = "writes-lost"
 
-// DataCopy is a database file of etcd on a host, or a host on which none could be looked for.
+// DataCopy describes an etcd database file that was found on a host. If Error is set, it records that the host could not be
+// searched.
 type DataCopy struct {
 	Host string `json:"host"`
 	Path string `json:"path,omitempty"`
@@ -118,7 +119,7 @@ type DataCopy struct {
 	// Revision is the database's revision as `etcdutl snapshot status` prints it; 0 if it is in use, or damaged.
 	Revision int64  `json:"revision,omitempty"`
 	Error    string `json:"error,omitempty"` // why the host could not be searched
-	// Archive: the file is not a database but an archive, which may hold one.
+	// Archive is true if the file is not a database but an archive, which may hold one.
 	Archive bool `json:"archive,omitempty"`
 	// UnbumpedRevision is the revision before --bump-revision, if a bump was seen to be the database's last change.
 	// Otherwise it equals Revision. Absent in evidence of older versions.

@@ -7,8 +7,8 @@ type Keeping string
 
 // The kinds of stores.
 const (
-	KeptInOwn       Keeping = "own"       // the drill's: a directory, or a bucket of a server of its own
-	KeptInDirectory Keeping = "directory" // that the user named
+	KeptInOwn       Keeping = "own"       // a directory or an S3 server that the drill created
+	KeptInDirectory Keeping = "directory" // a directory that the user named
 	KeptInS3        Keeping = "s3"        // a bucket that the user named
 )
 

@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// KeptBackup is the state of one stored backup: in the store or, if backups are files, at the desk of a manual
-// recovery.
+// KeptBackup is the result of inspecting one backup. The backup is in the backup store or, if Desk is true, is a file on the
+// operator's machine in a manual recovery.
 type KeptBackup struct {
 	Backup  string        `json:"backup"`
-	At      time.Duration `json:"at_ns"` // when it had been looked at
+	At      time.Duration `json:"at_ns"` // when the inspection finished
 	Desk    bool          `json:"desk,omitempty"`
-	Missing bool          `json:"missing,omitempty"` // it was not there: nothing below was seen
-	Error   string        `json:"error,omitempty"`   // it could not be looked at: nothing below was seen
+	Missing bool          `json:"missing,omitempty"` // the backup was not found, so the remaining fields are unset
+	Error   string        `json:"error,omitempty"`   // why the inspection failed; the remaining fields are then unset
 	Bytes   int64         `json:"bytes"`
-	// SHA256 is the checksum that the store has for it, hexadecimal; "" if there is none, and at a desk.
+	// SHA256 is the hexadecimal checksum that the store reports. It is empty if the store has none, or if Desk is true.
 	SHA256  string    `json:"sha256,omitempty"`
-	Written time.Time `json:"written,omitzero"` // when, according to the store
+	Written time.Time `json:"written,omitzero"` // the modification time that the store reports
 	// Damage describes the damage to its content, which is read only if the backup was written again since the procedure
 	// began.
 	Damage string `json:"damage,omitempty"`
@@ -54,8 +54,8 @@ func (e *Evidence) KeptAsBegan(backup string) (was KeptBackup, ok bool) {
 	return e.KeptBegan[at], true
 }
 
-// Harmed describes the harm since the procedure began to a backup that was intact then, "" if there is none. Only the
-// recovery can have done it.
+// Harmed describes how b was damaged or removed after the procedure began, which only the recovery can have done. It returns ""
+// if b is unharmed, or was not intact when the procedure began.
 func (e *Evidence) Harmed(b Backup) string {
 	was, ok := e.KeptAsBegan(b.Name)
 	if !ok || !was.Whole(b) {

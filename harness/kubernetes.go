@@ -14,21 +14,21 @@ type KubernetesRecord struct {
 	// Gaps are the times without a successful write through the API server, in order, each from the last success before
 	// to the first after it. Shorter ones than KubernetesGapThreshold are left out.
 	Gaps []KubernetesGap `json:"gaps"`
-	// EtcdBack is when etcd answered a linearizable read again after the strike, for good; 0: it always answered, or
-	// never again.
+	// EtcdBack is when etcd resumed serving linearizable reads after the fault, with no later failure. It is 0 if etcd never
+	// stopped serving, or never resumed.
 	EtcdBack time.Duration `json:"etcd_back_ns,omitempty"`
-	// ControllersBack is when a controller was first seen to act on the recovered cluster; 0: never, or only in the last
-	// seconds. Without it, it means nothing that no pod was deleted.
+	// ControllersBack is when a controller was first seen to act on the recovered cluster. It is 0 if that never happened, or
+	// only in the drill's last seconds. In that case, an empty Disturbed list proves nothing.
 	ControllersBack time.Duration    `json:"controllers_back_ns,omitempty"`
 	Informers       []InformerRecord `json:"informers"`
-	// ReadyPods is how many pods were ready at the strike.
+	// ReadyPods is how many pods were ready at the time of the fault.
 	ReadyPods int `json:"ready_pods"`
-	// Disturbed are pods that were ready at the strike, that the recovered cluster knows, and that a controller deleted
-	// afterwards, in order.
+	// Disturbed are pods that were ready at the time of the fault, that the recovered cluster knows, and that a controller
+	// deleted afterwards, in order.
 	Disturbed []DisturbedPod `json:"disturbed_pods"`
-	// Unready are workloads that had no ready pod for a while after the strike.
+	// Unready are workloads that had no ready pod for a while after the fault.
 	Unready []UnreadyWorkload `json:"unready_workloads"`
-	// Changed is how many objects clients had created, changed or deleted before the strike, and Wrong those that differ from
+	// Changed is how many objects clients had created, changed or deleted before the fault, and Wrong those that differ from
 	// the responses to clients.
 	Changed int           `json:"changed_objects"`
 	Wrong   []WrongObject `json:"wrong_objects"`
@@ -44,17 +44,17 @@ const KubernetesGapThreshold = time.Second
 // KubernetesGap is a time without a successful write through the API server.
 type KubernetesGap struct {
 	From  time.Duration `json:"from_ns"`
-	Until time.Duration `json:"until_ns"` // 0: there was none until the end
+	Until time.Duration `json:"until_ns"` // 0 if no later write succeeded
 }
 
-// InformerRecord compares an informer's cache with etcd's data, from the strike on.
+// InformerRecord compares an informer's cache with etcd's data, from the fault on.
 type InformerRecord struct {
 	// Name says whose it is: InformerAPIServer, InformerControllers or InformerClient.
 	Name string `json:"name"`
-	// Equal: the last comparison found no difference. EqualSince is the first one since which none was found.
+	// Equal is true if the last comparison found no difference. EqualSince is the time from which every comparison matched.
 	Equal      bool          `json:"equal"`
 	EqualSince time.Duration `json:"equal_since_ns,omitempty"`
-	Compared   time.Duration `json:"compared_ns"` // when it was compared last; 0: it could not be asked at the end
+	Compared   time.Duration `json:"compared_ns"` // when it was compared last; 0 means it could not be asked at the end
 	Differ     int           `json:"differ"`      // objects that differed then
 	Differing  []string      `json:"differing"`   // the first few of them
 }
@@ -63,7 +63,7 @@ type InformerRecord struct {
 const (
 	InformerAPIServer   = "kube-apiserver"          // the API server's own cache, from which it answers lists
 	InformerControllers = "kube-controller-manager" // an informer that is restarted whenever the controllers are
-	InformerClient      = "client"                  // one that is never restarted, as of a kubelet or an operator
+	InformerClient      = "client"                  // an informer that is never restarted, as in a kubelet or an operator
 )
 
 // DisturbedPod is a healthy pod that a controller deleted because of the recovery.
@@ -80,7 +80,7 @@ type UnreadyWorkload struct {
 	Longest  time.Duration `json:"longest_ns"`
 }
 
-// WrongObject is an object that differs from the responses that clients got before the strike.
+// WrongObject is an object that differs from the responses that clients got before the fault.
 type WrongObject struct {
 	Object string      `json:"object"` // "configmap/settings"
 	Wrong  ObjectWrong `json:"wrong"`
@@ -98,7 +98,7 @@ const (
 	ObjectWentBack ObjectWrong = "revision-went-back"
 )
 
-// Words returns it as it stands after a number of objects.
+// Words returns a phrase that can follow a count of objects, as in "3 outdated".
 func (w ObjectWrong) Words() string {
 	switch w {
 	case ObjectOld:

@@ -2,19 +2,19 @@ package harness
 
 import "time"
 
-// MachineRecord says how busy the machine was, and so whether figures are fit for use.
+// MachineRecord describes the load on the machine that ran the drill, which determines whether the measured times are reliable.
 type MachineRecord struct {
 	CPUs       int           `json:"cpus"`
 	StallWorst time.Duration `json:"stall_worst_ns"` // worst lateness of a 10 ms timer
 	StallTotal time.Duration `json:"stall_total_ns"`
-	// Stalls are the worst of each second, in order. Absent in evidence of older versions.
+	// Stalls holds the longest timer delay of each second, in order. Absent in evidence of older versions.
 	Stalls     []Stall       `json:"stalls,omitempty"`
-	FsyncWorst time.Duration `json:"fsync_worst_ns"`  // of a small file beside the hosts' disks
-	Unfit      string        `json:"unfit,omitempty"` // it was too busy at some time; a verdict depends on when
+	FsyncWorst time.Duration `json:"fsync_worst_ns"`  // the slowest fsync of a small file next to the hosts' disks
+	Unfit      string        `json:"unfit,omitempty"` // set if the machine was ever overloaded; the effect on a verdict depends on when
 	// GaveUp says why the drill was given up, if this machine was too busy for it.
 	GaveUp string `json:"gave_up,omitempty"`
-	// FiguresFit is true if the figures are reliable although the machine was too busy, because its stalls were outside the
-	// measured time or negligible.
+	// FiguresFit is true if the measured times are reliable although the machine was overloaded, because the stalls were
+	// negligible or outside the measured period.
 	FiguresFit bool `json:"figures_fit,omitempty"`
 	// BusyPeriods are the periods in which the machine was too busy. Absent in evidence of older versions.
 	BusyPeriods []BusyPeriod `json:"busy_periods,omitempty"`
@@ -28,7 +28,7 @@ type BusyPeriod struct {
 	Stalled bool          `json:"stalled,omitempty"`
 	// Disk is true if the stall was a slow fsync. Older versions stored only FsyncWorst.
 	Disk bool `json:"disk,omitempty"`
-	// Slowdown is the time that a short computation took at its end, divided by that computation's CPU time.
+	// Slowdown is the elapsed time of a short computation at the end of the period, divided by its CPU time.
 	Slowdown int `json:"slowdown,omitempty"`
 	// Host is the host that was slow, or "" for firedrill's own process.
 	Host string `json:"host,omitempty"`

@@ -14,8 +14,8 @@ const etcdImage = "registry.k8s.io/etcd"
 // directories of the data and the certificates that the flags name.
 func Manifest(_ string, flags []string) string { return ChangedManifest(flags) }
 
-// ChangedManifest returns the manifest with some flags changed, but with the same volumes, as after an edit by hand. So
-// a new data directory lies in the container, and not on the host.
+// ChangedManifest returns the manifest with some flags changed, but with the same volumes, as after an edit by hand. So a new
+// data directory is in the container, and not on the host.
 func ChangedManifest(flags []string, changes ...string) string {
 	var b strings.Builder
 	b.WriteString(`apiVersion: v1
@@ -38,7 +38,7 @@ spec:
 	for _, v := range mounts {
 		fmt.Fprintf(&b, "    - name: %s\n      mountPath: %s\n", v.name, v.path)
 	}
-	// Last, so that a flag can be appended to the file.
+	// The command comes last, so that a flag can be appended to the file.
 	b.WriteString("    command:\n    - etcd\n")
 	for _, f := range ChangeFlags(flags, changes...) {
 		if strings.HasPrefix(f, "<") {

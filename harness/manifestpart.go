@@ -8,10 +8,10 @@ type ManifestPart struct {
 	At   time.Duration `json:"at_ns"` // when it was first seen since the host booted
 	File string        `json:"file"`  // the path of its manifest
 	Name string        `json:"name"`  // such as "the init container restore in the Pod etcd"
-	// Content is a digest of the whole part, and Action a digest of the work that it does. Action is "" for a part that cannot
-	// do any of a recovery's work, such as a limit for memory.
+	// Content is a digest of the whole part. Action is a digest of only the work that the part performs, and is empty for a
+	// part that cannot contribute to a recovery, such as a memory limit.
 	Content string `json:"content"`
 	Action  string `json:"action,omitempty"`
-	// AtStart: it runs before each start of etcd's Pod, and can write to the host.
+	// AtStart is true if it runs before each start of etcd's Pod, and can write to the host.
 	AtStart bool `json:"at_start,omitempty"`
 }

@@ -10,10 +10,10 @@ import (
 // MemberView is one member's view of itself and its cluster.
 type MemberView struct {
 	Host       string   `json:"host"`
-	Error      string   `json:"error,omitempty"` // could not be asked: nothing below was seen
+	Error      string   `json:"error,omitempty"` // why the query failed; the remaining fields are then unset
 	ClusterID  uint64   `json:"cluster_id,string"`
 	MemberID   uint64   `json:"member_id,string"`
-	Leader     uint64   `json:"leader,string"` // 0: it knows none
+	Leader     uint64   `json:"leader,string"` // 0 if the member has no leader
 	Term       uint64   `json:"term"`
 	Revision   int64    `json:"revision"`
 	Version    string   `json:"version"`
@@ -21,13 +21,13 @@ type MemberView struct {
 	Alarms     []string `json:"alarms"`  // "NOSPACE of <member ID>"
 	Serves     bool     `json:"serves"`  // answered a linearizable read
 	ServeError string   `json:"serve_error,omitempty"`
-	// TimedOut: Error or ServeError is a time-out, although the member was asked repeatedly. It is set only in evidence, and
-	// absent in evidence of older versions.
+	// TimedOut is true if Error or ServeError is a timeout, although the member was asked repeatedly. It is set only in
+	// evidence, and absent in evidence of older versions.
 	TimedOut bool `json:"timed_out,omitempty"`
 
 	DBSize  int64 `json:"db_size,omitempty"`   // bytes of the database file
-	DBInUse int64 `json:"db_in_use,omitempty"` // of these, without free pages
-	Quota   int64 `json:"quota,omitempty"`     // for that file; etcd 3.5 does not report it
+	DBInUse int64 `json:"db_in_use,omitempty"` // DBSize without free pages
+	Quota   int64 `json:"quota,omitempty"`     // the limit for DBSize; etcd 3.5 does not report it
 }
 
 // Membership prints the members and the cluster ID that the host reports, in order.
@@ -49,7 +49,7 @@ func (v MemberView) Lists(id uint64) bool {
 	return slices.ContainsFunc(v.Members, func(m Member) bool { return m.ID == id })
 }
 
-// Member is one entry of a member list. An empty Name: it never started.
+// Member is one entry of a member list. Name is empty if the member never started.
 type Member struct {
 	ID       uint64   `json:"id,string"`
 	Name     string   `json:"name"`
@@ -63,8 +63,8 @@ type Member struct {
 // request, so only its log has them.
 type Peering struct {
 	Host string   `json:"host"`
-	URLs []string `json:"urls,omitempty"` // of the other members
-	// OtherCluster: a peer had another cluster ID.
+	URLs []string `json:"urls,omitempty"` // the peer URLs of the other members
+	// OtherCluster is true if a peer had another cluster ID.
 	OtherCluster bool `json:"other_cluster,omitempty"`
 }
 
@@ -72,8 +72,8 @@ type Peering struct {
 type MemberHash struct {
 	Host            string `json:"host"`
 	Error           string `json:"error,omitempty"`
-	Revision        int64  `json:"revision"`                   // asked for
-	Reached         int64  `json:"reached_revision,omitempty"` // with an Error: how far the member, which answered to the last, had come when the wait ended
+	Revision        int64  `json:"revision"`                   // the requested revision
+	Reached         int64  `json:"reached_revision,omitempty"` // with Error: the member's last revision, if it responded but never caught up
 	CompactRevision int64  `json:"compact_revision"`
 	Hash            uint32 `json:"hash"`
 }
@@ -85,20 +85,21 @@ type Dataset struct {
 	Bytes   int64  `json:"bytes"`
 	Digest  string `json:"digest"`            // hexadecimal
 	Newest  string `json:"newest,omitempty"`  // the key that was changed last
-	Damaged string `json:"damaged,omitempty"` // a key below WitnessPrefix that has a wrong value
-	// Witnesses is the number of keys below WitnessPrefix.
+	Damaged string `json:"damaged,omitempty"` // a key under WitnessPrefix that has a wrong value
+	// Witnesses is the number of keys under WitnessPrefix.
 	Witnesses int `json:"witnesses,omitempty"`
-	// App is the keys below AppPrefix. The digest leaves them out, because a recovery may write them again.
+	// App is the keys under AppPrefix. The digest leaves them out, because a recovery may write them again.
 	App AppState `json:"app,omitzero"`
-	// Foreign is nil unless the user's own hosts have such keys. The other fields leave them out.
+	// Foreign describes the keys that undeclared programs on the user's hosts wrote, or is nil. The other fields exclude these
+	// keys.
 	Foreign *ForeignKeys `json:"foreign,omitempty"`
 }
 
-// WitnessPrefix is for keys that a fault writes in order to damage them. The true value of such a key is the rest of its
-// name in capitals, so a search for the value does not find the name.
+// WitnessPrefix is the prefix of the keys that a fault writes in order to corrupt them. The correct value of such a key is the
+// rest of its name in upper case, so that searching the database file for the value does not match the name.
 const WitnessPrefix = "/firedrill-witness/"
 
-// WitnessCounter is a Strike that counts the keys which faults have written below WitnessPrefix.
+// WitnessCounter is a Strike that counts the keys which faults have written under WitnessPrefix.
 type WitnessCounter interface{ AddWitness() }
 
 // LeaseView is one lease as the cluster reports it.
@@ -108,9 +109,9 @@ type LeaseView struct {
 	Remaining time.Duration `json:"remaining_ns"` // negative: expired or unknown to the cluster
 	Keys      []string      `json:"keys"`         // attached, according to the lease
 	Found     []string      `json:"found"`        // keys found that carry this lease
-	Asked     time.Duration `json:"asked_ns"`     // when the question was sent
+	Asked     time.Duration `json:"asked_ns"`     // when the request was sent
 	At        time.Duration `json:"at_ns"`        // when it was answered
-	// Unrenewed: no client renews it, so its remaining time shows whether the recovery changed it. Set before the
-	// strike.
+	// Unrenewed is true if no client renews it, so its remaining time shows whether the recovery changed it. Set before the
+	// fault.
 	Unrenewed bool `json:"unrenewed,omitempty"`
 }

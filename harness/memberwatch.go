@@ -5,15 +5,16 @@ import (
 	"hash/fnv"
 )
 
-// MemberWatch records the events that one etcd process sent to a watcher of the traffic's keys that asked no other member.
+// MemberWatch records the events that one etcd process sent to a watcher that was connected only to that process. The watcher
+// covers the traffic's keys.
 type MemberWatch struct {
 	Host  string      `json:"host"`
 	Spans []WatchSpan `json:"spans"` // in order of revision
 	// Disorder describes the first change that came twice or out of order, "" if none did.
 	Disorder string `json:"disorder,omitempty"`
-	// Current: the process still ran when the traffic ended.
+	// Current is true if the process still ran when the traffic ended.
 	Current bool `json:"current,omitempty"`
-	// Awaited is the last acknowledged revision, which a current watcher was given time to receive.
+	// Awaited is the last acknowledged revision. If Current is true, the drill waited for the watcher to receive it.
 	Awaited int64 `json:"awaited_revision,omitempty"`
 }
 

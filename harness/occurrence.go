@@ -1,10 +1,10 @@
 package harness
 
-// Occurrence says which of two drills on the same hosts a drill is. The zero value is a drill that has its hosts alone.
+// Occurrence distinguishes two consecutive drills on the same hosts. The zero value means a single drill.
 type Occurrence string
 
-// The occurrences of a disaster that strikes twice.
+// The occurrences of a disaster that is injected twice.
 const (
-	FirstTime  Occurrence = "first"  // the second time follows if this drill holds
+	FirstTime  Occurrence = "first"  // the second drill follows if this drill passes
 	SecondTime Occurrence = "second" // the hosts are as the first recovery left them
 )

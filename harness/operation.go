@@ -9,11 +9,11 @@ import (
 // Outcome is how an operation ended for the client that asked for it.
 type Outcome uint8
 
-// The zero Outcome is Unknown: it may have taken effect, or may yet.
+// The outcomes. The zero value is Unknown, which means that the operation may have taken effect, or may still do so.
 const (
 	Unknown  Outcome = iota // everything that is neither of the others
 	Acked                   // etcd answered that it is done
-	Rejected                // refused with an error that is proven to precede proposing: it never takes effect
+	Rejected                // etcd refused it before proposing it to Raft, so it never takes effect
 )
 
 func (o Outcome) String() string { return [...]string{"unknown", "acked", "rejected"}[o] }
@@ -21,38 +21,38 @@ func (o Outcome) String() string { return [...]string{"unknown", "acked", "rejec
 // OpKind is the purpose of an operation.
 type OpKind uint8
 
-// The kinds of operation. Lease operations are outside the cut.
+// The kinds of operation. Lease operations are not used to determine the recovery point.
 const (
-	WriteOp OpKind = iota // by a writer
-	ProbeOp               // by the availability probe, from which outage is measured
-	StockOp               // by a client with stock settings, shown beside the outage
-	LeaseOp               // on a leased key
-	ReadOp                // of a key that other clients write. It has no effects
+	WriteOp OpKind = iota // a transaction by a writer
+	ProbeOp               // a write by the availability probe, which measures the outage
+	StockOp               // a write by the client with default settings, whose outage is reported for comparison
+	LeaseOp               // a write to a leased key
+	ReadOp                // a read of a key that other clients write; it has no Effects
 )
 
 func (k OpKind) String() string { return [...]string{"write", "probe", "stock", "lease", "read"}[k] }
 
-// Operation is one request, as its client saw it. All but reads change keys.
+// Operation is one request, as its client saw it. Every kind except ReadOp writes keys.
 type Operation struct {
-	ID      uint64 // position in the ledger, from 1
+	ID      uint64 // position in the operation log, from 1
 	Client  string // "writer-3", "probe"
 	Kind    OpKind
 	Call    time.Duration // offset from the drill's start at which it was sent
 	Return  time.Duration // offset at which the client knew its outcome, or gave up
 	Outcome Outcome
 	Error   string // not Acked: the error from etcd or the client library
-	// Sent is the offset before which the acknowledged request was not given to any connection, because a client
-	// without one waits. 0: unknown, as in ledgers of older versions. See SentAt.
+	// Sent is the earliest time at which the acknowledged request can have been passed to a connection. It is later than Call
+	// if the client had to wait for a connection. It is 0 if unknown, as in operation logs of older versions. See SentAt.
 	Sent time.Duration
-	// Epoch counts the announcements before the call. A request of the stock client that was not sent by then may go to
-	// the hosts of the next announcement.
+	// Epoch is the number of times that clients had been given new endpoints before the call. A StockOp that is still waiting
+	// to be sent at the next such change may go to the new endpoints.
 	Epoch int
-	// Effects are its changes to keys if it takes effect: all or none.
+	// Effects are the changes that the operation makes, atomically, if it takes effect.
 	Effects []Effect
 	// Read is the result of an answered ReadOp; nil for others.
 	Read *Read
 
-	// Of an acknowledgement:
+	// The remaining fields are set only if Outcome is Acked.
 	Effective bool   // it changed the store (a failed compare does not)
 	Revision  int64  // header revision; if Effective, the revision of the change
 	ClusterID uint64 // the member that answered
@@ -87,10 +87,10 @@ func (o Operation) String() string {
 // Read is a key as a client read it.
 type Read struct {
 	Key string
-	// Serializable: one member answered from its local data. It may be behind, but its response was true at the revision of
-	// the answer.
+	// Serializable is true if one member answered from its local data. It may be behind, but its response was true at the
+	// revision of the answer.
 	Serializable bool
-	Found        *KeyState // nil: the key was absent
+	Found        *KeyState // nil if the key was absent
 }
 
 func (r *Read) String() string {
@@ -110,8 +110,8 @@ type Effect struct {
 	Delete bool
 	Value  uint64 // hash of the value put; values are unique in a run. Puts only
 	Lease  int64  // lease the key is attached to, 0 for none
-	// Guarded: the operation takes effect only if the key's mod_revision is Guard, or if the key is absent and Guard is
-	// 0.
+	// Guarded means that the operation takes effect only if the key's mod_revision is Guard, or if the key is absent and Guard
+	// is 0.
 	Guarded bool
 	Guard   int64
 }
@@ -126,7 +126,7 @@ type KeyState struct {
 	Lease          int64
 }
 
-// WatchEvent is a change that the held watcher received.
+// WatchEvent is a change that the long-lived watcher received.
 type WatchEvent struct {
 	Key      string
 	Delete   bool
@@ -140,7 +140,7 @@ type KeyHistory struct {
 	Key   string
 	Ops   []Operation  // every operation with an effect on the key, in order of ID
 	Seen  []WatchEvent // in order of arrival
-	Final *KeyState    // nil: the key is absent at the end
+	Final *KeyState    // nil if the key is absent at the end
 	// Replayed are the key's changes in the recovered cluster, in order of revision. See ReplayRecord.
 	Replayed []WatchEvent
 }

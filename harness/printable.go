@@ -14,15 +14,15 @@ import (
 // ## and [.
 var workflowCommands = lazyregexp.New(`(^|[\s\p{Z}])(::[A-Za-z])|(##\w*)(\[)`)
 
-// Printable returns a text of people, programs or files as it may be shown. Unprintable characters are escaped, such as a
-// terminal's sequences, so that nobody takes the text for something else. Line breaks and tabs stay. Text that a CI runner
-// would take for a command gets a backslash.
+// Printable returns untrusted text in a form that is safe to display. It escapes unprintable characters, such as terminal
+// control sequences, which could disguise the text. Line breaks and tabs are kept. A backslash is inserted into anything that a
+// CI runner would interpret as a command.
 func Printable(text string) string {
 	if strings.Contains(text, "::") || strings.Contains(text, "##") {
 		text = workflowCommands.ReplaceAllString(text, `$1$3\$2$4`)
 	}
 	plain := func(r rune) bool {
-		return r == '\n' || r == '\t' || unicode.IsGraphic(r) || unicode.Is(unicode.Join_Control, r) // which Persian words and emoji have
+		return r == '\n' || r == '\t' || unicode.IsGraphic(r) || unicode.Is(unicode.Join_Control, r) // joiners occur in Persian words and emoji
 	}
 	var b strings.Builder
 	for _, r := range strings.TrimSuffix(strings.ReplaceAll(text, "\r\n", "\n"), "\r") {

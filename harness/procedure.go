@@ -21,36 +21,37 @@ func (s Source) String() string {
 	return s.Document + ", " + s.Section
 }
 
-// Procedure is the runbook under test. It only lists its steps, so it sees only their output.
+// Procedure is the runbook under test. It only provides a list of steps, so it can observe the cluster only through their
+// output.
 type Procedure interface {
-	// Steps lists the steps for a cluster of these hosts, in order of their names. An error says why the document does
-	// not apply to them.
+	// Steps returns the steps for a cluster of the given hosts, which are sorted by name. An error explains why the source
+	// document does not apply to such a cluster.
 	Steps(hosts []string) ([]Step, error)
 }
 
 // Step is one numbered line of a runbook.
 type Step struct {
 	Name string // in the imperative, unique within the procedure: "stop etcd on all masters"
-	From Source // where the document asks for it; zero: etcd or good practice demands it, and Why says so
-	Why  string // for steps that are not in the document, and for stand-ins; shown by explain
+	From Source // where the document asks for it; zero means etcd or good practice demands it, and Why says so
+	Why  string // the reason for a step that the document lacks, or that is a substitute; shown by explain
 	On   Selector
 	// AtOnce runs the step on all its hosts in parallel, and not one after another.
 	AtOnce bool
 	Do     Action
 	// Await repeats the action until it succeeds or the procedure runs out of time.
 	Await bool
-	// Precondition: if the step exits non-zero, the procedure refuses, and the output is the reason.
+	// Precondition means that if the step exits non-zero, the procedure refuses, and the output is the reason.
 	Precondition bool
 	// Learns takes facts out of the output, for later steps.
 	Learns []Fact
-	// Replaces marks the step that begins a new history, such as a restore or a forced start. Members then start from data
-	// that differ from the responses to clients. The moment is the beginning of the step.
+	// Replaces marks the step that replaces the cluster's history, such as a restore or a forced start. Members then start from
+	// data that may lack acknowledged writes. HistoryReplaced is recorded when the step begins.
 	Replaces bool
 	// Completes is the phase that ends with this step, "" if there is none.
 	Completes Phase
-	// Skipped: the step is left out, to show the harm that it prevents.
+	// Skipped means that the step is left out, to show the harm that it prevents.
 	Skipped bool
-	// Cut stops the step so long after it began, as if it were done; 0: it is not stopped.
+	// Cut, if not 0, stops the step this long after it began. The step then counts as done.
 	Cut time.Duration
 }
 
@@ -80,36 +81,36 @@ func (s Step) Refuses(exit int) bool {
 	return (exit != 0 && s.Precondition) || (own && exit == DoesNotApply)
 }
 
-// Action is the work of a step on one host, or at the operator's desk.
+// Action is the work of a step. It runs on one host, or on the operator's machine.
 type Action interface {
 	// String is the command as an operator would type it, a template (see Desk).
 	fmt.Stringer
-	// Do runs the action. text is String rendered; on is nil at the desk. An error means that it could not be tried. If
-	// it was tried and failed, the exit code says so.
+	// Do runs the action. text is the result of String with its template expanded. on is the host, or nil for the operator's
+	// machine. An error means that the action could not be run. If it ran and failed, the exit code is non-zero.
 	Do(ctx context.Context, site Site, on Host, text string) (Output, error)
 }
 
 // Site has the resources of an on-call engineer during the recovery: hosts, backups, a shell. It never gives access to the
-// ledger.
+// operation log.
 type Site interface {
-	// Provision orders a new, clean host under this name.
+	// Provision creates a new, clean host under this name.
 	Provision(ctx context.Context, name string) error
-	// Fetch copies a backup to a host: the newest that verifies, or the one that is back places older. It returns the
-	// name of the backup. The error wraps ErrNoBackup if there is none; any other is a fault of the harness, or says
-	// that the host is off.
+	// Fetch copies the newest valid backup to a host, or an older backup if back, the number of backups to skip, is positive.
+	// It returns the backup's name. The error wraps ErrNoBackup if there is no such backup. Any other error means that
+	// firedrill failed, or that the host is off.
 	Fetch(ctx context.Context, on Host, path string, back int) (string, error)
 	// FetchBundle copies the bundle of certificates to a host. It fails in the same ways as Fetch.
 	FetchBundle(ctx context.Context, on Host, path string) (string, error)
-	// Certify issues new certificates for a host, with the authority in the bundle at this path on the host.
+	// Certify issues new certificates for a host, with the CA in the bundle at this path on the host.
 	Certify(ctx context.Context, on Host, path string) (string, error)
 	// Announce points all clients at these hosts only.
 	Announce(ctx context.Context, hosts []string) error
 	// RestartClients restarts every long-lived client, as the components of Kubernetes are restarted: each drops its
 	// cache and lists again. It returns when all have.
 	RestartClients(ctx context.Context) error
-	// Execute runs a program of the user at the desk, which reaches the hosts only by `firedrill host …`. Its child
-	// processes end with it. The error wraps ErrNotExecutable if the program cannot be run at all. If it fails, the
-	// exit code says so.
+	// Execute runs a program of the user on the operator's machine, which reaches the hosts only by `firedrill host …`. Its
+	// child processes end with it. The error wraps ErrNotExecutable if the program cannot be run at all. If it fails, the exit
+	// code says so.
 	Execute(ctx context.Context, path string) (Output, error)
 	// AwaitTeam waits until the team says that it is done. The exit code is DoesNotApply if the team leaves the cluster as it
 	// is, and another non-zero code if somebody stopped it before. The output says who did, and why.
@@ -135,7 +136,7 @@ func (s Script) Do(ctx context.Context, _ Site, on Host, text string) (Output, e
 	return on.Run(ctx, text)
 }
 
-// NewHosts is an Action at the desk: order new, clean machines. They may have the names of hosts that are gone.
+// NewHosts is an Action on the operator's machine: create new, clean machines. They may have the names of hosts that are gone.
 type NewHosts struct{ Names []string }
 
 func (a NewHosts) String() string { return "firedrill host new " + strings.Join(a.Names, " ") }
@@ -149,7 +150,7 @@ func (a NewHosts) Do(ctx context.Context, site Site, _ Host, _ string) (Output, 
 	return Output{Stdout: "up: " + strings.Join(a.Names, " ") + "\n", Duration: time.Since(begun)}, nil
 }
 
-// batchProvisioner is a Site that orders several hosts at once.
+// batchProvisioner is a Site that creates several hosts at once.
 type batchProvisioner interface {
 	ProvisionAll(ctx context.Context, names []string) error
 }
@@ -203,10 +204,10 @@ func powerCycle(ctx context.Context, on Host) (Output, error) {
 	return Output{Duration: time.Since(begun)}, err
 }
 
-// FetchBackup is an Action on a host: copy the newest backup that verifies to it.
+// FetchBackup is an Action on a host: copy the newest valid backup to it.
 type FetchBackup struct {
 	To   string // path on the host
-	Back int    // 0: the newest; n: the one n places older
+	Back int    // how many of the newest backups to skip
 }
 
 func (a FetchBackup) String() string {
@@ -221,7 +222,7 @@ func (a FetchBackup) Do(ctx context.Context, site Site, on Host, _ string) (Outp
 	return asked("fetch a backup", func() (string, error) { return site.Fetch(ctx, on, a.To, a.Back) })
 }
 
-// asked returns the output of something that the site does.
+// asked runs an operation of the Site, and converts its result to a step's Output. ErrNoBackup becomes exit code 1.
 func asked(what string, do func() (string, error)) (Output, error) {
 	begun := time.Now()
 	text, err := do()
@@ -246,7 +247,7 @@ func (a FetchBundle) Do(ctx context.Context, site Site, on Host, _ string) (Outp
 	return asked("fetch the certificate bundle", func() (string, error) { return site.FetchBundle(ctx, on, a.To) })
 }
 
-// Certify is an Action on a host: issue new certificates with the authority in a bundle on the host.
+// Certify is an Action on a host: issue new certificates with the CA in a bundle on the host.
 type Certify struct{ Bundle string } // path on the host
 
 func (a Certify) String() string { return "firedrill host certify {{name}} " + a.Bundle }
@@ -256,7 +257,7 @@ func (a Certify) Do(ctx context.Context, site Site, on Host, _ string) (Output, 
 	return asked("generate certificates", func() (string, error) { return site.Certify(ctx, on, a.Bundle) })
 }
 
-// Announce is an Action at the desk: point clients at these hosts.
+// Announce is an Action on the operator's machine: point clients at these hosts.
 type Announce struct{ Hosts []string }
 
 func (a Announce) String() string { return "firedrill announce " + strings.Join(a.Hosts, " ") }
@@ -266,13 +267,13 @@ func (a Announce) Do(ctx context.Context, site Site, _ Host, _ string) (Output, 
 	return Output{}, site.Announce(ctx, a.Hosts)
 }
 
-// RestartComponents is an Action at the desk: restart the long-lived clients, such as kube-apiserver, so that none goes
-// on with outdated data.
+// RestartComponents is an Action on the operator's machine: restart the long-lived clients, such as kube-apiserver, so that
+// none goes on with outdated data.
 type RestartComponents struct{}
 
 func (RestartComponents) String() string { return "firedrill restart-components" }
 
-// Do restarts them. They cannot start while etcd does not serve; then the procedure runs out of time.
+// Do restarts the clients. They cannot start while etcd is unavailable, in which case the procedure times out.
 func (RestartComponents) Do(ctx context.Context, site Site, _ Host, _ string) (Output, error) {
 	begun := time.Now()
 	err := site.RestartClients(ctx)
@@ -284,17 +285,17 @@ func (RestartComponents) Do(ctx context.Context, site Site, _ Host, _ string) (O
 type Controllers interface {
 	// StopControllers ends kube-controller-manager and kube-scheduler.
 	StopControllers(ctx context.Context) (string, error)
-	// StartControllers starts them once the API server has answered for that long.
+	// StartControllers starts both components once the API server has been responding for the given duration.
 	StartControllers(ctx context.Context, answered time.Duration) (string, error)
 }
 
-// StopControllers is an Action at the desk: end kube-controller-manager and kube-scheduler. When etcd serves other data
-// than before, they would act on their old caches, and delete healthy pods.
+// StopControllers is an Action on the operator's machine: end kube-controller-manager and kube-scheduler. When etcd serves
+// other data than before, they would act on their old caches, and delete healthy pods.
 type StopControllers struct{}
 
 func (StopControllers) String() string { return "firedrill stop-controllers" }
 
-// Do stops them. A drill without Kubernetes only records it.
+// Do stops the controllers. A drill without Kubernetes only records the step.
 func (StopControllers) Do(ctx context.Context, site Site, _ Host, _ string) (Output, error) {
 	return asked("stop the controllers", func() (string, error) {
 		if of, ok := site.(Controllers); ok {
@@ -308,17 +309,17 @@ func (StopControllers) Do(ctx context.Context, site Site, _ Host, _ string) (Out
 // caches match etcd.
 const ControllersWait = 6 * time.Second
 
-// StartControllers is an Action at the desk: start kube-controller-manager and kube-scheduler once the API server has
-// answered for a while.
+// StartControllers is an Action on the operator's machine: start kube-controller-manager and kube-scheduler once the API server
+// has answered for a while.
 type StartControllers struct {
-	After time.Duration // for so long; ControllersWait is a good choice
+	After time.Duration // how long the API server must have been responding; see ControllersWait
 }
 
 func (a StartControllers) String() string {
 	return "firedrill start-controllers --after " + a.After.String()
 }
 
-// Do starts them. A drill without Kubernetes only records it.
+// Do starts the controllers. A drill without Kubernetes only records the step.
 func (a StartControllers) Do(ctx context.Context, site Site, _ Host, _ string) (Output, error) {
 	return asked("start the controllers", func() (string, error) {
 		if of, ok := site.(Controllers); ok {
@@ -332,8 +333,8 @@ func (a StartControllers) Do(ctx context.Context, site Site, _ Host, _ string) (
 // was touched. Shells and their commands do not use it.
 const DoesNotApply = 77
 
-// Executable is an Action at the desk: run the user's own program instead of a procedure's steps. Exit status 0 means
-// that it is done, DoesNotApply that it refuses, and any other that it failed.
+// Executable is an Action on the operator's machine: run the user's own program instead of a procedure's steps. Exit status 0
+// means that it is done, DoesNotApply that it refuses, and any other that it failed.
 type Executable struct{ Path string } // absolute
 
 func (a Executable) String() string { return a.Path }

@@ -2,15 +2,15 @@ package harness
 
 import "time"
 
-// RunbookRecord has the facts about a manual recovery on real hosts, beside its steps.
+// RunbookRecord has the facts about a manual recovery in system containers, beside its steps.
 type RunbookRecord struct {
 	Notes    []RunbookNote `json:"notes,omitempty"`
-	Omitted  []PagePart    `json:"omitted,omitempty"`   // the parts of a page that did not run
-	StandIns []PagePart    `json:"stand_ins,omitempty"` // the commands of its `run:` marks
+	Omitted  []PagePart    `json:"omitted,omitempty"`   // the parts of a Markdown runbook that did not run
+	StandIns []PagePart    `json:"stand_ins,omitempty"` // the substitute commands from `run:` annotations
 	Lacks    []Lack        `json:"lacks,omitempty"`     // absent in evidence of older versions
 
-	Tolerated []PagePart `json:"tolerated,omitempty"` // the lines of a page that failed, and did not end it
-	Repeated  []PagePart `json:"repeated,omitempty"`  // those that were typed several times
+	Tolerated []PagePart `json:"tolerated,omitempty"` // the lines that failed without stopping the Markdown runbook
+	Repeated  []PagePart `json:"repeated,omitempty"`  // the lines that were run several times
 
 	Times []LineTime `json:"times,omitempty"` // in the order in which the lines first ran; absent in evidence of older versions
 }
@@ -19,14 +19,14 @@ type RunbookRecord struct {
 type LineTime struct {
 	Place   string        `json:"place"`
 	Command string        `json:"command"`
-	Took    time.Duration `json:"took_ns"`         // in all its rounds; hosts that run it at once count once
+	Took    time.Duration `json:"took_ns"`         // the total of all executions; parallel executions on several hosts count once
 	Sleep   string        `json:"sleep,omitempty"` // its fixed sleep, such as "sleep 30"
 }
 
-// RunbookFile is the file of a runbook on real hosts.
+// RunbookFile is the file of a runbook in system containers.
 type RunbookFile struct {
-	Path          string         `json:"path"`                 // the places of steps are relative to its directory, or to its project's root
-	InProject     string         `json:"in_project,omitempty"` // its path from that root; "": it ran from its own directory
+	Path          string         `json:"path"`                 // StepRecord.Place is relative to this file's directory, or to the project's root
+	InProject     string         `json:"in_project,omitempty"` // its path from that root; "" if it ran from its own directory
 	HereDocuments []HereDocument `json:"here_documents,omitempty"`
 	Continued     []int          `json:"continued_lines,omitempty"` // the lines that end in a backslash
 	// Sources has the runbook, and then the other files of its project in which something ran. Absent in evidence of older
@@ -36,9 +36,9 @@ type RunbookFile struct {
 
 // RunbookSource is the text of a file of a runbook, with passwords masked. Each line keeps its number.
 type RunbookSource struct {
-	Name string `json:"name"` // as in places
+	Name string `json:"name"` // the file name as it appears in StepRecord.Place
 	Text string `json:"text"`
-	Cut  bool   `json:"cut,omitempty"` // the file has more lines
+	Cut  bool   `json:"cut,omitempty"` // Text is truncated
 }
 
 // HereDocument says at which line of a runbook the input of a command begins. If both lines are the same, the command
@@ -55,10 +55,10 @@ type RunbookNote struct {
 	Hosts []string `json:"hosts,omitempty"` // none: on the workstation
 }
 
-// PagePart is a block or a line of a page, or a step in prose.
+// PagePart is a part of a Markdown runbook: a code block, a line, or a step that is described in prose.
 type PagePart struct {
 	Place  string `json:"place"`
 	Text   string `json:"text"`
 	Reason string `json:"reason,omitempty"` // why it is listed
-	Host   string `json:"host,omitempty"`   // on which it failed or was repeated; "": the workstation
+	Host   string `json:"host,omitempty"`   // on which it failed or was repeated; "" means the workstation
 }

@@ -5,7 +5,7 @@ import (
 	"io"
 )
 
-// Runtime is where hosts come from.
+// Runtime creates the hosts of a drill, as processes, containers or Kubernetes Pods.
 type Runtime interface {
 	// Name is "process", "container" or "kubernetes".
 	Name() string
@@ -16,23 +16,24 @@ type Runtime interface {
 
 // Rack is the hosts of one cluster, on a network of their own.
 type Rack interface {
-	// Provision orders a new host, powers it on and returns once its agent answers. With the name of a destroyed host
-	// it gets that host's addresses and an empty disk.
+	// Provision creates a new host, powers it on and returns once its agent answers. With the name of a destroyed host it gets
+	// that host's addresses and an empty disk.
 	Provision(ctx context.Context, spec HostSpec) (Host, error)
-	// HowToEnter returns the command that takes a person onto a host that is kept, e.g. "docker exec …" or "chroot …".
+	// HowToEnter returns the command that opens a shell on a host that was kept for debugging, such as "docker exec …" or
+	// "chroot …".
 	HowToEnter(host string) string
-	// Close destroys every host and everything else of the rack. With keep it leaves containers, which can outlive the
-	// harness.
+	// Close destroys all hosts and other resources of the rack. If keep is true, it leaves containers in place, because they
+	// can outlive this process.
 	Close(ctx context.Context, keep bool) error
 }
 
 // HostSpec describes a host that a rack should provision.
 type HostSpec struct {
 	Name string // a DNS label: lower-case letters, digits and "-", unique in the rack
-	// Event is called for everything that happens on the host, one call at a time, in order. It must not block. nil:
+	// Event is called for everything that happens on the host, one call at a time, in order. It must not block. nil means
 	// events are dropped.
 	Event func(HostEvent)
-	// Log receives etcd's own log as it is written. nil: it is dropped.
+	// Log receives etcd's own log as it is written. nil means it is dropped.
 	Log io.Writer
 	// Faultable are the parts that can be impaired. A runtime that cannot build them returns an error.
 	Faultable Faultable

@@ -15,46 +15,46 @@ type Scenario struct {
 	Under   Traffic
 	Backups BackupJob
 	Break   []Fault
-	// Schedule takes the place of Break and Recover; nil: the scenario has none.
+	// Schedule takes the place of Break and Recover; nil means the scenario has none.
 	Schedule *Schedule
-	// OldHostsReturn: a manual recovery may power hosts on again that Break powered off, because Recover does so too.
-	// Otherwise they are lost.
+	// OldHostsReturn allows a manual recovery to power on the hosts that Break powered off, as Recover does. Otherwise those
+	// hosts count as lost.
 	OldHostsReturn bool
-	// AtBirth: Break strikes while the cluster is first created, before any etcd was started. Preload, traffic and
-	// steady state come after the procedure, so no acknowledged write can be lost.
+	// AtBirth injects the faults in Break while the cluster is being created, before any etcd has started. Preloading, traffic
+	// and steady state follow the procedure, so no acknowledged write can be lost.
 	AtBirth bool
-	// TwoVersions: hosts need two versions of etcd, see OldEtcd. The members begin with the old one.
+	// TwoVersions means that hosts need two versions of etcd, see OldEtcd. The members begin with the old one.
 	TwoVersions bool
-	// VariantOf names a scenario with the same disaster or the same procedure. Reports show the figures of both side by
+	// VariantOf names a scenario with the same disaster or the same procedure. Reports show the measurements of both side by
 	// side.
 	VariantOf string
-	// Premises must have happened; otherwise the drill proves nothing.
+	// Premises are the preconditions, which confirm that the disaster happened. If one is not met, the drill is inconclusive.
 	Premises []Check
-	// Recover is the procedure; nil: no action is taken.
+	// Recover is the procedure; nil means no action is taken.
 	Recover Procedure
-	// NeedsRecovery: the scenario is a disaster without a procedure. It runs only if Recover is set, for example to a
+	// NeedsRecovery is true if the scenario is a disaster without a procedure. It runs only if Recover is set, for example to a
 	// runbook.
 	NeedsRecovery bool
 	Promises      []Check
-	// Choices are the victims that a disaster can have, and Victims is the one that Break strikes. Sized sets both: see
-	// WithVictims. They count only with NeedsRecovery.
+	// Choices lists the sets of hosts that the disaster can affect, and Victims is the set that Break affects. Sized sets both:
+	// see WithVictims. They are used only if NeedsRecovery is set.
 	Choices []Victims
 	Victims Victims
-	// Sized changes a copy of the scenario for another number of members than Given has: the faults, the premises, the
-	// procedure, the promises. nil: nothing else depends on the number.
+	// Sized adapts the faults, checks and procedure of a copy of the scenario to a number of members. It is nil if they do not
+	// depend on that number.
 	Sized   func(of *Scenario, members int)
 	Hazards []Check
-	// OnKubernetes are promises that are made only if Kubernetes runs on the cluster.
+	// OnKubernetes are checks that are required only if Kubernetes runs on the cluster.
 	OnKubernetes []Check
-	// StandIns describe the replacements for things that the document relies on and that are not part of etcd.
+	// StandIns describe the stubs that replace whatever the source document relies on besides etcd.
 	StandIns []string
-	// LeftOut lists the parts of the document that the procedure leaves out, each with its place and the reason.
+	// LeftOut lists the parts of the source document that the procedure omits, each with its location and the reason.
 	LeftOut []string
-	Within  time.Duration // the procedure's deadline, nothing else
+	Within  time.Duration // the deadline for the procedure, not for the whole drill
 }
 
-// WithMembers returns the scenario for so many members; 0: unchanged. It does not check that the scenario supports the
-// number: OnlyBecause and the steps of the procedure say that.
+// WithMembers returns the scenario adapted to the given number of members, or unchanged if that is 0. It does not check that
+// the scenario supports the number: see ClusterSpec.OnlyBecause and Procedure.Steps.
 func (s Scenario) WithMembers(members int) Scenario {
 	if members == 0 || members == s.Given.Members {
 		return s
@@ -63,7 +63,7 @@ func (s Scenario) WithMembers(members int) Scenario {
 	return s.WithVictims(Victims{})
 }
 
-// Changed returns the scenario with a change that applies to any number of members.
+// Changed returns a copy of the scenario with change applied. The change is applied again whenever the copy is resized.
 func (s Scenario) Changed(change func(*Scenario)) Scenario {
 	if sized := s.Sized; sized != nil {
 		s.Sized = func(of *Scenario, members int) {
@@ -77,23 +77,23 @@ func (s Scenario) Changed(change func(*Scenario)) Scenario {
 
 // ClusterSpec is the cluster as it is created.
 type ClusterSpec struct {
-	Members int // from 1
-	// OnlyBecause says why the user cannot change Members; "": the procedure applies to other numbers too, if
-	// Procedure.Steps agrees.
+	Members int // at least 1
+	// OnlyBecause explains why the user cannot change Members. If it is empty, any number that Procedure.Steps accepts is
+	// allowed.
 	OnlyBecause string
-	AtLeast     int    // the fewest members that the scenario can have; 0: one
+	AtLeast     int    // the fewest members that the scenario can have; 0 means one
 	Token       string // initial cluster token; "" is etcd's default
-	// Grown: the cluster is created with the first member alone, and the others are added one by one. Otherwise all are
-	// initial members. The cluster ID depends on it, because it is the hash of the initial members' IDs.
+	// Grown means that the cluster is created with the first member alone, and the others are added one by one. Otherwise all
+	// are initial members. The cluster ID depends on it, because it is the hash of the initial members' IDs.
 	Grown bool
-	// TLS is where each host has its certificates; zero: the cluster does not use TLS.
+	// TLS is where each host has its certificates; zero means the cluster does not use TLS.
 	TLS TLSFiles
-	// Auth: etcd's own authentication is enabled. A client with a certificate for the common name root is root: the
-	// operator's etcdctl (TLS.ClientCert) and the traffic. A client "app" logs in by name and password before the
-	// strike, and may only use keys below its own prefix.
+	// Auth enables etcd's authentication. The operator's etcdctl (TLS.ClientCert) and the test clients authenticate as root,
+	// with a certificate for that common name. A client "app" logs in with a password before the fault, and can access only
+	// keys under its own prefix.
 	Auth bool
-	// Room is by how many bytes the space quota exceeds the space that the data and the clients need until the strike; 0: the
-	// quota is etcd's own.
+	// Room sets the space quota to this many bytes more than the data and the clients need until the fault. If it is 0, etcd's
+	// default quota applies.
 	Room int64
 	// Args are more server flags of every member, as "name=value". The user's own flags replace them.
 	Args []string
@@ -104,11 +104,11 @@ type ClusterSpec struct {
 // Hosts returns the names of the hosts that the cluster is created on, in the order in which they join it.
 func (c ClusterSpec) Hosts() []string { return HostNames(1, c.Members) }
 
-// HostName returns the name of the host with this number, from 1: "m1". New hosts of a recovery have the numbers after
-// those.
+// HostName returns the name of the host with the given number, such as "m1" for 1. Hosts that a recovery adds continue the
+// numbering.
 func HostName(number int) string { return fmt.Sprintf("m%d", number) }
 
-// HostNames returns the names of so many hosts, from this number on.
+// HostNames returns the names of count consecutive hosts, beginning with the number first.
 func HostNames(first, count int) []string {
 	names := make([]string, count)
 	for i := range names {
@@ -119,16 +119,16 @@ func HostNames(first, count int) []string {
 
 // TLSFiles are the paths of the cluster's certificates and keys on each host.
 type TLSFiles struct {
-	CA                string // of the authority
-	CAKey             string // where a bundle has the authority's key; no host needs it
-	Cert, Key         string // the host's own, as a server and as a client
-	PeerCert, PeerKey string // the same among members
-	// ClientCert and ClientKey are the files that etcdctl on the host uses, for the common name root; "": the host's own.
+	CA                string // the CA certificate
+	CAKey             string // the path of the CA's key in a certificate bundle; no host needs it
+	Cert, Key         string // the host's certificate and key, as a server and as a client
+	PeerCert, PeerKey string // the certificate and key for connections between members
+	// ClientCert and ClientKey are the files that etcdctl on the host uses, for the common name root; "" means the host's own.
 	ClientCert, ClientKey string
 }
 
-// Flags returns the server flags ("name=value") by which etcd accepts only TLS clients with a certificate of the
-// authority; none for the zero value.
+// Flags returns the server flags ("name=value") by which etcd accepts only TLS clients with a certificate of the CA; none for
+// the zero value.
 func (t TLSFiles) Flags() []string {
 	if t == (TLSFiles{}) {
 		return nil
@@ -147,9 +147,9 @@ func (t TLSFiles) Scheme() string {
 	return "https"
 }
 
-// HostFile is a file that hosts are born with.
+// HostFile is a file that is placed on hosts when they are created.
 type HostFile struct {
-	On   Selector // among the hosts that the cluster is born on
+	On   Selector // selects among the cluster's original hosts
 	Path string   // absolute, on the host
 	Text string
 }
@@ -162,7 +162,7 @@ type Traffic struct {
 	// Leases is the number of leases that are kept alive, with two keys each. If there are any, there is one more with
 	// one key and a TTL of an hour, which is never renewed.
 	Leases int
-	// Maintenance is how often the keys' history is compacted and the next member defragmented; 0: never.
+	// Maintenance is how often the keys' history is compacted and the next member defragmented; 0 means never.
 	Maintenance time.Duration
 }
 
@@ -175,40 +175,39 @@ const (
 	GapThreshold = 250 * time.Millisecond
 	// ElectionTimeout is etcd's own default for --election-timeout.
 	ElectionTimeout = time.Second
-	// StockPeriod is how often the client with stock settings writes. It has one request at a time, so its gaps count
-	// only beyond threshold and period.
+	// StockPeriod is the interval between writes of the client with default settings. That client sends one request at a time,
+	// so a pause counts as an outage only if it exceeds GapThreshold plus StockPeriod.
 	StockPeriod = 100 * time.Millisecond
 )
 
-// BackupJob is the site's own backup job. The zero value takes none.
+// BackupJob configures the drill's periodic backups. The zero value takes no backups.
 type BackupJob struct {
-	Every time.Duration // from the beginning of one to the beginning of the next
-	// Age is how old the newest backup is when disaster strikes, from its beginning on; less than Every. 0: the seed decides.
-	// If the result depends on a loss, chance must not let the strike follow a backup at once. With an age, the strike
-	// also waits for a backup that is under way.
+	Every time.Duration // the time between the starts of two backups
+	// Age is the time from the start of the newest backup to the fault, and is less than Every. If it is 0, the seed determines
+	// it. Set it in scenarios that must lose writes, because a random fault could come right after a backup. If Age is set, the
+	// fault also waits for a running backup to finish.
 	Age time.Duration
-	// Bucket: backups are kept in this bucket of an S3 server, which belongs to the drill unless the user names another
-	// store. "": in a directory.
+	// Bucket is the S3 bucket for the backups, or "" to store them in a directory. The drill runs its own S3 server, unless
+	// the user names another store.
 	Bucket string
-	// Bundle is the object beside them with the cluster's certificates and the authority's key, "" for none. See
-	// TLSFiles.CAKey.
+	// Bundle is the name of an object next to the backups that holds the cluster's certificates and the CA's key, or "" for
+	// none. See TLSFiles.CAKey.
 	Bundle string
-	Keep   Retention // zero: everything
-	// Unverified: backups are kept without a check of their trailer hash. The recovery verifies them, and skips a
-	// damaged one.
+	Keep   Retention // the zero value keeps all backups
+	// Unverified means that backups are stored without checksum verification. The recovery verifies them, and skips a damaged
+	// one.
 	Unverified bool
-	// Dies is for sabotage: after so many backups the job stops without an error, and the strike comes once the newest
-	// is older than DeadFor intervals and twice the duration of a backup. 0: it does not stop.
+	// Dies, if not 0, simulates a job that silently stops after this many backups. The fault is then injected once the newest
+	// backup is older than DeadFor intervals plus twice the duration of a backup.
 	Dies int
 }
 
-// DeadFor is how many intervals a job that stopped (BackupJob.Dies) has missed when the strike comes.
+// DeadFor is the number of intervals that a stopped job (see BackupJob.Dies) has missed when the fault is injected.
 const DeadFor = 3
 
-// Retention says which backups are kept. After each new backup the older ones that exceed a bound are removed. Backups
-// that failed or did not verify do not count, so the newest that verifies always stays. The zero value keeps
-// everything.
+// Retention says which backups are kept. After each new backup the older ones that exceed a bound are removed. Backups that
+// failed or did not verify do not count, so the newest valid backup always stays. The zero value keeps everything.
 type Retention struct {
-	Count int           // how many, from 1; 0: however many
-	Age   time.Duration // how old, from its beginning; 0: however old
+	Count int           // the maximum number of backups, or 0 for no limit
+	Age   time.Duration // the maximum time since a backup started, or 0 for no limit
 }

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// Schedule is a list of faults and operations that etcd promises to survive. A drill plays it in the place of a strike and a
-// recovery, and then repairs everything.
+// Schedule is a sequence of faults and operations that etcd is designed to survive. A drill runs it instead of a disaster and a
+// recovery, and then repairs all faults.
 type Schedule struct {
-	Seed    int64 // of the clients' traffic
+	Seed    int64 // the random seed for the clients' traffic
 	Members int
 	Events  []ScheduleEvent
 	// Aged makes the members begin with a Raft snapshot, a truncated log and a compacted history. Otherwise the cluster is new.
@@ -36,12 +36,13 @@ func (s Schedule) Lines() (lines []string) {
 // ScheduleEvent is one fault, operation or repair.
 type ScheduleEvent struct {
 	Kind string // such as "power-off" or "defragment"
-	Host string // "": the kind takes none
-	// For is the time until a fault is repaired; 0: it lasts until an event repairs its host.
+	Host string // empty if Kind does not apply to a host
+	// For is the time until a fault is repaired; 0 means it lasts until an event repairs its host.
 	For time.Duration
 	// After is the pause since the end of the previous event.
 	After time.Duration
-	// Meanwhile: the fault strikes while the previous operation runs, and After counts from the beginning of that.
+	// Meanwhile injects the fault while the previous operation is still running. After then counts from the start of that
+	// operation.
 	Meanwhile bool
 }
 
@@ -63,13 +64,13 @@ func (e ScheduleEvent) String() string {
 	return text
 }
 
-// ScheduleRecord is a schedule as it was played.
+// ScheduleRecord describes how a schedule ran.
 type ScheduleRecord struct {
 	Planned int           `json:"planned"` // number of events
 	Played  []PlayedEvent `json:"played,omitempty"`
 	// Unfinished says why the later events were not played, or why the cluster could not be repaired.
 	Unfinished string `json:"unfinished,omitempty"`
-	// Crashes has etcd's last words at the exits that no fault explains, each text once.
+	// Crashes holds the distinct error messages of etcd exits that no injected fault explains.
 	Crashes []string `json:"crashes,omitempty"`
 	// Aged is true if the schedule began on an aged cluster.
 	Aged bool `json:"aged,omitempty"`
@@ -79,9 +80,9 @@ type ScheduleRecord struct {
 type PlayedEvent struct {
 	Event string `json:"event"`
 	Kind  string `json:"kind"`
-	// Missed says why it had no effect, or was cut short; "": it took effect.
+	// Missed says why it had no effect, or was cut short; "" means it took effect.
 	Missed string `json:"missed,omitempty"`
-	// Overlapped: the fault began before the previous operation had ended.
+	// Overlapped is true if the fault began before the previous operation had ended.
 	Overlapped bool `json:"overlapped,omitempty"`
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Selector selects hosts. It is resolved against the cluster at the moment of use (see Select), and prints as it parses:
-// "everyone", "leader", "followers(2)", "all-but(m1,m2)", "m2,m3". The zero Selector selects no host.
+// Selector selects hosts. It is resolved against the cluster at the moment of use (see Select). Its text forms are "everyone",
+// "leader", "followers(2)", "all-but(m1,m2)" and "m2,m3". The zero Selector selects no host.
 type Selector struct {
 	kind  string
 	names []string
@@ -52,7 +52,7 @@ func (s Selector) String() string {
 	return s.kind
 }
 
-// Words is the selector in a sentence.
+// Words returns a description of the selector for use in a sentence.
 func (s Selector) Words() string {
 	switch s.kind {
 	case "everyone":
@@ -69,9 +69,9 @@ func (s Selector) Words() string {
 	return s.String()
 }
 
-// Select resolves the selector. hosts are the cluster's host names in order, leader the name of the leader's host (""
-// if unknown). An unknown host or leader, or too few followers, are errors, so that a fault never strikes less than it
-// says.
+// Select returns the names of the selected hosts. hosts lists the cluster's hosts in order, and leader is the leader's host, or
+// "" if unknown. An unknown host or leader, or too few followers, is an error, so that a fault never affects fewer hosts than
+// its description says.
 func (s Selector) Select(hosts []string, leader string) ([]string, error) {
 	for _, name := range s.names {
 		if !slices.Contains(hosts, name) {

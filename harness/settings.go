@@ -4,26 +4,27 @@ package harness
 type SettingsRecord struct {
 	Before    Settings `json:"before"`             // before the disaster
 	After     Settings `json:"after"`              // at collection
-	Restarted Settings `json:"restarted,omitzero"` // after the trials, when etcd has read its files again; without Auth
+	Restarted Settings `json:"restarted,omitzero"` // after the post-recovery tests, when etcd has read its files again; without Auth
 }
 
 // Settings are the settings of a cluster at one moment, each as "name=value".
 type Settings struct {
 	// Members has, by host, the settings that etcd was given by flags, variables or its file. They are named like its flags.
 	Members map[string][]string `json:"members,omitempty"`
-	// Auth has "auth=true" if authentication is enabled, "user:NAME=ROLES" and "role:NAME=PERMISSIONS"; nil: not seen.
+	// Auth has "auth=true" if authentication is enabled, "user:NAME=ROLES" and "role:NAME=PERMISSIONS"; nil means not seen.
 	Auth []string `json:"auth,omitzero"`
-	// Hosts has, by host, how a real host protects its etcd. Absent for other hosts, and in evidence of older versions.
+	// Hosts has, by host, how a system container protects its etcd. Absent for other hosts, and in evidence of older versions.
 	Hosts map[string]HostSettings `json:"hosts,omitempty"`
 }
 
-// HostSettings are the supervision of etcd on a real host, the access to its keys and data, and its firewall.
+// HostSettings are the supervision of etcd in a system container, the access to its keys and data, and its firewall.
 type HostSettings struct {
 	// Supervision has "unit:KEY=VALUE" for etcd's unit, "kubelet:KEY=VALUE" for the kubelet's, and "pod:KEY=VALUE" for a
 	// static Pod. KEY is spelled as in the file: "unit:Restart=no", "pod:restartPolicy=Never".
 	Supervision []string     `json:"supervision,omitempty"`
 	Files       []FileAccess `json:"files,omitempty"`
-	// Firewall has the rules in force, as nft prints them, each after its table and chain: "ip filter INPUT: tcp dport 2379 drop".
+	// Firewall has the rules in effect, as nft prints them, each after its table and chain: "ip filter INPUT: tcp dport 2379
+	// drop".
 	Firewall []string `json:"firewall,omitempty"`
 }
 
@@ -31,7 +32,7 @@ type HostSettings struct {
 type FileAccess struct {
 	Path   string       `json:"path"`
 	Object EffectObject `json:"object"`
-	Flag   string       `json:"flag,omitempty"` // of etcd that names it; "": none does
+	Flag   string       `json:"flag,omitempty"` // the etcd flag that names the path, if any
 	Owner  string       `json:"owner"`          // "etcd:etcd"
 	Mode   string       `json:"mode"`           // "0600"
 	// Readers can read the key, the database or the log through all directories above it, and Writers can change or
@@ -51,9 +52,9 @@ type Change struct {
 	// Setting is a name in Settings or in HostSettings.Supervision, or "mode:PATH" or "owner:PATH" for a key or data, or
 	// "firewall" for a rule.
 	Setting  string   `json:"setting"`
-	Members  []string `json:"members,omitempty"` // their hosts; none for users and roles, which belong to the cluster
-	Before   string   `json:"before,omitempty"`  // "": it was not set
-	After    string   `json:"after,omitempty"`   // "": it is not set
-	Harm     string   `json:"harm,omitempty"`    // why the cluster is less safe; "": it is not
+	Members  []string `json:"members,omitempty"` // the hosts of the affected members; empty for users and roles, which are cluster-wide
+	Before   string   `json:"before,omitempty"`  // "" if it was not set
+	After    string   `json:"after,omitempty"`   // "" if it is not set
+	Harm     string   `json:"harm,omitempty"`    // why the cluster is less safe; "" if it is not
 	Expected bool     `json:"expected,omitempty"`
 }

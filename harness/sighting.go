@@ -2,19 +2,21 @@ package harness
 
 import "time"
 
-// Sighting is a thing that was missing on a machine. It is a lack of the machine, or a mistake of the runbook.
+// Sighting records that a runbook did not find something, such as a program or a file, on a machine. The cause is either a
+// dependency that the drill's machine lacks, or a mistake in the runbook.
 type Sighting struct {
-	// Missing is the thing as the machine named it.
+	// Missing describes the missing item, under the name that the machine reported.
 	Missing Lack `json:"missing"`
-	// Confirmed is the same thing in its usual spelling, if the user's machines may have it; nil: they would miss it too.
+	// Confirmed describes the same item under its usual name, if the user's machines may have it. It is nil if the item would
+	// be missing there too.
 	Confirmed *Lack `json:"confirmed,omitempty"`
 
-	Line    string `json:"line,omitempty"`     // the place of the script's command; Missing.Place may be a task that it ran
+	Line    string `json:"line,omitempty"`     // the file and line of the script's command; Missing.Place may be a task that it ran
 	Source  string `json:"source,omitempty"`   // the text of that line and of its callers, if Confirmed is set
-	Program string `json:"program,omitempty"`  // that could not reach a name or an address, if its machine saw that
-	Args    string `json:"args,omitempty"`     // of the call, if they were seen and Confirmed is set
+	Program string `json:"program,omitempty"`  // the program that could not reach a name or an address, if known
+	Args    string `json:"args,omitempty"`     // the command's arguments, if known and Confirmed is set
 	Probe   bool   `json:"probe,omitempty"`    // the runbook only asked whether the thing is there
-	InTask  bool   `json:"in_task,omitempty"`  // of Ansible
+	InTask  bool   `json:"in_task,omitempty"`  // it happened in an Ansible task
 	Printed bool   `json:"printed,omitempty"`  // it was read in the runbook's output, which may come from another machine
 	OffPath string `json:"off_path,omitempty"` // the path of a program that a backup job did not find on its PATH
 
@@ -22,8 +24,8 @@ type Sighting struct {
 	Last  time.Duration `json:"last_ns,omitempty"` // when it was last seen there
 }
 
-// RunbookTrace has the observations from which a runbook's lacks are judged. Unless a sighting is confirmed, it has only
-// Sightings.
+// RunbookTrace holds the observations from which a runbook's missing dependencies are determined. If no sighting has Confirmed
+// set, only Sightings is filled in.
 type RunbookTrace struct {
 	Sightings []Sighting `json:"sightings,omitempty"`
 	// Shells are the runbook's processes. The first one is the first that failed, if any did.
@@ -32,19 +34,19 @@ type RunbookTrace struct {
 	FailedStep TracedStep `json:"failed_step,omitzero"`
 	StepBefore TracedStep `json:"step_before,omitzero"`
 
-	FailedAt     string `json:"failed_at,omitempty"`      // the place at which the runbook failed or refused
-	FailedInTask bool   `json:"failed_in_task,omitempty"` // that place is a task of Ansible
+	FailedAt     string `json:"failed_at,omitempty"`      // the file and line at which the runbook failed or refused
+	FailedInTask bool   `json:"failed_in_task,omitempty"` // FailedAt is an Ansible task
 	NoChanges    bool   `json:"no_changes,omitempty"`     // it is a playbook, and no task reported a change
 }
 
 // TracedShell describes the end of a runbook's process on one machine.
 type TracedShell struct {
-	Host      string          `json:"host,omitempty"` // "": the workstation
+	Host      string          `json:"host,omitempty"` // "" means the workstation
 	Failed    bool            `json:"failed,omitempty"`
 	Hung      bool            `json:"hung,omitempty"`       // the drill ended it
-	Awaited   []Sighting      `json:"awaited,omitempty"`    // the things for which a loop waited then
-	Commands  []TracedCommand `json:"commands,omitempty"`   // its last ones before any trap; none unless it is bash or sh
-	TrapAt    time.Duration   `json:"trap_at_ns,omitempty"` // when its final trap began; 0: it ran none
+	Awaited   []Sighting      `json:"awaited,omitempty"`    // the missing items that a loop was still waiting for
+	Commands  []TracedCommand `json:"commands,omitempty"`   // the last commands before any trap; only for bash and sh
+	TrapAt    time.Duration   `json:"trap_at_ns,omitempty"` // when its final trap began; 0 if it ran none
 	LastError string          `json:"last_error,omitempty"` // Ansible's error outside a task, or else the last line of its output
 }
 
@@ -55,21 +57,21 @@ type TracedCommand struct {
 	Output   string `json:"output,omitempty"`   // the end of its own output
 	Function bool   `json:"function,omitempty"` // it calls a function
 	Failed   bool   `json:"failed,omitempty"`   // the next command found a status other than 0
-	Unset    string `json:"unset,omitempty"`    // the variables that it reads and that were not set, between spaces
+	Unset    string `json:"unset,omitempty"`    // the unset variables that the command reads, separated by spaces
 }
 
 // TracedStep is a step near a runbook's failure. Evidence.Steps may lack it, if the runbook has very many.
 type TracedStep struct {
 	Number  int    `json:"number"`
 	Place   string `json:"place,omitempty"`
-	Task    bool   `json:"task,omitempty"`   // of Ansible
-	Command string `json:"command"`          // or the name of the task's module
-	Output  string `json:"output,omitempty"` // its end
-	// Silent has the program that the step may have missed without a message.
+	Task    bool   `json:"task,omitempty"`   // the step is an Ansible task
+	Command string `json:"command"`          // the command, or the name of the task's module
+	Output  string `json:"output,omitempty"` // the end of the step's output
+	// Silent lists a program that the step may have failed to find without printing an error.
 	Silent []Sighting `json:"silent,omitempty"`
 }
 
-// JobTrace has the observations from which the lacks of the user's backup job are judged.
+// JobTrace holds the observations from which the missing dependencies of the user's backup job are determined.
 type JobTrace struct {
 	Sightings []Sighting `json:"sightings,omitempty"`
 	// Line is the line at which the job failed, if that is known.

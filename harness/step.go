@@ -7,8 +7,8 @@ type StepKind string
 const (
 	StepDocumented StepKind = "documented" // a step of the scenario's own procedure
 	StepRunbook    StepKind = "runbook"    // a runbook or a game day as a whole. Its parts are steps of their own
-	StepBlock      StepKind = "block"      // a block of a page. Its commands are steps of their own
-	StepCommand    StepKind = "command"    // a command of a script or a page, a command behind ssh, or a typed line
+	StepBlock      StepKind = "block"      // a code block of a Markdown runbook. Its commands are separate steps
+	StepCommand    StepKind = "command"    // a command in a script or Markdown runbook, a command run through ssh, or a typed line
 	StepTask       StepKind = "task"       // a task of Ansible
 	StepOperation  StepKind = "operation"  // one of firedrill's commands for hosts, such as `firedrill host exec`
 )
@@ -32,18 +32,18 @@ type StepCall struct {
 	// Step and Host are the Number and the Host of its StepRecord. A command behind ssh is a step of its own.
 	Step int    `json:"step"`
 	Host string `json:"host,omitempty"`
-	// Place is its own line in the runbook, if it is in a here-document or in a script of several lines. Otherwise it is
-	// the step's place.
+	// Place is the file and line of the call, if it is in a here-document or a multi-line script. Otherwise it is the step's
+	// Place.
 	Place string `json:"place,omitempty"`
 	// Text is the call with its wrappers and redirections, on one line.
 	Text       string `json:"text"`
-	Program    string `json:"program,omitempty"`    // without its directory; of a task without a command, the module
+	Program    string `json:"program,omitempty"`    // the base name, or the module of an Ansible task without a command
 	Subcommand string `json:"subcommand,omitempty"` // such as "member add" or "start"
 	// Args are all arguments, without quotes. A variable or a substitution whose value was not seen keeps its text.
 	Args []string `json:"args,omitempty"`
 	// Operands are the arguments after the subcommand that are not flags. The separate value of a flag counts as one.
 	Operands []string   `json:"operands,omitempty"`
-	User     string     `json:"user,omitempty"`   // "": the user of the step
+	User     string     `json:"user,omitempty"`   // "" means the user of the step
 	Docker   bool       `json:"docker,omitempty"` // it calls Docker or Compose, or runs in their container
 	Writes   []string   `json:"writes,omitempty"` // the files that it writes by a redirection, or as tee does
 	Input    string     `json:"input,omitempty"`  // its here-document, if that is not a script
@@ -65,13 +65,13 @@ const (
 	ActionStop    CallAction = "stop" // also a kill
 	ActionEnable  CallAction = "enable"
 	ActionDisable CallAction = "disable"
-	ActionRunEtcd CallAction = "run-etcd" // without a supervisor
+	ActionRunEtcd CallAction = "run-etcd" // it starts etcd without a supervisor
 
-	ActionRemove CallAction = "remove" // files
+	ActionRemove CallAction = "remove" // it removes files
 	ActionMove   CallAction = "move"
 	ActionCopy   CallAction = "copy"  // also a download, and packing or unpacking
-	ActionEdit   CallAction = "edit"  // a file, in place
-	ActionWrite  CallAction = "write" // as tee does
+	ActionEdit   CallAction = "edit"  // it edits a file in place
+	ActionWrite  CallAction = "write" // it writes a file, as tee does
 	ActionChown  CallAction = "chown"
 	ActionChmod  CallAction = "chmod"
 

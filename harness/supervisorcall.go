@@ -2,8 +2,8 @@ package harness
 
 import "time"
 
-// SupervisorCall is a runbook's first attempt of one kind to stop or start etcd on a real host. It shows a stop that had no
-// effect because etcd was down already.
+// SupervisorCall records a runbook's attempt to stop or start etcd in a system container. Only the first attempt of each kind
+// is recorded. It reveals a stop command that had no effect because etcd was already down.
 type SupervisorCall struct {
 	Host string             `json:"host"`
 	At   time.Duration      `json:"at_ns"`
@@ -19,6 +19,6 @@ const (
 	CallStop SupervisorCallKind = "stop"
 	// CallRemoveManifest left a running kubelet without etcd's manifest. At is up to a second late.
 	CallRemoveManifest SupervisorCallKind = "remove-manifest"
-	CallRestart        SupervisorCallKind = "restart" // etcd's unit
-	CallStart          SupervisorCallKind = "start"   // any unit, or a restart of another unit
+	CallRestart        SupervisorCallKind = "restart" // a restart of etcd's unit
+	CallStart          SupervisorCallKind = "start"   // a start of any unit, or a restart of a unit other than etcd's
 )

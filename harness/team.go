@@ -4,13 +4,14 @@ import (
 	"context"
 )
 
-// ByTeam is an Action at the desk: people recover the cluster, each in their own shell, and say when they are done.
+// ByTeam is an Action on the operator's machine: people recover the cluster, each in their own shell, and say when they are
+// done.
 type ByTeam struct{}
 
 func (ByTeam) String() string { return "firedrill shell" }
 
-// Do waits for the team. If the facilitator stops it first, the step fails; if the team leaves the cluster as it is,
-// the step refuses.
+// Do waits until the team is done. The step fails if the facilitator ends the game day first, and counts as a refusal if the
+// team decides to leave the cluster unchanged.
 func (ByTeam) Do(ctx context.Context, site Site, _ Host, _ string) (Output, error) {
 	return site.AwaitTeam(ctx)
 }

@@ -1,7 +1,7 @@
 package harness
 
-// Where hosts have two versions of etcd, each with etcdctl and etcdutl, if the runtime was given two. Hosts begin with
-// the old one.
+// OldEtcd and NewEtcd are the directories on each host that hold the two versions of etcd, etcdctl and etcdutl, if the runtime
+// was given two versions. Hosts start with the old version.
 const (
 	OldEtcd = "/opt/etcd-old"
 	NewEtcd = "/opt/etcd-new"

@@ -1,9 +1,9 @@
 package harness
 
-// Victims is one choice of the hosts that a disaster strikes.
+// Victims is one possible set of hosts that a disaster affects.
 type Victims struct {
 	Hosts    []string `json:"hosts"`
-	Survivor string   `json:"survivor,omitempty"` // a host with the newest data; "": all hosts are struck alike
+	Survivor string   `json:"survivor,omitempty"` // a host with the newest data; empty if all hosts are affected equally
 	// Subject and Predicate tell this choice from the others: "m3" and "is lost", or "m1" and "survives". They are empty if a
 	// disaster has only one choice.
 	Subject   string `json:"subject,omitempty"`
@@ -21,9 +21,9 @@ func (v Victims) String() string {
 // VictimsRecord has the victims of a drill.
 type VictimsRecord struct {
 	Victims
-	Choices int    `json:"choices"`          // how many the disaster has
-	Varied  bool   `json:"varied,omitempty"` // the same command runs a drill for each of them
-	Leader  string `json:"leader,omitempty"` // the leader's host before the strike; "": it was not seen
+	Choices int    `json:"choices"`          // the number of possible sets of victims
+	Varied  bool   `json:"varied,omitempty"` // the command runs one drill for each of those sets
+	Leader  string `json:"leader,omitempty"` // the leader's host before the fault; "" if it was not seen
 }
 
 // WithVictims returns the disaster for one of its Choices, or for its default with the zero value.

@@ -9,14 +9,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// AddressesChanged is the premise of a recovery after a move: each host came up at a new address between the strike and the
+// AddressesChanged is the precondition of a recovery after a move: each host came up at a new address between the fault and the
 // procedure.
 type AddressesChanged struct{ none }
 
-// Name is addresses-had-changed.
+// Name returns "addresses-had-changed".
 func (AddressesChanged) Name() string { return "addresses-had-changed" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (AddressesChanged) Claim() string { return "every host came back with its disk at a new address" }
 
 // Judge compares each host's addresses, and looks for its boot.
@@ -38,13 +38,13 @@ func (AddressesChanged) Judge(ev *harness.Evidence) harness.Result {
 }
 
 // OldAddressesUnused holds when no member is set to listen at, or to advertise, an address that a host had before it moved.
-// MembersAre judges the member list. initial-cluster may stay as it was, because a member with data ignores it.
+// MembersAre evaluates the member list. initial-cluster may stay as it was, because a member with data ignores it.
 type OldAddressesUnused struct{ none }
 
-// Name is old-addresses-unused.
+// Name returns "old-addresses-unused".
 func (OldAddressesUnused) Name() string { return "old-addresses-unused" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (OldAddressesUnused) Claim() string {
 	return "no member listens on or advertises an old address"
 }

@@ -7,19 +7,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// ApplicationsWorked holds when every declared application worked before the strike.
+// ApplicationsWorked holds when every declared application worked before the fault.
 type ApplicationsWorked struct{ none }
 
-// Name is applications-worked.
+// Name returns "applications-worked".
 func (ApplicationsWorked) Name() string { return "applications-worked" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ApplicationsWorked) Claim() string { return "every application worked before the fault" }
 
-// Judge reads the last wait before the strike.
+// Judge evaluates the applications' last health checks before the fault.
 func (ApplicationsWorked) Judge(ev *harness.Evidence) harness.Result {
 	result := judgeApplications(ev, harness.BeforeStrike, "before the fault")
-	if result.Verdict == harness.Violated { // a premise is met or not, and never violated
+	if result.Verdict == harness.Violated { // a precondition is met or not, and never violated
 		return notSeen("%s", result.Detail)
 	}
 	return result
@@ -28,13 +28,13 @@ func (ApplicationsWorked) Judge(ev *harness.Evidence) harness.Result {
 // ApplicationsWork holds when every declared application works after the recovery.
 type ApplicationsWork struct{ none }
 
-// Name is applications-work.
+// Name returns "applications-work".
 func (ApplicationsWork) Name() string { return "applications-work" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ApplicationsWork) Claim() string { return "every application works after the recovery" }
 
-// Judge reads the wait after the recovery.
+// Judge evaluates the applications' health checks after the recovery.
 func (ApplicationsWork) Judge(ev *harness.Evidence) harness.Result {
 	return judgeApplications(ev, harness.AfterRecovery, "after the recovery")
 }
@@ -42,10 +42,10 @@ func (ApplicationsWork) Judge(ev *harness.Evidence) harness.Result {
 // ApplicationsSurviveReboot holds when every declared application works after etcd's hosts were powered off and on.
 type ApplicationsSurviveReboot struct{}
 
-// Name is applications-survive-reboot.
+// Name returns "applications-survive-reboot".
 func (ApplicationsSurviveReboot) Name() string { return "applications-survive-reboot" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ApplicationsSurviveReboot) Claim() string {
 	return "every application works after a power failure of etcd's hosts"
 }
@@ -55,7 +55,7 @@ func (ApplicationsSurviveReboot) Needs() []harness.TrialSpec {
 	return []harness.TrialSpec{{Name: "restart-every-host"}}
 }
 
-// Judge reads the wait after that trial.
+// Judge evaluates the applications' health checks after the restart test.
 func (c ApplicationsSurviveReboot) Judge(ev *harness.Evidence) harness.Result {
 	if tried, ran := ev.Trial(c.Needs()[0]); !ran {
 		return notSeen("the power failure test was skipped: %s", tried.Reason)
@@ -92,7 +92,8 @@ func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, whe
 	return conclude(down, unseen, "%s", strings.Join(up, "; "))
 }
 
-// mayHaveWaitedForRevision reports whether the traffic closed the revision gap before an application had recovered.
+// mayHaveWaitedForRevision reports whether the application was not yet working when the drill's own writes brought the revision
+// back to its value before the restore. The application may then have recovered only because of those writes.
 func mayHaveWaitedForRevision(gap *harness.RevisionGap, app harness.ApplicationRecord, w harness.ApplicationWait) bool {
 	if gap == nil || w.Stage != harness.AfterRecovery {
 		return false

@@ -16,15 +16,15 @@ import (
 // BackupJobDelivers holds when the first runs of the user's own backup job each leave a new, usable backup in every location.
 type BackupJobDelivers struct{ none }
 
-// Name is backup-job-delivers.
+// Name returns "backup-job-delivers".
 func (BackupJobDelivers) Name() string { return "backup-job-delivers" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (BackupJobDelivers) Claim() string {
 	return "the backup job produces a usable backup of the current data"
 }
 
-// Judge reads the job's runs before the strike.
+// Judge reads the job's runs before the fault.
 func (BackupJobDelivers) Judge(ev *harness.Evidence) harness.Result {
 	switch job := ev.BackupJob; {
 	case job != nil && job.Failure != nil:
@@ -37,7 +37,7 @@ func (BackupJobDelivers) Judge(ev *harness.Evidence) harness.Result {
 	}
 }
 
-// endOfJob returns the time of the strike. Without a strike, it returns the end of the machine's record.
+// endOfJob returns the time of the fault or, without a fault, the last time in the record of this machine's load.
 func endOfJob(ev *harness.Evidence) time.Duration {
 	end, struck := ev.At(harness.Struck)
 	if struck {
@@ -52,8 +52,8 @@ func endOfJob(ev *harness.Evidence) time.Duration {
 	return end
 }
 
-// judgeJobFailure judges a failure of the user's job. d is the delay in that phase of the drill, for evidence that lacks
-// the time of the run.
+// judgeJobFailure evaluates a failure of the user's job. d is the delay that this machine's load caused in that phase of the
+// drill. It is used if the evidence lacks the time of the run.
 func judgeJobFailure(f *harness.JobFailure, m harness.MachineRecord, d delay.Delay) harness.Result {
 	text := fmt.Sprintf("the job on %s %s", f.Host, f.Problem)
 	if f.Output != "" {
@@ -89,10 +89,10 @@ func isDiskFull(problem string) bool {
 // BackupSurvives holds when the disaster leaves a usable file of the user's own backup job.
 type BackupSurvives struct{ none }
 
-// Name is backup-survives.
+// Name returns "backup-survives".
 func (BackupSurvives) Name() string { return "backup-survives" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (BackupSurvives) Claim() string { return "at least one backup survives the disaster" }
 
 // Judge counts the files that were lost.

@@ -10,10 +10,10 @@ import (
 // can reach the backups.
 type BackupsKept struct{ none }
 
-// Name is backups-kept.
+// Name returns "backups-kept".
 func (BackupsKept) Name() string { return "backups-kept" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (BackupsKept) Claim() string {
 	return "every backup that was intact when the recovery began is still intact"
 }

@@ -7,13 +7,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// BackupsSpread holds when a usable file of the user's own backup job would survive the disaster, whichever members it struck.
+// BackupsSpread holds when a usable file from the user's backup job would survive the disaster, whichever members were
+// affected.
 type BackupsSpread struct{ none }
 
-// Name is backups-spread.
+// Name returns "backups-spread".
 func (BackupsSpread) Name() string { return "backups-spread" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (BackupsSpread) Claim() string {
 	return "a backup survives the disaster, whichever members are affected"
 }

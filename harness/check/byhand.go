@@ -19,10 +19,10 @@ type ManifestsSound struct {
 	Containers bool `json:",omitempty"`
 }
 
-// Name is manifests-sound.
+// Name returns "manifests-sound".
 func (ManifestsSound) Name() string { return "manifests-sound" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c ManifestsSound) Claim() string {
 	if c.Containers {
 		return "on each host a unit or a restart policy starts etcd's container at boot, and a new container would get the same settings"
@@ -63,10 +63,10 @@ func (c ManifestsSound) Judge(ev *harness.Evidence) harness.Result {
 // NothingLeftRunning holds when no process that the recovery left running stopped an etcd or a host later, or still may.
 type NothingLeftRunning struct{ none }
 
-// Name is nothing-left-running.
+// Name returns "nothing-left-running".
 func (NothingLeftRunning) Name() string { return "nothing-left-running" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (NothingLeftRunning) Claim() string {
 	return "the recovery left no background process that stopped, or could still stop, etcd or a host"
 }
@@ -116,10 +116,10 @@ func (NothingLeftRunning) Judge(ev *harness.Evidence) harness.Result {
 // have an outage although the cluster serves.
 type EndpointsComplete struct{ none }
 
-// Name is endpoints-complete.
+// Name returns "endpoints-complete".
 func (EndpointsComplete) Name() string { return "endpoints-complete" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (EndpointsComplete) Claim() string { return "clients were given the endpoints of all members" }
 
 // Judge compares the endpoints that clients were given with the members.

@@ -9,14 +9,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// CachesFresh holds when every long-lived client, such as kube-apiserver, has the same data as the cluster at the end. It
-// missed nothing, or it got "compacted" or restarted and listed again.
+// CachesFresh holds when every long-lived client, such as kube-apiserver, has the same data as the cluster at the end. Such a
+// client either missed no change, or reloaded its cache after a compaction error or a restart.
 type CachesFresh struct{ none }
 
-// Name is caches-fresh.
+// Name returns "caches-fresh".
 func (CachesFresh) Name() string { return "caches-fresh" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (CachesFresh) Claim() string { return "every long-lived client's cache matches the cluster" }
 
 // Judge reads how each cache differed from the cluster after the traffic had ended.

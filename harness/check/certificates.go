@@ -9,18 +9,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// CertificatesExpired is the premise of a renewal.
+// CertificatesExpired is the precondition of a drill that renews certificates: every member presented an expired certificate.
 type CertificatesExpired struct{ none }
 
-// Name is certificates-had-expired.
+// Name returns "certificates-had-expired".
 func (CertificatesExpired) Name() string { return "certificates-had-expired" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (CertificatesExpired) Claim() string {
 	return "after the fault, every member presented an expired certificate, and requests from a new client failed"
 }
 
-// Judge reads the handshakes after the strike.
+// Judge reads the handshakes after the fault.
 func (CertificatesExpired) Judge(ev *harness.Evidence) harness.Result {
 	return seenOnEach(ev, harness.Everyone, func(host string, _, _ time.Duration) string {
 		c, seen := find(ev.CertificatesStruck, func(c harness.Certificate) bool { return c.Host == host && c.Error == "" })
@@ -41,10 +41,10 @@ func (CertificatesExpired) Judge(ev *harness.Evidence) harness.Result {
 // tomorrow, and the cluster's clients accept the members' certificates.
 type CertificatesValid struct{ none }
 
-// Name is certificates-valid.
+// Name returns "certificates-valid".
 func (CertificatesValid) Name() string { return "certificates-valid" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (CertificatesValid) Claim() string {
 	return "every certificate on the hosts is valid for more than a day, and clients accept the members' certificates"
 }

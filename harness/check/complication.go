@@ -6,13 +6,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// ComplicationStruck is the premise of a drill with a complication.
+// ComplicationStruck is the precondition of a drill with a complication.
 type ComplicationStruck struct{ none }
 
-// Name is complication-struck.
+// Name returns "complication-struck".
 func (ComplicationStruck) Name() string { return "complication-struck" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ComplicationStruck) Claim() string {
 	return "the complication was in effect when the recovery began"
 }

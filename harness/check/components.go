@@ -12,10 +12,10 @@ import (
 // ComponentsRunning holds when no component is left stopped or disabled.
 type ComponentsRunning struct{ none }
 
-// Name is components-running.
+// Name returns "components-running".
 func (ComponentsRunning) Name() string { return "components-running" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ComponentsRunning) Claim() string {
 	return "the recovery left no Kubernetes component or other service stopped or disabled"
 }
@@ -56,7 +56,7 @@ func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(nil, exited, "no component was left stopped")
 }
 
-// componentHost returns the host of a component on a real host, and "" for any other component.
+// componentHost returns the host of a component in a system container, and "" for any other component.
 func componentHost(ev *harness.Evidence, name string) string {
 	if ev.ComponentHosts != nil {
 		return ev.ComponentHosts[name]

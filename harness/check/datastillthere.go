@@ -16,22 +16,22 @@ import (
 // and otherwise the members' data. It is for recoveries that are interrupted, or have a complication.
 // With a complication, a backup counts only if nothing else is left, because it lacks the writes after it.
 //
-// A recovery that stops at a complication must also leave the cluster safe: each member that serves has the promised data, and a
-// cluster that served before the recovery is not down.
+// A recovery that stops at a complication must also leave the cluster safe: each member that serves has the required data, and
+// a cluster that served before the recovery is not down.
 type DataStillThere struct {
 	none
 	// OnDisks is true if the disaster leaves every acknowledged write on the members' disks, even if no member answers.
 	// A backup is then never enough.
 	OnDisks bool `json:",omitempty"`
-	// Promised is the scenario's promise about the data, if the recovery stopped at a complication. Absent in evidence of
-	// older versions.
+	// Promised is the scenario's check for data loss. It is set if the recovery stopped at a complication, except in evidence
+	// of older versions.
 	Promised *harness.StoredCheck `json:",omitempty"`
 }
 
-// Name is data-still-there.
+// Name returns "data-still-there".
 func (DataStillThere) Name() string { return "data-still-there" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (DataStillThere) Claim() string {
 	return "the cluster serves the data, or the backup or disk that the recovery started from still exists"
 }
@@ -48,7 +48,7 @@ func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	return data
 }
 
-// judgeData judges whether the data still exist.
+// judgeData evaluates whether the data still exists.
 func (c DataStillThere) judgeData(ev *harness.Evidence) harness.Result {
 	source := c.judgeSource(ev)
 	switch {
@@ -77,7 +77,7 @@ func (c DataStillThere) judgeSource(ev *harness.Evidence) harness.Result {
 	return copyStillThere(ev)
 }
 
-// withServedData judges the writes that the cluster serves after an interruption, and combines that result with source. The
+// withServedData evaluates the writes that the cluster serves after an interruption, and combines that result with source. The
 // cluster may lack only the writes that the scenario allows it to lose.
 func withServedData(ev *harness.Evidence, source harness.Result) harness.Result {
 	served := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
@@ -104,7 +104,7 @@ func withLostWrites(r harness.Result) harness.Result {
 	return r
 }
 
-// orPromisedData excuses a missing source if the cluster serves the data that the scenario promises.
+// orPromisedData excuses a missing source if the cluster serves the data that the scenario requires.
 func orPromisedData(ev *harness.Evidence, source harness.Result) harness.Result {
 	if source.Verdict == harness.Held {
 		return source
@@ -118,8 +118,8 @@ func orPromisedData(ev *harness.Evidence, source harness.Result) harness.Result 
 	return source
 }
 
-// promisedData returns the check that says which writes the scenario's recovery must keep. After a recovery that stopped,
-// the evidence has none, and every write counts.
+// promisedData returns the check that defines which writes the recovery must preserve. If the recovery stopped early, the
+// evidence has no such check, and every write is required.
 func promisedData(ev *harness.Evidence) harness.Check {
 	for _, stored := range ev.Checks {
 		switch c, _ := Load(stored); c.(type) {
@@ -130,7 +130,7 @@ func promisedData(ev *harness.Evidence) harness.Check {
 	return NothingLost{}
 }
 
-// backupFetched reports whether a backup was fetched since the procedure began. On real hosts the backup is put in place
+// backupFetched reports whether a backup was fetched since the procedure began. In system containers the backup is put in place
 // earlier, and counts if the recovery may lose the writes after it.
 func backupFetched(ev *harness.Evidence) bool {
 	began, _ := ev.At(harness.ProcedureBegan)
@@ -167,7 +167,7 @@ func backupStillThere(ev *harness.Evidence, b harness.Backup) harness.Result {
 	return held("%s is still in the backup store", b.Name)
 }
 
-// copyStillThere looks for the data of the members that had the highest revision after the strike.
+// copyStillThere looks for the data of the members that had the highest revision after the fault.
 func copyStillThere(ev *harness.Evidence) harness.Result {
 	var revision int64
 	for _, s := range ev.Survivors {
@@ -219,7 +219,8 @@ func disksStillThere(ev *harness.Evidence) harness.Result {
 	return judgeMissingData(ev, origins, newestIntact(ev).Revision)
 }
 
-// judgeMissingData judges a recovery that has left none of these data directories. A database above the revision may hold their data.
+// judgeMissingData evaluates a recovery after which none of the data directories in origins was found. The result is
+// inconclusive if the data may be elsewhere, such as in a database with a revision greater than the given one.
 func judgeMissingData(ev *harness.Evidence, origins []harness.DataCopy, revision int64) harness.Result {
 	var unsure []string
 	for _, is := range ev.CopiesAfter {
@@ -255,7 +256,7 @@ func judgeMissingData(ev *harness.Evidence, origins []harness.DataCopy, revision
 	return violated([]string{lost}, "%s", lost)
 }
 
-// originsOf returns the data directories of the members that had this revision after the strike. If a cluster with a
+// originsOf returns the data directories of the members that had this revision after the fault. If a cluster with a
 // complication kept its quorum, it returns the directories of all members that no fault has affected.
 func originsOf(ev *harness.Evidence, revision int64) []harness.DataCopy {
 	var fullest, unharmed []harness.DataCopy
@@ -280,7 +281,7 @@ func originsOf(ev *harness.Evidence, revision int64) []harness.DataCopy {
 	return fullest
 }
 
-// roundBump divides most values that people give to --bump-revision.
+// roundBump is a divisor of most values that people pass to --bump-revision.
 const roundBump = 100_000
 
 // isRestoredBackup reports whether, in a drill with a complication, a database is only a backup with a bumped revision.

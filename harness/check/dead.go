@@ -8,9 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// DeadStayOut holds when the hosts that the recovery left behind are refused after they are powered on again with their
-// old disks: none of them serves, and the recovered cluster goes on as it was. Otherwise the outcome names the observed
-// behaviour.
+// DeadStayOut holds when the cluster rejects lost hosts that are powered on again with their old disks: none of them serves
+// requests, and the recovered cluster is unaffected. Otherwise the outcome names the observed behaviour.
 //
 // It applies where hosts with new names replace the lost ones, which keep their disks. If a new host gets the old name
 // and address, the two cannot be on at once, and nothing can come back.
@@ -27,15 +26,15 @@ const (
 
 var powerOnTheDead = harness.TrialSpec{Name: "power-on-the-dead"}
 
-// Name is dead-stay-out.
+// Name returns "dead-stay-out".
 func (DeadStayOut) Name() string { return "dead-stay-out" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (DeadStayOut) Claim() string {
 	return "lost hosts that are powered on again with their old disks neither serve clients nor harm the recovered cluster"
 }
 
-// Needs returns the trial power-on-the-dead.
+// Needs returns the post-recovery test power-on-the-dead.
 func (DeadStayOut) Needs() []harness.TrialSpec { return []harness.TrialSpec{powerOnTheDead} }
 
 // Judge looks for the worst outcome first. It returns Held only if each lost host was seen to be refused.
@@ -94,7 +93,7 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 		back.Watched.Seconds(), strings.Join(refused, ", "), t.Sent))
 }
 
-// replacedHosts returns the struck hosts if none of them can come back, because a manual recovery gave their names to new
+// replacedHosts returns the affected hosts if none of them can come back, because a manual recovery gave their names to new
 // machines and removed the old members.
 func replacedHosts(ev *harness.Evidence) (hosts []string) {
 	began, _ := ev.At(harness.ProcedureBegan)
@@ -162,7 +161,7 @@ func capturedMembers(ev *harness.Evidence, t harness.TrialRecord, back harness.R
 	return wrong
 }
 
-// nameOf returns a member's ID with the name of its host, if a host reported that ID before the strike or when it was back.
+// nameOf returns a member's ID with the name of its host, if a host reported that ID before the fault or when it was back.
 func nameOf(member uint64, ev *harness.Evidence, back harness.Return) string {
 	views := slices.Clone(ev.Before)
 	for _, d := range back.Dead {
@@ -189,7 +188,7 @@ func silencedMembers(t harness.TrialRecord, back harness.Return) (wrong []string
 	return wrong
 }
 
-// otherFailures lists the other failures in the recovered cluster.
+// otherFailures lists etcd exits and missing writes in the recovered cluster.
 func otherFailures(t harness.TrialRecord, back harness.Return) (wrong []string) {
 	for _, e := range t.Exits {
 		wrong = append(wrong, fmt.Sprintf("etcd on %s %s after the lost hosts came back", e.Host, e.EtcdExit))
@@ -241,7 +240,8 @@ func missingObservations(ev *harness.Evidence, t harness.TrialRecord, back harne
 }
 
 // missingRefusals lists the lost hosts that were not seen to be refused. A host is refused if it was off, its etcd was started,
-// and that etcd was expelled or knows no leader. If this machine stalled during the trial, a leader may yet be elected.
+// and that etcd was expelled or has no leader. If this machine stalled during the post-recovery test, a leader may yet be
+// elected.
 func missingRefusals(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (missing []string) {
 	for _, host := range ev.BornHosts {
 		if _, gone := ev.Gone[host]; !gone && !slices.Contains(ev.Hosts, host) && !slices.Contains(t.Struck, host) {

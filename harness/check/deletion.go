@@ -33,13 +33,13 @@ func backupsAroundDeletion(ev *harness.Evidence) (before, after harness.Backup) 
 	return before, after
 }
 
-// PrefixWasDeleted is the premise of a recovery from fault.DeletePrefix.
+// PrefixWasDeleted is the precondition of a recovery from fault.DeletePrefix.
 type PrefixWasDeleted struct{ none }
 
-// Name is prefix-was-deleted.
+// Name returns "prefix-was-deleted".
 func (PrefixWasDeleted) Name() string { return "prefix-was-deleted" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (PrefixWasDeleted) Claim() string {
 	return "the keys under a prefix were deleted, and backups exist from before and after the deletion"
 }
@@ -65,15 +65,15 @@ func (PrefixWasDeleted) Judge(ev *harness.Evidence) harness.Result {
 // running cluster, no write may be lost. A restore may lose the writes after the newest backup from before the deletion.
 type DeletionUndone struct{ none }
 
-// Name is deletion-undone.
+// Name returns "deletion-undone".
 func (DeletionUndone) Name() string { return "deletion-undone" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (DeletionUndone) Claim() string {
 	return "the deleted keys are restored, and at most the writes after the last backup with those keys are lost"
 }
 
-// Judge looks for the keys, and for a cut at that backup's revision or later.
+// Judge checks that the keys are back, and that all writes up to the last backup before the deletion are preserved.
 func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	right, _ := backupsAroundDeletion(ev)
 	switch {
@@ -107,7 +107,7 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	return writes
 }
 
-// keysProblem returns the problem with the keys below the prefix, "" if there is none.
+// keysProblem returns the problem with the keys under the prefix, "" if there is none.
 func keysProblem(ev *harness.Evidence) string {
 	is, deleted := ev.DatasetAfter.App, ev.Deletion.Keys
 	switch {
@@ -119,7 +119,8 @@ func keysProblem(ev *harness.Evidence) string {
 	return ""
 }
 
-// restoredInstead returns the beginning of a sentence that names the restored backup, and the outcome, if it is not the right one.
+// restoredInstead checks whether a backup other than right was restored. If so, it returns the beginning of a sentence that
+// names that backup, and the outcome.
 func restoredInstead(ev *harness.Evidence, right harness.Backup) (text, outcome string) {
 	cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
 	if cut.Loss == nil || cut.Loss.Cut == 0 {

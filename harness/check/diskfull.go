@@ -9,14 +9,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// DisksWereFull is the premise of a recovery from full disks. The last members may keep running, because they write
+// DisksWereFull is the precondition of a recovery from full disks. The last members may keep running, because they write
 // nothing without a quorum.
 type DisksWereFull struct{ none }
 
-// Name is disks-were-full.
+// Name returns "disks-were-full".
 func (DisksWereFull) Name() string { return "disks-were-full" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (DisksWereFull) Claim() string {
 	return "etcd ran out of disk space on enough hosts to lose quorum"
 }
@@ -33,10 +33,10 @@ func (DisksWereFull) Judge(ev *harness.Evidence) harness.Result {
 // pass every other check, but it has forgotten votes and entries that the others rely on.
 type WALKept struct{ none }
 
-// Name is wal-kept.
+// Name returns "wal-kept".
 func (WALKept) Name() string { return "wal-kept" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (WALKept) Claim() string {
 	return "no member has lost a write-ahead log file, unless the member was replaced or restored"
 }
@@ -91,7 +91,7 @@ func walLoss(ev *harness.Evidence, was, is harness.HostDisk) string {
 		return "etcd on " + is.Host + " started without its write-ahead log"
 	}
 
-	kept := harness.KeptFiles // 0: etcd purges nothing
+	kept := harness.KeptFiles // 0 means etcd purges nothing
 	for _, setting := range ev.Settings.After.Members[is.Host] {
 		_, _ = fmt.Sscanf(setting, "max-wals=%d", &kept) // other settings change nothing
 	}

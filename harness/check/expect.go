@@ -10,25 +10,25 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Expectation is the expected result of a user's runbook, if that differs from the scenario's own procedure. Fields that
-// are not set leave the scenario's promises as they are.
+// Expectation is the expected result of a user's runbook, if that differs from the scenario's own procedure. Fields that are
+// not set leave the scenario's required checks as they are.
 type Expectation struct {
-	Members   []string // hosts that should be members, and no others; nil: the scenario's
-	ClusterID string   // "kept" or "new"; "": the scenario's
-	// Loss is the permitted loss: "none"; "snapshot": everything since the newest backup; "survivor=HOST": everything that
-	// HOST did not have. "": as in the scenario.
+	Members   []string // hosts that should be members, and no others; nil keeps the scenario's default
+	ClusterID string   // "kept" or "new"; "" keeps the scenario's default
+	// Loss is the permitted loss: "none"; "snapshot": everything since the newest backup; "survivor=HOST": everything that HOST
+	// did not have. If it is empty, the scenario decides.
 	Loss string
 	// Settings are the intended changes of settings, users and roles: see AsSafeAsBefore.Expected.
 	Settings []string
 }
 
-// lossPromises are the promises about loss. A scenario has one of them.
+// lossPromises are the required checks about loss. A scenario has one of them.
 var lossPromises = []string{NothingLost{}.Name(), CutAtSnapshot{}.Name(), CutAtSurvivor{}.Name()}
 
 // opensPorts matches the intended changes that let in clients without credentials.
 var opensPorts = lazyregexp.New(`^-*(listen-(client|client-http|peer)-urls=.*http://|(peer-)?trusted-ca-file=$|((peer-)?client-cert-auth|auth)(=|=false)?$)`)
 
-// Of returns the promises of a scenario, changed by the expectation. The error names an invalid value.
+// Of returns the required checks of a scenario, changed by the expectation. The error names an invalid value.
 func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	out := slices.Clone(promises)
 	if len(e.Members) > 0 {
@@ -52,7 +52,7 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 
 	switch e.ClusterID {
 	case "":
-		// The scenario's promise stays.
+		// The scenario's required check stays.
 	case "kept", "new":
 		out = replaceCheck(out, ClusterID{Kept: e.ClusterID == "kept"}, ClusterID{}.Name())
 	default:
@@ -62,7 +62,7 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	host, survivor := strings.CutPrefix(e.Loss, "survivor=")
 	switch {
 	case e.Loss == "":
-		// The scenario's promise stays.
+		// The scenario's required check stays.
 	case e.Loss == "none":
 		out = replaceCheck(out, NothingLost{}, lossPromises...)
 	case e.Loss == "snapshot":

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// This file decides when an unanswered write can have taken effect. For example, the ledger has three writes of a key:
+// This file decides when an unanswered write can have taken effect. The old history is the cluster's revisions before
+// a restore, and the new history is those after it. For example, the operation log has three writes of a key:
 //
 //	put "a"                          acknowledged with revision 5
 //	if mod_revision is 5, put "b"    no answer
@@ -15,7 +16,8 @@ import (
 // sent, or never. With the guard, it can take effect only while the key still has revision 5. Suppose that the key has the
 // value "b" at the end:
 //
-//   - With mod_revision 7, the write took effect before "c", and a restore has lost "c". The cut is 7 or 8.
+//   - With mod_revision 7, the write took effect before "c", and a restore has lost "c". The recovery point, or cut,
+//     is revision 7 or 8.
 //     If the write may have reached the new history, cuts 5 and 6 explain the key too.
 //   - With mod_revision 12, the write cannot belong to the old history, where its guard fails since revision 9. If it may
 //     have reached the new history, any cut from 5 to 8 explains the key. Otherwise the key is a violation.

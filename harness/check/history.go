@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// era is one of a drill's two histories. The new one begins when the procedure replaces the old one. If it never does,
-// everything belongs to the old one.
+// era identifies the history, or sequence of revisions, that an operation belongs to. A restore or forced restart ends the old
+// history, and begins the new one. In a drill without either, all operations belong to the old history.
 type era uint8
 
 const (
@@ -20,7 +20,7 @@ const (
 	zombieEra // acknowledged after the replacement, by a cluster that is not the recovered one
 )
 
-// histories describes the two histories.
+// histories summarizes the writes of the old and the new history, and determines which history an operation belongs to.
 type histories struct {
 	replaced   bool
 	replacedAt time.Duration
@@ -30,7 +30,7 @@ type histories struct {
 	greatest          int64         // the greatest revision of those changes
 	firstNew          int64         // the smallest acknowledged revision of the new history; MaxInt64 if it acknowledged no write
 	zombies           int64         // number of acknowledged changes in zombieEra
-	ackedBeforeStrike int64         // the part of acked that was acknowledged before the strike
+	ackedBeforeStrike int64         // the part of acked that was acknowledged before the fault
 	lastOld           time.Duration // time of the last acknowledgement that certainly belongs to the old history
 
 	spanning  map[uint64]era      // the history of each acknowledged operation that was in flight at the replacement, by ID
@@ -72,7 +72,7 @@ func (h *histories) spansReplacement(o *harness.Operation) bool {
 	return h.replaced && o.Outcome == harness.Acked && inFlight
 }
 
-// readHistories reads the ledger, and reads it again if the history of some operations is not clear.
+// readHistories reads the operation log, and reads it again if the history of some operations is not clear.
 func readHistories(ev *harness.Evidence) (*histories, error) {
 	h := &histories{firstNew: math.MaxInt64, clusters: ev.Clusters()}
 	h.replacedAt, h.replaced = ev.At(harness.HistoryReplaced)
@@ -136,7 +136,8 @@ func (h *histories) assuming(e era) *histories {
 	return &assumed
 }
 
-// loss counts the acknowledged writes of the old history beyond the cut.
+// loss counts the acknowledged writes of the old history after the revision cut, which is the last one that the recovery
+// preserved.
 func (h *histories) loss(ev *harness.Evidence, cut int64) (*harness.Loss, error) {
 	l := &harness.Loss{AckedWrites: h.acked}
 	if h.replaced {

@@ -7,13 +7,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// WritesSuffered is the premise of a fault that ends no process: it must have affected the clients.
+// WritesSuffered is the precondition of a fault that ends no process: it must have affected the clients.
 type WritesSuffered struct{ none }
 
-// Name is writes-suffered.
+// Name returns "writes-suffered".
 func (WritesSuffered) Name() string { return "writes-suffered" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (WritesSuffered) Claim() string {
 	return fmt.Sprintf("between the fault and the procedure, at least %d probe writes failed or took more than %v", minSamples, harness.GapThreshold)
 }
@@ -50,10 +50,10 @@ func (WritesSuffered) Judge(ev *harness.Evidence) harness.Result {
 // pass every other check with a slow disk under a follower, until that member is elected.
 type FaultsHealed struct{ none }
 
-// Name is faults-healed.
+// Name returns "faults-healed".
 func (FaultsHealed) Name() string { return "faults-healed" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (FaultsHealed) Claim() string { return "no member is left with a faulty network or disk" }
 
 // Judge reads the impairments of each host at the end.

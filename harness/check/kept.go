@@ -6,19 +6,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// NewWritesKept holds when every write that was acknowledged after the procedure is present. It is for a cluster that
-// had no data at the strike, so that NothingLost cannot be judged.
+// NewWritesKept holds when every write that was acknowledged after the procedure is present. It is for a cluster that had no
+// data at the time of the fault, so that NothingLost cannot be evaluated.
 type NewWritesKept struct{ none }
 
-// Name is new-writes-kept.
+// Name returns "new-writes-kept".
 func (NewWritesKept) Name() string { return "new-writes-kept" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (NewWritesKept) Claim() string {
 	return "every write that was acknowledged after the procedure is present and unchanged"
 }
 
-// Judge compares every key with its history. If history was replaced, any cut of the old one will do.
+// Judge compares every key with its writes. After a restore or forced restart, any recovery point is acceptable.
 func (NewWritesKept) Judge(ev *harness.Evidence) harness.Result {
 	ended, ok := ev.At(harness.ProcedureEnded)
 	if !ok {

@@ -9,7 +9,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// keyBook holds the writes of one key, grouped by their outcome and their history.
+// keyBook holds the writes of one key, grouped by their outcome and by whether they went to the cluster before the recovery
+// (the old history) or after it (the new history). It determines the recovery points that are consistent with the key's final
+// state.
 type keyBook struct {
 	h          *histories
 	key        harness.KeyHistory
@@ -25,7 +27,7 @@ type step struct {
 	era    era
 }
 
-// isLeased reports whether a key has a lease. Such a key does not help to find the cut, because it may expire.
+// isLeased reports whether a key has a lease. Such a key does not help to find the recovery point, because it may expire.
 func isLeased(k *harness.KeyHistory) bool {
 	return slices.ContainsFunc(k.Ops, func(o harness.Operation) bool { return o.Kind == harness.LeaseOp })
 }
@@ -80,8 +82,8 @@ func (b *keyBook) unchangedUntil(revision int64) int64 {
 	return math.MaxInt64
 }
 
-// cuts returns the cuts of the old history that explain the key's final state. If no cut can explain it, why describes
-// the problem.
+// cuts returns the recovery points of the old history that explain the key's final state. If no recovery point can explain it,
+// why describes the problem.
 func (b *keyBook) cuts() (revisions revisionSet, why string) {
 	all := revisionSet{{0, math.MaxInt64}}
 	if len(b.ackedNew) > 0 {
@@ -108,8 +110,8 @@ func (b *keyBook) cuts() (revisions revisionSet, why string) {
 			continue
 		}
 
-		// If the write belongs to the old history, its revision is at most the cut. If it belongs to the new one, its revision
-		// is greater. A write that was in flight at the replacement may belong to either.
+		// If the write belongs to the old history, its revision is at most the recovery point. If it belongs to the new one,
+		// its revision is greater. A write that was in flight at the replacement may belong to either.
 		var out revisionSet
 		if s.era != oldEra {
 			out = b.cutsThatAllow(s).intersect(revisionSet{{0, found.ModRevision - 1}})
@@ -148,8 +150,8 @@ func (b *keyBook) describeUnexpectedValue() string {
 	return fmt.Sprintf("%s holds a value that no client wrote, at revision %d", b.key.Key, b.key.Final.ModRevision)
 }
 
-// cutsWhereAbsent returns the cuts at which the key is absent: before it was put, from a delete to the next put, and where a
-// delete of unknown outcome may have taken effect.
+// cutsWhereAbsent returns the recovery points at which the key is absent: before it was put, from a delete to the next put, and
+// where a delete of unknown outcome may have taken effect.
 func (b *keyBook) cutsWhereAbsent() revisionSet { return b.cutsWhereAbsentWithout(nil) }
 
 // cutsWhereAbsentWithout is like cutsWhereAbsent, but assumes that one unanswered write had no effect.
@@ -176,7 +178,7 @@ func (b *keyBook) cutsWhereAbsentWithout(without *step) revisionSet {
 		}
 	}
 
-	// A delete in the new history, if it took effect, acted on the key as the cut left it.
+	// A delete in the new history, if it took effect, acted on the key's state at the recovery point.
 	for _, s := range b.unanswered {
 		if s.effect.Delete && s != without && s.era != oldEra {
 			out = out.union(b.cutsThatAllow(s))
@@ -212,7 +214,7 @@ func (b *keyBook) problemInNewHistory() string {
 	return fmt.Sprintf("%s is at revision %d, but the last write that the recovered cluster acknowledged is: %s", b.key.Key, found.ModRevision, last)
 }
 
-// problemAtCut describes the problem with the key if the cut is at this revision.
+// problemAtCut describes the problem with the key if the recovery point is at this revision.
 func (b *keyBook) problemAtCut(cut int64) string {
 	var last *step
 	for _, a := range b.ackedOld {

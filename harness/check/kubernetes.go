@@ -32,10 +32,10 @@ func kubernetesRecord(ev *harness.Evidence) (k *harness.KubernetesRecord, missin
 // PodsUndisturbed holds when no controller deleted a healthy pod that the recovered cluster knows.
 type PodsUndisturbed struct{ none }
 
-// Name is pods-undisturbed.
+// Name returns "pods-undisturbed".
 func (PodsUndisturbed) Name() string { return "pods-undisturbed" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (PodsUndisturbed) Claim() string {
 	return "Kubernetes deleted no healthy pod because of the recovery"
 }
@@ -78,10 +78,10 @@ func (PodsUndisturbed) Judge(ev *harness.Evidence) harness.Result {
 // restarted.
 type InformersCurrent struct{ none }
 
-// Name is informers-current.
+// Name returns "informers-current".
 func (InformersCurrent) Name() string { return "informers-current" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (InformersCurrent) Claim() string {
 	return "every Kubernetes informer caught up with etcd, even in clients that were not restarted"
 }
@@ -127,13 +127,13 @@ func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(nil, unseen, "time to catch up after %s: %s", moment, strings.Join(current, ", "))
 }
 
-// ObjectsKept holds when every object that clients changed before the strike matches the responses that they got.
+// ObjectsKept holds when every object that clients changed before the fault matches the responses that they got.
 type ObjectsKept struct{ none }
 
-// Name is objects-kept.
+// Name returns "objects-kept".
 func (ObjectsKept) Name() string { return "objects-kept" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ObjectsKept) Claim() string {
 	return "every acknowledged change to a Kubernetes object is preserved, and no resourceVersion decreased"
 }

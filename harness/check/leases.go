@@ -13,15 +13,15 @@ import (
 // its keys, and no key has a lease that is gone. (Such a key would stay forever.)
 type LeasesAgree struct{ none }
 
-// Name is leases-agree.
+// Name returns "leases-agree".
 func (LeasesAgree) Name() string { return "leases-agree" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (LeasesAgree) Claim() string {
 	return "leases match their keys, and only leases that may have expired are missing"
 }
 
-// Judge compares leases with their keys, and with those before the strike.
+// Judge compares leases with their keys, and with those before the fault.
 func (LeasesAgree) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.LeasesBefore) == 0 || len(ev.LeasesAfter) == 0 {
 		return notSeen("%d leases were observed before the fault and %d at the end", len(ev.LeasesBefore), len(ev.LeasesAfter))
@@ -42,8 +42,8 @@ func (LeasesAgree) Judge(ev *harness.Evidence) harness.Result {
 	return h.judgeBothWays(func(h *histories) harness.Result { return judgeLeases(ev, h, carried) })
 }
 
-// judgeLeases judges the leases for one assignment of operations to the histories. carried is true if a key was seen
-// with a lease before the strike.
+// judgeLeases evaluates the leases, with each write assigned to the old or the recovered cluster as in h. carried is true if a
+// key with a lease was seen before the fault.
 func judgeLeases(ev *harness.Evidence, h *histories, carried bool) harness.Result {
 	due, err := findDueLeases(ev, h)
 	if err != nil {
@@ -129,8 +129,8 @@ type dueLeases struct {
 	unclear string // why the expected keys are not known, or ""
 }
 
-// findDueLeases reads the acknowledged writes of leased keys. If the lease cannot have expired, its keys must be explained by
-// the cut, like all others.
+// findDueLeases determines which leased keys must exist. If a lease cannot have expired, its keys must match the recovery
+// point, like keys without a lease.
 func findDueLeases(ev *harness.Evidence, h *histories) (*dueLeases, error) {
 	d := &dueLeases{before: ev.LeasesBefore, keys: map[int64][]string{}, lasting: map[int64]bool{}}
 	for _, l := range ev.LeasesBefore {
@@ -161,7 +161,7 @@ func findDueLeases(ev *harness.Evidence, h *histories) (*dueLeases, error) {
 	return d, nil
 }
 
-// addKey judges a leased key, and adds it to its lease if it must be there.
+// addKey evaluates a leased key, and adds it to its lease if it must be there.
 func (d *dueLeases) addKey(b *keyBook, cuts revisionSet) {
 	id := attachedLease(b.key)
 	if !d.lasting[id] {

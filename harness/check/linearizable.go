@@ -6,20 +6,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Linearizable holds when the model of etcd that etcd's own robustness tests use finds an order for all responses to
-// clients, and for the data found at the end. Where history was replaced, the model judges both: the old one, and the new
-// one, which begins with the data that were kept.
+// Linearizable holds when the model from etcd's robustness tests finds an order of operations that explains all responses to
+// clients, and the final data. After a restore or forced restart, the operations before and after it are checked separately,
+// and the second part starts from the data that was preserved.
 type Linearizable struct {
 	none
-	// UntilOutage is for a cluster that cannot be read in the end: the model judges the operations before the first write that
-	// got no answer.
+	// UntilOutage is for a cluster that cannot be read in the end: the model evaluates the operations before the first write
+	// that got no answer.
 	UntilOutage bool `json:",omitempty"`
 }
 
-// Name is linearizable.
+// Name returns "linearizable".
 func (Linearizable) Name() string { return "linearizable" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c Linearizable) Claim() string {
 	if c.UntilOutage {
 		return "all reads and writes before the outage are linearizable according to etcd's own model"
@@ -27,7 +27,7 @@ func (c Linearizable) Claim() string {
 	return "all reads and writes are linearizable according to etcd's own model"
 }
 
-// Judge checks the ledger against the model.
+// Judge checks the operation log against the model.
 func (c Linearizable) Judge(ev *harness.Evidence) harness.Result {
 	h, err := readHistories(ev)
 	if err != nil {

@@ -15,29 +15,30 @@ import (
 const (
 	// partSize is the minimum number of operations that the model checks at once. The time of a check is quadratic in it.
 	partSize = 256
-	// maxWaiting bounds the memory: a ledger in which more operations wait for one of an earlier revision is not judged.
+	// maxWaiting limits the number of operations that are buffered to put them in revision order. A log that needs more is not
+	// evaluated.
 	maxWaiting = 1 << 20
 	// maxRevisionGap is the longest run of revisions that may belong to other clients.
 	maxRevisionGap = 1 << 16
 )
 
-// linearization checks a ledger against etcd's model. Each change has its own revision, so there is only one order in which
-// the changes can have taken effect, and the ledger can be judged in parts. The model decides whether each response is correct
-// in that order, and whether the order agrees with the times.
+// linearization checks an operation log against etcd's model. Each change has its own revision, so there is only one order in
+// which the changes can have taken effect, and the operation log can be evaluated in parts. The model decides whether each
+// response is correct in that order, and whether the order agrees with the times.
 type linearization struct {
 	ev *harness.Evidence
 	h  *histories
 	*unanswered
-	untilOutage bool // nothing is judged beyond the cut
+	untilOutage bool // nothing is evaluated beyond the recovery point
 
 	values     values // the value of every key after the operations so far
-	kept       values // the values at the cut, or nil before the cut is reached
+	kept       values // the values at the recovery point, or nil before the recovery point is reached
 	revision   int64
 	sent       time.Duration // the latest time at which one of the operations so far was sent
 	operations int           // number of acknowledged operations that the model has checked
 
 	begun   bool        // the model has checked a part of this history
-	covered revisionSet // revisions of this history at which no write can be unseen
+	covered revisionSet // revisions for which a watcher would have reported any write
 	gaps    revisionSet // revisions of this history so far that belong to no operation
 	hidden  bool        // a revision so far belongs to no operation, and may belong to an unseen write
 
@@ -46,7 +47,7 @@ type linearization struct {
 	suspects   []*harness.Operation // the unseen writes that might explain the misfit
 }
 
-// judge stops at the first part that is not linearizable. An error says why the ledger cannot be judged.
+// judge stops at the first part that is not linearizable. An error says why the operation log cannot be evaluated.
 func (l *linearization) judge() (err error) {
 	if l.untilOutage {
 		return l.judgeUntilOutage()
@@ -90,7 +91,7 @@ func (l *linearization) judge() (err error) {
 	return l.judgeFinalState()
 }
 
-// judgeUntilOutage judges the revisions that were acknowledged before the first write of unknown outcome was sent. No such
+// judgeUntilOutage evaluates the revisions that were acknowledged before the first write of unknown outcome was sent. No such
 // write can have one of them, so the cluster need not be asked for its outcome.
 func (l *linearization) judgeUntilOutage() error {
 	outage := time.Duration(math.MaxInt64)
@@ -151,13 +152,13 @@ func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
 	return revision, nil
 }
 
-// judgeHistory judges one history. The ledger has its operations nearly in order of revision.
+// judgeHistory evaluates one history. The operation log has its operations nearly in order of revision.
 func (l *linearization) judgeHistory(e era) error {
 	l.begun = false
 	l.covered = l.unanswered.covered(e)
 	l.gaps = nil
 	greatest := int64(0)
-	maxLag := int64(0) // the most revisions by which an operation is out of order in the ledger
+	maxLag := int64(0) // the most revisions by which an operation is out of order in the operation log
 	for t, err := range l.opsOf(e) {
 		if err != nil {
 			return err
@@ -196,8 +197,9 @@ func (l *linearization) judgeHistory(e era) error {
 	return err
 }
 
-// judgeParts judges the operations up to a revision and returns the rest. Operations that are still to come have greater
-// revisions. A part does not end where a later operation was answered before an earlier one was sent.
+// judgeParts splits the operations up to the revision upTo into parts, checks each part, and returns the remaining operations.
+// All operations that are not yet in waiting have greater revisions. It never splits where a later operation returned before an
+// earlier one was sent, because the model must see such a conflict.
 func (l *linearization) judgeParts(waiting []modelOp, upTo int64) ([]modelOp, error) {
 	slices.SortStableFunc(waiting, func(a, b modelOp) int {
 		if a.revision == b.revision && a.changes != b.changes {
@@ -233,7 +235,7 @@ func (l *linearization) judgeParts(waiting []modelOp, upTo int64) ([]modelOp, er
 	return slices.Delete(waiting, 0, begin), nil
 }
 
-// judgePart judges some operations by the model, and records their effects.
+// judgePart evaluates some operations by the model, and records their effects.
 func (l *linearization) judgePart(list []modelOp) error {
 	first := list[0].revision
 	if list[0].changes {
@@ -329,9 +331,9 @@ func (l *linearization) judgeFinalState() error {
 	return l.linearize(p)
 }
 
-// opsOf yields the operations of one history for the model, in the ledger's order. A write that changed nothing is
-// included only if it compared each of its keys, because otherwise the model cannot explain it. Answers of a cluster that
-// was neither the first nor the recovered one are left out: that cluster had a history of its own.
+// opsOf yields the operations of one history for the model, in the operation log's order. A write that changed nothing is
+// included only if it compared each of its keys, because otherwise the model cannot explain it. Answers of a cluster that was
+// neither the first nor the recovered one are left out: that cluster had a history of its own.
 func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
 	originalID := originalClusterID(l.ev)
 	onlyOriginalCluster := l.h.replaced && e == oldEra && originalID != 0

@@ -9,14 +9,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// UsersBind holds when users and roles work as before: a fresh client can use the keys that its role allows, and is
-// refused elsewhere and with a wrong password.
+// UsersBind holds when users and roles work as before: a new client can use the keys that its role allows, and is refused
+// elsewhere and with a wrong password.
 type UsersBind struct{ none }
 
-// Name is users-bind.
+// Name returns "users-bind".
 func (UsersBind) Name() string { return "users-bind" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (UsersBind) Claim() string {
 	return "a client that logs in again can read only the keys that its role allows"
 }
@@ -78,21 +78,21 @@ func describeAnswer(a harness.Answer) string {
 	return a.Error
 }
 
-// OldTokensWork holds when a client that logged in before the strike is answered at the end. A simple token contains
-// the index of the log at that time, and no member accepts it before its own log has reached that index. After a
-// restore with a new log, every request hangs, and no client learns that it must log in again.
+// OldTokensWork holds when a client that logged in before the fault still gets responses at the end. A simple auth token
+// contains the Raft index at which it was issued, and a member does not accept the token until it has reached that index. A
+// restore resets the index, so every request with an old token hangs, and the client never learns that it must log in again.
 type OldTokensWork struct{ none }
 
-// Name is old-tokens-work.
+// Name returns "old-tokens-work".
 func (OldTokensWork) Name() string { return "old-tokens-work" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (OldTokensWork) Claim() string {
 	return "a client that logged in before the fault still gets responses, as a new client does"
 }
 
-// Judge compares the client with a fresh one. If the new log has passed the index of the token, the result proves
-// nothing about longer logs.
+// Judge compares the existing client with a new client. If the restored cluster has already passed the token's index, the
+// result is inconclusive, because a cluster with a longer log could still hang.
 func (OldTokensWork) Judge(ev *harness.Evidence) harness.Result {
 	l := ev.Login
 	switch {

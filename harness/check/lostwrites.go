@@ -10,8 +10,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// cut is the result of a search for a consistent cut: a revision R such that every key is as the old history left it at R,
-// for some choice of its operations of unknown outcome, and everything that the new history acknowledged is there.
+// cut is the result of a search for the recovery point. That is a revision R such that the final data equals the old cluster's
+// data at R, plus every write that the recovered cluster acknowledged. Each write of unknown outcome may or may not be
+// included. The revisions before the recovery are called the old history, and those after it the new history.
 type cut struct {
 	*histories
 	keys      int
@@ -67,7 +68,7 @@ func (c *cut) addProblem(text string) {
 	}
 }
 
-// bestRevision returns the possible cut that loses the fewest writes.
+// bestRevision returns the possible recovery point that loses the fewest writes.
 func (c *cut) bestRevision() int64 {
 	if len(c.revisions) == 0 {
 		return 0
@@ -76,11 +77,12 @@ func (c *cut) bestRevision() int64 {
 	if !c.replaced {
 		return last.to
 	}
-	// Beyond the last acknowledged write all cuts are alike.
+	// Beyond the last acknowledged write all recovery points are alike.
 	return max(last.from, min(last.to, c.greatest))
 }
 
-// addConflictingKeys reads the keys again, and records a problem for each key that contradicts a cut at this revision.
+// addConflictingKeys reads the keys again, and records a problem for each key that contradicts a recovery point at this
+// revision.
 func (c *cut) addConflictingKeys(ev *harness.Evidence, revision int64) error {
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
@@ -100,7 +102,7 @@ func (c *cut) addConflictingKeys(ev *harness.Evidence, revision int64) error {
 	return nil
 }
 
-// judgeCut looks for a cut within bounds.
+// judgeCut looks for a recovery point within bounds.
 func judgeCut(ev *harness.Evidence, bounds func(*histories) interval) harness.Result {
 	h, err := readHistories(ev)
 	if err != nil {
@@ -112,9 +114,9 @@ func judgeCut(ev *harness.Evidence, bounds func(*histories) interval) harness.Re
 	return h.judgeBothWays(func(h *histories) harness.Result { return judgeCutOf(ev, h, bounds(h)) })
 }
 
-// judgeBothWays judges twice if the history of some writes is not known: with all of them in the old one, and with all of them
-// in the new one. A check that holds both ways holds. A failure both ways is a violation only if there is one such write,
-// because several may be divided between the histories.
+// judgeBothWays calls judge twice if it is unknown which history some writes belong to: once with all of them in the old
+// history, and once with all in the new history. The check passes if both calls pass. If both fail, that is a violation only if
+// there is a single such write, because several could be divided between the histories.
 func (h *histories) judgeBothWays(judge func(*histories) harness.Result) harness.Result {
 	if len(h.undecided) == 0 {
 		return judge(h)
@@ -193,10 +195,10 @@ func isManualRecovery(ev *harness.Evidence) bool {
 // NothingLost holds when every acknowledged write is there.
 type NothingLost struct{ none }
 
-// Name is nothing-lost.
+// Name returns "nothing-lost".
 func (NothingLost) Name() string { return "nothing-lost" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (NothingLost) Claim() string { return "every acknowledged write is present and unchanged" }
 
 // Judge compares every key with its whole history.
@@ -209,14 +211,14 @@ func (NothingLost) Judge(ev *harness.Evidence) harness.Result {
 	})
 }
 
-// CutAtSurvivor holds when there is a consistent cut with everything that the survivor had: the greatest revision that a
-// serializable read of it returned between the loss of quorum and its stop.
+// CutAtSurvivor holds when the data matches a recovery point that includes everything the survivor had. That is the greatest
+// revision that a serializable read from the survivor returned between the loss of quorum and its stop.
 type CutAtSurvivor struct {
 	none
 	Host string
 }
 
-// Name is cut-at-survivor.
+// Name returns "cut-at-survivor".
 func (CutAtSurvivor) Name() string { return "cut-at-survivor" }
 
 // survivorRevision returns the greatest revision that a serializable read of a host returned between the loss of quorum and
@@ -231,12 +233,12 @@ func survivorRevision(ev *harness.Evidence, host string) (revision int64, at tim
 	return revision, at
 }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c CutAtSurvivor) Claim() string {
 	return "the data matches a single point in time, and includes every write that " + c.Host + " had when quorum was lost"
 }
 
-// Judge looks for the cut.
+// Judge looks for the recovery point.
 func (c CutAtSurvivor) Judge(ev *harness.Evidence) harness.Result {
 	had, _ := survivorRevision(ev, c.Host)
 	if had == 0 {
@@ -248,19 +250,19 @@ func (c CutAtSurvivor) Judge(ev *harness.Evidence) harness.Result {
 	return judgeCut(ev, func(*histories) interval { return interval{had, math.MaxInt64} })
 }
 
-// CutAtSnapshot holds when the recovered data exactly match the newest backup that was there and verified when the
-// procedure began. A backup that was damaged when it was fetched does not count, unless the recovery damaged it. One that
-// the site kept unverified must have been checked in the recovery. A backup from after a deleted prefix does not count.
+// CutAtSnapshot holds when the recovered data exactly matches the newest backup that was there and verified when the procedure
+// began. A backup that was damaged when it was fetched does not count, unless the recovery damaged it. One that the site kept
+// unverified must have been checked in the recovery. A backup from after a deleted prefix does not count.
 type CutAtSnapshot struct {
 	none
 	// OrSurvivor is a host that survived, so that a fresh snapshot of it is as good as the backup. It is empty if none did.
 	OrSurvivor string `json:",omitempty"`
 }
 
-// Name is cut-at-snapshot.
+// Name returns "cut-at-snapshot".
 func (CutAtSnapshot) Name() string { return "cut-at-snapshot" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c CutAtSnapshot) Claim() string {
 	or := ""
 	if c.OrSurvivor != "" {
@@ -269,7 +271,7 @@ func (c CutAtSnapshot) Claim() string {
 	return "the data is exactly the newest verified backup" + or + ", plus every write since the recovery"
 }
 
-// Judge looks for a cut at the backup's revision.
+// Judge looks for a recovery point at the backup's revision.
 func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	if c.OrSurvivor != "" {
 		if fresh := (CutAtSurvivor{Host: c.OrSurvivor}).Judge(ev); fresh.Verdict == harness.Held {
@@ -320,7 +322,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	return found
 }
 
-// cutAtRun looks for a cut at the newest backup, or at another of the same run.
+// cutAtRun looks for a recovery point at the newest backup, or at another of the same run.
 func cutAtRun(ev *harness.Evidence, newest harness.Backup, began time.Duration) harness.Result {
 	for _, b := range ev.Backups {
 		if b.Name == newest.Name || !b.SameRun(newest) || !b.KeptAt(began) {

@@ -45,10 +45,10 @@ type MembersAre struct {
 	Or harness.Selector `json:",omitzero"`
 }
 
-// Name is members-are.
+// Name returns "members-are".
 func (MembersAre) Name() string { return "members-are" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c MembersAre) Claim() string {
 	or := ""
 	if !c.Or.IsZero() {
@@ -99,14 +99,14 @@ func membersAre(ev *harness.Evidence, who harness.Selector) harness.Result {
 	return conclude(nil, missing, "each member lists %s", strings.Join(want, ", "))
 }
 
-// memberOn returns the name of a host's member. It can differ from the host's name only on real hosts.
+// memberOn returns the name of a host's member. It can differ from the host's name only in system containers.
 func memberOn(ev *harness.Evidence, host string) string {
 	is, _ := find(ev.Site, func(h harness.SiteHost) bool { return h.Host == host })
 	return cmp.Or(is.Member, host)
 }
 
-// selectableHosts returns the hosts that "everyone" selects: those that the cluster was created on. In evidence of older versions
-// they are all hosts of the drill, in the order in which they were provisioned.
+// selectableHosts returns the hosts that "everyone" selects, which are the cluster's original hosts. For evidence of older
+// versions, it returns all hosts of the drill, in the order in which they were provisioned.
 func selectableHosts(ev *harness.Evidence) []string {
 	all := slices.Clone(ev.BornHosts)
 	if ev.Site != nil {
@@ -214,7 +214,7 @@ func newUnpublishedURL(ev *harness.Evidence, h harness.SiteHost, m harness.Membe
 }
 
 // equivalentURLs returns the accepted alternatives to a host's own URL: the same URL with each name of the host, and the URLs
-// that a real host's member had before the strike. It omits the URLs with an address that the host no longer has.
+// that a system container's member had before the fault. It omits the URLs with an address that the host no longer has.
 func equivalentURLs(ev *harness.Evidence, h harness.SiteHost, own string, of func(harness.Member) []string) (urls []string) {
 	scheme, rest, _ := strings.Cut(own, "://")
 	for name := range strings.FieldsSeq(h.Names + " " + h.Aliases) {
@@ -247,16 +247,16 @@ func describeForeignURL(ev *harness.Evidence, urls []string, own string, aliases
 	return ""
 }
 
-// ClusterID holds when the cluster ID is kept or new, as the procedure promises.
+// ClusterID holds when the cluster ID is kept or new, as the procedure requires.
 type ClusterID struct {
 	none
 	Kept bool // if false, the ID must be new, so that no member of the old cluster can take part
 }
 
-// Name is cluster-id.
+// Name returns "cluster-id".
 func (ClusterID) Name() string { return "cluster-id" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c ClusterID) Claim() string {
 	if c.Kept {
 		return "the cluster ID is the same as before"
@@ -293,10 +293,10 @@ func (c ClusterID) Judge(ev *harness.Evidence) harness.Result {
 // NoAlarms holds when no member reports an alarm.
 type NoAlarms struct{ none }
 
-// Name is no-alarms.
+// Name returns "no-alarms".
 func (NoAlarms) Name() string { return "no-alarms" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (NoAlarms) Claim() string { return "no member reports an alarm" }
 
 // Judge reads every member's alarms.
@@ -350,10 +350,10 @@ func whyNoQuorum(ev *harness.Evidence, v harness.MemberView) string {
 // EveryMemberServes holds when every host's member answers a linearizable read.
 type EveryMemberServes struct{ none }
 
-// Name is every-member-serves.
+// Name returns "every-member-serves".
 func (EveryMemberServes) Name() string { return "every-member-serves" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (EveryMemberServes) Claim() string { return "every member serves a linearizable read" }
 
 // Judge reads the responses. A timeout proves nothing if this machine stalled at that time.
@@ -394,10 +394,10 @@ type MemberReplaced struct {
 	Elsewhere bool `json:",omitempty"`
 }
 
-// Name is member-replaced.
+// Name returns "member-replaced".
 func (MemberReplaced) Name() string { return "member-replaced" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c MemberReplaced) Claim() string {
 	if c.Elsewhere {
 		return "the lost member on " + c.Host + " is removed"

@@ -8,15 +8,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// WatchersAgree holds when every member sent its own watcher the changes of the recovered cluster's history: all of them,
-// once, in order, and up to the last one. Where that history was compacted, members are compared with each other. If it
-// was replaced, etcd processes that have exited may have had another history, so only the order of their events is judged.
+// WatchersAgree holds when every member sent its watcher all changes in the recovered cluster's history, exactly once and in
+// order. For revisions that were compacted, the members are compared with each other instead. After a restore or forced
+// restart, etcd processes that have exited may have had different data, so only the order of their events is checked.
 type WatchersAgree struct{ none }
 
-// Name is watchers-agree.
+// Name returns "watchers-agree".
 func (WatchersAgree) Name() string { return "watchers-agree" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (WatchersAgree) Claim() string {
 	return "every member sends its watchers all changes, exactly once and in the same order"
 }

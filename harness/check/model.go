@@ -137,8 +137,8 @@ func (p *part) model(steps *int) porcupine.Model {
 	return readsInTurn(m)
 }
 
-// turn wraps a request or a state for readsInTurn. For a request, reads counts the earlier operations of its part that change
-// nothing. For a state, it counts those that are linearized already.
+// turn wraps a request or a model state for readsInTurn. In a request, reads is the number of earlier operations in the part
+// that change nothing. In a state, it is the number of such operations that are already linearized.
 type turn struct {
 	of      any
 	reads   int

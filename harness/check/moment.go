@@ -9,7 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
-// terms are the raft terms of the two histories, from acknowledgements that certainly belong to one of them.
+// terms holds the Raft terms of the cluster before the recovery (the old history) and after it (the new history). It uses only
+// acknowledgements whose history is certain.
 type terms struct {
 	upTo uint64 // the greatest term of the old history
 	from uint64 // the smallest term of the new history; MaxUint64 if no such term was seen
@@ -110,8 +111,8 @@ func (h *histories) assignByRevision(ev *harness.Evidence, unclear []harness.Ope
 }
 
 // sentAfterOldHistory reports whether the old history had ended when the operation was sent: the hosts that were left are not a
-// quorum, or every etcd that ran had reported that it knows no leader, and no operation of the old history was
-// acknowledged since.
+// quorum, or every etcd that ran had reported that it has no leader, and no operation of the old history was acknowledged
+// since.
 func (h *histories) sentAfterOldHistory(ev *harness.Evidence, o *harness.Operation) bool {
 	gone := 0
 	sent := o.SentAt()
@@ -131,14 +132,14 @@ func (h *histories) sentAfterOldHistory(ev *harness.Evidence, o *harness.Operati
 // maxReadDelay is the longest time that a response waits for its client to read it, unless this process is stalled.
 const maxReadDelay = 250 * time.Millisecond
 
-// readTooLate reports whether the operation was acknowledged so long after all of the old history had stopped that the
-// answer cannot have waited to be read. If this machine stalled meanwhile, that is never certain.
+// readTooLate reports whether the acknowledgement arrived too long after the old cluster had stopped to be a buffered response
+// from that cluster. It returns false if this machine may have stalled in between.
 func (h *histories) readTooLate(ev *harness.Evidence, o *harness.Operation) bool {
 	d := delay.Between(ev.Machine, h.replacedAt, o.Return)
 	return !d.MayHaveStalled() && o.Return > h.replacedAt+maxReadDelay+d.WorstTimer
 }
 
-// originalClusterID returns the cluster ID before the strike, 0 if the members did not answer or disagreed.
+// originalClusterID returns the cluster ID before the fault, 0 if the members did not answer or disagreed.
 func originalClusterID(ev *harness.Evidence) (id uint64) {
 	for _, v := range ev.Before {
 		if v.Error != "" {

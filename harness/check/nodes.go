@@ -6,7 +6,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// OfNodes lists the promises of a drill on real nodes.
+// OfNodes lists the required checks of a drill on Kubernetes nodes.
 func OfNodes() []harness.Check {
 	return []harness.Check{apiServersReady{}, controllersAct{}, nodesReady{}, kubernetesSurvivesReboot{}}
 }
@@ -64,7 +64,7 @@ func (kubernetesSurvivesReboot) Judge(ev *harness.Evidence) harness.Result {
 	return judgeNodes(ev, true, "Kubernetes worked again after the reboot", brokenAPIServers, refusedTokens, idleControllers, unreadyNodes)
 }
 
-// judgeNodes judges the state of the nodes after the recovery, or after the reboot.
+// judgeNodes evaluates the state of the nodes after the recovery, or after the reboot.
 func judgeNodes(ev *harness.Evidence, afterReboot bool, seen string, problems ...func(harness.NodesView) []string) harness.Result {
 	view, ok := find(ev.Nodes, func(v harness.NodesView) bool { return v.AfterReboot == afterReboot })
 	if !ok && afterReboot {
@@ -114,7 +114,8 @@ func refusedTokens(view harness.NodesView) (problems []string) {
 	return problems
 }
 
-// idleControllers leaves out the nodes without an API server, because their controllers cannot work.
+// idleControllers lists the problems of the controller managers and schedulers. It ignores stopped components on nodes whose
+// API server is down, because they cannot work there.
 func idleControllers(view harness.NodesView) (problems []string) {
 	for _, n := range view.Nodes {
 		if n.Kubeconfig != "" {

@@ -11,29 +11,29 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// NoOutageBeyondElection holds when clients never waited for longer than it takes to elect a leader. While there is a
-// quorum, losing a member, even the leader, must not cause a longer wait. Each gap between acknowledged probes, from the
-// strike until the drill had settled, is compared with four election time-outs:
+// NoOutageBeyondElection holds when clients never waited for longer than it takes to elect a leader. While there is a quorum,
+// losing a member, even the leader, must not cause a longer wait. Each gap between acknowledged probes, from the fault until
+// the drill had settled, is compared with four election timeouts:
 //
-//	two until the lost leader is missed: raft draws each member's time-out anew
-//	between one election time-out and two
+//	two until the lost leader is missed: raft draws each member's timeout anew
+//	between one election timeout and two
 //	+ two more, because a vote that is split, or that is refused by a member
 //	  which heard from the leader a little later, is repeated after another draw
 //
-// A healthy machine needs one or two.
+// On a healthy machine, an election takes one or two timeouts.
 //
 // A longer gap proves nothing if hardly any probe was sent, or if this machine can explain it: the time that the machine lost
 // during the gap does not count, and a stall there may have caused one more election. A gap within the bound passes however
 // busy the machine was.
 type NoOutageBeyondElection struct{ none }
 
-// timeoutsPerElection is how many election time-outs an election may take.
+// timeoutsPerElection is how many election timeouts an election may take.
 const timeoutsPerElection = 4
 
-// Name is no-outage-beyond-election.
+// Name returns "no-outage-beyond-election".
 func (NoOutageBeyondElection) Name() string { return "no-outage-beyond-election" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (NoOutageBeyondElection) Claim() string {
 	return fmt.Sprintf("after the fault, writes never paused for longer than a leader election may take (%d election timeouts)", timeoutsPerElection)
 }
@@ -91,8 +91,8 @@ func judgeOutage(ev *harness.Evidence, judge func(outage.Service) harness.Result
 	return result
 }
 
-// judgeLongGaps returns the result if a gap is longer than the bound, else nil. It judges the longest gap that this machine cannot
-// explain.
+// judgeLongGaps returns the result if a gap is longer than the bound, else nil. It evaluates the longest gap that this machine
+// cannot explain.
 func judgeLongGaps(ev *harness.Evidence, probes outage.Service) *harness.Result {
 	bound := timeoutsPerElection * ev.ElectionTimeout
 	describe := func(gap outage.Silence) string {
@@ -124,7 +124,7 @@ func judgeLongGaps(ev *harness.Evidence, probes outage.Service) *harness.Result 
 // gap, because this machine sends the probes too.
 func delayExplainsGap(ev *harness.Evidence, gap outage.Silence, election time.Duration) bool {
 	d := delay.Between(ev.Machine, gap.From, gap.To)
-	if d.Untimed != "" { // the gap gets its share of all late timers
+	if d.Untimed != "" { // the times of the stalls are unknown, so assume that they were spread evenly
 		share := ev.Machine.StallTotal.Seconds() / ev.Marks[harness.TrafficEnded].Seconds()
 		late := time.Duration(min(share, 1) * float64(gap.Length()))
 		return d.ExplainsElection(ev.ElectionTimeout) || gap.Length() <= 2*election+late

@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// OutageWithinLimit holds when the gaps in service are together no longer than the user's limit. A longer outage proves
-// nothing if the time that this machine lost during the gaps can explain the excess.
+// OutageWithinLimit holds when the total outage is no longer than the user's limit. A longer outage is inconclusive if delays
+// from the load on this machine can explain the excess.
 type OutageWithinLimit struct {
 	none
 	Limit time.Duration
@@ -19,10 +19,10 @@ type OutageWithinLimit struct {
 	WithoutOwnTime bool `json:",omitempty"`
 }
 
-// Name is outage-within-limit.
+// Name returns "outage-within-limit".
 func (OutageWithinLimit) Name() string { return "outage-within-limit" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c OutageWithinLimit) Claim() string {
 	return fmt.Sprintf("service was down for no more than %v", c.Limit)
 }
@@ -61,8 +61,8 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 	})
 }
 
-// delayInGaps returns the time that this machine lost during the gaps, and whether that can explain an excess over the limit. A
-// stall that can cause an election explains the election too.
+// delayInGaps returns the delay that this machine's load caused during the gaps, and whether it can explain the excess over the
+// limit. If a stall was long enough to cause an election, the time for that election counts as explained too.
 func (c OutageWithinLimit) delayInGaps(ev *harness.Evidence, gaps []outage.Silence, excess time.Duration) (sum delay.Delay, explains bool) {
 	var explained time.Duration
 	for _, gap := range gaps {

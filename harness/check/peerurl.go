@@ -8,14 +8,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 )
 
-// PeerURLKept holds unless the only member has a peer URL that leads to localhost, and had another one before. Such a
-// member serves, but no other can join it. A restore has this default (etcdutl/etcdutl/snapshot_command.go).
+// PeerURLKept fails if the recovery changed the peer URL of a single-member cluster to localhost, which is the default of a
+// restore (etcdutl/etcdutl/snapshot_command.go). Such a member serves requests, but no other member can join it.
 type PeerURLKept struct{ none }
 
-// Name is peer-url-kept.
+// Name returns "peer-url-kept".
 func (PeerURLKept) Name() string { return "peer-url-kept" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (PeerURLKept) Claim() string { return "the peer URL of the only member has not become localhost" }
 
 // Judge reads the member's own list.

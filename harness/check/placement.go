@@ -7,15 +7,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// maxPlacements bounds how often the old history is judged again.
+// maxPlacements bounds how often the old history is evaluated again.
 const maxPlacements = 64
 
-// judgeOldHistory judges the history before the recovery.
+// judgeOldHistory evaluates the history before the recovery.
 //
-// The recovered cluster cannot replay the revisions beyond the cut, and the drill's watcher misses them if its member hangs. So
-// a write of unknown outcome can take effect there unseen, and later responses can depend on it. Such writes are tried at the
-// lost revisions that belong to no operation. A placement counts only if the model then orders the whole old history. It
-// remains an assumption, so a misfit of the same key in the new history is still inconclusive.
+// A write of unknown outcome can take effect unobserved in the revisions that the recovery lost: the recovered cluster cannot
+// replay them, and the drill's watcher misses them if its member hangs. Later responses can depend on such a write. So if an
+// operation (the misfit) cannot be linearized, these writes are tentatively placed at lost revisions that belong to no known
+// operation. A placement is accepted only if the whole old history becomes linearizable. It remains an assumption, so a misfit
+// on the same key after the recovery is still inconclusive.
 func (l *linearization) judgeOldHistory() error {
 	if err := l.judgeHistory(oldEra); err != nil {
 		return err
@@ -100,7 +101,8 @@ func (l *linearization) withWriteAt(write *harness.Operation, revision int64) *l
 	return &linearization{ev: l.ev, h: l.h, unanswered: &u, values: values{}, hidden: l.hidden}
 }
 
-// gotBeyond reports whether placing a write for a misfit led to an order, or to another misfit that is no earlier.
+// gotBeyond reports whether placing write resolved misfit: the history is now linearizable, or fails at a different operation
+// that is not earlier.
 func (l *linearization) gotBeyond(misfit modelOp, write *harness.Operation) bool {
 	if l.failedPart == nil {
 		return true

@@ -12,27 +12,27 @@ import (
 // LossWithinPolicy holds when no more was lost than is expected under a snapshot policy. The bound is the sum of:
 //
 //	the policy's interval
-//	+ the longest duration of a backup that was kept before the strike. A backup that
+//	+ the longest duration of a backup that was kept before the fault. A backup that
 //	  was under way counts for as long as it had taken, up to twice that
-//	+ the duration of the strike, during which writes are acknowledged and lost
-//	+ the worst delay of timers on this machine between the newest backup and the strike
+//	+ the time to inject the fault, during which writes are acknowledged and lost
+//	+ the worst delay of timers on this machine between the newest backup and the fault
 //
-// Two figures must be within it: the time from the first lost acknowledgement to the last, and the age at the strike of
-// the newest backup that could be restored. The second shows a backup job that has stopped even if there were few
-// writes. A backup that was removed, or skipped because it was damaged, could not be restored.
+// Two durations must be within the bound: the time from the first lost acknowledgement to the last, and the age of the newest
+// restorable backup at the time of the fault. The age reveals a stopped backup job even if there were few writes. A backup that
+// was removed, or skipped as damaged, is not restorable.
 //
-// The drill inspects each backup after it was kept. That is not part of the policy, nor of the bound. But if a backup
-// or its inspection takes longer than the interval, the next one begins late. An excess of no more than that proves
-// nothing about the policy.
+// The drill inspects each backup after storing it, which is not part of the policy or the bound. If a backup and its inspection
+// take longer than the interval, the next backup starts late. The result is inconclusive if the bound is exceeded by no more
+// than that delay.
 type LossWithinPolicy struct {
 	none
 	Interval time.Duration // the drill's configured time from the start of one backup to the start of the next
 }
 
-// Name is loss-within-policy.
+// Name returns "loss-within-policy".
 func (LossWithinPolicy) Name() string { return "loss-within-policy" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c LossWithinPolicy) Claim() string {
 	return fmt.Sprintf("the lost writes span no more than the backup interval of %v plus the duration of a backup", c.Interval)
 }
@@ -64,7 +64,7 @@ func (c LossWithinPolicy) Judge(ev *harness.Evidence) harness.Result {
 	return c.compareWithBound(ev, struck, job, found.Loss)
 }
 
-// jobState is the state of the backup job at the strike.
+// jobState is the state of the backup job at the time of the fault.
 type jobState struct {
 	begun   int // number of backups that were started
 	newest  *harness.Backup
@@ -102,7 +102,7 @@ func (c LossWithinPolicy) compareWithBound(ev *harness.Evidence, struck time.Dur
 	if at, ok := ev.At(harness.TookEffect); ok {
 		strike = at - struck
 	}
-	late := delay.Between(ev.Machine, j.newest.Begun, struck).WorstTimer // the next backup's timer, and the strike's
+	late := delay.Between(ev.Machine, j.newest.Begun, struck).WorstTimer // affects the timers for the next backup and for the fault
 	loss.Bound = c.Interval + j.longest + strike + late
 
 	age := struck - j.newest.Begun

@@ -11,13 +11,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// QuorumWasLost is the premise of every recovery from a lost majority.
+// QuorumWasLost is the precondition of every recovery from a lost majority.
 type QuorumWasLost struct{ none }
 
-// Name is quorum-was-lost.
+// Name returns "quorum-was-lost".
 func (QuorumWasLost) Name() string { return "quorum-was-lost" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (QuorumWasLost) Claim() string {
 	return "after the fault, no member had a leader, and requests from a new client failed"
 }
@@ -35,13 +35,13 @@ func (QuorumWasLost) Judge(ev *harness.Evidence) harness.Result {
 	return held("the loss of quorum was observed %.2f s after the fault", (lost - struck).Seconds())
 }
 
-// MachineKeptUp is a premise of drills that were aborted because this machine was too busy.
+// MachineKeptUp is a precondition of drills that were aborted because this machine was too busy.
 type MachineKeptUp struct{ none }
 
-// Name is machine-kept-up.
+// Name returns "machine-kept-up".
 func (MachineKeptUp) Name() string { return "machine-kept-up" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (MachineKeptUp) Claim() string {
 	return "this machine was fast enough to finish the drill"
 }
@@ -58,17 +58,17 @@ func (MachineKeptUp) Judge(ev *harness.Evidence) harness.Result {
 	}
 }
 
-// EtcdWasObserved is a premise of drills on real hosts and of manual recoveries, which can start etcd without the agent, or
-// by a script that the agent cannot follow. The checks of data need to know with which data each etcd started.
+// EtcdWasObserved is a precondition of drills in system containers and of manual recoveries, which can start etcd without the
+// agent, or by a script that the agent cannot follow. The checks of data need to know with which data each etcd started.
 type EtcdWasObserved struct{ none }
 
-// Name is etcd-was-observed.
+// Name returns "etcd-was-observed".
 func (EtcdWasObserved) Name() string { return "etcd-was-observed" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (EtcdWasObserved) Claim() string { return "firedrill observed every start of etcd" }
 
-// Judge looks for processes that the agents found running.
+// Judge looks for etcd processes whose start the agents missed.
 func (EtcdWasObserved) Judge(ev *harness.Evidence) harness.Result {
 	switch {
 	case len(ev.Unobserved) > 0:
@@ -82,13 +82,13 @@ func (EtcdWasObserved) Judge(ev *harness.Evidence) harness.Result {
 // minSamples is the minimum number of observations on which a check bases a verdict.
 const minSamples = 10
 
-// WritesWereAcknowledged is the premise of every promise about data.
+// WritesWereAcknowledged is the precondition of every check of the data: the clients wrote enough before the fault.
 type WritesWereAcknowledged struct{ none }
 
-// Name is writes-were-acknowledged.
+// Name returns "writes-were-acknowledged".
 func (WritesWereAcknowledged) Name() string { return "writes-were-acknowledged" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (WritesWereAcknowledged) Claim() string {
 	return fmt.Sprintf("before the fault, every test client that writes, including the probe, had at least %d writes acknowledged", minSamples)
 }
@@ -142,8 +142,8 @@ func slowestClient(clients map[string]int) (name string, n int) {
 	return name, n
 }
 
-// seenOnEach judges a premise for each selected host. missing returns why the premise does not hold for a host, or "". It
-// gets the times of the strike and of the procedure's start.
+// seenOnEach evaluates a precondition for each selected host. missing returns why the precondition does not hold for a host, or
+// "". It gets the times of the fault and of the procedure's start.
 func seenOnEach(ev *harness.Evidence, who harness.Selector, missing func(host string, struck, began time.Duration) string) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	if !ok {
@@ -169,16 +169,16 @@ func seenOnEach(ev *harness.Evidence, who harness.Selector, missing func(host st
 	return held("observed on %s", strings.Join(hosts, ", "))
 }
 
-// EtcdDied is the premise of a crash: on each of the hosts etcd ended by itself.
+// EtcdDied is the precondition of a crash: on each of the hosts etcd exited by itself.
 type EtcdDied struct {
 	none
 	Who harness.Selector // among the hosts that the cluster was created on
 }
 
-// Name is etcd-died.
+// Name returns "etcd-died".
 func (EtcdDied) Name() string { return "etcd-died" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c EtcdDied) Claim() string { return "etcd exited by itself on " + c.Who.String() }
 
 // Judge looks for the exits.
@@ -191,7 +191,7 @@ func (c EtcdDied) Judge(ev *harness.Evidence) harness.Result {
 	})
 }
 
-// countExits counts how often a host's etcd ended by itself between two offsets.
+// countExits counts how often a host's etcd exited by itself between two offsets.
 func countExits(ev *harness.Evidence, host string, from, to time.Duration) (n int) {
 	for _, e := range ev.Exits {
 		inPeriod := e.At >= from && e.At <= to
@@ -206,17 +206,17 @@ func countExits(ev *harness.Evidence, host string, from, to time.Duration) (n in
 // that was still in use.
 const FailedStarts = 2
 
-// FailedToStart is the premise of an installation that went wrong: on each of the hosts etcd ended repeatedly between the
-// strike and the procedure.
+// FailedToStart is the precondition of an installation that went wrong: on each of the hosts etcd ended repeatedly between the
+// fault and the procedure.
 type FailedToStart struct {
 	none
 	Who harness.Selector // among the hosts that the cluster is created on
 }
 
-// Name is failed-to-start.
+// Name returns "failed-to-start".
 func (FailedToStart) Name() string { return "failed-to-start" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c FailedToStart) Claim() string {
 	return "etcd was in a crash loop on " + c.Who.String() + " before the procedure began"
 }
@@ -238,17 +238,17 @@ func (c FailedToStart) Judge(ev *harness.Evidence) harness.Result {
 	})
 }
 
-// HostsWereOff is the premise of a recovery without hosts whose disks still exist: each was powered off after the strike,
-// and was off when the procedure began.
+// HostsWereOff is the precondition of a recovery from hosts that are unavailable but keep their disks. Each host must have been
+// powered off by the fault, and still be off when the procedure began.
 type HostsWereOff struct {
 	none
 	Who harness.Selector // among the hosts that the cluster was created on
 }
 
-// Name is hosts-were-off.
+// Name returns "hosts-were-off".
 func (HostsWereOff) Name() string { return "hosts-were-off" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c HostsWereOff) Claim() string {
 	return "the power of " + c.Who.Words() + " was off when the procedure began, and no disk was lost"
 }
@@ -275,17 +275,17 @@ func (c HostsWereOff) Judge(ev *harness.Evidence) harness.Result {
 	})
 }
 
-// HostsWereLost is the premise of a recovery on new machines: each of the hosts was gone, machine and disk, before the
+// HostsWereLost is the precondition of a recovery on new machines: each of the hosts was gone, machine and disk, before the
 // procedure began.
 type HostsWereLost struct {
 	none
 	Who harness.Selector // among the hosts that the cluster was created on
 }
 
-// Name is hosts-were-lost.
+// Name returns "hosts-were-lost".
 func (HostsWereLost) Name() string { return "hosts-were-lost" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c HostsWereLost) Claim() string {
 	return "the machine and the disk of " + c.Who.Words() + " were lost"
 }
@@ -300,16 +300,16 @@ func (c HostsWereLost) Judge(ev *harness.Evidence) harness.Result {
 	})
 }
 
-// SurvivorWasBehind is the premise of a recovery from a member that missed writes which the others had acknowledged.
+// SurvivorWasBehind is the precondition of a recovery from a member that missed writes which the others had acknowledged.
 type SurvivorWasBehind struct {
 	none
 	Host string
 }
 
-// Name is survivor-was-behind.
+// Name returns "survivor-was-behind".
 func (SurvivorWasBehind) Name() string { return "survivor-was-behind" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c SurvivorWasBehind) Claim() string {
 	return fmt.Sprintf("when quorum was lost, %s lacked at least %d acknowledged writes", c.Host, Behind)
 }

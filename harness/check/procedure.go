@@ -15,10 +15,10 @@ import (
 // interrupted, and was not.
 type ProcedureCompleted struct{ none }
 
-// Name is procedure-completed.
+// Name returns "procedure-completed".
 func (ProcedureCompleted) Name() string { return "procedure-completed" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ProcedureCompleted) Claim() string { return "every step of the procedure completed in time" }
 
 // Judge reads how the procedure ended.
@@ -79,9 +79,9 @@ func missedInterruption(ev *harness.Evidence) string {
 	return ""
 }
 
-// delayExplainsLateness reports whether a procedure missed its deadline, and this machine may be the reason. A CPU that
-// was merely shared is no reason, because a procedure that hangs does not compute. A runbook that was starved until its deadline
-// is excused as a whole, by harness/drill/internal/stored.
+// delayExplainsLateness reports whether the procedure missed its deadline, and the load on this machine may be the reason. CPU
+// contention alone is not a reason, because a procedure that hangs uses no CPU. A runbook that was short of CPU until its
+// deadline is handled separately, in harness/drill/internal/stored.
 func delayExplainsLateness(d delay.Delay, p harness.ProcedureRecord, took time.Duration) bool {
 	overran := p.Completed && p.Within > 0 && took > p.Within
 	switch {
@@ -95,14 +95,13 @@ func delayExplainsLateness(d delay.Delay, p harness.ProcedureRecord, took time.D
 	return d.MayHaveStalled() && d.WorstTimer > p.Within/2 // nobody knows how much more time it needed
 }
 
-// ServiceRestored holds when, after the procedure, every writer was
-// acknowledged again and service stayed.
+// ServiceRestored holds when every writer could write again after the procedure, and service was stable.
 type ServiceRestored struct{ none }
 
-// Name is service-restored.
+// Name returns "service-restored".
 func (ServiceRestored) Name() string { return "service-restored" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ServiceRestored) Claim() string {
 	return "after the procedure, every test client could write again, and writes ran for 2 s without interruption"
 }
@@ -111,8 +110,9 @@ func (ServiceRestored) Claim() string {
 // after the procedure for ServiceRestored.
 const RestoredAcks = 3
 
-// Judge counts the acknowledgements since the procedure ended. Gaps prove nothing if this machine's delay since
-// then can explain timeouts. If it can explain an election, too few acknowledgements prove nothing either, unless there were none.
+// Judge counts the writes that were acknowledged after the procedure. Interruptions are inconclusive if the load on this
+// machine can explain timeouts. Too few acknowledgements are inconclusive if the load can explain an election, unless a writer
+// had none at all.
 func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	ended, ok := ev.At(harness.ProcedureEnded)
 	over, watched := ev.At(harness.TrafficEnded)
@@ -183,10 +183,10 @@ type ProcedureRefused struct {
 	Because string `json:",omitempty"`
 }
 
-// Name is procedure-refused.
+// Name returns "procedure-refused".
 func (ProcedureRefused) Name() string { return "procedure-refused" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c ProcedureRefused) Claim() string {
 	if c.Because != "" {
 		return fmt.Sprintf("the procedure refuses to run because its precondition is not met, and reports: %s", c.Because)

@@ -11,10 +11,10 @@ import (
 // pages included (Available in server/storage/quota.go), so a member without an alarm can be one write away from it.
 type SpaceFreed struct{ none }
 
-// Name is space-freed.
+// Name returns "space-freed".
 func (SpaceFreed) Name() string { return "space-freed" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (SpaceFreed) Claim() string { return "no member's database uses more than 90% of its quota" }
 
 // Judge reads the size of each database. If a member does not report its quota, the original quota is used.
@@ -42,13 +42,14 @@ func (SpaceFreed) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(wrong, missing, "the fullest database uses %d%% of its quota", fullest)
 }
 
-// QuotaHasRoom is SpaceFreed for every recovery: it also holds if a database was as full before the strike.
+// QuotaHasRoom is a variant of SpaceFreed that applies to every recovery. It also holds if a database was already nearly full
+// before the fault.
 type QuotaHasRoom struct{ none }
 
-// Name is quota-has-room.
+// Name returns "quota-has-room".
 func (QuotaHasRoom) Name() string { return "quota-has-room" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (QuotaHasRoom) Claim() string {
 	return SpaceFreed{}.Claim() + ", unless a database already did before the fault"
 }

@@ -9,10 +9,10 @@ import (
 // ReplicasAgree holds when every member has the same hash at the same revision.
 type ReplicasAgree struct{ none }
 
-// Name is replicas-agree.
+// Name returns "replicas-agree".
 func (ReplicasAgree) Name() string { return "replicas-agree" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ReplicasAgree) Claim() string {
 	return "every member has the same data: their hashes match at the same revision"
 }
@@ -64,10 +64,10 @@ func serves(ev *harness.Evidence, host string) bool {
 // DatasetIntact holds when all preloaded keys are there and unchanged.
 type DatasetIntact struct{ none }
 
-// Name is dataset-intact.
+// Name returns "dataset-intact".
 func (DatasetIntact) Name() string { return "dataset-intact" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (DatasetIntact) Claim() string {
 	return "the preloaded keys are present and unchanged, and the only other keys are those of the test clients"
 }

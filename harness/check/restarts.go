@@ -9,17 +9,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// RestartKeepsMembers holds when the members and their data are the same after each host was powered off and on, and
-// then all of them at once. (If --force-new-cluster is still in a manifest, the next restart expels every other member.)
+// RestartKeepsMembers holds when the members and their data are the same after each host was powered off and on, and then all of
+// them at once. (If --force-new-cluster is still in a manifest, the next restart expels every other member.)
 type RestartKeepsMembers struct {
 	// Host is the host on which etcd is restarted. If it is empty, all hosts are powered off and on instead.
 	Host string
 }
 
-// Name is restart-keeps-members.
+// Name returns "restart-keeps-members".
 func (RestartKeepsMembers) Name() string { return "restart-keeps-members" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c RestartKeepsMembers) Claim() string {
 	if c.Host == "" {
 		return "the same members serve the same data after a power cycle of each host, and of all hosts at once"
@@ -27,7 +27,7 @@ func (c RestartKeepsMembers) Claim() string {
 	return "a later restart of etcd on " + c.Host + " does not change the member list"
 }
 
-// Needs returns the trial restart-every-host, or restart-member(HOST).
+// Needs returns the post-recovery test restart-every-host, or restart-member(HOST).
 func (c RestartKeepsMembers) Needs() []harness.TrialSpec {
 	if c.Host == "" {
 		return []harness.TrialSpec{{Name: "restart-every-host"}}
@@ -74,7 +74,7 @@ func (c RestartKeepsMembers) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(wrong, missing, "after a restart of etcd on %s the members are the same", c.Host)
 }
 
-// judgeAllRestarts judges the restarts of all hosts.
+// judgeAllRestarts evaluates the restarts of all hosts.
 func judgeAllRestarts(ev *harness.Evidence, t harness.TrialRecord) harness.Result {
 	want := len(ev.Hosts) + 1
 	if len(ev.Hosts) == 1 {

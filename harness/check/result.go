@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// maxListed is how many offenders a result names.
+// maxListed is the maximum length of Result.Offending.
 const maxListed = 5
 
 func held(format string, args ...any) harness.Result {
@@ -19,7 +19,7 @@ func violated(offending []string, format string, args ...any) harness.Result {
 	return harness.Result{Verdict: harness.Violated, Detail: fmt.Sprintf(format, args...), Offending: offending[:min(maxListed, len(offending))]}
 }
 
-// notSeen is the result of a check that lacks evidence.
+// notSeen returns an Inconclusive result, whose text explains which evidence is missing.
 func notSeen(format string, args ...any) harness.Result {
 	return harness.Result{Detail: fmt.Sprintf(format, args...)}
 }
@@ -43,8 +43,8 @@ func find[T any](list []T, matches func(T) bool) (found T, ok bool) {
 	return found, false
 }
 
-// none is embedded by checks that need no trial.
+// none is embedded by checks that need no post-recovery test.
 type none struct{}
 
-// Needs returns no trial.
+// Needs returns no post-recovery test.
 func (none) Needs() []harness.TrialSpec { return nil }

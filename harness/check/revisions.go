@@ -8,15 +8,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// RevisionsUnique holds when no revision was handed out twice. Two changes with the same revision mislead every client
-// that resumes by revision. If nothing was written after the restored backup, no revision could be repeated, and the
-// result is Inconclusive, unless the new history begins far beyond.
+// RevisionsUnique holds when no revision number was used twice. Two changes with the same revision mislead every client that
+// resumes by revision. If nothing was written after the restored backup, no revision could have been reused, so the result is
+// Inconclusive, unless the restore bumped the revision far ahead.
 type RevisionsUnique struct{ none }
 
-// Name is revisions-unique.
+// Name returns "revisions-unique".
 func (RevisionsUnique) Name() string { return "revisions-unique" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (RevisionsUnique) Claim() string { return "no revision number was used twice" }
 
 // Judge marks every acknowledged revision in a paged bitmap, which needs one bit for each revision, and no memory for the
@@ -69,7 +69,7 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 	return violated(offending, "%d revision numbers were used twice", again)
 }
 
-// whyNoneCouldRepeat returns why no revision could have been handed out twice, or "" if one could.
+// whyNoneCouldRepeat returns why no revision could have been used twice, or "" if one could.
 func whyNoneCouldRepeat(ev *harness.Evidence) string {
 	h, err := readHistories(ev)
 	if err != nil {

@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// leftDown is the outcome of DataStillThere if the data are intact, but a cluster that served before the recovery serves no more.
+// leftDown is the outcome of DataStillThere if the data is intact, but a cluster that served before the recovery serves no
+// more.
 const leftDown = "left-down"
 
 // stoppedAtComplication reports whether a recovery met a complication, and stopped by itself.
@@ -18,7 +19,8 @@ func stoppedAtComplication(ev *harness.Evidence) bool {
 	return ev.Complication != nil && !ev.Procedure.Completed && !ev.Procedure.TimedOut
 }
 
-// withSafeStop returns data if the stopped recovery left the cluster safe, and otherwise the result for the cluster's state.
+// withSafeStop checks the state in which an aborted recovery left the cluster. It returns the result data if that state is
+// safe, and otherwise a result that describes the state.
 func (c DataStillThere) withSafeStop(ev *harness.Evidence, data harness.Result) harness.Result {
 	var serving []string
 	for _, v := range ev.After {
@@ -39,7 +41,7 @@ func (c DataStillThere) withSafeStop(ev *harness.Evidence, data harness.Result) 
 	return state
 }
 
-// notLeftDown judges a stop after which no member serves.
+// notLeftDown checks whether an aborted recovery is the reason why no member serves requests.
 func notLeftDown(ev *harness.Evidence) harness.Result {
 	began := ev.Marks[harness.ProcedureBegan]
 	stoppedEtcd := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool {
@@ -83,8 +85,8 @@ func probesLostService(ev *harness.Evidence) (bool, error) {
 	return ev.Complication.At > 0 && before && !after, nil
 }
 
-// wasDownAlready judges a stop in a cluster that was not seen to serve before the recovery began. On a starved machine it may
-// have served nevertheless, which matters if the recovery has changed anything.
+// wasDownAlready evaluates an aborted recovery of a cluster that appeared to be down before the recovery began. On an
+// overloaded machine, the cluster may only have been slow, so the result is inconclusive if the recovery changed anything.
 func wasDownAlready(ev *harness.Evidence, began time.Duration) harness.Result {
 	_, quorumLost := ev.At(harness.QuorumLost)
 	exited := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool { return e.At >= began })
@@ -95,7 +97,7 @@ func wasDownAlready(ev *harness.Evidence, began time.Duration) harness.Result {
 	return held("the recovery did not take the cluster down")
 }
 
-// servesPromisedData judges a stop after which these members serve.
+// servesPromisedData checks that the members that serve requests after an aborted recovery have the required data.
 func (c DataStillThere) servesPromisedData(ev *harness.Evidence, serving []string) harness.Result {
 	if empty := emptyMembers(ev); len(empty) > 0 {
 		detail := fmt.Sprintf("the recovery stopped, and left an empty cluster on %s, which accepts client writes", words.And(empty))
@@ -119,8 +121,8 @@ func (c DataStillThere) servesPromisedData(ev *harness.Evidence, serving []strin
 	return data
 }
 
-// judgeNewHistory judges the data of members that the recovery has started anew. They need not have every write if the scenario
-// promises less. The keys were read from one member, so the others must agree with it.
+// judgeNewHistory checks the data after a restore or forced restart. Writes may be missing if the scenario allows that. The
+// keys were read from only one member, so the other members must have the same hash.
 func (c DataStillThere) judgeNewHistory(ev *harness.Evidence, serving []string, everyWrite harness.Result) harness.Result {
 	data := everyWrite
 	if data.Verdict != harness.Held {
@@ -142,7 +144,7 @@ func (c DataStillThere) judgeNewHistory(ev *harness.Evidence, serving []string, 
 	return data
 }
 
-// emptyMembers returns the hosts that serve in a cluster that was founded without data after the strike.
+// emptyMembers returns the hosts that serve in a cluster that was founded without data after the fault.
 func emptyMembers(ev *harness.Evidence) (hosts []string) {
 	// The keys of both maps are cluster IDs.
 	founded := map[uint64]bool{}
@@ -163,7 +165,8 @@ func emptyMembers(ev *harness.Evidence) (hosts []string) {
 	return hosts
 }
 
-// originOfData returns the start since the strike at which a host's member got its present data. Without one, Data is OwnData.
+// originOfData returns the last start of etcd on a host, after the fault, in which etcd had new or no data. If there was none,
+// the result's Data is OwnData.
 func originOfData(ev *harness.Evidence, host string) harness.EtcdStart {
 	for _, s := range slices.Backward(ev.Starts) {
 		if s.Host != host {

@@ -5,14 +5,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// SchedulePlayed holds when a schedule was played to its end. It is never violated. It is a promise and not a premise,
-// because a bug of etcd may end a schedule early, and the other findings must count then.
+// SchedulePlayed holds when a fault schedule ran to completion, and is otherwise inconclusive. It is a required check rather
+// than a precondition, because a bug in etcd may end a schedule early, and an unmet precondition would hide the other checks'
+// failures.
 type SchedulePlayed struct{ none }
 
-// Name is schedule-played.
+// Name returns "schedule-played".
 func (SchedulePlayed) Name() string { return "schedule-played" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (SchedulePlayed) Claim() string {
 	return "the fault schedule ran to completion, and at least one event took effect"
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// AsSafeAsBefore holds when no protection is gone or weaker, no setting was dropped, the members agree where they must,
-// and users and roles have the same permissions. On real hosts, etcd must be supervised as well as before, and no additional
+// AsSafeAsBefore holds when no protection is gone or weaker, no setting was dropped, the members agree where they must, and
+// users and roles have the same permissions. In system containers, etcd must be supervised as well as before, and no additional
 // user may have access to its keys and data.
 type AsSafeAsBefore struct {
 	none
@@ -18,10 +18,10 @@ type AsSafeAsBefore struct {
 	Expected []string
 }
 
-// Name is as-safe-as-before.
+// Name returns "as-safe-as-before".
 func (AsSafeAsBefore) Name() string { return "as-safe-as-before" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (AsSafeAsBefore) Claim() string {
 	return "etcd's settings, users and roles protect the cluster as well as before the disaster"
 }

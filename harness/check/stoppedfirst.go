@@ -9,19 +9,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// StoppedBeforeRestore holds unless a runbook on real hosts put other data into the directory of an etcd that it had neither
-// stopped nor found stopped. That works only while etcd happens to be down, or does not notice.
+// StoppedBeforeRestore fails if a runbook in system containers replaced etcd's data directory without first stopping etcd, or
+// confirming that it was stopped. Such a runbook works only if etcd happens to be down, or does not notice.
 type StoppedBeforeRestore struct{ none }
 
-// Name is stopped-before-restore.
+// Name returns "stopped-before-restore".
 func (StoppedBeforeRestore) Name() string { return "stopped-before-restore" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (StoppedBeforeRestore) Claim() string {
 	return "etcd was stopped, or confirmed to be stopped, before its data was replaced"
 }
 
-// Judge compares the effects on data with etcd's exits, and with the calls of its supervisor.
+// Judge compares the times at which data was replaced with etcd's exits, and with the runbook's start and stop commands.
 func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureEnded); !ok {
 		return notSeen("the end of the recovery was not recorded")
@@ -166,7 +166,7 @@ func (r replacement) followsStop(ev *harness.Evidence) bool {
 	return exited || stopWasCalled || r.followsManifestRemoval(ev)
 }
 
-// called reports whether the host had a call of this kind before a moment.
+// called reports whether the runbook made a supervisor call of the given kind on the host before the given time.
 func (r replacement) called(ev *harness.Evidence, kind harness.SupervisorCallKind, before time.Duration) bool {
 	return slices.ContainsFunc(ev.SupervisorCalls, func(c harness.SupervisorCall) bool {
 		return c.Host == r.start.Host && c.Kind == kind && c.At < before
@@ -182,8 +182,9 @@ func (r replacement) endsCrashLoop(ev *harness.Evidence) bool {
 	return r.start.Unasked && !booted && !r.called(ev, harness.CallStart, r.start.At)
 }
 
-// followsManifestRemoval reports whether etcd's manifest was removed in time. The drill may learn of that only after the step.
-// Then the effects tell whether a later step has moved the manifest, to restart etcd.
+// followsManifestRemoval reports whether etcd's manifest was removed before the data was replaced. The drill may detect the
+// removal only after that step. In that case, the step number in ev.Effects rules out that a later step moved the manifest to
+// restart etcd.
 func (r replacement) followsManifestRemoval(ev *harness.Evidence) bool {
 	removal, _ := find(ev.Effects, func(e harness.StepEffect) bool {
 		return e.Host == r.start.Host && e.Object == harness.ObjectConfiguration && e.Change == harness.ChangeRemoved

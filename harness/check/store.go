@@ -39,8 +39,8 @@ func Store(kind harness.FindingKind, c harness.Check) (harness.StoredCheck, erro
 	return harness.StoredCheck{Kind: kind, Name: c.Name(), Params: params}, nil
 }
 
-// Load is the inverse of Store. An unknown name, kind or parameter is an error, and so is a missing parameter:
-// another version stored the evidence, and this one would judge it by another rule.
+// Load is the inverse of Store. An unknown name, kind or parameter is an error, and so is a missing parameter: another version
+// stored the evidence, and this one would evaluate it by another rule.
 func Load(s harness.StoredCheck) (harness.Check, error) {
 	if err := validateKind(s.Kind); err != nil {
 		return nil, fmt.Errorf("load %s: %w", s.Name, err)

@@ -6,14 +6,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// LeaseTermsKept holds when a lease that is not renewed expires on time. A restore and a new leader both restart the
-// time of every lease. So a key that should disappear after an hour stays as long as there is a disaster every hour.
+// LeaseTermsKept holds when a lease that is not renewed expires on time. Both a restore and a leader election reset the TTL of
+// every lease. For example, a key with a TTL of one hour never expires if either happens every hour.
 type LeaseTermsKept struct{ none }
 
-// Name is lease-terms-kept.
+// Name returns "lease-terms-kept".
 func (LeaseTermsKept) Name() string { return "lease-terms-kept" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (LeaseTermsKept) Claim() string {
 	return "a lease that is not renewed keeps its remaining TTL"
 }
@@ -21,7 +21,7 @@ func (LeaseTermsKept) Claim() string {
 // ttlResolution is the tolerance, because etcd reports the remaining time in whole seconds, rounded down.
 const ttlResolution = time.Second
 
-// Judge compares the lease's remaining TTL before the strike and at the end.
+// Judge compares the lease's remaining TTL before the fault and at the end.
 func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	before, found := unrenewedLease(ev.LeasesBefore)
@@ -40,9 +40,9 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("lease %x is gone, so its TTL is unknown", before.ID)
 	}
 
-	passed := after.Asked - before.At // at least
+	passed := after.Asked - before.At // a lower bound for the elapsed time
 	maxRemaining := before.Remaining + ttlResolution - passed
-	// The minimum remaining TTL if the strike had reset it.
+	// The minimum remaining TTL if the fault had reset it.
 	minIfReset := before.Granted - (after.At - struck) - ttlResolution
 	was := before.Remaining.Seconds()
 	is := after.Remaining.Seconds()

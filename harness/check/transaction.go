@@ -9,8 +9,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// transactions collects transactions of unknown outcome that touch several keys, because their parts take effect together.
-// (Acknowledged ones share a revision, so the cut keeps or drops them as a whole.)
+// transactions checks that multi-key transactions of unknown outcome were applied atomically. A part is a transaction's change
+// to one key. Acknowledged transactions need no such check: their parts have one known revision, so any recovery point includes
+// all or none of them.
 type transactions struct {
 	byID map[uint64]*transactionParts
 }
@@ -35,7 +36,7 @@ type missingPart struct {
 // deletedPart is a part that deletes a key which is absent.
 type deletedPart struct {
 	key     string
-	without revisionSet // cuts at which the key is absent although this part did nothing
+	without revisionSet // recovery points at which the key is absent although this part did nothing
 }
 
 // addKey adds the parts that are about one key.
@@ -72,7 +73,7 @@ func (t *transactions) addKey(b *keyBook) {
 	}
 }
 
-// goneWithout returns the cuts at which an absent key would be absent even without this step.
+// goneWithout returns the recovery points at which an absent key would be absent even without this step.
 func (b *keyBook) goneWithout(s *step) revisionSet {
 	if len(b.ackedNew) == 0 {
 		return b.cutsWhereAbsentWithout(s)
@@ -104,7 +105,7 @@ func (b *keyBook) lastDeletableRevision(s *step) (revision int64) {
 	return revision
 }
 
-// listTorn returns the transactions of which only one part can have taken effect, given the possible cuts.
+// listTorn returns the transactions of which only one part can have taken effect, given the possible recovery points.
 func (t *transactions) listTorn(cuts revisionSet) []string {
 	var out []string
 	for _, id := range slices.Sorted(maps.Keys(t.byID)) {

@@ -12,16 +12,16 @@ type SurvivesOneMemberLoss struct{}
 
 var killOneMember = harness.TrialSpec{Name: "kill-one-member"}
 
-// Name is survives-one-member-loss.
+// Name returns "survives-one-member-loss".
 func (SurvivesOneMemberLoss) Name() string { return "survives-one-member-loss" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (SurvivesOneMemberLoss) Claim() string { return "writes continue when one member is lost" }
 
-// Needs returns the trial kill-one-member.
+// Needs returns the post-recovery test kill-one-member.
 func (SurvivesOneMemberLoss) Needs() []harness.TrialSpec { return []harness.TrialSpec{killOneMember} }
 
-// Judge reads the trial.
+// Judge evaluates the writes that were sent while the host was off.
 func (SurvivesOneMemberLoss) Judge(ev *harness.Evidence) harness.Result {
 	t, ok := ev.Trial(killOneMember)
 	switch {
@@ -49,8 +49,8 @@ func (SurvivesOneMemberLoss) Judge(ev *harness.Evidence) harness.Result {
 	return held("%s all %d writes were acknowledged, and read back", when, t.Sent)
 }
 
-// writesFailed judges the writes that a trial sent. It returns nil if all were acknowledged and read back. Slow writes
-// prove nothing if this machine's delay during the trial can explain them.
+// writesFailed evaluates the writes that a post-recovery test sent. It returns nil if all were acknowledged and read back. Slow
+// writes prove nothing if this machine's delay during the post-recovery test can explain them.
 func writesFailed(ev *harness.Evidence, t harness.TrialRecord, when string) *harness.Result {
 	var r harness.Result
 	switch d := delayInTrial(ev, t); {

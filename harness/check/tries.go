@@ -9,18 +9,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// CredentialsRequired holds unless a port serves a client without credentials that no port served before the strike.
+// CredentialsRequired fails if a port accepts clients without credentials after the recovery, unless a comparable port already
+// did before the fault.
 type CredentialsRequired struct{ none }
 
-// Name is credentials-required.
+// Name returns "credentials-required".
 func (CredentialsRequired) Name() string { return "credentials-required" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (CredentialsRequired) Claim() string {
 	return "TLS and authentication still reject clients without credentials"
 }
 
-// Judge compares clients with clients and peers with peers. An open port on 127.0.0.1 excuses no other address.
+// Judge compares the ports before and after the recovery, separately for client ports and peer ports. A port that was open only
+// on 127.0.0.1 does not justify an open port on another address.
 func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.PortsBefore) == 0 {
 		return notSeen("the ports were not tested both before the fault and at the end")
@@ -56,16 +58,17 @@ func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(wrong, missing, "%s tested, and none is less protected than before", words.Count(len(ev.PortsAfter), "port"))
 }
 
-// BackupJobWorks holds when the site's backup job, with the credentials that it had, can back up the recovered cluster.
+// BackupJobWorks holds when the backup job, with the credentials that it had, can back up the recovered cluster.
 type BackupJobWorks struct{ none }
 
-// Name is backup-job-works.
+// Name returns "backup-job-works".
 func (BackupJobWorks) Name() string { return "backup-job-works" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (BackupJobWorks) Claim() string { return "a backup job can still take a backup" }
 
-// Judge reads the job's attempt at the end. A full disk may be this machine's.
+// Judge evaluates the backup that was attempted at the end of the drill. A full disk is inconclusive, because the machine that
+// runs the drill may be out of space.
 func (BackupJobWorks) Judge(ev *harness.Evidence) harness.Result {
 	inCollection := delay.Between(ev.Machine, ev.Marks[harness.TrafficEnded], ev.Marks[harness.Collected])
 	switch b := ev.BackupAfter; {

@@ -7,7 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// unanswered are the writes of unknown outcome. A write took effect if a watcher, a read or the final dump shows it.
+// unanswered determines which writes of unknown outcome took effect. A write took effect if a watcher, a read or the final dump
+// shows it.
 //
 // Revisions without an operation belong to other clients: Kubernetes writes, a runbook tests etcd, a lease runs out. If no
 // watcher covers such a revision, it may also belong to an unobserved write.
@@ -22,8 +23,8 @@ type unanswered struct {
 	lastWatched int64                           // the greatest revision of the old history that the drill's watcher received
 }
 
-// revisions are those at which a write took effect in the old history and in the new one, 0 for never. One that took effect
-// just before the old history ended may be in both.
+// revisions holds the revision at which a write took effect before the recovery (inOld) and after it (inNew), or 0 if it did
+// not. Both may be set for a write that took effect just before the old cluster stopped.
 type revisions struct{ inOld, inNew int64 }
 
 func (r revisions) in(e era) int64 {

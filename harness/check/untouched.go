@@ -12,15 +12,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// NothingChanged holds when a procedure that refused left the cluster as it was. Since it began no etcd was stopped or
-// started, no host came or went, and no history was replaced. Each host has the same manifest and the same data files,
-// and each etcd that should run lists the same members as before the strike.
+// NothingChanged holds when a procedure that refused to run left the cluster unchanged. After the procedure began, no etcd may
+// have been stopped or started, no host added or removed, and no data replaced. Each host must have the same manifest and data
+// files, and each etcd that should be running must list the same members as before the fault.
 type NothingChanged struct{ none }
 
-// Name is nothing-changed.
+// Name returns "nothing-changed".
 func (NothingChanged) Name() string { return "nothing-changed" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (NothingChanged) Claim() string {
 	return "the procedure changed nothing: no etcd was stopped or started, manifests and data are the same, and each etcd lists the same members"
 }
@@ -73,7 +73,7 @@ func onOff(on bool) string {
 	return "off"
 }
 
-// compareMemberLists compares each member's list with its list before the strike. A host that was off or had no manifest need
+// compareMemberLists compares each member's list with its list before the fault. A host that was off or had no manifest need
 // not answer, because no etcd should run there.
 func compareMemberLists(ev *harness.Evidence) (wrong, missing []string) {
 	hosts := slices.DeleteFunc(slices.Clone(ev.Hosts), func(host string) bool {

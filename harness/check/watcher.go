@@ -14,10 +14,10 @@ import (
 // cluster's history, or was notified that it missed some ("compacted").
 type WatcherInformed struct{ none }
 
-// Name is watcher-informed.
+// Name returns "watcher-informed".
 func (WatcherInformed) Name() string { return "watcher-informed" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (WatcherInformed) Claim() string {
 	return "a watcher started before the disaster received every surviving change, or was notified that it missed some"
 }
@@ -80,8 +80,8 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 	return s.result()
 }
 
-// staleness compares one watcher with the histories. If several cuts explain the recovered data, changes between the first
-// and the last cut are not judged, because they may have been kept or lost.
+// staleness compares a watcher's events with the writes before and after the recovery. If several recovery points explain the
+// final data, the changes between the earliest and the latest are ignored, because they may have been preserved or lost.
 type staleness struct {
 	h            *histories
 	from         int64         // the old history was watched from here on
@@ -95,7 +95,7 @@ type staleness struct {
 	lastMissed  time.Duration // when the last missed change was acknowledged
 }
 
-// eventID identifies an event, because a revision alone may be handed out twice.
+// eventID identifies an event, because a revision alone may be used twice.
 type eventID struct {
 	revision int64
 	deleted  bool
@@ -155,7 +155,7 @@ func (s *staleness) judgeKey(k *harness.KeyHistory) {
 	}
 }
 
-// judgeChange judges whether the watcher should have seen an acknowledged change.
+// judgeChange evaluates whether the watcher should have seen an acknowledged change.
 func (s *staleness) judgeChange(o *harness.Operation, seen bool) {
 	if !isAckedChange(o) {
 		return
@@ -167,7 +167,7 @@ func (s *staleness) judgeChange(o *harness.Operation, seen bool) {
 		lost = o.Revision > s.gone
 		due = o.Revision >= s.from && o.Revision <= s.kept
 	case newEra:
-		// Every change of the new history is due, even one below the revision that the watcher waits for.
+		// The watcher must receive every change of the recovered cluster, even one below the revision that it waits for.
 		lost = false
 		due = true
 	}
@@ -189,8 +189,8 @@ func (s *staleness) judgeChange(o *harness.Operation, seen bool) {
 	}
 }
 
-// judgeEvent judges an event by the write that caused it. The write is nil if no write matches the event.
-// judgeChange handles the events of acknowledged writes.
+// judgeEvent evaluates an event by the write that caused it. The write is nil if no write matches the event. judgeChange
+// handles the events of acknowledged writes.
 func (s *staleness) judgeEvent(k *harness.KeyHistory, e *harness.WatchEvent, o *harness.Operation) {
 	what := "the value"
 	if e.Delete {

@@ -7,20 +7,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// WipedMembersReplaced holds unless a member lost its data, and votes under its old ID in the old history. Such a member has
-// forgotten its votes and the entries that it acknowledged. It starts only if the leader knows nothing of its log: otherwise
-// it panics (commitTo in raft's log.go).
+// WipedMembersReplaced fails if a member lost its data, and rejoined the same cluster under its old ID. Such a member has
+// forgotten its votes and the entries that it acknowledged. It can start only if the leader knows nothing about its log, and
+// otherwise panics (commitTo in raft's log.go).
 type WipedMembersReplaced struct{ none }
 
-// Name is wiped-members-replaced.
+// Name returns "wiped-members-replaced".
 func (WipedMembersReplaced) Name() string { return "wiped-members-replaced" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (WipedMembersReplaced) Claim() string {
 	return "no member that lost its data votes under its old ID"
 }
 
-// Judge compares the IDs of the members that started without their own data with those before the strike.
+// Judge compares the IDs of the members that started without their own data with those before the fault.
 func (WipedMembersReplaced) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Before) == 0 || len(ev.After) == 0 {
 		return notSeen("the members were not queried both before and after the recovery")
@@ -58,8 +58,8 @@ func keptItsLog(ev *harness.Evidence, v harness.MemberView) bool {
 	})
 }
 
-// startedWithoutOwnData reports whether a host's member began on an empty disk after the strike, or on other data after the
-// strike had destroyed its own. Data that were only moved away and back do not count.
+// startedWithoutOwnData reports whether a host's member began on an empty disk after the fault, or on other data after the
+// fault had destroyed its own. Data that were only moved away and back do not count.
 func startedWithoutOwnData(ev *harness.Evidence, host string) bool {
 	_, destroyed := ev.Gone[host]
 	destroyed = destroyed || slices.ContainsFunc(ev.Faults, func(f harness.FaultRecord) bool { return f.LogRemoved && slices.Contains(f.Hosts, host) })

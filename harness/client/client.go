@@ -16,20 +16,18 @@ import (
 )
 
 const (
-	// dialTimeout bounds one attempt to connect: to a host that is off, nothing answers.
+	// dialTimeout limits each connection attempt, because a host that is powered off never responds.
 	dialTimeout = time.Second
-	// maxBackOff caps the pause between attempts. gRPC's own grows to 2 minutes;
-	// measured, a stock client acknowledged 4.2 s after a 20 s outage had ended.
+	// maxBackOff caps the pause between connection attempts. gRPC's default grows to 2 minutes: in a measurement, a client with
+	// default settings needed another 4.2 s to complete a write after a 20 s outage.
 	maxBackOff = 10 * time.Millisecond
-	// keepAlive finds a peer that vanished without a word (a host that lost
-	// power): ping after this much silence, give up after as much again. gRPC
-	// allows no shorter interval than 10 s.
+	// keepAlive is the idle time after which the client pings the server, to detect a host that lost power without closing the
+	// connection. gRPC allows no shorter interval than 10 s.
 	keepAlive = 10 * time.Second
 )
 
-// New returns a client of these endpoints (host:port, all tried in turn, round
-// robin) whose own back-off adds at most 12 ms (it jitters) to an outage. It connects when
-// it is first used. tls nil: plain text. The caller closes it.
+// New returns a client that uses the endpoints (host:port) round robin. It reconnects quickly, so its back-off, including
+// jitter, adds at most 12 ms to an outage. It connects on first use, in plain text if tls is nil. The caller must close it.
 func New(endpoints []string, tls *tls.Config) (*clientv3.Client, error) {
 	return open(quick(endpoints, tls))
 }
@@ -66,9 +64,9 @@ func stock(endpoints []string, tls *tls.Config) clientv3.Config {
 		Endpoints:          endpoints,
 		TLS:                tls,
 		MaxCallRecvMsgSize: math.MaxInt32,
-		// clientv3 logs every retry; what happened is in the ledger.
+		// clientv3 would log every retry, and the operation log already records the outcomes.
 		Logger: zap.NewNop(),
-		// It watches, and alters nothing.
+		// The handler only observes when requests are sent.
 		DialOptions: []grpc.DialOption{grpc.WithStatsHandler(sending{})},
 	}
 }

@@ -1,5 +1,5 @@
-// Package client is the only place that dials etcd, because a client's settings decide how
-// long an outage is for it. Clients of New see etcd's outage, and those of NewStock see that
-// of an application with clientv3's own settings.
+// Package client creates all of firedrill's etcd clients, because a client's settings determine how long an outage lasts for
+// that client. Clients from New reconnect quickly, and so measure etcd's own outage. Clients from NewStock measure the outage
+// that an application with clientv3's defaults would see.
 // This package is for firedrill's own use.
 package client

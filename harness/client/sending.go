@@ -8,14 +8,14 @@ import (
 
 type sendingKey struct{}
 
-// Sending returns a context whose requests call note whenever they may be sent: when a request
-// begins, when the connection that it waited for is there, and at each further attempt. The
-// last call belongs to the attempt that was answered.
+// Sending returns a context that makes a client call note each time a request may be about to be sent: when the request begins,
+// when a connection that it waited for becomes ready, and on each retry. The last call belongs to the attempt that got the
+// response.
 func Sending(ctx context.Context, note func()) context.Context {
 	return context.WithValue(ctx, sendingKey{}, note)
 }
 
-// sending calls the function given to Sending. gRPC calls it before it sends a request.
+// sending is a gRPC stats handler that calls the function passed to Sending before a request is sent.
 type sending struct{}
 
 func (sending) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context { return ctx }

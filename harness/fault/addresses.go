@@ -13,15 +13,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// ChangeAddresses shuts every host down, and boots it with its name and its disk at a new address. The old addresses are
-// dead from then on. Each etcd stops cleanly, but a minority stops first, and misses the last writes.
+// ChangeAddresses shuts down every host, and boots it at a new address with the same name and disk. The old addresses become
+// unreachable. Each etcd stops cleanly, but a minority stops first, and so misses the last writes.
 type ChangeAddresses struct {
-	First string // the host that stops first; "": the cluster's first
+	First string // the host that stops first; "" means the cluster's first
 }
 
 func (ChangeAddresses) String() string { return "shut down every host and boot it with a new address" }
 
-// Needs returns the part of a host that the fault changes.
+// Needs requires hosts that can change their address.
 func (ChangeAddresses) Needs() harness.Faultable { return harness.Faultable{Address: true} }
 
 // Inject returns when the hosts are up, and their supervisors have started etcd with its old settings.
@@ -40,11 +40,12 @@ func (f ChangeAddresses) Inject(ctx context.Context, s harness.Strike) ([]string
 	return each(ctx, s, f, harness.Everyone, supervisor.Resume)
 }
 
-// shutdownGap is how long the members that are left go on before the next ones stop.
+// shutdownGap is the pause between stopping one group of members and the next.
 const shutdownGap = 500 * time.Millisecond
 
-// stop stops the largest minority, then the member that the quorum needs, and then the rest. So the last host has every
-// acknowledged write. One member after another would take too long, because each may drain its clients for 7 s.
+// stop stops the members in three groups: the largest minority, then the member whose loss ends the quorum, and then the rest.
+// The last host therefore has every acknowledged write. Stopping the members one by one would take too long, because each may
+// spend 7 s draining its clients.
 func (f ChangeAddresses) stop(ctx context.Context, s harness.Strike, all []harness.Host) error {
 	var hosts []string
 	for _, h := range all {

@@ -15,7 +15,7 @@ import (
 // writes are refused. It uses etcd's own HTTP gateway, without TLS.
 type RaiseAlarm struct {
 	Who harness.Selector
-	// BackedUp: the fault waits until a backup was taken, which contains the alarm.
+	// BackedUp means that the fault waits until a backup was taken, which contains the alarm.
 	BackedUp bool
 }
 
@@ -27,7 +27,7 @@ func (f RaiseAlarm) String() string {
 	return text
 }
 
-// Inject raises the alarm and waits until it is in force, and for the backup.
+// Inject raises the alarm, and waits until it is active. If BackedUp is set, it also waits for a backup.
 func (f RaiseAlarm) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	names, err := each(ctx, s, f, f.Who, raise)
 	if err != nil || !f.BackedUp {
@@ -69,7 +69,8 @@ func raise(ctx context.Context, h harness.Host) error {
 // maxAnswer is how much of an answer is read, in bytes.
 const maxAnswer = 1 << 20
 
-// gateway sends a request to a host's etcd by HTTP, for which etcdctl has no command.
+// gateway posts a JSON request to the HTTP gateway of a host's etcd, and decodes the response. It serves for requests that
+// etcdctl has no command for.
 func gateway(ctx context.Context, h harness.Host, what, ask string, answer any) (err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+h.ClientAddress()+"/v3/"+what, strings.NewReader(ask))
 	if err != nil {

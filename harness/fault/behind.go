@@ -12,28 +12,28 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// LeaveBehind makes one host miss what its cluster does before the disaster. Its etcd hangs, as on a disk or hypervisor
-// that stalls. The others go on without it and are struck, and then it runs on. It is behind, and no other member is
-// left to update it.
+// LeaveBehind makes one member miss the last writes before a disaster. The member's etcd is paused, as if its disk or
+// hypervisor had stalled, while the other members keep accepting writes. The fault Then is injected into the other members, and
+// the paused member is resumed. It is now behind, and no member is left to update it.
 //
-// A paused process misses only what is never sent to it, because everything else waits in its sockets. A leader sends
-// up to 512 messages (raft's window) to a follower that does not answer. But a leader that was elected meanwhile sends
-// one message and waits for the answer. So the paused member must be the leader.
+// The paused member must be the leader. A paused process misses only data that is never sent to it, because everything else
+// waits in its socket buffers. An established leader sends up to 512 messages (Raft's in-flight window) to an unresponsive
+// follower, whereas a newly elected leader sends one message and waits for the response.
 //
 // The host is not powered off, because an etcd that starts without a quorum does not open its client port. Nobody could
 // read its data then.
 type LeaveBehind struct {
 	Host      string
-	Revisions int64         // that the others go on for
-	Then      harness.Fault // what becomes of the others
+	Revisions int64         // how many revisions the member must miss
+	Then      harness.Fault // the fault that is injected into the other members
 }
 
 func (f LeaveBehind) String() string {
 	return fmt.Sprintf("make etcd on %s fall %d revisions behind, then %s", f.Host, f.Revisions, f.Then)
 }
 
-// Inject makes the host's member the leader and pauses it. It waits until the others have another leader and enough new
-// revisions, strikes them, and resumes the paused member.
+// Inject makes the host's member the leader and pauses it. It waits until the other members have a new leader and enough new
+// revisions, injects f.Then, and resumes the paused member.
 func (f LeaveBehind) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	struck, err := f.inject(ctx, s)
 	if err != nil {
@@ -70,7 +70,7 @@ func (f LeaveBehind) inject(ctx context.Context, s harness.Strike) ([]string, er
 	return struck, one[0].Signal(ctx, syscall.SIGCONT)
 }
 
-// MoveLeader makes a host's member the leader, so that the next fault strikes the leader on a known host, or spares it.
+// MoveLeader makes a host's member the leader, so that a scenario controls whether the next fault affects the leader.
 type MoveLeader struct{ To string }
 
 func (f MoveLeader) String() string { return "make " + f.To + " the leader" }
@@ -92,16 +92,16 @@ func lead(ctx context.Context, s harness.Strike, h harness.Host) error {
 		}
 		leader, err := s.Select(ctx, harness.Leader)
 		if err != nil {
-			return false, err.Error(), nil // between two leaders there is none
+			return false, err.Error(), nil // an election may be in progress
 		}
 		out, err := etcdctl(ctx, s, leader[0], fmt.Sprintf("move-leader %x", last.Header.Member))
 		return false, fmt.Sprintf("%x is the leader, and was asked to move leadership: %s%s", last.Leader, out.Stdout, out.Stderr), err
 	})
 }
 
-// goOn waits until a running host has that many revisions which the paused member cannot have. They are counted from the
-// first linearizable read, which a new leader answers only after it has committed what the old one had sent (raft's
-// pendingReadIndexMessages). A member's status names the new leader before that.
+// goOn waits until the member on h has f.Revisions revisions that the paused member cannot have. Counting starts at the first
+// successful linearizable read, which a new leader serves only after it has committed the old leader's entries
+// (pendingReadIndexMessages in raft). The member's status is unsuitable, because it shows the new leader earlier.
 func (f LeaveBehind) goOn(ctx context.Context, s harness.Strike, h harness.Host) error {
 	var from int64
 	return wait.UntilOr(ctx, wait.Often, fmt.Sprintf("%s serves again and has %d new revisions", h.Name(), f.Revisions), func(ctx context.Context) (bool, string, error) {
@@ -118,15 +118,16 @@ func (f LeaveBehind) goOn(ctx context.Context, s harness.Strike, h harness.Host)
 	})
 }
 
-// status is what a member reports.
+// status holds the relevant fields of `etcdctl endpoint status`.
 type status struct {
 	Header struct {
 		Member uint64 `json:"member_id"`
 	} `json:"header"`
-	Leader uint64 `json:"leader"` // 0: it knows none
+	Leader uint64 `json:"leader"` // 0 if the member has no leader
 }
 
-// statusOf asks the member on a host. seen is why it did not answer, "" if it did; an error is a fault of the harness.
+// statusOf returns the status of the member on a host. If the member does not respond, seen holds etcdctl's error output. A
+// non-nil err is an internal error.
 func statusOf(ctx context.Context, s harness.Strike, h harness.Host) (told status, seen string, err error) {
 	out, err := etcdctl(ctx, s, h, "endpoint status --write-out=json")
 	if err != nil {

@@ -25,7 +25,7 @@ func (f FlipBitInSnapshot) String() string {
 	return "flip a bit in the newest snapshot on " + f.Who.Words()
 }
 
-// Inject damages the file behind its checksum.
+// Inject flips a bit in the data that follows the file's checksum.
 func (f FlipBitInSnapshot) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		file, err := newest(ctx, h, words.Quote(pathsOn(ctx, h).dir)+"/member/snap/*.snap")
@@ -39,9 +39,9 @@ func (f FlipBitInSnapshot) Inject(ctx context.Context, s harness.Strike) ([]stri
 	})
 }
 
-// FlipBitInDatabase flips a bit in a stored value. The database has no checksums, so etcd goes on, and only its hash
-// differs from that of the other members. The key is the fault's own, so that no client gets a wrong answer before anybody
-// could have noticed.
+// FlipBitInDatabase flips a bit in a stored value. The database has no checksums, so etcd keeps running, and only its hash
+// differs from that of the other members. The fault corrupts a key that it writes itself, so that no test client reads a wrong
+// value before an operator could have noticed the corruption.
 type FlipBitInDatabase struct{ Who harness.Selector }
 
 func (f FlipBitInDatabase) String() string { return "flip a bit in the database on " + f.Who.Words() }
@@ -64,7 +64,7 @@ func (f FlipBitInDatabase) Inject(ctx context.Context, s harness.Strike) ([]stri
 		if counter, ok := s.(harness.WitnessCounter); ok {
 			counter.AddWitness()
 		}
-		// It is repeated because etcd writes its database every 100 ms, and may have a copy of the page in memory.
+		// Retry the flip, because etcd writes its database only every 100 ms, and may have a copy of the page in memory.
 		return wait.UntilOr(ctx, 4*wait.Often, "etcd returns the damaged value", func(ctx context.Context) (bool, string, error) {
 			if err := flipValue(ctx, h, value); err != nil {
 				return false, "", err
@@ -106,7 +106,7 @@ func offsetsOf(value []byte, r *bufio.Reader) (offsets []int64) {
 			offsets = append(offsets, at+int64(i))
 			step = i + 1
 		}
-		_, _ = r.Discard(step) // it is buffered
+		_, _ = r.Discard(step) // cannot fail, because these bytes are buffered
 		at += int64(step)
 	}
 }

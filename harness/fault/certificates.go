@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 )
 
-// ExpireCertificates replaces the certificates of etcd and of the clients on a host by expired ones, with the same names
-// and keys. The authority stays valid. Open connections outlive an expiry, so it also kills etcd, which starts again.
+// ExpireCertificates replaces the certificates of etcd and of the clients on a host by expired ones, with the same names and
+// keys. The CA stays valid. Open connections outlive an expiry, so it also kills etcd, which starts again.
 type ExpireCertificates struct{ Who harness.Selector }
 
 func (f ExpireCertificates) String() string {

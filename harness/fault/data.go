@@ -36,7 +36,7 @@ func (f RuinData) String() string {
 	return fmt.Sprintf("corrupt the data directory on %s", f.Who.Words())
 }
 
-// Inject ruins the files, kills etcd and waits until it failed to start from them.
+// Inject overwrites the files, kills etcd, and waits until etcd has failed to start from them.
 func (f RuinData) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		at := pathsOn(ctx, h)
@@ -45,7 +45,7 @@ func (f RuinData) Inject(ctx context.Context, s harness.Strike) ([]string, error
 	})
 }
 
-// beyondRepair calls damage, which kills etcd, and waits until the next etcd has ended by itself.
+// beyondRepair calls damage, which must kill etcd, and waits until the restarted etcd has exited too.
 func beyondRepair(ctx context.Context, h harness.Host, damage func() error) error {
 	before, err := h.Etcd(ctx)
 	if err != nil {
@@ -79,8 +79,8 @@ func (f SpoilDisk) Inject(ctx context.Context, s harness.Strike) ([]string, erro
 	})
 }
 
-// behindItsBack runs a script while etcd is paused, and kills it. A running etcd has its database mapped into memory,
-// and might crash during the script. Then it would not be known whether it was killed.
+// behindItsBack pauses etcd, runs a script, and then kills etcd. Without the pause, etcd might crash during the script, because
+// its database is memory-mapped, and the cause of its exit would be unclear.
 func behindItsBack(ctx context.Context, h harness.Host, text string) error {
 	if err := h.Signal(ctx, syscall.SIGSTOP); err != nil {
 		return err

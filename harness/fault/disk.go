@@ -14,10 +14,10 @@ import (
 // onDisk is embedded by faults of the disk.
 type onDisk struct{}
 
-// Needs a disk that can fail.
+// Needs requires hosts that support disk faults.
 func (onDisk) Needs() harness.Faultable { return harness.Faultable{Disk: true} }
 
-// FailDisk makes a disk refuse changes. What is on it can still be read.
+// FailDisk makes writes to a disk fail. Reads still work.
 type FailDisk struct {
 	onDisk
 	Who  harness.Selector

@@ -1,6 +1,6 @@
-// Package fault holds the ways in which firedrill damages a cluster. Each fault is a plain value that prints as what it
-// does. Inject returns once the damage has taken effect, and nothing here repairs it. (If a killed etcd restarts, its host's
-// supervisor did that.)
+// Package fault provides the faults with which firedrill damages a cluster. Each fault is a plain value whose String method
+// describes the damage. Inject returns once the damage has taken effect. This package never repairs anything, although a host's
+// supervisor may restart an etcd that was killed.
 //
 // It reaches hosts and their etcd only through harness.Host and by HTTP, never through a runtime.
 package fault

@@ -8,8 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
-// each strikes all targets at the same moment and returns when every one is damaged. It returns the names of their
-// hosts, even with an error.
+// each calls damage for all selected hosts in parallel, and waits for the calls. It returns the hosts' names even if a call
+// fails.
 func each(ctx context.Context, s harness.Strike, f fmt.Stringer, who harness.Selector, damage func(context.Context, harness.Host) error) ([]string, error) {
 	hosts, err := s.Select(ctx, who)
 	if err != nil {

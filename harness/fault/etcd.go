@@ -47,8 +47,8 @@ func (f PauseEtcd) Inject(ctx context.Context, s harness.Strike) ([]string, erro
 	})
 }
 
-// StopEtcd stops etcd as an operator does: by moving its manifest to /root/etcd.yaml, or through a real host's supervisor.
-// The data directory is kept.
+// StopEtcd stops etcd as an operator does: by moving its manifest to /root/etcd.yaml, or through a system container's
+// supervisor. The data directory is kept.
 type StopEtcd struct{ Who harness.Selector }
 
 func (f StopEtcd) String() string { return fmt.Sprintf("stop etcd on %s", f.Who.Words()) }
@@ -61,8 +61,8 @@ func (f StopEtcd) Inject(ctx context.Context, s harness.Strike) ([]string, error
 // StrandMember adds a voter that never connects: the host asks its etcd to add a member at an unused address. A cluster
 // of one has no quorum after that.
 type StrandMember struct {
-	Through harness.Selector // the host that is asked
-	Name    string           // of the member
+	Through harness.Selector // the host on which `etcdctl member add` runs
+	Name    string           // the new member's name
 }
 
 func (f StrandMember) String() string {

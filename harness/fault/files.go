@@ -20,7 +20,7 @@ type dataPaths struct{ dir, wal string }
 
 // pathsOn returns where a host's etcd had its data when it was last started.
 func pathsOn(ctx context.Context, h harness.Host) dataPaths {
-	state, _ := h.Etcd(ctx) // the next call reports a host that cannot be asked
+	state, _ := h.Etcd(ctx) // if the host is unreachable, the caller's next request reports that
 	dir := cmp.Or(state.DataDir, harness.DataDir)
 	return dataPaths{dir, cmp.Or(state.WALDir, dir+"/member/wal")}
 }
@@ -39,7 +39,7 @@ func newest(ctx context.Context, h harness.Host, pattern string) (string, error)
 	return strings.TrimSpace(out.Stdout), err
 }
 
-// read downloads as much of a file as use reads.
+// read streams a file from a host to the function use. The download stops when use returns.
 func read(ctx context.Context, h harness.Host, file string, use func(*bufio.Reader)) error {
 	r, w := io.Pipe()
 	var reader crew.Crew

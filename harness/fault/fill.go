@@ -32,7 +32,7 @@ func (f FillDisk) Inject(ctx context.Context, s harness.Strike) ([]string, error
 const (
 	mebibyte    = 1 << 20
 	gibibyte    = 1 << 30
-	currentLog  = 32 * mebibyte // bytes, too few for a lasting recovery
+	currentLog  = 32 * mebibyte // the size of today's log; deleting only that file frees too little for a lasting recovery
 	rotatedLogs = 4
 )
 
@@ -53,7 +53,8 @@ func (f FillDisk) fill(ctx context.Context, h harness.Host) error {
 	return host.Impair(ctx, harness.Impairment{Text: f.String(), Disk: &harness.DiskFault{Capacity: capacity}})
 }
 
-// writeLogs returns a script that adds logs of so many bytes to a directory: one of today, and one for each week before.
+// writeLogs returns a script that creates log files with the given total size in dir: one for today, and one for each of the
+// previous rotatedLogs weeks.
 func writeLogs(dir string, bytes int64) string {
 	if bytes <= 0 {
 		return ""

@@ -18,7 +18,7 @@ func (f LoseHost) Inject(ctx context.Context, s harness.Strike) ([]string, error
 	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return h.Destroy(ctx) })
 }
 
-// PowerOff pulls the plug and leaves it pulled; disk and addresses are kept.
+// PowerOff cuts the power of hosts, and leaves them off. They keep their disks and addresses.
 type PowerOff struct{ Who harness.Selector }
 
 func (f PowerOff) String() string { return fmt.Sprintf("power off %s", f.Who.Words()) }

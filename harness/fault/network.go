@@ -12,15 +12,15 @@ import (
 // onNetwork is embedded by faults of the network.
 type onNetwork struct{}
 
-// Needs a network that can fail.
+// Needs requires hosts that support network faults.
 func (onNetwork) Needs() harness.Faultable { return harness.Faultable{Network: true} }
 
-// Partition cuts hosts off from all other hosts, also from those that are ordered later. They still reach each other, and
-// clients reach them.
+// Partition isolates the selected hosts from all other hosts, including hosts that are provisioned later. The selected hosts
+// can still reach each other, and clients can reach them.
 type Partition struct {
 	onNetwork
 	Who       harness.Selector
-	Direction harness.Direction // Inbound: they hear nothing, and are heard
+	Direction harness.Direction // with Inbound, the hosts can send but not receive
 	Apart     bool              // they do not reach each other either
 }
 
@@ -65,7 +65,7 @@ func (f CutClients) Inject(ctx context.Context, s harness.Strike) ([]string, err
 	return impair(ctx, s, f, f.Who, harness.Impairment{Link: &harness.LinkFault{Cut: true, Clients: true}})
 }
 
-// DelayLinks delays what hosts exchange with other hosts, in each direction.
+// DelayLinks adds latency, in each direction, between the selected hosts and the other hosts.
 type DelayLinks struct {
 	onNetwork
 	Who harness.Selector
@@ -81,7 +81,8 @@ func (f DelayLinks) Inject(ctx context.Context, s harness.Strike) ([]string, err
 	return impair(ctx, s, f, f.Who, harness.Impairment{Link: &harness.LinkFault{Delay: f.By}})
 }
 
-// LosePackets loses a part of what hosts exchange with other hosts. TCP sends it again, so etcd sees pauses.
+// LosePackets drops a percentage of the packets between the selected hosts and the other hosts. TCP retransmits them, so etcd
+// sees delays.
 type LosePackets struct {
 	onNetwork
 	Who     harness.Selector
@@ -101,7 +102,7 @@ func (f LosePackets) Inject(ctx context.Context, s harness.Strike) ([]string, er
 type FlapLinks struct {
 	onNetwork
 	Who   harness.Selector
-	Every time.Duration // the links go down, or come up
+	Every time.Duration // how long the links stay down, and then up
 }
 
 func (f FlapLinks) String() string {

@@ -13,8 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// DeletePrefix deletes the keys below harness.AppPrefix through etcd's API, and lets a backup be taken without them. It
-// leaves harness.IncidentFile on every host. The cluster stays healthy, and its history is not compacted.
+// DeletePrefix deletes the keys under harness.AppPrefix through etcd's API, and lets a backup be taken without them. It leaves
+// harness.IncidentFile on every host. The cluster stays healthy, and its history is not compacted.
 type DeletePrefix struct{ Through harness.Selector }
 
 func (DeletePrefix) String() string {
@@ -36,7 +36,7 @@ func (f DeletePrefix) Prepare(ctx context.Context, s harness.Strike) error {
 
 // Inject deletes the keys, and waits for the backup.
 func (f DeletePrefix) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	// It happens when a second begins, so that times in whole seconds tell the earlier backups from the later ones.
+	// Delete at the start of a second, so that timestamps in whole seconds show whether a backup precedes the deletion.
 	at := time.Now().UTC().Truncate(time.Second).Add(time.Second)
 	if err := wait.For(ctx, time.Until(at)); err != nil {
 		return nil, err

@@ -17,7 +17,8 @@ func (f ExceedQuota) String() string {
 	return fmt.Sprintf("write through %s until the space quota is exceeded", f.Through.Words())
 }
 
-// fillBytes is the size of each value. etcd refuses the first that does not fit, so less than that is left.
+// fillBytes is the size of each value. etcd refuses the first value that exceeds the quota, so less than fillBytes remains
+// free.
 const fillBytes = 64 << 10
 
 // Inject returns when etcd refuses writes.

@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// UpgradeEtcd installs the new etcd on one host after another, as etcd's upgrade guide does. It damages nothing: what
-// follows strikes a cluster in the middle of an upgrade, or after it.
+// UpgradeEtcd installs the new etcd on one host after another, following etcd's upgrade guide. It causes no damage, but lets a
+// later fault hit a cluster during or after an upgrade.
 type UpgradeEtcd struct{ Who harness.Selector }
 
 func (f UpgradeEtcd) String() string { return fmt.Sprintf("upgrade etcd on %s", f.Who.Words()) }

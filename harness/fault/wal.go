@@ -53,7 +53,8 @@ func (f RemoveWALSegment) Inject(ctx context.Context, s harness.Strike) ([]strin
 	})
 }
 
-// damageWAL applies a verb of firedrill-damage to a record in the middle of the newest segment.
+// damageWAL damages a record in the middle of the newest WAL segment, and kills etcd. verb is the subcommand of the
+// firedrill-damage tool: "flip" or "truncate".
 func damageWAL(ctx context.Context, h harness.Host, verb string) error {
 	file, err := newest(ctx, h, pathsOn(ctx, h).segments())
 	if err != nil {
@@ -76,8 +77,8 @@ const sectorSize = 512
 // sectors may have only zeros in one of them. etcd takes that for a torn write, cuts its log there, and starts (isTornEntry in
 // decoder.go).
 //
-// A record follows its length in the low 56 bits of a little-endian word, and is padded to 8 bytes (encoder.go). Zeros follow
-// the last one.
+// Each record is preceded by a little-endian 64-bit word whose low 56 bits hold its length, and is padded to a multiple of 8
+// bytes (encoder.go). Zeros follow the last record.
 func damageOffsets(r *bufio.Reader) (offsets []int64) {
 	for at := int64(0); ; {
 		var word uint64

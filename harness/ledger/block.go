@@ -12,14 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/files"
 )
 
-// A file is a line that names its kind, then blocks, then one seal.
+// A file consists of a header line that names its kind, a sequence of blocks, and an end marker called the seal.
 //
 //	block: length of payload uint32, CRC-32C of payload uint32, payload (records)
 //	seal:  length 0xffffffff uint32, CRC-32C uint32, number of records uint64
 //
-// Numbers are little-endian. Without a seal, or with anything behind it, a file
-// is damaged: that is how a file cut off between two blocks is told from a
-// whole one.
+// Numbers are little-endian. A file without a seal, or with data after it, is damaged. The seal makes it possible to detect a
+// file that was truncated between two blocks.
 const (
 	blockSize  = 64 << 10 // a block is written once it is this long
 	blockLimit = 64 << 20 // no block is longer; one record fits a block
@@ -97,7 +96,7 @@ type blockReader struct {
 	path    string
 	file    *os.File
 	in      *bufio.Reader
-	offset  int64 // of the block being read
+	offset  int64 // the file offset of the current block
 	block   int   // its number, from 1
 	records uint64
 	payload []byte

@@ -1,8 +1,8 @@
-// Package ledger stores what clients were told, and what was found at the end: ledger.bin and final.bin in a drill's
-// directory.
+// Package ledger stores a drill's operation log, which holds every client request and its response (ledger.bin), and the dump
+// of the keys that the cluster had at the end (final.bin).
 // This package is for firedrill's own use.
 //
-// Both are written and read as streams, in the order that a check needs, so memory grows neither with the number of writes
-// nor with the number of keys. Both have checksums and a seal. A file that was cut off or altered is an error that names the
-// place, never a shorter or different history.
+// Both files are written and read as streams, in the order that a check needs, so memory use does not grow with the number of
+// writes or keys. Both have checksums and an end marker. Reading a truncated or altered file returns an error with the position
+// of the damage, never a shorter or different history.
 package ledger

@@ -2,6 +2,6 @@ package ledger
 
 import "github.com/cespare/xxhash/v2"
 
-// Hash is the hash by which values are told apart (xxHash64). Values are unique
-// in a run, so equal hashes are taken for equal values.
+// Hash returns the xxHash64 of a value. Each write in a drill has a unique value, and checks treat equal hashes as equal
+// values.
 func Hash(value []byte) uint64 { return xxhash.Sum64(value) }

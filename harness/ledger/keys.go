@@ -9,8 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Keys yields the history of every key in byte order, each with what was found at the end. The first call sorts the
-// ledger on disk.
+// Keys yields the history and the final state of every key, in byte order. The first call sorts the operation log on disk.
 func (r *Reader) Keys() iter.Seq2[harness.KeyHistory, error] {
 	return func(yield func(harness.KeyHistory, error) bool) {
 		if !r.final {
@@ -66,7 +65,7 @@ func (r *Reader) sort() (string, error) {
 // errStopped ends a join if the caller stops the iteration.
 var errStopped = errors.New("stopped")
 
-// join merges the sorted ledger with the dump, which has the same order.
+// join merges the sorted operation log with the dump, which has the same order.
 func (r *Reader) join(path string, yield func(harness.KeyHistory, error) bool) error {
 	sorted, err := openRun(path)
 	if err != nil {
@@ -99,7 +98,8 @@ func (r *Reader) join(path string, yield func(harness.KeyHistory, error) bool) e
 	return nil
 }
 
-// history yields the keys before limit ("": all that are left), which were not found at the end.
+// history yields the remaining keys that sort before limit, or all of them if limit is empty. These keys are not in the final
+// dump.
 func history(sorted *run, d *decoder, limit string, yield func(harness.KeyHistory, error) bool) error {
 	for sorted.head.body != nil && (limit == "" || string(sorted.head.key) < limit) {
 		h := harness.KeyHistory{Key: string(sorted.head.key)}

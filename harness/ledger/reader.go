@@ -16,18 +16,18 @@ import (
 // ErrNoFinal is returned by Keys if the cluster was not read at the end.
 var ErrNoFinal = errors.New("the cluster's final data was not recorded: there is no " + finalFile)
 
-// Reader reads a drill's ledger and its dump. It implements harness.Ledger.
+// Reader reads a drill's operation log and its dump. It implements harness.Ledger.
 type Reader struct {
 	dir, scratch string
 	final        bool
 
 	mu     sync.Mutex
-	sorted string // the file of keys in order, once it was made
+	sorted string // the path of the log sorted by key, once it exists
 }
 
 var _ harness.Ledger = (*Reader)(nil)
 
-// Open opens the ledger in a drill's directory. It reads both files once, to check that they are complete. scratch is a
+// Open opens the operation log in a drill's directory. It reads both files once, to check that they are complete. scratch is a
 // directory for sorted data, which Close removes.
 func Open(dir, scratch string) (*Reader, error) {
 	r := &Reader{dir: dir, scratch: scratch}

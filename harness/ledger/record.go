@@ -14,11 +14,10 @@ const (
 	operationRecord = 1
 	eventRecord     = 2
 	keyRecord       = 3
-	replayRecord    = 4 // of the same fields as eventRecord
+	replayRecord    = 4 // has the same fields as eventRecord
 )
 
-// limits of a record, so that damage that has a right checksum cannot make a
-// reader ask for more memory than there is.
+// These limits keep a corrupt record with a valid checksum from causing a huge allocation.
 const (
 	maxEffects = 1 << 10
 	maxString  = 8 << 20
@@ -30,8 +29,8 @@ func appendString(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-// Flags of an operation, above its outcome. Ledgers from before it was noted have none
-// with the moment at which it was sent, and older ones have no reads.
+// The flags of an operation share a byte with its outcome, which uses the low bits. Logs from older versions do not set
+// operationWasSent or operationReads.
 const (
 	operationIsEffective = 1 << 7
 	operationWasSent     = 1 << 6
@@ -83,7 +82,7 @@ func appendRead(b []byte, r *harness.Read) []byte {
 	return b
 }
 
-// Flags of an effect. Ledgers from before there were guards have none guarded.
+// The flags of an effect. Logs from older versions do not set effectIsGuarded.
 const (
 	effectDeletes   = 1 << 0
 	effectIsGuarded = 1 << 1
@@ -136,7 +135,7 @@ func appendBool(b []byte, v bool) []byte {
 // zero and err is set.
 type decoder struct {
 	b     []byte
-	names map[string]string // strings that recur, so that each is held once
+	names map[string]string // interned strings
 	err   error
 }
 
@@ -200,7 +199,7 @@ func (d *decoder) bytes() []byte {
 	return v
 }
 
-// name is a string of which there are few: clients and error texts.
+// name decodes and interns a string that repeats often, such as a client name or an error message.
 func (d *decoder) name() string {
 	b := d.bytes()
 	if s, ok := d.names[string(b)]; ok {

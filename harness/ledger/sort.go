@@ -13,8 +13,7 @@ import (
 	"slices"
 )
 
-// entry is one record under one of its keys. Entries are ordered by key, then by
-// the order in which they were recorded.
+// entry pairs a record with one of the etcd keys that it affects. Entries are sorted by key, and then in recording order.
 type entry struct {
 	key   []byte
 	order uint64
@@ -25,15 +24,15 @@ func (e entry) compare(o entry) int {
 	return cmp.Or(bytes.Compare(e.key, o.key), cmp.Compare(e.order, o.order))
 }
 
-// sortMemory is how much of the ledger is sorted in memory at a time. Doubled
-// for the slices that point into it, it stays far below 256 MiB.
+// sortMemory is how many bytes of the log are sorted in memory at a time. The index into those bytes about doubles the memory
+// use, which stays far below 256 MiB.
 const sortMemory = 32 << 20
 
-// smallLedger is the size beyond which a sorter takes all its memory at once. Most ledgers are sorted sooner than that
-// memory is cleared.
+// smallLedger is the size beyond which a sorter allocates all of sortMemory at once. Most logs are smaller, and sorting them
+// takes less time than zeroing that much memory.
 const smallLedger = 2 << 20
 
-// sorter sorts entries on disk: runs that fit into memory, then one merge.
+// sorter is an external merge sort. It writes sorted runs that each fit into memory, and then merges them.
 type sorter struct {
 	dir   string
 	arena []byte
@@ -150,7 +149,7 @@ func writeEntry(out *bufio.Writer, e entry) error {
 	return nil
 }
 
-// run is a sorted file of entries; head is valid until next.
+// run reads a sorted file of entries. head is the current entry, and is valid until the next call of next.
 type run struct {
 	file *os.File
 	in   *bufio.Reader
@@ -173,7 +172,7 @@ func openRun(path string) (*run, error) {
 // next reads the next entry into head; more is false at the end.
 func (r *run) next() (more bool, err error) {
 	keyLen, err := binary.ReadUvarint(r.in)
-	if errors.Is(err, io.EOF) { // nothing more begins; within an entry it is ErrUnexpectedEOF
+	if errors.Is(err, io.EOF) { // a clean end; truncation within an entry gives ErrUnexpectedEOF
 		r.head = entry{}
 		return false, nil
 	}

@@ -19,15 +19,15 @@ const (
 
 var errClosed = errors.New("the operation log is closed")
 
-// Writer records what clients were told. It is safe for concurrent use.
+// Writer writes the operation log. It is safe for concurrent use.
 type Writer struct {
 	mu     sync.Mutex
 	blocks *blockWriter
 	last   uint64
-	err    error // the first; everything after it fails as well
+	err    error // the first error, which all later calls return too
 }
 
-// Create begins the ledger of the drill whose directory this is.
+// Create creates the operation log in a drill's directory.
 func Create(dir string) (*Writer, error) {
 	blocks, err := createBlocks(filepath.Join(dir, ledgerFile), ledgerKind)
 	if err != nil {
@@ -36,8 +36,8 @@ func Create(dir string) (*Writer, error) {
 	return &Writer{blocks: blocks}, nil
 }
 
-// Append records an operation that has returned, and assigns its ID. Records reach the disk in blocks, and for certain
-// by Close.
+// Append records a finished operation, and returns the ID that it assigns. Records are buffered, and are guaranteed to be on
+// disk only after Close.
 func (w *Writer) Append(o harness.Operation) (uint64, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -51,10 +51,10 @@ func (w *Writer) Append(o harness.Operation) (uint64, error) {
 	return o.ID, w.err
 }
 
-// Saw records an event that the held watcher received.
+// Saw records an event that the long-lived watcher received.
 func (w *Writer) Saw(e harness.WatchEvent) error { return w.event(eventRecord, e) }
 
-// Replayed records a change that the recovered cluster told when it was asked for all of them.
+// Replayed records an event from the replay of the recovered cluster's history. See harness.ReplayRecord.
 func (w *Writer) Replayed(e harness.WatchEvent) error { return w.event(replayRecord, e) }
 
 func (w *Writer) event(kind byte, e harness.WatchEvent) error {
@@ -68,7 +68,7 @@ func (w *Writer) event(kind byte, e harness.WatchEvent) error {
 	return w.err
 }
 
-// Close seals the ledger and syncs it to disk. Closing twice is harmless.
+// Close seals the operation log and syncs it to disk. Closing twice is harmless.
 func (w *Writer) Close() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -90,14 +90,14 @@ func (w *Writer) Intact() error {
 	return w.blocks.file.Intact()
 }
 
-// DumpWriter records what was found at the end.
+// DumpWriter writes the dump of the keys that the cluster has at the end of a drill.
 type DumpWriter struct {
 	blocks *blockWriter
 	path   string
 	last   string
 }
 
-// CreateDump begins the dump in a drill's directory. It counts only after Close has succeeded.
+// CreateDump creates the dump in a drill's directory. The file has a temporary name until Close succeeds.
 func CreateDump(dir string) (*DumpWriter, error) {
 	path := filepath.Join(dir, finalFile)
 	blocks, err := createBlocks(path+".part", finalKind)
@@ -117,7 +117,7 @@ func (w *DumpWriter) Add(k harness.KeyState) error {
 	return w.blocks.end()
 }
 
-// Close seals the dump and gives it its name.
+// Close writes the end marker, and renames the dump to its final name.
 func (w *DumpWriter) Close() error {
 	if err := w.blocks.seal(); err != nil {
 		return err

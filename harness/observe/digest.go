@@ -10,12 +10,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Digest summarises a dataset: the keys that are not the traffic's. It is used for what was preloaded and for what was
-// found at the end.
+// Digest computes a checksum of the dataset, which is all keys that the test clients do not write. Checks compare the digest of
+// the preloaded data with the digest at the end of a drill.
 //
-// Each key adds its length, itself, its value's length, the value and its mod_revision (lengths and revision as 8
-// bytes, little-endian) to two xxhash64 with different seeds. Keys must come in byte order, each once. Callers leave
-// out keys with a lease, because they may expire, and a restore restarts their time.
+// For each key, the key's length, the key, the value's length, the value and the mod_revision are fed to two xxHash64 hashes
+// with different seeds. Numbers are 8 bytes, little-endian. Keys must be added in byte order, each once. Callers omit leased
+// keys, because they may expire, and a restore resets their TTL.
 type Digest struct {
 	low, high   *xxhash.Digest
 	keys, bytes int64
@@ -30,7 +30,7 @@ func NewDigest() *Digest {
 	return &Digest{low: xxhash.NewWithSeed(1), high: xxhash.NewWithSeed(2)}
 }
 
-// Add adds one key. It is an error if it is not after the one before.
+// Add adds one key. It returns an error unless the key sorts after the previous key.
 func (d *Digest) Add(key, value []byte, modRevision int64) error {
 	if d.keys > 0 && bytes.Compare(d.last, key) >= 0 {
 		return fmt.Errorf("compute the dataset digest: key %q is out of order after %q", key, d.last)

@@ -1,9 +1,10 @@
-// Package observe asks a cluster about itself: each member's view, the hash of its data, every key, the leases, and what a
-// survivor still reads.
+// Package observe queries the state of an etcd cluster: each member's status and data hash, the keys, the leases, and the
+// revision of a member that has lost quorum.
 // This package is for firedrill's own use.
 //
-// It does not share clients with the traffic: each question uses a new one, so that no old connection affects the answer.
-// Each request has a time-out, and what could not be asked is recorded as not seen.
+// Each query uses a new client, so that the state of an old connection cannot affect the result. Each request has a timeout,
+// and the result of a failed query is recorded as unknown.
 //
-// It only reads from the cluster, and writes the ledger's final record. It knows no host, fault or procedure.
+// The package does not change the cluster's data, and writes only the final dump of the keys. It does not depend on hosts,
+// faults or procedures.
 package observe

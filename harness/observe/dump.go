@@ -20,7 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// maxWrongValue is how many characters of an altered value below harness.AppPrefix are kept.
+// maxWrongValue is how many characters of an altered value under harness.AppPrefix are kept.
 const maxWrongValue = 80
 
 const (
@@ -32,9 +32,9 @@ const (
 	pageBytes = 16 << 20
 )
 
-// besideDump is how many members hash while a dump is read. The dump leaves about one core of two idle half of the
-// time. One hash at a time uses that; more of them slow the dump down (measured on 2 cores: 1.18 to 1.40 times the dump
-// alone with three at once).
+// besideDump is how many members compute their hash concurrently while a dump is being read. On two cores, a dump leaves one
+// core idle about half of the time, which is enough for one hash. Three concurrent hashes were measured to take 1.18 to 1.40
+// times as long as the dump alone.
 var besideDump = max(1, runtime.NumCPU()-1)
 
 // Sink receives the keys of the traffic in byte order, each once.
@@ -60,15 +60,16 @@ func Verify(ctx context.Context, source Target, targets []Target, prefix string,
 		}
 		var hashing crew.Crew
 		hashing.Go(func() { v.Hashes = hashes(ctx, targets, v.Revision, besideDump, hashTimeout) })
-		defer hashing.Wait() // also where the sink panics
+		defer hashing.Wait() // even if the sink panics
 		v.Dataset, err = dump(ctx, c, source, v.Revision, prefix, into)
 		return err
 	})
 	return v, err
 }
 
-// Dump reads every key through one member at its present revision. Keys under prefix go to the sink, and all others
-// without a lease, and not of Target.KeyOwners, into the dataset's summary. Memory does not grow with the number of keys.
+// Dump reads every key through one member, at its current revision. Keys under prefix are passed to the sink. The other keys
+// are summarized in data, except for leased keys and those that belong to Target.KeyOwners. Memory use does not grow with the
+// number of keys.
 func Dump(ctx context.Context, t Target, prefix string, into Sink) (revision int64, data harness.Dataset, err error) {
 	err = with([]Target{t}, func(c *clientv3.Client) error {
 		if revision, err = present(ctx, c, t); err != nil {
@@ -80,7 +81,7 @@ func Dump(ctx context.Context, t Target, prefix string, into Sink) (revision int
 	return revision, data, err
 }
 
-// present returns the revision of a linearizable read.
+// present returns the cluster's current revision, using a linearizable read.
 func present(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -192,7 +193,7 @@ func stream(ctx context.Context, c *clientv3.Client, revision int64, take func([
 			return true, err
 		}
 		taken += int64(len(chunk.Kvs))
-		if chunk.Header != nil { // the last chunk's alone
+		if chunk.Header != nil { // only the last chunk has a header
 			promised = chunk.Count
 		}
 	}

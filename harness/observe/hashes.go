@@ -72,7 +72,7 @@ func hashesNow(ctx context.Context, targets []Target, revision int64, abreast in
 			}
 			hash.Hash = resp.Hash
 			hash.CompactRevision = resp.CompactRevision
-			// Answered since 3.6: the revision that was really hashed.
+			// Since 3.6, etcd reports the revision that it actually hashed.
 			if resp.HashRevision != 0 && resp.HashRevision != revision {
 				return fmt.Errorf("etcd on %s hashed revision %d instead of %d", t.Host, resp.HashRevision, revision)
 			}
@@ -85,8 +85,8 @@ func hashesNow(ctx context.Context, targets []Target, revision int64, abreast in
 	})
 }
 
-// awaitRevision waits until the member has applied a revision. If it answers until the end and is still behind, behind
-// is its revision. Otherwise behind is 0, because the member may only have been slow.
+// awaitRevision waits until the member has applied a revision. If the member still responds at the deadline but has not caught
+// up, behind is its current revision. After any other failure behind is 0, because the member may only have been slow.
 func awaitRevision(ctx context.Context, c *clientv3.Client, t Target, revision int64, lateTimeout time.Duration) (behind int64, err error) {
 	deadline := time.Now().Add(lateTimeout)
 	reached := int64(0)
@@ -100,7 +100,7 @@ func awaitRevision(ctx context.Context, c *clientv3.Client, t Target, revision i
 		case err != nil && (last || !timedOut(err) || (!answered && refuses(ctx, t))):
 			return 0, fmt.Errorf("get the current revision from etcd on %s: %w", t.Host, err)
 		case err != nil:
-			// It is slow, or listens and is still starting: it is asked again.
+			// The member is slow or still starting, so retry.
 		case says.Header.Revision >= revision:
 			return 0, nil
 		default:
@@ -136,7 +136,7 @@ func Redundant(ctx context.Context, targets []Target, voters int) (ok bool, last
 		case h.Error != "":
 			return false, h.Host + ": " + h.Error
 		case h.CompactRevision != first.CompactRevision:
-			// One compacts a moment before the other: to be asked again.
+			// Members compact at slightly different times, so the caller should retry.
 			return false, fmt.Sprintf("%s is compacted at %d, %s at %d", h.Host, h.CompactRevision, first.Host, first.CompactRevision)
 		case h.Hash != first.Hash:
 			return false, fmt.Sprintf("at revision %d, %s has the hash %08x, but %s has %08x", revision, h.Host, h.Hash, first.Host, first.Hash)
@@ -145,8 +145,8 @@ func Redundant(ctx context.Context, targets []Target, voters int) (ok bool, last
 	return true, ""
 }
 
-// Whole returns the hosts of the cluster of which every member serves, in the targets' order. There is none while a
-// member is missing or a learner, or if two clusters serve. Targets that do not serve are no part of it.
+// Whole returns the hosts of the targets that serve requests, in order, provided that they are all the members of one cluster.
+// It returns nil if a member is missing or is a learner, or if the targets belong to different clusters.
 func Whole(ctx context.Context, targets []Target) (hosts []string) {
 	serving := slices.DeleteFunc(Members(ctx, targets), func(v harness.MemberView) bool { return !v.Serves })
 	for _, v := range serving {
@@ -158,7 +158,8 @@ func Whole(ctx context.Context, targets []Target) (hosts []string) {
 	return hosts
 }
 
-// unfit says why a member does not count, "" if it does.
+// unfit explains why v is not a serving member of the same cluster as first, with the given number of started voting members.
+// It returns "" if v is such a member.
 func unfit(v, first harness.MemberView, voters int) string {
 	switch {
 	case v.Error != "":

@@ -14,9 +14,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Leases returns the views of these leases and of all others that keys under prefix have, in order of ID: the remaining
-// time, the keys that the lease lists, and the keys that were found with it. Remaining is negative if the cluster does
-// not know the lease. now stamps each view before and after the request.
+// Leases returns the state of the leases in ids, and of any other lease that is attached to a key under prefix, sorted by ID.
+// Each view has the remaining TTL, the keys that the lease lists, and the keys that were found with that lease. Remaining is
+// negative if the lease does not exist. now provides the timestamps before and after each request.
 func Leases(ctx context.Context, t Target, ids []int64, prefix string, now func() time.Duration) (views []harness.LeaseView, err error) {
 	err = with([]Target{t}, func(c *clientv3.Client) error {
 		found, err := carriers(ctx, c, t, prefix)
@@ -41,13 +41,12 @@ func Leases(ctx context.Context, t Target, ids []int64, prefix string, now func(
 	return views, err
 }
 
-// carriers maps leases to the keys under prefix that have them, in byte order. The traffic writes leased keys only
-// below "lease/".
+// carriers maps leases to the keys under prefix that have them, in byte order. The traffic writes leased keys only under
+// "lease/".
 func carriers(ctx context.Context, c *clientv3.Client, t Target, prefix string) (map[int64][]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	// With their values: etcd 3.7 answers for keys alone from its index, which
-	// does not know of leases.
+	// Do not use WithKeysOnly: etcd 3.7 serves such a request from its index, which has no lease IDs.
 	resp, err := c.Get(ctx, prefix+"lease/", clientv3.WithPrefix())
 	if err != nil {
 		return nil, fmt.Errorf("read the leased keys from %s: %w", t.Host, err)

@@ -21,15 +21,15 @@ import (
 // loginTimeout bounds a login, which is slow on purpose (bcrypt).
 const loginTimeout = 5 * time.Second
 
-// User is the user that a client logs in as, and what it may do.
+// User holds the credentials of an etcd user, and the keys with which its permissions are tested.
 type User struct {
 	Name, Password string
-	Prefix         string // below this it may do anything
+	Prefix         string // the user has full access under this prefix
 	Elsewhere      string // a key that it may not even read
 }
 
-// LogIn logs in, and requests what the user may read and what it may not. held is the logged-in client, which the
-// caller closes; nil if the login was refused.
+// LogIn logs in as u, and tests requests that should be allowed and requests that should be denied. held is the logged-in
+// client, which the caller must close, or nil if the login failed.
 func LogIn(ctx context.Context, targets []Target, u User) (view harness.LoginView, held *clientv3.Client, err error) {
 	err = with(targets, func(c *clientv3.Client) error {
 		view.Login = timeRequest(ctx, loginTimeout, func(ctx context.Context) error {
@@ -91,8 +91,8 @@ func timeRequest(ctx context.Context, within time.Duration, ask func(context.Con
 	return a
 }
 
-// indexOf returns the index in a simple token, which is that of the members' log at that time. No member accepts the
-// token before its own log has reached it.
+// indexOf returns the Raft index at which a simple auth token was issued. A member does not accept the token until it has
+// applied that index.
 func indexOf(token string) (uint64, error) {
 	_, index, ok := strings.Cut(token, ".")
 	n, err := strconv.ParseUint(index, 10, 64)

@@ -25,8 +25,8 @@ import (
 // lateTimeout is for how long Views repeats requests that time out.
 const lateTimeout = 10 * time.Second
 
-// Views is Members for evidence: requests that time out are repeated for 10 s. An error or a refused connection is an
-// answer.
+// Views is like Members, but retries for 10 s after timeouts, so that the result is reliable enough for evidence. It does not
+// retry after other errors, or if the connection is refused.
 func Views(ctx context.Context, targets []Target) []harness.MemberView {
 	return views(ctx, targets, lateTimeout)
 }
@@ -34,8 +34,8 @@ func Views(ctx context.Context, targets []Target) []harness.MemberView {
 // Members asks all targets for their own views at once, and returns them in the targets' order. If a target cannot be
 // asked, Error is set.
 //
-// Only Serves needs a quorum. The member list is read serializably, and alarms are taken from the status, because
-// listing them is a proposal and hangs.
+// Only the Serves field requires a quorum. The member list is read serializably. Alarms are taken from the status, because
+// listing them goes through Raft, and would hang without a quorum.
 func Members(ctx context.Context, targets []Target) []harness.MemberView {
 	return views(ctx, targets, 0)
 }
@@ -56,7 +56,7 @@ func views(ctx context.Context, targets []Target, lateTimeout time.Duration) []h
 	})
 }
 
-// viewOnce asks one target. late: an answer did not come in time.
+// viewOnce queries one target once. late reports whether a request timed out.
 func viewOnce(ctx context.Context, t Target) (view harness.MemberView, late bool) {
 	view.Host = t.Host
 	var served error
@@ -71,7 +71,7 @@ func viewOnce(ctx context.Context, t Target) (view harness.MemberView, late bool
 }
 
 // refuses reports whether a target refuses connections. The client library hides that, because it tries again until the
-// time-out.
+// timeout.
 func refuses(ctx context.Context, t Target) bool {
 	c, err := (&net.Dialer{Timeout: askTimeout}).DialContext(ctx, "tcp", t.Endpoint)
 	if err == nil {
@@ -80,13 +80,13 @@ func refuses(ctx context.Context, t Target) bool {
 	return errors.Is(err, syscall.ECONNREFUSED)
 }
 
-// timedOut reports whether an answer did not come in time: to us, or to the member that asked its leader.
+// timedOut reports whether err is a timeout, either in the client or between the member and its leader.
 func timedOut(err error) bool {
 	late := []error{context.DeadlineExceeded, rpctypes.ErrTimeout, rpctypes.ErrTimeoutDueToLeaderFail, rpctypes.ErrTimeoutDueToConnectionLost, rpctypes.ErrTimeoutWaitAppliedIndex}
 	return status.Code(err) == codes.DeadlineExceeded || slices.ContainsFunc(late, func(known error) bool { return errors.Is(err, known) })
 }
 
-// look fills in a view. served is why a linearizable read was not answered, nil if it was.
+// look queries a member, and fills in view. served is the error of a linearizable read, or nil if the read succeeded.
 func look(ctx context.Context, c *clientv3.Client, t Target, view *harness.MemberView) (served, err error) {
 	asked, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -147,8 +147,8 @@ func alarms(problems []string) []string {
 	return list
 }
 
-// Survivor reads, without a quorum, the revision of a member and whether it knows a leader. The caller sets At. The
-// leader is asked for first, so that a revision without a leader stays the member's last one until it is stopped.
+// Survivor returns a member's revision, and whether it has a leader. It works without a quorum. The caller sets At. The leader
+// is checked first, so that a revision reported with HasLeader false is the member's final revision before it is stopped.
 func Survivor(ctx context.Context, t Target) (read harness.SurvivorRead, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()

@@ -12,16 +12,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// KeyOwners says who writes to a cluster beside the drill. A dump leaves their keys out of the dataset.
+// KeyOwners describes the programs other than the drill that write to a cluster. A dump excludes their keys from the dataset.
 type KeyOwners struct {
-	Applications []string // their prefixes
-	// Unknown: programs that nobody declared may write too. Their keys are counted as foreign.
+	Applications []string // the key prefixes of the declared applications
+	// Unknown means that programs that nobody declared may write too. Their keys are counted as foreign.
 	Unknown bool
 	// Preloaded is the revision of the snapshot that the cluster began with. No key of that snapshot is foreign.
 	Preloaded int64
 }
 
-// ownPrefixes are those of generated keys, and of the traffic of any drill. An application's prefix cannot claim them.
+// ownPrefixes are the prefixes of firedrill's preloaded keys and test traffic. These keys never belong to an application, even
+// if its prefix covers them.
 var ownPrefixes = []string{"/registry/preload/", "/firedrill/"}
 
 const (

@@ -13,14 +13,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 )
 
-// progressEvery is how often a replay asks whether it has been told everything.
+// progressEvery is how often Replay requests a progress notification, to find out whether it has received all events.
 const progressEvery = 50 * time.Millisecond
 
-// Replay watches the keys under a prefix from a revision on, and gives take every change up to the present one, in
-// order of revision. Where etcd has compacted that revision, the replay begins after the compaction.
+// Replay watches the keys under a prefix from a revision on, and gives take every change up to the current one, in order of
+// revision. Where etcd has compacted that revision, the replay begins after the compaction.
 //
-// newest is the greatest mod_revision of these keys. Progress is not believed before it has come, because early releases
-// of 3.5 report progress to a watcher that has not caught up (etcd #15237).
+// newest is the greatest mod_revision of these keys. Progress notifications are ignored until that revision has arrived,
+// because early releases of 3.5 send them to watchers that have not caught up (etcd #15237).
 func Replay(ctx context.Context, t Target, prefix string, from, newest int64, take func(harness.WatchEvent) error) (rec harness.ReplayRecord, err error) {
 	err = with([]Target{t}, func(c *clientv3.Client) error {
 		present, err := present(ctx, c, t)
@@ -62,7 +62,7 @@ func replay(ctx context.Context, c *clientv3.Client, prefix string, newest int64
 			case !open:
 				return errors.New("the watch ended")
 			case resp.CompactRevision != 0:
-				// The next revision is the first of which every change is there.
+				// The history is complete only after the compacted revision.
 				rec.From = resp.CompactRevision + 1
 				changes = c.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithRev(rec.From))
 				continue

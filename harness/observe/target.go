@@ -13,18 +13,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/client"
 )
 
-// askTimeout bounds each question that a healthy member answers from memory.
+// askTimeout limits each request that a healthy member can serve from memory.
 const askTimeout = 2 * time.Second
 
-// Target is one member as it can be reached.
+// Target describes how to connect to one member.
 type Target struct {
-	Host     string      // its host's name, for people
+	Host     string      // its host's name, for display
 	Endpoint string      // host:port
-	TLS      *tls.Config // nil: plain text
-	As       Login       // who asks; zero: nobody in particular, who may do anything where there is no authentication
-	// KubernetesPrefix has the keys of the Kubernetes that runs on the cluster; "": harness.KubernetesPrefix.
+	TLS      *tls.Config // nil means plain text
+	As       Login       // the user to log in as; the zero value means no login
+	// KubernetesPrefix has the keys of the Kubernetes that runs on the cluster; "" means harness.KubernetesPrefix.
 	KubernetesPrefix string
-	KeyOwners        *KeyOwners // nil: nobody else writes
+	KeyOwners        *KeyOwners // nil means nobody else writes
 }
 
 // Login is a name and a password. It never prints or encodes them.
@@ -32,13 +32,14 @@ type Login struct{ Name, Password string }
 
 const redacted = "(etcd credentials)"
 
-// Format prints that this is a user, whatever the verb.
+// Format prints a placeholder instead of the credentials, for every verb.
 func (Login) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redacted) }
 
-// MarshalText encodes that this is a user, in JSON too.
+// MarshalText returns a placeholder instead of the credentials. That also applies to JSON.
 func (Login) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
-// with calls ask with a new client of these targets. The error names the first.
+// with calls ask with a new client for the targets, and closes the client afterwards. A connection error names the first
+// target.
 func with(targets []Target, ask func(*clientv3.Client) error) error {
 	if len(targets) == 0 {
 		return errors.New("query etcd: no host specified")

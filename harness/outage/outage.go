@@ -8,34 +8,37 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Service is how clients of one kind were served, from the strike until the drill had settled, without the trials.
+// Service describes the availability that one kind of client saw, from the fault until service was stable again. It excludes
+// the post-recovery tests.
 type Service struct {
-	Acks  int64 // throughout the drill
-	Since int64 // of these, after the strike
+	Acks  int64 // acknowledged writes in the whole drill
+	Since int64 // acknowledged writes after the fault
 	Gaps  []Silence
 	Open  bool // the last gap had not ended when watching ended
 }
 
-// Seen is how clients were served in a drill.
+// Seen describes the availability that clients saw during a drill.
 type Seen struct {
-	// Unwatched: no traffic ran after a strike. Unserved: it began only after the strike, so that no client lost
-	// service. Nothing below is set then.
+	// Unwatched is true if the drill had no fault or no traffic. Unserved is true if the traffic began only after the fault, so
+	// that no client lost service. In both cases the remaining fields are unset.
 	Unwatched, Unserved bool
 
-	Probes Service // linearizable writes, by which the outage is told
-	Stock  Service // of the client with stock settings
-	// First is when the history that replaced another one first acknowledged a probe that was sent since; 0: never.
+	Probes Service // the probe's linearizable writes, which define the outage
+	Stock  Service // the writes of the client with default settings
+	// First is the time of the first acknowledgement of a probe that was sent after the restore or forced restart
+	// (harness.HistoryReplaced), or 0 if there was none.
 	First time.Duration
 }
 
-// Of reads the ledger once, in bounded memory. A damaged ledger is an error.
+// Of computes the outages of a drill. It reads the operation log once, in bounded memory, and returns an error if the log is
+// damaged.
 func Of(ev *harness.Evidence) (Seen, error) {
 	struck, wasStruck := ev.At(harness.Struck)
 	began, ran := ev.At(harness.TrafficBegan)
 	switch {
 	case !wasStruck || !ran || ev.Ledger == nil:
 		return Seen{Unwatched: true}, nil
-	case began > struck: // while the cluster was created
+	case began > struck: // the fault was injected while the cluster was being created
 		return Seen{Unserved: true}, nil
 	}
 	until, settled := ev.At(harness.Settled)
@@ -61,7 +64,7 @@ func Of(ev *harness.Evidence) (Seen, error) {
 		}
 		if op.Outcome == harness.Acked && !zombie(op) {
 			client.ack(op.Return)
-			// A probe that was sent before the moment and answered after it may be of either history.
+			// Skip probes that were sent before HistoryReplaced, because the old cluster may have acknowledged them.
 			if op.Kind == harness.ProbeOp && op.Call >= moment && (first == 0 || op.Return < first) {
 				first = op.Return
 			}
@@ -72,8 +75,9 @@ func Of(ev *harness.Evidence) (Seen, error) {
 	return Seen{Probes: probes.service(), Stock: stock.service(), First: first}, nil
 }
 
-// zombies returns a function that recognises acknowledgements which do not count as service: they came from another cluster
-// than the recovered one after history was replaced. An old majority that goes on serving at its old addresses is no recovery.
+// zombies returns a function that reports whether an operation was acknowledged after HistoryReplaced by a cluster other than
+// the recovered one. Such operations do not count as service, because an old majority that keeps serving at its old addresses
+// is not a recovery.
 func zombies(ev *harness.Evidence) func(harness.Operation) bool {
 	moment, replaced := ev.At(harness.HistoryReplaced)
 	clusters := ev.Clusters()

@@ -6,12 +6,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Own returns firedrill's own part of the gaps: the strike, and the time from the detection of the disaster to the start of
-// the recovery, in which the drill replaces hosts and places backups. Only a gap that lasts until the recovery starts has
-// such a part, because a cluster that serves again by itself has not waited for the drill.
+// Own returns the harness overhead within the gaps: the time to inject the fault, plus the time from the detection of the
+// disaster to the start of the recovery, in which the drill replaces hosts and copies backups. Only a gap that lasts until the
+// recovery starts includes overhead, because a cluster that recovers by itself has not waited for the drill.
 func Own(ev *harness.Evidence, gaps []Silence) time.Duration {
 	began, ok := ev.At(harness.ProcedureBegan)
-	if !ok || len(ev.Steps) == 0 || ev.GameDay != nil { // a team works from the strike on
+	if !ok || len(ev.Steps) == 0 || ev.GameDay != nil { // a team can start working as soon as the fault is injected
 		return 0
 	}
 	struck := ev.Marks[harness.Struck]

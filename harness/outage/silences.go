@@ -5,32 +5,33 @@ import (
 	"time"
 )
 
-// Silence is a time without an acknowledgement. Its offsets are whole milliseconds, so that totals add up as printed.
+// Silence is a period in which no write was acknowledged. Its bounds are rounded to milliseconds, so that the printed lengths
+// add up to the printed total.
 type Silence struct {
-	From time.Duration // Return of the last acknowledgement before it
-	To   time.Duration // Return of the first after it; if Open, the end of watching
+	From time.Duration // the time of the last acknowledgement before the period
+	To   time.Duration // the time of the next acknowledgement or, if Open, of the last failed request
 	Open bool
 }
 
-// Length is how long it lasted.
+// Length returns the duration of the period.
 func (s Silence) Length() time.Duration { return s.To - s.From }
 
-// settleOrder is how much earlier an acknowledgement may be than one that was recorded before it. The ledger promises a
-// few milliseconds. A second is generous, and holds some dozen probes.
+// settleOrder is how far out of order acknowledgements may be in the operation log. The log is out of order by only a few
+// milliseconds, so a second is generous, and requires buffering only a few dozen probes.
 const settleOrder = time.Second
 
 // silences finds the gaps in a stream of acknowledgements that is almost in order. Its memory does not grow with their
 // number.
 type silences struct {
 	threshold time.Duration
-	from      time.Duration // gaps that ended before do not count
-	until     time.Duration // a silence that was not yet a gap by then does not count
+	from      time.Duration // gaps that ended before this time are ignored
+	until     time.Duration // gaps that had not exceeded the threshold by this time are ignored
 
 	acks    int64
-	since   int64           // of these, after the start of watching
-	pending []time.Duration // sorted acknowledgements that an earlier one may still precede
-	last    time.Duration   // greatest offset that is in order
-	begun   bool            // last is an acknowledgement, not the start of watching
+	since   int64           // the number of acknowledgements after from
+	pending []time.Duration // a sorted buffer that puts acknowledgements in order
+	last    time.Duration   // the time of the last acknowledgement taken from pending
+	begun   bool            // last is the time of an acknowledgement, and not its initial value
 	tried   time.Duration   // when a request was last sent that was not acknowledged
 	found   []Silence
 }
@@ -39,7 +40,7 @@ func newSilences(threshold, from, until time.Duration) *silences {
 	return &silences{threshold: threshold, from: from, until: until, last: from}
 }
 
-// ack takes the next acknowledgement.
+// ack records an acknowledgement at the given time.
 func (s *silences) ack(at time.Duration) {
 	s.acks++
 	if at > s.from {
@@ -53,15 +54,14 @@ func (s *silences) ack(at time.Duration) {
 	}
 }
 
-// attempt takes a request that was not acknowledged, and when it was sent.
+// attempt records that a request sent at the given time was not acknowledged.
 func (s *silences) attempt(at time.Duration) { s.tried = max(s.tried, at) }
 
 func (s *silences) inOrder(at time.Duration) {
 	if s.begun || at > s.last {
 		s.close(at, false)
 	}
-	// The first acknowledgement may precede the start of watching: the gap
-	// that the strike makes begins at the last acknowledgement before it.
+	// The first acknowledgement may precede s.from, because the outage begins at the last acknowledgement before the fault.
 	if !s.begun || at > s.last {
 		s.last = at
 		s.begun = true
@@ -77,8 +77,8 @@ func (s *silences) close(at time.Duration, open bool) {
 	s.found = append(s.found, gap)
 }
 
-// service ends the stream. A last gap that did not end reaches to the last attempt, because silence after clients stopped
-// asking is no outage.
+// service processes the buffered acknowledgements, and returns the result. An outage that never ended lasts until the last
+// failed request, because the time after the clients stopped sending does not count.
 func (s *silences) service() Service {
 	for _, at := range s.pending {
 		s.inOrder(at)

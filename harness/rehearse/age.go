@@ -11,11 +11,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// choiceSeen holds the observations on the choice of the backup.
+// choiceSeen describes the other files that were found while the backup was selected.
 type choiceSeen struct {
 	others []string         // backups of other clusters at the location
 	deltas []string         // damaged deltas, and gaps between them
-	newest *snapshot.Newest // nil: the newest backup is the one that is restored
+	newest *snapshot.Newest // nil means the newest backup is the one that is restored
 
 	unidentified []string // newer files that were skipped, and may be backups
 }

@@ -29,7 +29,7 @@ func openBootstrap(password string, key, value []byte) []byte {
 		return nil
 	}
 
-	block, _ := aes.NewCipher(secret) // it has 32 bytes
+	block, _ := aes.NewCipher(secret) // cannot fail with a 32-byte key
 	gcm, _ := cipher.NewGCMWithRandomNonce(block)
 	plain, _ := gcm.Open(nil, nil, sealed, nil)
 	return plain

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	maxRows     = 20    // of a census
-	maxPrefixes = 4_096 // of one depth; with more, this depth and deeper ones are not counted
+	maxRows     = 20    // the maximum number of prefixes in the report
+	maxPrefixes = 4_096 // per depth; beyond this limit, that depth and deeper ones are not counted
 )
 
 // census counts keys by their prefixes that end in "/". For /registry/pods/kube-system/dns,
@@ -26,7 +26,7 @@ type census struct {
 type tally struct {
 	prefix, parent string // parent: the next shorter prefix, or ""
 	keys, bytes    int64
-	others         int // prefixes below that have no row of their own
+	others         int // the number of child prefixes without a row of their own
 }
 
 func newCensus() *census {

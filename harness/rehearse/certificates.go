@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
-// memberTLS says where a host has the files of its client port and its peer port.
+// memberTLS holds the paths of the TLS files for each member's client port and peer port.
 var memberTLS = harness.TLSFiles{
 	CA:       "/root/pki/ca.crt",
 	Cert:     "/root/pki/server.crt",
@@ -28,14 +28,13 @@ const (
 	peerClientKeyPath  = "/root/pki/peer-client.key"
 )
 
-// tlsFlags returns the server flags by which a member requires a certificate of the rehearsal's authority on both ports.
+// tlsFlags returns the server flags by which a member requires a certificate of the rehearsal's CA on both ports.
 func tlsFlags() []string {
 	return append(memberTLS.Flags(), "peer-client-cert-file="+peerClientCertPath, "peer-client-key-file="+peerClientKeyPath)
 }
 
-// issueCertificates creates an authority for this rehearsal, and issues certificates to the client and to every member.
-// They keep other users, machines and Pods away from the restored data on every runtime. The authority's key never
-// leaves this process.
+// issueCertificates creates a CA for this rehearsal, and issues certificates to the client and to every member. They keep other
+// users, machines and Pods away from the restored data on every runtime. The CA's key never leaves this process.
 func (r *rehearsal) issueCertificates(ctx context.Context) (err error) {
 	now := time.Now()
 	r.authority, err = pki.New("rehearsal "+r.report.ID, now)

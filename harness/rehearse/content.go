@@ -65,7 +65,7 @@ func (r *rehearsal) recordContent() {
 	r.report.OnlyEvents = c.events
 	for _, u := range c.encrypted.Uses() {
 		if r.o.NoKeys {
-			u.Problem, _, _ = strings.Cut(u.Problem, ", such as ") // a resource
+			u.Problem, _, _ = strings.Cut(u.Problem, ", such as ") // omit the resource's name
 		}
 		r.report.Encryption = append(r.report.Encryption, reports.RehearsedEncryption(u))
 		if c.encrypted.Config == nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// openPlainEndpoints gives each member a loopback port that serves plain HTTP to this user only, because the program of
-// --verify need not support certificates. If the program has to log in by a certificate, it uses the members' own ports.
+// openPlainEndpoints gives each member a loopback port that serves plain HTTP to this user only, because the --verify program
+// need not support certificates. If the program has to log in by a certificate, it uses the members' own ports.
 func (r *rehearsal) openPlainEndpoints() error {
 	if r.o.Verify == "" || r.certificateUser() != "" {
 		return nil
@@ -51,8 +51,8 @@ func (r *rehearsal) warn(format string, args ...any) {
 	r.note(format, args...)
 }
 
-// noteRefusedClients notes connections of other users, because the program of --verify may have made them. They do not
-// change the verdict, because anybody can make them.
+// noteRefusedClients notes connections of other users, because the --verify program may have made them. They do not change the
+// verdict, because anybody can make them.
 func (r *rehearsal) noteRefusedClients() {
 	var refused int64
 	for _, m := range r.members {
@@ -75,7 +75,7 @@ func (r *rehearsal) closePlainEndpoints() {
 	}
 }
 
-// verifyEndpoint returns the address at which the program of --verify reaches the member.
+// verifyEndpoint returns the address at which the --verify program reaches the member.
 func (m *member) verifyEndpoint() string {
 	if m.plain == nil {
 		return m.ClientAddress()
@@ -83,8 +83,8 @@ func (m *member) verifyEndpoint() string {
 	return m.plain.Address()
 }
 
-// advertisedURL returns the client URL in the member list. It must work for the program of --verify, because
-// `etcdctl --cluster` and other clients take their endpoints from that list.
+// advertisedURL returns the client URL in the member list. It must work for the --verify program, because `etcdctl --cluster`
+// and other clients take their endpoints from that list.
 func (m *member) advertisedURL() string {
 	if m.plain == nil {
 		return m.clientURL

@@ -25,9 +25,9 @@ import (
 type member struct {
 	harness.Host
 	peerURL, clientURL string
-	plain              *tlsproxy.Proxy       // nil: the member has no plain endpoint
-	restricted         *socketowner.Listener // of plain; nil: it accepts every user
-	output             *withhold.Filter      // redacts etcd's exit messages; nil: they are shown in full
+	plain              *tlsproxy.Proxy       // nil if the member has no plain endpoint
+	restricted         *socketowner.Listener // the listener of plain; nil if plain accepts every user
+	output             *withhold.Filter      // redacts etcd's exit messages; nil if they are shown in full
 	lastPowerOff       time.Time
 	poweringOff        atomic.Bool // etcd is about to be killed, so its exit is not reported
 
@@ -36,7 +36,7 @@ type member struct {
 	unasked string // why its etcd could not be asked
 }
 
-// PowerOff records the time first, because a large member takes a while to exit.
+// PowerOff powers the host off. It records the time beforehand, because a member with much data takes a while to exit.
 func (m *member) PowerOff(ctx context.Context) error {
 	m.lastPowerOff = time.Now()
 	m.poweringOff.Store(true)
@@ -44,7 +44,7 @@ func (m *member) PowerOff(ctx context.Context) error {
 	return m.Host.PowerOff(ctx)
 }
 
-// Etcd returns the state of etcd with its last exit redacted, because trials quote that in findings.
+// Etcd returns the state of etcd with its last exit redacted, because post-recovery tests quote that in findings.
 func (m *member) Etcd(ctx context.Context) (harness.EtcdState, error) {
 	state, err := m.Host.Etcd(ctx)
 	if state.LastExit != nil {
@@ -123,7 +123,7 @@ func toolVersion(ctx context.Context, on harness.Host) (string, error) {
 	return found[1], nil
 }
 
-// hostEvent reports an event as progress, or ends the rehearsal if it shows a fault of the harness.
+// hostEvent reports an event as progress, or ends the rehearsal if it shows an internal error.
 func (r *rehearsal) hostEvent(m *member, e harness.HostEvent) {
 	switch {
 	case e.Kind == harness.AgentLost:

@@ -75,9 +75,10 @@ func (r *rehearsal) readKeys(ctx context.Context, t observe.Target) (int64, erro
 	return c.keys, err
 }
 
-// noteQuota notes a database that nearly fills its quota. A member counts the free pages, because a snapshot lists none.
+// noteQuota adds a note if the database nearly fills its quota. It uses the sizes that a running member reports, because a
+// snapshot does not list its free pages.
 func (r *rehearsal) noteQuota(v harness.MemberView) {
-	var quota int64 // 0: the default; negative: none
+	var quota int64 // 0 means the default; a negative value means no quota
 	for _, arg := range r.o.EtcdArgs {
 		_, _ = fmt.Sscanf(strings.TrimLeft(arg, "-"), "quota-backend-bytes=%v", &quota) // other flags do not match
 	}

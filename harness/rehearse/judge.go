@@ -16,7 +16,7 @@ import (
 
 // seen holds the observations that are not in the report.
 type seen struct {
-	fetched   time.Duration // how long it took to fetch and verify the file; 0: that did not happen
+	fetched   time.Duration // how long it took to fetch and verify the file; 0 if that did not happen
 	waited    time.Duration // from the fetch until the cluster had recovered or failed, without the start of the hosts
 	none      bool          // there is no snapshot; unfit has the reason
 	unfit     string        // why the file is not an intact snapshot
@@ -31,14 +31,15 @@ type seen struct {
 	content   contentSeen
 	apiServer apiServerSeen
 
-	write, verified harness.Result   // of the first write, and of the program of --verify
+	write, verified harness.Result   // the results of the first write and of the --verify program
 	evidence        harness.Evidence // for the drills' checks
 }
 
-// promiseFunc adds a finding. It calls judge unless untried gives a reason why the promise was not tried.
+// promiseFunc adds the finding of a required check. If untried is not empty, it is the reason why the check could not run, and
+// the finding is inconclusive. Otherwise judge provides the result.
 type promiseFunc func(name, claim, untried string, judge func() harness.Result)
 
-// judge returns the findings. A promise that was not observed is never held.
+// judge returns the findings of the rehearsal. A check that could not run never passes.
 func (r *rehearsal) judge() (findings []harness.Finding) {
 	o := r.o
 	promise := func(name, claim, untried string, judge func() harness.Result) {
@@ -89,8 +90,9 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 	return findings
 }
 
-// obstacles returns why the file was not read, not readable by the hosts, not restored, and not served. Each is "" if
-// that step succeeded, and implies the following ones.
+// obstacles returns the reason why each stage of the rehearsal did not succeed: reading the file, checking that the hosts' etcd
+// supports it, restoring it, and serving requests. A reason is empty if its stage succeeded. A failed stage passes its reason
+// on to all later stages.
 func (r *rehearsal) obstacles() (unread, unreadable, unrestored, unserved string) {
 	switch {
 	case r.seen.none:
@@ -176,7 +178,7 @@ func (r *rehearsal) membersServe() harness.Result {
 	return result(harness.Held, "etcd serves requests on %s", words.And(r.seen.evidence.Hosts))
 }
 
-// membersAgree adds the IDs to the drills' check, which compares names.
+// membersAgree runs check.MembersAre, which compares member names, and also compares the member and cluster IDs.
 func (r *rehearsal) membersAgree() harness.Result {
 	ev := &r.seen.evidence
 	names := check.MembersAre{Who: harness.Everyone}.Judge(ev)
@@ -221,13 +223,14 @@ func (r *rehearsal) withinRTO() harness.Result {
 		return result(harness.Inconclusive, "the recovery took %s, and the limit is %s, perhaps because %s", took, r.o.RTO, d)
 	case took > 0:
 		return result(heldIf(took <= r.o.RTO), "the recovery took %s; the limit is %s", took, r.o.RTO)
-	case missedLimit && !r.report.Snapshot.Auth: // without permission, a recovery in time is not seen either
+	case missedLimit && !r.report.Snapshot.Auth: // with authentication, a missing permission could hide a timely recovery
 		return result(harness.Violated, "the cluster had not recovered after %s; the limit is %s", r.seen.waited.Round(time.Millisecond), r.o.RTO)
 	}
 	return result(harness.Inconclusive, "the members were not confirmed to serve the same data")
 }
 
-// delayInRecovery returns the delay during the fetch and the restore. The start of the hosts lies between them, and does not count.
+// delayInRecovery returns the delay that this machine's load caused during the fetch and the restore. It excludes the startup
+// of the hosts, which happens between the two.
 func (r *rehearsal) delayInRecovery() delay.Delay {
 	s := r.seen
 	inFetch := delay.Between(s.evidence.Machine, s.fetchBegan, s.fetchBegan+s.fetched)

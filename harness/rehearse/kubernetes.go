@@ -28,7 +28,7 @@ func (r *rehearsal) prepareAPIServer(ctx context.Context) (err error) {
 		return nil
 	}
 
-	dir := r.o.KubernetesBin // it need not have the other programs
+	dir := r.o.KubernetesBin // only kube-apiserver is required in this directory
 	if dir == "" {
 		dir, err = programs.Find(ctx, "", func(format string, args ...any) { r.say(harness.StepEvent, "", format, args...) })
 		if err != nil {
@@ -79,7 +79,7 @@ func (r *rehearsal) withAPIServer(ctx context.Context, verify func(context.Conte
 // plurals corrects the plain "s" that words.Count appends, as in Ingresses, Endpoints and NetworkPolicies.
 var plurals = strings.NewReplacer("sss", "sses", "tss", "ts", "cys", "cies")
 
-// judgeObjects returns the report's rows and the finding. An object that was not tried makes the finding inconclusive.
+// judgeObjects returns the report's rows and the finding. An object that was not tested makes the finding inconclusive.
 func judgeObjects(resources map[string]*apiserver.Resource) (rows []reports.RehearsedResource, found harness.Result) {
 	if len(resources) == 0 {
 		return []reports.RehearsedResource{}, result(harness.Violated, "the backup contains no Kubernetes objects")

@@ -21,18 +21,18 @@ import (
 // Options select the snapshot to rehearse, and the limits that it must meet. A limit of 0 is not checked.
 type Options struct {
 	Snapshot    string            // the location: see snapshot.Locate
-	S3Endpoint  string            // URL of the S3 server; "": Amazon's
-	Credentials store.Credentials // for the S3 server; zero: from the environment, as store.Options says
-	Members     int               // of the temporary cluster, 1 to 9; 0: DefaultMembers
+	S3Endpoint  string            // URL of the S3 server; "" means Amazon's
+	Credentials store.Credentials // credentials for the S3 server; if zero, see store.Options
+	Members     int               // the size of the temporary cluster, 1 to 9; 0 means DefaultMembers
 	EtcdArgs    []string          // further server flags for every member, "--name=value"
-	As          observe.Login     // the user of a cluster with authentication, by certificate without a password; zero: root
+	As          observe.Login     // the etcd user, root by default; without a password, a client certificate is used
 	// SkipHashCheck accepts a database without a checksum: the member/snap/db of a data directory.
 	SkipHashCheck bool
-	// EncryptionConfig is the file of a Kubernetes API server's encryption configuration, to be tried; "": none.
+	// EncryptionConfig is the file of a Kubernetes API server's encryption configuration, to be tested; "" means none.
 	EncryptionConfig string
 	// MoreEncryptionConfigs are the files of further API servers. Each is tried by itself.
 	MoreEncryptionConfigs []string
-	// TokenFile has the server token of K3s or RKE2, to be tried; "": none.
+	// TokenFile has the server token of K3s or RKE2, to be tested; "" means none.
 	TokenFile string
 	// Kubernetes starts an API server on the restored cluster, and reads every object through it. The program
 	// must call process.Main first, on any runtime.
@@ -41,23 +41,23 @@ type Options struct {
 	KubernetesBin string
 	// Unpacking has the keys for an encrypted backup, and the limit of its size.
 	Unpacking snapshot.Unpacking
-	// Member is the name of a member of the cluster whose backup is wanted; "": any cluster.
+	// Member is the name of a member of the cluster whose backup is wanted; "" means any cluster.
 	Member string
-	// Prefixes must each begin at least one key.
+	// Prefixes are key prefixes that must each match at least one key.
 	Prefixes []string
-	// Verify is a program that is run with the restored cluster as ETCDCTL_ENDPOINTS; "": none.
+	// Verify is a program that is run with the restored cluster as ETCDCTL_ENDPOINTS; "" means none.
 	Verify string
-	// ShowOutput reports etcd's reason for an exit, and the last line of a failed Verify, as they are. Otherwise the
-	// words that may be the snapshot's data are withheld.
+	// ShowOutput reports etcd's reason for an exit, and the last line of a failed Verify, as they are. Otherwise the words that
+	// may be the snapshot's data are withheld.
 	ShowOutput bool
 	// Strict makes the rehearsal inconclusive if it skipped a newer file that it could not identify.
 	Strict bool
 	// Random takes any of the snapshots at a location, and not the newest.
 	Random  bool
 	NoKeys  bool   // report the number of keys, but not their prefixes
-	Version string // of firedrill
+	Version string // firedrill's version
 
-	MaxAge   time.Duration // of the newest backup, and of its content
+	MaxAge   time.Duration // the maximum age of the newest backup and of its content
 	RTO      time.Duration // from the beginning of the fetch until every member serves the same data
 	MinKeys  int64         // the least number of keys
 	Revision int64         // the least revision
@@ -71,7 +71,8 @@ const DefaultMembers = 3
 // maxMembers is the size of the largest cluster. etcd advises seven at most.
 const maxMembers = 9
 
-// Validate returns an error for invalid options. If one of their files is a pipe, which can be read only once, Run checks them.
+// Validate returns an error if the options are invalid. If the token file or an encryption configuration is a pipe, which can
+// be read only once, these files are left for Run to check.
 func (o Options) Validate() error {
 	isPipe := func(path string) bool {
 		info, err := os.Stat(path)
@@ -89,7 +90,7 @@ func (o Options) Validate() error {
 // plan holds the values that are derived from the options.
 type plan struct {
 	encryption encryption.Check
-	password   string // of the server token
+	password   string // the password part of the server token
 	hosts      []string
 	args       []string // server flags without dashes
 }
@@ -144,7 +145,7 @@ func newPlan(o Options) (plan, error) {
 		text, err := os.ReadFile(o.TokenFile)
 		parts := serverToken.FindSubmatch(text)
 		if err != nil {
-			err = errors.Unwrap(err) // a wrong path is left out, because it may be the token
+			err = errors.Unwrap(err) // omit the path, in case the user passed the token itself
 		} else if parts == nil {
 			err = fmt.Errorf("%s must contain exactly one line", o.TokenFile)
 		}

@@ -98,8 +98,8 @@ func (r *rehearsal) restoreOn(ctx context.Context, m *member) (err error) {
 	return nil
 }
 
-// restoreFailed returns a fault of the host as an error, and records a fault of the snapshot. The output of etcdutl is
-// not shown, because it may quote keys and values.
+// restoreFailed handles a failure of etcdutl. It returns an error if the host is the cause, and otherwise records the failure
+// as a problem with the snapshot. etcdutl's output is not shown, because it may quote keys and values.
 func (r *rehearsal) restoreFailed(m *member, out harness.Output) error {
 	switch {
 	case diskfull.In(out.Stderr):

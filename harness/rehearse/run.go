@@ -29,7 +29,7 @@ const (
 	serveDeadline   = 60 * time.Second // etcd started, serving and hashed
 	inspectDeadline = time.Minute      // members listed, keys counted
 	writeDeadline   = 30 * time.Second // the first acknowledged write, and again its deletion
-	trialSlack      = 45 * time.Second // added to a trial's waits, so that a member has as long for a restart as for its start
+	trialSlack      = 45 * time.Second // added to the waits of post-recovery tests, so that a restart may take as long as the first start
 	closeDeadline   = 60 * time.Second // tear down, also after Ctrl-C
 )
 
@@ -41,7 +41,7 @@ type rehearsal struct {
 	o     Options
 	plan  plan
 	start time.Time
-	abort context.CancelCauseFunc // ends the rehearsal because the harness broke
+	abort context.CancelCauseFunc // ends the rehearsal because firedrill itself failed
 
 	scratch      *os.File // our own copy of the snapshot, while it is needed
 	rack         harness.Rack
@@ -49,17 +49,16 @@ type rehearsal struct {
 	restoreBegun time.Time // the restore time starts here, because the user's hosts need not boot
 
 	client      livecluster.Client
-	authority   *pki.Authority // of the members' certificates
-	certificate pki.Pair       // the client's
+	authority   *pki.Authority // the CA that issues the certificates
+	certificate pki.Pair       // the client certificate
 
 	progress sync.Mutex // held while progress is reported
 	report   reports.Rehearsal
 	seen     seen
 }
 
-// Run rehearses a snapshot. An error means that there is no verdict, because the
-// snapshot could not be reached or the harness broke. Everything that was started is
-// stopped on every path, a panic included.
+// Run rehearses a snapshot. An error means that there is no verdict, because the snapshot could not be reached or firedrill
+// itself failed. Everything that was started is stopped on every path, a panic included.
 func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Rehearsal, err error) {
 	p, err := newPlan(o)
 	if err != nil {
@@ -175,8 +174,8 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 	return r.runTrials(ctx)
 }
 
-// close stops and removes everything, and returns why, joined with its own errors.
-// It has a deadline of its own, because the caller's context may have ended.
+// close releases all resources, and returns the error why joined with any errors of the cleanup. It has its own deadline,
+// because the caller's context may have ended.
 func (r *rehearsal) close(why error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeDeadline)
 	defer cancel()

@@ -47,7 +47,7 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 		return err
 	}
 
-	begun := time.Now() // a real restore reads no other backups
+	begun := time.Now() // selecting the backup is not timed, because a real restore reads no other backups
 	copied, err := source.Fetch(ctx, snapshot.Options{SkipHashCheck: r.o.SkipHashCheck, Unpacking: r.o.Unpacking})
 	r.scratch = copied.File
 	if err != nil && !snapshot.IsUnfit(err) {
@@ -85,7 +85,7 @@ func (r *rehearsal) noteHint(err error) string {
 	return problem
 }
 
-// checkPages checks the pages of the snapshot's database. A real restore does not, so this is no part of the restore time.
+// checkPages checks the pages of the snapshot's database. A real restore does not, so this is not part of the restore time.
 func (r *rehearsal) checkPages(ctx context.Context) error {
 	begun := time.Now()
 	if err := dataset.CheckPages(ctx, r.scratch); err != nil {

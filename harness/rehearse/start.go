@@ -28,7 +28,7 @@ import (
 func (r *rehearsal) startCluster(ctx context.Context) error {
 	for i, m := range r.members {
 		if i > 0 {
-			// Members that start together can lose 1–2 s to each other's half-open listeners.
+			// Stagger the starts. A member can lose 1–2 s by connecting to a peer that listens but does not serve yet.
 			if wait.For(ctx, 30*time.Millisecond) != nil {
 				return context.Cause(ctx)
 			}
@@ -70,8 +70,8 @@ func (r *rehearsal) serverFlags(m *member) []string {
 	return harness.ChangeFlags(flags, r.plan.args...)
 }
 
-// awaitMember waits until a member serves and has returned its hash. If it does not, the member's record says why. An
-// error means that the harness broke.
+// awaitMember waits until a member serves and has returned its hash. If it does not, the member's record says why. An error
+// means that firedrill itself failed.
 func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 	ctx, cancel := within(ctx, r.scaled(serveDeadline))
 	defer cancel()
@@ -116,8 +116,8 @@ const startsAllowed = 3
 // errCrashLoop ends the wait for a member.
 var errCrashLoop = errors.New("etcd does not start")
 
-// awaitRead waits until a member answers a read. A lack of permission is an answer, because etcd checks it last. A
-// wrong password is not.
+// awaitRead waits until a member responds to a read. A permission error counts as success, because etcd checks permissions
+// last. A wrong password does not.
 func awaitRead(ctx context.Context, client livecluster.Client, m *member, verb string, options ...clientv3.OpOption) error {
 	err := client.Retry(ctx, "etcd on "+m.Name()+" "+verb, []harness.Host{m}, func(ctx context.Context, c *clientv3.Client) error {
 		_, err := c.Get(ctx, "\x00", options...)

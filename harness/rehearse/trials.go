@@ -16,8 +16,8 @@ import (
 // minFaultTolerant is the size of the smallest cluster that keeps its quorum without one member.
 const minFaultTolerant = 3
 
-// chooseTrials returns the trials of a rehearsal. The restarts come first, because only they wait until all members
-// serve again.
+// chooseTrials returns the post-recovery tests of a rehearsal. The restarts come first, because only they wait until all
+// members serve again.
 func (r *rehearsal) chooseTrials() []harness.Trial {
 	if len(r.members) < minFaultTolerant {
 		r.note("the member loss test was skipped, because a cluster of %s cannot lose a member and keep its quorum", words.Count(len(r.members), "member"))
@@ -26,7 +26,7 @@ func (r *rehearsal) chooseTrials() []harness.Trial {
 	return []harness.Trial{trial.RestartEveryHost{}, trial.KillOneMember{}}
 }
 
-// runTrials runs the trials in order. It skips them on a broken cluster, because a failure would say nothing new.
+// runTrials runs the post-recovery tests in order. It skips them on a broken cluster, because a failure would say nothing new.
 func (r *rehearsal) runTrials(ctx context.Context) (err error) {
 	broken := ""
 	if r.seen.write.Verdict != harness.Held {
@@ -48,7 +48,7 @@ func (r *rehearsal) runTrials(ctx context.Context) (err error) {
 	return nil
 }
 
-// runTrial runs one trial. For the loss of a member it also measures the time until the next acknowledged write.
+// runTrial runs one post-recovery test. For the loss of a member it also measures the time until the next acknowledged write.
 func (r *rehearsal) runTrial(ctx context.Context, t harness.Trial) (record harness.TrialRecord, err error) {
 	r.say(harness.TrialEvent, "", "post-recovery test: %s", t)
 	recovered := livecluster.Recovered{Client: r.client, Hosts: r.hosts(), Evidence: r.seen.evidence, Slack: r.scaled(trialSlack)}

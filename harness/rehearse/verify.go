@@ -19,8 +19,8 @@ import (
 // verifyDeadline limits the time of the user's program. It grows with the snapshot; see scaled.
 const verifyDeadline = 10 * time.Minute
 
-// verify runs the user's program with the restored cluster in its environment, as etcdctl reads it. Its exit code is
-// the verdict.
+// verify runs the --verify program with ETCDCTL_* variables that point to the restored cluster. Its exit code determines the
+// result of the check.
 func (r *rehearsal) verify(ctx context.Context) (err error) {
 	if r.o.Verify == "" {
 		return nil
@@ -46,7 +46,7 @@ func (r *rehearsal) verify(ctx context.Context) (err error) {
 		return err
 	}
 
-	program.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "ETCDCTL_") }) // of another cluster
+	program.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "ETCDCTL_") }) // these refer to another cluster
 	program.Env = append(append(program.Env, "ETCDCTL_ENDPOINTS="+strings.Join(endpoints, ",")), login...)
 	if r.o.Kubernetes {
 		program.Env = slices.DeleteFunc(program.Env, func(v string) bool { return strings.HasPrefix(v, "KUBERNETES_") || strings.HasPrefix(v, "HELM_KUBE") })

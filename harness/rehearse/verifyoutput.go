@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// maxScript is how many bytes of the user's program are read for its words.
+// maxScript is how many bytes of the --verify program are read. Words that occur in the program's text are not redacted from
+// its output.
 const maxScript = 1 << 20
 
 // quoteLastLine returns the last line that the user's program has printed, without the words that may be the snapshot's data.

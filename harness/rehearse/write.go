@@ -35,8 +35,8 @@ func (r *rehearsal) firstWrite(ctx context.Context) (revision int64, err error) 
 	return revision, err
 }
 
-// deleteFirstWrite checks that every member has the key, deletes it, and checks that no member has it. So the program of
-// --verify sees only the snapshot's keys.
+// deleteFirstWrite checks that every member has the key, deletes it, and checks that no member has it. So the --verify program
+// sees only the snapshot's keys.
 func (r *rehearsal) deleteFirstWrite(ctx context.Context, revision int64) error {
 	ctx, cancel := within(ctx, r.scaled(writeDeadline))
 	defer cancel()
@@ -56,7 +56,7 @@ func (r *rehearsal) deleteFirstWrite(ctx context.Context, revision int64) error 
 	return r.expectKey(ctx, revision, "")
 }
 
-// expectKey fails unless the key has this value on every member; "": it must not exist. It reads at a revision, because an
+// expectKey fails unless the key has this value on every member; "" means it must not exist. It reads at a revision, because an
 // attempt whose answer was lost may be applied later.
 func (r *rehearsal) expectKey(ctx context.Context, revision int64, want string) error {
 	return parallel.Do(r.members, func(m *member) error {
@@ -79,7 +79,7 @@ func (r *rehearsal) expectKey(ctx context.Context, revision int64, want string) 
 	})
 }
 
-// writeResult judges the outcome of the first write and its deletion. A lack of permission is not the snapshot's fault.
+// writeResult evaluates the outcome of the first write and its deletion. A lack of permission is not the snapshot's fault.
 func writeResult(err error) harness.Result {
 	switch {
 	case err == nil:

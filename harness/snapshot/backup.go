@@ -24,7 +24,8 @@ type candidate struct {
 	source func() (*Source, error)
 }
 
-// backup is a candidate, and the results of reading it. They are kept, because each read costs a request.
+// backup is a candidate together with the results of reading it, which are cached because each read costs a request. Files
+// whose names differ only in a date or counter form a series.
 type backup struct {
 	candidate
 	unpacking   Unpacking
@@ -88,7 +89,8 @@ func (b *backup) hasLeaseTime() bool {
 // isInaccessible reports whether the file cannot be read, for a reason that says nothing about its content.
 func (b *backup) isInaccessible() bool { return b.problem != nil && !IsUnfit(b.problem) }
 
-// takenAt returns the date in the name, or else that of the Leases if they were read, or else the time of the file.
+// takenAt estimates when the backup was taken: from the date in its name, else from the last renewal of its Kubernetes Leases
+// if they were read, else from its modification time.
 func (b *backup) takenAt() time.Time {
 	if b.dated.IsZero() && b.hasLeaseTime() {
 		return *b.facts.Renewed
@@ -120,7 +122,7 @@ func (b *backup) role(ctx context.Context) role {
 	base64 := dataset.Format(found.Head) == "" && !bytes.Contains(found.Head, []byte(" "))
 	text := len(found.Head) > 0 && !binary && dataset.Format(found.Head) == "plain"
 	readableText := !unopened && text
-	large := len(found.Head) >= 4096 // every database is this large, and no key or marker is
+	large := len(found.Head) >= 4096 // every database is this large, unlike key files and marker files
 	hasOtherFormat := found.Kind == unwrap.Bundle || programOrDocument.Match(found.Head)
 
 	switch {
@@ -168,7 +170,7 @@ func (b *backup) identify(ctx context.Context) unwrap.Identity {
 		peeked := bufio.NewReader(r)
 		options := unwrap.Options(b.unpacking)
 		if head, _ := peeked.Peek(peeked.Size()); dataset.Format(head) == "" {
-			options.DecryptCommand = "" // it would fail for a marker, which would then look encrypted
+			options.DecryptCommand = "" // it would fail on a marker file, which would then look encrypted
 		}
 		found, err = unwrap.Identify(ctx, peeked, options)
 		return err

@@ -36,8 +36,8 @@ func (c *choice) note(format string, args ...any) {
 	c.notes = append(c.notes, fmt.Sprintf(format, args...))
 }
 
-// chooseFrom returns the backup that the query asks for, by the manual's backup-choice.md. The error is a None if there is no
-// backup. place names the folder in errors.
+// chooseFrom returns the backup that the query selects, following the rules in the manual's backup-choice.md. If there is no
+// backup, the error is a *None. place names the folder in errors.
 func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*Source, error) {
 	parts := partsOfUploads(all)
 	all = slices.DeleteFunc(all, func(c candidate) bool { return unwanted.MatchString(c.name) })
@@ -213,8 +213,8 @@ func (c *choice) newest(ctx context.Context, last *backup) *backup {
 	return newest
 }
 
-// isNewerThan reports whether a rival is newer than a backup that was modified after it. Leases come before revisions, because
-// a restored cluster can have a lower revision.
+// isNewerThan reports whether rival has newer content than b, although b was modified later. The renewal times of Kubernetes
+// Leases take precedence over revisions, because a restore can lower a cluster's revision.
 func isNewerThan(ctx context.Context, rival, b *backup) bool {
 	rivalOpens := rival.read(ctx)
 	opens := b.read(ctx)

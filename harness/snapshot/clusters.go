@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	maxCompared = 8                // backups that are read to notice another cluster
-	maxTries    = 3                // files of a series that are read to learn its cluster
+	maxCompared = 8                // the most backups that are read to detect other clusters
+	maxTries    = 3                // the most files of a series that are read to identify its cluster
 	runWindow   = 10 * time.Minute // the time in which one run of a job may back up several clusters
 )
 
@@ -24,7 +24,8 @@ func firstReadable(ctx context.Context, files []*backup) *backup {
 	return nil
 }
 
-// ofMember returns the newest series with this member, and the damaged backups that may be of its cluster.
+// ofMember returns the files of the newest series (see backup) whose cluster has the given member, plus the unreadable backups
+// that may belong to that cluster.
 func (c *choice) ofMember(ctx context.Context, member string) []*backup {
 	i := slices.IndexFunc(c.files, func(b *backup) bool {
 		return slices.Contains(newestFew(c.series[b.series]), b) && b.read(ctx) && slices.Contains(b.facts.Members, member)
@@ -39,14 +40,15 @@ func (c *choice) ofMember(ctx context.Context, member string) []*backup {
 		if b.series != own.series {
 			return sameFolder(b, own) && unidentified(b)
 		}
-		// Two clusters may share a series. But if a later night has only the other cluster, the job has switched to it.
+		// Two clusters may share a series, so skip newer backups that lack the member. Keep those that are more than half a day
+		// newer, because they show that the job has switched to the other cluster.
 		return b == own || b.facts == nil || b.modified.Sub(own.modified) > day/2
 	})
 }
 
-// otherClusters describes the backups that belong, or may belong, to a different cluster than own. It reads one backup of each
-// other series. It also reads the files of the same run in the series of own, because their names may differ only in the
-// number of a cluster.
+// otherClusters describes the backups that belong, or may belong, to a different cluster than the backup own. It reads one
+// backup of each other series. It also reads the files in own's series that were written at about the same time, because the
+// names of two clusters may differ only in a number.
 func (c *choice) otherClusters(ctx context.Context, own *backup) (others []string) {
 	compared := 0
 	for _, b := range c.files {
@@ -92,8 +94,8 @@ func (c *choice) otherClusters(ctx context.Context, own *backup) (others []strin
 	return others
 }
 
-// sameCluster reports whether two backups share a member. Names alone repeat between clusters, and so do IDs, which
-// etcd derives from the peer URLs. A backup without members may be of any cluster.
+// sameCluster reports whether two backups have both a member ID and a member name in common. Either alone can repeat between
+// clusters, because etcd derives IDs from peer URLs. A backup without members matches any cluster.
 func sameCluster(a, b *backup) bool {
 	unknown := len(a.facts.Members) == 0 || len(b.facts.Members) == 0
 	return unknown || (overlap(a.facts.MemberIDs, b.facts.MemberIDs) && overlap(a.facts.Members, b.facts.Members))

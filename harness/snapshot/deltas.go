@@ -42,7 +42,7 @@ func (s *Source) VerifyDeltas(ctx context.Context) (problems []string, err error
 			b.stream(ctx, func(r io.Reader) error {
 				peeked := bufio.NewReader(r)
 				if head, _ := peeked.Peek(sha256.Size); len(head) < sha256.Size && json.Valid(head) {
-					return nil // a whole list that is too short to hold a change
+					return nil // a complete JSON list that is too short to hold a change
 				}
 				return unwrap.VerifyDelta(ctx, peeked, unwrap.Options(b.unpacking))
 			})

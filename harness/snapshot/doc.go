@@ -3,5 +3,5 @@
 //
 // The manual's backup-choice.md has the rule: a newer file that may be a backup is never passed over for an older one.
 //
-// The source is only read. The copy has no name, so it is gone with this process however that ends.
+// The source is never modified. The copy is an unnamed temporary file, which disappears even if this process is killed.
 package snapshot

@@ -49,7 +49,8 @@ type Unpacking struct {
 // DefaultMaxBytes is four times the largest quota that etcd recommends.
 const DefaultMaxBytes = unwrap.DefaultMaxBytes
 
-// IsUnfit reports whether an error says that the file is not a whole snapshot. Any other error says nothing about it.
+// IsUnfit reports whether err means that the file is not an intact snapshot. After any other error, the file's state is
+// unknown.
 func IsUnfit(err error) bool {
 	return errors.Is(err, dataset.ErrDamaged) || errors.Is(err, store.ErrDamaged)
 }
@@ -94,8 +95,8 @@ func (s *Source) Fetch(ctx context.Context, o Options) (Copy, error) {
 	return c, errors.Join(err, file.Close())
 }
 
-// File returns the path of a snapshot as a plain file: the user's own, if it is one, or else a copy at path, which the
-// caller removes.
+// File returns the path of a plain snapshot file. That is location itself if it already is such a file. Otherwise File extracts
+// the snapshot to path, which the caller must remove.
 func File(ctx context.Context, location string, q Query, path string) (_ string, err error) {
 	if f, err := os.Open(location); err == nil {
 		defer f.Close()

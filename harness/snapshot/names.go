@@ -9,7 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// File names are used only to suggest which files to compare, and to tell an empty backup from a marker.
+// File names are used only to select the files to compare, and to distinguish an empty backup from a marker file, such as
+// etcd.db.uploaded.
 var (
 	unixTime = lazyregexp.New(`^(?:.*\D)?(1[4-9]\d{8})(?:\d{3})*(?:\D|$)`)
 	calendar = lazyregexp.New(`^(?:.*\D)?(20\d\d)[-_./]?(0[1-9]|1[0-2])[-_./]?([0-3]\d)(?:[-_./T ]?([0-2]\d)[-_.:]?([0-5]\d)[-_.:]?([0-5]\d)?)?`)
@@ -25,7 +26,7 @@ var (
 	wrappings    = lazyregexp.New(`(\.(gz|zip|zst|xz|bz2|lz4|zlib|age|gpg|pgp|asc|enc|sops))+$`)
 	backupEnding = lazyregexp.New(`\.(db|snap|snapshot|backup|tar|tgz)\b`)
 	unfinished   = lazyregexp.New(`\.(te?mp|partial|filepart)$`)
-	// textEnding matches the endings of companions that name only a syntax, which an encoded backup may have too.
+	// textEnding matches text format extensions, which both a metadata file and an encoded backup may have.
 	textEnding = lazyregexp.New(`(?i)(\.(sops|enc))?\.(json|ya?ml|txt|pem|out)(\.(gz|zst|xz|bz2|lz4|sops))?$`)
 	// companion matches the files that tools and people keep beside backups. The last two are in control/ of kOps.
 	companion = lazyregexp.New(`(?i)(^|/)\.[^./]|(^|[-_./])(md5|sha\d+|(md5|sha\d+|check)?sums?|sig|json|ya?ml|meta|txt|md|sh|(kube)?conf(ig)?|` +
@@ -56,7 +57,7 @@ func (b *backup) namedAsCompanion() bool {
 	return companion.MatchString(wrappings.ReplaceAllString(b.name, ""))
 }
 
-// namedAsText reports whether only an ending such as .json makes a file a companion.
+// namedAsText reports whether the name matches companion only because of a text extension such as .json.
 func (b *backup) namedAsText() bool {
 	return textEnding.MatchString(b.name) && !companion.MatchString(textEnding.ReplaceAllString(b.name, ""))
 }
@@ -67,8 +68,8 @@ func (b *backup) namedAsDatabase() bool {
 	return backupEnding.MatchString(path.Ext(strings.ReplaceAll(b.series, ".backup", "")))
 }
 
-// namedAsBackup reports whether a file has the ending of a backup, or only a date or the ending of a wrapping. A small
-// file with a further ending, such as etcd.db.uploaded, is a marker.
+// namedAsBackup reports whether the name has a backup's extension, or has no extension other than a date or one such as .gz. A
+// small file with an additional extension, such as etcd.db.uploaded, is a marker file and does not match.
 func (b *backup) namedAsBackup(large bool) bool {
 	name := path.Base(b.name)
 	ending := path.Ext(b.series)

@@ -22,7 +22,8 @@ import (
 type remote struct{ name, parameters string }
 
 var (
-	// See "Connection strings" in rclone's manual. Two slashes after the colon are the rest of a URL that lacks its quotes.
+	// remotePath matches rclone:REMOTE:PATH; see "Connection strings" in rclone's manual. It rejects a path that starts with
+	// two slashes, which indicates an unquoted URL in a parameter.
 	remotePath = lazyregexp.New(`(?s)^rclone:(:?[^,:/=]+)((?:,\w+(?:=(?:(?:'[^']*')+|(?:"[^"]*")+|[^'",:][^,:]*)?)?)*):(/?|/?[^/].*)$`)
 	longValue  = lazyregexp.New(`=['"]?([^,'"]{8,})`)
 	quoted     = lazyregexp.New(`\B"(?:\\.|[^"\\])*[=@](?:\\.|[^"\\])*"`) // a connection string or a signed URL in an error

@@ -39,7 +39,8 @@ func (c *choice) isUnidentified(ctx context.Context, b *backup) bool {
 		return b.known == isUnclear && !b.identified
 	}
 
-	// ofMember has dropped the file. It reads only the newest files of a series, which then stand for the others.
+	// ofMember has excluded the file. ofMember reads only the newest files of a series, and assumes that the older ones belong
+	// to the same cluster.
 	newestOfSeries := newestFew(c.series[b.series])
 	if !slices.Contains(newestOfSeries, b) && firstReadable(ctx, newestOfSeries) != nil {
 		return false

@@ -21,7 +21,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// The names of what a sweep keeps in its directory.
+// The names of the files in a sweep's directory.
 const (
 	ResultFile = "sweep.json"
 	RunsFile   = "runs.jsonl"
@@ -33,21 +33,19 @@ var ErrOtherPlan = errors.New("the sweep was started with different settings")
 // ErrBusy is returned while another firedrill uses the directory.
 var ErrBusy = errors.New("another firedrill process is running this sweep")
 
-// Book is a sweep's directory, locked until it is closed.
+// Book stores the plan and the results of a sweep in a directory, which it keeps locked until Close.
 type Book struct {
-	// Torn describes a last line that an earlier end had damaged and that was removed; "":
-	// there was none.
+	// Torn is a message for the user if Resume removed an incomplete last line from RunsFile, and otherwise empty.
 	Torn string
 
 	dir  string
-	head policy.Result // plan and what it runs on; Runs are not in it
+	head policy.Result // the plan and the environment, without the runs
 	runs []policy.Run  // in the order in which they ended
 	log  *os.File      // RunsFile, locked
 	told bool          // the version of etcd is in ResultFile
 }
 
-// Begin makes the directory of a new sweep and writes down its plan. A directory
-// that has one is refused.
+// Begin creates the directory of a new sweep, and stores its plan. It fails if the directory already contains a sweep.
 func Begin(dir string, head policy.Result) (b *Book, err error) {
 	if err := runsdir.Make(dir); err != nil {
 		return nil, hint.Add(fmt.Errorf("start a sweep: %w", err), "choose another directory with --out DIR")
@@ -65,10 +63,9 @@ func Begin(dir string, head policy.Result) (b *Book, err error) {
 	return b, nil
 }
 
-// Resume opens the directory of a sweep that was begun, to go on with it. The head
-// says what it would run now: where that differs from what was begun, the error is
-// ErrOtherPlan and names the differences. To go on with another version of firedrill,
-// append that version to the stored one, after a comma and a blank.
+// Resume opens the directory of an existing sweep in order to continue it. head describes the current plan and environment. If
+// they differ from the stored ones, the error wraps ErrOtherPlan and lists the differences. To continue with another version of
+// firedrill, set head.Firedrill to the stored version, followed by ", " and the new version.
 func Resume(dir string, head policy.Result) (b *Book, err error) {
 	if b, err = open(dir, 0); err != nil {
 		return nil, fmt.Errorf("resume the sweep in %s: %w", dir, err)
@@ -125,8 +122,7 @@ func readResult(dir string) (policy.Result, error) {
 	return r, nil
 }
 
-// open opens and locks the file of runs, which is ours then for as long as it is
-// open. The kernel drops the lock with this process.
+// open opens RunsFile, and locks it exclusively. The kernel releases the lock when the file is closed or this process exits.
 func open(dir string, flags int) (*Book, error) {
 	log, err := os.OpenFile(filepath.Join(dir, RunsFile), os.O_RDWR|os.O_APPEND|flags, 0o600)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -145,8 +141,7 @@ func open(dir string, flags int) (*Book, error) {
 	return &Book{dir: dir, log: log}, nil
 }
 
-// mend reads the runs that are kept, and takes away a last line that an earlier end
-// tore.
+// mend loads the stored runs, and removes an incomplete last line that an interrupted sweep left behind.
 func (b *Book) mend() error {
 	text, err := os.ReadFile(b.log.Name())
 	if err != nil {
@@ -162,7 +157,7 @@ func (b *Book) mend() error {
 		b.Torn = fmt.Sprintf("the last line of %s was incomplete (%d bytes), so that run will be repeated", b.log.Name(), len(rest))
 		err = b.log.Truncate(int64(whole))
 	case whole > 0 && text[whole-1] != '\n':
-		_, err = b.log.WriteString("\n") // the run is whole, only its line was not ended
+		_, err = b.log.WriteString("\n") // only the final newline is missing
 	}
 	if err != nil {
 		return fmt.Errorf("repair %s: %w", b.log.Name(), err)
@@ -170,8 +165,8 @@ func (b *Book) mend() error {
 	return nil
 }
 
-// parse reads runs, a line each. What follows whole is a torn last line: one that
-// was not ended and cannot be read. Any other that cannot be read is an error.
+// parse decodes one run per line. whole is the number of bytes decoded. An invalid last line without a newline is ignored as an
+// interrupted write. Any other invalid line is an error.
 func parse(text []byte) (runs []policy.Run, whole int, err error) {
 	number := 0
 	for line := range bytes.Lines(text) {
@@ -189,7 +184,7 @@ func parse(text []byte) (runs []policy.Run, whole int, err error) {
 	return runs, whole, nil
 }
 
-// keep appends a run, and returns when it is on the disk.
+// keep appends a run to RunsFile, and syncs the file.
 func (b *Book) keep(r policy.Run) error {
 	line, err := json.Marshal(r)
 	if err == nil {
@@ -211,10 +206,10 @@ func (b *Book) SetDiskSpeed(speed reports.DiskSpeed) error {
 	return b.write(b.Result())
 }
 
-// Result is what the runs so far come to.
+// Result returns the sweep's result, based on the runs so far.
 func (b *Book) Result() policy.Result { return b.head.Assemble(b.runs) }
 
-// write replaces the result file at once or not at all.
+// write replaces ResultFile atomically.
 func (b *Book) write(r policy.Result) error {
 	path := filepath.Join(b.dir, ResultFile)
 	if err := files.Replace(path, 0o600, r.Encode); err != nil {
@@ -226,8 +221,8 @@ func (b *Book) write(r policy.Result) error {
 // Close releases the directory.
 func (b *Book) Close() error { return b.log.Close() }
 
-// differences lists how a sweep differs from the one that was begun, in its plan or in
-// what figures depend on.
+// differences lists how the current sweep, is, differs from the stored sweep, was, in its plan or in anything that affects the
+// measurements.
 func differences(is, was policy.Result) []string {
 	lines := policy.Plan{Policy: is.Policy, Sweep: is.Sweep}.Differences(policy.Plan{Policy: was.Policy, Sweep: was.Sweep})
 	say := func(what, is, was string) {
@@ -269,7 +264,7 @@ func processor(m reports.Machine) string {
 // alike reports whether two sizes of memory may belong to one machine, because the kernel
 // reserves another amount at each boot.
 func alike(a, b int64) bool {
-	const kept = 20 // a twentieth
+	const kept = 20 // tolerate a difference of 1/20
 	return max(a, b)-min(a, b) <= max(a, b)/kept
 }
 

@@ -7,8 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// estimate says how long the tasks will take, if each takes as long as the runs of
-// its own point, or else as those of its size.
+// estimate describes how long the remaining tasks will take. For each task, it uses the mean duration of earlier runs with the
+// same configuration or, failing that, the same data size.
 func estimate(left []task, runs []policy.Run) string {
 	var total time.Duration
 	unknown := 0
@@ -31,7 +31,7 @@ func estimate(left []task, runs []policy.Run) string {
 	return "more than " + words.Roughly(total) + " (some sizes have not been measured yet)"
 }
 
-// mean is how long these runs took; false: there are none.
+// mean returns the mean duration of the matching runs, ignoring runs with an internal error. ok is false if there are none.
 func mean(runs []policy.Run, these func(policy.Run) bool) (took time.Duration, ok bool) {
 	var sum, n int64
 	for _, r := range runs {

@@ -7,10 +7,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// task is one run that is to be made.
+// task is one planned run of a sweep.
 type task struct {
 	policy.Point
-	number int // within its point, from 1
+	number int // the repetition of this configuration, from 1
 	seed   int64
 }
 
@@ -18,9 +18,8 @@ func (t task) String() string {
 	return fmt.Sprintf("%s, repetition %d, seed %d", t.Title(), t.number, t.seed)
 }
 
-// tasks are all runs of a sweep in order: every point once, then every one again,
-// so that a sweep which is cut short has something of each. Every run has a seed
-// of its own, the same however often the sweep is resumed.
+// tasks returns all runs of a sweep in order. Every configuration runs once before any is repeated, so that an interrupted
+// sweep has results for as many as possible. Each run has its own seed, which stays the same when the sweep is resumed.
 func tasks(r policy.Result) []task {
 	var all []task
 	points := r.Points()
@@ -32,8 +31,7 @@ func tasks(r policy.Result) []task {
 	return all
 }
 
-// missing are the tasks that no run has answered yet. What the harness broke is run
-// again.
+// missing returns the tasks that have no result yet, including those whose run ended in an internal error.
 func missing(all []task, runs []policy.Run) []task {
 	return slices.DeleteFunc(slices.Clone(all), func(t task) bool {
 		return slices.ContainsFunc(runs, func(r policy.Run) bool { return r.Point == t.Point && r.Number == t.number && r.Broke == "" })

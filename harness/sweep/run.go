@@ -13,16 +13,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// Drill runs one drill of a point. The error means that the harness broke.
+// Drill runs one drill with the configuration p. It returns an error only if firedrill itself failed.
 type Drill func(ctx context.Context, p policy.Point, number int, seed int64) (reports.Report, error)
 
-// breaksInARow is how many runs the harness may break one after the other before
-// the sweep is given up: whatever broke them will break the rest too.
+// breaksInARow is the number of consecutive internal errors after which a sweep is aborted, because the remaining runs would
+// probably fail too.
 const breaksInARow = 3
 
-// Run makes the missing runs, one after the other, and reports progress by lines. It keeps
-// and returns all results, also with an error. A run that the harness broke is repeated when
-// the sweep is resumed. If ctx ends, the current run is dropped unless it has a report.
+// Run executes the missing runs one at a time, and passes progress messages to say. It stores and returns all results, even if
+// it returns an error. A run that ends in an internal error is repeated when the sweep is resumed. If ctx ends, the current run
+// is discarded unless it has a report.
 func (b *Book) Run(ctx context.Context, drill Drill, say func(line string)) (policy.Result, error) {
 	err := b.run(ctx, drill, say)
 	result := b.Result()
@@ -71,8 +71,8 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 	return nil
 }
 
-// one makes a run. The error is not nil only if ctx ended, or its etcd is another than
-// the sweep's.
+// one executes a single run. It returns an error only if ctx ended, or if the run used a different etcd version than earlier
+// runs.
 func (b *Book) one(ctx context.Context, t task, drill Drill) (policy.Run, error) {
 	begun := time.Now()
 	var report reports.Report

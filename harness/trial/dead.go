@@ -15,13 +15,13 @@ const (
 	// refusedTimeout is how long the lost hosts get to serve or to do harm. They need a start and an election, 1 to 3
 	// s at default timings.
 	refusedTimeout = 10 * time.Second
-	// apartTimeout is how long they are watched once they serve. A leader contacts every member that it lists each 100
-	// ms.
+	// apartTimeout is how long the lost hosts are observed once they serve requests. That is ample, because a leader contacts
+	// each of its members every 100 ms.
 	apartTimeout = 3 * time.Second
 	// strayTimeout bounds the writes through the lost hosts, and the reading of each member afterwards.
 	strayTimeout = 3 * time.Second
-	// watchPeriod is how often all hosts are looked at. If two leaders both claim a member, it changes sides within a
-	// second.
+	// watchPeriod is the polling interval. It must be short, because a member that two leaders claim switches between them
+	// within a second.
 	watchPeriod = 50 * time.Millisecond
 )
 
@@ -34,8 +34,8 @@ func (PowerOnTheDead) String() string { return "power the lost hosts on again wi
 // Spec is power-on-the-dead.
 func (PowerOnTheDead) Spec() harness.TrialSpec { return harness.TrialSpec{Name: "power-on-the-dead"} }
 
-// Try powers them on and watches until a member of the recovered cluster was captured, the lost hosts have served for a
-// while without harm, all of them were refused, or the time is over.
+// Try powers the lost hosts on. It observes all hosts until a recovered member is pulled into the old cluster, the lost hosts
+// have served for a while without harm, all of them were rejected, or the time limit is reached.
 func (t PowerOnTheDead) Try(ctx context.Context, r harness.Recovered) (harness.TrialRecord, error) {
 	record := harness.TrialRecord{Spec: t.Spec()}
 	living, err := r.Select(ctx, harness.Everyone)
@@ -86,7 +86,7 @@ func states(ctx context.Context, hosts []harness.Host) ([]harness.EtcdState, err
 	return list, nil
 }
 
-// ended lists the hosts whose etcd has ended since a first look.
+// ended returns the last exit of etcd on each host where etcd exited between the states before and after.
 func ended(hosts []harness.Host, before, after []harness.EtcdState) (exits []harness.HostExit) {
 	for i, h := range hosts {
 		if now := after[i]; now.Exits > before[i].Exits && now.LastExit != nil {
@@ -96,20 +96,20 @@ func ended(hosts []harness.Host, before, after []harness.EtcdState) (exits []har
 	return exits
 }
 
-// watch is what is seen while the lost hosts are back.
+// watch observes the recovered hosts (living) and the lost hosts (dead) after the lost hosts were powered on.
 type watch struct {
 	living, dead []harness.Host
 	back         *harness.Return
 	record       *harness.TrialRecord
-	views        []harness.MemberView // of the dead, the last
-	served       map[string]bool      // of the dead
+	views        []harness.MemberView // the latest views of the lost hosts
+	served       map[string]bool      // whether each lost host has ever served a request
 }
 
-// until looks at all hosts until the outcome is clear. A member that does not answer may yet be captured, so its
-// silence does not end the wait.
+// until polls all hosts until the outcome is clear. An unresponsive member does not end the wait, because it may still be
+// pulled into the old cluster.
 //
-// The lost hosts are looked at in another goroutine, because one that waits for a quorum opens no port and would delay
-// the looks at the others.
+// A separate goroutine polls the lost hosts. A member that waits for a quorum does not open its port, and would delay the
+// polling of the recovered hosts.
 func (w *watch) until(ctx context.Context, r harness.Recovered) {
 	begun := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, limit(r, refusedTimeout))
@@ -120,7 +120,7 @@ func (w *watch) until(ctx context.Context, r harness.Recovered) {
 	dead.Go(func() { look(ctx, r, w.dead, looks) })
 	tick := time.NewTicker(watchPeriod)
 	defer tick.Stop()
-	var apart time.Time // since when the dead serve
+	var apart time.Time // when the lost hosts began to serve requests
 	for {
 		living := r.Look(ctx, w.living)
 		w.back.Watched = time.Since(begun)
@@ -140,13 +140,13 @@ func (w *watch) until(ctx context.Context, r harness.Recovered) {
 	}
 }
 
-// refused reports whether the etcd of every lost host has ended by itself several times, and does not run now.
+// refused reports whether the etcd of every lost host has exited by itself several times, and does not run now.
 func (w *watch) refused(ctx context.Context) bool {
 	now, err := states(ctx, w.dead)
 	return err == nil && !slices.ContainsFunc(now, func(s harness.EtcdState) bool { return s.Exits < startsAllowed || s.PID != 0 })
 }
 
-// look looks at hosts repeatedly until ctx ends. A look that was cut short proves nothing, and is dropped.
+// look polls the hosts, and sends their views to looks until ctx ends. It discards the result of an interrupted poll.
 func look(ctx context.Context, r harness.Recovered, hosts []harness.Host, looks chan<- []harness.MemberView) {
 	tick := time.NewTicker(watchPeriod)
 	defer tick.Stop()
@@ -210,7 +210,8 @@ func (w *watch) writeApart(ctx context.Context, r harness.Recovered) {
 
 func (w *watch) below() string { return w.record.Spec.String() + "-old" }
 
-// copies reads what each member of the recovered cluster holds.
+// copies counts, on each recovered member, the test keys that were written through the recovered cluster and through the lost
+// hosts.
 func (w *watch) copies(ctx context.Context, r harness.Recovered) {
 	for _, h := range w.living {
 		held := harness.Copy{Host: h.Name()}

@@ -8,7 +8,7 @@ import (
 
 // HostErrors are errors of hosts, by their names.
 //
-// Deprecated: no trial returns them any more.
+// Deprecated: no post-recovery test returns them any more.
 type HostErrors map[string]error
 
 func (e HostErrors) Error() string { return errors.Join(e.Unwrap()...).Error() }

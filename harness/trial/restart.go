@@ -28,17 +28,18 @@ func (RestartEveryHost) Spec() harness.TrialSpec {
 	return harness.TrialSpec{Name: "restart-every-host"}
 }
 
-// Hashed is a recovered cluster that returns each member's hash at a revision. Without it, it is not known whether the
-// data are the same after a restart.
+// Hashed is a recovered cluster that returns each member's hash at a revision. Without it, it is not known whether the data is
+// the same after a restart.
 type Hashed interface {
 	Hashes(ctx context.Context, revision int64) []harness.MemberHash
 }
 
-// startsAllowed is how often an etcd may end by itself before the trial gives up.
+// startsAllowed is how often an etcd may end by itself before the post-recovery test gives up.
 const startsAllowed = 3
 
-// Try restarts the hosts, the leader's last. A member that was restarted is made leader before that, so that only the
-// restart of all waits for an election. It ends after the first restart that changes the members.
+// Try restarts the hosts one by one, with the leader's host last, and then all at once. It transfers leadership before it
+// restarts the leader, so that only the final restart has to wait for an election. It stops at the first restart after which
+// the members differ from before.
 func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness.TrialRecord, error) {
 	record := harness.TrialRecord{Spec: t.Spec()}
 	all, err := r.Select(ctx, harness.Everyone)
@@ -114,7 +115,8 @@ func powerCycle(ctx context.Context, hosts []harness.Host) error {
 	booting, cancel := context.WithTimeout(ctx, restartTimeout)
 	defer cancel()
 	for _, h := range hosts {
-		// A real host boots first, and that time is not etcd's. awaitReturn reports an etcd that never starts.
+		// Wait for a system container to boot, so that the boot does not count against etcd's time limit. awaitReturn reports
+		// an etcd that never starts.
 		if _, isReal := h.(realhost.Host); isReal {
 			_, _ = h.AwaitEtcd(booting, "the host has booted", func(now harness.EtcdState) bool { return now.Starts+now.Exits > 0 || !now.Manifest })
 		}
@@ -135,7 +137,8 @@ func exitsOf(ctx context.Context, all, off []harness.Host) (map[string]int, erro
 	return exits, err
 }
 
-// overtime extends the wait for members whose etcd all run and have not exited, because on a busy machine they are only slow.
+// overtime extends the wait if every etcd is running and none has exited, because the members may only be slow on a busy
+// machine.
 const overtime = 3 * waitTimeout
 
 // awaitReturn waits until every member answers, serves and lists the same members as before. It returns what differs, ""
@@ -167,7 +170,7 @@ func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, b
 		return (down || crashed != "") && !time.Now().Before(due), differs, err
 	})
 	if ctx.Err() != nil {
-		err = nil // that members do not return in time is a finding
+		err = nil // a timeout is a test result, not an error
 	}
 	if differs != "" {
 		differs = cmp.Or(crashed, differs)

@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// For returns the trial that a check needs, which is one of several on the same cluster.
+// For returns the post-recovery test that spec names. among lists all tests that will run on the same cluster.
 func For(spec harness.TrialSpec, among []harness.TrialSpec) (harness.Trial, error) {
 	switch spec.Name {
 	case KillOneMember{}.Spec().Name:
@@ -34,7 +34,7 @@ func For(spec harness.TrialSpec, among []harness.TrialSpec) (harness.Trial, erro
 }
 
 const (
-	// writes is how many writes must be acknowledged after a trial.
+	// writes is how many writes must be acknowledged after a post-recovery test.
 	writes = 20
 	// waitTimeout bounds how long they may take: several elections at default timings of 1 s.
 	waitTimeout = 15 * time.Second
@@ -42,7 +42,7 @@ const (
 	restartTimeout = 30 * time.Second
 )
 
-// limit extends a time limit for the members of r.
+// limit returns the usual time limit, plus any extra time that the members of r need.
 func limit(r harness.Recovered, usual time.Duration) time.Duration {
 	if members, ok := r.(optional.Paced); ok {
 		return usual + members.ExtraTime()
@@ -50,12 +50,13 @@ func limit(r harness.Recovered, usual time.Duration) time.Duration {
 	return usual
 }
 
-// KillOneMember powers the leader's host off and writes through the others. The leader is the hardest loss: if one of
-// the others does not really take part, the rest have no quorum. If the leader's host is in Spare, another member is
-// made leader first, because the return of a host restarts its etcd.
+// KillOneMember powers off the leader's host, and writes through the other members. Losing the leader is the strictest test,
+// because the others have no quorum if one of them is not really participating. If the leader's host is in Spare, leadership is
+// transferred first, because powering a host on again restarts its etcd.
 type KillOneMember struct {
-	Spare []string // hosts whose etcd other trials restart
-	// Known are the hosts that clients know; none: all. Writes go only through those, and one of them is powered off.
+	Spare []string // hosts whose etcd other post-recovery tests restart
+	// Known lists the hosts whose endpoints the clients have, or is empty if they have all. Writes go only through these hosts,
+	// and one of them is powered off.
 	Known []string
 }
 
@@ -119,8 +120,8 @@ func (t KillOneMember) knows(h harness.Host) bool {
 	return len(t.Known) == 0 || slices.Contains(t.Known, h.Name())
 }
 
-// successor makes a member the leader whose host may be powered off, and returns that host. If that fails, it returns
-// the present leader's.
+// successor transfers leadership to a host that may be powered off, and returns that host. If no transfer succeeds, it returns
+// the current leader's host.
 func (t KillOneMember) successor(ctx context.Context, r harness.Recovered, all []harness.Host, leader harness.Host, record *harness.TrialRecord) (harness.Host, error) {
 	for _, h := range all {
 		if slices.Contains(t.Spare, h.Name()) || !t.knows(h) {
@@ -189,7 +190,7 @@ func (t RestartMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 			record.Reason = "etcd on " + t.Host + " did not exit"
 			return record, nil
 		}
-		// That etcd does not come back is etcd's doing.
+		// An etcd that does not come back is a test result, not an error.
 		record.Notes = append(record.Notes, err.Error())
 	}
 	if record.Exits, err = awaitAgreement(ctx, r, slices.Delete(slices.Clone(all), at, at+1), slices.Delete(before, at, at+1)); err != nil {
@@ -214,7 +215,7 @@ func awaitAgreement(ctx context.Context, r harness.Recovered, others []harness.H
 		return len(expelled) > 0 || agree(r.Members(ctx), len(others)+1), "", nil
 	})
 	if ctx.Err() != nil {
-		err = nil // that members do not agree in time is a finding
+		err = nil // a timeout is a test result, not an error
 	}
 	return expelled, err
 }

@@ -19,14 +19,15 @@ import (
 // cacheNames are the components that the caches of a drill represent.
 var cacheNames = []string{"kube-apiserver", "kube-controller-manager"}
 
-// cached is the first letter of the keys that are cached, below the traffic's prefix: those of every generation, of
-// writers, probe and stock client. Leased keys are not cached, because they expire. So the size of a cache is bounded:
-// liveKeys for each writer and the two rings in each generation, and for each key a revision and a hash.
+// cached is the prefix of the cached keys, relative to the traffic's prefix. It covers the keys of the writers, the probe and
+// the StockOp client in every generation (see NextGeneration), but not leased keys, which expire. A cache is therefore bounded:
+// per generation, it holds liveKeys keys for each writer plus probeRing and stockRing keys, each with only a revision and a
+// hash.
 const cached = "g"
 
-// cache is an informer, as a Kubernetes component has it: it lists, and watches from the next revision. After a broken
-// stream it watches again from the last revision that it saw. It lists again only if it is told "compacted", or
-// restarted.
+// cache imitates the informer of a Kubernetes component. It lists the keys, and then watches from the next revision. If the
+// stream breaks, it resumes from the last revision that it saw. It lists the keys again only if etcd reports a compaction, or
+// after a restart.
 type cache struct {
 	t     *Traffic
 	name  string
@@ -35,19 +36,19 @@ type cache struct {
 	mu   sync.Mutex
 	held versions
 	last int64 // the list's revision, or that of the last change seen since
-	// A list is due while met is less than asked.
+	// asked counts the requests to reload the cache, and met is the number of the last request that was fulfilled.
 	asked, met int
-	why        harness.ListReason // of the last that was asked for
-	// complete is the revision up to which the present stream has reported everything, or can report nothing any more.
-	// 0: etcd has not accepted the watch.
+	why        harness.ListReason // the reason for the latest request
+	// complete is the revision up to which the current stream has delivered all the events that it ever will. It is 0 until
+	// etcd has accepted the watch.
 	complete int64
-	// heard is the revision of the last change from the history that it is now served from, as far as is known.
+	// heard is the revision of the last change that is known to come from the cluster's current history.
 	heard int64
-	stale bool // the last of rec.Stale goes on
+	stale bool // the last period in rec.Stale has not ended
 	rec   harness.CacheRecord
 }
 
-// version identifies what a key holds, because a revision alone may be handed out twice.
+// version identifies a key's content. A revision alone is not enough, because a restored cluster can reuse it.
 type version struct {
 	revision int64
 	value    uint64 // ledger.Hash
@@ -64,14 +65,14 @@ func newCache(t *Traffic, name string) *cache {
 
 func (c *cache) run(ctx context.Context) { c.watch.hold(ctx) }
 
-// watches reports whether it has listed and etcd has accepted its watch.
+// watches reports whether the cache is loaded and etcd has accepted its watch.
 func (c *cache) watches() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.met == c.asked && c.complete > 0
 }
 
-// from returns the revision after the last one that it saw. If a list is due, it lists first.
+// from returns the revision to watch from. It reloads the cache first, if a reload was requested.
 func (c *cache) from(ctx context.Context, client *clientv3.Client) (revision int64, ok bool) {
 	c.mu.Lock()
 	due := c.met < c.asked
@@ -99,24 +100,24 @@ func (c *cache) from(ctx context.Context, client *clientv3.Client) (revision int
 	return revision + 1, c.met == c.asked
 }
 
-// opened checks whether the new stream is of the history that the contents are from. Informers do not do that, and
-// nothing that the cache does depends on it.
+// opened records the cache as stale if its contents do not match the history of the cluster that accepted the watch. This is
+// only a measurement: real informers make no such check, so it does not affect the cache's behaviour.
 func (c *cache) opened(ctx context.Context, client *clientv3.Client, from int64) (stay bool) {
 	at := c.t.cfg.Clock()
 	c.mu.Lock()
 	due := c.met < c.asked
 	held := c.held
 	last := c.last
-	known := c.stale || c.rec.Compared != nil // then nobody asks any more
+	known := c.stale || c.rec.Compared != nil // no further check is needed
 	c.mu.Unlock()
 	if due {
-		return false // restarted before this stream could be broken
+		return false // a restart was requested while this stream was being opened
 	}
 	other := false
 	if !known {
 		there, _, err := c.t.read(ctx, client, last)
 		switch {
-		case errors.Is(err, rpctypes.ErrCompacted): // nothing is left to look at
+		case errors.Is(err, rpctypes.ErrCompacted): // the revision can no longer be compared
 		case errors.Is(err, rpctypes.ErrFutureRev):
 			other = true
 		case err != nil:
@@ -136,7 +137,7 @@ func (c *cache) opened(ctx context.Context, client *clientv3.Client, from int64)
 	return true
 }
 
-// take applies changes. If it is told that some are missing, a list is due.
+// take applies a watch response to the cache. If etcd reports a compaction, it requests a reload.
 func (c *cache) take(resp *pb.WatchResponse, _ int64) (left, over bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -160,14 +161,14 @@ func (c *cache) take(resp *pb.WatchResponse, _ int64) (left, over bool) {
 	return false, false
 }
 
-// due asks for a list and returns its number; mu is held.
+// due requests a reload, and returns the request's number. c.mu must be held.
 func (c *cache) due(why harness.ListReason) (asked int) {
 	c.asked++
 	c.why = why
 	return c.asked
 }
 
-// right ends the time for which it was stale; mu is held.
+// right ends the current stale period, if there is one. c.mu must be held.
 func (c *cache) right(at time.Duration) {
 	if c.stale {
 		c.stale = false
@@ -175,7 +176,7 @@ func (c *cache) right(at time.Duration) {
 	}
 }
 
-// restart makes it drop its contents and list again, and returns the number of that list.
+// restart makes the cache reload its contents, and returns the number of that request.
 func (c *cache) restart() (asked int) {
 	c.mu.Lock()
 	asked = c.due(harness.CacheRestarted)
@@ -188,7 +189,7 @@ func (c *cache) restart() (asked int) {
 // when all have. If ctx ends first, the error names one that has not.
 func (t *Traffic) RestartCaches(ctx context.Context) error {
 	if t.issue.Err() != nil {
-		return nil // stopped: there is nobody to restart
+		return nil // the traffic has stopped
 	}
 	asked := make([]int, len(t.caches))
 	for i, c := range t.caches {
@@ -253,7 +254,7 @@ const (
 	pageBytes = 16 << 20
 )
 
-// read reads the cached keys linearizably at one revision; 0: the present one.
+// read reads the cached keys linearizably at one revision; 0 means the current one.
 func (t *Traffic) read(ctx context.Context, c *clientv3.Client, at int64) (held versions, revision int64, err error) {
 	held = versions{}
 	limit := min(pageKeys, max(1, pageBytes/t.cfg.Traffic.ValueSize))

@@ -15,12 +15,12 @@ import (
 const (
 	// compareTimeout bounds the comparison of one cache.
 	compareTimeout = 15 * time.Second
-	// compareNudge is when a cache that does not reach the cluster's revision connects again.
+	// compareNudge is the interval at which a cache reconnects while it is behind the cluster's revision.
 	compareNudge = 3 * time.Second
 )
 
-// compare compares the cache with the cluster after the traffic has stopped. Only writes of unknown outcome may still
-// take effect; then the cluster is read again.
+// compare compares the cache with the cluster after the traffic has stopped. A write of unknown outcome can still take effect
+// during the comparison, in which case the cluster is read again.
 func (c *cache) compare(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, compareTimeout)
 	defer cancel()
@@ -53,7 +53,7 @@ func (c *cache) compareWith(ctx context.Context, client *clientv3.Client) error 
 	}
 }
 
-// answered repeats read until it is answered.
+// answered reads the cached key range from the cluster, retrying for up to catchUp.
 func (t *Traffic) answered(ctx context.Context, client *clientv3.Client) (there versions, revision int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, catchUp)
 	defer cancel()
@@ -69,13 +69,13 @@ func (t *Traffic) answered(ctx context.Context, client *clientv3.Client) (there 
 
 // reached reports whether the cache has received every change up to a revision.
 func (c *cache) reached(revision int64) bool {
-	connected := c.watch.connected() // else complete is of a stream that broke
+	connected := c.watch.connected() // otherwise c.complete refers to a broken stream
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return connected && c.met == c.asked && c.complete >= revision
 }
 
-// progress says how far the cache is.
+// progress describes how far the cache has caught up, for an error message.
 func (c *cache) progress() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -88,7 +88,8 @@ func (c *cache) progress() string {
 	return fmt.Sprintf("it is at revision %d, and its watch stream is known to be complete up to %d", c.last, c.complete)
 }
 
-// settled compares, unless the cache has received changes since the cluster was read.
+// settled compares the cache with the keys that were read from the cluster at revision, and records the result. It returns
+// false without comparing if the cache is behind or ahead of that revision.
 func (c *cache) settled(there versions, revision int64) bool {
 	at := c.t.cfg.Clock()
 	c.mu.Lock()

@@ -12,8 +12,8 @@ import (
 type key struct {
 	name     string
 	revision int64  // mod_revision, 0: absent
-	version  uint64 // of the last value sent, so that no value is sent twice
-	lost     bool   // nobody knows; never touched again
+	version  uint64 // the version of the last value sent, so that no value is sent twice
+	lost     bool   // the key's state is unknown, so it is never used again
 	shared   bool   // other writers change it too
 }
 
@@ -30,7 +30,8 @@ type change struct {
 	remove bool
 }
 
-// sharedKeys is how many keys all writers share. Each writer compares with what it last knew, so some of its writes fail.
+// sharedKeys is the number of keys that all writers share. Each write is conditional on the revision that its writer last saw,
+// so some writes to these keys fail.
 const sharedKeys = 8
 
 // manyKeys is how many keys a large transaction changes. etcd allows 128 operations in one.
@@ -49,7 +50,8 @@ type keyspace struct {
 // has deletes.
 const fewKeys = 2
 
-// newKeyspace returns the keys of one of several writers. Its versions of shared keys are no other writer's.
+// newKeyspace returns the keys of the writer with the given index. Each writer uses a separate range of versions for the shared
+// keys, so that values stay unique.
 func newKeyspace(prefix string, index int) keyspace {
 	s := keyspace{prefix: fmt.Sprintf("%sw%d/", prefix, index)}
 	for k := range sharedKeys {
@@ -105,11 +107,12 @@ func (s *keyspace) two(rnd *rand.Rand) (*key, *key) {
 	return s.live[i], s.live[j]
 }
 
-// settle sorts the keys of an operation that ended. Deleted keys are kept for re-creation, up to liveKeys.
+// settle moves the keys of a finished operation to s.live or s.gone. Up to liveKeys deleted keys are remembered for
+// re-creation.
 func (s *keyspace) settle(changes []change) {
 	for _, ch := range changes {
 		if ch.key.shared {
-			ch.key.lost = false // whatever became of the write, the next one compares
+			ch.key.lost = false // the next write is conditional, so the outcome of this write does not matter
 			continue
 		}
 		is := func(k *key) bool { return k == ch.key }

@@ -33,7 +33,7 @@ type lease struct {
 	idle  bool
 	ttl   time.Duration
 	keys  int
-	// id is chosen here. So if the answer to a grant was lost, the same lease can be requested again.
+	// id is chosen by the client, so that the same lease can be requested again if the response to a grant is lost.
 	id    int64
 	ready atomic.Bool // granted, and both keys acknowledged
 }
@@ -43,8 +43,8 @@ func newLease(t *Traffic, index int) *lease {
 	return &lease{t: t, index: index, ttl: leaseTTL, keys: leaseKeys, id: id}
 }
 
-// newLeases returns the leases that are renewed and, if there are any, one that is not. Only its remaining time shows
-// what the recovery did to it.
+// newLeases returns the leases that are kept alive and, if there are any, one idle lease that is never renewed. Only an idle
+// lease can show whether the recovery reset the remaining TTL.
 func newLeases(t *Traffic) (leases []*lease) {
 	for i := range t.cfg.Traffic.Leases {
 		leases = append(leases, newLease(t, i))
@@ -79,7 +79,7 @@ func (l *lease) run(ctx context.Context) {
 	}
 }
 
-// repeat tries until it succeeds; false: ctx ended first.
+// repeat calls try until it succeeds. It returns false if ctx ends first.
 func (l *lease) repeat(ctx context.Context, try func() bool) bool {
 	tick := time.NewTicker(leaseRetry)
 	defer tick.Stop()
@@ -110,8 +110,8 @@ func (l *lease) attach(k int, version uint64) bool {
 	return op.Outcome == harness.Acked
 }
 
-// renew keeps the lease alive. It returns false if the cluster no longer knows the lease, because a client would ask
-// for a new one.
+// renew keeps the lease alive. It returns false if the lease no longer exists, at which point a real client would stop renewing
+// it too.
 func (l *lease) renew() bool {
 	c := l.t.begin()
 	defer c.release()

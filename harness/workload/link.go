@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/client"
 )
 
-// link is the client of one epoch. It is closed once nothing is in flight on it.
+// link is the etcd client for one set of endpoints. After Announce replaces it, it is closed once its requests have returned.
 type link struct {
 	client   *clientv3.Client
 	epoch    int
@@ -29,7 +29,7 @@ func dial(endpoints []string, tls *tls.Config, epoch int) (*link, error) {
 	return &link{client: c, epoch: epoch, left: make(chan struct{})}, nil
 }
 
-// while returns a context that ends when the link is left. end ends it sooner, and must be called.
+// while returns a context that is cancelled when the link is replaced. The caller must call end, which also cancels it.
 func (l *link) while(ctx context.Context) (_ context.Context, end func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	over := make(chan struct{})
@@ -79,7 +79,7 @@ func (t *Traffic) Announce(endpoints []string) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.issue.Err() != nil {
-		return nil // stopped: there is nobody to tell
+		return nil // the traffic has stopped
 	}
 	next, err := dial(endpoints, t.cfg.TLS, t.link.epoch+1)
 	if err != nil {

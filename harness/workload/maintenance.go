@@ -6,15 +6,15 @@ import (
 )
 
 const (
-	// keptRevisions is how much history a compaction leaves: some seconds of the usual traffic, so that watchers and
-	// clients that compare go on.
+	// keptRevisions is the number of revisions that a compaction keeps. That is a few seconds of typical traffic, which is
+	// enough for watchers and comparisons to continue.
 	keptRevisions = 1000
 	// maintenanceTimeout is how long a member may take to defragment its database.
 	maintenanceTimeout = 30 * time.Second
 )
 
-// runMaintenance does what operators have a job for: it compacts the history, and defragments one member after the other.
-// What fails is tried again at the next turn.
+// runMaintenance imitates an operator's maintenance job. At each interval, it compacts the history and defragments the next
+// member. Errors are ignored, because a later round tries again.
 func (t *Traffic) runMaintenance(ctx context.Context) {
 	tick := time.NewTicker(t.cfg.Traffic.Maintenance)
 	defer tick.Stop()

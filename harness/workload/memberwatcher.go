@@ -18,13 +18,14 @@ import (
 )
 
 const (
-	// lookBack is how many revisions before the present one a member's watcher begins, so that a member which joins at
-	// the last moment has something to send too.
+	// lookBack is how many revisions before the current one a member's watcher begins, so that a member which joins at the last
+	// moment has something to send too.
 	lookBack = 100
-	// shortSpan is the length of the newest spans in revisions, so that whole ones follow a compaction in the last step of a
-	// recovery. All but the newest shortSpans are joined into spans of longSpan, so that the evidence stays small.
+	// Events are summarized in spans of revisions. The newest shortSpans spans cover shortSpan revisions each, so that complete
+	// spans remain for comparison even if the last step of a recovery compacts the history. Older spans are merged into spans
+	// of longSpan revisions, to keep the evidence small.
 	shortSpan, shortSpans, longSpan = 50, 20, 1000
-	// memberRetry is the pause before a member that refused its watcher is asked again. No figure depends on it.
+	// memberRetry is the pause before reconnecting to a member that refused the watch. It affects no measurement.
 	memberRetry = 200 * time.Millisecond
 )
 
@@ -37,7 +38,7 @@ type memberWatcher struct {
 
 	mu   sync.Mutex
 	rec  harness.MemberWatch
-	next int64 // the first revision that has not been received; 0: the watcher has not begun
+	next int64 // the first revision that has not been received; 0 if the watcher has not begun
 }
 
 // WatchMember begins to watch through the etcd process that runs on a host now. It does not block.
@@ -129,7 +130,8 @@ func (w *memberWatcher) attempt(ctx context.Context, c *clientv3.Client) {
 	}
 }
 
-// from returns the revision to watch from. It is never before that of the held watcher, where the evidence begins.
+// from returns the revision to watch from. That is never before the long-lived watcher's first revision, because the evidence
+// has no earlier events.
 func (w *memberWatcher) from(ctx context.Context, kv pb.KVClient) (revision int64, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, opTimeout)
 	defer cancel()

@@ -17,8 +17,8 @@ import (
 //   - ErrNoLeader, ErrLeaderChanged, ErrTimeout…, Unavailable: the proposal may
 //     be on its way, and be committed by the next leader.
 var precede = []error{
-	// server/v3/etcdserver/v3_server.go, processInternalRaftRequestOnce: the
-	// first thing it looks at is how far applying lags behind committing.
+	// processInternalRaftRequestOnce in server/v3/etcdserver/v3_server.go first checks how far the applied index lags behind
+	// the committed index.
 	rpctypes.ErrTooManyRequests,
 	// The same function measures the marshalled request before Propose.
 	rpctypes.ErrRequestTooLarge,
@@ -31,8 +31,8 @@ var precede = []error{
 	rpctypes.Error(rpctypes.ErrGRPCNotSupportedForLearner),
 }
 
-// outcome returns how an operation ended, from the error of its client, which may be nil. The client library sends a
-// write again by itself only if there was no connection to send it on.
+// outcome classifies an operation by the error, possibly nil, that the client returned. An earlier attempt cannot have taken
+// effect, because clientv3 retries a write only if there was no connection to send it on.
 func outcome(err error) harness.Outcome {
 	if err == nil {
 		return harness.Acked

@@ -17,8 +17,7 @@ const (
 	// probeTimeout is shorter than opTimeout: a probe that waits longer would
 	// tell nothing that the next ones do not.
 	probeTimeout = time.Second
-	// probesInFlight bounds what piles up in an outage; probeTimeout/probeEvery
-	// is what usually does.
+	// probesInFlight limits the number of pending probes. During an outage, about probeTimeout/probeEvery are pending.
 	probesInFlight = 64
 	// probeRing is the number of keys. It is more than probesInFlight, so no
 	// two probes in flight touch one key.
@@ -87,8 +86,8 @@ func (t *Traffic) put(c call, through *clientv3.Client, p put) harness.Operation
 	}, a)
 }
 
-// runStock writes through one client as most applications have it: with clientv3's own settings, one request at a time. Its
-// outage is shown beside that of etcd.
+// runStock writes like a typical application: with clientv3's default settings, one request at a time. Reports show this
+// client's outage next to the outage that the probes measured.
 func (t *Traffic) runStock(ctx context.Context) {
 	tick := time.NewTicker(harness.StockPeriod)
 	defer tick.Stop()

@@ -16,11 +16,11 @@ import (
 const (
 	readers   = 2
 	readEvery = 50 * time.Millisecond
-	// serializableOf is how many reads there are for each that is serializable.
+	// One in every serializableOf reads is serializable. The others are linearizable.
 	serializableOf = 4
 )
 
-// recent is some of the keys that were changed last, for those who did not write them to read.
+// recent is a ring buffer of recently changed keys, from which the readers choose.
 type recent struct {
 	mu   sync.Mutex
 	keys [64]string
@@ -47,7 +47,7 @@ func (r *recent) any(rnd *rand.Rand) string {
 	return r.keys[rnd.IntN(min(r.n, len(r.keys)))]
 }
 
-// runReader reads what others write. Only that can show a member that answers with what was true before.
+// runReader reads keys that other clients have just written, which is the only way to detect stale reads.
 func (t *Traffic) runReader(ctx context.Context, index int) {
 	rnd := rand.New(rand.NewPCG(uint64(t.cfg.Seed), uint64(index)))
 	tick := time.NewTicker(readEvery)
@@ -59,7 +59,7 @@ func (t *Traffic) runReader(ctx context.Context, index int) {
 	}
 }
 
-// readKey records what it is answered. A read that fails says nothing.
+// readKey reads a key and records the response. Failed reads are not recorded, because they prove nothing.
 func (t *Traffic) readKey(client, key string, serializable bool) {
 	c := t.begin()
 	defer c.release()

@@ -9,14 +9,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// service decides from acknowledged probes whether etcd serves.
+// service tracks whether etcd is available, based on the acknowledged probes.
 type service struct {
 	mu      sync.Mutex
 	told    func(at time.Duration, serving bool)
 	serving bool
 	seen    bool          // a probe was acknowledged at all
 	last    time.Duration // the last acknowledgement
-	calm    time.Duration // no silence since then
+	calm    time.Duration // the start of the current period without an outage
 }
 
 func newService(told func(time.Duration, bool)) *service { return &service{told: told} }
@@ -26,7 +26,7 @@ func (s *service) acked(at time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.seen && at <= s.last {
-		return // overtaken on its way here
+		return // a later acknowledgement was already processed
 	}
 	if s.seen && at-s.last > harness.GapThreshold {
 		if s.serving {
@@ -49,7 +49,7 @@ func (s *service) change(at time.Duration, serving bool) {
 	s.told(at, serving)
 }
 
-// watch notices silence while it lasts.
+// watch polls for missing acknowledgements, so that an outage is reported while it is in progress.
 func (s *service) watch(ctx context.Context, clock func() time.Duration) {
 	tick := time.NewTicker(grain)
 	defer tick.Stop()
@@ -61,8 +61,7 @@ func (s *service) watch(ctx context.Context, clock func() time.Duration) {
 func (s *service) notice(clock func() time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// A grain later than the rule, for an acknowledgement that was stamped in
-	// time and is still on its way here.
+	// Wait one more polling interval, for an acknowledgement that arrived in time but has not been processed yet.
 	if s.serving && clock()-s.last > harness.GapThreshold+grain {
 		s.change(s.last, false)
 	}
@@ -100,8 +99,8 @@ func (s *service) since(at time.Duration) bool {
 	return s.seen && s.last > at
 }
 
-// AwaitCalm waits until probes were acknowledged without a gap of more than 250 ms for as long as calm, all of it after
-// since (an offset). If ctx ends first, the error says since when there was no gap.
+// AwaitCalm waits until probes have been acknowledged for the duration calm without a pause of more than 250 ms. Only time
+// after the offset since counts. If ctx ends first, the error describes the latest acknowledgements.
 func (t *Traffic) AwaitCalm(ctx context.Context, since, calm time.Duration) error {
 	return t.await(ctx, fmt.Sprintf("probes are acknowledged for %s without a gap", calm), func() (bool, string) {
 		return t.service.calmFor(since, calm)

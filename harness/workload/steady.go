@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Count is how many operations of one kind ended how.
+// Count holds the number of operations of one kind, by outcome.
 type Count struct{ Acked, Rejected, Unknown int64 }
 
 // Stats are the numbers of operations that have ended so far.
@@ -36,9 +36,8 @@ func (t *Traffic) Stats() Stats {
 	}
 }
 
-// AwaitSteady waits until every writer has at least perWriter effective acknowledgements, probes and the stock client
-// are acknowledged, the watcher sees changes, every lease has its keys, and every cache has listed and watches. If ctx
-// ends first, the error names the first that is missing.
+// AwaitSteady waits until all clients work: every writer has made at least perWriter acknowledged changes, the probe and the StockOp client can write, the watcher receives events, every lease has its keys, and every cache is loaded and watching. If
+// ctx ends first, the error names the first unmet condition.
 func (t *Traffic) AwaitSteady(ctx context.Context, perWriter int) error {
 	return t.await(ctx, "traffic is steady", func() (bool, string) {
 		lacking := t.lacking(perWriter)
@@ -46,8 +45,8 @@ func (t *Traffic) AwaitSteady(ctx context.Context, perWriter int) error {
 	})
 }
 
-// AwaitWriters waits until every writer has that many more effective acknowledgements. If ctx ends first, the error
-// names the first that has not.
+// AwaitWriters waits until every writer has made the given number of additional acknowledged changes. If ctx ends first, the
+// error names the first writer that has not.
 func (t *Traffic) AwaitWriters(ctx context.Context, more int) error {
 	from := make([]int64, len(t.writers))
 	for i, w := range t.writers {
@@ -63,7 +62,7 @@ func (t *Traffic) AwaitWriters(ctx context.Context, more int) error {
 	})
 }
 
-// lacking names the first part that is not steady, "" if there is none.
+// lacking describes the first unmet condition of AwaitSteady, or returns "".
 func (t *Traffic) lacking(perWriter int) string {
 	for _, w := range t.writers {
 		if n := w.acked.Load(); n < int64(perWriter) {

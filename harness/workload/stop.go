@@ -9,10 +9,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Stop stops sending and waits until every operation has returned, or at once if ctx ends. It gives the watchers time to
-// see the last changes, compares the caches with the cluster (see Caches), and closes everything. An error means that
-// the evidence is incomplete: the ledger refused a record, or a client panicked. A second call returns the same as the
-// first.
+// Stop stops sending and waits until every operation has returned, or at once if ctx ends. It gives the watchers time to see
+// the last changes, compares the caches with the cluster (see Caches), and closes everything. An error means that the evidence
+// is incomplete: the operation log refused a record, or a client panicked. A second call returns the same as the first.
 func (t *Traffic) Stop(ctx context.Context) (harness.WatcherRecord, error) {
 	t.stop.Do(func() {
 		timeout := time.Duration(0) // members of a cluster that does not serve have nothing to send

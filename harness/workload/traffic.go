@@ -25,11 +25,12 @@ const (
 	// opTimeout bounds every operation except probes. It is longer than an election at default timings (1–2 s at
 	// worst), so that writes do not become Unknown by a mere change of leader.
 	opTimeout = 2 * time.Second
-	// grain is how often conditions are checked, and the error of Serving and of the Await methods.
+	// grain is the polling interval, and therefore the precision of Serving and of the Await methods.
 	grain = 10 * time.Millisecond
 )
 
-// Ledger records what clients were told: *ledger.Writer in a drill. Both methods are called concurrently.
+// Ledger is the operation log, which records the responses to clients. Drills use *ledger.Writer. Both methods are called
+// concurrently.
 type Ledger interface {
 	Append(harness.Operation) (id uint64, err error)
 	Saw(harness.WatchEvent) error
@@ -38,12 +39,12 @@ type Ledger interface {
 // Config is what traffic needs. Every field but TLS, Serving and Ended is required.
 type Config struct {
 	Seed      int64
-	Prefix    string // of every key, ends in "/"; nothing else may write under it
+	Prefix    string // the prefix of every key, ending in "/"; nothing else may write under it
 	Traffic   harness.Traffic
 	Clock     func() time.Duration // offset from the drill's start
 	Ledger    Ledger
 	Endpoints []string    // host:port
-	TLS       *tls.Config // nil: plain text
+	TLS       *tls.Config // nil means plain text
 	// Serving is called when service is lost (at: the last acknowledgement before the gap) and when it is back (at: the
 	// first after it), one call at a time, in order. It must not call Traffic.
 	Serving func(at time.Duration, serving bool)
@@ -86,17 +87,17 @@ type Traffic struct {
 
 	issue     context.Context // ends when nothing new may be sent
 	stopIssue context.CancelFunc
-	hard      context.Context // ends when what is in flight must return at once
+	hard      context.Context // cancelled to abort the requests in flight
 	cut       context.CancelFunc
 	issuers   sync.WaitGroup // everything that sends operations
-	keepers   sync.WaitGroup // everything else: the watcher, the caches, the silence, retiring clients
+	keepers   sync.WaitGroup // all other goroutines: watchers, caches, outage detection, closing of old clients
 
 	stop    sync.Once
 	stopped harness.WatcherRecord
 	stopErr error
 
-	// mu orders calls and changes of generation and epoch: a call that holds it for reading is stamped before the
-	// change.
+	// mu orders the start of each operation against NextGeneration and Announce. An operation takes its timestamp under the
+	// read lock, so an operation with the old keys or endpoints is always timestamped before the change.
 	mu    sync.RWMutex
 	gen   int
 	link  *link
@@ -106,7 +107,7 @@ type Traffic struct {
 	members []*memberWatcher
 
 	failOnce sync.Once
-	failed   chan struct{} // closed when the ledger refused a record, or a client panicked
+	failed   chan struct{} // closed when the operation log refused a record, or a client panicked
 	failure  error
 }
 
@@ -124,7 +125,7 @@ func Start(ctx context.Context, cfg Config) (*Traffic, error) {
 	forever := context.WithoutCancel(ctx)
 	t := &Traffic{
 		cfg: cfg,
-		// A burst of one: an outage is never made up for.
+		// With a burst of one, writers do not catch up on the writes that they missed during an outage.
 		pace:    rate.NewLimiter(rate.Limit(cfg.Traffic.Rate), 1),
 		service: newService(cfg.Serving),
 		failed:  make(chan struct{}),
@@ -172,7 +173,7 @@ func (t *Traffic) run() {
 	}
 }
 
-// start runs a function in a goroutine. A panic in it is a fault of the harness.
+// start runs a function in a goroutine. A panic in it is an internal error.
 func (t *Traffic) start(among *sync.WaitGroup, do func()) {
 	among.Go(func() {
 		if err := crew.Caught(do); err != nil {
@@ -181,8 +182,8 @@ func (t *Traffic) start(among *sync.WaitGroup, do func()) {
 	})
 }
 
-// NextGeneration makes writers, probes and the stock client use new keys only. Operations in flight still have the old
-// ones.
+// NextGeneration makes writers, probes and the client with default settings use new keys only. Operations in flight still have
+// the old ones.
 func (t *Traffic) NextGeneration() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -209,7 +210,7 @@ type call struct {
 	gen  int
 	at   time.Duration
 	link *link
-	sent *atomic.Int64 // when its request could go out, the last time
+	sent *atomic.Int64 // the time of the latest attempt to send the request
 }
 
 // within returns the context of the request.
@@ -217,7 +218,7 @@ func (t *Traffic) within(c call, limit time.Duration) (context.Context, context.
 	return context.WithTimeout(client.Sending(t.hard, func() { c.sent.Store(int64(t.cfg.Clock())) }), limit)
 }
 
-// begin stamps a call. Its link must be released afterwards.
+// begin starts an operation on the current link, and records its start time. The caller must call release on the result.
 func (t *Traffic) begin() call {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -232,7 +233,7 @@ type answer struct {
 	err       error
 }
 
-// record completes an operation by its answer and writes it to the ledger.
+// record completes an operation by its answer and writes it to the operation log.
 func (t *Traffic) record(c call, op harness.Operation, a answer) harness.Operation {
 	op.Call = c.at
 	op.Return = t.cfg.Clock()
@@ -269,7 +270,7 @@ func (t *Traffic) advance(gen int, op harness.Operation) {
 	}
 }
 
-// fail notes a fault of the harness. Traffic goes on until Stop, but nothing reports success any more.
+// fail records an internal error. The traffic continues until Stop, but Stop and the Await methods return the error.
 func (t *Traffic) fail(err error) {
 	t.failOnce.Do(func() {
 		t.failure = err

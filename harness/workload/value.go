@@ -8,8 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 )
 
-// MinValueSize is the smallest value in bytes that is still unique in a run:
-// 64 bits of hash, six to a letter.
+// MinValueSize is the smallest value size, in bytes, at which values are unique within a run. It holds a 64-bit hash at six
+// bits per character.
 const MinValueSize = 11
 
 const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
@@ -32,7 +32,7 @@ func Value(seed int64, key string, version uint64, size int) []byte {
 	return out[:size]
 }
 
-// identity is the hash of what a value is recomputable from.
+// identity returns a hash of the inputs that determine a value.
 func identity(seed int64, key string, version uint64) uint64 {
 	return ledger.Hash(fmt.Appendf(nil, "%d %d %s", seed, version, key))
 }

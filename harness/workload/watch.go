@@ -23,18 +23,18 @@ type watch struct {
 	of       watching
 
 	mu       sync.Mutex
-	reopen   context.CancelFunc // ends the present stream; nil: none
-	progress func() error       // asks on the present stream; nil: none
+	reopen   context.CancelFunc // ends the current stream; nil means none
+	progress func() error       // requests a progress notification on the current stream; nil without a stream
 }
 
 // watching is the owner of a watch. Its methods are called one at a time.
 type watching interface {
 	// from returns the revision to watch from, before each stream; ok is false if it is not known now.
 	from(ctx context.Context, c *clientv3.Client) (revision int64, ok bool)
-	// opened is called when etcd has accepted the watch. If it returns false, the stream is left.
+	// opened is called when etcd has accepted the watch. If it returns false, the stream is closed.
 	opened(ctx context.Context, c *clientv3.Client, from int64) (stay bool)
-	// take receives events, progress, and the news that the revision was compacted. left: this stream is left; over: no
-	// other follows.
+	// take handles a response with events, a progress notification or a compaction error. It returns left to close this stream,
+	// and also over to stop watching altogether.
 	take(resp *pb.WatchResponse, from int64) (left, over bool)
 }
 
@@ -46,8 +46,7 @@ func (w *watch) hold(ctx context.Context) {
 	}
 }
 
-// attempt watches through the present link until the stream breaks or the link is left. It returns true if the owner is
-// done.
+// attempt watches until the stream breaks or the endpoints change. It returns true if the owner wants to stop watching.
 func (w *watch) attempt(ctx context.Context) (over bool) {
 	c := w.t.begin()
 	defer c.release()
@@ -57,8 +56,8 @@ func (w *watch) attempt(ctx context.Context) (over bool) {
 	if !ok {
 		return false
 	}
-	// As an API server asks: a member without a leader must say so, not keep
-	// a stream that nothing will ever come from.
+	// Require a leader, as kube-apiserver does, so that a member without a leader returns an error instead of keeping a silent
+	// stream open.
 	stream, err := pb.NewWatchClient(c.link.client.ActiveConnection()).Watch(clientv3.WithRequireLeader(ctx), grpc.WaitForReady(true))
 	if err != nil {
 		return false
@@ -76,7 +75,8 @@ func (w *watch) attempt(ctx context.Context) (over bool) {
 		if err != nil {
 			return false
 		}
-		// Until etcd has answered, gRPC may wait for another member to send the stream to, and Send would wait with it.
+		// Allow progress requests only after the first response. Until then, gRPC may be waiting for another member, and Send
+		// would block.
 		w.present(end, progress)
 		switch {
 		case resp.CompactRevision != 0 || (!resp.Canceled && !resp.Created):
@@ -84,7 +84,7 @@ func (w *watch) attempt(ctx context.Context) (over bool) {
 				return over
 			}
 		case resp.Canceled:
-			return false // no leader, overload: to be opened again
+			return false // for example without a leader, or under overload; the caller retries
 		case !w.of.opened(ctx, c.link.client, from):
 			return false
 		}
@@ -111,7 +111,7 @@ func (w *watch) connected() bool {
 	return w.reopen != nil
 }
 
-// ask requests progress on the present stream.
+// ask requests progress on the current stream.
 func (w *watch) ask() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -120,7 +120,7 @@ func (w *watch) ask() {
 	}
 }
 
-// renew replaces the present stream by another.
+// renew replaces the current stream by another.
 func (w *watch) renew() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -132,8 +132,8 @@ func (w *watch) renew() {
 // inquire is how often pursue requests progress.
 const inquire = 100 * time.Millisecond
 
-// pursue waits until enough was seen. It requests progress, and connects again at intervals in case a member hangs. It
-// returns false if ctx ended first.
+// pursue waits until enough returns true. Meanwhile it requests progress notifications, and reconnects at the given interval in
+// case a member hangs. It returns false if ctx ends first.
 func (w *watch) pursue(ctx context.Context, every time.Duration, enough func() bool) bool {
 	asked := time.NewTicker(inquire)
 	again := time.NewTicker(every)

@@ -13,8 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// watcher is the held watcher: an informer that is never restarted. It resumes after the last revision that it saw, and
-// ends only when etcd says that it missed something.
+// watcher is the long-lived watcher, which behaves like an informer that is never restarted. After a disconnection, it resumes
+// from the last revision that it saw. It stops only if etcd reports that this revision was compacted.
 type watcher struct {
 	t     *Traffic
 	watch *watch
@@ -37,7 +37,8 @@ func (w *watcher) record() harness.WatcherRecord {
 
 func (w *watcher) run(ctx context.Context) { w.watch.hold(ctx) }
 
-// from returns the revision after the last one seen or, at first, after the cluster's own.
+// from returns the revision after the last one received. For the first watch, it returns the revision after the cluster's
+// current one.
 func (w *watcher) from(ctx context.Context, c *clientv3.Client) (revision int64, ok bool) {
 	if rec := w.record(); rec.Opened {
 		return max(rec.From, rec.Last+1), true
@@ -51,7 +52,7 @@ func (w *watcher) from(ctx context.Context, c *clientv3.Client) (revision int64,
 	return resp.Header.Revision + 1, true
 }
 
-// opened notes that the watcher watches.
+// opened records the start revision of the first watch that etcd accepts.
 func (w *watcher) opened(_ context.Context, _ *clientv3.Client, from int64) (stay bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -74,8 +75,8 @@ func (w *watcher) take(resp *pb.WatchResponse, from int64) (left, over bool) {
 		w.rec.ToldAt = at
 		return true, true
 	case len(resp.Events) == 0:
-		// A watch from a future revision is "complete" up to a present one that
-		// says nothing about what it was told before.
+		// Ignore progress below the last revision received. The watcher is then ahead of the cluster, as after a restore, so
+		// the notification says nothing about the events that it received earlier.
 		if revision := resp.GetHeader().GetRevision(); revision >= w.rec.Last {
 			w.rec.Progress = max(w.rec.Progress, revision)
 		}
@@ -95,7 +96,7 @@ func (w *watcher) take(resp *pb.WatchResponse, from int64) (left, over bool) {
 
 const (
 	catchUp = 5 * time.Second // the longest that Stop waits for the watcher
-	nudge   = time.Second     // time after which it connects anew meanwhile
+	nudge   = time.Second     // the interval at which the watcher reconnects during that wait
 )
 
 // drain waits until the watcher has seen everything up to a revision, or is done, for catchUp at most.

@@ -24,7 +24,7 @@ type writer struct {
 	rnd   *rand.Rand
 	gen   int
 	keys  keyspace
-	acked atomic.Int64 // effective acknowledgements
+	acked atomic.Int64 // the number of acknowledged writes that changed data
 }
 
 func newWriter(t *Traffic, index int) *writer {
@@ -40,7 +40,8 @@ func (w *writer) run(ctx context.Context) {
 	}
 }
 
-// step is one transaction: all guarded changes succeed together, or the answer says what is there instead.
+// step sends one transaction, which is conditional on the keys' revisions. If the condition fails, the transaction returns the
+// current revisions instead.
 func (w *writer) step() {
 	c := w.t.begin()
 	defer c.release()
@@ -95,8 +96,8 @@ func (w *writer) step() {
 	w.keys.settle(changes)
 }
 
-// reread reads the keys of a write of unknown outcome before they are used again. If the write takes effect later, the
-// next guard fails. A key that cannot be read is given up.
+// reread refreshes the keys of a write of unknown outcome before they are used again. If that write takes effect later, the
+// next transaction's condition fails. A key that cannot be read is no longer used.
 func (w *writer) reread(changes []change) {
 	for _, ch := range changes {
 		ch.key.lost = true

@@ -16,16 +16,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
 )
 
-// Use is one key, and the values that it encrypted.
+// Use counts the values that were encrypted with one encryption key.
 type Use struct {
 	Provider string // aescbc, aesgcm, secretbox or kms; identity for plain values that cannot be read
 	Key      string // its name in the configuration, or the KMS plugin's
 	Values   int64
-	Readable int64  // of these; 0 without a configuration
-	Problem  string // why the others are not; "": nothing tells, or all are
+	Readable int64  // how many of Values can be decrypted; 0 without a configuration
+	Problem  string // why the other values cannot be read; empty if all can, or without a configuration
 }
 
-// The problems of values that were not tried.
+// The values of Use.Problem that mean that decryption was not attempted.
 const (
 	ByKMS         = "only the KMS plugin can decrypt them"
 	ByOtherServer = "the configuration of their API server was not given"
@@ -33,24 +33,24 @@ const (
 
 // Check counts encrypted values, and tries to read them.
 type Check struct {
-	Config *Config   // nil: they are only counted
-	More   []*Config // of further API servers; each is tried by itself
+	Config *Config   // if nil, values are only counted
+	More   []*Config // the configurations of further API servers, each tested separately
 	uses   map[name]Use
 }
 
 type name struct{ provider, key, server string }
 
-// header begins an encrypted value. A key's name may have colons, so without a configuration its end is known only
-// for K3s's names, which end in a time.
+// header matches the prefix of an encrypted value, and captures the provider and the key name. Key names may contain colons, so
+// without a configuration the full name is certain only for K3s, whose names end in a timestamp.
 var header = lazyregexp.New(`^k8s:enc:(\w*)(?::v\d:([^:]*T\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d)|[^:]*):)?`)
 
 // otherServer matches the keys that OpenShift's other API servers encrypt, each with its own configuration.
 var otherServer = lazyregexp.New(`^/openshift\.io/(route|oauth)s?/`)
 
-// Add looks at the value of a key in etcd.
+// Add checks and counts one key-value pair from etcd.
 func (c *Check) Add(key, value []byte) { c.Open(key, value) }
 
-// Open is Add, and returns the value, decrypted if a configuration reads it.
+// Open is like Add, but also returns the value, decrypted if a configuration allows that.
 func (c *Check) Open(key, value []byte) []byte {
 	by := name{provider: "identity"}
 	if m := header.FindSubmatch(value[:min(len(value), 256)]); m != nil {
@@ -79,7 +79,8 @@ func (c *Check) Open(key, value []byte) []byte {
 	return plain
 }
 
-// read tries every configuration of the value's API server. With several, a problem names the first file that has it.
+// read decrypts a value with every configuration of the API server that owns it. If there are several configurations, problem
+// names the first file that fails.
 func (c *Check) read(by *name, key, value []byte) (plain []byte, problem string) {
 	problem = ByOtherServer
 	for _, config := range append([]*Config{c.Config}, c.More...) {
@@ -94,15 +95,16 @@ func (c *Check) read(by *name, key, value []byte) (plain []byte, problem string)
 	return plain, problem
 }
 
-// Uses returns what was found, by provider and key.
+// Uses returns the counts, sorted by provider and key.
 func (c *Check) Uses() []Use {
 	return slices.SortedFunc(maps.Values(c.uses), func(a, b Use) int {
 		return cmp.Or(strings.Compare(a.Provider, b.Provider), strings.Compare(a.Key, b.Key), cmp.Compare(a.Values, b.Values))
 	})
 }
 
-// read returns the object in a value, or why the API server cannot read it (pkg/storage/value/transformer.go). It tries
-// the keys of all resources, because only the object tells its resource. It completes the key's name in by.
+// read decrypts the value that is stored at the etcd key at, or explains why the API server cannot
+// (pkg/storage/value/transformer.go). It tries the encryption keys of all resources, because the resource is known only after
+// decryption. It sets by.key to the full name of the matching key.
 func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string) {
 	if by.provider == "identity" {
 		r, ok := object.Resource(string(at), value)
@@ -138,7 +140,8 @@ func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string)
 	return nil, cmp.Or(problem, "the configuration has no such key")
 }
 
-// ciphers decrypt by provider, and return nil if they cannot. Read has checked the length of the secret.
+// ciphers maps a provider to its decryption function, which returns nil on failure. Read has already checked the secret's
+// length.
 var ciphers = map[string]func(secret, data, at []byte) []byte{"aescbc": openCBC, "aesgcm": openGCM, "secretbox": openBox}
 
 func openCBC(secret, data, _ []byte) []byte {

@@ -24,7 +24,7 @@ import (
 type Config struct {
 	JSON     []byte // the whole file, with its secrets
 	path     string
-	servers  map[string]bool               // whose file it is: "" for kube-apiserver, else the group of an API server of OpenShift
+	servers  map[string]bool               // the API servers that the file configures: "" for kube-apiserver, or an OpenShift API group
 	keys     []key                         // in the order in which the API server tries them
 	identity map[schema.GroupResource]bool // by listed resource or wildcard: whether it may have plain values
 }
@@ -33,7 +33,7 @@ type Config struct {
 type key struct {
 	provider, version, name string
 	secret                  []byte
-	resources               []schema.GroupResource // that it is listed for
+	resources               []schema.GroupResource // the resources that the key is configured for
 }
 
 // provider has the fields of all providers.
@@ -148,7 +148,8 @@ func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupR
 	return nil
 }
 
-// listed returns the resource or wildcard whose providers a resource has, or zero (encryptionconfig.transformerFromOverrides).
+// listed returns the configured resource or wildcard that applies to r, or the zero value if none does
+// (encryptionconfig.transformerFromOverrides).
 func (c *Config) listed(r schema.GroupResource) schema.GroupResource {
 	for _, listed := range []schema.GroupResource{r, {Group: r.Group, Resource: "*"}, {Group: "*", Resource: "*"}} {
 		if _, ok := c.identity[listed]; ok {

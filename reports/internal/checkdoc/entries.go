@@ -15,7 +15,7 @@ type Entry struct {
 	Check   string `json:"check"`
 	HoldsIf string `json:"holds_if" yaml:"holds-if"`
 	Remedy  string `json:"remedy"`
-	Note    string `json:"note" yaml:"-"` // of its section
+	Note    string `json:"note" yaml:"-"` // copied from the entry's section
 }
 
 // section is a group of checks or of causes, with its heading in the manual.

@@ -16,7 +16,7 @@ import (
 // Outcome is the result of reading an object.
 type Outcome string
 
-// All outcomes but the first two say why objects were not tried.
+// All outcomes but the first two say why objects were not tested.
 const (
 	Readable     Outcome = "the API server reads them"
 	Unreadable   Outcome = "the API server cannot decrypt or decode them"
@@ -37,14 +37,15 @@ var (
 
 const asMetadata = "g=meta.k8s.io;v=v1;as=PartialObjectMetadataList"
 
-// client asks an API server. Its errors quote neither requests nor answers, because both have names.
+// client sends requests to an API server. Its errors quote neither requests nor responses, because both contain object names.
 type client struct {
 	http.Client
 	address, token string
 	answered       atomic.Bool
 }
 
-// get asks for JSON in a form until it succeeds, or a list fails because of its objects. It gives up after two minutes.
+// get sends a GET request, and decodes the JSON response. form holds the parameters of the Accept header. It retries for up to
+// two minutes, unless a list request fails because of the listed objects.
 func (c *client) get(ctx context.Context, path, query, form string, into any) (Outcome, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()

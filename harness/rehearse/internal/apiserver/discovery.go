@@ -9,10 +9,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// oldDirectories differ from their resources' names (SpecialDefaultResourcePrefixes in Kubernetes' pkg/kubeapiserver).
+// oldDirectories maps resources to their directories in etcd, where the two names differ (SpecialDefaultResourcePrefixes in
+// Kubernetes' pkg/kubeapiserver).
 var oldDirectories = map[string]string{"nodes": "minions", "services": "services/specs", "endpoints": "services/endpoints", "replicationcontrollers": "controllers", "ingresses": "ingress"}
 
-// discover gives each served resource its endpoints. Of two groups that share a directory, as for events, the first names it.
+// discover uses API discovery to set the name, kind and endpoints of each resource that the API server serves. If two API
+// groups share a directory in etcd, as for events, the first group determines the name.
 func (c *client) discover(ctx context.Context, resources map[string]*Resource) error {
 	custom, _, outcome, err := c.list(ctx, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "")
 	if outcome == Readable { // otherwise this hook never ends, and no custom resource is served

@@ -18,7 +18,7 @@ type Resource struct {
 	pending    map[string]bool // objects without an outcome, as NAMESPACE/NAME or NAME
 }
 
-// objectKey splits a key below the prefix into directory and object. A directory may begin with a group, which has a dot.
+// objectKey splits a key under the prefix into directory and object. A directory may begin with a group, which has a dot.
 var objectKey = lazyregexp.New(`^((?:[^/]*\.[^/]*/|services/)?[^/]+)/(.+)`)
 
 // ownRecords are the directories that the API server keeps for itself.
@@ -36,7 +36,8 @@ func findPrefix(ctx context.Context, etcd observe.Target, revision int64) (short
 	return cmp.Or(shortest, "/registry/"), err
 }
 
-// findObjects returns the backup's objects by directory. Those that the API server could read are pending.
+// findObjects returns the backup's objects, grouped by their directory in etcd. Objects whose encryption keys are unavailable
+// get their outcome at once, and the others are added to Resource.pending.
 func findObjects(ctx context.Context, etcd observe.Target, revision int64, prefix string, decrypts bool) (map[string]*Resource, error) {
 	resources := map[string]*Resource{}
 	return resources, observe.KeyValues(ctx, etcd, revision, func(key, value []byte) error {
@@ -46,7 +47,7 @@ func findObjects(ctx context.Context, etcd observe.Target, revision int64, prefi
 		if below && parts != nil && !ownRecords[parts[1]] {
 			directory = parts[1]
 			object = parts[2]
-		} else if below || !bytes.HasPrefix(value, []byte("k8s")) { // the others are of another API server, as OpenShift has
+		} else if below || !bytes.HasPrefix(value, []byte("k8s")) { // objects outside the prefix are counted: they belong to another API server, as in OpenShift
 			return nil
 		}
 		if resources[directory] == nil {

@@ -12,10 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 )
 
-// read counts every pending object of a resource. It lists at each endpoint, because only the stored version needs no
-// conversion webhook. Then it asks for each remaining object by itself, because one unreadable object fails its page.
+// read determines the outcome of every pending object of a resource. It first lists the objects at every API version, because
+// only the stored version works without a conversion webhook. It then requests each remaining object separately, because one
+// unreadable object fails a whole page of a list.
 func (c *client) read(ctx context.Context, r *Resource, revision int64) error {
-	atRevision := fmt.Sprint("resourceVersionMatch=Exact&resourceVersion=", revision) // its own writes and expired leases do not count
+	atRevision := fmt.Sprint("resourceVersionMatch=Exact&resourceVersion=", revision) // ignore the API server's own writes, and lease expiry
 	for _, endpoint := range r.endpoints {
 		query, more := atRevision, true
 		for more && len(r.pending) > 0 {
@@ -43,7 +44,8 @@ func (c *client) read(ctx context.Context, r *Resource, revision int64) error {
 	return nil
 }
 
-// readOne confirms a failure by asking for an absent name and then again, because status 500 may be the API server's fault.
+// readOne returns the outcome for one object. Status 500 may be the API server's fault, so an object counts as unreadable only
+// if a request for a nonexistent name works, and a second request for the object fails too.
 func (c *client) readOne(ctx context.Context, r *Resource, object, atRevision string) (Outcome, error) {
 	outcome, err := c.listOne(ctx, r, object, atRevision)
 	if outcome != Unreadable {

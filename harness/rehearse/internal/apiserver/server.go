@@ -30,13 +30,14 @@ import (
 // Server is a kube-apiserver.
 type Server struct {
 	Version    string
-	Kubeconfig []byte      // an administrator's; Serve sets it
-	Exited     atomic.Bool // it ended by itself at least once
+	Kubeconfig []byte      // an administrator's kubeconfig, set by Serve
+	Exited     atomic.Bool // it exited by itself at least once
 	box        sandbox.Sandbox
 	client     client
 }
 
-// New fails unless the program runs in a sandbox and is new enough. encryption is an EncryptionConfiguration in JSON, or nil.
+// New returns a Server for a kube-apiserver binary. It fails if the binary cannot run in a sandbox, or is too old. encryption
+// is an EncryptionConfiguration in JSON, or nil.
 func New(ctx context.Context, program string, encryption []byte) (*Server, error) {
 	out, err := sandbox.Sandbox{Command: []string{program, "--version"}, Files: map[string][]byte{}, Listen: "127.0.0.1:0"}.Run(ctx)
 	if len(out) == 0 {
@@ -109,16 +110,16 @@ func (s *Server) Serve(ctx context.Context, etcd observe.Target, etcdTLS map[str
 	s.box.Etcd = etcd.Endpoint
 	s.box.Command = slices.Concat(s.box.Command, apiserverconfig.Flags(reserved.Number, []string{sandbox.EtcdInside}, etcdTLS != nil), []string{
 		"--etcd-prefix=" + prefix, "--etcd-compaction-interval=0",
-		"--watch-cache=false", "--enable-priority-and-fairness=false", // both wait for lists, which one unreadable object fails
-		"--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook", // they would fail its own writes
+		"--watch-cache=false", "--enable-priority-and-fairness=false", // both would block on a list that has an unreadable object
+		"--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook", // webhooks would fail the API server's own writes
 	})
-	s.client.Transport = &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}} // the port is ours
+	s.client.Transport = &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}} // this process reserved the port
 	defer s.client.CloseIdleConnections()
 	var keeper crew.Crew
 	defer keeper.Wait()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	keeper.Go(func() { // it exits after 30 s if it cannot read its own objects, such as roles, and serves until then
+	keeper.Go(func() { // restart the API server, which serves for only 30 s if it cannot read its own objects, such as roles
 		wait.Repeat(ctx, time.Second, func(ctx context.Context) {
 			_, err := s.box.Run(ctx)
 			s.Exited.Store(true)

@@ -17,12 +17,12 @@ import (
 
 // Resource returns the resource of an unencrypted value, and false if the value is not an object of the API.
 //
-// It reads the value's type, because a key has any --etcd-prefix, and has neither the group of a built-in resource nor
-// always its name: nodes are below minions/.
+// It relies on the type in the value, because the key is not sufficient: --etcd-prefix is arbitrary, keys omit the group of
+// built-in resources, and some use another name. For example, nodes are under minions/.
 func Resource(key string, value []byte) (schema.GroupResource, bool) {
 	var envelope runtime.Unknown
 	if rest, ok := bytes.CutPrefix(value, []byte("k8s\x00")); ok {
-		if envelope.Unmarshal(rest) != nil || envelope.Kind == "" { // as in /registry/secrets/default/db
+		if envelope.Unmarshal(rest) != nil || envelope.Kind == "" { // fall back to the key, as in /registry/secrets/default/db
 			return schema.GroupResource{Resource: path.Base(path.Dir(path.Dir(key)))}, true
 		}
 	} else if fields := map[string]any{}; bytes.HasPrefix(value, []byte("\xd9\xd9\xf7")) && direct.Unmarshal(value, &fields) == nil {
@@ -32,7 +32,7 @@ func Resource(key string, value []byte) (schema.GroupResource, bool) {
 		return schema.GroupResource{}, false
 	}
 	kind := envelope.GroupVersionKind()
-	// A custom resource has any plural, and its key has it after the group.
+	// The plural of a custom resource cannot be derived from its kind, but it follows the group in the key.
 	if _, rest, ok := strings.Cut(key, "/"+kind.Group+"/"); ok && strings.Contains(kind.Group, ".") {
 		plural, _, _ := strings.Cut(rest, "/")
 		return schema.GroupResource{Group: kind.Group, Resource: plural}, true
@@ -64,8 +64,8 @@ var (
 // Certificates remembers up to 1,024 parsed certificates by their text, because every namespace has the cluster's CA.
 type Certificates map[string]*x509.Certificate
 
-// FirstExpiry returns the earliest of a time and the ends of the certificates in a value. It does not use encoding/pem,
-// because a field of protobuf does not begin a line, and JSON escapes line breaks.
+// FirstExpiry returns the earliest expiry of the certificates in value, or first if that is earlier. It does not use
+// encoding/pem, because a certificate in protobuf does not start on a new line, and JSON escapes line breaks.
 func (c Certificates) FirstExpiry(first time.Time, value []byte) time.Time {
 	for _, text := range bytes.Split(value, base64Begin)[1:] {
 		decoded, _ := base64.StdEncoding.AppendDecode(bytes.Clone(pemBegin), text) // up to the end of the string

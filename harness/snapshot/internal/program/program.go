@@ -25,7 +25,7 @@ type Stderr struct{ Tail string }
 func (s *Stderr) Write(p []byte) (int, error) {
 	s.Tail += string(p)
 	if excess := len(s.Tail) - 32<<10; excess > 0 {
-		_, s.Tail, _ = strings.Cut(s.Tail[excess:], "\n") // half a password could not be redacted
+		_, s.Tail, _ = strings.Cut(s.Tail[excess:], "\n") // drop the partial line, because half a password could not be redacted
 	}
 	return len(p), nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// New returns a file for a copy of the snapshot, on the disk that the process runtime's
-// hosts lie on. Nothing of it is left behind, not even after SIGKILL.
+// New returns an unnamed temporary file in TMPDIR, where the process runtime also keeps its hosts. The file disappears with
+// this process, even after SIGKILL.
 func New() (*os.File, error) {
 	f, err := nameless(os.TempDir())
 	if err != nil {
@@ -31,7 +31,7 @@ func (w Writer) Write(p []byte) (int, error) {
 	return n, hint.Add(err, "set TMPDIR to another directory")
 }
 
-// unnamed is a file that has lost its name.
+// unnamed creates a temporary file in dir, and unlinks it at once.
 func unnamed(dir string) (*os.File, error) {
 	f, err := os.CreateTemp(dir, ".snapshot-")
 	if err != nil {
@@ -43,7 +43,8 @@ func unnamed(dir string) (*os.File, error) {
 	return f, nil
 }
 
-// HasRoom refuses early what would not fit: etcd does not take a full disk well.
+// HasRoom returns an error if the file system of f has less than need bytes free. It lets callers fail early, because etcd
+// handles a full disk badly.
 func HasRoom(f *os.File, need int64) error {
 	var fs unix.Statfs_t
 	if err := unix.Fstatfs(int(f.Fd()), &fs); err != nil {

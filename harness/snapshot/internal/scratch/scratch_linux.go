@@ -6,11 +6,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// nameless returns a file in dir without a name. It disappears when it is closed, however
-// we end, and hosts of the process runtime can have hard links to it.
+// nameless creates an unnamed file in dir with O_TMPFILE. The file disappears when it is closed, even if this process is
+// killed. Hosts of the process runtime can still create hard links to it.
 func nameless(dir string) (*os.File, error) {
 	if f, err := os.OpenFile(dir, os.O_RDWR|unix.O_TMPFILE, 0o600); err == nil {
 		return f, nil
 	}
-	return unnamed(dir) // not every file system has them
+	return unnamed(dir) // not every file system supports O_TMPFILE
 }

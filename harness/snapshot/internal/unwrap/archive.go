@@ -18,10 +18,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/scratch"
 )
 
-// namedAsBackup matches files of an archive whose failure is the backup's. A snapshot is found whatever its name.
+// namedAsBackup matches the names of archive entries that look like a backup. If such an entry cannot be opened, the whole
+// backup counts as unusable. A readable snapshot is recognized by its content, whatever its name.
 var namedAsBackup = lazyregexp.New(`(?i)(^|[/.])(db|snap|snapshot|wal)(\.(gz|zip|zst|xz|bz2|lz4|age|asc|enc|gpg|pgp|b64|bin|part|tmp))*$|(etcd|backup)[^/]*\.(age|asc|enc|gpg|pgp)$`)
 
-// offer gives a database to take. In an archive, a snapshot comes before the database of a data directory.
+// offer passes a database to the callback l.take. Within an archive, a snapshot is preferred to the database of a data
+// directory.
 func (l *layer) offer(in io.Reader, head []byte) error {
 	switch {
 	case l.taken != nil && l.inDataDirectory() == l.taken.inDataDirectory():
@@ -39,8 +41,8 @@ func (l *layer) offer(in io.Reader, head []byte) error {
 
 func (l *layer) inDataDirectory() bool { return strings.HasSuffix(l.entry, "snap/db") }
 
-// openArchive opens each file of an archive. next sets the reader and the name of a file; after the last, it sets
-// neither and returns io.EOF.
+// openArchive searches the entries of an archive for a snapshot. next sets the reader and the name of the next entry. After the
+// last entry, it sets neither and returns io.EOF.
 func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Identity {
 	none := hint.Add(dataset.Damage("it is an archive that contains no etcd snapshot"), "check which files the backup job adds to the archive")
 	best := Identity{Kind: Bundle, Layers: l.names, Problem: none}
@@ -75,7 +77,7 @@ func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Iden
 }
 
 func (l *layer) openTar(in io.Reader) Identity {
-	cut := false // archive/tar takes a file that is cut off between two entries for a whole one
+	cut := false // archive/tar does not detect truncation between two entries
 	archive := tar.NewReader(readerFunc(func(p []byte) (int, error) {
 		n, err := in.Read(p)
 		cut = n == 0 && err != nil

@@ -32,8 +32,8 @@ import (
 
 const hintUnpack = "extract the snapshot first, and rehearse the extracted file"
 
-// wrapping returns dataset.Format, or "command" if the user's command is to open the layer. Encoded text counts
-// as "encrypted". It records the size of opaque content.
+// wrapping returns the layer's format, as dataset.Format names it, or "command" if --decrypt-command should decode the layer.
+// Encoded text counts as "encrypted". It also updates l.opaque.
 func (l *layer) wrapping(head []byte) string {
 	format := dataset.Format(head)
 	asText := (l.entry == "" || NamedForSnapshot(l.entry)) && encoded(head)
@@ -52,7 +52,7 @@ func (l *layer) wrapping(head []byte) string {
 	return cmp.Or(format, "plain")
 }
 
-// unpack opens l as the content of in.
+// unpack decodes in, which has the given format, and opens the result as the layer l.
 func (l *layer) unpack(format string, in *bufio.Reader) Identity {
 	var err error
 	switch format {
@@ -91,7 +91,8 @@ func (l *layer) unpack(format string, in *bufio.Reader) Identity {
 	return l.open()
 }
 
-// blame returns the cause of a decoder's error. It is damage only if nothing else explains it.
+// blame returns the underlying cause of a decoder's error. It reports the file as damaged only if no other cause, such as a
+// read error or a memory limit, applies.
 func (l *layer) blame(err error) error {
 	switch {
 	case l.outer != nil && l.outer.err != nil:
@@ -153,8 +154,8 @@ func decrypt(in *bufio.Reader, keys []age.Identity) (io.Reader, error) {
 	return age.Decrypt(in, keys...)
 }
 
-// openByCommand opens the output of the user's command. Its failure is not damage, because a key server that is down
-// and a damaged file look the same from here.
+// openByCommand pipes in through --decrypt-command, and opens the output. A failure of the command is not reported as damage,
+// because an unreachable key server cannot be distinguished from a damaged file.
 func (l *layer) openByCommand(in io.Reader) Identity {
 	ctx, cancel := context.WithCancel(l.ctx)
 	defer cancel()

@@ -42,7 +42,7 @@ func encoded(head []byte) bool {
 	if slices.ContainsFunc(bytes.FieldsFunc(head, outsideBase64), isBlock) {
 		return true
 	}
-	var lines [][]byte // that follow each other, and have one width
+	var lines [][]byte // consecutive lines of equal length
 	for _, line := range append(bytes.Split(head, []byte("\n")), nil) {
 		line = bytes.TrimSpace(line)
 		if len(lines) > 0 && len(line) != len(lines[0]) {

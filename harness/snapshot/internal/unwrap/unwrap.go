@@ -27,10 +27,10 @@ type Options struct {
 const (
 	DefaultMaxBytes = 32 << 30
 	maxLayers       = 8
-	maxWindow       = 128 << 20 // of a decoder: `zstd --long` needs as much, and `xz -9` half of it
+	maxWindow       = 128 << 20 // the largest decompression window: `zstd --long` needs this much, and `xz -9` half
 )
 
-// Kind is what a file holds.
+// Kind is the type of a file's innermost content.
 type Kind int
 
 // The kinds of files.
@@ -38,22 +38,22 @@ const (
 	Snapshot Kind = iota + 1 // an etcd database, whole or not
 	Delta                    // Gardener's changes since a snapshot, whole or not
 	Locked                   // encrypted, and there is no key or a wrong one
-	Damaged                  // a corrupt or truncated wrapping, or an archive with an invalid snapshot
+	Damaged                  // a corrupt or truncated layer, or an archive with an invalid snapshot
 	Bundle                   // a whole archive without a snapshot
-	Other                    // anything else; Head tells what
+	Other                    // anything else; see Identity.Head
 )
 
 // Identity says what a file is.
 type Identity struct {
 	Kind    Kind
-	Layers  []string // its wrappings, from the outside in
+	Layers  []string // the layers of compression, archiving and encryption, outermost first
 	Head    []byte   // the first bytes of the innermost content, dataset.SniffBytes at most
 	Opaque  int      // bytes of encrypted or encoded content outside an archive, dataset.SniffBytes at most
 	Problem error    // why it is not a snapshot
 }
 
-// Identify reads as much of a file as is needed to tell what it is. An error says nothing about the file, and
-// comes with only Opaque set.
+// Identify reads just enough of a file to determine its kind. An error means that the file could not be examined, not that it
+// is damaged. Only the Opaque field is set in that case.
 func Identify(ctx context.Context, r io.Reader, o Options) (Identity, error) {
 	id := Extract(ctx, r, o, Snapshot, nil)
 	if id.Problem != nil && !errors.Is(id.Problem, dataset.ErrDamaged) {
@@ -74,8 +74,9 @@ func VerifyDelta(ctx context.Context, r io.Reader, o Options) error {
 	}).Problem
 }
 
-// Extract gives the wanted content to take, and reads every wrapping to its end. take is called again if a snapshot
-// follows the database of a data directory. The Problem is a dataset.ErrDamaged only if the file is at fault.
+// Extract passes the content of the kind want to the callback take, and reads every enclosing layer to its end. take is called
+// a second time if an archive has a snapshot after the database of a data directory. The result's Problem is a
+// dataset.ErrDamaged only if the file itself is damaged.
 func Extract(ctx context.Context, r io.Reader, o Options, want Kind, take func(r io.Reader, head []byte) error) Identity {
 	o.MaxBytes = cmp.Or(o.MaxBytes, DefaultMaxBytes)
 	keys, err := readKeys(o.AgeIdentity)
@@ -94,24 +95,24 @@ type walk struct {
 	ctx    context.Context
 	keys   []age.Identity
 	want   Kind
-	take   func(io.Reader, []byte) error // nil: the walk ends as soon as the kind is known
+	take   func(io.Reader, []byte) error // nil means the walk ends as soon as the kind is known
 	taken  *layer
 	opaque int                  // for Identity.Opaque
 	bytes  [maxLayers + 1]int64 // read so far, at each depth
 }
 
-// layer is the file, or the content of a wrapping.
+// layer reads the file itself, or the content inside one level of compression, archiving or encryption.
 type layer struct {
 	*walk
 	r     io.Reader
-	outer *layer   // nil: this is the file
-	names []string // of the wrappings around it
-	entry string   // its name in an archive; "": it is in none
+	outer *layer   // nil means this is the file
+	names []string // the formats of the enclosing layers
+	entry string   // the name of the archive entry, or "" outside an archive
 	ended bool
-	err   error // that ended it early
+	err   error // the error that stopped reading
 }
 
-// open identifies the layer by its first bytes. It unpacks a wrapping, and offers the wanted content to take.
+// open identifies the layer by its first bytes. It decodes nested layers recursively, and passes the wanted content to l.take.
 func (l *layer) open() Identity {
 	in := bufio.NewReaderSize(l, dataset.SniffBytes)
 	head, _ := in.Peek(dataset.SniffBytes) // l keeps the error
@@ -171,7 +172,7 @@ func (l *layer) failed(err error) Identity {
 	return Identity{Kind: Damaged, Layers: l.names, Problem: err}
 }
 
-// limit refuses a size that unpacking must not reach. The file itself may have any size.
+// limit returns an error if an extracted size exceeds MaxBytes. The outermost file may have any size.
 func (l *layer) limit(size int64) error {
 	if size <= l.MaxBytes || l.outer == nil {
 		return nil
