@@ -65,7 +65,7 @@ type datedBackups interface {
 
 // Do fetches the backup, as FetchBackup does.
 func (a FetchBackupBefore) Do(ctx context.Context, site Site, on Host, text string) (Output, error) {
-	return asked("fetch a backup", func() (string, error) {
+	return runSiteOperation("fetch a backup", func() (string, error) {
 		before, err := time.Parse(time.RFC3339, renderedTime.FindString(text))
 		if err != nil {
 			return "", err

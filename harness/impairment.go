@@ -24,13 +24,13 @@ func (f Faultable) With(other Faultable) Faultable {
 	return Faultable{Network: f.Network || other.Network, Disk: f.Disk || other.Disk, Address: f.Address || other.Address}
 }
 
-// demanding is implemented by a Fault that requires hosts to support network, disk or address faults.
-type demanding interface{ Needs() Faultable }
+// faultWithNeeds is implemented by a Fault that requires hosts to support network, disk or address faults.
+type faultWithNeeds interface{ Needs() Faultable }
 
 // NeededBy returns the features that hosts need for these faults. A Fault declares them by a method Needs.
 func NeededBy(faults ...Fault) (parts Faultable) {
 	for _, f := range faults {
-		if f, ok := f.(demanding); ok {
+		if f, ok := f.(faultWithNeeds); ok {
 			parts = parts.With(f.Needs())
 		}
 	}

@@ -219,11 +219,11 @@ func (a FetchBackup) String() string {
 
 // Do fetches the backup. If there is none, the step fails. If it cannot be read or copied, that is an error.
 func (a FetchBackup) Do(ctx context.Context, site Site, on Host, _ string) (Output, error) {
-	return asked("fetch a backup", func() (string, error) { return site.Fetch(ctx, on, a.To, a.Back) })
+	return runSiteOperation("fetch a backup", func() (string, error) { return site.Fetch(ctx, on, a.To, a.Back) })
 }
 
-// asked runs an operation of the Site, and converts its result to a step's Output. ErrNoBackup becomes exit code 1.
-func asked(what string, do func() (string, error)) (Output, error) {
+// runSiteOperation runs an operation of the Site, and converts its result to a step's Output. ErrNoBackup becomes exit code 1.
+func runSiteOperation(what string, do func() (string, error)) (Output, error) {
 	begun := time.Now()
 	text, err := do()
 	if errors.Is(err, ErrNoBackup) {
@@ -244,7 +244,7 @@ func (a FetchBundle) String() string {
 
 // Do fetches the bundle.
 func (a FetchBundle) Do(ctx context.Context, site Site, on Host, _ string) (Output, error) {
-	return asked("fetch the certificate bundle", func() (string, error) { return site.FetchBundle(ctx, on, a.To) })
+	return runSiteOperation("fetch the certificate bundle", func() (string, error) { return site.FetchBundle(ctx, on, a.To) })
 }
 
 // Certify is an Action on a host: issue new certificates with the CA in a bundle on the host.
@@ -254,7 +254,7 @@ func (a Certify) String() string { return "firedrill host certify {{name}} " + a
 
 // Do makes the certificates.
 func (a Certify) Do(ctx context.Context, site Site, on Host, _ string) (Output, error) {
-	return asked("generate certificates", func() (string, error) { return site.Certify(ctx, on, a.Bundle) })
+	return runSiteOperation("generate certificates", func() (string, error) { return site.Certify(ctx, on, a.Bundle) })
 }
 
 // Announce is an Action on the operator's machine: point clients at these hosts.
@@ -297,7 +297,7 @@ func (StopControllers) String() string { return "firedrill stop-controllers" }
 
 // Do stops the controllers. A drill without Kubernetes only records the step.
 func (StopControllers) Do(ctx context.Context, site Site, _ Host, _ string) (Output, error) {
-	return asked("stop the controllers", func() (string, error) {
+	return runSiteOperation("stop the controllers", func() (string, error) {
 		if of, ok := site.(Controllers); ok {
 			return of.StopControllers(ctx)
 		}
@@ -321,7 +321,7 @@ func (a StartControllers) String() string {
 
 // Do starts the controllers. A drill without Kubernetes only records the step.
 func (a StartControllers) Do(ctx context.Context, site Site, _ Host, _ string) (Output, error) {
-	return asked("start the controllers", func() (string, error) {
+	return runSiteOperation("start the controllers", func() (string, error) {
 		if of, ok := site.(Controllers); ok {
 			return of.StartControllers(ctx, a.After)
 		}

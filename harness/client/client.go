@@ -29,11 +29,11 @@ const (
 // New returns a client that uses the endpoints (host:port) round robin. It reconnects quickly, so its back-off, including
 // jitter, adds at most 12 ms to an outage. It connects on first use, in plain text if tls is nil. The caller must close it.
 func New(endpoints []string, tls *tls.Config) (*clientv3.Client, error) {
-	return open(quick(endpoints, tls))
+	return open(fastReconnectConfig(endpoints, tls))
 }
 
-func quick(endpoints []string, tls *tls.Config) clientv3.Config {
-	config := stock(endpoints, tls)
+func fastReconnectConfig(endpoints []string, tls *tls.Config) clientv3.Config {
+	config := defaultConfig(endpoints, tls)
 	config.DialKeepAliveTime = keepAlive
 	config.DialKeepAliveTimeout = time.Second
 	config.DialOptions = append(config.DialOptions, grpc.WithConnectParams(grpc.ConnectParams{
@@ -46,20 +46,20 @@ func quick(endpoints []string, tls *tls.Config) clientv3.Config {
 // NewStock returns a client with clientv3's own settings, as most applications
 // have it.
 func NewStock(endpoints []string, tls *tls.Config) (*clientv3.Client, error) {
-	return open(stock(endpoints, tls))
+	return open(defaultConfig(endpoints, tls))
 }
 
 // NewUser is New for a client that logs in by name and password, and again when etcd
 // refuses its token. The first login may take as long as within.
 func NewUser(endpoints []string, tls *tls.Config, user, password string, within time.Duration) (*clientv3.Client, error) {
-	config := quick(endpoints, tls)
+	config := fastReconnectConfig(endpoints, tls)
 	config.Username = user
 	config.Password = password
 	config.DialTimeout = within
 	return open(config)
 }
 
-func stock(endpoints []string, tls *tls.Config) clientv3.Config {
+func defaultConfig(endpoints []string, tls *tls.Config) clientv3.Config {
 	return clientv3.Config{
 		Endpoints:          endpoints,
 		TLS:                tls,

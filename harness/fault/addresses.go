@@ -37,7 +37,7 @@ func (f ChangeAddresses) Inject(ctx context.Context, s harness.Strike) ([]string
 	if err := site.Move(ctx, hosts); err != nil {
 		return nil, fmt.Errorf("%s: %w", f, err)
 	}
-	return each(ctx, s, f, harness.Everyone, supervisor.Resume)
+	return onEachHost(ctx, s, f, harness.Everyone, supervisor.Resume)
 }
 
 // shutdownGap is the pause between stopping one group of members and the next.
@@ -57,7 +57,7 @@ func (f ChangeAddresses) stop(ctx context.Context, s harness.Strike, all []harne
 	minority := (len(hosts) - 1) / 2
 	waves := [][]string{hosts[:minority], hosts[minority : minority+1], hosts[minority+1:]}
 	for _, wave := range slices.DeleteFunc(waves, func(wave []string) bool { return len(wave) == 0 }) {
-		if _, err := each(ctx, s, f, harness.Hosts(wave...), supervisor.Stop); err != nil {
+		if _, err := onEachHost(ctx, s, f, harness.Hosts(wave...), supervisor.Stop); err != nil {
 			return err
 		}
 		if err := wait.For(ctx, shutdownGap); err != nil {

@@ -29,7 +29,7 @@ func (f RaiseAlarm) String() string {
 
 // Inject raises the alarm, and waits until it is active. If BackedUp is set, it also waits for a backup.
 func (f RaiseAlarm) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	names, err := each(ctx, s, f, f.Who, raise)
+	names, err := onEachHost(ctx, s, f, f.Who, raise)
 	if err != nil || !f.BackedUp {
 		return names, err
 	}
@@ -45,7 +45,7 @@ func raise(ctx context.Context, h harness.Host) error {
 			Member uint64 `json:"member_id,string"`
 		} `json:"header"`
 	}
-	if err := gateway(ctx, h, "maintenance/status", "{}", &says); err != nil {
+	if err := postToGateway(ctx, h, "maintenance/status", "{}", &says); err != nil {
 		return err
 	}
 	var raised struct {
@@ -55,7 +55,7 @@ func raise(ctx context.Context, h harness.Host) error {
 		} `json:"alarms"`
 	}
 	ask := fmt.Sprintf(`{"action":"ACTIVATE","memberID":"%d","alarm":"NOSPACE"}`, says.Header.Member)
-	if err := gateway(ctx, h, "maintenance/alarm", ask, &raised); err != nil {
+	if err := postToGateway(ctx, h, "maintenance/alarm", ask, &raised); err != nil {
 		return err
 	}
 	for _, a := range raised.Alarms {
@@ -69,9 +69,9 @@ func raise(ctx context.Context, h harness.Host) error {
 // maxAnswer is how much of an answer is read, in bytes.
 const maxAnswer = 1 << 20
 
-// gateway posts a JSON request to the HTTP gateway of a host's etcd, and decodes the response. It serves for requests that
+// postToGateway posts a JSON request to the HTTP gateway of a host's etcd, and decodes the response. It serves for requests that
 // etcdctl has no command for.
-func gateway(ctx context.Context, h harness.Host, what, ask string, answer any) (err error) {
+func postToGateway(ctx context.Context, h harness.Host, what, ask string, answer any) (err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+h.ClientAddress()+"/v3/"+what, strings.NewReader(ask))
 	if err != nil {
 		return err

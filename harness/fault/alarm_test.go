@@ -26,7 +26,7 @@ func TestAHostCannotRedirectARequest(t *testing.T) {
 	host := httptest.NewServer(http.RedirectHandler(elsewhere.URL, http.StatusTemporaryRedirect))
 	defer host.Close()
 
-	err := gateway(t.Context(), hostAt{address: host.Listener.Addr().String()}, "maintenance/status", "{}", new(any))
+	err := postToGateway(t.Context(), hostAt{address: host.Listener.Addr().String()}, "maintenance/status", "{}", new(any))
 	if err == nil || !strings.Contains(err.Error(), "307") {
 		t.Errorf("got %v, want an error with status 307", err)
 	}

@@ -54,13 +54,13 @@ func (f LeaveBehind) inject(ctx context.Context, s harness.Strike) ([]string, er
 	if len(others) == 0 {
 		return nil, errors.New("no other host is left to accept writes")
 	}
-	if err := lead(ctx, s, one[0]); err != nil {
+	if err := makeLeader(ctx, s, one[0]); err != nil {
 		return nil, err
 	}
 	if err := one[0].Signal(ctx, syscall.SIGSTOP); err != nil {
 		return nil, err
 	}
-	if err := f.goOn(ctx, s, others[0]); err != nil {
+	if err := f.awaitNewRevisions(ctx, s, others[0]); err != nil {
 		return nil, err
 	}
 	struck, err := f.Then.Inject(ctx, s)
@@ -77,11 +77,11 @@ func (f MoveLeader) String() string { return "make " + f.To + " the leader" }
 
 // Inject waits until the member leads.
 func (f MoveLeader) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, harness.Hosts(f.To), func(ctx context.Context, h harness.Host) error { return lead(ctx, s, h) })
+	return onEachHost(ctx, s, f, harness.Hosts(f.To), func(ctx context.Context, h harness.Host) error { return makeLeader(ctx, s, h) })
 }
 
-// lead makes the host's member the leader.
-func lead(ctx context.Context, s harness.Strike, h harness.Host) error {
+// makeLeader makes the host's member the leader.
+func makeLeader(ctx context.Context, s harness.Strike, h harness.Host) error {
 	return wait.UntilOr(ctx, wait.Often, "etcd on "+h.Name()+" is the leader", func(ctx context.Context) (bool, string, error) {
 		last, seen, err := statusOf(ctx, s, h)
 		if err != nil || seen != "" {
@@ -99,10 +99,10 @@ func lead(ctx context.Context, s harness.Strike, h harness.Host) error {
 	})
 }
 
-// goOn waits until the member on h has f.Revisions revisions that the paused member cannot have. Counting starts at the first
+// awaitNewRevisions waits until the member on h has f.Revisions revisions that the paused member cannot have. Counting starts at the first
 // successful linearizable read, which a new leader serves only after it has committed the old leader's entries
 // (pendingReadIndexMessages in raft). The member's status is unsuitable, because it shows the new leader earlier.
-func (f LeaveBehind) goOn(ctx context.Context, s harness.Strike, h harness.Host) error {
+func (f LeaveBehind) awaitNewRevisions(ctx context.Context, s harness.Strike, h harness.Host) error {
 	var from int64
 	return wait.UntilOr(ctx, wait.Often, fmt.Sprintf("%s serves again and has %d new revisions", h.Name(), f.Revisions), func(ctx context.Context) (bool, string, error) {
 		out, err := etcdctl(ctx, s, h, "get --write-out=json "+ownKey)

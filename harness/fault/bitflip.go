@@ -27,7 +27,7 @@ func (f FlipBitInSnapshot) String() string {
 
 // Inject flips a bit in the data that follows the file's checksum.
 func (f FlipBitInSnapshot) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		file, err := newest(ctx, h, words.Quote(pathsOn(ctx, h).dir)+"/member/snap/*.snap")
 		if errors.Is(err, fs.ErrNotExist) {
 			return hint.Add(err, "etcd writes its first snapshot only after --snapshot-count entries")
@@ -35,7 +35,7 @@ func (f FlipBitInSnapshot) Inject(ctx context.Context, s harness.Strike) ([]stri
 		if err != nil {
 			return err
 		}
-		return behindItsBack(ctx, h, damage("flip", file, 20))
+		return runPausedAndKill(ctx, h, damage("flip", file, 20))
 	})
 }
 
@@ -51,7 +51,7 @@ const ownKey = "/firedrill-fault"
 
 // Inject flips the bit, and waits until the member returns the damaged value.
 func (f FlipBitInDatabase) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		value := rand.Text()
 		key := harness.WitnessPrefix + strings.ToLower(value)
 		tool, err := s.Render("{{etcdctl name}} ", h.Name())

@@ -24,7 +24,7 @@ func (f ExpireCertificates) Inject(ctx context.Context, s harness.Strike) ([]str
 	if !ok {
 		return nil, fmt.Errorf("%s: %w", f, errors.ErrUnsupported)
 	}
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		if err := authority.ExpireCertificates(ctx, h); err != nil {
 			return err
 		}

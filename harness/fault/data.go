@@ -20,12 +20,12 @@ func (f WipeData) String() string { return fmt.Sprintf("wipe the data directory 
 
 // Inject wipes first and kills second, because an etcd that was restarted in between would fill the directory again.
 func (f WipeData) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		at := pathsOn(ctx, h)
 		if _, isReal := h.(realhost.Host); isReal { // etcd's user may not be allowed to create the directory
-			return behindItsBack(ctx, h, "rm -rf "+words.Quote(at.dir+"/member")+" "+at.segments())
+			return runPausedAndKill(ctx, h, "rm -rf "+words.Quote(at.dir+"/member")+" "+at.segments())
 		}
-		return behindItsBack(ctx, h, "rm -rf "+at.dir)
+		return runPausedAndKill(ctx, h, "rm -rf "+at.dir)
 	})
 }
 
@@ -38,15 +38,15 @@ func (f RuinData) String() string {
 
 // Inject overwrites the files, kills etcd, and waits until etcd has failed to start from them.
 func (f RuinData) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		at := pathsOn(ctx, h)
 		ruin := "for f in " + words.Quote(at.database()) + " " + at.segments() + `; do echo ruined > "$f"; done`
-		return beyondRepair(ctx, h, func() error { return behindItsBack(ctx, h, ruin) })
+		return damageAndAwaitCrash(ctx, h, func() error { return runPausedAndKill(ctx, h, ruin) })
 	})
 }
 
-// beyondRepair calls damage, which must kill etcd, and waits until the restarted etcd has exited too.
-func beyondRepair(ctx context.Context, h harness.Host, damage func() error) error {
+// damageAndAwaitCrash calls damage, which must kill etcd, and waits until the restarted etcd has exited too.
+func damageAndAwaitCrash(ctx context.Context, h harness.Host, damage func() error) error {
 	before, err := h.Etcd(ctx)
 	if err != nil {
 		return err
@@ -74,14 +74,14 @@ func (f SpoilDisk) String() string {
 // Inject moves the directory aside and creates the file.
 func (f SpoilDisk) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	dir := path.Dir(harness.DataDir)
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		return supervisor.Run(ctx, h, "mv "+dir+" "+dir+".spoiled && echo spoiled > "+dir)
 	})
 }
 
-// behindItsBack pauses etcd, runs a script, and then kills etcd. Without the pause, etcd might crash during the script, because
+// runPausedAndKill pauses etcd, runs a script, and then kills etcd. Without the pause, etcd might crash during the script, because
 // its database is memory-mapped, and the cause of its exit would be unclear.
-func behindItsBack(ctx context.Context, h harness.Host, text string) error {
+func runPausedAndKill(ctx context.Context, h harness.Host, text string) error {
 	if err := h.Signal(ctx, syscall.SIGSTOP); err != nil {
 		return err
 	}

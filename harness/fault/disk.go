@@ -83,7 +83,7 @@ func (f CutPower) String() string {
 
 // Inject powers the hosts off. It refuses a host with an ordinary disk, which would lose nothing.
 func (f CutPower) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		if host, ok := h.(harness.Impairable); !ok || !host.Faultable().Disk {
 			return hint.Add(errors.New("the host was not built for this fault, so it would keep unsynced writes"),
 				"set HostSpec.Faultable.Disk, or use PowerOff")

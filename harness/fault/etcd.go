@@ -16,7 +16,7 @@ func (f KillEtcd) String() string { return fmt.Sprintf("kill etcd on %s", f.Who.
 
 // Inject kills etcd and waits for its exit.
 func (f KillEtcd) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, kill)
+	return onEachHost(ctx, s, f, f.Who, kill)
 }
 
 func kill(ctx context.Context, h harness.Host) error {
@@ -38,7 +38,7 @@ func (f PauseEtcd) String() string { return fmt.Sprintf("pause etcd on %s", f.Wh
 
 // Inject pauses etcd and waits until it is seen stopped.
 func (f PauseEtcd) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		if err := h.Signal(ctx, syscall.SIGSTOP); err != nil {
 			return err
 		}
@@ -55,7 +55,7 @@ func (f StopEtcd) String() string { return fmt.Sprintf("stop etcd on %s", f.Who.
 
 // Inject stops etcd and waits until it has ended.
 func (f StopEtcd) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, supervisor.Stop)
+	return onEachHost(ctx, s, f, f.Who, supervisor.Stop)
 }
 
 // StrandMember adds a voter that never connects: the host asks its etcd to add a member at an unused address. A cluster
@@ -74,7 +74,7 @@ const strandedPort = 12380
 
 // Inject adds the member.
 func (f StrandMember) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
 		tool, err := s.Render("{{etcdctl name}}", h.Name())
 		if err != nil {
 			return err

@@ -26,7 +26,7 @@ func (f FillDisk) String() string {
 
 // Inject returns when the disks are full. An etcd there exits at its next write, and does not start again.
 func (f FillDisk) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, f.fill)
+	return onEachHost(ctx, s, f, f.Who, f.fill)
 }
 
 const (

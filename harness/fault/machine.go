@@ -15,7 +15,7 @@ func (f LoseHost) String() string { return fmt.Sprintf("destroy %s (machine and 
 
 // Inject destroys the hosts.
 func (f LoseHost) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return h.Destroy(ctx) })
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return h.Destroy(ctx) })
 }
 
 // PowerOff cuts the power of hosts, and leaves them off. They keep their disks and addresses.
@@ -25,5 +25,5 @@ func (f PowerOff) String() string { return fmt.Sprintf("power off %s", f.Who.Wor
 
 // Inject powers the hosts off.
 func (f PowerOff) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return h.PowerOff(ctx) })
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return h.PowerOff(ctx) })
 }

@@ -116,7 +116,7 @@ func (f FlapLinks) Inject(ctx context.Context, s harness.Strike) ([]string, erro
 
 func impair(ctx context.Context, s harness.Strike, f fmt.Stringer, who harness.Selector, i harness.Impairment) ([]string, error) {
 	i.Text = f.String()
-	return each(ctx, s, f, who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, who, func(ctx context.Context, h harness.Host) error {
 		if h, ok := h.(harness.Impairable); ok {
 			return h.Impair(ctx, i)
 		}

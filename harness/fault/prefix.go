@@ -27,7 +27,7 @@ func (f DeletePrefix) Prepare(ctx context.Context, s harness.Strike) error {
 	for key, value := range harness.AppKeys() {
 		puts += fmt.Sprintf("put %s %q\n", key, value)
 	}
-	_, err := each(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
+	_, err := onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
 		_, err := mustEtcdctl(ctx, s, h, "txn <<'EOF'\n\n"+puts+"\n\nEOF")
 		return err
 	})
@@ -41,7 +41,7 @@ func (f DeletePrefix) Inject(ctx context.Context, s harness.Strike) ([]string, e
 	if err := wait.For(ctx, time.Until(at)); err != nil {
 		return nil, err
 	}
-	names, err := each(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error { return deletePrefix(ctx, s, h) })
+	names, err := onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error { return deletePrefix(ctx, s, h) })
 	if err != nil {
 		return names, err
 	}
@@ -49,7 +49,7 @@ func (f DeletePrefix) Inject(ctx context.Context, s harness.Strike) ([]string, e
 		return names, fmt.Errorf("%s: %w", f, err)
 	}
 	incident := fmt.Sprintf("Somebody deleted keys by mistake.\nprefix: %s\ntime: %s\n", harness.AppPrefix, at.Format(time.RFC3339))
-	_, err = each(ctx, s, f, harness.Everyone, func(ctx context.Context, h harness.Host) error {
+	_, err = onEachHost(ctx, s, f, harness.Everyone, func(ctx context.Context, h harness.Host) error {
 		return h.Upload(ctx, harness.IncidentFile, 0o644, strings.NewReader(incident))
 	})
 	return names, err

@@ -25,14 +25,14 @@ const fillBytes = 64 << 10
 func (f ExceedQuota) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	key := base64.StdEncoding.EncodeToString([]byte(ownKey))
 	put := fmt.Sprintf(`{"key":%q,"value":%q}`, key, base64.StdEncoding.EncodeToString(make([]byte, fillBytes)))
-	return each(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) (err error) {
+	return onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) (err error) {
 		var answer struct{}
 		for err == nil {
-			err = gateway(ctx, h, "kv/put", put, &answer)
+			err = postToGateway(ctx, h, "kv/put", put, &answer)
 		}
 		if !strings.Contains(err.Error(), "database space exceeded") {
 			return err
 		}
-		return gateway(ctx, h, "kv/deleterange", fmt.Sprintf(`{"key":%q}`, key), &answer)
+		return postToGateway(ctx, h, "kv/deleterange", fmt.Sprintf(`{"key":%q}`, key), &answer)
 	})
 }

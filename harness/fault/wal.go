@@ -18,8 +18,8 @@ func (f FlipBitInWAL) String() string { return "flip a bit in the write-ahead lo
 
 // Inject damages the log, and waits until etcd failed to start from it.
 func (f FlipBitInWAL) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
-		return beyondRepair(ctx, h, func() error { return damageWAL(ctx, h, "flip") })
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+		return damageAndAwaitCrash(ctx, h, func() error { return damageWAL(ctx, h, "flip") })
 	})
 }
 
@@ -31,7 +31,7 @@ func (f TruncateWAL) String() string { return "truncate the write-ahead log on "
 
 // Inject cuts the log within a record.
 func (f TruncateWAL) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return damageWAL(ctx, h, "truncate") })
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return damageWAL(ctx, h, "truncate") })
 }
 
 // RemoveWALSegment removes the newest segment of the write-ahead log, and kills etcd. A new cluster has only one
@@ -44,12 +44,12 @@ func (f RemoveWALSegment) String() string {
 
 // Inject removes the file.
 func (f RemoveWALSegment) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		file, err := newest(ctx, h, pathsOn(ctx, h).segments())
 		if err != nil {
 			return err
 		}
-		return behindItsBack(ctx, h, "rm "+words.Quote(file))
+		return runPausedAndKill(ctx, h, "rm "+words.Quote(file))
 	})
 }
 
@@ -67,7 +67,7 @@ func damageWAL(ctx context.Context, h harness.Host, verb string) error {
 	if len(offsets) == 0 {
 		return fmt.Errorf("%s has no record that fits within one sector", file)
 	}
-	return behindItsBack(ctx, h, damage(verb, file, offsets[len(offsets)/2]))
+	return runPausedAndKill(ctx, h, damage(verb, file, offsets[len(offsets)/2]))
 }
 
 // sectorSize is minSectorSize in etcd's server/storage/wal/decoder.go.

@@ -77,7 +77,7 @@ func (r *Reader) join(path string, yield func(harness.KeyHistory, error) bool) e
 		if err != nil {
 			return err
 		}
-		err := history(sorted, &d, rec.key.Key, yield)
+		err := yieldAbsentKeys(sorted, &d, rec.key.Key, yield)
 		if errors.Is(err, errStopped) {
 			return nil
 		}
@@ -92,15 +92,15 @@ func (r *Reader) join(path string, yield func(harness.KeyHistory, error) bool) e
 			return nil
 		}
 	}
-	if err := history(sorted, &d, "", yield); err != nil && !errors.Is(err, errStopped) {
+	if err := yieldAbsentKeys(sorted, &d, "", yield); err != nil && !errors.Is(err, errStopped) {
 		return err
 	}
 	return nil
 }
 
-// history yields the remaining keys that sort before limit, or all of them if limit is empty. These keys are not in the final
+// yieldAbsentKeys yields the remaining keys that sort before limit, or all of them if limit is empty. These keys are not in the final
 // dump.
-func history(sorted *run, d *decoder, limit string, yield func(harness.KeyHistory, error) bool) error {
+func yieldAbsentKeys(sorted *run, d *decoder, limit string, yield func(harness.KeyHistory, error) bool) error {
 	for sorted.head.body != nil && (limit == "" || string(sorted.head.key) < limit) {
 		h := harness.KeyHistory{Key: string(sorted.head.key)}
 		if err := gather(sorted, d, &h); err != nil {

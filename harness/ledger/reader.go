@@ -31,10 +31,10 @@ var _ harness.Ledger = (*Reader)(nil)
 // directory for sorted data, which Close removes.
 func Open(dir, scratch string) (*Reader, error) {
 	r := &Reader{dir: dir, scratch: scratch}
-	if err := r.whole(ledgerFile, ledgerKind); err != nil {
+	if err := r.verifyFile(ledgerFile, ledgerKind); err != nil {
 		return nil, err
 	}
-	switch err := r.whole(finalFile, finalKind); {
+	switch err := r.verifyFile(finalFile, finalKind); {
 	case err == nil:
 		r.final = true
 	case !errors.Is(err, fs.ErrNotExist):
@@ -43,7 +43,7 @@ func Open(dir, scratch string) (*Reader, error) {
 	return r, nil
 }
 
-func (r *Reader) whole(file, kind string) error {
+func (r *Reader) verifyFile(file, kind string) error {
 	for _, err := range records(filepath.Join(r.dir, file), kind) {
 		if err != nil {
 			return err

@@ -22,7 +22,7 @@ func Auth(ctx context.Context, t Target) (auth []string, err error) {
 		}
 		auth = append(auth, name+"="+strings.Join(values, ","))
 	}
-	err = with([]Target{t}, func(c *clientv3.Client) error {
+	err = withClient([]Target{t}, func(c *clientv3.Client) error {
 		// etcd 3.4 has no AuthStatus, but every version says why it refuses a login (CheckPassword in server/auth/store.go).
 		if _, err := c.Authenticate(ctx, "firedrill-no-such-user", ""); errors.Is(err, rpctypes.ErrAuthFailed) {
 			auth = append(auth, "auth=true")

@@ -32,10 +32,10 @@ const (
 	pageBytes = 16 << 20
 )
 
-// besideDump is how many members compute their hash concurrently while a dump is being read. On two cores, a dump leaves one
+// hashesDuringDump is how many members compute their hash concurrently while a dump is being read. On two cores, a dump leaves one
 // core idle about half of the time, which is enough for one hash. Three concurrent hashes were measured to take 1.18 to 1.40
 // times as long as the dump alone.
-var besideDump = max(1, runtime.NumCPU()-1)
+var hashesDuringDump = max(1, runtime.NumCPU()-1)
 
 // Sink receives the keys of the traffic in byte order, each once.
 type Sink interface {
@@ -53,13 +53,13 @@ type Verified struct {
 // a target cannot answer, its hash says why; the error is that of the dump.
 func Verify(ctx context.Context, source Target, targets []Target, prefix string, into Sink) (Verified, error) {
 	var v Verified
-	err := with([]Target{source}, func(c *clientv3.Client) error {
+	err := withClient([]Target{source}, func(c *clientv3.Client) error {
 		var err error
-		if v.Revision, err = present(ctx, c, source); err != nil {
+		if v.Revision, err = currentRevision(ctx, c, source); err != nil {
 			return err
 		}
 		var hashing crew.Crew
-		hashing.Go(func() { v.Hashes = hashes(ctx, targets, v.Revision, besideDump, hashTimeout) })
+		hashing.Go(func() { v.Hashes = hashes(ctx, targets, v.Revision, hashesDuringDump, hashTimeout) })
 		defer hashing.Wait() // even if the sink panics
 		v.Dataset, err = dump(ctx, c, source, v.Revision, prefix, into)
 		return err
@@ -71,8 +71,8 @@ func Verify(ctx context.Context, source Target, targets []Target, prefix string,
 // are summarized in data, except for leased keys and those that belong to Target.KeyOwners. Memory use does not grow with the
 // number of keys.
 func Dump(ctx context.Context, t Target, prefix string, into Sink) (revision int64, data harness.Dataset, err error) {
-	err = with([]Target{t}, func(c *clientv3.Client) error {
-		if revision, err = present(ctx, c, t); err != nil {
+	err = withClient([]Target{t}, func(c *clientv3.Client) error {
+		if revision, err = currentRevision(ctx, c, t); err != nil {
 			return err
 		}
 		data, err = dump(ctx, c, t, revision, prefix, into)
@@ -81,8 +81,8 @@ func Dump(ctx context.Context, t Target, prefix string, into Sink) (revision int
 	return revision, data, err
 }
 
-// present returns the cluster's current revision, using a linearizable read.
-func present(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
+// currentRevision returns the cluster's current revision, using a linearizable read.
+func currentRevision(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	resp, err := c.Get(ctx, "\x00", clientv3.WithCountOnly())

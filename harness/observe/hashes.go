@@ -22,8 +22,8 @@ const (
 	catchUpPoll    = 20 * time.Millisecond
 )
 
-// levelTimeout bounds the wait for a compaction that not all members have applied.
-const levelTimeout = 2 * time.Second
+// compactionTimeout bounds the wait for a compaction that not all members have applied.
+const compactionTimeout = 2 * time.Second
 
 // Hashes asks all targets for their HashKV at one revision, each once it has applied that revision (10 s at most).
 // Hashes are comparable only if CompactRevision is the same. While it differs, all are asked again, for 2 s.
@@ -37,27 +37,27 @@ func HashesWithin(ctx context.Context, targets []Target, revision int64, limit t
 }
 
 // hashes is Hashes with a limit on how many members hash at the same time.
-func hashes(ctx context.Context, targets []Target, revision int64, abreast int, limit time.Duration) []harness.MemberHash {
-	deadline := time.Now().Add(levelTimeout)
+func hashes(ctx context.Context, targets []Target, revision int64, concurrency int, limit time.Duration) []harness.MemberHash {
+	deadline := time.Now().Add(compactionTimeout)
 	for {
-		hashes := hashesNow(ctx, targets, revision, abreast, limit, catchUpTimeout)
-		if level(hashes) || time.Now().After(deadline) || ctx.Err() != nil {
+		hashes := hashesNow(ctx, targets, revision, concurrency, limit, catchUpTimeout)
+		if haveSameCompaction(hashes) || time.Now().After(deadline) || ctx.Err() != nil {
 			return hashes
 		}
 	}
 }
 
-// level reports whether all hashes have the same compact revision.
-func level(hashes []harness.MemberHash) bool {
+// haveSameCompaction reports whether all hashes have the same compact revision.
+func haveSameCompaction(hashes []harness.MemberHash) bool {
 	answered := slices.DeleteFunc(slices.Clone(hashes), func(h harness.MemberHash) bool { return h.Error != "" })
 	return !slices.ContainsFunc(answered, func(h harness.MemberHash) bool { return h.CompactRevision != answered[0].CompactRevision })
 }
 
-func hashesNow(ctx context.Context, targets []Target, revision int64, abreast int, limit, lateTimeout time.Duration) []harness.MemberHash {
-	turns := make(chan struct{}, abreast)
+func hashesNow(ctx context.Context, targets []Target, revision int64, concurrency int, limit, lateTimeout time.Duration) []harness.MemberHash {
+	turns := make(chan struct{}, concurrency)
 	return parallel.Map(targets, func(t Target) harness.MemberHash {
 		hash := harness.MemberHash{Host: t.Host, Revision: revision}
-		err := with([]Target{t}, func(c *clientv3.Client) error {
+		err := withClient([]Target{t}, func(c *clientv3.Client) error {
 			var err error
 			if hash.Reached, err = awaitRevision(ctx, c, t, revision, lateTimeout); err != nil {
 				return err
@@ -125,7 +125,7 @@ func Redundant(ctx context.Context, targets []Target, voters int) (ok bool, last
 	views := Members(ctx, targets)
 	revision := int64(0)
 	for _, v := range views {
-		if lacks := unfit(v, views[0], voters); lacks != "" {
+		if lacks := whyUnhealthy(v, views[0], voters); lacks != "" {
 			return false, v.Host + ": " + lacks
 		}
 		revision = max(revision, v.Revision)
@@ -150,7 +150,7 @@ func Redundant(ctx context.Context, targets []Target, voters int) (ok bool, last
 func Whole(ctx context.Context, targets []Target) (hosts []string) {
 	serving := slices.DeleteFunc(Members(ctx, targets), func(v harness.MemberView) bool { return !v.Serves })
 	for _, v := range serving {
-		if unfit(v, serving[0], len(serving)) != "" {
+		if whyUnhealthy(v, serving[0], len(serving)) != "" {
 			return nil
 		}
 		hosts = append(hosts, v.Host)
@@ -158,9 +158,9 @@ func Whole(ctx context.Context, targets []Target) (hosts []string) {
 	return hosts
 }
 
-// unfit explains why v is not a serving member of the same cluster as first, with the given number of started voting members.
+// whyUnhealthy explains why v is not a serving member of the same cluster as first, with the given number of started voting members.
 // It returns "" if v is such a member.
-func unfit(v, first harness.MemberView, voters int) string {
+func whyUnhealthy(v, first harness.MemberView, voters int) string {
 	switch {
 	case v.Error != "":
 		return v.Error

@@ -16,7 +16,7 @@ func TestAMemberThatIsStillStartingIsWaitedFor(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	await := func(lateTimeout time.Duration) error {
-		return with(targets, func(c *clientv3.Client) error {
+		return withClient(targets, func(c *clientv3.Client) error {
 			_, err := awaitRevision(ctx, c, targets[0], 1, lateTimeout)
 			return err
 		})

@@ -16,7 +16,7 @@ func Keys(ctx context.Context, t Target, revision int64, take func(key []byte, v
 
 // KeyValues is Keys with the values, which take must not keep either.
 func KeyValues(ctx context.Context, t Target, revision int64, take func(key, value []byte) error) error {
-	return with([]Target{t}, func(c *clientv3.Client) error {
+	return withClient([]Target{t}, func(c *clientv3.Client) error {
 		return readAll(ctx, c, t, revision, func(kvs []*mvccpb.KeyValue) error {
 			for _, kv := range kvs {
 				if err := take(kv.Key, kv.Value); err != nil {
@@ -32,7 +32,7 @@ func KeyValues(ctx context.Context, t Target, revision int64, take func(key, val
 func Count(ctx context.Context, t Target, revision int64) (keys int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, stallTimeout)
 	defer cancel()
-	err = with([]Target{t}, func(c *clientv3.Client) error {
+	err = withClient([]Target{t}, func(c *clientv3.Client) error {
 		resp, err := c.Get(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithRev(revision), clientv3.WithSerializable(), clientv3.WithCountOnly())
 		if err != nil {
 			return fmt.Errorf("count the keys of %s at revision %d: %w", t.Host, revision, err)
@@ -47,7 +47,7 @@ func Count(ctx context.Context, t Target, revision int64) (keys int64, err error
 func DBSize(ctx context.Context, t Target) (bytes int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	err = with([]Target{t}, func(c *clientv3.Client) error {
+	err = withClient([]Target{t}, func(c *clientv3.Client) error {
 		says, err := c.Status(ctx, t.Endpoint)
 		if err != nil {
 			return fmt.Errorf("get the status of etcd on %s: %w", t.Host, err)
@@ -60,7 +60,7 @@ func DBSize(ctx context.Context, t Target) (bytes int64, err error) {
 
 // Applied waits until one member has applied a revision, for 10 s at most.
 func Applied(ctx context.Context, t Target, revision int64) error {
-	return with([]Target{t}, func(c *clientv3.Client) error {
+	return withClient([]Target{t}, func(c *clientv3.Client) error {
 		_, err := awaitRevision(ctx, c, t, revision, catchUpTimeout)
 		return err
 	})

@@ -18,8 +18,8 @@ import (
 // Each view has the remaining TTL, the keys that the lease lists, and the keys that were found with that lease. Remaining is
 // negative if the lease does not exist. now provides the timestamps before and after each request.
 func Leases(ctx context.Context, t Target, ids []int64, prefix string, now func() time.Duration) (views []harness.LeaseView, err error) {
-	err = with([]Target{t}, func(c *clientv3.Client) error {
-		found, err := carriers(ctx, c, t, prefix)
+	err = withClient([]Target{t}, func(c *clientv3.Client) error {
+		found, err := keysByLease(ctx, c, t, prefix)
 		if err != nil {
 			return err
 		}
@@ -41,9 +41,9 @@ func Leases(ctx context.Context, t Target, ids []int64, prefix string, now func(
 	return views, err
 }
 
-// carriers maps leases to the keys under prefix that have them, in byte order. The traffic writes leased keys only under
+// keysByLease maps leases to the keys under prefix that have them, in byte order. The traffic writes leased keys only under
 // "lease/".
-func carriers(ctx context.Context, c *clientv3.Client, t Target, prefix string) (map[int64][]string, error) {
+func keysByLease(ctx context.Context, c *clientv3.Client, t Target, prefix string) (map[int64][]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	// Do not use WithKeysOnly: etcd 3.7 serves such a request from its index, which has no lease IDs.

@@ -31,7 +31,7 @@ type User struct {
 // LogIn logs in as u, and tests requests that should be allowed and requests that should be denied. held is the logged-in
 // client, which the caller must close, or nil if the login failed.
 func LogIn(ctx context.Context, targets []Target, u User) (view harness.LoginView, held *clientv3.Client, err error) {
-	err = with(targets, func(c *clientv3.Client) error {
+	err = withClient(targets, func(c *clientv3.Client) error {
 		view.Login = timeRequest(ctx, loginTimeout, func(ctx context.Context) error {
 			resp, err := c.Authenticate(ctx, u.Name, u.Password)
 			if err == nil {

@@ -60,8 +60,8 @@ func views(ctx context.Context, targets []Target, lateTimeout time.Duration) []h
 func viewOnce(ctx context.Context, t Target) (view harness.MemberView, late bool) {
 	view.Host = t.Host
 	var served error
-	err := with([]Target{t}, func(c *clientv3.Client) (err error) {
-		served, err = look(ctx, c, t, &view)
+	err := withClient([]Target{t}, func(c *clientv3.Client) (err error) {
+		served, err = fillView(ctx, c, t, &view)
 		return err
 	})
 	if err != nil {
@@ -86,8 +86,8 @@ func timedOut(err error) bool {
 	return status.Code(err) == codes.DeadlineExceeded || slices.ContainsFunc(late, func(known error) bool { return errors.Is(err, known) })
 }
 
-// look queries a member, and fills in view. served is the error of a linearizable read, or nil if the read succeeded.
-func look(ctx context.Context, c *clientv3.Client, t Target, view *harness.MemberView) (served, err error) {
+// fillView queries a member, and fills in view. served is the error of a linearizable read, or nil if the read succeeded.
+func fillView(ctx context.Context, c *clientv3.Client, t Target, view *harness.MemberView) (served, err error) {
 	asked, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	says, err := c.Status(asked, t.Endpoint)
@@ -152,7 +152,7 @@ func alarms(problems []string) []string {
 func Survivor(ctx context.Context, t Target) (read harness.SurvivorRead, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	err = with([]Target{t}, func(c *clientv3.Client) error {
+	err = withClient([]Target{t}, func(c *clientv3.Client) error {
 		says, err := c.Status(ctx, t.Endpoint)
 		if err != nil {
 			return fmt.Errorf("check whether etcd on %s has a leader: %w", t.Host, err)

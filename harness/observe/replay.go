@@ -22,8 +22,8 @@ const progressEvery = 50 * time.Millisecond
 // newest is the greatest mod_revision of these keys. Progress notifications are ignored until that revision has arrived,
 // because early releases of 3.5 send them to watchers that have not caught up (etcd #15237).
 func Replay(ctx context.Context, t Target, prefix string, from, newest int64, take func(harness.WatchEvent) error) (rec harness.ReplayRecord, err error) {
-	err = with([]Target{t}, func(c *clientv3.Client) error {
-		present, err := present(ctx, c, t)
+	err = withClient([]Target{t}, func(c *clientv3.Client) error {
+		present, err := currentRevision(ctx, c, t)
 		if err != nil {
 			return err
 		}

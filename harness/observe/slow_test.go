@@ -74,7 +74,7 @@ func TestBehindIsNotSlow(t *testing.T) {
 	cluster, targets := startCluster(t, 1)
 	const lateTimeout = 500 * time.Millisecond
 	ask := func(ctx context.Context, revision int64) (behind int64, err error) {
-		askErr := with(targets, func(c *clientv3.Client) error {
+		askErr := withClient(targets, func(c *clientv3.Client) error {
 			behind, err = awaitRevision(ctx, c, targets[0], revision, lateTimeout)
 			return nil
 		})

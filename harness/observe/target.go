@@ -38,9 +38,9 @@ func (Login) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redacted) }
 // MarshalText returns a placeholder instead of the credentials. That also applies to JSON.
 func (Login) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
-// with calls ask with a new client for the targets, and closes the client afterwards. A connection error names the first
+// withClient calls ask with a new client for the targets, and closes the client afterwards. A connection error names the first
 // target.
-func with(targets []Target, ask func(*clientv3.Client) error) error {
+func withClient(targets []Target, ask func(*clientv3.Client) error) error {
 	if len(targets) == 0 {
 		return errors.New("query etcd: no host specified")
 	}
@@ -79,7 +79,7 @@ func FreshListed(ctx context.Context, targets []Target) error {
 func fresh(ctx context.Context, targets []Target, ask func(context.Context, *clientv3.Client) error) error {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	return with(targets, func(c *clientv3.Client) error {
+	return withClient(targets, func(c *clientv3.Client) error {
 		if err := ask(ctx, c); err != nil {
 			return fmt.Errorf("query etcd on %s and %d other hosts with a new client: %w", targets[0].Host, len(targets)-1, err)
 		}

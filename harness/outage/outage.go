@@ -47,7 +47,7 @@ func Of(ev *harness.Evidence) (Seen, error) {
 	}
 	probes := newSilences(harness.GapThreshold, struck, until)
 	stock := newSilences(harness.GapThreshold+harness.StockPeriod, struck, until)
-	zombie := zombies(ev)
+	zombie := otherClusterFilter(ev)
 	moment, _ := ev.At(harness.HistoryReplaced)
 	first := time.Duration(0)
 	for op, err := range ev.Ledger.Operations() {
@@ -75,10 +75,10 @@ func Of(ev *harness.Evidence) (Seen, error) {
 	return Seen{Probes: probes.service(), Stock: stock.service(), First: first}, nil
 }
 
-// zombies returns a function that reports whether an operation was acknowledged after HistoryReplaced by a cluster other than
+// otherClusterFilter returns a function that reports whether an operation was acknowledged after HistoryReplaced by a cluster other than
 // the recovered one. Such operations do not count as service, because an old majority that keeps serving at its old addresses
 // is not a recovery.
-func zombies(ev *harness.Evidence) func(harness.Operation) bool {
+func otherClusterFilter(ev *harness.Evidence) func(harness.Operation) bool {
 	moment, replaced := ev.At(harness.HistoryReplaced)
 	clusters := ev.Clusters()
 	if !replaced || len(clusters) == 0 {

@@ -16,9 +16,9 @@ type Silence struct {
 // Length returns the duration of the period.
 func (s Silence) Length() time.Duration { return s.To - s.From }
 
-// settleOrder is how far out of order acknowledgements may be in the operation log. The log is out of order by only a few
+// reorderWindow is how far out of order acknowledgements may be in the operation log. The log is out of order by only a few
 // milliseconds, so a second is generous, and requires buffering only a few dozen probes.
-const settleOrder = time.Second
+const reorderWindow = time.Second
 
 // silences finds the gaps in a stream of acknowledgements that is almost in order. Its memory does not grow with their
 // number.
@@ -48,7 +48,7 @@ func (s *silences) ack(at time.Duration) {
 	}
 	place, _ := slices.BinarySearch(s.pending, at)
 	s.pending = slices.Insert(s.pending, place, at)
-	for s.pending[0] < s.pending[len(s.pending)-1]-settleOrder {
+	for s.pending[0] < s.pending[len(s.pending)-1]-reorderWindow {
 		s.inOrder(s.pending[0])
 		s.pending = s.pending[1:]
 	}

@@ -83,7 +83,7 @@ func Resume(dir string, head policy.Result) (b *Book, err error) {
 		return b, hint.Add(fmt.Errorf("%w:\n  %s", ErrOtherPlan, strings.Join(lines, "\n  ")),
 			"resume with the original settings, or start a new sweep with --out DIR")
 	}
-	if err := b.mend(); err != nil || head.Firedrill == b.head.Firedrill {
+	if err := b.loadRuns(); err != nil || head.Firedrill == b.head.Firedrill {
 		return b, err
 	}
 	b.head.Firedrill = head.Firedrill
@@ -141,8 +141,8 @@ func open(dir string, flags int) (*Book, error) {
 	return &Book{dir: dir, log: log}, nil
 }
 
-// mend loads the stored runs, and removes an incomplete last line that an interrupted sweep left behind.
-func (b *Book) mend() error {
+// loadRuns loads the stored runs, and removes an incomplete last line that an interrupted sweep left behind.
+func (b *Book) loadRuns() error {
 	text, err := os.ReadFile(b.log.Name())
 	if err != nil {
 		return err
@@ -184,8 +184,8 @@ func parse(text []byte) (runs []policy.Run, whole int, err error) {
 	return runs, whole, nil
 }
 
-// keep appends a run to RunsFile, and syncs the file.
-func (b *Book) keep(r policy.Run) error {
+// appendRun appends a run to RunsFile, and syncs the file.
+func (b *Book) appendRun(r policy.Run) error {
 	line, err := json.Marshal(r)
 	if err == nil {
 		_, err = b.log.Write(append(line, '\n'))
@@ -240,7 +240,7 @@ func differences(is, was policy.Result) []string {
 		say("the version of firedrill", is.Firedrill, was.Firedrill)
 	}
 	say("the processor", processor(is.Machine), processor(was.Machine))
-	if a, b := is.Machine.Memory, was.Machine.Memory; !alike(a, b) {
+	if a, b := is.Machine.Memory, was.Machine.Memory; !isSimilarMemory(a, b) {
 		say("memory", gibibytes(a), gibibytes(b))
 	}
 	say("the hosts' file system (set by TMPDIR)", is.Machine.Disk, was.Machine.Disk)
@@ -261,9 +261,9 @@ func processor(m reports.Machine) string {
 	return fmt.Sprintf("%s, %s, %s", words.Count(m.CPUs, "core"), m.Model, m.OS)
 }
 
-// alike reports whether two sizes of memory may belong to one machine, because the kernel
+// isSimilarMemory reports whether two sizes of memory may belong to one machine, because the kernel
 // reserves another amount at each boot.
-func alike(a, b int64) bool {
+func isSimilarMemory(a, b int64) bool {
 	const kept = 20 // tolerate a difference of 1/20
 	return max(a, b)-min(a, b) <= max(a, b)/kept
 }

@@ -50,8 +50,8 @@ func verdict(v harness.Verdict) string {
 	return strings.ToUpper(v.String())
 }
 
-// known summarizes the finished runs in one line.
-func known(r policy.Result) string {
+// summarizeRuns summarizes the finished runs in one line.
+func summarizeRuns(r policy.Result) string {
 	var recovered, lost int64
 	counted := 0
 	never := 0

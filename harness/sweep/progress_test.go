@@ -18,7 +18,7 @@ func TestKnownReportsUnrecoveredRuns(t *testing.T) {
 	}}
 	r.Policy.Targets.RTO = policy.Duration(5 * time.Minute)
 	const want = "2 of 3 runs count; worst recovery 4.20 s (RTO: 5 min); 1 not seen to recover; worst loss 0.00 s; 2 did not hold"
-	if got := known(r); got != want {
+	if got := summarizeRuns(r); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

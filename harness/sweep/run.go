@@ -16,9 +16,9 @@ import (
 // Drill runs one drill with the configuration p. It returns an error only if firedrill itself failed.
 type Drill func(ctx context.Context, p policy.Point, number int, seed int64) (reports.Report, error)
 
-// breaksInARow is the number of consecutive internal errors after which a sweep is aborted, because the remaining runs would
+// maxConsecutiveErrors is the number of consecutive internal errors after which a sweep is aborted, because the remaining runs would
 // probably fail too.
-const breaksInARow = 3
+const maxConsecutiveErrors = 3
 
 // Run executes the missing runs one at a time, and passes progress messages to say. It stores and returns all results, even if
 // it returns an error. A run that ends in an internal error is repeated when the sweep is resumed. If ctx ends, the current run
@@ -45,11 +45,11 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 			return err
 		}
 		say(fmt.Sprintf("run %d of %d: %s; %d left, %s", len(all)-len(left)+i+1, len(all), t, len(left)-i, estimate(left[i:], b.runs)))
-		r, err := b.one(ctx, t, drill)
+		r, err := b.runTask(ctx, t, drill)
 		if err != nil {
 			return err
 		}
-		if err := b.keep(r); err != nil {
+		if err := b.appendRun(r); err != nil {
 			return err
 		}
 		if b.head.Etcd != "" && !b.told {
@@ -62,18 +62,18 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 		broken++
 		if r.Broke == "" {
 			broken = 0
-			say("  so far: " + known(b.Result()))
+			say("  so far: " + summarizeRuns(b.Result()))
 		}
-		if broken == breaksInARow {
+		if broken == maxConsecutiveErrors {
 			return fmt.Errorf("firedrill failed in %d consecutive runs; the last error was: %s", broken, r.Broke)
 		}
 	}
 	return nil
 }
 
-// one executes a single run. It returns an error only if ctx ended, or if the run used a different etcd version than earlier
+// runTask executes a single run. It returns an error only if ctx ended, or if the run used a different etcd version than earlier
 // runs.
-func (b *Book) one(ctx context.Context, t task, drill Drill) (policy.Run, error) {
+func (b *Book) runTask(ctx context.Context, t task, drill Drill) (policy.Run, error) {
 	begun := time.Now()
 	var report reports.Report
 	err := crew.Surely(func() (err error) {

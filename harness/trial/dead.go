@@ -58,15 +58,15 @@ func (t PowerOnTheDead) Try(ctx context.Context, r harness.Recovered) (harness.T
 	record.Struck = namesBut(dead)
 	record.Return = back
 	w := watch{living: living, dead: dead, back: back, record: &record, served: map[string]bool{}}
-	w.until(ctx, r)
+	w.awaitOutcome(ctx, r)
 	after, err := states(ctx, living)
 	if err != nil {
 		return record, err
 	}
-	record.Exits = ended(living, before, after)
+	record.Exits = exitsBetween(living, before, after)
 	writeThrough(ctx, r, &record, namesBut(living))
-	w.copies(ctx, r)
-	err = w.tell(ctx)
+	w.countTestKeys(ctx, r)
+	err = w.recordLostHosts(ctx)
 	record.Ran = err == nil
 	return record, err
 }
@@ -86,8 +86,8 @@ func states(ctx context.Context, hosts []harness.Host) ([]harness.EtcdState, err
 	return list, nil
 }
 
-// ended returns the last exit of etcd on each host where etcd exited between the states before and after.
-func ended(hosts []harness.Host, before, after []harness.EtcdState) (exits []harness.HostExit) {
+// exitsBetween returns the last exit of etcd on each host where etcd exited between the states before and after.
+func exitsBetween(hosts []harness.Host, before, after []harness.EtcdState) (exits []harness.HostExit) {
 	for i, h := range hosts {
 		if now := after[i]; now.Exits > before[i].Exits && now.LastExit != nil {
 			exits = append(exits, harness.HostExit{Host: h.Name(), EtcdExit: *now.LastExit})
@@ -105,19 +105,19 @@ type watch struct {
 	served       map[string]bool      // whether each lost host has ever served a request
 }
 
-// until polls all hosts until the outcome is clear. An unresponsive member does not end the wait, because it may still be
+// awaitOutcome polls all hosts until the outcome is clear. An unresponsive member does not end the wait, because it may still be
 // pulled into the old cluster.
 //
 // A separate goroutine polls the lost hosts. A member that waits for a quorum does not open its port, and would delay the
 // polling of the recovered hosts.
-func (w *watch) until(ctx context.Context, r harness.Recovered) {
+func (w *watch) awaitOutcome(ctx context.Context, r harness.Recovered) {
 	begun := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, limit(r, refusedTimeout))
 	var dead crew.Crew
 	defer dead.Wait()
 	defer cancel()
 	looks := make(chan []harness.MemberView)
-	dead.Go(func() { look(ctx, r, w.dead, looks) })
+	dead.Go(func() { pollViews(ctx, r, w.dead, looks) })
 	tick := time.NewTicker(watchPeriod)
 	defer tick.Stop()
 	var apart time.Time // when the lost hosts began to serve requests
@@ -131,7 +131,7 @@ func (w *watch) until(ctx context.Context, r harness.Recovered) {
 		case <-ctx.Done():
 			return
 		case w.views = <-looks:
-			if w.serve() && apart.IsZero() {
+			if w.recordServing() && apart.IsZero() {
 				w.writeApart(ctx, r)
 				apart = time.Now()
 			}
@@ -146,8 +146,8 @@ func (w *watch) refused(ctx context.Context) bool {
 	return err == nil && !slices.ContainsFunc(now, func(s harness.EtcdState) bool { return s.Exits < startsAllowed || s.PID != 0 })
 }
 
-// look polls the hosts, and sends their views to looks until ctx ends. It discards the result of an interrupted poll.
-func look(ctx context.Context, r harness.Recovered, hosts []harness.Host, looks chan<- []harness.MemberView) {
+// pollViews polls the hosts, and sends their views to looks until ctx ends. It discards the result of an interrupted poll.
+func pollViews(ctx context.Context, r harness.Recovered, hosts []harness.Host, looks chan<- []harness.MemberView) {
 	tick := time.NewTicker(watchPeriod)
 	defer tick.Stop()
 	for {
@@ -168,8 +168,8 @@ func look(ctx context.Context, r harness.Recovered, hosts []harness.Host, looks 
 	}
 }
 
-// serve notes which of the lost hosts serve, and reports whether any does.
-func (w *watch) serve() (one bool) {
+// recordServing notes which of the lost hosts serve, and reports whether any does.
+func (w *watch) recordServing() (one bool) {
 	for _, v := range w.views {
 		w.served[v.Host] = w.served[v.Host] || v.Serves
 		one = one || v.Serves
@@ -210,9 +210,9 @@ func (w *watch) writeApart(ctx context.Context, r harness.Recovered) {
 
 func (w *watch) below() string { return w.record.Spec.String() + "-old" }
 
-// copies counts, on each recovered member, the test keys that were written through the recovered cluster and through the lost
+// countTestKeys counts, on each recovered member, the test keys that were written through the recovered cluster and through the lost
 // hosts.
-func (w *watch) copies(ctx context.Context, r harness.Recovered) {
+func (w *watch) countTestKeys(ctx context.Context, r harness.Recovered) {
 	for _, h := range w.living {
 		held := harness.Copy{Host: h.Name()}
 		read, cancel := context.WithTimeout(ctx, strayTimeout)
@@ -228,8 +228,8 @@ func (w *watch) copies(ctx context.Context, r harness.Recovered) {
 	}
 }
 
-// tell records the state of the lost hosts.
-func (w *watch) tell(ctx context.Context) error {
+// recordLostHosts records the state of the lost hosts.
+func (w *watch) recordLostHosts(ctx context.Context) error {
 	now, err := states(ctx, w.dead)
 	if err != nil {
 		return fmt.Errorf("inspect the lost members: %w", err)

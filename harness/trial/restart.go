@@ -149,7 +149,7 @@ func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, b
 	defer cancel()
 	crashed := ""
 	err = wait.UntilOr(ctx, watchPeriod, "the members are as before", func(ctx context.Context) (bool, string, error) {
-		if text := altered(before, r.Look(ctx, all)); ctx.Err() == nil || differs == "" {
+		if text := describeChanges(before, r.Look(ctx, all)); ctx.Err() == nil || differs == "" {
 			differs = text
 		}
 		if differs == "" {
@@ -178,8 +178,8 @@ func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, b
 	return differs, err
 }
 
-// altered says how the members' views differ from those before, or that a member does not answer.
-func altered(before, now []harness.MemberView) string {
+// describeChanges says how the members' views differ from those before, or that a member does not answer.
+func describeChanges(before, now []harness.MemberView) string {
 	var wrong []string
 	for _, was := range before {
 		at := slices.IndexFunc(now, func(is harness.MemberView) bool { return is.Host == was.Host })

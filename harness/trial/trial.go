@@ -85,7 +85,7 @@ func (t KillOneMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 	}
 	victim := victims[0]
 	if slices.Contains(t.Spare, victim.Name()) || !t.knows(victim) {
-		if victim, err = t.successor(ctx, r, all, victim, &record); err != nil {
+		if victim, err = t.transferLeadership(ctx, r, all, victim, &record); err != nil {
 			return record, err
 		}
 	}
@@ -120,9 +120,9 @@ func (t KillOneMember) knows(h harness.Host) bool {
 	return len(t.Known) == 0 || slices.Contains(t.Known, h.Name())
 }
 
-// successor transfers leadership to a host that may be powered off, and returns that host. If no transfer succeeds, it returns
+// transferLeadership transfers leadership to a host that may be powered off, and returns that host. If no transfer succeeds, it returns
 // the current leader's host.
-func (t KillOneMember) successor(ctx context.Context, r harness.Recovered, all []harness.Host, leader harness.Host, record *harness.TrialRecord) (harness.Host, error) {
+func (t KillOneMember) transferLeadership(ctx context.Context, r harness.Recovered, all []harness.Host, leader harness.Host, record *harness.TrialRecord) (harness.Host, error) {
 	for _, h := range all {
 		if slices.Contains(t.Spare, h.Name()) || !t.knows(h) {
 			continue
@@ -211,7 +211,7 @@ func awaitAgreement(ctx context.Context, r harness.Recovered, others []harness.H
 		if err != nil {
 			return false, "", err
 		}
-		expelled = ended(others, before, now)
+		expelled = exitsBetween(others, before, now)
 		return len(expelled) > 0 || agree(r.Members(ctx), len(others)+1), "", nil
 	})
 	if ctx.Err() != nil {

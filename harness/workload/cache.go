@@ -96,7 +96,7 @@ func (c *cache) from(ctx context.Context, client *clientv3.Client) (revision int
 	c.heard = held.last()
 	c.met = asked
 	c.rec.Lists = append(c.rec.Lists, harness.CacheList{At: at, Revision: revision, Keys: len(held), Reason: why})
-	c.right(at)
+	c.endStalePeriod(at)
 	return revision + 1, c.met == c.asked
 }
 
@@ -142,7 +142,7 @@ func (c *cache) take(resp *pb.WatchResponse, _ int64) (left, over bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if resp.CompactRevision != 0 {
-		c.due(harness.CacheTold)
+		c.requestReload(harness.CacheTold)
 		return true, false
 	}
 	if len(resp.Events) == 0 {
@@ -161,15 +161,15 @@ func (c *cache) take(resp *pb.WatchResponse, _ int64) (left, over bool) {
 	return false, false
 }
 
-// due requests a reload, and returns the request's number. c.mu must be held.
-func (c *cache) due(why harness.ListReason) (asked int) {
+// requestReload requests a reload, and returns the request's number. c.mu must be held.
+func (c *cache) requestReload(why harness.ListReason) (asked int) {
 	c.asked++
 	c.why = why
 	return c.asked
 }
 
-// right ends the current stale period, if there is one. c.mu must be held.
-func (c *cache) right(at time.Duration) {
+// endStalePeriod ends the current stale period, if there is one. c.mu must be held.
+func (c *cache) endStalePeriod(at time.Duration) {
 	if c.stale {
 		c.stale = false
 		c.rec.Stale[len(c.rec.Stale)-1].Until = at
@@ -179,7 +179,7 @@ func (c *cache) right(at time.Duration) {
 // restart makes the cache reload its contents, and returns the number of that request.
 func (c *cache) restart() (asked int) {
 	c.mu.Lock()
-	asked = c.due(harness.CacheRestarted)
+	asked = c.requestReload(harness.CacheRestarted)
 	c.mu.Unlock()
 	c.watch.renew()
 	return asked

@@ -341,7 +341,7 @@ func TestWhenACacheIsCompared(t *testing.T) {
 			held: versions{"a": {7, 70}}, last: 10, heard: 7, complete: 10, asked: 1, met: 1,
 		}
 		c.alter(is)
-		if got := is.settled(there, 10); got != c.want || (is.record().Compared != nil) != c.want {
+		if got := is.tryCompare(there, 10); got != c.want || (is.record().Compared != nil) != c.want {
 			t.Errorf("%s: %v, %+v", name, got, is.rec.Compared)
 		}
 		if due := is.met < is.asked; due && is.opened(t.Context(), nil, 11) {

@@ -15,8 +15,8 @@ import (
 const (
 	// compareTimeout bounds the comparison of one cache.
 	compareTimeout = 15 * time.Second
-	// compareNudge is the interval at which a cache reconnects while it is behind the cluster's revision.
-	compareNudge = 3 * time.Second
+	// compareReconnectInterval is the interval at which a cache reconnects while it is behind the cluster's revision.
+	compareReconnectInterval = 3 * time.Second
 )
 
 // compare compares the cache with the cluster after the traffic has stopped. A write of unknown outcome can still take effect
@@ -34,17 +34,17 @@ func (c *cache) compare(ctx context.Context) {
 }
 
 func (c *cache) compareWith(ctx context.Context, client *clientv3.Client) error {
-	pause := time.NewTicker(inquire)
+	pause := time.NewTicker(progressInterval)
 	defer pause.Stop()
 	for {
-		there, revision, err := c.t.answered(ctx, client)
+		there, revision, err := c.t.readWithRetry(ctx, client)
 		if err != nil {
 			return fmt.Errorf("the cluster's keys could not be read: %w", err)
 		}
-		if !c.watch.pursue(ctx, compareNudge, func() bool { return c.reached(revision) }) {
+		if !c.watch.awaitProgress(ctx, compareReconnectInterval, func() bool { return c.reached(revision) }) {
 			return fmt.Errorf("the cache did not reach the cluster's revision %d: %s", revision, c.progress())
 		}
-		if c.settled(there, revision) {
+		if c.tryCompare(there, revision) {
 			return nil
 		}
 		if !next(ctx, pause) {
@@ -53,8 +53,8 @@ func (c *cache) compareWith(ctx context.Context, client *clientv3.Client) error 
 	}
 }
 
-// answered reads the cached key range from the cluster, retrying for up to catchUp.
-func (t *Traffic) answered(ctx context.Context, client *clientv3.Client) (there versions, revision int64, err error) {
+// readWithRetry reads the cached key range from the cluster, retrying for up to catchUp.
+func (t *Traffic) readWithRetry(ctx context.Context, client *clientv3.Client) (there versions, revision int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, catchUp)
 	defer cancel()
 	pause := time.NewTicker(watchRetry)
@@ -88,9 +88,9 @@ func (c *cache) progress() string {
 	return fmt.Sprintf("it is at revision %d, and its watch stream is known to be complete up to %d", c.last, c.complete)
 }
 
-// settled compares the cache with the keys that were read from the cluster at revision, and records the result. It returns
+// tryCompare compares the cache with the keys that were read from the cluster at revision, and records the result. It returns
 // false without comparing if the cache is behind or ahead of that revision.
-func (c *cache) settled(there versions, revision int64) bool {
+func (c *cache) tryCompare(there versions, revision int64) bool {
 	at := c.t.cfg.Clock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -101,7 +101,7 @@ func (c *cache) settled(there versions, revision int64) bool {
 	found.At = at
 	found.Revision = revision
 	c.rec.Compared = &found
-	c.right(at)
+	c.endStalePeriod(at)
 	return true
 }
 

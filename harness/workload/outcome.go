@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// precede lists the errors that etcd 3.7.3 returns only before it proposes, so
+// errorsBeforeProposal lists the errors that etcd 3.7.3 returns only before it proposes, so
 // that the write never takes effect. The list is short on purpose: each entry
 // was read in etcd's source, from the place that returns it to raft's Propose.
 // Not here, though they look like it:
@@ -16,7 +16,7 @@ import (
 //     write was applied then (measured: 31 of 96 writes refused so were present);
 //   - ErrNoLeader, ErrLeaderChanged, ErrTimeout…, Unavailable: the proposal may
 //     be on its way, and be committed by the next leader.
-var precede = []error{
+var errorsBeforeProposal = []error{
 	// processInternalRaftRequestOnce in server/v3/etcdserver/v3_server.go first checks how far the applied index lags behind
 	// the committed index.
 	rpctypes.ErrTooManyRequests,
@@ -37,7 +37,7 @@ func outcome(err error) harness.Outcome {
 	if err == nil {
 		return harness.Acked
 	}
-	for _, known := range precede {
+	for _, known := range errorsBeforeProposal {
 		if errors.Is(err, known) {
 			return harness.Rejected
 		}

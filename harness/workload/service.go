@@ -51,7 +51,7 @@ func (s *service) change(at time.Duration, serving bool) {
 
 // watch polls for missing acknowledgements, so that an outage is reported while it is in progress.
 func (s *service) watch(ctx context.Context, clock func() time.Duration) {
-	tick := time.NewTicker(grain)
+	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	for next(ctx, tick) {
 		s.notice(clock)
@@ -62,7 +62,7 @@ func (s *service) notice(clock func() time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// Wait one more polling interval, for an acknowledgement that arrived in time but has not been processed yet.
-	if s.serving && clock()-s.last > harness.GapThreshold+grain {
+	if s.serving && clock()-s.last > harness.GapThreshold+pollInterval {
 		s.change(s.last, false)
 	}
 }

@@ -40,7 +40,7 @@ func (t *Traffic) Stats() Stats {
 // ctx ends first, the error names the first unmet condition.
 func (t *Traffic) AwaitSteady(ctx context.Context, perWriter int) error {
 	return t.await(ctx, "traffic is steady", func() (bool, string) {
-		lacking := t.lacking(perWriter)
+		lacking := t.whyNotSteady(perWriter)
 		return lacking == "", lacking
 	})
 }
@@ -62,8 +62,8 @@ func (t *Traffic) AwaitWriters(ctx context.Context, more int) error {
 	})
 }
 
-// lacking describes the first unmet condition of AwaitSteady, or returns "".
-func (t *Traffic) lacking(perWriter int) string {
+// whyNotSteady describes the first unmet condition of AwaitSteady, or returns "".
+func (t *Traffic) whyNotSteady(perWriter int) string {
 	for _, w := range t.writers {
 		if n := w.acked.Load(); n < int64(perWriter) {
 			return fmt.Sprintf("%s has %d of %d acknowledgements", w.name, n, perWriter)

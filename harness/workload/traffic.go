@@ -25,8 +25,8 @@ const (
 	// opTimeout bounds every operation except probes. It is longer than an election at default timings (1–2 s at
 	// worst), so that writes do not become Unknown by a mere change of leader.
 	opTimeout = 2 * time.Second
-	// grain is the polling interval, and therefore the precision of Serving and of the Await methods.
-	grain = 10 * time.Millisecond
+	// pollInterval is the polling interval, and therefore the precision of Serving and of the Await methods.
+	pollInterval = 10 * time.Millisecond
 )
 
 // Ledger is the operation log, which records the responses to clients. Drills use *ledger.Writer. Both methods are called
@@ -299,7 +299,7 @@ func next(ctx context.Context, tick *time.Ticker) bool {
 
 // await waits until a condition holds. It returns early if the harness failed.
 func (t *Traffic) await(ctx context.Context, what string, look func() (ok bool, seen string)) error {
-	return wait.UntilOr(ctx, grain, what, func(context.Context) (bool, string, error) {
+	return wait.UntilOr(ctx, pollInterval, what, func(context.Context) (bool, string, error) {
 		if err := t.broken(); err != nil {
 			return false, "", err
 		}

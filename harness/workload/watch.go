@@ -68,8 +68,8 @@ func (w *watch) attempt(ctx context.Context) (over bool) {
 	progress := func() error {
 		return stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}})
 	}
-	w.present(end, nil)
-	defer w.present(nil, nil)
+	w.setStream(end, nil)
+	defer w.setStream(nil, nil)
 	for {
 		resp, err := stream.Recv()
 		if err != nil {
@@ -77,7 +77,7 @@ func (w *watch) attempt(ctx context.Context) (over bool) {
 		}
 		// Allow progress requests only after the first response. Until then, gRPC may be waiting for another member, and Send
 		// would block.
-		w.present(end, progress)
+		w.setStream(end, progress)
 		switch {
 		case resp.CompactRevision != 0 || (!resp.Canceled && !resp.Created):
 			if left, over := w.of.take(resp, from); left {
@@ -97,7 +97,7 @@ func (w *watch) request(from int64) *pb.WatchRequest {
 	}}}
 }
 
-func (w *watch) present(reopen context.CancelFunc, progress func() error) {
+func (w *watch) setStream(reopen context.CancelFunc, progress func() error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.reopen = reopen
@@ -129,13 +129,13 @@ func (w *watch) renew() {
 	}
 }
 
-// inquire is how often pursue requests progress.
-const inquire = 100 * time.Millisecond
+// progressInterval is how often awaitProgress requests progress.
+const progressInterval = 100 * time.Millisecond
 
-// pursue waits until enough returns true. Meanwhile it requests progress notifications, and reconnects at the given interval in
+// awaitProgress waits until enough returns true. Meanwhile it requests progress notifications, and reconnects at the given interval in
 // case a member hangs. It returns false if ctx ends first.
-func (w *watch) pursue(ctx context.Context, every time.Duration, enough func() bool) bool {
-	asked := time.NewTicker(inquire)
+func (w *watch) awaitProgress(ctx context.Context, every time.Duration, enough func() bool) bool {
+	asked := time.NewTicker(progressInterval)
 	again := time.NewTicker(every)
 	defer asked.Stop()
 	defer again.Stop()

@@ -95,15 +95,15 @@ func (w *watcher) take(resp *pb.WatchResponse, from int64) (left, over bool) {
 }
 
 const (
-	catchUp = 5 * time.Second // the longest that Stop waits for the watcher
-	nudge   = time.Second     // the interval at which the watcher reconnects during that wait
+	catchUp                = 5 * time.Second // the longest that Stop waits for the watcher
+	drainReconnectInterval = time.Second     // the interval at which the watcher reconnects during that wait
 )
 
 // drain waits until the watcher has seen everything up to a revision, or is done, for catchUp at most.
 func (w *watcher) drain(ctx context.Context, until int64) {
 	ctx, cancel := context.WithTimeout(ctx, catchUp)
 	defer cancel()
-	w.watch.pursue(ctx, nudge, func() bool {
+	w.watch.awaitProgress(ctx, drainReconnectInterval, func() bool {
 		rec := w.record()
 		return rec.Told != "" || max(rec.Last, rec.Progress) >= until
 	})

@@ -74,8 +74,8 @@ func TestDrain(t *testing.T) {
 	// nothing is seen twice for that.
 	before := traffic.watcher.record()
 	begun := time.Now()
-	traffic.watcher.drain(within(t, nudge+500*time.Millisecond), resp.Header.Revision+1)
-	if took := time.Since(begun); took < nudge || took > catchUp {
+	traffic.watcher.drain(within(t, drainReconnectInterval+500*time.Millisecond), resp.Header.Revision+1)
+	if took := time.Since(begun); took < drainReconnectInterval || took > catchUp {
 		t.Errorf("it took %s", took)
 	}
 	if after := traffic.watcher.record(); after.Events != before.Events || after.Last != before.Last {

@@ -56,7 +56,7 @@ func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Iden
 			err = l.limit(size)
 		}
 		if err != nil {
-			return l.failed(l.blame(err))
+			return l.failed(l.causeOf(err))
 		}
 		id := file.open()
 		named := namedAsBackup.MatchString(file.entry)
@@ -112,7 +112,7 @@ func (l *layer) openZip(in *bufio.Reader) Identity {
 	}
 	archive, err := zip.NewReader(spool, size)
 	if err != nil {
-		return l.failed(l.blame(err))
+		return l.failed(l.causeOf(err))
 	}
 	return l.openArchive(func(file *layer) (size int64, err error) {
 		if len(archive.File) == 0 {

@@ -86,14 +86,14 @@ func (l *layer) unpack(format string, in *bufio.Reader) Identity {
 		l.r = lzw.NewReader(in, lzw.LSB, 8)
 	}
 	if err != nil {
-		return l.failed(l.blame(err))
+		return l.failed(l.causeOf(err))
 	}
 	return l.open()
 }
 
-// blame returns the underlying cause of a decoder's error. It reports the file as damaged only if no other cause, such as a
+// causeOf returns the underlying cause of a decoder's error. It reports the file as damaged only if no other cause, such as a
 // read error or a memory limit, applies.
-func (l *layer) blame(err error) error {
+func (l *layer) causeOf(err error) error {
 	switch {
 	case l.outer != nil && l.outer.err != nil:
 		return l.outer.err

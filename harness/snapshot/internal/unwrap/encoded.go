@@ -46,7 +46,7 @@ func encoded(head []byte) bool {
 	for _, line := range append(bytes.Split(head, []byte("\n")), nil) {
 		line = bytes.TrimSpace(line)
 		if len(lines) > 0 && len(line) != len(lines[0]) {
-			if isBlock(bytes.Join(lines, nil)) && !records(lines) {
+			if isBlock(bytes.Join(lines, nil)) && !areRecords(lines) {
 				return true
 			}
 			lines = nil
@@ -73,8 +73,8 @@ func alphabet(text []byte) (n int) {
 	return n
 }
 
-// records reports whether lines of one width are a log, a list or JSON. Those have a separator in a fixed column.
-func records(lines [][]byte) bool {
+// areRecords reports whether lines of one width are a log, a list or JSON. Those have a separator in a fixed column.
+func areRecords(lines [][]byte) bool {
 	first := lines[0]
 	if len(lines) == 1 { // base85 has quotes too, but seldom before a colon or a comma
 		fields := bytes.Count(first, []byte(`":`)) + bytes.Count(first, []byte(`",`))

@@ -159,7 +159,7 @@ func (l *layer) Read(p []byte) (int, error) {
 	n, err := l.r.Read(p)
 	l.ended = err == io.EOF // an error that wraps io.EOF is not the end
 	if err != nil && !l.ended {
-		l.err = l.blame(err)
+		l.err = l.causeOf(err)
 	}
 	l.bytes[len(l.names)] += int64(n)
 	if l.err == nil {
