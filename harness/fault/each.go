@@ -10,7 +10,9 @@ import (
 
 // onEachHost calls damage for all selected hosts in parallel, and waits for the calls. It returns the hosts' names even if a call
 // fails.
-func onEachHost(ctx context.Context, s harness.Strike, f fmt.Stringer, who harness.Selector, damage func(context.Context, harness.Host) error) ([]string, error) {
+func onEachHost(
+	ctx context.Context, s harness.Strike, f fmt.Stringer, who harness.Selector, damage func(context.Context, harness.Host) error,
+) ([]string, error) {
 	hosts, err := s.Select(ctx, who)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f, err)

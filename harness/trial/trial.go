@@ -122,7 +122,9 @@ func (t KillOneMember) knows(h harness.Host) bool {
 
 // transferLeadership transfers leadership to a host that may be powered off, and returns that host. If no transfer succeeds, it returns
 // the current leader's host.
-func (t KillOneMember) transferLeadership(ctx context.Context, r harness.Recovered, all []harness.Host, leader harness.Host, record *harness.TrialRecord) (harness.Host, error) {
+func (t KillOneMember) transferLeadership(
+	ctx context.Context, r harness.Recovered, all []harness.Host, leader harness.Host, record *harness.TrialRecord,
+) (harness.Host, error) {
 	for _, h := range all {
 		if slices.Contains(t.Spare, h.Name()) || !t.knows(h) {
 			continue
