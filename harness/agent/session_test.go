@@ -100,7 +100,7 @@ func TestHandshake(t *testing.T) {
 	for said, want := range map[string]string{
 		"OCI runtime exec failed: no such file\n": "OCI runtime exec failed: no such file",
 		"firedrill agent, protocol 0\n":           "hint: remove the image",
-		"":                                        "before it said anything",
+		"":                                        "before the handshake",
 		greeting + "\nand then no multiplexing":   "m1",
 	} {
 		p := &scripted{session: func() io.ReadWriteCloser {

@@ -10,8 +10,8 @@ import (
 func TestGreeting(t *testing.T) {
 	for said, want := range map[string]string{
 		greeting + "\nrest":               "",
-		"":                                "ended before it said anything",
-		"firedrill agent, protocol 9\n":   "another build",
+		"":                                "exited before the handshake",
+		"firedrill agent, protocol 9\n":   "different firedrill build",
 		"OCI runtime exec failed: no\x00": "OCI runtime exec failed: no",
 		strings.Repeat("y", 10_000):       "yyyy",
 	} {

@@ -40,7 +40,7 @@ func TestChosenEndpoint(t *testing.T) {
 		{host: "tcp://docker:2375", ci: "true", want: "tcp://docker:2375"},
 		{host: "ssh://me@build", ci: "true", refused: []string{"another machine", "\nhint: unset DOCKER_HOST"}},
 		{context: "production", ci: "true", refused: []string{"tcp://production:2376", "another machine"}},
-		{context: "secnod", refused: []string{`no Docker context "secnod"`, "DOCKER_CONTEXT", "\nhint: docker context ls"}},
+		{context: "secnod", refused: []string{`no Docker context "secnod"`, "DOCKER_CONTEXT", "\nhint: run docker context ls"}},
 		{context: "build server", refused: []string{"ssh://me@build", `the Docker context "build server"`, "another machine", "\nhint: set DOCKER_CONTEXT=default"}},
 	} {
 		t.Setenv("DOCKER_HOST", c.host)

@@ -81,7 +81,7 @@ func TestBusyEngine(t *testing.T) {
 		t.Errorf("where something else will do the error is %v", err)
 	}
 	expectError(t, <-made, "linux/pdp11")
-	expectError(t, <-swept, "sweep: ")
+	expectError(t, <-swept, "clean up: ")
 }
 
 func TestRemoteEngine(t *testing.T) {
@@ -103,7 +103,7 @@ func TestHints(t *testing.T) {
 		err  error
 		want string
 	}{
-		{fs.ErrPermission, "group docker"},
+		{fs.ErrPermission, "docker group"},
 		{syscall.ECONNREFUSED, "start Docker"},
 		{fs.ErrNotExist, "start Docker"},
 		{fmt.Errorf("something else"), "docker version"},
@@ -148,7 +148,7 @@ func TestForwardedEngine(t *testing.T) {
 		t.Errorf("it says %q, %v", said, err)
 	}
 	_, err := New(t.Context(), Options{})
-	expectError(t, err, "not this machine's", "hint:", "--cluster")
+	expectError(t, err, "not on this machine", "hint:", "--cluster")
 	if _, err := New(t.Context(), Options{BaseImage: DefaultBaseImage}); err != nil {
 		t.Errorf("real hosts need no ports, and got: %v", err)
 	}

@@ -15,7 +15,7 @@ func TestNodesLeaveInotifyInstancesToTheMachine(t *testing.T) {
 	for range 2 {
 		release, err := reserveInotify(usual, 3)
 		g.Expect(err).NotTo(HaveOccurred())
-		g.Expect(reserveInotify(usual, 3)).Error().To(MatchError(ContainSubstring("with 6 real nodes")))
+		g.Expect(reserveInotify(usual, 3)).Error().To(MatchError(ContainSubstring("running 6 Kubernetes nodes")))
 		release()
 	}
 }

@@ -110,7 +110,7 @@ var _ = Describe("the sweep", func() {
 		elsewhere := labels(base, drill)
 		elsewhere[machineLabel] = "another"
 		remain(ctx, ourName(drill), elsewhere)
-		Expect(sweep(ctx, drill)).To(ConsistOf(And(ContainSubstring("left alone"), ContainSubstring(`"another"`), ContainSubstring("docker rm -fv"))))
+		Expect(sweep(ctx, drill)).To(ConsistOf(And(ContainSubstring("not removed"), ContainSubstring(`"another"`), ContainSubstring("docker rm -fv"))))
 		Expect(there(ctx, ourName(drill))).To(Equal(all))
 	})
 
@@ -119,7 +119,7 @@ var _ = Describe("the sweep", func() {
 		inside := labels(base, drill)
 		inside[mountsLabel] = "mnt:[1]"
 		remain(ctx, ourName(drill), inside)
-		Expect(sweep(ctx, drill)).To(ConsistOf(And(ContainSubstring("left alone"), ContainSubstring("container"))))
+		Expect(sweep(ctx, drill)).To(ConsistOf(And(ContainSubstring("not removed"), ContainSubstring("container"))))
 		Expect(there(ctx, ourName(drill))).To(Equal(all))
 	})
 
@@ -147,7 +147,7 @@ var _ = Describe("the sweep", func() {
 
 		told := (&Runtime{engine: e}).RemoveKilled(ctx)
 		Expect(told).To(ConsistOf(
-			And(HavePrefix("removing what killed drills left: "), ContainSubstring(killed)),
+			And(HavePrefix("cleaning up after killed drills: "), ContainSubstring(killed)),
 			And(ContainSubstring(rebooted), ContainSubstring(elsewhere), ContainSubstring("firedrill clean"))))
 		Expect(told).NotTo(ContainElement(Or(ContainSubstring(living), ContainSubstring(kept))))
 		Eventually(ctx, func() []bool { return there(ctx, ourName(killed)) }).Should(Equal(none))

@@ -271,7 +271,7 @@ func TestAnothers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err, string(out))
 	}
-	for _, want := range []string{"0 end process " + strconv.Itoa(other.Process.Pid), "another user's", "\nhint: "} {
+	for _, want := range []string{"0 cannot stop process " + strconv.Itoa(other.Process.Pid), "owned by another user", "\nhint: "} {
 		if !strings.Contains(string(out), want) {
 			t.Errorf("it says %q, without %q", out, want)
 		}

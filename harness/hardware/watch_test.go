@@ -45,7 +45,7 @@ func TestMoreThreadsThanCPUsAreBusy(t *testing.T) {
 	for _, c := range []struct {
 		queued int
 		want   string
-	}{{80, ""}, {81, "too busy"}, {600, "on average 60 threads wanted its 2 CPUs"}} {
+	}{{80, ""}, {81, "too busy"}, {600, "on average, 60 threads competed for 2 CPUs"}} {
 		w := Watch{record: harness.MachineRecord{CPUs: 2}, queued: c.queued, samples: 10}
 		if got := w.Busy(noDisk); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%d in 10 samples: %q, want %q", c.queued, got, c.want)

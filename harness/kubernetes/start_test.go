@@ -86,7 +86,7 @@ func TestControllersThatDoNotStart(t *testing.T) {
 		Programs: bin, Dir: dir, Endpoints: []string{"127.0.0.1:1"}, Now: func() time.Duration { return time.Since(began) },
 		Say: t.Logf, Broke: broke,
 	})
-	if k != nil || err == nil || !strings.Contains(err.Error(), "does not start") || !strings.Contains(err.Error(), "unknown flag: --typo") {
+	if k != nil || err == nil || !strings.Contains(err.Error(), "failed to start") || !strings.Contains(err.Error(), "unknown flag: --typo") {
 		t.Errorf("Start = %v, %v", k, err)
 	}
 	for _, name := range secrets {

@@ -32,7 +32,7 @@ func TestAMemberThatIsStillStartingIsWaitedFor(t *testing.T) {
 	if err := m.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	if err := await(time.Hour); err == nil || !strings.Contains(err.Error(), "how far it is") || ctx.Err() != nil {
+	if err := await(time.Hour); err == nil || !strings.Contains(err.Error(), "get the current revision") || ctx.Err() != nil {
 		t.Errorf("a dead member, %v: %v", ctx.Err(), err)
 	}
 }

@@ -283,9 +283,9 @@ func TestHashesDiffer(t *testing.T) {
 		t.Errorf("a revision that is not there: %+v", h)
 	}
 	for says, ask := range map[string]func() (bool, string){
-		"knows 1 members of 2": func() (bool, string) { return Redundant(t.Context(), append(first, second...), 2) },
-		"1 hosts for 3":        func() (bool, string) { return Redundant(t.Context(), first, 3) },
-		"":                     func() (bool, string) { return Redundant(t.Context(), first, 1) },
+		"lists 1 members instead of 2": func() (bool, string) { return Redundant(t.Context(), append(first, second...), 2) },
+		"1 hosts for 3":                func() (bool, string) { return Redundant(t.Context(), first, 3) },
+		"":                             func() (bool, string) { return Redundant(t.Context(), first, 1) },
 	} {
 		if ok, last := ask(); ok != (says == "") || !strings.Contains(last, says) {
 			t.Errorf("%v, %q, want %q", ok, last, says)

@@ -83,7 +83,7 @@ func TestKeep(t *testing.T) {
 	if err := d.Keep(ctx, "backup.db", from); !errors.Is(err, reason) {
 		t.Error(err)
 	}
-	if err := d.Keep(t.Context(), "backup.db", from+".not"); !errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), "backup backup.db on the desk") {
+	if err := d.Keep(t.Context(), "backup.db", from+".not"); !errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), "backup backup.db to the workspace") {
 		t.Error(err)
 	}
 	if entries, err := os.ReadDir(d.Backups()); err != nil || len(entries) != 0 {
@@ -154,7 +154,7 @@ func TestDeskIsExclusiveAndKeepsTheRacksClaim(t *testing.T) {
 func TestNoDesk(t *testing.T) {
 	deep := filepath.Join(newBase(t), strings.Repeat("deep/", 20))
 	_, err := OpenDesk(deep, "d1")
-	if err == nil || !strings.Contains(err.Error(), "open the desk of drill d1") || !strings.Contains(err.Error(), "\nhint: set TMPDIR") {
+	if err == nil || !strings.Contains(err.Error(), "create the workspace of drill d1") || !strings.Contains(err.Error(), "\nhint: set TMPDIR") {
 		t.Error(err)
 	}
 	if _, err := OpenDesk(newBase(t), "../d1"); err == nil {

@@ -282,7 +282,7 @@ func TestMarks(t *testing.T) {
 	other := exec.Command(os.Args[0], "play", "lowered", base, script(t, "exit 0"))
 	other.Env = environ
 	out, err := other.CombinedOutput()
-	for _, want := range []string{"run restore.sh: mark the program", "the hard limit is 1000", "\nhint: ulimit -Hx"} {
+	for _, want := range []string{"run restore.sh: cannot set the file lock limit", "the hard limit is only 1000", "\nhint: ulimit -Hx"} {
 		if err == nil || !strings.Contains(string(out), want) {
 			t.Errorf("where it cannot be marked: %v, %q, want %q", err, out, want)
 		}

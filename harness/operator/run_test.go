@@ -141,7 +141,7 @@ tr '\0' ' ' </proc/$PPID/cmdline; tr '\0' ' ' </proc/$PPID/environ; : >made`),
 	if mounts, err := os.ReadFile("/proc/self/mountinfo"); err != nil || strings.Contains(string(mounts), dir) {
 		t.Errorf("%v, it is mounted for us as well: %s", err, mounts)
 	}
-	if code, err := d.Run(within(t), Program{Path: script(t, "exit 5"), Unseen: dir + "/nothing"}); code != -1 || err == nil || !strings.Contains(err.Error(), "keep the program from seeing") {
+	if code, err := d.Run(within(t), Program{Path: script(t, "exit 5"), Unseen: dir + "/nothing"}); code != -1 || err == nil || !strings.Contains(err.Error(), "cannot hide "+dir) {
 		t.Errorf("%d, %v: what is not there cannot be hidden", code, err)
 	}
 }
@@ -318,19 +318,19 @@ func TestUnfit(t *testing.T) {
 	}{
 		"no such file":    {filepath.Join(dir, "nothing"), []string{"there is no file"}},
 		"below a file":    {at("file", "x", 0o600) + "/x", []string{"not a directory"}},
-		"a loose link":    {loose, []string{"is a link to /nothing/there, which is not there"}},
+		"a loose link":    {loose, []string{"is a link to /nothing/there, which does not exist"}},
 		"a directory":     {dir, []string{"is a directory"}},
 		"a pipe":          {pipe, []string{"is not a file"}},
 		"not executable":  {at("plain", "#!/bin/sh\n", 0o644), []string{"is not executable", "\nhint: chmod +x " + dir + "/plain"}},
 		"empty":           {at("empty", "", 0o755), []string{"is empty", "#!/bin/sh"}},
 		"no #! line":      {at("bare", "echo é\n", 0o755), []string{"has no #! line", "#!/bin/sh"}},
-		"an empty #!":     {at("emptier", "#! \nexit\n", 0o755), []string{"names nothing", "#!/bin/sh"}},
-		"no interpreter":  {at("fish", "#!/usr/bin/fishy -e\n", 0o755), []string{"by /usr/bin/fishy, which is not there", "install it"}},
-		"a directory's":   {at("dir", "#! /usr\n", 0o755), []string{"by /usr, which is not there, or not executable"}},
+		"an empty #!":     {at("emptier", "#! \nexit\n", 0o755), []string{"without an interpreter", "#!/bin/sh"}},
+		"no interpreter":  {at("fish", "#!/usr/bin/fishy -e\n", 0o755), []string{"interpreter /usr/bin/fishy, which is missing", "install the interpreter"}},
+		"a directory's":   {at("dir", "#! /usr\n", 0o755), []string{"interpreter /usr, which is missing or not executable"}},
 		"Windows":         {at("crlf", "#!/bin/sh\r\nexit\r\n", 0o755), []string{"CR LF", "sed -i"}},
-		"another machine": {at("alien", "\x7fELF\x02\x01\x01\x00\xff\xff\xff\xff", 0o755), []string{"exec format error", "\nhint: it is not a program for this machine"}},
+		"another machine": {at("alien", "\x7fELF\x02\x01\x01\x00\xff\xff\xff\xff", 0o755), []string{"exec format error", "\nhint: the program was not built for this machine"}},
 		"data":            {at("data", "\x01\x02\x00\x03", 0o755), []string{"exec format error"}},
-		"no loader":       {at("dynamic", string(elsewhere), 0o755), []string{"dynamically linked by /nowhere/linux--", "a static one"}},
+		"no loader":       {at("dynamic", string(elsewhere), 0o755), []string{"dynamic loader /nowhere/linux--", "a static binary"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name == "no loader" && !bytes.Contains(elsewhere, []byte("/nowhere/linux--")) {

@@ -256,7 +256,7 @@ func TestShellThatIsNone(t *testing.T) {
 	}
 	defer none.Close()
 	s := Shell{Path: filepath.Join(t.TempDir(), "none"), In: none, Out: os.Stdout, Err: os.Stderr}
-	if code, err := s.Run(t.Context()); code != -1 || err == nil || !strings.Contains(err.Error(), "\nhint: SHELL ") {
+	if code, err := s.Run(t.Context()); code != -1 || err == nil || !strings.Contains(err.Error(), "\nhint: set SHELL ") {
 		t.Errorf("%d, %v", code, err)
 	}
 	over, cancel := context.WithCancel(t.Context())

@@ -57,7 +57,7 @@ func TestPodsThatDoNotRun(t *testing.T) {
 		{corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{{
 			Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable", Message: "0/3 nodes are available"}}}, "0/3 nodes are available", ""},
 		{waiting("ContainerCreating"), "ContainerCreating", ""},
-		{waiting("ImagePullBackOff"), "", "hint: --image"},
+		{waiting("ImagePullBackOff"), "", "hint: choose another image with --image"},
 		{corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted", Message: "the node was low on resource: memory"}, "", "low on resource"},
 		{corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{{
 			Name: hostContainer, Image: "x:1", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Error", ExitCode: 3}}}}}, "", "the image x:1 must have the same build"},

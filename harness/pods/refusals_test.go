@@ -22,9 +22,9 @@ func TestRefusals(t *testing.T) {
 		reason        string
 		hint          string
 	}{
-		{"no rights", "", 403, "Forbidden", "prints the rights"},
-		{"a quota for pods", "/jobs", 403, "Forbidden", "prints the rights"},
-		{"no namespace", "", 404, "NotFound", "is the namespace drills right?"},
+		{"no rights", "", 403, "Forbidden", "print the permissions"},
+		{"a quota for pods", "/jobs", 403, "Forbidden", "print the permissions"},
+		{"no namespace", "", 404, "NotFound", "check that the namespace drills is correct"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

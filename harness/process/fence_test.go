@@ -143,7 +143,7 @@ func TestSweepEndsProcesses(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines, err := Sweep(t.Context(), base)
-	if err != nil || len(lines) != 1 || !strings.HasSuffix(lines[0], "ended 2 processes") {
+	if err != nil || len(lines) != 1 || !strings.HasSuffix(lines[0], "stopped 2 processes") {
 		t.Errorf("swept %q, %v", lines, err)
 	}
 	if n := ours(t, root); n != 0 {
@@ -206,7 +206,7 @@ func TestFenceForbidden(t *testing.T) {
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.ENOSPC) {
 		t.Skip("user namespaces are forbidden here anyway:", err)
 	}
-	for _, want := range []string{"forbids", "user.max_user_namespaces", "sudo", "--runtime container"} {
+	for _, want := range []string{"not permitted on this system", "user.max_user_namespaces", "sudo", "--runtime container"} {
 		if !strings.Contains(string(out), want) {
 			t.Errorf("New said %q (%v), without %q", out, err, want)
 		}

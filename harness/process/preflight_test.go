@@ -32,7 +32,7 @@ func TestFileSystems(t *testing.T) {
 	}
 	full := good
 	full.Bavail--
-	wantError(t, judgeFileSystem("/b", full), "/b", "1023 MiB", "needs 1024", "\nhint: ", "TMPDIR")
+	wantError(t, judgeFileSystem("/b", full), "/b", "1023 MiB", "requires 1024", "\nhint: ", "TMPDIR")
 	noexec := good
 	noexec.Flags |= unix.ST_NOEXEC
 	wantError(t, judgeFileSystem("/b", noexec), "/b", "noexec", "\nhint: ", "TMPDIR")
@@ -59,7 +59,7 @@ func TestEtcdBin(t *testing.T) {
 	}{
 		"fine":         {spoil: func(string) error { return nil }},
 		"missing":      {os.Remove, []string{"there is no", "--etcd-bin"}},
-		"no program":   {func(p string) error { return os.WriteFile(p, []byte("#!/bin/sh\n"), 0o755) }, []string{"is no Linux program"}},
+		"no program":   {func(p string) error { return os.WriteFile(p, []byte("#!/bin/sh\n"), 0o755) }, []string{"is not a Linux executable"}},
 		"not to run":   {func(p string) error { return os.Chmod(p, 0o644) }, []string{"is not an executable file", "chmod +x"}},
 		"dynamic":      {func(p string) error { return replaceByCopy(dynamic, p) }, []string{"dynamically linked", "CGO_ENABLED=0"}},
 		"a directory":  {replaceByDir, []string{"is not an executable file"}},
@@ -117,7 +117,7 @@ func TestBlocks(t *testing.T) {
 	}
 	again := func() string { return first.prefix }
 	_, err = claimBlock(again)
-	wantError(t, err, "claim a block", "address already in use", "\nhint: something listens on every address", "2379")
+	wantError(t, err, "claim a block", "address already in use", "\nhint: another program is listening", "of all addresses", "2379")
 
 	tried := 0
 	second, err := claimBlock(func() string {

@@ -100,7 +100,7 @@ var _ = Describe("a host that is a process", func() {
 		agent := filepath.Join(k.dir, "bin", agentFile)
 		Expect(os.Rename(agent, agent+".away")).To(Succeed())
 		_, err = k.Provision(ctx, harness.HostSpec{Name: "m1"})
-		Expect(err).To(MatchError(And(ContainSubstring("provision m1"), ContainSubstring("put the agent in place"))))
+		Expect(err).To(MatchError(And(ContainSubstring("provision m1"), ContainSubstring("cannot install the agent"))))
 		Expect(os.ReadDir(filepath.Join(k.dir, "hosts"))).To(BeEmpty())
 
 		Expect(os.WriteFile(agent, []byte("no program"), 0o755)).To(Succeed())

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"strings"
@@ -79,10 +80,10 @@ func TestBrokenRules(t *testing.T) {
 		text []byte
 		want string
 	}{
-		"noise":                    {[]byte("GET / HTTP/1.1\r\n"), "a frame claims"},
-		"a server's frame":         {encode(kindOut, "x"), "a caller sends no frame of kind"},
-		"more than fits":           {flood(kindInput), "more was sent than there is room for"},
-		"more taken out than sent": {encode(kindTaken, ""), "more was taken out than was sent"},
+		"noise":                    {[]byte("GET / HTTP/1.1\r\n"), "a frame declares"},
+		"a server's frame":         {encode(kindOut, "x"), fmt.Sprintf("unexpected frame of kind %d from the client", kindOut)},
+		"more than fits":           {flood(kindInput), "sent more data than the buffer can hold"},
+		"more taken out than sent": {encode(kindTaken, ""), "acknowledged more data than was sent"},
 		"a frame cut short":        {encode(kindInput, "xyz")[:7], io.ErrUnexpectedEOF.Error()},
 	} {
 		t.Run("served "+name, func(t *testing.T) {
@@ -102,10 +103,10 @@ func TestBrokenRules(t *testing.T) {
 		want string
 	}{
 		"nothing":           {nil, io.ErrUnexpectedEOF.Error()},
-		"noise":             {[]byte("HTTP/1.1 400 Bad Request\r\n"), "a frame claims"},
-		"a caller's frame":  {encode(kindInput, "x"), "a server sends no frame of kind"},
-		"more than fits":    {flood(kindErr), "more was sent than there is room for"},
-		"no JSON":           {encode(kindEnd, "{"), "the end of a command"},
+		"noise":             {[]byte("HTTP/1.1 400 Bad Request\r\n"), "a frame declares"},
+		"a caller's frame":  {encode(kindInput, "x"), fmt.Sprintf("unexpected frame of kind %d from the server", kindInput)},
+		"more than fits":    {flood(kindErr), "sent more data than the buffer can hold"},
+		"no JSON":           {encode(kindEnd, "{"), "decode the command's exit status"},
 		"a frame cut short": {encode(kindOut, "xyz")[:7], io.ErrUnexpectedEOF.Error()},
 	} {
 		t.Run("called "+name, func(t *testing.T) {

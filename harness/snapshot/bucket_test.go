@@ -97,7 +97,7 @@ func TestCredentialsThatMayOnlyGetOneKey(t *testing.T) {
 	}
 	for _, key := range []string{"etcd", "etcd/", "etcd/la*", "etcd/typo.db"} {
 		_, err := fetchFrom(t, "s3://backups/"+key, q)
-		wantNoVerdict(t, err, "AccessDenied", "whole key")
+		wantNoVerdict(t, err, "AccessDenied", "full key")
 	}
 }
 

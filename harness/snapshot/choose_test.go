@@ -79,7 +79,7 @@ func TestArchivedBackups(t *testing.T) {
 	all := listed(content, map[string]int{}, "3.db", "2.db", "1.db")
 	all[0].bytes, all[1].archived, all[2].archived = int64(len(content)), "GLACIER", "GLACIER"
 	s, err := chooseFrom(t.Context(), "here", slices.Clone(all), Query{Random: true})
-	if err != nil || s.Object != "3.db" || !slices.Equal(s.Notes, []string{"the random pick passed over 2 archived files"}) {
+	if err != nil || s.Object != "3.db" || !slices.Equal(s.Notes, []string{"the random selection skipped 2 archived files"}) {
 		t.Errorf("got %+v, %v, want 3.db with a note on 2 archived files", s, err)
 	}
 	all[0].archived, all[1].archived = "GLACIER", ""

@@ -239,22 +239,22 @@ func TestDamageToAFileIsNamed(t *testing.T) {
 		"a line before":          {slices.Concat(line, db), unwrap.Other, "text before the snapshot"},
 		"a line before, gzipped": {asGzip(slices.Concat(line, db)), unwrap.Other, "text before the snapshot"},
 		"a line before gzip":     {slices.Concat(line, asGzip(db)), unwrap.Other, "text before the snapshot"},
-		"a line behind":          {slices.Concat(db, line), unwrap.Snapshot, "text behind the snapshot"},
+		"a line behind":          {slices.Concat(db, line), unwrap.Snapshot, "text after the snapshot"},
 		"a line behind gzip":     {slices.Concat(asGzip(db), line), unwrap.Snapshot, "such as a log line"},
 		"a terminal":             {bytes.ReplaceAll(db, []byte("\n"), []byte("\r\n")), unwrap.Snapshot, "terminal"},
 		"v2 data":                {v2Snap, unwrap.Other, "only v2 data"},
 		"a v2 backup":            {asGzip(asTar(entry{"member/snap/1-2.snap", v2Snap}, entry{"member/wal/0-0.wal", wal})), unwrap.Damaged, "only v2 data"},
 		"a v2 backup's log":      {wal, unwrap.Other, "v2 backup"},
-		"an empty one in a tar":  {asTar(entry{"etcd.db", nil}, entry{"ca.crt", line}), unwrap.Damaged, `"etcd.db", and it is empty`},
+		"an empty one in a tar":  {asTar(entry{"etcd.db", nil}, entry{"ca.crt", line}), unwrap.Damaged, `"etcd.db", but it is empty`},
 		"damaged beside whole":   {asTar(entry{"new.db.gz", asGzip(db)[:12]}, entry{"old.db", db}), unwrap.Damaged, "truncated"},
-		"certificates":           {asGzip(asTar(entry{"ca.crt", line})), unwrap.Bundle, "none of them is an etcd snapshot"},
+		"certificates":           {asGzip(asTar(entry{"ca.crt", line})), unwrap.Bundle, "contains no etcd snapshot"},
 		"certificates, cut off":  {asTar(entry{"ca.crt", line})[:1024], unwrap.Damaged, "truncated"},
 		"age without a key":      {asAge(db), unwrap.Locked, "encrypted by age"},
 		"age in a tar":           {asTar(entry{"etcd.db.age", asAge(db)}), unwrap.Locked, "encrypted by age"},
 		"a message of gpg":       {[]byte("-----BEGIN PGP MESSAGE-----\n\njA0E"), unwrap.Locked, "gpg"},
 		"a signature":            {[]byte("-----BEGIN PGP SIGNATURE-----\n\niQ"), unwrap.Other, "it is text"},
 		"a binary signature":     {[]byte("\x89\x01\x33\x04\x00\x01\x08\x00"), unwrap.Other, "signature"},
-		"a delta":                {asGzip(aDelta()), unwrap.Delta, "delta of Gardener"},
+		"a delta":                {asGzip(aDelta()), unwrap.Delta, "Gardener delta"},
 		"gzip of nothing":        {asGzip(nil), unwrap.Other, "it is empty"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -282,13 +282,13 @@ func TestALimitIsNoVerdict(t *testing.T) {
 	for range 9 {
 		deep = asGzip(deep)
 	}
-	expectError(t, deep, small, false, "more than 8 wrappings")
+	expectError(t, deep, small, false, "more than 8 layers")
 }
 
 func TestKeysOfAge(t *testing.T) {
 	file := asAge(aSnapshot(t, 10))
 	key := func(text string) snapshot.Unpacking { return snapshot.Unpacking{AgeIdentity: onDisk(t, []byte(text))} }
-	expectError(t, file, key(must(age.GenerateX25519Identity()).String()), true, "not for any of the given keys")
+	expectError(t, file, key(must(age.GenerateX25519Identity()).String()), true, "none of the given keys can decrypt it")
 	expectError(t, file, snapshot.Unpacking{AgeIdentity: filepath.Join(t.TempDir(), "none")}, false, "no such file")
 	_, err := fetch(t.Context(), t, file, snapshot.Options{Unpacking: key("my-secret-word")})
 	if err == nil || snapshot.IsUnfit(err) || strings.Contains(err.Error(), "my-secret-word") {

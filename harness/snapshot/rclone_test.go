@@ -119,8 +119,8 @@ func TestFailureOfRcloneIsNotADamagedBackup(t *testing.T) {
 	for cat, want := range map[string]string{
 		`head -c 9000 $SNAPSHOT; echo 'Failed to cat: key="a", url="https://a?sig=hunter2": reset' >&2; exit 5`: "reset",
 		`head -c 9000 $SNAPSHOT; kill -9 $$`: "killed",
-		`head -c 9000 $SNAPSHOT`:             "gave 9000 of",
-		`true`:                               "gave 0 of",
+		`head -c 9000 $SNAPSHOT`:             "returned 9000 of",
+		`true`:                               "returned 0 of",
 		`cat $SNAPSHOT; exit 1`:              "exit status 1",
 	} {
 		fakeRclone(t, "Hot", cat)

@@ -138,11 +138,11 @@ func layouts(t *testing.T) []layout {
 		{"an error of a server in its place", []file{{"etcd-17.db", older}, {"etcd-18.db", []byte(`{"error":"denied"}`)}, {"done.json", []byte(`{"at":1}`)}}, "etcd-18.db", "it is text"},
 		{"an error of a server, by weekdays", []file{{"etcd-monday", older}, {"etcd-tuesday", []byte(`{"error":"denied"}`)}}, "etcd-tuesday", "it is text"},
 		{"the same in folders", []file{{"monday/etcd.db", older}, {"tuesday/etcd.db", []byte(`{"error":"denied"}`)}}, "tuesday/etcd.db", "it is text"},
-		{"zeros", []file{{"a.db", older}, {"b.db", make([]byte, 8192)}}, "b.db", "nothing but zeros"},
+		{"zeros", []file{{"a.db", older}, {"b.db", make([]byte, 8192)}}, "b.db", "only zeros"},
 		{"Kubespray's data directory without its snapshot", []file{{"etcd-2026-12-17_02:00:01/snapshot.db", older}, {"etcd-2026-12-18_02:00:01/member/snap/db", newer[:len(newer)-32]}}, "etcd-2026-12-18_02:00:01/member/snap/db", "checksum"},
-		{"a truncated zstd", []file{{"1.snap.zst", zstdOf(t, older)}, {"2.snap.zst", zstdOf(t, newer)[:100]}}, "2.snap.zst", "cannot be unpacked"},
-		{"a zip without a snapshot", []file{{"1_etcd.zip", zipOf(t, older)}, {"2_etcd.zip", zipOf(t, nil, "2_etcd.rkestate")}}, "2_etcd.zip", "none of them is an etcd snapshot"},
-		{"a truncated gzip", []file{{"1.db.gz", gzipOf(t, older)}, {"2.db.gz", gzipOf(t, newer)[:100]}}, "2.db.gz", "cannot be unpacked"},
+		{"a truncated zstd", []file{{"1.snap.zst", zstdOf(t, older)}, {"2.snap.zst", zstdOf(t, newer)[:100]}}, "2.snap.zst", "cannot be fully decoded"},
+		{"a zip without a snapshot", []file{{"1_etcd.zip", zipOf(t, older)}, {"2_etcd.zip", zipOf(t, nil, "2_etcd.rkestate")}}, "2_etcd.zip", "contains no etcd snapshot"},
+		{"a truncated gzip", []file{{"1.db.gz", gzipOf(t, older)}, {"2.db.gz", gzipOf(t, newer)[:100]}}, "2.db.gz", "cannot be fully decoded"},
 	}
 }
 
@@ -265,7 +265,7 @@ func TestLocationSelectsAFileDirectoryOrPrefix(t *testing.T) {
 		layout{want: want}.found(t, dir+location, store.Options{})
 	}
 	for location, want := range map[string]string{
-		"/only": "no backup in " + dir + "/only; files that are not snapshots: notes.txt\nhint: see whether the backup job runs",
+		"/only": "no backup in " + dir + "/only; files that are not snapshots: notes.txt\nhint: check that the backup job is running",
 		"/x*":   "no backup in " + dir + "/x\nhint: ", "/none": "no such file", "/fifo": "not a regular file",
 	} {
 		if _, err := Locate(t.Context(), dir+location, Query{}); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "\nhint: ") {
@@ -277,7 +277,7 @@ func TestLocationSelectsAFileDirectoryOrPrefix(t *testing.T) {
 	layout{want: "etcd-1.db"}.found(t, "s3://backups/nightly/etcd-*", o)
 	layout{}.found(t, "s3://backups/nightly/etcd-1.db", o)
 	_, err := Locate(t.Context(), "s3://backups/nightly/etcd-", Query{S3: o})
-	if want := "keys that begin with s3://backups/nightly/etcd-, and do not lie below it: 1"; !IsNone(err) || !strings.Contains(err.Error(), want) {
+	if want := "keys that begin with s3://backups/nightly/etcd- but are outside that folder: 1"; !IsNone(err) || !strings.Contains(err.Error(), want) {
 		t.Errorf("%v, want %q", err, want)
 	}
 }

@@ -24,7 +24,7 @@ func TestLook(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err = s.Look(t.Context(), "nightly/a.db")
-		refused(t, err, ErrNotFound, "look at "+p.location+"/nightly/a.db: ")
+		refused(t, err, ErrNotFound, "stat "+p.location+"/nightly/a.db: ")
 		for _, name := range []string{"", "..", "../a.db", "/a.db", ".a.db", "a.db.sha256"} {
 			if _, err := s.Look(t.Context(), name); err == nil || errors.Is(err, ErrNotFound) {
 				t.Errorf("look at %q: %v", name, err)
@@ -43,5 +43,5 @@ func TestLookAtABusyServer(t *testing.T) {
 	put(t, s, "a.db", bytesOf(10))
 	server.Inject(s3server.Requests{Method: "HEAD"}, 0, s3server.Busy{})
 	_, err := s.Look(t.Context(), "a.db")
-	refused(t, err, ErrUnavailable, "look at "+p.location+"/a.db: ")
+	refused(t, err, ErrUnavailable, "stat "+p.location+"/a.db: ")
 }

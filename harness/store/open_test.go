@@ -29,9 +29,9 @@ func TestOpenBadLocation(t *testing.T) {
 		{"gs://bucket", Options{}, "s3://BUCKET/PREFIX"},
 		{"https://user:hunter2@host/bucket", Options{}, "s3://BUCKET/PREFIX"},
 		{"file://relative/path", Options{}, "file:///PATH"},
-		{t.TempDir(), good, "no S3 endpoint"},
+		{t.TempDir(), good, "cannot be combined with an S3 endpoint"},
 		{filepath.Join(t.TempDir(), "no", "such"), Options{}, "whose parent exists"},
-		{file, Options{}, "can be read and written"},
+		{file, Options{}, "readable and writable"},
 		{"s3://", good, "s3://BUCKET or s3://BUCKET/PREFIX"},
 		{"s3:///prefix", good, "s3://BUCKET or s3://BUCKET/PREFIX"},
 		{"s3://access:hunter2@bucket/prefix", good, "s3://BUCKET or s3://BUCKET/PREFIX"},
@@ -94,7 +94,7 @@ func TestOpenBucket(t *testing.T) {
 	refused(t, err, ErrNotFound, "open store s3://nobody-made-it: ", "create the bucket")
 	p.options.Endpoint = strings.Replace(p.options.Endpoint, "http:", "https:", 1)
 	_, err = Open(t.Context(), p.location, p.options)
-	refused(t, err, nil, "does not speak TLS")
+	refused(t, err, nil, "does not use TLS")
 }
 
 // profiles writes an AWS credentials file.
@@ -129,8 +129,8 @@ func testCredentials(t *testing.T, p place) {
 		{name: "no file of profiles", file: "[default\nsecret hunter2hunter2", want: `"default"`},
 		{name: "no secret", env: map[string]string{"AWS_ACCESS_KEY_ID": access}, want: "AWS_SECRET_ACCESS_KEY is not"},
 		{name: "no access key", env: map[string]string{"AWS_SECRET_ACCESS_KEY": secret}, want: "AWS_ACCESS_KEY_ID is not"},
-		{name: "wrong secret", file: file, env: map[string]string{"AWS_PROFILE": "wrong"}, want: "does not know these credentials"},
-		{name: "wrong access key", env: map[string]string{"AWS_ACCESS_KEY_ID": "AKIAHUNTER2HUNTER2", "AWS_SECRET_ACCESS_KEY": secret}, want: "does not know these credentials"},
+		{name: "wrong secret", file: file, env: map[string]string{"AWS_PROFILE": "wrong"}, want: "rejected the credentials"},
+		{name: "wrong access key", env: map[string]string{"AWS_ACCESS_KEY_ID": "AKIAHUNTER2HUNTER2", "AWS_SECRET_ACCESS_KEY": secret}, want: "rejected the credentials"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			profiles(t, c.file)
@@ -249,7 +249,7 @@ func TestOpenBucketOfATask(t *testing.T) {
 		t.Error(err)
 	}
 	t.Setenv("AWS_CONTAINER_AUTHORIZATION_TOKEN", "of-another")
-	if _, err := Open(t.Context(), "s3://"+bucketName, Options{}); err == nil || !strings.Contains(err.Error(), "a task's credentials") {
+	if _, err := Open(t.Context(), "s3://"+bucketName, Options{}); err == nil || !strings.Contains(err.Error(), "credentials of the IAM role or task") {
 		t.Errorf("%v", err)
 	}
 }

@@ -135,7 +135,7 @@ func TestProfileNamesServerRegionAndRole(t *testing.T) {
 		{name: "refused role", config: "endpoint_url = $URL\nrole_arn = forbidden\nsource_profile = user\n" + user, want: "AssumeRole forbidden firedrill by key-of-user in us-east-1", err: "not authorized"},
 		{name: "missing token", config: "endpoint_url = $URL\nrole_arn = a\nweb_identity_token_file = $TOKEN.gone\n", err: "no such file"},
 		{name: "missing source", config: "endpoint_url = $URL\nrole_arn = a\nsource_profile = typo\n", err: "no credentials"},
-		{name: "circle", config: "endpoint_url = $URL\nrole_arn = a\nsource_profile = p\n", err: "leads to no credentials"},
+		{name: "circle", config: "endpoint_url = $URL\nrole_arn = a\nsource_profile = p\n", err: "provides no credentials"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			server, wrong := newMockAWS(t, (*httptest.Server).Start), newMockAWS(t, (*httptest.Server).Start)
@@ -176,7 +176,7 @@ func TestRoleChoosesItsSTSOrIsRefused(t *testing.T) {
 		{config: role, source: "endpoint_url = https://s3.test\n", err: "AWS_ENDPOINT_URL_STS"},
 		{config: role + "mfa_serial = device\n", err: "mfa_serial"},
 		{config: "role_arn = a\ncredential_source = Ec2InstanceMetadata\n", err: "Ec2InstanceMetadata"},
-		{config: "role_arn = a\ncredential_source = EcsContainer\n", err: "leads to no credentials"},
+		{config: "role_arn = a\ncredential_source = EcsContainer\n", err: "provides no credentials"},
 	} {
 		t.Setenv("AWS_CONFIG_FILE", written(t, "[default]\n"+c.config+"[profile user]\n"+userKeys+c.source))
 		p := readProfile()

@@ -43,7 +43,7 @@ func TestProfilesAreReadAsByTheAWSCLI(t *testing.T) {
 		{name: "process on two lines", credentials: "[p]\ncredential_process = $DIR/keys\n  second-line\n", secret: "second-line"},
 		{name: "process before the keys of the config", config: "[profile p]\ncredential_process = $DIR/keys\n" + userKeys, secret: "of-process"},
 		{name: "stored keys before the process", config: "[profile p]\ncredential_process = $DIR/keys\n", credentials: "[p]\n" + userKeys, secret: "hunter2hunter2"},
-		{name: "process with an open quote", config: "[profile p]\ncredential_process = $DIR/keys 'hunter2\n", err: "open quote"},
+		{name: "process with an open quote", config: "[profile p]\ncredential_process = $DIR/keys 'hunter2\n", err: "unclosed quote"},
 		{name: "process with other output", config: "[profile p]\ncredential_process = echo hunter2\n", err: "not JSON with Version 1"},
 		{name: "hash and semicolon", config: "[profile p]\n" + id + "aws_secret_access_key = made#up;too #really\n", secret: "made#up;too #really"},
 		{name: "quotes and a backslash", credentials: "[p]\n" + id + "aws_secret_access_key = `a\"%(b)s\\\n", secret: "`a\"%(b)s\\"},

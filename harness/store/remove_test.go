@@ -51,7 +51,7 @@ func TestRemoveForeign(t *testing.T) {
 	everywhere(t, func(t *testing.T, p place) {
 		s := p.open(t)
 		p.foreign(t, "foreign.db", bytesOf(10))
-		refused(t, s.Remove(t.Context(), "foreign.db"), ErrUnchecked, "remove "+p.location+"/foreign.db: ", "not ours")
+		refused(t, s.Remove(t.Context(), "foreign.db"), ErrUnchecked, "remove "+p.location+"/foreign.db: ", "firedrill did not create it")
 		if got := listed(t, s); !slices.Equal(got, []string{"foreign.db:10"}) {
 			t.Errorf("it holds %q", got)
 		}

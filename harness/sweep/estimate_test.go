@@ -29,7 +29,7 @@ func TestEstimateIsByTheRunsMostAlike(t *testing.T) {
 		"nothing that counts":  {left(at("a", 64)), []policy.Run{broke}, "no estimate yet"},
 		"its own point":        {left(at("a", 64), at("a", 64)), []policy.Run{run(at("a", 64), 10), run(at("a", 64), 20), run(at("b", 64), 500)}, "about 30 s"},
 		"its size":             {left(at("a", 64)), []policy.Run{run(at("b", 64), 40), run(at("a", 1024), 500)}, "about 40 s"},
-		"another size":         {left(at("a", 64), at("a", 4096)), []policy.Run{run(at("a", 64), 30)}, "more than 30 s, as not every size has run yet"},
+		"another size":         {left(at("a", 64), at("a", 4096)), []policy.Run{run(at("a", 64), 30)}, "more than 30 s (some sizes have not been measured yet)"},
 		"until it has run":     {left(at("a", 64), at("b", 128)), []policy.Run{run(at("a", 64), 10), run(at("a", 128), 500)}, "about 9 min"},
 		"hours":                {left(at("a", 64), at("a", 64)), []policy.Run{run(at("a", 64), 7200)}, "about 4.0 h"},
 		"a broken one is none": {left(at("a", 64)), []policy.Run{broke, run(at("a", 64), 12)}, "about 12 s"},
@@ -46,13 +46,13 @@ func TestOutcomeInALine(t *testing.T) {
 		"held in 20.00 s; recovered after 3.20 s; 4 writes over 0.03 s lost (expected: at most 1.02 s)": {
 			Took: 20_000, Verdict: harness.Held, Recovered: 3200, Loss: &policy.Loss{LostWrites: 4, LostMS: 30, BoundMS: 1020},
 		},
-		"VIOLATED in 20.00 s; no recovery was seen; 400 writes over 9.00 s lost, and the backup was 9.50 s old: MORE THAN THE EXPECTED 1.02 s; not held: loss-within-policy": {
+		"VIOLATED in 20.00 s; no recovery was observed; 400 writes over 9.00 s lost, and the backup was 9.50 s old: MORE THAN THE EXPECTED 1.02 s; did not pass: loss-within-policy": {
 			Took: 20_000, Verdict: harness.Violated, Loss: &policy.Loss{LostWrites: 400, LostMS: 9000, AgeMS: 9500, BoundMS: 1020}, Failed: []string{"loss-within-policy"},
 		},
-		"INCONCLUSIVE in 20.00 s; no recovery was seen; 4 writes over 1.30 s lost, not judged because taking and verifying a backup took longer than the interval": {
+		"INCONCLUSIVE in 20.00 s; no recovery was observed; 4 writes over 1.30 s lost, not evaluated because taking and verifying a backup took longer than the interval": {
 			Took: 20_000, Loss: &policy.Loss{LostWrites: 4, LostMS: 1300, BoundMS: 1020, Verdict: &undecided},
 		},
-		"INCONCLUSIVE in 1.00 s; recovered after 0.10 s; loss unknown; figures are not counted: busy": {
+		"INCONCLUSIVE in 1.00 s; recovered after 0.10 s; loss unknown; excluded because timing is unreliable: busy": {
 			Took: 1000, Recovered: 100, Unfit: []string{"busy"},
 		},
 	} {

@@ -127,16 +127,16 @@ func TestASweepFromEndToEnd(t *testing.T) {
 		t.Errorf("got the files %v and the error %v, want the result, the runs and a .gitignore", left, err)
 	}
 	for i, want := range []string{
-		"12 of 12 runs are left, in " + dir,
-		"run 1 of 12: a, 1.0 MiB of 512-byte values, 3 members, number 1, seed 100; 12 left, no estimate yet",
-		"  held in ", "  so far: 1 of 1 runs count; worst recovery 0.40 s; worst loss 0.03 s",
-		"run 2 of 12: a, 4.0 MiB of 512-byte values, 3 members, number 1, seed 101; 11 left, more than ",
+		"12 of 12 runs are left; results are in " + dir,
+		"run 1 of 12: a, 1.0 MiB of 512-byte values, 3 members, repetition 1, seed 100; 12 left, no estimate yet",
+		"  held in ", "  so far: 1 of 1 runs are usable; worst recovery 0.40 s; worst loss 0.03 s",
+		"run 2 of 12: a, 4.0 MiB of 512-byte values, 3 members, repetition 1, seed 101; 11 left, more than ",
 	} {
 		if !strings.HasPrefix(lines[i], want) {
 			t.Errorf("line %d is %q, want %q", i, lines[i], want)
 		}
 	}
-	if last := lines[len(lines)-1]; !strings.Contains(last, "12 of 12 runs count") {
+	if last := lines[len(lines)-1]; !strings.Contains(last, "12 of 12 runs are usable") {
 		t.Errorf("the last line is %q", last)
 	}
 }
@@ -185,7 +185,7 @@ func TestAnInterruptedSweepGoesOnWhereItStopped(t *testing.T) {
 	if diff := cmp.Diff(inOrder[5:], rest.made); diff != "" {
 		t.Error(diff)
 	}
-	if lines[0] != "7 of 12 runs are left, in "+dir || !strings.HasPrefix(lines[1], "run 6 of 12: ") {
+	if lines[0] != "7 of 12 runs are left; results are in "+dir || !strings.HasPrefix(lines[1], "run 6 of 12: ") {
 		t.Errorf("%q", lines[:2])
 	}
 
@@ -228,7 +228,7 @@ func TestATornLastLine(t *testing.T) {
 		}
 		closed(t, b)
 		// The line's end alone costs nothing.
-		if want := min(cut-1, 1); len(again.made) != want || strings.Contains(lines[0], "was torn") != (want == 1) {
+		if want := min(cut-1, 1); len(again.made) != want || strings.Contains(lines[0], "was incomplete") != (want == 1) {
 			t.Errorf("without the last %d bytes %v were run again; told: %q", cut, again.made, lines[0])
 		}
 		if mended, err := os.ReadFile(path); err != nil || bytes.Count(mended, []byte("\n")) != 12 {
@@ -252,21 +252,21 @@ func TestAnotherPlanIsRefused(t *testing.T) {
 	dir, b := begin(t)
 	closed(t, b)
 	for says, change := range map[string]func(*policy.Result){
-		"sweep.runs is 20, and was 3":                                                     func(r *policy.Result) { r.Sweep.Runs = 20 },
-		"policy.interval is 2h, and was 1h":                                               func(r *policy.Result) { r.Policy.Interval *= 2 },
-		"the runtime is container, and was pr":                                            func(r *policy.Result) { r.Runtime = "container" },
-		"the image is etcd:3.5, and was none":                                             func(r *policy.Result) { r.Image = "etcd:3.5" },
-		"etcd flags has other values":                                                     func(r *policy.Result) { r.EtcdArgs = []string{"--x=1"} },
-		"the version of firedrill is v2":                                                  func(r *policy.Result) { r.Firedrill = "v2" },
-		"the processor is 64":                                                             func(r *policy.Result) { r.Machine.CPUs = 64 },
-		"the directory of etcd's binaries is ":                                            func(r *policy.Result) { r.EtcdBin = "/opt" },
-		"the data is a snapshot of 9 bytes with the SHA-256 0f, and was synthetic":        func(r *policy.Result) { r.OwnData = &policy.OwnData{Bytes: 9, SHA256: "0f"} },
-		"the file system that hosts lie on, which TMPDIR chooses, is tmpfs, and was ext4": func(r *policy.Result) { r.Machine.Disk = "tmpfs" },
-		"the file system that hosts lie on, which TMPDIR chooses, is none, and was ext4":  func(r *policy.Result) { r.Machine.Disk = "" },
-		"memory is 4.00 GiB, and was 8.00 GiB":                                            func(r *policy.Result) { r.Machine.Memory = 4 << 30 },
-		"memory is 16.00 GiB, and was 8.00 GiB":                                           func(r *policy.Result) { r.Machine.Memory = 16 << 30 },
-		"memory is 7.50 GiB, and was 8.00 GiB":                                            func(r *policy.Result) { r.Machine.Memory = 15 << 29 },
-		"memory is none, and was 8.00 GiB":                                                func(r *policy.Result) { r.Machine.Memory = 0 },
+		"sweep.runs is 20, but was 3":                                              func(r *policy.Result) { r.Sweep.Runs = 20 },
+		"policy.interval is 2h, but was 1h":                                        func(r *policy.Result) { r.Policy.Interval *= 2 },
+		"the runtime is container, but was pr":                                     func(r *policy.Result) { r.Runtime = "container" },
+		"the image is etcd:3.5, but was none":                                      func(r *policy.Result) { r.Image = "etcd:3.5" },
+		"the values of the etcd flags have changed":                                func(r *policy.Result) { r.EtcdArgs = []string{"--x=1"} },
+		"the version of firedrill is v2":                                           func(r *policy.Result) { r.Firedrill = "v2" },
+		"the processor is 64":                                                      func(r *policy.Result) { r.Machine.CPUs = 64 },
+		"the directory of etcd's binaries is ":                                     func(r *policy.Result) { r.EtcdBin = "/opt" },
+		"the data is a snapshot of 9 bytes with the SHA-256 0f, but was synthetic": func(r *policy.Result) { r.OwnData = &policy.OwnData{Bytes: 9, SHA256: "0f"} },
+		"the hosts' file system (set by TMPDIR) is tmpfs, but was ext4":            func(r *policy.Result) { r.Machine.Disk = "tmpfs" },
+		"the hosts' file system (set by TMPDIR) is none, but was ext4":             func(r *policy.Result) { r.Machine.Disk = "" },
+		"memory is 4.00 GiB, but was 8.00 GiB":                                     func(r *policy.Result) { r.Machine.Memory = 4 << 30 },
+		"memory is 16.00 GiB, but was 8.00 GiB":                                    func(r *policy.Result) { r.Machine.Memory = 16 << 30 },
+		"memory is 7.50 GiB, but was 8.00 GiB":                                     func(r *policy.Result) { r.Machine.Memory = 15 << 29 },
+		"memory is none, but was 8.00 GiB":                                         func(r *policy.Result) { r.Machine.Memory = 0 },
 	} {
 		other := head()
 		change(&other)
@@ -318,7 +318,7 @@ func TestAnotherEtcdEndsTheSweep(t *testing.T) {
 		r.EtcdVersion = "3.6.1"
 		return r, err
 	}, func(string) {})
-	if !errors.Is(err, sweep.ErrOtherPlan) || !strings.Contains(err.Error(), "etcd is 3.6.1, and was 3.7.3") || len(r.Runs) != 1 {
+	if !errors.Is(err, sweep.ErrOtherPlan) || !strings.Contains(err.Error(), "etcd is 3.6.1, but was 3.7.3") || len(r.Runs) != 1 {
 		t.Errorf("%d runs, %v", len(r.Runs), err)
 	}
 	closed(t, b)
@@ -339,7 +339,7 @@ func TestUntriedPointsAreNotRunOrCounted(t *testing.T) {
 	if err != nil || !r.Finished || len(d.made) != 6 || r.Planned != 6 || len(r.Summaries) != 2 {
 		t.Errorf("%v were run of %d, %v", d.made, r.Planned, err)
 	}
-	if lines[1] != "b with 3 members was not tried, because it needs five" {
+	if lines[1] != "b with 3 members was not tested, because it needs five" {
 		t.Errorf("%q", lines[:2])
 	}
 	closed(t, b)
@@ -359,7 +359,7 @@ func TestOneAtATime(t *testing.T) {
 	closed(t, b)
 	closed(t, resume(t, dir))
 	empty := t.TempDir()
-	if _, err := sweep.Resume(empty, head()); err == nil || !strings.Contains(err.Error(), "there is no sweep") {
+	if _, err := sweep.Resume(empty, head()); err == nil || !strings.Contains(err.Error(), "no sweep found") {
 		t.Errorf("an empty directory: %v", err)
 	}
 	if left, err := os.ReadDir(empty); err != nil || len(left) > 0 {
@@ -389,7 +389,7 @@ func TestABrokenRunIsMadeAgain(t *testing.T) {
 	}
 	closed(t, b)
 	all := strings.Join(lines, "\n")
-	if !strings.Contains(all, "the harness broke after 0.00 s, and nothing was measured: boot m1: no\n") || !strings.Contains(all, "a nil map") {
+	if !strings.Contains(all, "firedrill failed after 0.00 s, and nothing was measured: boot m1: no\n") || !strings.Contains(all, "a nil map") {
 		t.Error(all)
 	}
 	b = resume(t, dir)
@@ -413,7 +413,7 @@ func TestAHarnessThatAlwaysBreaksIsGivenUp(t *testing.T) {
 		return nil
 	}}
 	r, err := b.Run(t.Context(), d.drill, func(string) {})
-	if err == nil || !strings.Contains(err.Error(), "3 runs one after the other") || !strings.Contains(err.Error(), "no space left") || len(d.made) != 6 {
+	if err == nil || !strings.Contains(err.Error(), "3 consecutive runs") || !strings.Contains(err.Error(), "no space left") || len(d.made) != 6 {
 		t.Errorf("%d drills, %v", len(d.made), err)
 	}
 	closed(t, b)

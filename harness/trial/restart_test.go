@@ -49,9 +49,9 @@ func TestRestartWaitsForTheInitialCheckAndForSlowMembers(t *testing.T) {
 	}{
 		{"slow members wait for two hashes, and elect a leader", kubespray, 7, 80 * time.Second, 80 * time.Second, ""},
 		{"the members return at once", kubespray, 7, time.Second, time.Second, ""},
-		{"etcd does not run", nil, 0, time.Hour, waitTimeout, "etcd on m1 does not answer"},
+		{"etcd does not run", nil, 0, time.Hour, waitTimeout, "etcd on m1 does not respond"},
 		{"etcd runs, and is slow", nil, 7, 40 * time.Second, 40 * time.Second, ""},
-		{"etcd runs, and hangs", nil, 7, time.Hour, waitTimeout + overtime, "etcd on m1 does not answer"},
+		{"etcd runs, and hangs", nil, 7, time.Hour, waitTimeout + overtime, "etcd on m1 does not respond"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			begun := time.Now()

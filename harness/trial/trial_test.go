@@ -84,7 +84,7 @@ func (stubbornCluster) Select(context.Context, harness.Selector) ([]harness.Host
 func TestARestartThatDidNotHappenIsNoTrial(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		record, err := RestartMember{Host: "m1"}.Try(t.Context(), stubbornCluster{threeMembers{through: new([]string)}})
-		if want := "etcd on m1 did not end"; err != nil || record.Ran || record.Reason != want {
+		if want := "etcd on m1 did not exit"; err != nil || record.Ran || record.Reason != want {
 			t.Errorf("got %+v and %v, want the reason %q", record, err, want)
 		}
 	})

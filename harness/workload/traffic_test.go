@@ -395,7 +395,7 @@ func TestConfigIsChecked(t *testing.T) {
 		"-1 leases":      func(c *Config) { c.Traffic.Leases = -1 },
 		"must end in a":  func(c *Config) { c.Prefix = "/firedrill" },
 		"no endpoint":    func(c *Config) { c.Endpoints = nil },
-		"a clock and a ": func(c *Config) { c.Clock = nil },
+		"a clock and an": func(c *Config) { c.Clock = nil },
 	} {
 		cfg := config(t, &book{}, []string{"127.0.0.1:1"})
 		change(&cfg)

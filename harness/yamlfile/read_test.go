@@ -88,8 +88,8 @@ func TestAnErrorIsOneLineAndNamesTheMistakesLine(t *testing.T) {
 		manyAliases += fmt.Sprintf("k%d: &k%[1]d [*k%d, *k%[2]d]\n", i+1, i)
 	}
 	for _, c := range []struct{ text, want string }{
-		{"job:\n  user: a\n\tfiles: b\nc: d\n", "line 3 is indented by a tab"},
-		{"job:\n\tuser: a\n", "line 2 is indented by a tab"},
+		{"job:\n  user: a\n\tfiles: b\nc: d\n", "line 3 is indented with a tab"},
+		{"job:\n\tuser: a\n", "line 2 is indented with a tab"},
 		{plain + " b: c\nd: e\n", "line 4 is not valid YAML: did not find expected key"},
 		{plain + "b: c\n  d: e\nf: g\n", "line 5 has a key inside a value"},
 		{plain + "b\nc: d\n", "line 4 is not valid YAML: could not find expected ':'"},
@@ -102,17 +102,17 @@ func TestAnErrorIsOneLineAndNamesTheMistakesLine(t *testing.T) {
 		{plain + "b:\u00a0c\nd: e\n", "line 4 has a non-breaking"},
 		{plain + "\u00a0\u00a0b: c\n", "line 4 has a non-breaking"},
 		{"a:\n  b:\u00a0c\n  d: e\n", "line 2 has a non-breaking"},
-		{plain + "b: “c”\n", "line 4 has the quotation marks"},
-		{plain + "b: “c: d”\n", "line 4 has the quotation marks"},
+		{plain + "b: “c”\n", "line 4 has curly quotation marks"},
+		{plain + "b: “c: d”\n", "line 4 has curly quotation marks"},
 		{plain + "# N\xe4chtlich\n", "line 4 is not UTF-8"},
-		{"j\x00o\x00", "it has NUL characters"},
-		{plain + "---\nb: c\n", "line 4 begins another document"},
+		{"j\x00o\x00", "the file contains NUL characters"},
+		{plain + "---\nb: c\n", "line 4 begins a second YAML document"},
 		{plain + strings.Repeat("rate: 40\n", 5000), `line 5 repeats the key "rate" of line 4`},
-		{plain + "b: {{ c }}\n", "line 4 has braces or brackets in the place of a key"},
-		{plain + "<<: c\n", "line 4 merges a value that has no keys"},
+		{plain + "b: {{ c }}\n", "line 4 has braces or brackets where a key is expected"},
+		{plain + "<<: c\n", "line 4 merges a value that is not a mapping"},
 		{"a: &a\n  b: *a\n", "line 2 has an alias inside its own anchor"},
-		{manyAliases, "it has more than 100,000 values"},
-		{"# " + strings.Repeat("x", 1<<20), "it is longer than 1.0 MiB"},
+		{manyAliases, "the file has more than 100,000 values"},
+		{"# " + strings.Repeat("x", 1<<20), "the file is larger than 1.0 MiB"},
 	} {
 		_, err := yamlfile.Read(strings.NewReader(c.text))
 		if err == nil || !strings.HasPrefix(err.Error(), c.want) || strings.Contains(err.Error(), "\n") {

@@ -16,10 +16,10 @@ func TestAnArchiveIsDamagedOnlyIfItsContentIs(t *testing.T) {
 		content string
 		want    string
 	}{
-		"a text":                 {zip.FileHeader{Name: "notes"}, "hello\n", "none of them is an etcd snapshot"},
-		"a password":             {zip.FileHeader{Name: "etcd.db", Flags: 1}, "hello\n", "has a password"},
+		"a text":                 {zip.FileHeader{Name: "notes"}, "hello\n", "contains no etcd snapshot"},
+		"a password":             {zip.FileHeader{Name: "etcd.db", Flags: 1}, "hello\n", "is password-protected"},
 		"an unknown compression": {zip.FileHeader{Name: "etcd.db", Method: 99}, "hello\n", "unknown compression"},
-		"an encrypted file":      {zip.FileHeader{Name: "data"}, "Salted__12345678", `no snapshot but "data"`},
+		"an encrypted file":      {zip.FileHeader{Name: "data"}, "Salted__12345678", `the only possible snapshot in the archive is "data"`},
 	} {
 		var content bytes.Buffer
 		archive := zip.NewWriter(&content)
