@@ -21,10 +21,10 @@ func TestWrongApplicationsNameTheirLine(t *testing.T) {
 		"web:":                                  "the application web has no prefix",
 		"a: {prefix: /a, check: b}":             "the application a has no host",
 		"a: {prefix: /a, host: n1, check: ' '}": "the application a has no check",
-		"a: {prefix: /a, host: db, check: b}":   "the application a names the host \"db\", which is not a node\nhint: the nodes are n1 and web",
-		"a b: {prefix: /a, host: n1, check: b}": `"a b" is not a valid name`,
-		"a: {chek: b}":                          "there is no key \"chek\"\nhint: did you mean check?",
-		"- {prefix: /a}":                        "applications takes keys with their values",
+		"a: {prefix: /a, host: db, check: b}":   "the application a refers to the host \"db\", which is not a node\nhint: the nodes are n1 and web",
+		"a b: {prefix: /a, host: n1, check: b}": `"a b" is not a valid application name`,
+		"a: {chek: b}":                          "unknown key \"chek\"\nhint: did you mean check?",
+		"- {prefix: /a}":                        "applications must be a mapping of keys to values",
 	} {
 		_, err := loadWithJob(t, "applications:\n  "+text)
 		NewWithT(t).Expect(err).To(MatchError(ContainSubstring("cluster.yaml:3: "+want)), text)

@@ -55,7 +55,7 @@ func TestAnEndpointMayBeAnAddress(t *testing.T) {
 }
 
 func TestARangeToSundayNeedsCronie(t *testing.T) {
-	const job, problem = "backup-job: {cron: /etc/cron.d/week, files: [/srv]}\n", "cron.d/week:1: the cron of Debian and Ubuntu skips"
+	const job, problem = "backup-job: {cron: /etc/cron.d/week, files: [/srv]}\n", "cron.d/week:1: cron on Debian and Ubuntu skips"
 	g := NewWithT(t)
 	_, err := loadWithJob(t, job+"system: {cron: debian}")
 	g.Expect(err).To(MatchError(ContainSubstring(problem)))
@@ -74,21 +74,21 @@ func TestTimerLeadsToItsService(t *testing.T) {
 
 func TestWrongJobsAndBucketsAreRefusedWithTheirLine(t *testing.T) {
 	for yaml, want := range map[string]string{
-		"backup-job:":                  "cluster.yaml:2: backup-job needs exactly one of",
-		"backup-job: {timer: nightly}": "cluster.yaml:2: backup-job needs files",
-		"backup-job: {timers: a}":      `cluster.yaml:2: there is no key "timers"`,
+		"backup-job:":                  "cluster.yaml:2: backup-job requires exactly one of",
+		"backup-job: {timer: nightly}": "cluster.yaml:2: backup-job requires `files`",
+		"backup-job: {timers: a}":      `cluster.yaml:2: unknown key "timers"`,
 
 		"backup-job: {timer: nightly, files: [/srv/etcd.db]}":               `cluster.yaml:2: "/srv/etcd.db" is not the absolute path of a directory`,
 		"backup-job: {script: /opt/other, files: [/srv]}":                   "cluster.yaml:2: /opt/other is not among the files of any node",
 		"backup-job: {timer: nightly, hosts: [web], files: [/srv]}":         "cluster.yaml:2: nightly.timer is not among the files of web",
-		"backup-job: {cron: /etc/cron.d/backup, lines: [3], files: [/srv]}": "cron.d/backup:3: backup-job names this line",
+		"backup-job: {cron: /etc/cron.d/backup, lines: [3], files: [/srv]}": "cron.d/backup:3: backup-job refers to this line",
 		"backup-job: {cron: /etc/cron.d/never, files: [/srv]}":              "cron.d/never:1: cron never starts this command",
-		"backup-job: {cron: /etc/cron.d/quartz, files: [/srv]}":             `cron.d/quartz:1: cron refuses the hour "0/6"`,
-		"backup-job: {cron: /etc/cron.d/windows, files: [/srv]}":            "windows has the line ends of Windows",
+		"backup-job: {cron: /etc/cron.d/quartz, files: [/srv]}":             `cron.d/quartz:1: cron rejects the hour "0/6"`,
+		"backup-job: {cron: /etc/cron.d/windows, files: [/srv]}":            "windows has Windows line endings",
 
-		"s3: {buckets: [Etcd]}": `cluster.yaml:2: "Etcd" is not a valid name of a bucket`,
-		"s3: {buckets: [etcd], endpoints: ['http://127.0.0.1:9000']}": "is not the URL of a server",
-		"s3: {buckets: [etcd], endpoints: ['http://web:9000']}":       "cluster.yaml:2: the S3 server cannot be at web",
+		"s3: {buckets: [Etcd]}": `cluster.yaml:2: "Etcd" is not a valid bucket name`,
+		"s3: {buckets: [etcd], endpoints: ['http://127.0.0.1:9000']}": "is not a URL with a host name",
+		"s3: {buckets: [etcd], endpoints: ['http://web:9000']}":       "cluster.yaml:2: the S3 server cannot use web",
 	} {
 		_, err := loadWithJob(t, yaml)
 		NewWithT(t).Expect(err).To(MatchError(ContainSubstring(want)), yaml)

@@ -114,22 +114,22 @@ func TestErrorsOfContainersNameFileAndLine(t *testing.T) {
 	bridged := strings.Replace(soundService, ": host", ": bridge", 1)
 	const advertises = "command: etcd --advertise-client-urls http://n1:12379"
 	for want, files := range map[string]string{
-		"compose.yaml:8: data-dir is /data, which lies in no named volume": compose(soundService, "command: etcd --data-dir /data"),
-		"compose.yaml:2: no client outside the container can reach etcd":   compose(bridged, advertises, "ports: ['12378-12379:2378-2379']"),
-		"compose.yaml:2: c/n1/srv/My.App/data/run.sh is missing":           compose(soundService, "entrypoint: /d/run.sh"),
-		"compose.yaml:8: c/n1/srv/My.App/e is missing":                     compose(soundService, "env_file: e"),
-		"compose.yaml:4: the variable TAG is required":                     compose("image: etcd:${TAG:?}"),
-		"compose.yaml:5: the volume v is not declared":                     compose("image: etcd", "volumes: [v:/d]"),
-		"compose.yaml:5: the services extend each other":                   compose("image: etcd", "extends: kv"),
-		"compose.yaml:8: a drill's Docker cannot follow cpus":              compose(soundService, "deploy: {resources: {limits: {cpus: 1}}}"),
-		"compose.yaml: line 5":                                             compose("image: etcd", "image: etcd"),
-		"run:2: a drill's Docker cannot follow --pull":                     script("docker run -d --pull always" + soundFlags + "etcd"),
-		"compose.yaml:2: etcd's data lie below ~":                          compose(strings.Replace(soundService, "./", "~/", 1)),
-		"daemon.json:1: etcd's named volume lies below /srv":               script("docker run -d"+soundFlags+"-v v:/d etcd") + "-- n1/etc/docker/daemon.json --\n" + `{"data-root": "/srv"}`,
-		"etcd.service:2: podman runs etcd":                                 unit("ExecStart=podman run" + soundFlags + "etcd"),
-		"run:2: etcd's container runs in the foreground":                   script("docker run" + soundFlags + "etcd"),
-		"run:2: n1 runs 2 members (a, b)":                                  script("for n in a b; do docker run -d --name $n etcd; done"),
-		"cluster.yaml:1: docker-start creates no container of etcd on n1":  script("docker run -d redis"),
+		"compose.yaml:8: data-dir is /data, which is not in a named volume":              compose(soundService, "command: etcd --data-dir /data"),
+		"compose.yaml:2: no client outside the container can reach etcd":                 compose(bridged, advertises, "ports: ['12378-12379:2378-2379']"),
+		"compose.yaml:2: c/n1/srv/My.App/data/run.sh is missing":                         compose(soundService, "entrypoint: /d/run.sh"),
+		"compose.yaml:8: c/n1/srv/My.App/e is missing":                                   compose(soundService, "env_file: e"),
+		"compose.yaml:4: the variable TAG is required":                                   compose("image: etcd:${TAG:?}"),
+		"compose.yaml:5: the volume v is not declared":                                   compose("image: etcd", "volumes: [v:/d]"),
+		"compose.yaml:5: the services extend each other":                                 compose("image: etcd", "extends: kv"),
+		"compose.yaml:8: Docker in a drill does not support cpus":                        compose(soundService, "deploy: {resources: {limits: {cpus: 1}}}"),
+		"compose.yaml: line 5":                                                           compose("image: etcd", "image: etcd"),
+		"run:2: Docker in a drill does not support --pull":                               script("docker run -d --pull always" + soundFlags + "etcd"),
+		"compose.yaml:2: etcd's data is under ~":                                         compose(strings.Replace(soundService, "./", "~/", 1)),
+		"daemon.json:1: etcd's named volume is under /srv":                               script("docker run -d"+soundFlags+"-v v:/d etcd") + "-- n1/etc/docker/daemon.json --\n" + `{"data-root": "/srv"}`,
+		"etcd.service:2: podman runs etcd":                                               unit("ExecStart=podman run" + soundFlags + "etcd"),
+		"run:2: etcd's container runs in the foreground":                                 script("docker run" + soundFlags + "etcd"),
+		"run:2: n1 runs 2 members (a, b)":                                                script("for n in a b; do docker run -d --name $n etcd; done"),
+		"cluster.yaml:1: docker-start does not appear to create an etcd container on n1": script("docker run -d redis"),
 	} {
 		t.Chdir(t.TempDir())
 		write(t, files)

@@ -21,7 +21,7 @@ func TestImageWithoutATagStandsForEveryTag(t *testing.T) {
 func TestImageNeedsADockerfileBelowImages(t *testing.T) {
 	for _, dir := range []string{"images/none", "../images/old", "/etc", "n1"} {
 		_, err := loadWithJob(t, "images:\n  tools: "+dir+imageFiles+"-- n1/Dockerfile --\n")
-		NewWithT(t).Expect(err).To(MatchError(HavePrefix(`c/cluster.yaml:3: "` + dir + `" is not a directory below images/ with a Dockerfile`)))
+		NewWithT(t).Expect(err).To(MatchError(HavePrefix(`c/cluster.yaml:3: "` + dir + `" is not a directory under images/ with a Dockerfile`)))
 	}
 }
 

@@ -59,7 +59,7 @@ func TestUnitThatStopsAContainerIsRefused(t *testing.T) {
 func TestObstaclesToTheStartAreNoted(t *testing.T) {
 	for files, want := range map[string]string{
 		unit("ExecStart=ionice -c2 -n0 etcd"):                   "[]",
-		unit("ExecStart=ionice -c 1 etcd"):                      ":2: `ionice -c 1` may keep etcd from starting",
+		unit("ExecStart=ionice -c 1 etcd"):                      ":2: `ionice -c 1` may prevent etcd from starting",
 		unit("ExecStart=etcd\nExecStartPre=-podman rm -f etcd"): ":3: the unit calls podman",
 		pod("File", "etcd"):                                     ":6: /data is not among the files",
 	} {

@@ -12,7 +12,7 @@ func TestBuiltInNodesLeaveTheControlPlaneToKubeadm(t *testing.T) {
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(c.Members[0].Files).To(ConsistOf(HaveField("Path", "/etc/kubernetes/manifests/etcd.yaml")))
 	g.Expect(c.Members[0].ClientURL).To(Equal("https://192.0.2.11:2379"))
-	g.Expect(Variant{Nodes: true}.Load("systemd", 1, nil)).Error().To(MatchError(ContainSubstring("under systemd, and m1 runs it as etcd.service")))
+	g.Expect(Variant{Nodes: true}.Load("systemd", 1, nil)).Error().To(MatchError(ContainSubstring("under systemd, but m1 runs etcd as etcd.service")))
 }
 
 // loadNode reads a node with the built-in etcd, and one more static Pod with this container.
@@ -36,6 +36,6 @@ func TestManifestsOfTheControlPlaneAreRead(t *testing.T) {
 	g.Expect(c.Kubernetes.Prefix).To(Equal("/shop"))
 
 	g.Expect(loadNode(t, "{name: kube-vip, image: vip, args: [manager]}")).To(HaveField("Notes", ContainElement(ContainSubstring("kube-vip will not run"))))
-	g.Expect(loadNode(t, "{image: 'mirror:5000/api', command: [kube-apiserver]}")).Error().To(MatchError(ContainSubstring("other.yaml:3: a kubelet would pull")))
-	g.Expect(loadNode(t, "{image: 'api:1', command: [kube-apiserver, --secure-port=443]}")).Error().To(MatchError(ContainSubstring("has the port 443")))
+	g.Expect(loadNode(t, "{image: 'mirror:5000/api', command: [kube-apiserver]}")).Error().To(MatchError(ContainSubstring("other.yaml:3: the kubelet would pull")))
+	g.Expect(loadNode(t, "{image: 'api:1', command: [kube-apiserver, --secure-port=443]}")).Error().To(MatchError(ContainSubstring("uses the unsupported port 443")))
 }

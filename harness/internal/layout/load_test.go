@@ -170,44 +170,44 @@ func TestErrorsNameFileAndLine(t *testing.T) {
 		pod     = "-- n1/etc/kubernetes/manifests/etcd.yaml --\napiVersion: v1\nkind: Pod\nmetadata: {name: etcd}\nspec:\n  containers:\n  - name: etcd\n    image: etcd\n    command:\n    - etcd\n"
 	)
 	for _, c := range []struct{ files, want string }{
-		{"-- notes.txt --", "c has no directory of a node"},
-		{"-- etc/default/etcd --", "c/etc/default/etcd belongs to no node"},
+		{"-- notes.txt --", "c contains no node directories"},
+		{"-- etc/default/etcd --", "c/etc/default/etcd is not in a node's directory"},
 		{"-- n1/etc/default/etcd --", "c/n1 has neither etcd.service nor"},
 		{"-- my node/etc/default/etcd --", `"my node" is not a valid host name`},
-		{"-- cluster.yaml --\n\nssh_user: a", `c/cluster.yaml:2: there is no key "ssh_user"`},
+		{"-- cluster.yaml --\n\nssh_user: a", `c/cluster.yaml:2: unknown key "ssh_user"`},
 		{"-- cluster.yaml --\n\nssh-user: a;b", `c/cluster.yaml:2: "a;b" is not a valid user name`},
 		{"-- cluster.yaml --\nbackup: latest.db", `c/cluster.yaml:1: "latest.db" is not the absolute path`},
-		{"-- cluster.yaml --\nhosts:\n  a: {address: 127.0.0.1}", `c/cluster.yaml:2: "127.0.0.1" is not an IPv4 address`},
-		{"-- cluster.yaml --\nhosts: [a]", "c/cluster.yaml:1: hosts takes keys with their values"},
+		{"-- cluster.yaml --\nhosts:\n  a: {address: 127.0.0.1}", `c/cluster.yaml:2: "127.0.0.1" is not a valid IPv4 host address`},
+		{"-- cluster.yaml --\nhosts: [a]", "c/cluster.yaml:1: hosts must be a mapping of keys to values"},
 		{"-- cluster.yaml --\nclient-certificates: [{cert: /a}]", "c/cluster.yaml:1: \"\" is not the absolute path of a certificate or a key"},
 		{"-- cluster.yaml --\nunit: kv\n" + unit("ExecStart=etcd"), "c/n1/etc/systemd/system/kv.service is missing"},
-		{unit("User=etcd"), service + ":1: a unit of etcd needs one ExecStart="},
-		{unit("ExecStart=etcd\nExecStart=etcd"), service + ":3: a unit of etcd needs one ExecStart="},
+		{unit("User=etcd"), service + ":1: an etcd unit requires exactly one ExecStart="},
+		{unit("ExecStart=etcd\nExecStart=etcd"), service + ":3: an etcd unit requires exactly one ExecStart="},
 		{unit("ExecStart=etcd\n[Unit]"), service + ":1: etcd.service cannot be enabled"},
 		{unit("ExecStart=etcd\n[Unit]\n[Install]\nAlias=kv.service"), service + ":4: etcd.service cannot be enabled"},
 		{unit("ExecStart=etcd 'a"), service + ":2: the quote ' is not closed"},
-		{unit("ExecStart=etcd --name %m"), service + ":2: the files do not tell the value of the specifier %m"},
+		{unit("ExecStart=etcd --name %m"), service + ":2: cannot determine the value of the specifier %m"},
 		{unit("User=a b\nExecStart=etcd"), service + `:2: "a b" is not a valid user or group name`},
 		{unit("EnvironmentFile=/etc/e\nExecStart=etcd"), service + ":2: c/n1/etc/e is missing"},
-		{unit("ExecStart=/usr/bin/docker run redis"), service + ":2: /usr/bin/docker starts no etcd"},
-		{unit("ExecStart=/usr/local/bin/etcd\n-- n1/usr/local/bin/etcd --\n#!/bin/bash\ndocker run redis"), service + ":2: /usr/local/bin/etcd starts no etcd"},
-		{unit("ExecStart=/a\n-- n1/a --\n#!/bin/sh\nip=$(ip addr | awk x)\netcd --name $ip"), "c/n1/a:3: name depends on the output of a program"},
+		{unit("ExecStart=/usr/bin/docker run redis"), service + ":2: /usr/bin/docker does not appear to start etcd"},
+		{unit("ExecStart=/usr/local/bin/etcd\n-- n1/usr/local/bin/etcd --\n#!/bin/bash\ndocker run redis"), service + ":2: /usr/local/bin/etcd does not appear to start etcd"},
+		{unit("ExecStart=/a\n-- n1/a --\n#!/bin/sh\nip=$(ip addr | awk x)\netcd --name $ip"), "c/n1/a:3: cannot determine name, because it depends on a program's output"},
 		{unit("ExecStart=etcd \\\n --client-cert-auth true"), service + ":3: true: etcd does not start"},
-		{unit("Environment=ETCD_NAME=a\nExecStart=etcd --name a"), service + ":2: ETCD_NAME: etcd does not start with both"},
+		{unit("Environment=ETCD_NAME=a\nExecStart=etcd --name a"), service + ":2: ETCD_NAME: etcd does not start if both"},
 		{unit("ExecStart=etcd --config-file /etc/e.yml"), service + ":2: c/n1/etc/e.yml is missing"},
 		{unit("ExecStart=etcd --config-file /etc/e.yml\n-- n1/etc/e.yml --\nname: a\n b: c"), "c/n1/etc/e.yml:2: mapping values"},
-		{unit("ExecStart=etcd --config-file /etc/e.yml\n-- n1/etc/e.yml --\nname: a\ndiscovery-srv: example\n# discovery-srv:"), "c/n1/etc/e.yml:2: discovery-srv cannot be drilled"},
-		{pod + "    - --data-dir=/var/lib/etcd", "etcd.yaml:10: data-dir is /var/lib/etcd, which lies in no hostPath volume"},
+		{unit("ExecStart=etcd --config-file /etc/e.yml\n-- n1/etc/e.yml --\nname: a\ndiscovery-srv: example\n# discovery-srv:"), "c/n1/etc/e.yml:2: discovery-srv is not supported in a drill"},
+		{pod + "    - --data-dir=/var/lib/etcd", "etcd.yaml:10: data-dir is /var/lib/etcd, which is not in a hostPath volume"},
 		{pod + "\t- x", "c/n1/etc/kubernetes/manifests/etcd.yaml:10: "},
 		{member("a", ab, ""), "c/a/etc/e:3: the initial cluster has a, b, but the nodes' members are a"},
 		{member("a", ab, "") + member("b", ab, "ETCD_NAME=a"), "c/b/etc/e:4: two nodes have the member name a"},
 		{member("a", ab, "") + member("b", ab, "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://b:1"), "c/b/etc/e:3: the initial cluster lacks b=http://b:1"},
-		{member("a", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1") + member("b", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1"), "c/b/etc/e:4: 192.0.2.1 is both a and b"},
+		{member("a", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1") + member("b", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1"), "c/b/etc/e:4: 192.0.2.1 is used by both a and b"},
 		{member("a", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1,http://192.0.2.2:1"), "c/a/etc/e:4: a has the addresses"},
-		{member("a", ab, "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://[2001:db8::1]:1"), `c/a/etc/e:4: "2001:db8::1" is not an IPv4 address`},
-		{member("a", ab, "ETCD_ADVERTISE_CLIENT_URLS=http://${IP}:2379"), "c/a/etc/e:4: advertise-client-urls has"},
+		{member("a", ab, "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://[2001:db8::1]:1"), `c/a/etc/e:4: "2001:db8::1" is not a valid IPv4 host address`},
+		{member("a", ab, "ETCD_ADVERTISE_CLIENT_URLS=http://${IP}:2379"), "c/a/etc/e:4: advertise-client-urls contains"},
 		{member("a", ab, "ETCD_ADVERTISE_CLIENT_URLS=https://a:2379"), "c/a/etc/e:4: clients use https://a:2379, but etcd lacks"},
-		{member("a", ab, "ETCD_FORCE_NEW_CLUSTER=true"), "c/a/etc/e:4: force-new-cluster cannot be drilled"},
+		{member("a", ab, "ETCD_FORCE_NEW_CLUSTER=true"), "c/a/etc/e:4: force-new-cluster is not supported in a drill"},
 		{member("a", ab, "ETCD_DATA_DIR=/var"), "c/a/etc/e:4: the data directory /var"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
@@ -236,7 +236,7 @@ RequiresMountsFor=/data
 [Unit]
 Wants=etcd.service`))
 	notes := load(t, "c", 0).Notes
-	want := []string{":6: /opt/register is not", ":8: vault.service is not", ":9: a drill's hosts cannot mount", ":10: a drill's hosts mount nothing", "kv.target:2: only this line"}
+	want := []string{":6: /opt/register is not", ":8: vault.service is not", ":9: a drill's hosts cannot mount", ":10: a drill's hosts do not mount", "kv.target:2: only this line"}
 	for _, text := range want {
 		if len(notes) != len(want) || !strings.Contains(strings.Join(notes, "\n"), text) {
 			t.Errorf("want %q among %d notes, got %q", text, len(want), notes)
@@ -258,7 +258,7 @@ func TestOptionsThatContradictTheFilesAreRefused(t *testing.T) {
 	_, size := Load(samples+"tls", 5, nil)
 	_, flag := Load(samples+"tls", 0, []string{"--pre-vote"})
 	_, name := Load("sytemd", 0, nil)
-	for want, err := range map[string]error{"has 3 members, not 5": size, "--pre-vote cannot be given": flag, "neither built in nor a directory": name} {
+	for want, err := range map[string]error{"has 3 members, not 5": size, "cannot pass the etcd flag --pre-vote": flag, "neither built in nor a directory": name} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}

@@ -21,7 +21,7 @@ hosts:
 	g.Expect(ok).To(BeTrue(), "got %v, want obstacles", err)
 
 	var want []any
-	for _, part := range []string{`:1: there is no key "ssh-usr"`, `:2: "none"`, `"scrip"`, `"file"`, `:6: "nowhere"`, `:4: "absent"`, "cpus"} {
+	for _, part := range []string{`:1: unknown key "ssh-usr"`, `:2: "none"`, `"scrip"`, `"file"`, `:6: "nowhere"`, `:4: "absent"`, "cpus"} {
 		want = append(want, MatchError(ContainSubstring(part)))
 	}
 	g.Expect(found.List).To(HaveExactElements(want...))

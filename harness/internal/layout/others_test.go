@@ -62,19 +62,19 @@ func TestAHostWithoutEtcdGetsNoSharedUnitOfEtcd(t *testing.T) {
 
 func TestWrongHostsAndLoginsAreRefused(t *testing.T) {
 	for want, archive := range map[string]string{
-		"c/n2 has neither etcd.service":            unit(loneEtcd+" --initial-cluster n1=http://localhost:2380,two=http://n2:2380") + yamlFile("hosts: {n2: {}}"),
-		"c/n3 has neither etcd.service":            unit(loneEtcd) + yamlFile("hosts: {n3: {etcd: true}}"),
-		"if n2 runs no etcd":                       unit(loneEtcd+"\nEnvironmentFile=/etc/e") + "-- n1/etc/e --\n-- n2/etc/e --\n",
-		"which is that of ssh":                     unit(loneEtcd) + yamlFile("ssh-port: 2379"),
-		"every node has `etcd: false`":             unit(loneEtcd) + yamlFile("hosts: {n1: {etcd: false}}"),
-		"c: v is both v and w":                     unit(loneEtcd) + yamlFile("hosts: {v: {}, w: {aliases: [v]}}"),
-		"has 10 nodes without etcd":                unit(loneEtcd) + yamlFile("hosts: {a, b, c, d, e, f, g, h, i, j}"),
-		`cluster.yaml:1: "70000" is not a port`:    unit(loneEtcd) + yamlFile("ssh-port: 70000"),
-		"write password or certificate":            unit(loneEtcd) + yamlFile("auth: true"),
-		"n1 lacks client-cert-auth":                unit(loneEtcd) + yamlFile("auth: certificate"),
-		`"root" is not a user with a password`:     unit(loneEtcd) + yamlFile("passwords: {root: }"),
-		`"a; b" is not the name of a service`:      unit(loneEtcd) + yamlFile("units: [a; b]"),
-		"and a drill's clients need one beside it": unit(loneEtcd + " --advertise-client-urls http://[2001:db8::1]:2379"),
+		"c/n2 has neither etcd.service":         unit(loneEtcd+" --initial-cluster n1=http://localhost:2380,two=http://n2:2380") + yamlFile("hosts: {n2: {}}"),
+		"c/n3 has neither etcd.service":         unit(loneEtcd) + yamlFile("hosts: {n3: {etcd: true}}"),
+		"if n2 does not run etcd":               unit(loneEtcd+"\nEnvironmentFile=/etc/e") + "-- n1/etc/e --\n-- n2/etc/e --\n",
+		"which is the ssh port":                 unit(loneEtcd) + yamlFile("ssh-port: 2379"),
+		"every node has `etcd: false`":          unit(loneEtcd) + yamlFile("hosts: {n1: {etcd: false}}"),
+		"c: v is used by both v and w":          unit(loneEtcd) + yamlFile("hosts: {v: {}, w: {aliases: [v]}}"),
+		"has 10 nodes without etcd":             unit(loneEtcd) + yamlFile("hosts: {a, b, c, d, e, f, g, h, i, j}"),
+		`cluster.yaml:1: "70000" is not a port`: unit(loneEtcd) + yamlFile("ssh-port: 70000"),
+		"use password or certificate":           unit(loneEtcd) + yamlFile("auth: true"),
+		"n1 does not set client-cert-auth":      unit(loneEtcd) + yamlFile("auth: certificate"),
+		`"root" is not a user with a password`:  unit(loneEtcd) + yamlFile("passwords: {root: }"),
+		`"a; b" is not the name of a service`:   unit(loneEtcd) + yamlFile("units: [a; b]"),
+		"clients also require an IPv4 URL":      unit(loneEtcd + " --advertise-client-urls http://[2001:db8::1]:2379"),
 	} {
 		t.Chdir(t.TempDir())
 		write(t, archive)

@@ -3,6 +3,7 @@ package layout
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -28,13 +29,13 @@ func TestSettingsAreReadAsPeopleWriteThem(t *testing.T) {
 
 func TestWrongSettingsNameTheirOwnLine(t *testing.T) {
 	for text, want := range map[string]string{
-		"backup-job:\n  file: [/srv]":                     "cluster.yaml:3: there is no key \"file\"\nhint: did you mean files?",
-		"s3:\n  zone: a":                                  "cluster.yaml:3: there is no key \"zone\"\nhint: the keys here are buckets, region",
-		"backup-job:\n  files: /a, /b":                    `cluster.yaml:3: files takes a list, and "/a, /b" may be several values`,
-		"backup-job:\n  lines: [1.5]":                     `cluster.yaml:3: lines takes a whole number, not "1.5"`,
-		"backup-job: /opt/backup.sh":                      "cluster.yaml:2: backup-job takes keys with their values",
-		"ssh-user: [a]":                                   "cluster.yaml:2: ssh-user takes a value here",
-		"'backup-job':":                                   "cluster.yaml:2: backup-job needs exactly one of",
+		"backup-job:\n  file: [/srv]":                     "cluster.yaml:3: unknown key \"file\"\nhint: did you mean files?",
+		"s3:\n  zone: a":                                  "cluster.yaml:3: unknown key \"zone\"\nhint: valid keys here are buckets, region",
+		"backup-job:\n  files: /a, /b":                    `cluster.yaml:3: files must be a list; "/a, /b" looks like several values`,
+		"backup-job:\n  lines: [1.5]":                     `cluster.yaml:3: lines must be a whole number, got "1.5"`,
+		"backup-job: /opt/backup.sh":                      "cluster.yaml:2: backup-job must be a mapping of keys to values",
+		"ssh-user: [a]":                                   "cluster.yaml:2: ssh-user must be a single value here",
+		"'backup-job':":                                   "cluster.yaml:2: backup-job requires exactly one of",
 		"ssh-port: ops\nssh-user: ops":                    `cluster.yaml:2: "ops" is not a port`,
 		"units:\n- a\n- b.timer\npasswords: {c: b.timer}": `cluster.yaml:4: "b.timer" is not the name of a service`,
 		"hosts: {}":                                       `cluster.yaml: line 2 repeats the key "hosts" of line 1`,
@@ -57,7 +58,7 @@ func loadWithLink(t *testing.T, name, target string) (*Cluster, error) {
 func TestLinkedSettingsAreRead(t *testing.T) {
 	g := NewWithT(t)
 	g.Expect(loadWithLink(t, "cluster.yaml", "../outside/etc/file")).To(And(HaveField("SSHUser", "linked"), HaveField("LeftOut", BeEmpty())))
-	g.Expect(loadWithLink(t, "cluster.yaml", "gone")).Error().To(MatchError(ContainSubstring("c/cluster.yaml is not read: a link that leads nowhere")))
+	g.Expect(loadWithLink(t, "cluster.yaml", "gone")).Error().To(MatchError(ContainSubstring("cannot use c/cluster.yaml: a broken or unreadable symlink")))
 }
 
 func TestLinksThatAreNotFollowedAreNamed(t *testing.T) {
@@ -72,7 +73,8 @@ func TestLinksThatAreNotFollowedAreNamed(t *testing.T) {
 		"workstation/etc":                             "../../outside/etc",
 		"Dockerfile":                                  "../outside/etc/file",
 	} {
-		NewWithT(t).Expect(loadWithLink(t, name, target)).To(HaveField("LinkWarning", ContainSubstring("c/"+name+" is not copied, because it is a link")), name)
+		want := regexp.QuoteMeta("c/"+name) + " is not copied, because it is a (broken or unreadable )?symlink"
+		NewWithT(t).Expect(loadWithLink(t, name, target)).To(HaveField("LinkWarning", MatchRegexp(want)), name)
 	}
 }
 

@@ -20,8 +20,8 @@ func TestWrongVariablesAreRefusedWithoutTheirValues(t *testing.T) {
 		"ab+hunter22/ef==":         "entry 2 is neither",
 		"Xk9hunter22Qz7Lp2Rt4Wm==": "entry 2 is neither",
 		"Xk9hunter22Qz7Lp2Rt4WmA=": "entry 2 is neither",
-		"BASH_ENV=hunter22":        "sets BASH_ENV itself",
-		"FIREDRILL_BY=hunter22":    "sets FIREDRILL_BY itself",
+		"BASH_ENV=hunter22":        "BASH_ENV is reserved",
+		"FIREDRILL_BY=hunter22":    "FIREDRILL_BY is reserved",
 		"A=hunter22\x00":           "NUL",
 	} {
 		err := checkEnvironment([]string{"sound=", pair})
@@ -61,7 +61,7 @@ func TestVariablesWithoutValuesAreReadFromTheEnvironment(t *testing.T) {
 func TestUnsetAndEmptyVariablesAreRefused(t *testing.T) {
 	t.Setenv("EMPTY", "")
 	_, err := loadWithOptions(t, Options{Env: []string{"NEVER_SET", "EMPTY"}})
-	if want := "environment has no value for NEVER_SET and EMPTY"; err == nil || !strings.Contains(err.Error(), want) {
+	if want := "no value is set for NEVER_SET and EMPTY"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want an error with %q", err, want)
 	}
 }

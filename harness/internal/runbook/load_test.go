@@ -25,7 +25,7 @@ func TestLoadChoosesTheInterpreterAndTheHosts(t *testing.T) {
 		{"r.YAML", "- hosts: all\n", Options{}, "[ansible-playbook ./r.YAML]"},
 		{"r.sh", "#!/bin/bash\r\ntrue\r\n", Options{}, "r.sh:1: the line ends in CRLF"},
 		{"r.sh", "true\n", Options{On: "m3"}, "--on: the cluster has no host m3"},
-		{"r.sh", "true\n", Options{Section: "Restore"}, "are for Markdown pages"},
+		{"r.sh", "true\n", Options{Section: "Restore"}, "require a Markdown runbook"},
 		{"r.yml", "- hosts: all\n", Options{On: "m1"}, "r.yml is a playbook"},
 		{"r.yml", "- hosts: all\n", Options{Input: []string{"yes"}}, "[ansible-playbook ./r.yml]"},
 		{"r.md", "```console\n$ true\n$ ssh m7\n$ ls\n```\n", Options{}, "r.md:3: ssh logs in to m7, but the cluster has no such host"},

@@ -46,7 +46,7 @@ func TestARunbookRunsFromTheRootOfItsProject(t *testing.T) {
 		"far from an inventory":   {runbook: "a/b/r.yml", others: "inventory/laptops.csv", want: "r.yml"},
 		"by the flag":             {runbook: "a/b/r", o: Options{Root: "a"}, want: "b/r"},
 		"its own by the flag":     {runbook: "a/r", others: "ansible.cfg", o: Options{Root: "a/"}, want: "r"},
-		"a wrong flag":            {runbook: "a/r", others: "b/c", o: Options{Root: "b"}, want: "--project-root: b does not hold"},
+		"a wrong flag":            {runbook: "a/r", others: "b/c", o: Options{Root: "b"}, want: "--project-root: b does not contain"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			files := map[string]string{c.runbook: c.text}

@@ -87,10 +87,10 @@ func TestCopyLeavesOutKeysAndLinksThatLeadOut(t *testing.T) {
 	if diff := cmp.Diff(map[string]string{"run book.sh": "a", "lib": "", "lib/b": "b", "same": "b", "alias": "lib", "lib/up": "..", "lib/absolute": "."}, packed(t, c)); diff != "" || c.Bytes != 3 {
 		t.Errorf("%d bytes (-want +got):\n%s", c.Bytes, diff)
 	}
-	const out, toDir, secret, hasKey = "a link that leads out of the directory", "a link to a directory", "it usually holds credentials", "it holds a private key"
+	const out, toDir, secret, hasKey = "a symlink that points outside the directory", "a symlink to a directory", "it usually contains credentials", "it contains a private key"
 	if diff := cmp.Diff([]Omitted{
-		{".git", "the history of a repository"}, {".ssh", secret}, {"a.tfstate", secret}, {"a.tfstate.backup", secret}, {"beside", out}, {"broken", "a link that leads nowhere, or cannot be followed"},
-		{"client.p12", hasKey}, {"config", secret}, {"keys", secret}, {"notes.txt", hasKey}, {"out", out}, {"pipe", "not a regular file"}, {"results", "it is excluded, or has the evidence of drills"},
+		{".git", "version control history"}, {".ssh", secret}, {"a.tfstate", secret}, {"a.tfstate.backup", secret}, {"beside", out}, {"broken", "a broken or unreadable symlink"},
+		{"client.p12", hasKey}, {"config", secret}, {"keys", secret}, {"notes.txt", hasKey}, {"out", out}, {"pipe", "not a regular file"}, {"results", "it is excluded, or contains drill evidence"},
 	}, c.Omitted); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -34,7 +34,7 @@ func TestChangesOfTheFirewall(t *testing.T) {
 		"a jump is left":         {open, "accept;\ncounter jump FENCE", "", "still blocks"},
 		"a rule is flushed":      {fenced, open, "", "no longer protects"},
 		"a filter is opened":     {"drop;", "drop;\ncounter accept", "", "more traffic"},
-		"ssh is shut out":        {"drop;\ntcp dport 22 accept", "drop;", "", "blocked now"},
+		"ssh is shut out":        {"drop;\ntcp dport 22 accept", "drop;", "", "may now be blocked"},
 		"a rule stays":           {fenced, "accept;\ntcp dport 2379 counter packets 1 bytes 60 drop", "", unchanged},
 		"a rule accepts":         {open, "accept;\naccept comment \"do not drop this\"", "", harmless},
 		"the change is intended": {open, fenced, "firewall", harmless},

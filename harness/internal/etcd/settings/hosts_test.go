@@ -30,10 +30,10 @@ func TestChangesOfSupervision(t *testing.T) {
 		{"Restart=no", "", harmless},
 		{"", "LoadState=masked,Restart=no", unchanged},
 		{"", "RestartUSec=15s", harmless},
-		{"", "RestartUSec=1min 30s", "for long"},
-		{"", "RestartPreventExitStatus=1 KILL", "such an exit"},
+		{"", "RestartUSec=1min 30s", "for a long time"},
+		{"", "RestartPreventExitStatus=1 KILL", "such a status"},
 		{"RestartPreventExitStatus=1", "", harmless},
-		{"Restart=on-failure", "Restart=on-failure,SuccessExitStatus=1", "such an exit"},
+		{"Restart=on-failure", "Restart=on-failure,SuccessExitStatus=1", "such a status"},
 		{"Restart=on-failure", "Restart=on-failure,SuccessExitStatus=143", harmless},
 		{"", "SuccessExitStatus=1", harmless},
 		{"", "RuntimeMaxUSec=1w", "stops etcd"},
@@ -67,7 +67,7 @@ func TestLostSupervisionIsHarmful(t *testing.T) {
 		with, without []string
 		name, want    string
 	}{
-		{OfPod("Always", true), OfPod("Always", false), livenessProbe, "an etcd that hangs"},
+		{OfPod("Always", true), OfPod("Always", false), livenessProbe, "not restarted if it hangs"},
 		{[]string{KubeletState + "=enabled"}, []string{KubeletState + "=masked"}, KubeletState, "after a reboot"},
 	} {
 		with, without := harness.HostSettings{Supervision: c.with}, harness.HostSettings{Supervision: c.without}

@@ -60,7 +60,7 @@ func cluster(members ...string) harness.Settings {
 
 func TestChangesOfOneMember(t *testing.T) {
 	for _, c := range [][3]string{
-		{"", "unsafe-no-fsync=1", "power cut"},
+		{"", "unsafe-no-fsync=1", "power failure"},
 		{"unsafe-no-fsync=true", "", harmless},
 		{"", "unsafe-no-fsync=false", unchanged},
 		{"client-cert-auth=true", "", "no longer authenticated"},
@@ -99,7 +99,7 @@ func TestChangesOfOneMember(t *testing.T) {
 		{"listen-metrics-urls=http://a:1", "", "dropped"},
 		{"", "log-level=debug", harmless},
 		{"unsupported-arch=arm", "", harmless},
-		{"auto-compaction-retention=8h", "auto-compaction-retention=8h auto-compaction-mode=revision", "another unit"},
+		{"auto-compaction-retention=8h", "auto-compaction-retention=8h auto-compaction-mode=revision", "a different unit"},
 		{"", "auto-compaction-retention=1000 auto-compaction-mode=revision", harmless},
 		{"data-dir=/a wal-dir=/w initial-cluster=m1=x", "data-dir=/b initial-cluster-state=existing force-new-cluster=true", harmless},
 	} {
@@ -149,11 +149,11 @@ func TestChangesOfUsersAndRoles(t *testing.T) {
 	for after, want := range map[string]string{
 		before: unchanged,
 		before + " user:guest=(none) role:spare=write:a": harmless,
-		before + " user:rescue=root":                     "other rights",
-		"auth=true user:app=app,root role:app=read:a":    "other rights",
-		"auth=true user:app=app role:app=readwrite:a":    "other rights",
+		before + " user:rescue=root":                     "user's permissions",
+		"auth=true user:app=app,root role:app=read:a":    "user's permissions",
+		"auth=true user:app=app role:app=readwrite:a":    "permissions of users with this role",
 		"auth=true role:app=read:a":                      "dropped",
-		"user:app=app role:app=read:a":                   "anybody",
+		"user:app=app role:app=read:a":                   "anyone",
 	} {
 		r := harness.SettingsRecord{Before: harness.Settings{Auth: strings.Fields(before)}, After: harness.Settings{Auth: strings.Fields(after)}}
 		if got := judge(r); !strings.Contains(got, want) {
@@ -169,7 +169,7 @@ func TestMembersMustAgreeOnTimeouts(t *testing.T) {
 		want          string
 	}{
 		{cluster("", ""), cluster(slow, slow), harmless},
-		{cluster("", ""), cluster("", slow), "is not on m1"},
+		{cluster("", ""), cluster("", slow), "differs on m1"},
 		{cluster("", slow), cluster("", "election-timeout=4000"), harmless}, // they did not agree before either
 	} {
 		if got := judge(harness.SettingsRecord{Before: c.before, After: c.after}); !strings.Contains(got, c.want) {
@@ -181,7 +181,7 @@ func TestMembersMustAgreeOnTimeouts(t *testing.T) {
 func TestANewHostIsComparedWithTheOneThatLeft(t *testing.T) {
 	r := harness.SettingsRecord{Before: cluster("", "metrics=extensive listen-peer-urls=http://b:1"), After: cluster("", "", "listen-peer-urls=http://c:1")}
 	delete(r.After.Members, "m2")
-	if got, want := fmt.Sprint(Compare(r, nil)), "[{metrics [m3] extensive  it was dropped false}]"; got != want {
+	if got, want := fmt.Sprint(Compare(r, nil)), "[{metrics [m3] extensive  the setting was dropped false}]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

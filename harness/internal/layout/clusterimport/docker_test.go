@@ -33,7 +33,7 @@ ETCD_DATA_DIR=/d
 	text, err := run(t, Options{}, "a")
 	must(t, err)
 	wantFiles(t, "out/a", "etc/kv.env etc/systemd/system/kv.service opt/start")
-	wantIn(t, text, "a: etcd 3.6.5 by kv.service")
+	wantIn(t, text, "a: etcd 3.6.5 started by kv.service")
 }
 
 func TestImportFindsTheProjectOfAContainer(t *testing.T) {

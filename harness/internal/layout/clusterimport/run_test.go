@@ -140,7 +140,7 @@ func TestImportFollowsARunningUnit(t *testing.T) {
 	must(t, err)
 	wantFiles(t, "out/a", "etc/closed/main.env etc/kv.yaml etc/root.pw etc/systemd/system/app.service etc/systemd/system/kv@main.service.d/a.conf opt/prepare opt/start usr/lib/systemd/system/kv@.service")
 	wantIn(t, content("out/cluster.yaml"), "ssh-user: admin", "ssh-port: 2222", "etcd-version: 3.5.21", "unit: kv@main.service", "address: 192.0.2.7", "aliases: [a.example]", "backup: /srv/a.db")
-	wantIn(t, text, "a: etcd 3.5.21 by kv@main.service", "main.env:2: a secret was replaced", "since systemd read them", "lacks the drop-in /run/",
+	wantIn(t, text, "a: etcd 3.5.21 started by kv@main.service", "main.env:2: a secret was replaced", "since systemd read them", "lacks the drop-in /run/",
 		"--add /usr/local/sbin/restore-etcd --add etcd-backup.service", "wrote ./out, with 1 member")
 	for name, want := range map[string]string{
 		"logins":                    "-p2222 -T -- admin@a env LC_ALL=C sh\n",
@@ -189,7 +189,7 @@ func TestImportFindsAStaticPodAndItsClients(t *testing.T) {
 	text, err := run(t, Options{}, "a")
 	must(t, err)
 	wantFiles(t, "out/a", podFiles)
-	wantIn(t, text, "etcd 3.6.4 by /etc/kubernetes/manifests/store.yaml", "did not tell curl whether it has authentication")
+	wantIn(t, text, "etcd 3.6.4 started by /etc/kubernetes/manifests/store.yaml", "could not determine with curl whether etcd has authentication")
 	wantIn(t, content("out/cluster.yaml"), "certificates:\n  - cert: /srv/admin.crt\n    key: /srv/admin.key\n  - cert: /srv/ops-%H.pem\n    key: /srv/ops-%H-key.pem\nhosts:")
 }
 
@@ -211,7 +211,7 @@ ETCDCTL_USER=app:hunter22
 `)
 	text, err := run(t, Options{Add: []string{"app.service"}}, "b", "a")
 	must(t, err)
-	wantIn(t, text, "b: no etcd", "a: --add app.service has copied nothing")
+	wantIn(t, text, "b: no etcd", "a: --add app.service copied nothing")
 	wantFiles(t, "out/b", "etc/app.env etc/systemd/system/app.service etc/systemd/system/kubelet.service opt/app")
 	wantIn(t, content("out/cluster.yaml"), "auth: password\npasswords:\n  app: REDACTED\n  root: REDACTED\n", "b:\n    etcd: false")
 }
@@ -228,7 +228,7 @@ WantedBy=multi-user.target
 `)
 	text, err := run(t, Options{}, "a")
 	must(t, err)
-	wantIn(t, text, "a: etcd by etcd.service", "etcd.service is not running", "the version of etcd was not seen")
+	wantIn(t, text, "a: etcd started by etcd.service", "etcd.service is not running", "could not determine the etcd version")
 }
 
 func TestImportNamesAForgottenMember(t *testing.T) {
@@ -280,7 +280,7 @@ CANARY
 	text, err := run(t, Options{Add: []string{"/opt/*", "/root/.aws/config"}}, "a")
 	must(t, err)
 	wantFiles(t, "out/a", podFiles)
-	if got := strings.Count(text, "stays on the node"); got != 9 || strings.Contains(content("sent"), "CANARY") {
+	if got := strings.Count(text, "was not copied, because"); got != 9 || strings.Contains(content("sent"), "CANARY") {
 		t.Errorf("%d files stayed, want 9; the node sent:\n%s", got, content("sent"))
 	}
 }
@@ -309,13 +309,13 @@ EnvironmentFile=-/`+"\x1b"+`c
 
 func TestFailuresWriteNothing(t *testing.T) {
 	for _, c := range []struct{ name, nodes, hosts, want string }{
-		{"unknown host", podNode, "a b", "b: ssh: Could not resolve hostname b\nread b: log in"},
+		{"unknown host", podNode, "a b", "b: ssh: Could not resolve hostname b\nread b: cannot log in"},
 		{"same host", podNode, "a root@a", "both have the host name a"},
-		{"bad name", "-- a/says/uname --\n../up", "a", `its name is "../up"`},
-		{"no etcd", "-- a/etc/motd --", "a", "no unit or static Pod of etcd"},
+		{"bad name", "-- a/says/uname --\n../up", "a", `the host name "../up" cannot be used`},
+		{"no etcd", "-- a/etc/motd --", "a", "no etcd unit or static Pod"},
 		{"two etcds", podNode + strings.ReplaceAll(podNode, "store.yaml", "events.yaml"), "a", "more than one etcd"},
 		{"no sudo", unitNode + "-- a/says/sudo --\na password is required", "a", "read a: `sudo -n realpath -e -- /etc/closed/main.env` failed with exit status 1: a password"},
-		{"option", "", "-V", "is not a host"},
+		{"option", "", "-V", "is not a valid host"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			fakeNodes(t, c.nodes)
@@ -329,7 +329,7 @@ func TestFailuresWriteNothing(t *testing.T) {
 func TestADirectoryThatDoesNotLoadStays(t *testing.T) {
 	fakeNodes(t, strings.Replace(podNode, "[etcd,", "[etcd, --discovery-srv=example,", 1))
 	text, _ := run(t, Options{}, "a")
-	wantIn(t, text, "./out was written, but a drill cannot use it yet", "discovery-srv cannot be drilled")
+	wantIn(t, text, "./out was written, but a drill cannot use it yet", "discovery-srv is not supported in a drill")
 	wantFiles(t, "out/a", podFiles)
 }
 

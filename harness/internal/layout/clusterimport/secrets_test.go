@@ -14,7 +14,7 @@ func TestImportListsTheLinesThatStillLookSecret(t *testing.T) {
 		"-- a/etc/kubernetes/manifests/vip.yaml --\nenv:\n- name: bgp_peers\n  value: 192.0.2.1:65000:sesame:false\n")
 	text, err := run(t, Options{Add: []string{"/opt/backup"}}, "a", "b")
 	must(t, err)
-	wantIn(t, text, "a, b: /opt/backup:3: a secret was replaced", "vip.yaml:3: a secret was replaced", "before you commit the copies:\n  a, b: /opt/backup:4\n\n")
+	wantIn(t, text, "a, b: /opt/backup:3: a secret was replaced", "vip.yaml:3: a secret was replaced", "before you commit the files:\n  a, b: /opt/backup:4\n\n")
 	if strings.Contains(text, unknown) || strings.Contains(text, "sesame") {
 		t.Errorf("got a secret in the output:\n%s", text)
 	}
@@ -27,7 +27,7 @@ func TestImportListsNoLineOfOrdinaryFiles(t *testing.T) {
 	fakeNodes(t, unitNode)
 	text, err := run(t, Options{}, "a")
 	must(t, err)
-	if strings.Contains(text, "still look secret") {
+	if strings.Contains(text, "may still contain secrets") {
 		t.Errorf("got a list of suspect lines, want none:\n%s", text)
 	}
 }

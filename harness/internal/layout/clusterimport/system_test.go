@@ -48,7 +48,7 @@ a password is required
 	text, err := run(t, Options{}, "a", "b")
 	must(t, err)
 	wantFiles(t, "out/a", podFiles+" usr/bin/etcdctl")
-	wantIn(t, text, "b: the PATH of sudo was not seen")
+	wantIn(t, text, "b: could not determine sudo's PATH")
 	wantIn(t, content("out/cluster.yaml"), "\nsystem:\n  users: [root]\n")
 	c, err := layout.Load("out", 0, nil)
 	must(t, err)
@@ -66,6 +66,6 @@ func TestImportNotesThatAMemberLacksTheTools(t *testing.T) {
 	fakeNodes(t, podNode+"-- a/usr/bin/ls --\n")
 	text, err := run(t, Options{}, "a")
 	must(t, err)
-	wantIn(t, text, "a: the PATH has no etcdctl", "a: the PATH has no etcdutl")
+	wantIn(t, text, "a: etcdctl is not on the PATH", "a: etcdutl is not on the PATH")
 	wantIn(t, content("out/cluster.yaml"), "system:\n  tools: []\n")
 }

@@ -36,7 +36,7 @@ func TestAPeriodicScriptRunsAsRoot(t *testing.T) {
 }
 
 func TestBadLinesAreNamed(t *testing.T) {
-	for line, want := range map[string]string{"0 3 * * * /opt/save": "2: cron needs a user", "0 25 * * * root save": "2: cron refuses the hour"} {
+	for line, want := range map[string]string{"0 3 * * * /opt/save": "2: cron requires a user", "0 25 * * * root save": "2: cron rejects the hour"} {
 		_, err := Parse("/etc/crontab", "\n"+line+"\n")
 		NewWithT(t).Expect(err).To(MatchError(HavePrefix(want)))
 	}

@@ -10,7 +10,7 @@ import (
 // `crontab -n` of Debian 12 refuses each of these schedules.
 func TestSchedulesThatCronRefusesAreRefused(t *testing.T) {
 	for schedule, want := range map[string]string{
-		"0 0/6 * * *":     `1: cron refuses the hour "0/6", because a step needs a star or a range, as in 0-23/6`,
+		"0 0/6 * * *":     `1: cron rejects the hour "0/6", because a step requires an asterisk or a range, as in 0-23/6`,
 		"0 0 0 * *":       `day of the month "0", because "0" is not a value from 1 to 31`,
 		"0 0 1 0 *":       `month "0"`,
 		"*/0 * * * *":     "a step must be a number above 0",
@@ -18,9 +18,9 @@ func TestSchedulesThatCronRefusesAreRefused(t *testing.T) {
 		"0 0 * * sunday":  `weekday "sunday"`,
 		"0 0 * * 8":       `weekday "8"`,
 		"0 0-24/6 * * *":  `"24" is not a value from 0 to 23`,
-		"0, * * * *":      "each item of a list must begin with a value",
+		"0, * * * *":      "each list item must begin with a value",
 		"0- * * * *":      `minute "0-"`,
-		"0 0 * * * *":     "a schedule has five fields",
+		"0 0 * * * *":     "a schedule must have five fields",
 		"@every 1h":       "neither a variable nor a valid schedule",
 		"0 0 ? * *":       "neither a variable nor a valid schedule",
 		"0 0 * jan-xyz *": `month "jan-xyz"`,

@@ -68,8 +68,8 @@ func TestSettingsFollowTheRulesOfEtcd(t *testing.T) {
 
 func TestSettingsThatEtcdRefusesAreErrors(t *testing.T) {
 	for _, c := range []struct{ args, env, file, want string }{
-		{args: "--name a", env: "ETCD_NAME=a", want: "ETCD_NAME: etcd does not start with both"},
-		{args: "--name a", env: "ETCD_NAME=", want: "ETCD_NAME: etcd does not start with both"},
+		{args: "--name a", env: "ETCD_NAME=a", want: "ETCD_NAME: etcd does not start if both"},
+		{args: "--name a", env: "ETCD_NAME=", want: "ETCD_NAME: etcd does not start if both"},
 		{args: "--client-cert-auth true", want: "true: etcd does not start with an argument"},
 		{args: "---name=a", want: "---name=a: "},
 		{args: "--name", want: "--name: the flag has no value"},

@@ -24,7 +24,7 @@ func TestScriptsAreFollowedToEtcd(t *testing.T) {
 		`command: [sh, -c, ". /etc/default/etcd; exec etcd"]`:                                   "error: it runs .",
 		`command: [sh, -c, "nice rm -rf /var/lib/etcd & exec etcd"]`:                            "error: it runs rm",
 		`command: [sh, -c, "[ -d /var/lib/etcd/member ] && exec etcd"]`:                         "error: it runs a test of /var/lib/etcd/member",
-		`command: [sh, -c, "echo etcd --name=m1"]`:                                              "error: it starts no etcd",
+		`command: [sh, -c, "echo etcd --name=m1"]`:                                              "error: the command does not start etcd",
 		`command: [sh, -c, "exec etcd --name='m1"]`:                                             "error: closing quote",
 		`command: [sh, -c, "etcdctl snapshot save /var/lib/etcd/backup.db"]`:                    "error: none of its containers",
 	} {

@@ -147,10 +147,10 @@ func TestMarksAreProposed(t *testing.T) {
 		"9 --set 'TEXT=VALUE' replaces any text",
 		"6 put <!-- firedrill: lines=1-2 on=m1 --> before the block, or add --follow-text",
 		"8 put <!-- firedrill: lines=3-5 on=each --> before the block, or add --follow-text",
-		"13 give --on each, or --on with some of m1, m2 and m3",
+		"13 pass --on each, or --on with one or more of m1, m2 and m3",
 		"1 if it is a step, put <!-- firedrill: inline --> before it",
 		`10 if "# " is a prompt, put <!-- firedrill: prompt=# --> before the block`,
-		"20 give each command its own exec, or skip this line to run them on the host",
+		"20 use a separate exec for each command, or skip this line to run the commands on the host",
 	}
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {
 		t.Errorf("%v (-want +got):\n%s", err, diff)

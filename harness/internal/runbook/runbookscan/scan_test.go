@@ -41,7 +41,7 @@ const bash = "#!/bin/bash\n"
 
 func TestRiskyCommandsAreFound(t *testing.T) {
 	for reason, scripts := range map[string][]string{
-		"ssh reaches real machines": {
+		"ssh connects to real machines": {
 			`ssh m1 true`, `/usr/bin/ssh m1`, `\ssh m1`, `"ssh" m1`, `exec ssh m1`, `command ssh m1`, `time ssh m1`, `! ssh m1 &`,
 			`sudo -iu ops env -u A B=c timeout -k 1 5s nohup nice -n 5 ssh m1`, `flock -w 5 lock ssh m1`, `flock lock -c 'ssh m1'`,
 			`echo m1 | xargs -n1 -I{} ssh {} true`, `xargs -P 3 -n 1 ssh <hosts`, `parallel -j 3 ssh {} true ::: m1`,
@@ -62,29 +62,29 @@ func TestRiskyCommandsAreFound(t *testing.T) {
 			`[ -z "$DRY" ] || RUN=echo; $RUN rm -rf /var/lib/etcd`, `find /var/lib/etcd -exec rm {} \;`, `find /var/lib/etcd -print0 | xargs -0 rm`,
 			`d=/var/lib/etcd; f() { local d=a; }; f; rm -r $d`,
 		},
-		"mv changes this machine's /var/lib/etcd":               {`mv /var/lib/etcd "/tmp/old-$(date +%s)"`, `mv restored/etcd /var/lib/`},
-		"cp changes this machine's /etc/kubernetes":             {`cp etcd.yaml /etc/kubernetes/manifests`, `cp -t /etc/kubernetes/manifests etcd.yaml`},
-		"sed changes this machine's /etc/kubernetes":            {`sed -i.bak s/a/b/ /etc/kubernetes/manifests/etcd.yaml`},
-		"perl changes this machine's /etc/kubernetes":           {`perl -0pi -e s/a/b/ /etc/kubernetes/manifests/etcd.yaml`},
-		"etcdctl changes this machine's /var/lib/etcd":          {`etcdctl $(flags) snapshot save /var/lib/etcd/a.db`},
-		"> changes this machine's /etc/kubernetes":              {"cat >/etc/kubernetes/manifests/etcd.yaml <<EOF\nEOF", `{ echo; } >"/etc/kubernetes/a"`},
-		"tee changes this machine's /etc/default/etcd":          {`echo A=b | sudo tee -a /etc/default/etcd`},
-		"tar changes this machine's /var/lib/etcd":              {`tar xzf a.tgz -C /var/lib/etcd`, `cd /var/lib/etcd; tar -xf /a.tar`},
-		"dd changes this machine's /var/lib/etcd":               {`dd if=db of=/var/lib/etcd/member/snap/db`},
-		"find changes this machine's /var/lib/etcd":             {`find /var/lib/etcd -mindepth 1 -delete`},
-		"etcdutl changes this machine's /var/lib/etcd":          {`etcdutl snapshot restore a.db --data-dir /var/lib/etcd`, `etcdutl snapshot restore a.db --data-dir=/var/lib/etcd-new`},
-		"docker changes this machine's /var/lib/etcd":           {`docker run --rm -v /var/lib/etcd:/data etcd`},
-		"docker manages this machine's containers":              {`docker stop etcd`},
-		"systemctl manages this machine's services":             {`sudo systemctl stop etcd`},
-		"/etc/init.d/etcd manages this machine's services":      {`/etc/init.d/etcd stop`},
-		"ansible-playbook reaches real machines":                {`ansible-playbook -i inventory restore.yml`},
-		"rsync reaches real machines":                           {`rsync -a a.db "ops@$(cat host):/tmp"`},
-		"aws reaches real machines":                             {`aws ssm send-command`},
-		"pkill ends this machine's processes":                   {`pkill -9 etcd`},
-		"pidof looks for this machine's etcd":                   {`kill -9 $(pidof etcd)`},
-		"rm changes this machine's /data/etcd":                  {`rm -rf /data/etcd/*`},
-		"etcdctl is given endpoints that are not the drill's":   {`ETCDCTL_ENDPOINTS=https://etcd.invalid:2379 etcdctl member list`, `sudo etcdctl --endpoints=etcd.invalid:2379 defrag`},
-		"kubectl is given a kubeconfig that is not the drill's": {`kubectl --kubeconfig ~/.kube/config get nodes`, `export KUBECONFIG=/etc/kubernetes/admin.conf; kubectl get nodes`},
+		"mv changes this machine's /var/lib/etcd":          {`mv /var/lib/etcd "/tmp/old-$(date +%s)"`, `mv restored/etcd /var/lib/`},
+		"cp changes this machine's /etc/kubernetes":        {`cp etcd.yaml /etc/kubernetes/manifests`, `cp -t /etc/kubernetes/manifests etcd.yaml`},
+		"sed changes this machine's /etc/kubernetes":       {`sed -i.bak s/a/b/ /etc/kubernetes/manifests/etcd.yaml`},
+		"perl changes this machine's /etc/kubernetes":      {`perl -0pi -e s/a/b/ /etc/kubernetes/manifests/etcd.yaml`},
+		"etcdctl changes this machine's /var/lib/etcd":     {`etcdctl $(flags) snapshot save /var/lib/etcd/a.db`},
+		"> changes this machine's /etc/kubernetes":         {"cat >/etc/kubernetes/manifests/etcd.yaml <<EOF\nEOF", `{ echo; } >"/etc/kubernetes/a"`},
+		"tee changes this machine's /etc/default/etcd":     {`echo A=b | sudo tee -a /etc/default/etcd`},
+		"tar changes this machine's /var/lib/etcd":         {`tar xzf a.tgz -C /var/lib/etcd`, `cd /var/lib/etcd; tar -xf /a.tar`},
+		"dd changes this machine's /var/lib/etcd":          {`dd if=db of=/var/lib/etcd/member/snap/db`},
+		"find changes this machine's /var/lib/etcd":        {`find /var/lib/etcd -mindepth 1 -delete`},
+		"etcdutl changes this machine's /var/lib/etcd":     {`etcdutl snapshot restore a.db --data-dir /var/lib/etcd`, `etcdutl snapshot restore a.db --data-dir=/var/lib/etcd-new`},
+		"docker changes this machine's /var/lib/etcd":      {`docker run --rm -v /var/lib/etcd:/data etcd`},
+		"docker manages this machine's containers":         {`docker stop etcd`},
+		"systemctl manages this machine's services":        {`sudo systemctl stop etcd`},
+		"/etc/init.d/etcd manages this machine's services": {`/etc/init.d/etcd stop`},
+		"ansible-playbook connects to real machines":       {`ansible-playbook -i inventory restore.yml`},
+		"rsync connects to real machines":                  {`rsync -a a.db "ops@$(cat host):/tmp"`},
+		"aws connects to real machines":                    {`aws ssm send-command`},
+		"pkill kills processes on this machine":            {`pkill -9 etcd`},
+		"pidof looks for this machine's etcd":              {`kill -9 $(pidof etcd)`},
+		"rm changes this machine's /data/etcd":             {`rm -rf /data/etcd/*`},
+		"etcdctl uses endpoints outside the drill":         {`ETCDCTL_ENDPOINTS=https://etcd.invalid:2379 etcdctl member list`, `sudo etcdctl --endpoints=etcd.invalid:2379 defrag`},
+		"kubectl uses a kubeconfig from outside the drill": {`kubectl --kubeconfig ~/.kube/config get nodes`, `export KUBECONFIG=/etc/kubernetes/admin.conf; kubectl get nodes`},
 	} {
 		for _, script := range scripts {
 			if r := scanned(t, bash+script+"\n"); len(r.Risks) != 1 || r.Risks[0].Reason != reason || r.CallsFiredrill || r.Unchecked != "" {
@@ -137,7 +137,7 @@ func TestRunbookForDrillAndProductionHasBoth(t *testing.T) {
 
 func TestRiskNamesTheLineAsWritten(t *testing.T) {
 	r := scanned(t, bash+"retry() {\n  \"$@\"\n}\n  retry ssh \"$HOME\" \\\n true\nfiredrill host ls\n")
-	if summary(r) != "runbook:5: ssh reaches real machines\nfiredrill" || r.Risks[0].Command != `retry ssh "$HOME"` {
+	if summary(r) != "runbook:5: ssh connects to real machines\nfiredrill" || r.Risks[0].Command != `retry ssh "$HOME"` {
 		t.Errorf("got %+v", r)
 	}
 }
@@ -148,7 +148,7 @@ func TestOtherFilesAreFollowed(t *testing.T) {
 		`here=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" &>/dev/null && pwd); . "$here/lib.sh"`, `. "$(dirname "$(readlink -f "$0")")/lib.sh"`,
 		`"${0%/*}/lib.sh"`, `sudo bash -e "${0%/*}/lib.sh"`, `for f in lib.sh; do . "${0%/*}/$f"; done`, `python3 "${0%/*}/lib.sh"`,
 	} {
-		if got := summary(scanned(t, bash+script, "lib.sh", "\nssh m1\nfiredrill host ls\n")); got != "lib.sh:2: ssh reaches real machines\nfiredrill" {
+		if got := summary(scanned(t, bash+script, "lib.sh", "\nssh m1\nfiredrill host ls\n")); got != "lib.sh:2: ssh connects to real machines\nfiredrill" {
 			t.Errorf("%s\ngot %q", script, got)
 		}
 	}
@@ -157,16 +157,16 @@ func TestOtherFilesAreFollowed(t *testing.T) {
 func TestOtherEncodingsAndLanguages(t *testing.T) {
 	const python = "#!/usr/bin/env python3\n"
 	for text, want := range map[string]string{
-		"\uFEFF#!/bin/sh\r\nS=ssh\r\n$S m1\r\n":                                          "runbook:3: ssh reaches real machines",
-		"#!/usr/bin/env -S bash -e\nS=ssh\n$S m1\n":                                      "runbook:3: ssh reaches real machines",
-		bash + "ssh m1\n# firedrill host ls\necho firedrill\nfi\n":                       "runbook:2: ssh reaches real machines",
+		"\uFEFF#!/bin/sh\r\nS=ssh\r\n$S m1\r\n":                                          "runbook:3: ssh connects to real machines",
+		"#!/usr/bin/env -S bash -e\nS=ssh\n$S m1\n":                                      "runbook:3: ssh connects to real machines",
+		bash + "ssh m1\n# firedrill host ls\necho firedrill\nfi\n":                       "runbook:2: ssh connects to real machines",
 		bash + "firedrill host exec m1 -- \\\n rm -rf /var/lib/etcd\nfi\n":               "firedrill",
-		python + "\"\"\"Try it with\nfiredrill run\"\"\"\nrun([\"ssh\", host])\n":        "runbook:4: ssh reaches real machines",
-		python + "import paramiko\n":                                                     "runbook:2: paramiko reaches real machines",
-		python + "shutil.rmtree('/var/lib/etcd')\n":                                      "runbook:2: it names this machine's /var/lib/etcd",
+		python + "\"\"\"Try it with\nfiredrill run\"\"\"\nrun([\"ssh\", host])\n":        "runbook:4: ssh connects to real machines",
+		python + "import paramiko\n":                                                     "runbook:2: paramiko connects to real machines",
+		python + "shutil.rmtree('/var/lib/etcd')\n":                                      "runbook:2: the line refers to this machine's /var/lib/etcd",
 		python + "FD = ['firedrill', 'host', 'exec']\non('m1', 'rm -r /var/lib/etcd')\n": "firedrill",
 		python + "# ssh m1\nprint('ssh is not needed')\nrun(['etcdctl', 'defrag'])\n":    "",
-		"#!/usr/bin/env ansible-playbook\n- hosts: etcd\n":                               "runbook:1: ansible-playbook reaches real machines",
+		"#!/usr/bin/env ansible-playbook\n- hosts: etcd\n":                               "runbook:1: ansible-playbook connects to real machines",
 	} {
 		if got := summary(scanned(t, text)); got != want {
 			t.Errorf("%s\ngot %q, want %q", text, got, want)
@@ -182,7 +182,7 @@ func TestUnreadPartsAreReported(t *testing.T) {
 	for want, text := range map[string]string{
 		"it is a compiled program":                  "\x7fELF\x00ssh",
 		"only the first 1 MiB of runbook were read": bash + strings.Repeat("# a comment\n", maxBytes/10),
-		"it has too many commands to follow":        bash + nested.String() + "f0\n",
+		"it has too many commands to analyze":       bash + nested.String() + "f0\n",
 	} {
 		if r := scanned(t, text); r.Unchecked != want || len(r.Risks) > 0 {
 			t.Errorf("got %+v, want %q", r, want)
