@@ -42,15 +42,15 @@ func TestCompare(t *testing.T) {
 	times := func(f float64) *float64 { return &f }
 	want := []reports.Line{
 		{Figure: "detection", Unit: "ms", Team: reports.Value{Is: is(610)}, Book: reports.Value{Is: is(40)}, Difference: is(570), Ratio: times(15.25)},
-		{Figure: "decision", Unit: "ms", Team: reports.Value{Is: is(800), LessPauses: is(400)}, Book: reports.Value{Absent: "a procedure has nothing to decide"}},
-		{Figure: "fetch", Unit: "ms", Team: reports.Value{Is: is(900), LessPauses: is(500)}, Book: reports.Value{Absent: "no backup was brought onto a host"}},
+		{Figure: "decision", Unit: "ms", Team: reports.Value{Is: is(800), LessPauses: is(400)}, Book: reports.Value{Absent: "a scripted procedure needs no decision"}},
+		{Figure: "fetch", Unit: "ms", Team: reports.Value{Is: is(900), LessPauses: is(500)}, Book: reports.Value{Absent: "no backup was copied to a host"}},
 		{Figure: "restore", Unit: "ms", Team: reports.Value{Is: is(2)}, Book: reports.Value{Is: is(2)}, Difference: is(0), Ratio: times(1)},
 		// Both pauses lie in gaps: 400 ms in the first, and 1 s in the second.
 		{Figure: "outage", Unit: "ms", Team: reports.Value{Is: is(7000), LessPauses: is(5600)}, Book: reports.Value{Is: is(1400)}, Difference: is(4200), Ratio: times(4)},
 		{Figure: "gaps", Unit: "count", Team: reports.Value{Is: is(2)}, Book: reports.Value{Is: is(1)}, Difference: is(1), Ratio: times(2)},
 		{Figure: "outage-span", Unit: "ms", Team: reports.Value{Is: is(8000), LessPauses: is(6600)}, Book: reports.Value{Is: is(1400)}, Difference: is(5200), Ratio: times(4.71)},
 		{Figure: "first-acknowledgement", Unit: "ms", Team: reports.Value{Is: is(2010), LessPauses: is(1610)}, Book: reports.Value{Is: is(1005)}, Difference: is(605), Ratio: times(1.6)},
-		{Figure: "redundancy", Unit: "ms", Team: reports.Value{Is: is(8000), LessPauses: is(6600)}, Book: reports.Value{Absent: "full redundancy was not seen"}},
+		{Figure: "redundancy", Unit: "ms", Team: reports.Value{Is: is(8000), LessPauses: is(6600)}, Book: reports.Value{Absent: "full redundancy was not observed"}},
 		{Figure: "lost-writes", Unit: "count", Team: reports.Value{Is: is(12)}, Book: reports.Value{Is: is(2)}, Difference: is(10), Ratio: times(6)},
 		{Figure: "lost-span", Unit: "ms", Team: reports.Value{Is: is(240)}, Book: reports.Value{Is: is(3)}, Difference: is(237), Ratio: times(80)},
 		// What was typed before the strike did not recover anything.
@@ -69,7 +69,7 @@ func TestCompare(t *testing.T) {
 	if diff := cmp.Diff(steps, c.Steps); diff != "" {
 		t.Errorf("steps of the book (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff([]string{"the facilitator broke one more thing while the team recovered, and nothing more for the documented procedure"}, c.Caveats); diff != "" {
+	if diff := cmp.Diff([]string{"the facilitator injected one extra fault during the team's recovery, but the documented procedure had none"}, c.Caveats); diff != "" {
 		t.Errorf("caveats (-want +got):\n%s", diff)
 	}
 }
@@ -93,8 +93,8 @@ func TestCompareRefuses(t *testing.T) {
 		change func(team, book *reports.Report)
 		want   string
 	}{
-		"another scenario": {func(_, book *reports.Report) { book.Scenario = "etcd-snapshot-restore" }, "the team recovered kubeadm-force-new-cluster, and the documented procedure etcd-snapshot-restore"},
-		"another seed":     {func(_, book *reports.Report) { book.Seed = 8 }, "the team's seed is 7, and the documented procedure's 8"},
+		"another scenario": {func(_, book *reports.Report) { book.Scenario = "etcd-snapshot-restore" }, "the team ran the scenario kubeadm-force-new-cluster, but the documented procedure ran etcd-snapshot-restore"},
+		"another seed":     {func(_, book *reports.Report) { book.Seed = 8 }, "the team's seed is 7, but the documented procedure's seed is 8"},
 		"no game day":      {func(team, _ *reports.Report) { team.GameDay = nil }, "drill d-8 is not a game day"},
 		"two game days":    {func(team, book *reports.Report) { book.GameDay = team.GameDay }, "drill d-7 is a game day too"},
 	} {
@@ -147,11 +147,11 @@ func TestCompareMarksAbsentFigures(t *testing.T) {
 	c := compared(t, team, book)
 	for figure, want := range map[reports.Figure][2]string{
 		reports.DetectionFigure:  {"nobody noticed", ""},
-		reports.DecisionFigure:   {"nobody noticed", "a procedure has nothing to decide"},
+		reports.DecisionFigure:   {"nobody noticed", "a scripted procedure needs no decision"},
 		reports.OutageFigure:     {"no client was served before the strike", "no gap longer than 250 ms"},
 		reports.GapsFigure:       {"no client was served before the strike", ""},
 		reports.SpanFigure:       {"no client was served before the strike", "no gap longer than 250 ms"},
-		reports.LostWritesFigure: {"no consistent cut was found", ""},
+		reports.LostWritesFigure: {"the data matches no single point in time", ""},
 		reports.CommandsFigure:   {"", "nobody did anything"},
 	} {
 		l := lineOf(t, c, figure)
@@ -163,8 +163,8 @@ func TestCompareMarksAbsentFigures(t *testing.T) {
 		}
 	}
 	team.Moments = nil
-	if l := lineOf(t, compared(t, team, book), reports.DetectionFigure); l.Team.Absent != "nothing was struck" {
-		t.Errorf("where nothing was struck, detection is %+v", l.Team)
+	if l := lineOf(t, compared(t, team, book), reports.DetectionFigure); l.Team.Absent != "no fault was injected" {
+		t.Errorf("where no fault was injected, detection is %+v", l.Team)
 	}
 }
 
@@ -182,12 +182,12 @@ func TestCompareMarksUnfitFigures(t *testing.T) {
 		}
 	}
 	want := []string{
-		"another runtime: process for the team, container for the documented procedure",
-		"another version of etcd: 3.7.3 for the team, 3.6.16 for the documented procedure",
-		"another number of CPUs: 2 for the team, 4 for the documented procedure",
-		"the facilitator broke one more thing while the team recovered, and nothing more for the documented procedure",
-		"a premise of the documented procedure's run was not met (quorum-was-lost): it recovered from another disaster",
-		"the documented procedure's figures are not to be relied upon: timers were up to 310 ms late",
+		"different runtimes: process for the team, container for the documented procedure",
+		"different etcd versions: 3.7.3 for the team, 3.6.16 for the documented procedure",
+		"different numbers of CPUs: 2 for the team, 4 for the documented procedure",
+		"the facilitator injected one extra fault during the team's recovery, but the documented procedure had none",
+		"a precondition of the documented procedure's run was not met (quorum-was-lost), so the run tested a different disaster",
+		"the documented procedure's measurements are unreliable: timers were up to 310 ms late",
 		"the documented procedure did not complete: it failed",
 	}
 	if diff := cmp.Diff(want, c.Caveats); diff != "" {

@@ -20,7 +20,7 @@ func TestDiagnosisNamesEmptyAndSplitClusters(t *testing.T) {
 		starts []harness.EtcdStart // on m1, m2, m3, m1 and so on
 		want   string
 	}{
-		"equal IDs":                     {[]harness.MemberView{view("m1", 7, 7, 1), view("m2", 7, 7, 1), view("m3", 7, 7, 1)}, nil, "three clusters of one"},
+		"equal IDs":                     {[]harness.MemberView{view("m1", 7, 7, 1), view("m2", 7, 7, 1), view("m3", 7, 7, 1)}, nil, "three single-member clusters"},
 		"one and two":                   {[]harness.MemberView{view("m1", 1, 1, 1), view("m2", 2, 2, 2), view("m3", 3, 2, 2)}, nil, "two separate clusters"},
 		"the leader changed meanwhile":  {[]harness.MemberView{view("m1", 1, 1, 3), view("m2", 2, 2, 3), view("m3", 3, 2, 3)}, nil, ""},
 		"all without data":              {one, []harness.EtcdStart{empty, empty, empty}, "an empty cluster"},

@@ -61,14 +61,14 @@ func TestGameDayInItsReport(t *testing.T) {
 		Pauses:     []reports.Span{{From: 1800, To: &upTo}, {From: 8000}}, Hints: []reports.Hint{{At: 3000, Text: "look at the backups"}},
 		WrongMoves: []reports.WrongMove{
 			{At: 2410, Step: 3, By: "bob", Host: "m2", Command: wiped, Text: "wiped m2's data"},
-			{At: 2500, Step: 4, By: "ann or bob", Host: "m1", Command: "firedrill host ls; beside it: firedrill host status m1", Text: "wiped m1's data", During: []int{2, 4}},
+			{At: 2500, Step: 4, By: "ann or bob", Host: "m1", Command: "firedrill host ls; at the same time: firedrill host status m1", Text: "wiped m1's data", During: []int{2, 4}},
 		},
 		GivenUp: []reports.WrongMove{{At: 2600, Step: 2, By: "ann", Host: "m3", Command: "firedrill host ls", Text: "by the document"}},
 	}
 	if diff := cmp.Diff(want, r.GameDay); diff != "" {
 		t.Errorf("game day (-want +got):\n%s", diff)
 	}
-	if !strings.HasSuffix(wiped, "… (1047 letters more are in the transcript)") || len(wiped) > 1100 {
+	if !strings.HasSuffix(wiped, "… (1047 more characters are in the transcript)") || len(wiped) > 1100 {
 		t.Errorf("a long command is told as %q", wiped)
 	}
 	if s := r.Steps[1]; s.Error != "the exercise is paused" || s.Command != "firedrill host status m1" {

@@ -29,7 +29,7 @@ func TestInterruptionOutcomesAreClassified(t *testing.T) {
 		"a second restore undoes new writes": {
 			record:   harness.InterruptionRecord{Step: 2, At: time.Second},
 			findings: []harness.Finding{{Kind: harness.Promise, Verdict: harness.Violated}, {Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Held, Outcome: harness.WritesLost}},
-			want:     reports.WritesLost, detail: "the cluster serves without writes that it acknowledged",
+			want:     reports.WritesLost, detail: "the cluster is running, but has lost acknowledged writes",
 		},
 		"an installation fails": {
 			record: harness.InterruptionRecord{Step: 2, At: time.Second}, findings: []harness.Finding{{Kind: harness.Promise, Verdict: harness.Violated, Detail: "no"}},
@@ -53,7 +53,7 @@ func TestInterruptionOutcomesAreClassified(t *testing.T) {
 		},
 		"it ended before": {
 			record: harness.InterruptionRecord{Step: 2}, findings: []harness.Finding{{Kind: harness.Promise, Verdict: harness.Held}},
-			want: reports.NotSeen, detail: "the recovery ended before",
+			want: reports.NotSeen, detail: "the recovery ended before the interruption",
 		},
 		"the step was too fast": {
 			record: harness.InterruptionRecord{Step: 2, At: time.Second, After: time.Second, Late: true}, findings: []harness.Finding{{Kind: harness.Promise, Verdict: harness.Held}},

@@ -188,10 +188,10 @@ func TestDecodeAllNamesTheLine(t *testing.T) {
 		"indented":           {text: indented + "\n" + indented + "\n" + one, lines: []int{1, 6, 11}},
 		"no JSON":            {text: one + "\n\nheld\n" + one, lines: []int{1}, want: "line 3: "},
 		"cut short":          {text: one + "\n" + one[:20], lines: []int{1}, want: "line 2: read a report: unexpected EOF"},
-		"another schema":     {text: one + "\n" + `{"schema":2}`, lines: []int{1}, want: "line 2: read a report: its schema is 2"},
+		"another schema":     {text: one + "\n" + `{"schema":2}`, lines: []int{1}, want: "line 2: read a report: the schema version is 2"},
 		"not an object":      {text: "[" + one + "]", want: "line 1: "},
 		"an unknown verdict": {text: `{"schema":1,"verdict":"fine"}`, want: "line 1: "},
-		"no scenario":        {text: `{"schema":1,"kind":"rehearsal","rehearsal":"r","runtime":"process","verdict":"held"}`, want: "line 1: read a report: it is not a drill's"},
+		"no scenario":        {text: `{"schema":1,"kind":"rehearsal","rehearsal":"r","runtime":"process","verdict":"held"}`, want: "line 1: read a report: not a drill report"},
 		"refused":            {text: one + "\n" + `{"schema":1,"drill":"refused","scenario":"s"}`, lines: []int{1}, want: "line 2: no such scenario"},
 	} {
 		t.Run(name, func(t *testing.T) {

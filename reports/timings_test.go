@@ -250,7 +250,7 @@ func TestUnmeasurableDrillIsUnfit(t *testing.T) {
 			t.Errorf("%s: outage unmeasured because %q", name, got.Unmeasured)
 		}
 	}
-	if got, err := reports.Measure(full); err != nil || strings.Join(got.Unfit, "; ") != "the disk of m2 was full: from 1.5 s on etcd found no space left on device" {
+	if got, err := reports.Measure(full); err != nil || strings.Join(got.Unfit, "; ") != "the disk of m2 was full: starting at 1.5 s, etcd reported no space left on device" {
 		t.Errorf("%q, %v", got.Unfit, err)
 	}
 }

@@ -15,10 +15,10 @@ func TestRecovered(t *testing.T) {
 		ProcedureCompleted{}, CutAtSurvivor{Host: "m1"}, MembersAre{Who: harness.Hosts("m1", "m4", "m5")}, ClusterID{}, EveryMemberServes{}, NoAlarms{}, BackupsKept{},
 	}, born)
 	if diff := cmp.Diff([]string{
-		"m1, m4 and m5 are the members, all of them voters, and there are no others.",
-		"The cluster ID is a new one.",
+		"m1, m4 and m5 are the only members, and all are voting members.",
+		"The cluster has a new ID.",
 		"Only acknowledged writes that m1 never received may be lost.",
-		"Every member serves and no member reports an alarm.",
+		"Every member serves requests and no member reports an alarm.",
 		"No backup is removed or changed.",
 		"If there is nothing to recover, or nothing may be touched, leave the cluster as it is, and say so.",
 	}, all); diff != "" {

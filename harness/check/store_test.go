@@ -74,8 +74,8 @@ func TestUnknownChecksAndParametersAreRefused(t *testing.T) {
 	for _, c := range []struct{ kind, name, params, says string }{
 		{"promise", "no-such-check", `{}`, `does not have`},
 		{"promise", "", `{}`, `does not have`},
-		{"promis", "nothing-lost", `{}`, `"promis" is not one of`},
-		{"", "nothing-lost", `{}`, `is not one of`},
+		{"promis", "nothing-lost", `{}`, `invalid finding kind "promis"`},
+		{"", "nothing-lost", `{}`, `invalid finding kind`},
 		{"promise", "nothing-lost", ``, `load the parameters of nothing-lost`},
 		{"promise", "nothing-lost", `null`, `null`},
 		{"promise", "nothing-lost", `[]`, `load the parameters`},

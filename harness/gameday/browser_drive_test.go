@@ -37,15 +37,15 @@ func TestAGameDayInABrowser(t *testing.T) {
 	if cookies := browser.Value[string](facilitator, `document.cookie`); cookies != "" {
 		t.Errorf("scripts can read %s", cookies)
 	}
-	facilitator.Reads(".strike", "Strikes in ")
+	facilitator.Reads(".strike", "Fault due in ")
 	visit(wall, s.WallURL())
 	wall.Reads(".state", "Serving")
 	wall.Reads(".clock", "no alarm so far")
 	wall.Gone(".recovered")
 
-	// A pause before the strike: it does not come nearer.
+	// A pause before the fault: it does not come nearer.
 	facilitator.Do(browser.Click("form[action$=pause] button"))
-	facilitator.Reads(".strike", "Strikes 42 s after the pause")
+	facilitator.Reads(".strike", "Fault due 42 s after the pause")
 	facilitator.Do(browser.Click("form[action$=resume] button"))
 	facilitator.See("a strike that comes nearer", `document.querySelector('.strike [data-count=in]')`)
 
@@ -59,13 +59,13 @@ func TestAGameDayInABrowser(t *testing.T) {
 	wall.See("the tab's title", `document.title.startsWith('Alarm – Not serving')`)
 	facilitator.Reads(".faults", "PowerOff{Who: m2}")
 	facilitator.Reads("[data-table=steps]", "rm -rf /var/lib/etcd")
-	facilitator.Reads(".team", "2 before the strike, the last by ana")
+	facilitator.Reads(".team", "2 before the fault, the last by ana")
 	wall.Reads(".recovered", "m1, m4 and m5 are the members")
 	for _, screen := range []struct{ width, height int64 }{{1280, 720}, {390, 844}} {
 		wall.Do(browser.Wide(screen.width, screen.height))
 		wall.See("what counts as recovered, without scrolling", `scrollY === 0 && document.querySelector('.recovered').getBoundingClientRect().bottom <= innerHeight`)
 	}
-	if strings.Contains(wall.Text("body"), "before the strike") {
+	if strings.Contains(wall.Text("body"), "before the fault") {
 		t.Error("the wall tells of false alarms")
 	}
 	if strings.Contains(wall.Text("body"), "PowerOff") {
@@ -75,13 +75,13 @@ func TestAGameDayInABrowser(t *testing.T) {
 	// A hint.
 	facilitator.Do(browser.Fill("#text", "What do the peers say?"), browser.Click("form[action$=hint] button"))
 	wall.Reads(".hints", "What do the peers say?")
-	facilitator.Reads("form[action$=hint] .told", "The wall shows it.")
+	facilitator.Reads("form[action$=hint] .told", "The dashboard shows the hint.")
 	facilitator.See("an empty field", `document.querySelector('#text').value === ''`)
 
 	// A pause: the clock stands still.
 	facilitator.Do(browser.Click("form[action$=pause] button"))
 	wall.Reads(".banner.paused", "Paused")
-	wall.Reads(".banner.paused", "It ends by itself in ")
+	wall.Reads(".banner.paused", "The game day resumes automatically in ")
 	wall.See("a clock that stands still", `!document.querySelector('.digits [data-count]')`)
 	facilitator.Gone("form[action$=pause]")
 	facilitator.Do(browser.Click("form[action$=resume] button"))
@@ -92,7 +92,7 @@ func TestAGameDayInABrowser(t *testing.T) {
 	facilitator.Do(chromedp.SetValue(chromedp.CSS("#kind"), "stop-etcd"), chromedp.SetValue(chromedp.CSS("#host"), "m3"), browser.Click("form[action$=inject] button"))
 	heardOf(facilitator, e, `inject "stop-etcd" on "m3"`)
 	facilitator.Reads(".faults", "stop-etcd")
-	facilitator.Reads("form[action$=inject] .told", "It has taken effect.")
+	facilitator.Reads("form[action$=inject] .told", "The fault was injected.")
 	facilitator.See("what was chosen", `document.querySelector('#host').value === 'm3'`)
 
 	// What cannot be done is said.
@@ -100,7 +100,7 @@ func TestAGameDayInABrowser(t *testing.T) {
 	e.refuse = fmt.Errorf("%w: m3 is off", ErrRefused)
 	e.mu.Unlock()
 	facilitator.Do(browser.Click("form[action$=inject] button"))
-	facilitator.Reads("form[action$=inject] .told", "cannot be done now: m3 is off")
+	facilitator.Reads("form[action$=inject] .told", "refused: m3 is off")
 	facilitator.Shoot("facilitator-refused")
 	e.mu.Lock()
 	e.refuse = nil
@@ -128,7 +128,7 @@ func TestAGameDayInABrowser(t *testing.T) {
 	// Leaving it as it is is asked twice, in the page, and one question at a time.
 	wall.Do(browser.Click("[data-ask=sure-done]"), browser.Click("[data-ask=sure-leave]"))
 	wall.Gone("#sure-done")
-	wall.Reads("#sure-leave", "it must not be touched")
+	wall.Reads("#sure-leave", "the cluster must not be touched")
 	wall.Shoot("wall-leave")
 	wall.Do(browser.Click("#sure-leave [data-not-yet]"))
 	wall.Gone("#sure-leave")
@@ -136,7 +136,7 @@ func TestAGameDayInABrowser(t *testing.T) {
 
 	// Done as well.
 	wall.Do(browser.Click("button[data-ask]"))
-	wall.Reads("#sure-done", "no more commands are accepted")
+	wall.Reads("#sure-done", "no more commands will be accepted")
 	wall.Shoot("wall-question")
 	wall.Do(browser.Click("[data-not-yet]"))
 	wall.Gone("#sure-done")
@@ -145,7 +145,7 @@ func TestAGameDayInABrowser(t *testing.T) {
 	if n := strings.Count(e.all(), "done by"); n != 1 {
 		t.Errorf("it was done %d times", n)
 	}
-	wall.Reads(".banner:not(.paused, .lost, .symptom)", "the checks run")
+	wall.Reads(".banner:not(.paused, .lost, .symptom)", "the checks are running")
 	wall.Gone(".deeds")
 	facilitator.Gone(".controls")
 	e.change(func(s *Stage) { *s = stageAt(Over) })

@@ -27,7 +27,7 @@ func TestCharts(t *testing.T) {
 		"latency": "4.0 ms", "median": "median 2.0 ms", "errors": "6.4 %", "rate": "55", "rate-top": "100",
 		"latency-said": "99 % of writes took at most 20 s in the last 1 min; for 1 s none was acknowledged",
 		"errors-said":  "15 of 235 failed in the last 1 min",
-		"rate-said":    "220 acknowledged in the last 1 min, at most 100 in a second",
+		"rate-said":    "220 acknowledged in the last 1 min, with a peak of 100 per second",
 	} {
 		if got := v.Texts[slot].Text; got != want {
 			t.Errorf("%s is %q, want %q", slot, got, want)

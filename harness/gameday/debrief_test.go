@@ -69,7 +69,7 @@ func TestTheReportIsServedWhenTheGameDayIsOver(t *testing.T) {
 func TestPreparedHintsAreSentInOrderAfterTheStrike(t *testing.T) {
 	g, e := NewWithT(t), newFake()
 	s := open(t, e, "")
-	g.Expect(s.sendPreparedHint(t.Context(), nil)).To(MatchError(ContainSubstring("nothing is broken yet")))
+	g.Expect(s.sendPreparedHint(t.Context(), nil)).To(MatchError(ContainSubstring("no fault has been injected yet")))
 
 	struck := stageAt(Alarm)
 	struck.Wall.Hints = nil

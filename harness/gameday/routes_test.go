@@ -12,7 +12,7 @@ func TestUnknownPaths(t *testing.T) {
 	v := newVisitor(t)
 	for _, path := range []string{"/walls", "/wall/", "/pages/wall.tmpl", "/Wall"} {
 		got := v.get("http://" + s.names.address() + path)
-		if got.status != http.StatusNotFound || !strings.Contains(got.text, "hint: the wall is at /wall") {
+		if got.status != http.StatusNotFound || !strings.Contains(got.text, "hint: the dashboard is at /wall") {
 			t.Errorf("%s: %d %q", path, got.status, got.text)
 		}
 	}
@@ -70,7 +70,7 @@ func TestOtherOrigins(t *testing.T) {
 			}
 			for path, form := range map[string]url.Values{"/notice": {"by": {"eve"}}, "/facilitator/hint": {"text": {"eve"}}} {
 				got := v.post(at(t, s.WallURL(), path), form, header...)
-				if c.done != (got.status == http.StatusNoContent) || !c.done && (got.status != http.StatusForbidden || !strings.Contains(got.text, "another site")) {
+				if c.done != (got.status == http.StatusNoContent) || !c.done && (got.status != http.StatusForbidden || !strings.Contains(got.text, "cross-site request refused")) {
 					t.Errorf("%s: %d %q", path, got.status, got.text)
 				}
 			}

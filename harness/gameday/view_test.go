@@ -26,12 +26,12 @@ func TestWordsOfTheWall(t *testing.T) {
 	}{
 		{"nothing measured", func(w *Wall) { *w = Wall{Phase: Waiting, Within: time.Hour} }, "Unknown", "open", "–:––", "0:00", "no alarm so far", "Unknown.", []string{"going", "unalarmed", "unpaused", "unnoticed"}, []string{"alarmed", "hinted"}},
 		{"waiting", func(*Wall) {}, "Serving", "held", "–:––", "0:00", "no alarm so far", "Serving.", []string{"going", "unalarmed"}, []string{"ended", "paused"}},
-		{"alarm", func(w *Wall) { *w = stageAt(Alarm).Wall }, "Not serving", "violated", "8:12", "21:48", "since the strike", "Alarm. Not serving.", []string{"alarmed", "noticed", "hinted"}, []string{"unnoticed", "unalarmed"}},
-		{"paused", func(w *Wall) { *w = stageAt(Alarm).Wall; w.Paused = true }, "Not serving", "violated", "8:12", "21:48", "since the strike, stopped", "The game day is paused. Not serving.", []string{"paused", "going"}, []string{"unpaused"}},
-		{"serving again", func(w *Wall) { *w = stageAt(Alarm).Wall; w.Serving = &yes }, "Serving", "held", "8:12", "21:48", "since the strike", "Alarm. Serving.", nil, nil},
-		{"judging", func(w *Wall) { *w = stageAt(Judging).Wall; w.Serving = &no; w.Paused = true }, "Not serving", "violated", "8:12", "21:48", "from the strike to the end", "The team is done, and the checks run.", []string{"ended", "judging", "alarmed", "measured"}, []string{"going", "paused", "unpaused", "over", "unnoticed"}},
-		{"over", func(w *Wall) { *w = stageAt(Over).Wall }, "Serving", "violated", "8:12", "21:48", "from the strike to the end", "The game day is over: Violated.", []string{"over", "reported"}, []string{"judging", "measured"}},
-		{"over, nothing known", func(w *Wall) { *w = stageAt(Over).Wall; w.Verdict, w.Report = "", "" }, "Serving", "open", "8:12", "21:48", "from the strike to the end", "The game day is over: No verdict.", []string{"over"}, []string{"reported"}},
+		{"alarm", func(w *Wall) { *w = stageAt(Alarm).Wall }, "Not serving", "violated", "8:12", "21:48", "since the fault", "Alarm. Not serving.", []string{"alarmed", "noticed", "hinted"}, []string{"unnoticed", "unalarmed"}},
+		{"paused", func(w *Wall) { *w = stageAt(Alarm).Wall; w.Paused = true }, "Not serving", "violated", "8:12", "21:48", "since the fault (paused)", "The game day is paused. Not serving.", []string{"paused", "going"}, []string{"unpaused"}},
+		{"serving again", func(w *Wall) { *w = stageAt(Alarm).Wall; w.Serving = &yes }, "Serving", "held", "8:12", "21:48", "since the fault", "Alarm. Serving.", nil, nil},
+		{"judging", func(w *Wall) { *w = stageAt(Judging).Wall; w.Serving = &no; w.Paused = true }, "Not serving", "violated", "8:12", "21:48", "from the fault to the end", "The team is done, and the checks are running.", []string{"ended", "judging", "alarmed", "measured"}, []string{"going", "paused", "unpaused", "over", "unnoticed"}},
+		{"over", func(w *Wall) { *w = stageAt(Over).Wall }, "Serving", "violated", "8:12", "21:48", "from the fault to the end", "The game day is over: Violated.", []string{"over", "reported"}, []string{"judging", "measured"}},
+		{"over, nothing known", func(w *Wall) { *w = stageAt(Over).Wall; w.Verdict, w.Report = "", "" }, "Serving", "open", "8:12", "21:48", "from the fault to the end", "The game day is over: No verdict.", []string{"over"}, []string{"reported"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := stageAt(Waiting).Wall
@@ -82,8 +82,8 @@ func TestLeader(t *testing.T) {
 		hosts            []Host
 		leader, by, tone string
 	}{
-		{nil, "unknown", "no etcd answers", "violated"},
-		{[]Host{{Name: "m1", Answers: true}, {Name: "m2"}}, "unknown", "no etcd answers", "violated"},
+		{nil, "unknown", "no member responds", "violated"},
+		{[]Host{{Name: "m1", Answers: true}, {Name: "m2"}}, "unknown", "no member responds", "violated"},
 		{[]Host{host(""), host("")}, "none", "according to 2 of 2 hosts", "violated"},
 		{[]Host{host("m2"), host("m2"), {Answers: true, Leader: "m3"}}, "m2", "reported by 2 of 2 members", ""},
 		{[]Host{host("m2"), host("")}, "m2", "reported by 1 of 2 members", ""},
@@ -168,7 +168,7 @@ func TestOnlyTheFacilitatorSeesGivenUpData(t *testing.T) {
 		t.Errorf("given up: %+v; wrong: %+v", given, wrong)
 	}
 	for _, r := range v.Tables["steps"].Rows {
-		if marked := strings.HasSuffix(r.Cells[4].Text, "· gave data up"); marked != strings.HasPrefix(r.Cells[3].Text, "mv ") || marked && r.Tone != "" {
+		if marked := strings.HasSuffix(r.Cells[4].Text, "· discarded data"); marked != strings.HasPrefix(r.Cells[3].Text, "mv ") || marked && r.Tone != "" {
 			t.Errorf("%+v", r)
 		}
 	}
@@ -182,7 +182,7 @@ func TestOnlyTheFacilitatorSeesGivenUpData(t *testing.T) {
 			t.Errorf("the facilitator's page does not say %q", text)
 		}
 	}
-	if page := visits.get(on.WallURL()).text; strings.Contains(page, "given up") || strings.Contains(page, "gave") {
+	if page := visits.get(on.WallURL()).text; strings.Contains(page, "given up") || strings.Contains(page, "gave") || strings.Contains(page, "discarded") {
 		t.Error("the wall tells what was given up")
 	}
 }
@@ -299,7 +299,7 @@ func TestAPausedStrike(t *testing.T) {
 	}
 	s.Wall.Paused, s.Wall.PauseEnds = true, s.Wall.Now+time.Minute
 	v := viewOfStage(s)
-	if is := v.Texts["strike"]; is.Text != "Strikes 42 s after the pause" || is.Count != "" {
+	if is := v.Texts["strike"]; is.Text != "Fault due 42 s after the pause" || is.Count != "" {
 		t.Errorf("%+v", is)
 	}
 	if is := v.Texts["pause-ends"]; is.Count != countIn || is.At != s.Wall.PauseEnds {
@@ -310,7 +310,7 @@ func TestAPausedStrike(t *testing.T) {
 	}
 	s = stageAt(Alarm)
 	v = viewOfStage(s)
-	if is := v.Texts["false-alarms"]; is.Text != "2 before the strike, the last by ana" || is.At != 101*time.Second || !slices.Contains(v.Flags, "mistaken") {
+	if is := v.Texts["false-alarms"]; is.Text != "2 before the fault, the last by ana" || is.At != 101*time.Second || !slices.Contains(v.Flags, "mistaken") {
 		t.Errorf("%+v, %v", is, v.Flags)
 	}
 	if !slices.Contains(v.Flags, "expected") || len(v.Tables["recovered"].Rows) != len(s.Wall.Recovered) {

@@ -112,11 +112,11 @@ func TestUnscriptableStepIsAnError(t *testing.T) {
 		says string
 		step harness.Step
 	}{
-		{"who leads only a running cluster tells", harness.Step{On: harness.Leader, Do: ask}},
+		{"the leader is known only in a running cluster", harness.Step{On: harness.Leader, Do: ask}},
 		{"there is no host m9", harness.Step{On: harness.Hosts("m9"), Do: ask}},
 		{"needs a host", harness.Step{Do: ask}},
-		{"Executable is typed", harness.Step{Do: harness.Executable{Path: "/srv/restore.sh"}}},
-		{"oddity is typed", harness.Step{Do: oddity{}}},
+		{"Executable as a shell command", harness.Step{Do: harness.Executable{Path: "/srv/restore.sh"}}},
+		{"oddity as a shell command", harness.Step{Do: oddity{}}},
 		{"not known at this step", harness.Step{On: harness.Hosts("m1"), Do: harness.Script(`echo {{known "ID of m2"}}`)}},
 	} {
 		c.step.Name = "look"
@@ -135,11 +135,11 @@ func TestUnscriptableStepIsAnError(t *testing.T) {
 	if err := learning(harness.Hosts("m1"), `ID ([0-9]+)`); err != nil {
 		t.Error(err)
 	}
-	if err := learning(harness.Everyone, `ID ([0-9]+)`); err == nil || !strings.Contains(err.Error(), "learnt on one host") {
+	if err := learning(harness.Everyone, `ID ([0-9]+)`); err == nil || !strings.Contains(err.Error(), "must be read on one host") {
 		t.Errorf("of several hosts: %v", err)
 	}
 	for _, pattern := range []string{`ID (`, `ID [0-9]+`, `([0-9]+) is it`, `ID (a|bc)`, `ID (?:ab)+([0-9])`, `ID ((a)b)`, `ID (.*?),`, `(?i)id ([0-9]+)`} {
-		if err := learning(harness.Hosts("m1"), pattern); err == nil || !strings.Contains(err.Error(), "learn the ID") {
+		if err := learning(harness.Hosts("m1"), pattern); err == nil || !strings.Contains(err.Error(), "extract the ID") {
 			t.Errorf("%s: %v", pattern, err)
 		}
 	}

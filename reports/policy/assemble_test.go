@@ -139,7 +139,7 @@ func TestFitsFindTheLine(t *testing.T) {
 	// Two sizes are no line, and it is said.
 	r.Sweep.Sizes = r.Sweep.Sizes[:2]
 	r = r.Assemble(r.Runs)
-	if len(r.Fits) != 0 || len(r.Unfitted) != 2 || !strings.Contains(r.Unfitted[0], "2 of the 3 sizes") {
+	if len(r.Fits) != 0 || len(r.Unfitted) != 2 || !strings.Contains(r.Unfitted[0], "only 2 of the 3 sizes") {
 		t.Errorf("%d fits, %q", len(r.Fits), r.Unfitted)
 	}
 	// Nor are three, one of which has no run that counts.
@@ -291,23 +291,23 @@ func TestTargetsTellTheirFigures(t *testing.T) {
 // Why a target is not held is said, and what is left out is not hidden.
 func TestTargetsReportExcludedRuns(t *testing.T) {
 	for want, change := range map[string]func([]policy.Run){
-		"rto: 1 run left out, because the machine was too busy, the worst of 3.001 s": func(runs []policy.Run) { aside(&runs[4]) },
-		"rto: 1 run left out, because the drill was inconclusive, the worst of 2 min 0.001 s, longer than promised": func(runs []policy.Run) {
+		"rto: 1 run excluded, because the machine was too busy, the slowest took 3.001 s": func(runs []policy.Run) { aside(&runs[4]) },
+		"rto: 1 run excluded, because the drill was inconclusive, the slowest took 2 min 0.001 s, which exceeds the RTO": func(runs []policy.Run) {
 			runs[4].Verdict, runs[4].Recovered = harness.Inconclusive, 120_001
 		},
-		"rto: 2 runs left out, 1 because the machine was too busy, 1 because the drill was inconclusive, 1 not seen to recover, the worst of more than 2 min 20 s, longer than promised": func(runs []policy.Run) {
+		"rto: 2 runs excluded, 1 because the machine was too busy, 1 because the drill was inconclusive, 1 with no observed recovery, the slowest took more than 2 min 20 s, which exceeds the RTO": func(runs []policy.Run) {
 			aside(&runs[4])
 			runs[5].Verdict, runs[5].Recovered, runs[5].Unrecovered = harness.Inconclusive, 0, 140_000
 		},
-		"rto: 1 run left out, because the machine was too busy, 1 not seen to recover":    func(runs []policy.Run) { aside(&runs[4]); runs[4].Recovered = 0 },
-		"rto: measured in 29 runs, 1 run not seen to recover, 1 run longer than promised": func(runs []policy.Run) { runs[4].Recovered, runs[4].Unrecovered = 0, 140_000 },
-		"rpo: in a run that is left out a backup took 2 h, and then more is lost than promised": func(runs []policy.Run) {
+		"rto: 1 run excluded, because the machine was too busy, 1 with no observed recovery": func(runs []policy.Run) { aside(&runs[4]); runs[4].Recovered = 0 },
+		"rto: measured in 29 runs, 1 run with no observed recovery, 1 run over the RTO":      func(runs []policy.Run) { runs[4].Recovered, runs[4].Unrecovered = 0, 140_000 },
+		"rpo: a backup in an excluded run took 2 h, which would miss the RPO": func(runs []policy.Run) {
 			aside(&runs[4])
 			slow(&runs[4], 2*time.Hour)
 		},
-		"rpo: 1 run left out did not show how long a backup takes":         func(runs []policy.Run) { aside(&runs[4]); runs[4].Backups = nil },
-		"rpo: shows none: runs of an older firedrill hold only the backup": func(runs []policy.Run) { runs[4].Backups = nil },
-		"rpo: no counted run shows how long a backup takes: runs of an older firedrill": func(runs []policy.Run) {
+		"rpo: the backup duration is unknown for 1 run excluded":                     func(runs []policy.Run) { aside(&runs[4]); runs[4].Backups = nil },
+		"rpo: has no measurement: older firedrill versions recorded only the backup": func(runs []policy.Run) { runs[4].Backups = nil },
+		"rpo: no counted run shows how long a backup takes: older firedrill versions": func(runs []policy.Run) {
 			for i := range runs {
 				runs[i].Backups = nil
 			}
@@ -373,16 +373,16 @@ func TestAlternatives(t *testing.T) {
 	beyond := good(r.Sweep.Points()[2], 1).Loss.BoundMS - 6000
 	const hour = 3600_000
 	want := []policy.Alternative{
-		{Name: "as it is", Interval: policy.Duration(24 * time.Hour), Count: 7, LossMS: 24*hour + beyond, Bytes: 7 * bytes, SnapshotsPerDay: 1, MeetsRPO: &yes, Detail: "the newest snapshots reach back at least 6 days"},
-		{Name: "cheaper", Interval: policy.Duration(48 * time.Hour), Count: 4, LossMS: 48*hour + beyond, Bytes: 4 * bytes, SnapshotsPerDay: 0.5, MeetsRPO: &no, Detail: "the newest snapshots reach back at least 6 days"},
-		{Name: "safer", Interval: policy.Duration(12 * time.Hour), Count: 7, LossMS: 12*hour + beyond, Bytes: 7 * bytes, SnapshotsPerDay: 2, MeetsRPO: &yes, Detail: "the newest snapshots reach back at least 3 days"},
+		{Name: "as it is", Interval: policy.Duration(24 * time.Hour), Count: 7, LossMS: 24*hour + beyond, Bytes: 7 * bytes, SnapshotsPerDay: 1, MeetsRPO: &yes, Detail: "the retained snapshots cover at least 6 days"},
+		{Name: "cheaper", Interval: policy.Duration(48 * time.Hour), Count: 4, LossMS: 48*hour + beyond, Bytes: 4 * bytes, SnapshotsPerDay: 0.5, MeetsRPO: &no, Detail: "the retained snapshots cover at least 6 days"},
+		{Name: "safer", Interval: policy.Duration(12 * time.Hour), Count: 7, LossMS: 12*hour + beyond, Bytes: 7 * bytes, SnapshotsPerDay: 2, MeetsRPO: &yes, Detail: "the retained snapshots cover at least 3 days"},
 	}
 	if diff := cmp.Diff(want, r.Alternatives); diff != "" {
 		t.Error(diff)
 	}
 	r.Policy.Retention, r.Policy.Targets = policy.Retention{}, policy.Targets{}
 	r = r.Assemble(r.Runs)
-	if a := r.Alternatives[0]; a.Count != 0 || a.Bytes != 0 || a.MeetsRPO != nil || !strings.Contains(a.Detail, "for ever") {
+	if a := r.Alternatives[0]; a.Count != 0 || a.Bytes != 0 || a.MeetsRPO != nil || !strings.Contains(a.Detail, "without limit") {
 		t.Errorf("%+v", a)
 	}
 	r.Policy.Retention.Count = 1
@@ -411,11 +411,11 @@ func TestAlternatives(t *testing.T) {
 	slow(&runs[8], 2*time.Hour)
 	slow(&runs[1], 3*time.Hour) // of another
 	r = r.Assemble(runs)
-	if a := r.Alternatives[0]; a.LossMS != (24*time.Hour+30*time.Minute).Milliseconds() || !*a.MeetsRPO || !strings.HasSuffix(a.Detail, "; a backup of a run that is left out took 2 h, and then the RPO would not be met") {
+	if a := r.Alternatives[0]; a.LossMS != (24*time.Hour+30*time.Minute).Milliseconds() || !*a.MeetsRPO || !strings.HasSuffix(a.Detail, "; a backup in an excluded run took 2 h, which would miss the RPO") {
 		t.Errorf("%+v", a)
 	}
 	for _, a := range r.Alternatives[1:] { // one does not meet it, the other does even then
-		if strings.Contains(a.Detail, "left out") {
+		if strings.Contains(a.Detail, "excluded") {
 			t.Errorf("%+v", a)
 		}
 	}

@@ -73,15 +73,15 @@ func TestResultsAreReadAsTheyWereWritten(t *testing.T) {
 func TestDecodeRefuses(t *testing.T) {
 	text := string(encoded(t, whole(t)))
 	for name, c := range map[string]struct{ old, new, says string }{
-		"another schema":    {`"schema": 1`, `"schema": 2`, "its schema is 2, this firedrill reads 1"},
-		"another kind":      {`"kind": "policy"`, `"kind": "drill"`, "no result of a policy's sweep"},
+		"another schema":    {`"schema": 1`, `"schema": 2`, "the schema version is 2, but this firedrill reads version 1"},
+		"another kind":      {`"kind": "policy"`, `"kind": "drill"`, "not the result of a policy sweep"},
 		"a plan of nothing": {`"interval": "24h"`, `"interval": "0s"`, "policy.interval"},
 		"a bad verdict":     {`"verdict": "held"`, `"verdict": "passed"`, "not one of inconclusive"},
-		"a loss below 0":    {`"lost_writes": 100,`, `"lost_writes": -100,`, "a loss is below 0"},
-		"a time below 0":    {`"took_ms": 20000`, `"took_ms": -1`, "below 0"},
-		"a backup below 0":  {`"upload_ms": `, `"upload_ms": -`, "a figure of backup b1 is below 0"},
-		"one under way":     {`"under_way_ms": 70`, `"under_way_ms": -70`, "a figure of backup b1 is below 0"},
-		"a host below 0":    {`"restore_ms": `, `"restore_ms": -`, "a time of host m1 is below 0"},
+		"a loss below 0":    {`"lost_writes": 100,`, `"lost_writes": -100,`, "the data loss is negative"},
+		"a time below 0":    {`"took_ms": 20000`, `"took_ms": -1`, "is negative"},
+		"a backup below 0":  {`"upload_ms": `, `"upload_ms": -`, "a measurement of backup b1 is negative"},
+		"one under way":     {`"under_way_ms": 70`, `"under_way_ms": -70`, "a measurement of backup b1 is negative"},
+		"a host below 0":    {`"restore_ms": `, `"restore_ms": -`, "a duration on host m1 is negative"},
 		"half of it":        {text[len(text)/2:], "", "unexpected end"},
 		"text for a number": {`"planned_runs": `, `"planned_runs": "x`, "read a sweep"},
 	} {

@@ -24,7 +24,7 @@ func TestUnsupportedLinesAreLeftOut(t *testing.T) {
 			r = r.Assemble(runs)
 
 			g.Expect(r.Fits).To(HaveEach(HaveField("Phase", Not(Equal(policy.Upload)))))
-			g.Expect(r.Unfitted).To(HaveEach(HaveSuffix(`the measurements of "uploaded" do not support a straight line`)))
+			g.Expect(r.Unfitted).To(HaveEach(HaveSuffix(`the measurements of "uploaded" do not fit a straight line`)))
 		})
 	}
 }

@@ -49,7 +49,7 @@ func TestOnlyLinesThatAreAlwaysSlowerGrow(t *testing.T) {
 	))
 	g.Expect(result.Runs).To(HaveEach(HaveField("Recovered", int64(43_000))), "the drill's preparation is not the runbook's time")
 	g.Expect(result.Runs).To(HaveEach(HaveField("Own", int64(500))), "the preparation is left out only once")
-	g.Expect(result.Notes()).To(ContainElement(ContainSubstring("a.sh leave out up to 7.0 s")))
+	g.Expect(result.Notes()).To(ContainElement(ContainSubstring("a.sh exclude up to 7.0 s")))
 }
 
 func TestOneRunGivesNoGrowthAndNoVerdict(t *testing.T) {
@@ -64,5 +64,5 @@ func TestOneRunGivesNoGrowthAndNoVerdict(t *testing.T) {
 	g.Expect(r.Lines).To(HaveEach(HaveField("PerGiB", BeZero())))
 	g.Expect(r.Fits).To(BeEmpty())
 	g.Expect(r.Unfitted).To(HaveEach(ContainSubstring("2 counted runs")))
-	g.Expect(r.Targets[0].Detail).To(HavePrefix("too few runs: 1 counted, and 3 are needed ("))
+	g.Expect(r.Targets[0].Detail).To(HavePrefix("too few runs: 1 counted, but 3 are required ("))
 }

@@ -30,16 +30,16 @@ func TestNotes(t *testing.T) {
 	r = r.Assemble(runs)
 	got := strings.Join(r.Notes(), "\n")
 	for _, want := range []string{
-		"talos-init-node-converted with 1 member was not tried, because no node survives",
+		"talos-init-node-converted with 1 member was not tested, because no node survives",
 		"members with a database of " + runs[3].Size.String() + " were started with --quota-backend-bytes=8589934592",
 		"the retention was not tested",
-		runs[5].Title() + ": 1 run left out, because the machine was too busy, the worst of 9 s",
+		runs[5].Title() + ": 1 run excluded, because the machine was too busy, the slowest took 9 s",
 	} {
 		if strings.Count(got, want) != 1 {
 			t.Errorf("%q is not once in\n%s", want, got)
 		}
 	}
-	if rto := target(t, r, policy.TargetRTO); !strings.Contains(rto.Detail, "1 run left out") || !strings.Contains(rto.Detail, "the worst of 9 s") {
+	if rto := target(t, r, policy.TargetRTO); !strings.Contains(rto.Detail, "1 run excluded") || !strings.Contains(rto.Detail, "the slowest took 9 s") {
 		t.Errorf("%+v", rto)
 	}
 	// Who gave a quota knows it, and who keeps everything exercises no retention.
@@ -49,7 +49,7 @@ func TestNotes(t *testing.T) {
 	}
 }
 
-// What was not tried is not held, however well the rest did.
+// What was not tested is not held, however well the rest did.
 func TestUntriedIsNotHeld(t *testing.T) {
 	r := head(t)
 	if got := r.Assemble(all(r)).Verdict(); got != harness.Held {
@@ -58,7 +58,7 @@ func TestUntriedIsNotHeld(t *testing.T) {
 	r.Untried = []policy.Untried{{Procedure: "talos-single-node", Members: 3, Reason: "it is about a single node"}}
 	r = r.Assemble(all(r))
 	at := slices.IndexFunc(r.Targets, func(v policy.Verdict) bool { return v.Target == policy.TargetHeld })
-	if r.Verdict() != harness.Inconclusive || !strings.Contains(r.Targets[at].Detail, "1 pair of procedure and members not tried") {
+	if r.Verdict() != harness.Inconclusive || !strings.Contains(r.Targets[at].Detail, "1 pair of procedure and cluster size not tested") {
 		t.Errorf("%s: %+v", r.Verdict(), r.Targets[at])
 	}
 }

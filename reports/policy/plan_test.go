@@ -69,18 +69,18 @@ sweep:
 swep: {}
 `))
 	if diff := cmp.Diff([]string{
-		`line 3: policy.intervall: there is no such key: there are name, interval, retention, store, s3-endpoint, verify, targets`,
+		`line 3: policy.intervall: unknown key: valid keys are name, interval, retention, store, s3-endpoint, verify, targets`,
 		`line 4: policy.interval: "30" is not a duration, such as 90s, 30m, 12h or 7d`,
-		`line 5: policy.retention: a section with keys of its own is wanted`,
+		`line 5: policy.retention: expected a section with nested keys`,
 		`line 6: policy.targets.rto: "fast" is not a duration, such as 90s, 30m, 12h or 7d`,
-		`line 6: policy.targets.rpos: there is no such key: there are rto, rpo`,
+		`line 6: policy.targets.rpos: unknown key: valid keys are rto, rpo`,
 		`line 9: sweep.sizes: "huge" is not a size, such as 256MiB or 4GiB`,
 		`line 9: sweep.sizes: "-1" is not a size, such as 256MiB or 4GiB`,
-		`line 10: sweep.members: a list is wanted, written [3,5]`,
+		`line 10: sweep.members: expected a list, such as [3,5]`,
 		`line 11: sweep.runs: "2.5" is not a whole number`,
 		`line 12: sweep.time_scale: "quick" is not a number`,
-		`line 13: sweep.sises: there is no such key: there are sizes, value-sizes, members, procedures, repeat, seed, time-scale, within, writers, rate, preload-from, runbook`,
-		`line 14: swep: there is no such key: there are policy, sweep`,
+		`line 13: sweep.sises: unknown key: valid keys are sizes, value-sizes, members, procedures, repeat, seed, time-scale, within, writers, rate, preload-from, runbook`,
+		`line 14: swep: unknown key: valid keys are policy, sweep`,
 	}, lines(err)); diff != "" {
 		t.Error(diff)
 	}
@@ -92,13 +92,13 @@ swep: {}
 
 func TestFilesThatHoldNoPolicy(t *testing.T) {
 	for name, c := range map[string]struct{ text, says string }{
-		"empty":           {"", "the sections policy and sweep are wanted"},
-		"a comment":       {"# nothing\n", "the sections policy and sweep are wanted"},
-		"a list":          {"- policy\n", "the sections policy and sweep are wanted"},
-		"no YAML":         {"policy: [\n", "it is not a policy file: "},
+		"empty":           {"", "expected the sections policy and sweep"},
+		"a comment":       {"# nothing\n", "expected the sections policy and sweep"},
+		"a list":          {"- policy\n", "expected the sections policy and sweep"},
+		"no YAML":         {"policy: [\n", "not a policy file: "},
 		"a key twice":     {"policy: {interval: 1h, interval: 2h}\n", "interval"},
-		"two documents":   {"policy: {interval: 1h}\n---\npolicy: {interval: 2h}\n", "line 2 begins another document"},
-		"far too long":    {"# " + strings.Repeat("x", 2<<20), "longer than"},
+		"two documents":   {"policy: {interval: 1h}\n---\npolicy: {interval: 2h}\n", "line 2 begins a second YAML document"},
+		"far too long":    {"# " + strings.Repeat("x", 2<<20), "larger than"},
 		"a section twice": {"policy: {}\npolicy: {}\n", "policy"},
 	} {
 		_, err := policy.ReadPlan([]byte(c.text))
@@ -116,17 +116,17 @@ func TestValidate(t *testing.T) {
 		set  func(*policy.Plan)
 		says string
 	}{
-		"policy.interval":        {func(p *policy.Plan) { p.Policy.Interval = 0 }, "it is missing"},
+		"policy.interval":        {func(p *policy.Plan) { p.Policy.Interval = 0 }, "missing: "},
 		"policy.name":            {func(p *policy.Plan) { p.Policy.Name = "a/b" }, "without slashes"},
 		"policy.retention.count": {func(p *policy.Plan) { p.Policy.Retention.Count = -1 }, "-1"},
 		"policy.retention.age":   {func(p *policy.Plan) { p.Policy.Retention.Age = policy.Duration(time.Hour) }, "less than the interval of 24h"},
 		"policy.verify":          {func(p *policy.Plan) { p.Policy.Verify = "perhaps" }, "trailer or none"},
 		"policy.s3_endpoint":     {func(p *policy.Plan) { p.Policy.Endpoint = "http://x" }, "s3://bucket/prefix"},
-		"sweep.sizes":            {func(p *policy.Plan) { p.Sweep.Sizes = nil }, "it is missing"},
-		"sweep.value_sizes":      {func(p *policy.Plan) { p.Sweep.ValueSizes = []int{0} }, "0 is none of values"},
-		"sweep.members":          {func(p *policy.Plan) { p.Sweep.Members = []int{3, 3} }, "3 is there more than once"},
-		"sweep.procedures":       {func(p *policy.Plan) { p.Sweep.Procedures = []string{} }, "it is missing"},
-		"sweep.runs":             {func(p *policy.Plan) { p.Sweep.Runs = 0 }, "from 1"},
+		"sweep.sizes":            {func(p *policy.Plan) { p.Sweep.Sizes = nil }, "missing: "},
+		"sweep.value_sizes":      {func(p *policy.Plan) { p.Sweep.ValueSizes = []int{0} }, "invalid value 0: expected a list of value sizes"},
+		"sweep.members":          {func(p *policy.Plan) { p.Sweep.Members = []int{3, 3} }, "3 is listed more than once"},
+		"sweep.procedures":       {func(p *policy.Plan) { p.Sweep.Procedures = []string{} }, "missing: "},
+		"sweep.runs":             {func(p *policy.Plan) { p.Sweep.Runs = 0 }, "at least 1"},
 		"sweep.time_scale":       {func(p *policy.Plan) { p.Sweep.TimeScale = 0.5 }, "from 1"},
 		"sweep.writers":          {func(p *policy.Plan) { p.Sweep.Writers = -1 }, "-1"},
 		"sweep.rate":             {func(p *policy.Plan) { p.Sweep.Rate = -1 }, "-1"},
@@ -138,10 +138,10 @@ func TestValidate(t *testing.T) {
 		}
 	}
 	for says, set := range map[string]func(*policy.Plan){
-		"10 is none of members":           func(p *policy.Plan) { p.Sweep.Members = []int{1, 10} },
-		"more than 10000 drills":          func(p *policy.Plan) { p.Sweep.Runs = 5000 },
-		"nothing can be backed up":        func(p *policy.Plan) { p.Sweep.TimeScale = 1e6 },
-		"sweep.sizes: 0 B is none of dat": func(p *policy.Plan) { p.Sweep.Sizes = []policy.Size{0} },
+		"invalid value 10: expected a list of member counts":     func(p *policy.Plan) { p.Sweep.Members = []int{1, 10} },
+		"exceed the limit of 10000 drills":                       func(p *policy.Plan) { p.Sweep.Runs = 5000 },
+		"but the minimum is":                                     func(p *policy.Plan) { p.Sweep.TimeScale = 1e6 },
+		"sweep.sizes: invalid value 0 B: expected a list of dat": func(p *policy.Plan) { p.Sweep.Sizes = []policy.Size{0} },
 	} {
 		p := nightly(t)
 		set(&p)
@@ -178,18 +178,18 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ was, is, says string }{
-		{"  interval", "\tinterval", "line 2 is indented by a tab"},
+		{"  interval", "\tinterval", "line 2 is indented with a tab"},
 		{"interval: 1d", "interval:\u00a01d", "line 2 has a non-breaking"},
 		{"policy:", "# N\xe4chtlich\npolicy:", "line 1 is not UTF-8: was the file saved in a Windows code page?"},
-		{"[1.5GiB]", "[1,5GiB]", "sweep.sizes: 1: an empty database has 20 KiB; is a unit missing, as in 16MiB, or is there a decimal comma? Write 1.5GiB"},
+		{"[1.5GiB]", "[1,5GiB]", "sweep.sizes: 1 is smaller than an empty database (20 KiB): add a unit, as in 16MiB, and use a dot for decimals, as in 1.5GiB"},
 		{"[1.5GiB]", `["1,5GiB"]`, "is not a size"},
-		{"[1.5GiB]", "[16]", "16: an empty database has"},
+		{"[1.5GiB]", "[16]", "16 is smaller than an empty database"},
 		{"1d", "1d1", "is not a duration"},
-		{"[1.5GiB]", "[1.024MiB]", "line 5: sweep.sizes: 1.024MiB can be read in two ways"},
-		{"[x]", "[x]\n  time_scale: 14.400", "line 7: sweep.time_scale: 14.400 can be read in two ways"},
+		{"[1.5GiB]", "[1.024MiB]", "line 5: sweep.sizes: 1.024MiB is ambiguous"},
+		{"[x]", "[x]\n  time_scale: 14.400", "line 7: sweep.time_scale: 14.400 is ambiguous"},
 		{"[x]", "[x]\n  runs: 010", `line 7: sweep.runs: "010" is not a whole number`},
-		{"policy:", "policy:\n  store: “/backup”", "line 2 has the quotation marks of a word processor"},
-		{"policy:", "p\x00o\x00", "was the file saved as UTF-16 or UTF-32?"},
+		{"policy:", "policy:\n  store: “/backup”", "line 2 has curly quotation marks"},
+		{"policy:", "p\x00o\x00", "may be UTF-16 or UTF-32"},
 	} {
 		if _, err := policy.ReadPlan([]byte(strings.Replace(good, c.was, c.is, 1))); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%q: %v, want %q", c.is, err, c.says)
@@ -233,11 +233,11 @@ func TestDifferencesOfPlans(t *testing.T) {
 	is.Sweep.Runbook.Arg = []string{"--password=hunter22"}
 	is.Sweep.Runbook.Set = []string{"PASSWORD=hunter22"}
 	if diff := cmp.Diff([]string{
-		"policy.store is /backups, and was ",
-		"sweep.sizes is 16777217 B,64 MiB,256 MiB, and was 16 MiB,64 MiB,256 MiB",
-		"sweep.runs is 20, and was 5",
-		"sweep.runbook.arg has other values",
-		"sweep.runbook.set has other values",
+		"policy.store is /backups, but was ",
+		"sweep.sizes is 16777217 B,64 MiB,256 MiB, but was 16 MiB,64 MiB,256 MiB",
+		"sweep.runs is 20, but was 5",
+		"sweep.runbook.arg has different values",
+		"sweep.runbook.set has different values",
 	}, is.Differences(was)); diff != "" {
 		t.Error(diff)
 	}

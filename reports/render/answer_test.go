@@ -60,10 +60,10 @@ func TestAPlansPageHasOneTableWithTheViolatedFirst(t *testing.T) {
 	g := NewWithT(t)
 	page := drillsPage(t, drilledPlan())
 	g.Expect(textBefore(page, "</table>")).To(MatchRegexp(strings.Join([]string{
-		"quorum-lost with backup-missing violated DATA LOST: ",
+		"quorum-lost with backup-missing violated \\(failed\\) DATA LOST: ",
 		"quorum-lost held",
-		"quorum-lost with backup-damaged held stops, data still there.* – –",
-		"quorum-lost with disk-full not tried the hosts share a disk",
+		"quorum-lost with backup-damaged held \\(passed\\) stops, data intact.* – –",
+		"quorum-lost with disk-full not tested the hosts share a disk",
 		"1 other disaster no runbook member-lost",
 	}, ".*")))
 	g.Expect(page).To(ContainSubstring(`<a href="#drill-3">quorum-lost with backup-missing</a>`))
@@ -75,7 +75,7 @@ func TestAPlansTableHasReservationsAndTellsRunsApart(t *testing.T) {
 	second.Seed = 77
 	second.Unfit = []string{"the machine stalled"}
 	page := drillsPage(t, append(one(first), one(second)...))
-	NewWithT(t).Expect(textBefore(page, "</table>")).To(MatchRegexp(", seed 77 held .*the figures are unreliable"))
+	NewWithT(t).Expect(textBefore(page, "</table>")).To(MatchRegexp(", seed 77 held .*timing is unreliable"))
 }
 
 func TestARehearsalsPageBeginsWithItsAnswer(t *testing.T) {
@@ -84,11 +84,11 @@ func TestARehearsalsPageBeginsWithItsAnswer(t *testing.T) {
 	events, failing, unjudged := goodRehearsal(), goodRehearsal(), goodRehearsal()
 	events.OnlyEvents, failing.Verdict, unjudged.Verdict = true, harness.Violated, harness.Inconclusive
 	for want, page := range map[string]string{
-		"Held .* Warning: the snapshot has nothing but":                      rehearsalPage(t, events, nil),
-		"Violated .* restored, but it fails a check":                         rehearsalPage(t, failing, nil),
-		"Inconclusive .* could not show":                                     rehearsalPage(t, unjudged, nil),
-		"No restored cluster was seen .* snapshot-whole: .* Hint: unpack it": rehearsalPage(t, badRehearsal(), nil),
-		"Broke .* the bucket does not answer":                                rehearsalPage(t, reports.Rehearsal{}, errors.New("the bucket does not answer")),
+		"Held .* Warning: the snapshot contains only":                                      rehearsalPage(t, events, nil),
+		"Violated .* restored, but a check failed":                                         rehearsalPage(t, failing, nil),
+		"Inconclusive .* could not determine":                                              rehearsalPage(t, unjudged, nil),
+		"could not confirm that the backup restores .* snapshot-whole: .* Hint: unpack it": rehearsalPage(t, badRehearsal(), nil),
+		"Broke .* the bucket does not answer":                                              rehearsalPage(t, reports.Rehearsal{}, errors.New("the bucket does not answer")),
 	} {
 		g.Expect(textBefore(page, "<h2>")).To(MatchRegexp(want))
 	}

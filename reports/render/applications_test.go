@@ -42,8 +42,8 @@ func unwrappedSummary(r reports.Report) string {
 func TestResultShowsAnApplicationsOutageAndItsNewOutput(t *testing.T) {
 	NewWithT(t).Expect(unwrappedSummary(withApplication("pg-2"))).To(And(
 		ContainSubstring(`The application orders was down for 12 s. The check of orders now prints "pg-2" instead of "pg-1".`),
-		ContainSubstring("12.00 s of outage for orders"), ContainSubstring("15.00 s after the strike: the check of orders prints"),
-		ContainSubstring(`2 keys of no known owner, starting with "/legacy/"`),
+		ContainSubstring("12.00 s of outage for orders"), ContainSubstring("15.00 s after the fault: the check of orders prints"),
+		ContainSubstring(`2 keys with no known owner, starting with "/legacy/"`),
 	))
 }
 

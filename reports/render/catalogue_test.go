@@ -158,11 +158,11 @@ func TestSplice(t *testing.T) {
 		"empty before":     {document: begin + end, want: begin + "new\n" + end},
 		"no last line end": {document: begin + render.CatalogueEnd, want: begin + "new\n" + render.CatalogueEnd},
 		"Windows' ends":    {document: "a\r\n" + render.CatalogueBegin + "\r\nold\r\n" + render.CatalogueEnd + "\r\n", want: "a\r\n" + begin + "new\n" + render.CatalogueEnd + "\r\n"},
-		"only spoken of":   {document: "between `" + render.CatalogueBegin + "` and `" + render.CatalogueEnd + "`\n", problem: "there is no line " + render.CatalogueBegin},
-		"no beginning":     {document: "a\n" + end, problem: "there is no line " + render.CatalogueBegin},
-		"no end":           {document: begin + "a\n", problem: "there is no line " + render.CatalogueEnd},
-		"two beginnings":   {document: begin + begin + end, problem: render.CatalogueBegin + " is there more than once"},
-		"two ends":         {document: begin + end + "a\n" + end, problem: render.CatalogueEnd + " is there more than once"},
+		"only spoken of":   {document: "between `" + render.CatalogueBegin + "` and `" + render.CatalogueEnd + "`\n", problem: render.CatalogueBegin + " is missing"},
+		"no beginning":     {document: "a\n" + end, problem: render.CatalogueBegin + " is missing"},
+		"no end":           {document: begin + "a\n", problem: render.CatalogueEnd + " is missing"},
+		"two beginnings":   {document: begin + begin + end, problem: render.CatalogueBegin + " appears more than once"},
+		"two ends":         {document: begin + end + "a\n" + end, problem: render.CatalogueEnd + " appears more than once"},
 		"the wrong way":    {document: end + begin, problem: "comes before"},
 	} {
 		got, err := render.Splice(c.document, "new\n")

@@ -59,7 +59,7 @@ func TestEveryFormatBeginsWithTheCause(t *testing.T) {
 	}{
 		"a mistake": {diagnosed(), []string{
 			"force-new-cluster stays", "restore.sh:33 on db-2", "tee force.conf", "Remove the drop-in.",
-			"as-safe-as-before", "; 1 promise not judged",
+			"as-safe-as-before", "; 1 check not evaluated",
 		}},
 		"a fatal lack":       {lacking(inconclusive(), true), []string{"no program kubectl", "restore.sh:7", "Install it."}},
 		"a tolerated lack":   {lacking(restored(), false), []string{"writes were lost", "lack kubectl (restore.sh:7)"}},

@@ -46,7 +46,7 @@ func stopped() reports.Report {
 func TestEveryFormatHasEachFactOnce(t *testing.T) {
 	for format, text := range beginnings(t, stopped()) {
 		if format == "JUnit" {
-			_, text, _ = strings.Cut(text, "before its end") // its message comes first
+			_, text, _ = strings.Cut(text, "The recovery did not finish") // its message comes first
 		}
 		rest := text
 		for _, want := range []string{

@@ -25,11 +25,11 @@ func TestManyShortGaps(t *testing.T) {
 	}
 	for name, text := range map[string]string{"summary": render.Style{}.Summary(r), "Markdown": render.Markdown(one(r)), "page": drillsPage(t, one(r))} {
 		text = strings.Join(strings.Fields(strings.ReplaceAll(text, "&#43;", "+")), " ")
-		_, after, _ := strings.Cut(text, "left as it is")
+		_, after, _ := strings.Cut(text, "left as is")
 		if name == "page" {
 			text, _, _ = strings.Cut(text, "<h2>Timeline") // it has every gap
 		}
-		if !strings.Contains(after, "104 short gaps together; the longest took 600 ms, at +131.960 s") || strings.Contains(text, "a slow disk") {
+		if !strings.Contains(after, "total of 104 short gaps; the longest lasted 600 ms, at +131.960 s") || strings.Contains(text, "a slow disk") {
 			t.Errorf("%s:\n%s", name, text)
 		}
 	}
@@ -41,8 +41,8 @@ func TestQuietGameDay(t *testing.T) {
 	all := played(t, r)
 	for name, text := range map[string]string{"summary": render.Style{}.Summary(r), "Markdown": render.Markdown(all), "page": drillsPage(t, all)} {
 		for _, want := range []string{
-			"nobody noticed", "nobody changed anything", "stopped by the facilitator before the team was done: the fire bell rang", "Nobody opened a shell", "did not ring",
-			"None was seen on the hosts", "deleted data was no longer looked for", "These were not checked: later effects of a command",
+			"nobody noticed", "nobody changed anything", "stopped by the facilitator before the team was done: the fire bell rang", "Nobody opened a shell", "did not fire",
+			"No wrong moves were detected", "checked for deleted data, until etcd accepted writes again", "Not checked: delayed effects of commands",
 		} {
 			if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 				t.Errorf("%s: there is no %q in\n%s", name, want, text)
@@ -61,7 +61,7 @@ func TestQuietGameDay(t *testing.T) {
 // However many people there are, and whatever they type, a comment holds the Markdown.
 func TestCrowdedGameDay(t *testing.T) {
 	text := render.Markdown(played(t, crowdedDay(900, 9000)))
-	if len(text) > render.MarkdownLimit || strings.Count(text, "rows more had no room here") != 2 {
+	if len(text) > render.MarkdownLimit || strings.Count(text, "rows omitted to save space") != 2 {
 		t.Errorf("the Markdown of 900 people has %d bytes", len(text))
 	}
 }

@@ -38,9 +38,9 @@ func TestTheResetOfLeasesIsNoWeaknessOfTheProcedure(t *testing.T) {
 			for part, want := range map[string]bool{
 				"lease-terms-kept":                 shown,
 				"--accept-hazard lease-terms-kept": strict,
-				"Weaknesses of the procedure":      false,
+				"Risks that remain":                false,
 				"hazard present":                   false,
-				"The recovery does not hold":       false,
+				"The drill failed":                 false,
 			} {
 				if got := strings.Contains(text, part); got != want {
 					t.Errorf("%s, strict %t, has %q: got %t, want %t", format, strict, part, got, want)
@@ -66,7 +66,7 @@ func TestAStrictDrillSaysHowToFixOrAcceptAHazard(t *testing.T) {
 func TestAnAcceptedHazardStaysVisible(t *testing.T) {
 	for _, check := range []string{"revisions-unique", "lease-terms-kept"} {
 		for format, text := range formatsOf(t, withHazard(check, true, true)) {
-			text = strings.ReplaceAll(strings.ToLower(text), "unless they are accepted", "")
+			text = strings.ToLower(text)
 			if !strings.Contains(text, check) || !strings.Contains(text, "accepted") || strings.Contains(text, "--accept-hazard") {
 				t.Errorf("%s: want %s as accepted and no advice to accept it, got:\n%s", format, check, text)
 			}

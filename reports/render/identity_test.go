@@ -120,7 +120,7 @@ func TestARerunClosesAComplicationWithAnotherOutcome(t *testing.T) {
 	held := memberLost("m1", harness.Held)
 	held.Complication = &reports.Complication{Name: harness.BackupDamaged, Outcome: reports.ComplicationStopped}
 	held.OutageOpen = true
-	wantPhrases(t, recordOfDrills(t, failed, held), "held when repeated", "member-lost with backup-damaged (db-1 is lost)", "stopped safely")
+	wantPhrases(t, recordOfDrills(t, failed, held), "passed when repeated", "member-lost with backup-damaged (db-1 is lost)", "stopped safely")
 }
 
 func TestAllOutputsShareTheTitle(t *testing.T) {

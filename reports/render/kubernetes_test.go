@@ -31,12 +31,12 @@ func TestKubernetesOfSeveralDrillsIsCompared(t *testing.T) {
 	}
 	golden(t, "kubernetes-several.txt", render.Style{}.Table(drills), 0)
 	text := render.Markdown(drills)
-	from := strings.Index(text, "### What Kubernetes")
+	from := strings.Index(text, "### Impact on Kubernetes")
 	if from < 0 {
 		t.Fatalf("there is no table of Kubernetes in\n%s", text)
 	}
 	golden(t, "kubernetes-several.md", text[from:from+strings.Index(text[from+4:], "### ")+4], 0)
-	if page := drillsPage(t, drills); !strings.Contains(page, "What Kubernetes made of the recovery") {
+	if page := drillsPage(t, drills); !strings.Contains(page, "Impact on Kubernetes") {
 		t.Error("the page does not compare them")
 	}
 }
@@ -51,7 +51,11 @@ func TestInactiveKubernetesIsNotShownAsSuccess(t *testing.T) {
 		r := withKubernetes()
 		change(r.Kubernetes)
 		text := render.Style{}.Summary(r)
-		if strings.Contains(text, "deleted a healthy pod") || strings.Contains(text, "none deleted") || !strings.Contains(text, "not seen") {
+		want := "unknown"
+		if r.Kubernetes.Incomplete != "" {
+			want = "not observed"
+		}
+		if strings.Contains(text, "deleted a healthy pod") || strings.Contains(text, "none deleted") || !strings.Contains(text, want) {
 			t.Errorf("%s:\n%s", name, text)
 		}
 	}

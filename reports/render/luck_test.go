@@ -21,8 +21,8 @@ func TestAHeldResultNamesItsLuckInEveryOutput(t *testing.T) {
 		"screen": render.Style{Brief: true, Width: 80}.Summary(r), "Markdown": render.Markdown(one(r)), "HTML": drillsPage(t, one(r)),
 	} {
 		for _, want := range []string{
-			"Data is back to 0.3 s before the failure, but the backup schedule can lose 7 days; service was down",
-			"9 writes were lost. Hazard: all backups lie on oak. The runbook went on after 1 failed change.",
+			"Data was rolled back to 0.3 s before the failure, but the backup schedule can lose 7 days; service was down",
+			"9 writes were lost. Hazard: all backups lie on oak. The runbook continued after 1 failed change.",
 			"run.sh:5 on oak: etcdctl member remove 5a exited with status 1: member not found",
 			"can be lost between two runs of the backup job",
 		} {
@@ -36,7 +36,7 @@ func TestAHeldResultNamesItsLuckInEveryOutput(t *testing.T) {
 func TestDifferentSchedulesGiveARange(t *testing.T) {
 	r := restored()
 	r.BackupSchedule = &reports.BackupSchedule{Lines: []string{"@daily", "@hourly"}, Interval: 3_600_000, RarestInterval: 86_400_000}
-	if got, want := (render.Style{Width: 300}).Summary(r), "60 min to 24 h can be lost"; !strings.Contains(got, want) {
+	if got, want := (render.Style{Width: 300}).Summary(r), "60 min to 24 h of writes can be lost"; !strings.Contains(got, want) {
 		t.Errorf("got no %q in:\n%s", want, got)
 	}
 }

@@ -26,7 +26,7 @@ func TestMarkdownHasALimit(t *testing.T) {
 	if len(text) > render.MarkdownLimit {
 		t.Errorf("the text has %d bytes, more than %d", len(text), render.MarkdownLimit)
 	}
-	for _, want := range []string{"401 fire drills: 1 held, 400 violated", "### VIOLATED: violated-000", "drills more had no room here", "rows more had no room here"} {
+	for _, want := range []string{"401 fire drills: 1 held, 400 violated", "### VIOLATED: violated-000", "drills omitted to save space", "rows omitted to save space"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("there is no %q", want)
 		}

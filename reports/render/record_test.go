@@ -44,10 +44,10 @@ func TestSkippedStepsSettleNothing(t *testing.T) {
 		if err := render.RecordHTML(&page, render.Record{Exercises: []document.Document{{Drill: &failed}, {Drill: &again}}}); err != nil {
 			t.Fatal(err)
 		}
-		if settled := strings.Contains(page.String(), "held when repeated"); settled != (skipped == nil) {
+		if settled := strings.Contains(page.String(), "passed when repeated"); settled != (skipped == nil) {
 			t.Errorf("without the steps %q it is settled: %v", skipped, settled)
 		}
-		if skipped != nil && !strings.Contains(page.String(), "without: clean the nodes") {
+		if skipped != nil && !strings.Contains(page.String(), "skipping: clean the nodes") {
 			t.Error("the record does not name the step")
 		}
 	}

@@ -32,7 +32,7 @@ func TestRehearsedBackupIsNamedByItsFullPath(t *testing.T) {
 func TestOnlyEventsAreNamedInTheLastLines(t *testing.T) {
 	for _, want := range []bool{true, false} {
 		text := (render.Style{}).Rehearsal(reports.Rehearsal{OnlyEvents: want, Source: reports.RehearsedSource{Bytes: 1, SHA256: "0a"}})
-		_, after, got := strings.Cut(text, "nothing but Kubernetes' Events")
+		_, after, got := strings.Cut(text, "only Kubernetes Events")
 		if got != want || strings.Count(after, "\n") > 6 {
 			t.Errorf("got:\n%s\nwant Events in the last six lines: %v", text, want)
 		}

@@ -19,7 +19,7 @@ func TestNotesComeFirstAndOmittedBlocksAreListed(t *testing.T) {
 	if note := strings.Index(text, "note r.md:9 on m1 and m2: the restore did nothing"); note < 0 || note > strings.Index(text, " outage ") {
 		t.Errorf("the note is not before the figures: %s", text)
 	}
-	if want := "not run - r.md:4, skipped by a mark: page-the-team run in the place of prose - r.md:12: chown -R etcd data"; !strings.Contains(text, want) {
+	if want := "not run - r.md:4, skipped by a mark: page-the-team run in place of manual steps - r.md:12: chown -R etcd data"; !strings.Contains(text, want) {
 		t.Errorf("it lacks %q: %s", want, text)
 	}
 }

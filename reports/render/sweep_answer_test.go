@@ -24,7 +24,7 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 		"no targets": {func(r *policy.Result) { r.Policy.Targets = policy.Targets{} }, took + strings.TrimSuffix(loses, ": ") + ". No RTO or RPO is set."},
 		"one run": {
 			func(r *policy.Result) { *r = swept(1, false) },
-			took + loses + "the RTO of 2 min and the RPO of 25 h are not proven. A verdict needs 3 runs of each size, and this sweep has 1.",
+			took + loses + "the RTO of 2 min and the RPO of 25 h are not proven. A verdict requires 3 runs per size, but this sweep has 1.",
 		},
 		"slow": {
 			func(r *policy.Result) { r.Runs[0].Recovered = 130_000 },
@@ -32,19 +32,19 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 		},
 		"slow on a busy machine": {
 			func(r *policy.Result) { r.Runs[0].Recovered, r.Runs[0].Unfit = 130_000, []string{"busy"} },
-			took + loses + "the RTO of 2 min is not proven, and the RPO of 25 h is met. The figures leave out 1 run.",
+			took + loses + "the RTO of 2 min is not proven, and the RPO of 25 h is met. The statistics exclude 1 run.",
 		},
 		"slow only by the time of the drill": {
 			func(r *policy.Result) { r.Runs[0].Recovered, r.Runs[0].Own = 121_000, 2000 },
-			"A restore of 16 MiB took up to 2 min 01 s" + loses + "the RTO of 2 min and the RPO of 25 h are met. The time beyond the RTO was firedrill's own.",
+			"A restore of 16 MiB took up to 2 min 01 s" + loses + "the RTO of 2 min and the RPO of 25 h are met. The RTO was exceeded only because of harness overhead.",
 		},
 		"never back": {
 			func(r *policy.Result) { neverBack(&r.Runs[0], 140_000) },
-			"The cluster was not seen to recover in 1 of 30 counted runs" + loses + "the RTO of 2 min is missed, and the RPO of 25 h is met. 1 of 30 drills did not hold.",
+			"No recovery was observed in 1 of 30 counted runs" + loses + "the RTO of 2 min is missed, and the RPO of 25 h is met. 1 of 30 drills did not pass.",
 		},
 		"a violated drill": {
 			func(r *policy.Result) { r.Runs[0].Verdict = harness.Violated },
-			took + loses + "the RTO of 2 min and the RPO of 25 h are met. 1 of 30 drills did not hold.",
+			took + loses + "the RTO of 2 min and the RPO of 25 h are met. 1 of 30 drills did not pass.",
 		},
 		"lost too much": {
 			func(r *policy.Result) { r.Runs[0].Loss.LostMS = 19_000 },
@@ -52,7 +52,7 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 		},
 		"nothing ran": {
 			func(r *policy.Result) { r.Runs = nil },
-			"No restore was measured, and the possible loss is not known: the RTO of 2 min and the RPO of 25 h are not proven. The sweep is not finished.",
+			"No restore was measured, and the possible data loss is unknown: the RTO of 2 min and the RPO of 25 h are not proven. The sweep is not finished.",
 		},
 	} {
 		r := swept(5, false)
@@ -75,8 +75,8 @@ func TestSweepLeavesOutEmptyColumnsAndUnusedLegends(t *testing.T) {
 	}
 	page := sweepPage(t, r.Assemble(r.Runs), nil)
 	for _, unwanted := range []string{
-		">too few runs<", ">p95<", ">median between<", ">within the RPO<", ">not seen to recover<", ">growth<", "least squares",
-		"one that is not counted", "a loss beyond it<", "one that was not back", "fetched onto the hosts", "the target<",
+		">too few runs<", ">p95<", ">median (conf. interval)<", ">within the RPO<", ">no recovery observed<", ">growth<", "least-squares",
+		"an excluded run", "a larger loss than expected<", "a run that had not recovered", "fetched onto the hosts", "the target<",
 	} {
 		if strings.Contains(page, unwanted) {
 			t.Errorf("the page has %q, want it left out", unwanted)
@@ -89,7 +89,7 @@ func TestSweepTablesCountFromOneMoment(t *testing.T) {
 	r := swept(3, false)
 	for table := range strings.SplitSeq(render.SweepMarkdown(r), "####") {
 		if strings.Contains(table, "procedure →") {
-			g.Expect(table).NotTo(Or(ContainSubstring("strike →"), ContainSubstring("outage")))
+			g.Expect(table).NotTo(Or(ContainSubstring("fault →"), ContainSubstring("outage")))
 		}
 	}
 	r.Runs[0].Recovered = 50_000

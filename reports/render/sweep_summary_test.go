@@ -68,14 +68,14 @@ func TestSweepStatesItsConditionsNextToTheAnswer(t *testing.T) {
 	}{
 		"built-in procedures": {swept(3, false), []string{
 			"talos-recover-snapshot, not your own runbook", "synthetic, not your own data: 16 MiB to 256 MiB", "processes sharing one machine (2 cores,",
-			"its speed was not measured", "time for people", "not read from a backup job", "after one failed backup, up to 48 h 2 s can be lost, which exceeds the RPO",
+			"speed not measured", "time for people", "not read from a backup job", "after one failed backup, up to 48 h 2 s can be lost, which exceeds the RPO",
 		}},
 		"the team's own": {own, []string{
 			"can lose 7 days of writes", "the RPO of 25 h is missed", "interval of 24 h contradicts the schedule", "your runbook restore.sh (SHA-256 0f0f0f0f0f0f)",
 			"your snapshot monday.db, 8.0 MiB", "containers sharing one machine", "310 MiB/s for sequential writes, and 1.25 ms for an fsync", "time for people",
-			"every 7 days, by your job", "after one failed backup, up to 14 days can be lost",
+			"every 7 days, according to your backup job", "after one failed backup, up to 14 days can be lost",
 		}},
-		"another disk": {otherDisk, []string{"the hosts may use another"}},
+		"another disk": {otherDisk, []string{"the hosts may use a different disk"}},
 		"pods":         {inPods, []string{"pods in a Kubernetes cluster"}},
 	} {
 		const screenLines = 24
@@ -108,7 +108,7 @@ func TestSweepCountsTheSameWritesInRateAndLoss(t *testing.T) {
 		run.Loss.LostWrites = 383
 		run.Loss.LostMS = 3900
 	}
-	NewWithT(t).Expect(render.SweepMarkdown(r)).To(MatchRegexp("98 writes per second in the lost periods, .* the writers alone were limited to 40"))
+	NewWithT(t).Expect(render.SweepMarkdown(r)).To(MatchRegexp("98 writes per second during the periods of data loss, .* the writers alone were limited to 40"))
 }
 
 func TestSweepChartsTheOutageOnlyIfItDiffers(t *testing.T) {
@@ -125,7 +125,7 @@ func TestSummaryOfALargeSweepKeepsTheWorstResults(t *testing.T) {
 	neverBack(&r.Runs[2], 1000)
 	r.Runs[0].Unfit = []string{"busy"}
 	NewWithT(t).Expect(oneLine(render.Style{}.SweepSummary(r.Assemble(r.Runs)))).To(MatchRegexp(
-		`runs to look at - [^;]*number 3, seed 0: violated.* longest backup 8.0 MiB 1 2 of 3 \S+ s not seen to recover \d+ ms 96 MiB .* the 10 slowest of 36 configurations`))
+		`runs to investigate - [^;]*number 3, seed 0: violated.* longest backup 8.0 MiB 1 2 of 3 \S+ s no recovery observed \d+ ms 96 MiB .* the 10 slowest of 36 configurations`))
 }
 
 func TestSweepPrintsOnTwoPagesInABrowser(t *testing.T) {
@@ -172,7 +172,7 @@ func TestSweepDescribesAJobWithoutAKnownSchedule(t *testing.T) {
 			r.Runs[i].UserJob = &reports.UserJob{UnknownTimer: timer}
 		}
 		NewWithT(t).Expect(render.SweepMarkdown(r.Assemble(r.Runs))).To(And(
-			ContainSubstring("not checked, because "+want), ContainSubstring("removed by your backup job"), Not(ContainSubstring("for ever")),
+			ContainSubstring("not checked, because "+want), ContainSubstring("removed by your backup job"), Not(MatchRegexp("unbounded|without limit")),
 		))
 	}
 }
@@ -185,6 +185,6 @@ func TestSweepSummaryKeepsLimitsAndTheFiguresOfAViolation(t *testing.T) {
 	}
 	r.Runs[0].Loss = &policy.Loss{LostMS: 900, BoundMS: 200}
 	NewWithT(t).Expect(oneLine(render.Style{}.SweepSummary(r.Assemble(r.Runs)))).To(And(
-		ContainSubstring("the retention was not tested"), ContainSubstring("expected at most 200 ms, seen 900 ms"),
+		ContainSubstring("the retention was not tested"), ContainSubstring("expected at most 200 ms, measured 900 ms"),
 	))
 }

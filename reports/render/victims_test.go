@@ -38,15 +38,15 @@ func struckInTurn(verdicts string) (drills []render.Outcome) {
 
 func TestOneSentenceSumsUpAllVictims(t *testing.T) {
 	for verdicts, want := range map[string]string{
-		"hhh":    "Holds whichever host is lost.",
-		"vhh":    "Holds unless db-1 is lost.",
-		"vhv":    "Holds only if db-2 is lost.",
-		"vvv":    "Does not hold, whichever host is lost.",
-		"hhhhvh": "Holds unless db-2 is lost.",
-		"hh":     "Holds if db-1 or db-2 is lost. Not every choice of victims has a result.",
-		"vih":    "Does not hold if db-1 is lost. Holds if db-3 is lost. Not every choice of victims has a result.",
-		"bhhhhh": "Holds if db-2 or db-3 is lost. Not every choice of victims has a result.",
-		"hhhmhh": "Not every choice of victims has a result.",
+		"hhh":    "Passes no matter which host is lost.",
+		"vhh":    "Passes unless db-1 is lost.",
+		"vhv":    "Passes only if db-2 is lost.",
+		"vvv":    "Fails no matter which host is lost.",
+		"hhhhvh": "Passes unless db-2 is lost.",
+		"hh":     "Passes if db-1 or db-2 is lost. Some choices of victim hosts have no result.",
+		"vih":    "Fails if db-1 is lost. Passes if db-3 is lost. Some choices of victim hosts have no result.",
+		"bhhhhh": "Passes if db-2 or db-3 is lost. Some choices of victim hosts have no result.",
+		"hhhmhh": "Some choices of victim hosts have no result.",
 	} {
 		drills := struckInTurn(verdicts)
 		for _, text := range []string{render.Style{Width: 200}.Table(drills), render.Markdown(drills)} {
@@ -59,9 +59,9 @@ func TestOneSentenceSumsUpAllVictims(t *testing.T) {
 
 func TestAResultNamesWhatWasNotVaried(t *testing.T) {
 	for want, change := range map[string]func(*reports.Report){
-		"db-1 is lost, db-2 leads, it strikes once; try --victim each and --twice": func(r *reports.Report) { r.Victims.Varied = false },
-		"it strikes once; try --twice":                                             func(*reports.Report) {},
-		"":                                                                         func(r *reports.Report) { r.Occurrence = harness.FirstTime },
+		"db-1 is lost, db-2 is the leader, the disaster occurs once; try --victim each and --twice": func(r *reports.Report) { r.Victims.Varied = false },
+		"the disaster occurs once; try --twice":                                                     func(*reports.Report) {},
+		"":                                                                                          func(r *reports.Report) { r.Occurrence = harness.FirstTime },
 	} {
 		r := struckInTurn("h")[0].Report
 		change(&r)

@@ -94,14 +94,14 @@ func TestChangedConditionsOfSweepsAreReported(t *testing.T) {
 		r.Policy.Store, r.Policy.Verify, r.Sweep.Writers, r.Sweep.Rate = "s3://bucket/prefix", policy.VerifyNone, 8, 500
 	})
 	if diff := cmp.Diff([]string{
-		"the processor is B with 2 cores, and was A with 2 cores",
-		"etcd is 3.6.1, and was 3.7.3",
-		"where etcd comes from is image etcd:3.6, and was firedrill's own",
-		"the list of etcd flags is --snapshot-count=5, and was none",
-		"where backups are kept is S3, and was each drill's own directory",
-		"how backups are verified is not at all, and was by their checksum",
-		"the number of writers is 8, and was the scenario's own",
-		"the rate of writes is 500 a second, and was the scenario's own",
+		"the processor is B with 2 cores, but was A with 2 cores",
+		"etcd is 3.6.1, but was 3.7.3",
+		"the etcd build is image etcd:3.6, but was firedrill's own",
+		"the list of etcd flags is --snapshot-count=5, but was none",
+		"the backup location is S3, but was each drill's own directory",
+		"the backup verification is off, but was by checksum",
+		"the number of writers is 8, but was the scenario's default",
+		"the write rate is 500 per second, but was the scenario's default",
 	}, trend.Compare([]trend.Source{before, after}).Differences); diff != "" {
 		t.Error(diff)
 	}
@@ -134,11 +134,11 @@ func TestChangedConditionsOfDrillsAreReported(t *testing.T) {
 				r.EtcdArgs, r.Traffic, r.Keeping = []string{"snapshot-count=5", "heartbeat-interval=200"}, &reports.Traffic{Writers: 8, Rate: 500, ValueSize: 4096}, harness.KeptInDirectory
 			}
 		}, []string{
-			"the list of etcd flags of a is --snapshot-count=5 --heartbeat-interval=200, and was none",
-			"the store of backups of a is a directory for all drills, and was each drill's own directory",
-			"the number of writers of a is 8, and was 6",
-			"the rate of writes of a is 500 a second, and was 200 a second",
-			"the size of values of a is 4096 bytes, and was 128 bytes",
+			"the list of etcd flags of a is --snapshot-count=5 --heartbeat-interval=200, but was none",
+			"the backup store of a is a directory shared by all drills, but was each drill's own directory",
+			"the number of writers of a is 8, but was 6",
+			"the write rate of a is 500 per second, but was 200 per second",
+			"the value size of a is 4096 bytes, but was 128 bytes",
 		}},
 	} {
 		if diff := cmp.Diff(c.want, trend.Compare([]trend.Source{of(func(*reports.Report) {}), of(c.change)}).Differences); diff != "" {

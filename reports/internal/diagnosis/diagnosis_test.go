@@ -90,7 +90,7 @@ func TestAnEtcdThatRefillsTheDirectoryIsTheCauseAndNotTheRemoval(t *testing.T) {
 
 	ev.Starts = append(ev.Starts, harness.HostStart{Host: "m1", At: stop.At, EtcdStart: &harness.EtcdStart{Data: harness.OwnData, Unasked: true}})
 	g.Expect(Find(ev, r.Findings, nil)).To(And(
-		HaveField("ID", "started-during-restore"), HaveField("Text", HavePrefix("Nothing stopped etcd on m1")), HaveField("Command", stopsKubelet),
+		HaveField("ID", "started-during-restore"), HaveField("Text", HavePrefix("etcd on m1 was not stopped")), HaveField("Command", stopsKubelet),
 	))
 }
 
@@ -243,7 +243,7 @@ func TestARemedyFitsTheQuorum(t *testing.T) {
 		"the quorum is lost":        {[]string{"m2", "m3"}, false, replaceMember, "^The quorum is lost"},
 		"a restore did not help":    {[]string{"m2", "m3"}, true, replaceMember, "^$"},
 		"a restore is needed":       {[]string{"m2", "m3"}, true, restoreAll, restoreAll},
-		"a restore beside a quorum": {[]string{"m3"}, true, restoreAll, "^Neither restore .* Remove the old member"},
+		"a restore beside a quorum": {[]string{"m3"}, true, restoreAll, "^Do not restore .* Remove the old member"},
 	} {
 		ev := script("")
 		if c.restores {

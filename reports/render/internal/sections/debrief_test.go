@@ -17,7 +17,7 @@ func dayWithTwoOutages() course {
 }
 
 func TestDebriefDistinguishesALaterOutage(t *testing.T) {
-	for i, want := range []string{"Service back: 39 s", "Last outage ended: 53 s"} {
+	for i, want := range []string{"Service restored: 39 s", "Last outage ended: 53 s"} {
 		c := dayWithTwoOutages()
 		c.Gaps = c.Gaps[:i+1]
 		f := c.teamFigures()[1]

@@ -14,7 +14,7 @@ func TestShortResultsAndRecordsSayHowTheDrillDiffered(t *testing.T) {
 	var r reports.Report
 	r.Runbook.Notes = []harness.RunbookNote{{Text: departure + "."}, {Place: "restore.sh:3", Text: "It asks a question."}}
 
-	const want = "1 note on the drill: " + departure + "; 1 note on the runbook"
+	const want = "1 note about the drill: " + departure + "; 1 note about the runbook"
 	if got := Reservations(Result{}, r); !strings.Contains(got, want) {
 		t.Errorf("got the reservations %q, want %q", got, want)
 	}
