@@ -54,7 +54,7 @@ func TestDamageToABackupsCopyCountsAsDamageToTheBackup(t *testing.T) {
 			transcript := read(t, r.latest(t), "transcript.txt")
 			says(t, transcript, "restore.sh: "+c.said)
 			if strings.Contains(transcript, "refused") {
-				says(t, transcript, "it was intact when the recovery began")
+				says(t, transcript, "the backup was intact when the recovery began")
 			}
 		})
 	}
@@ -84,10 +84,10 @@ func TestWallShowsTheCurrentStateOfBackups(t *testing.T) {
 			t.Error(err)
 		}
 		m.await(ctx, "the newest backup is gone, and the next one another", func(w gameday.Wall) bool {
-			return len(w.Backups) == len(was)-1 && w.Backups[0].Name == was[1].Name && strings.HasPrefix(w.Backups[0].Changed, "it has 10 bytes, and had ") && first(w.Backups[len(w.Backups)-1])
+			return len(w.Backups) == len(was)-1 && w.Backups[0].Name == was[1].Name && strings.HasPrefix(w.Backups[0].Changed, "it has 10 bytes instead of ") && first(w.Backups[len(w.Backups)-1])
 		})
 		listed = m.does(ctx, bastion.Backups)
-		says(t, listed, was[1].Name, "CHANGED since it was kept: it has 10 bytes")
+		says(t, listed, was[1].Name, "CHANGED since it was stored: it has 10 bytes")
 		if strings.Contains(listed, was[0].Name) || strings.Count(listed, "\n") != len(was) {
 			t.Errorf("got the list\n%s\nwant %d lines without %s", listed, len(was), was[0].Name)
 		}

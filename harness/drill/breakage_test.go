@@ -46,7 +46,7 @@ func TestKilledAgentIsAnError(t *testing.T) {
 	for _, c := range []struct{ at, phase string }{
 		{"etcd started", "boot the cluster"},
 		{"step 2 on m1", "recover"},
-		{"trial:", "try the recovered cluster"},
+		{"post-recovery test:", "test the recovered cluster"},
 	} {
 		t.Run(c.phase, func(t *testing.T) {
 			t.Parallel()
@@ -74,11 +74,11 @@ var errEnough = errors.New("somebody had enough")
 func TestCancelledDrillLeavesOnlyItsDirectory(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ at, phase string }{
-		{"host is on", "provision hosts"},
+		{"host powered on", "provision hosts"},
 		{"etcd started", "boot the cluster"},
-		{"strike:", "strike"},
+		{"fault:", "inject the fault"},
 		{"step 2 on", "recover"},
-		{"trial:", "try the recovered cluster"},
+		{"post-recovery test:", "test the recovered cluster"},
 	} {
 		t.Run(c.at, func(t *testing.T) {
 			t.Parallel()
@@ -141,7 +141,7 @@ func TestPanicIsAnErrorAndTearsDown(t *testing.T) {
 // What watches a drill is called from its hosts' goroutines and its clients' too.
 func TestPanicInProgressCallbackIsAnError(t *testing.T) {
 	t.Parallel()
-	for _, at := range []string{"host is on", "backup backup-002"} {
+	for _, at := range []string{"host powered on", "backup backup-002"} {
 		t.Run(at, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t)
@@ -185,7 +185,7 @@ func TestUnwritableOutIsAnError(t *testing.T) {
 	if err == nil {
 		t.Fatal("no error")
 	}
-	says(t, err.Error(), "make the run directory: ", "\nhint: --out")
+	says(t, err.Error(), "create the run directory: ", "\nhint: pass --out")
 }
 
 // full is a small file system of its own, and fill fills it.
@@ -237,7 +237,7 @@ func TestFullEvidenceDiskIsAnError(t *testing.T) {
 	if err == nil {
 		t.Fatal("no error")
 	}
-	says(t, err.Error(), "no space left on device", "\nhint: free some space")
+	says(t, err.Error(), "no space left on device", "\nhint: free some disk space")
 	if time.Since(begun) > 20*time.Second {
 		t.Errorf("the drill ended after %v with %v, want at most 20s", time.Since(begun), err)
 	}

@@ -19,7 +19,7 @@ func TestAProcedureRestartsTheComponents(t *testing.T) {
 	s := stopped(harness.Step{Name: "restart the components", Do: harness.RestartComponents{}})
 	s.Promises = append(s.Promises, check.CachesFresh{})
 	report := r.held(t, s, drill.Options{})
-	says(t, report.Findings[len(report.Findings)-1].Detail, "client 1 holds all", "it listed again (restarted) at")
+	says(t, report.Findings[len(report.Findings)-1].Detail, "client 1 has all", "the client reloaded its cache (restarted) at")
 	says(t, read(t, r.latest(t), "transcript.txt"), "$ firedrill restart-components")
 	var ev harness.Evidence
 	if err := json.Unmarshal([]byte(read(t, r.latest(t), "evidence.json")), &ev); err != nil {
@@ -50,13 +50,13 @@ func TestFailedRestartOfComponentsFailsTheProcedure(t *testing.T) {
 	}
 	f := report.Findings[1]
 	want := harness.Violated
-	if strings.Contains(f.Detail, "this machine was starved") { // by the drills of other tests
+	if strings.Contains(f.Detail, "this machine was overloaded") { // by the drills of other tests
 		want = harness.Inconclusive
 	}
 	if report.Verdict != want {
 		t.Fatalf("got the verdict %s with the finding %+v, want %s", report.Verdict, f, want)
 	}
-	says(t, f.Detail, "step 1 (restart the components) was not done when the time limit of 2s passed")
+	says(t, f.Detail, "step 1 (restart the components) did not finish within the time limit of 2s")
 }
 
 // Without a control plane, a component that was stopped and started lists again. One that is left stopped violates
@@ -72,6 +72,6 @@ func TestStoppedComponentsListAgainOrViolate(t *testing.T) {
 		t.Fatalf("got %s, %v, want the verdict violated", report.Verdict, err)
 	}
 	last := report.Findings[len(report.Findings)-2:]
-	says(t, last[0].Detail, "client 2 holds all", "it listed again (restarted) at")
+	says(t, last[0].Detail, "client 2 has all", "the client reloaded its cache (restarted) at")
 	says(t, last[1].Detail, "the recovery left kube-controller-manager and kube-scheduler stopped")
 }

@@ -174,7 +174,7 @@ func TestChecksSayWhyTheyAreLeftOut(t *testing.T) {
 	for _, want := range []reports.LeftOutCheck{
 		{Name: "replicas-agree", Reason: "the cluster has 1 member"},
 		{Name: "credentials-required", Reason: "the cluster does not use TLS"},
-		{Name: "endpoints-complete", Reason: "with an interruption or a complication, hazards need --strict"},
+		{Name: "endpoints-complete", Reason: "with an interruption or a complication, hazards are checked only with --strict"},
 	} {
 		if !slices.Contains(got.LeftOut, want) || slices.Contains(slices.Concat(got.Promises, got.Hazards), want.Name) {
 			t.Errorf("got %+v, want left out: %+v", got, want)

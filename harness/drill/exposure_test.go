@@ -45,7 +45,7 @@ func TestUserDataGetsAPrivateRackOrAWarning(t *testing.T) {
 	}{
 		"containers":                 {runtime: closedRuntime{}, private: true},
 		"a runbook on real hosts":    {plan: plan{kind: byRunbook, layout: &layout.Cluster{}}, runtime: closedRuntime{}, private: true},
-		"a runbook on this machine":  {plan: plan{kind: byRunbook}, runtime: closedRuntime{}, warning: "hint: run it on real hosts, with --cluster"},
+		"a runbook on this machine":  {plan: plan{kind: byRunbook}, runtime: closedRuntime{}, warning: "hint: pass --cluster to run the runbook in system containers"},
 		"an engine that is too old":  {runtime: closedRuntime{exposure: errors.New("it is old")}, private: true, warning: "because it is old"},
 		"processes":                  {runtime: processes, warning: "hint: use --runtime container"},
 		"pods":                       {runtime: openRuntime{name: "kubernetes"}, warning: "other Pods"},

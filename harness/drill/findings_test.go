@@ -33,7 +33,7 @@ func TestDiskChangesOfARefusingProcedureAreSeen(t *testing.T) {
 		want harness.Verdict
 		says string
 	}{
-		"nothing":          {"ls /", harness.Inconclusive, "there was no host to ask"},
+		"nothing":          {"ls /", harness.Inconclusive, "there was no host to query"},
 		"it wipes":         {"rm -rf " + harness.DataDir, harness.Violated, harness.DataDir + " is gone on m1"},
 		"it leaves a file": {"cp -a /var/lib/etcd/member/snap/db /var/lib/etcd/member/wal/1.wal", harness.Violated, "/var/lib/etcd/member/wal/1.wal is new on m1"},
 	} {
@@ -87,8 +87,8 @@ func TestStepOnAHostThatIsOffIsAFinding(t *testing.T) {
 		t.Fatalf("got %s, %v, want the verdict violated", report.Verdict, err)
 	}
 	says(t, report.Findings[1].Detail, harness.ErrHostOff.Error())
-	says(t, read(t, r.latest(t), "transcript.txt"), "$ mv /root/etcd.yaml", "not run to its end: ", harness.ErrHostOff.Error())
-	says(t, read(t, r.latest(t), "timeline.jsonl"), "its data directory could not be saved: ")
+	says(t, read(t, r.latest(t), "transcript.txt"), "$ mv /root/etcd.yaml", "did not finish: ", harness.ErrHostOff.Error())
+	says(t, read(t, r.latest(t), "timeline.jsonl"), "the data directory could not be saved: ")
 	if found, _ := filepath.Glob(filepath.Join(r.latest(t), "hosts", "*", "data.tar*")); len(found) > 0 {
 		t.Errorf("got %v, want no saved data", found)
 	}

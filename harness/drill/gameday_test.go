@@ -330,11 +330,11 @@ func TestLeavingTheClusterCountsAsARefusal(t *testing.T) {
 	}{
 		"there is nothing to recover": {
 			fault.StopEtcd{Who: harness.Hosts("m3")}, []harness.Check{check.ProcedureRefused{Because: "the document's words"}, check.NothingLost{}, check.ServiceRestored{}},
-			harness.Held, "procedure-refused", "ann said that the team leaves the cluster as it is",
+			harness.Held, "procedure-refused", "ann said that the team is leaving the cluster unchanged",
 		},
 		"there is a disaster": {
 			fault.StopEtcd{Who: harness.AllBut("m1")}, []harness.Check{check.ProcedureCompleted{}, check.ServiceRestored{}},
-			harness.Violated, "procedure-completed", "the procedure refused: step 1 (the team recovers): ann said",
+			harness.Violated, "procedure-completed", "the procedure refused to run: step 1 (the team recovers): ann said",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -377,7 +377,7 @@ func TestWallHidesFaultsAndSpareHosts(t *testing.T) {
 		fault.RaiseAlarm{Who: harness.Hosts("m1")}, fault.PowerOff{Who: harness.Hosts("m4")}, fault.LoseHost{Who: harness.Hosts("m5")},
 		fault.StopEtcd{Who: harness.Hosts("m3")}, fault.PauseEtcd{Who: harness.Hosts("m2")},
 	}
-	words := []string{"paused", "no manifest, not running", "off", "gone", "NOSPACE", "does not run"}
+	words := []string{"paused", "no manifest, not running", "off", "gone", "NOSPACE", "is not running", "destroyed"}
 	plays(t, s, drill.Options{Patience: time.Second}, func(ctx context.Context, m mate) {
 		m.await(ctx, "m1 alone answers", func(w gameday.Wall) bool {
 			shown, err := json.Marshal(w.Hosts)
@@ -430,7 +430,7 @@ func TestLostHostCannotBePoweredOn(t *testing.T) {
 					if returns && err != nil {
 						t.Error(err)
 					}
-					if !returns && (err == nil || !strings.Contains(err.Error(), "m3 is lost for good in this drill: ") || !strings.Contains(err.Error(), "\nhint: ")) {
+					if !returns && (err == nil || !strings.Contains(err.Error(), "m3 is permanently lost in this drill, ") || !strings.Contains(err.Error(), "\nhint: ")) {
 						t.Errorf("%s: got %v, want an error that m3 is lost for good, with a hint", verb, err)
 					}
 				}
@@ -625,11 +625,11 @@ func TestInvalidGameDaysAreRefused(t *testing.T) {
 		game     *drill.GameDay
 		says     string
 	}{
-		"none":          {stoppedByHand(), nil, "no game day is held"},
-		"no people":     {stopped(), &drill.GameDay{Open: open}, "a scenario that a team recovers"},
-		"nobody knows":  {stoppedByHand(), &drill.GameDay{}, "needs Open"},
-		"at birth":      {atBirth, &drill.GameDay{Open: open}, "there is no quiet time"},
-		"ends too soon": {stoppedByHand(), &drill.GameDay{Open: open, QuietLeast: time.Minute, QuietMost: time.Second}, "between 1m0s and 1s"},
+		"none":          {stoppedByHand(), nil, "requires a game day"},
+		"no people":     {stopped(), &drill.GameDay{Open: open}, "a scenario in which a team performs the recovery"},
+		"nobody knows":  {stoppedByHand(), &drill.GameDay{}, "requires GameDay.Open"},
+		"at birth":      {atBirth, &drill.GameDay{Open: open}, "there is no quiet period"},
+		"ends too soon": {stoppedByHand(), &drill.GameDay{Open: open, QuietLeast: time.Minute, QuietMost: time.Second}, "invalid range: 1m0s to 1s"},
 		"negative":      {stoppedByHand(), &drill.GameDay{Open: open, QuietLeast: -time.Minute, QuietMost: time.Second}, "between -1m0s"},
 	} {
 		if err := drill.Validate(c.scenario, drill.Options{GameDay: c.game}); !errors.Is(err, drill.ErrUnsuited) || !strings.Contains(err.Error(), c.says) {

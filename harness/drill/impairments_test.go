@@ -34,7 +34,7 @@ func TestFacilitatorImpairsAHost(t *testing.T) {
 		m.await(ctx, "it serves", serves)
 		m.does(ctx, bastion.Exec, "m1", "sh", "-c", "rm "+harness.DataDir+"/member/snap/*.snap")
 		order("flip-snapshot", gameday.ErrRefused) // there is no file to damage
-		for kind, text := range map[string]string{"cut-clients": "cut m1 off from the clients", "disk-full": "fill the file system of m1"} {
+		for kind, text := range map[string]string{"cut-clients": "isolate m1 from the clients", "disk-full": "fill the file system of m1"} {
 			order(kind, nil)
 			m.await(ctx, "nothing serves", down)
 			says(t, m.does(ctx, bastion.Heal, "m1"), text)

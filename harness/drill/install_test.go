@@ -93,7 +93,7 @@ func TestClientsStartAfterAFailedBootstrap(t *testing.T) {
 	if _, ran := ev.At(harness.TrafficBegan); !ran || ev.DatasetBefore != nil {
 		t.Errorf("traffic ran: %v, preloaded %+v, want traffic and no dataset", ran, ev.DatasetBefore)
 	}
-	says(t, read(t, r.latest(t), "timeline.jsonl"), "m1 does not answer", "the new cluster is incomplete", "nothing is preloaded", "no steady state")
+	says(t, read(t, r.latest(t), "timeline.jsonl"), "m1 does not respond", "the new cluster is incomplete", "nothing is preloaded", "no steady state")
 }
 
 // A fault that lets every member start makes the drill mean nothing.
@@ -106,5 +106,5 @@ func TestHarmlessFaultDuringBootstrapIsInconclusive(t *testing.T) {
 	if err != nil || report.Verdict != harness.Inconclusive {
 		t.Fatalf("got %s, %v, want the verdict inconclusive", report.Verdict, err)
 	}
-	says(t, read(t, r.latest(t), "timeline.jsonl"), "it was not seen that etcd does not start", "m1 serves")
+	says(t, read(t, r.latest(t), "timeline.jsonl"), "could not confirm that etcd fails to start", "m1 serves")
 }

@@ -101,10 +101,10 @@ func TestImpossibleInterruptionsAreRefused(t *testing.T) {
 		at    harness.Interruption
 		says  string
 	}{
-		{nil, harness.Interruption{Step: 1}, "nobody does anything"},
-		{stepList{startAgain}, harness.Interruption{Step: 2}, "because it has 1"},
-		{stepList{{Name: "announce", Do: harness.Announce{}}}, harness.Interruption{Step: 1, Power: true}, "works on no host"},
-		{stepList{{Name: "announce", Do: harness.Announce{}}}, harness.Interruption{Step: 1, After: time.Second}, "runs no command"},
+		{nil, harness.Interruption{Step: 1}, "no recovery steps to interrupt"},
+		{stepList{startAgain}, harness.Interruption{Step: 2}, "because its last step is 1"},
+		{stepList{{Name: "announce", Do: harness.Announce{}}}, harness.Interruption{Step: 1, Power: true}, "does not run on a host"},
+		{stepList{{Name: "announce", Do: harness.Announce{}}}, harness.Interruption{Step: 1, After: time.Second}, "does not run a command"},
 	} {
 		if s.Recover = c.steps; c.steps == nil {
 			s.Recover = nil

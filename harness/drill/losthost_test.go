@@ -54,7 +54,7 @@ ask status m2
 		says(t, transcript, verb+" m3: exit 1\n")
 	}
 	says(t, transcript, "exec m9: exit 1\n", "exec m1: exit 1\n", "status m2: exit 0\n",
-		"restore.sh: firedrill: m3: "+harness.ErrHostGone.Error(), "restore.sh: hint: firedrill host new m3 orders a new, clean one of that name",
+		"restore.sh: firedrill: m3: "+harness.ErrHostGone.Error(), "restore.sh: hint: run firedrill host new m3 to create an empty host with that name",
 		harness.ErrHostOff.Error(), "there is no host m9")
 	for _, step := range r.evidence(t).Steps {
 		if step.Host == "m3" && (!strings.Contains(step.Error, harness.ErrHostGone.Error()) || step.Took > 5*time.Second) {

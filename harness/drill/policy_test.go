@@ -66,7 +66,7 @@ func TestPolicyFiguresAreMeasured(t *testing.T) {
 	// On a busy machine a backup can take longer than the interval. Then the loss is measured, but not judged.
 	overran := false
 	for _, f := range report.Findings {
-		if f.Verdict == harness.Inconclusive && strings.Contains(f.Detail, "longer than the interval") {
+		if f.Verdict == harness.Inconclusive && strings.Contains(f.Detail, "longer than the backup interval") {
 			overran = true
 		} else if f.Verdict != harness.Held && f.Kind != harness.Hazard {
 			t.Fatalf("got %s: %+v, want every premise and promise to hold", report.Verdict, report.Findings)
@@ -246,14 +246,14 @@ func TestADamagedBackupIsKeptUnverified(t *testing.T) {
 	})})
 	report := r.held(t, s, drill.Options{BackupUnverified: true})
 	for _, b := range report.Backups {
-		if b.Verify != 0 || (b.Name == newest) != strings.HasPrefix(b.Problem, "passed over") {
-			t.Errorf("got %+v, want no verification, and only the damaged %s passed over", b, newest)
+		if b.Verify != 0 || (b.Name == newest) != strings.HasPrefix(b.Problem, "skipped") {
+			t.Errorf("got %+v, want no verification, and only the damaged %s skipped", b, newest)
 		}
 	}
 	if f := report.Fetches; len(f) != 1 || f[0].Backup >= newest {
 		t.Errorf("fetched %+v, want one backup that is older than the damaged %s", f, newest)
 	}
-	says(t, findingOf(t, report, "cut-at-snapshot").Detail, newest+" was passed over")
+	says(t, findingOf(t, report, "cut-at-snapshot").Detail, newest+" was skipped")
 	ev := evidence(t, report)
 	if why, looked := ev.PassedOver(newest); !looked || !strings.Contains(why, "checksum") {
 		t.Errorf("got checked=%v and the reason %q, want a wrong checksum", looked, why)

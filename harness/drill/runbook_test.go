@@ -162,7 +162,7 @@ echo 'etcdctl --user root:pw-3 version' | firedrill host exec m1 -- sh -s
 	}
 	says(t, transcript, "-- etcdctl --user 'root:***' version\n",
 		"  $ firedrill host exec m1 -- sh -s\n  < touch /root/by-script\n  exit status 0",
-		"xxx\n  < (13616 bytes of input not kept)\n    ", "cat >/root/zeroes'\n  < (300 bytes of input not kept)\n", "  $ firedrill host exec m1 -- ls /root/by-script\n    /root/by-script")
+		"xxx\n  < (13616 bytes of input omitted)\n    ", "cat >/root/zeroes'\n  < (300 bytes of input omitted)\n", "  $ firedrill host exec m1 -- ls /root/by-script\n    /root/by-script")
 	if step := r.evidence(t).Steps[0]; step.Input != "touch /root/by-script\n" || step.InputDropped != 0 {
 		t.Errorf("%s: got %.100q, want the whole script as input", step.Command, step.Input)
 	}
@@ -192,7 +192,7 @@ func TestRunbooksExitIsAFinding(t *testing.T) {
 			}
 			f := findingOf(t, report, c.check)
 			want := harness.Violated
-			if c.within > 0 && strings.Contains(f.Detail, "this machine was starved") { // by the drills of other tests
+			if c.within > 0 && strings.Contains(f.Detail, "this machine was overloaded") { // by the drills of other tests
 				want = harness.Inconclusive
 			}
 			if f.Verdict != want || report.Verdict != want {
@@ -271,7 +271,7 @@ echo "the order ended with $?"
 	if disks := r.evidence(t).FullDisks; len(disks) != 1 || disks[0].Host != "m1" || disks[0].At == 0 {
 		t.Errorf("got %+v, want one full disk on m1, with its time", disks)
 	}
-	says(t, read(t, r.latest(t), "timeline.jsonl"), "the disk is full: etcd found no space left on device")
+	says(t, read(t, r.latest(t), "timeline.jsonl"), "the disk is full: etcd reported no space left on device")
 	says(t, read(t, r.latest(t), "transcript.txt"), "no space left on device", "restore.sh: the filling ended with ", "restore.sh: the order ended with ")
 }
 

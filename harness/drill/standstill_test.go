@@ -27,11 +27,11 @@ func TestBrokenClusterIsJudgedAtAStandstill(t *testing.T) {
 		says    []string
 		loss    harness.Verdict // of survives-one-member-loss
 	}{
-		"nothing runs": {1, stepList{onEveryone("look", "ls /")}, []string{"etcd on m1 does not run", "no member served after the recovery"}, harness.Inconclusive},
-		"crash loop":   {1, stepList{start("`no-such-flag=1`", "m1")}, []string{"etcd on m1 does not stay up", "no member served after the recovery"}, harness.Inconclusive},
-		"no quorum":    {2, stepList{start("", "m1")}, []string{"etcd on m1 finds no leader, etcd on m2 does not run"}, harness.Inconclusive},
+		"nothing runs": {1, stepList{onEveryone("look", "ls /")}, []string{"etcd on m1 is not running", "no member served requests after the recovery"}, harness.Inconclusive},
+		"crash loop":   {1, stepList{start("`no-such-flag=1`", "m1")}, []string{"etcd on m1 keeps restarting", "no member served requests after the recovery"}, harness.Inconclusive},
+		"no quorum":    {2, stepList{start("", "m1")}, []string{"etcd on m1 has no leader, etcd on m2 is not running"}, harness.Inconclusive},
 		"a member forgotten": {3, stepList{start("", "m1", "m2")},
-			[]string{"etcd on m2 serves, etcd on m3 does not run", "m3 did not serve after the recovery"}, harness.Violated},
+			[]string{"etcd on m2 serves, etcd on m3 is not running", "m3 did not serve requests after the recovery"}, harness.Violated},
 		"split clusters": {2, stepList{start("`force-new-cluster=true`", "m1", "m2")}, []string{"etcd on m1 serves, etcd on m2 serves"}, harness.Inconclusive},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -47,7 +47,7 @@ func TestBrokenClusterIsJudgedAtAStandstill(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			const early = "redundancy cannot come: nothing has changed for"
+			const early = "stopped waiting for all members to be healthy and in sync: nothing has changed for"
 			timeline := read(t, r.latest(t), "timeline.jsonl")
 			if r.evidence(t).Machine.Unfit != "" && (!strings.Contains(timeline, early) || report.Verdict == harness.Inconclusive) {
 				t.Skip("a busy machine is waited for until the deadline")

@@ -50,12 +50,12 @@ func TestChangedNamesTheMemberThatDiffers(t *testing.T) {
 		"another order of members": {func(_, now []harness.MemberView) { slices.Reverse(now[0].Members) }, ""},
 		"another leader":           {func(_, now []harness.MemberView) { now[0].Leader, now[0].Term = 2, 9 }, ""},
 		"one was silent before":    {func(before, now []harness.MemberView) { before[2].Error, now[2].Error = "refused", "refused" }, ""},
-		"one is silent now":        {func(_, now []harness.MemberView) { now[2].Error = "refused" }, "m3 no longer answers: refused"},
-		"one does not serve now":   {func(_, now []harness.MemberView) { now[2].Serves, now[2].ServeError = false, "no leader" }, "m3 no longer serves: no leader"},
+		"one is silent now":        {func(_, now []harness.MemberView) { now[2].Error = "refused" }, "m3 no longer responds: refused"},
+		"one does not serve now":   {func(_, now []harness.MemberView) { now[2].Serves, now[2].ServeError = false, "no leader" }, "m3 no longer serves requests: no leader"},
 		"another cluster":          {func(_, now []harness.MemberView) { now[1].ClusterID = 8 }, "m2 lists"},
 		"a member less":            {func(_, now []harness.MemberView) { now[0].Members = now[0].Members[:1] }, "m1 lists m1 (0000000000000001) in"},
 		"a learner":                {func(_, now []harness.MemberView) { now[0].Members[1].Learner = true }, "m2 (0000000000000002) as a learner"},
-		"one is gone":              {func(_, now []harness.MemberView) { now[1].Host = "m9" }, "m2 is no longer there"},
+		"one is gone":              {func(_, now []harness.MemberView) { now[1].Host = "m9" }, "m2 no longer exists"},
 	} {
 		before, now := views(), views()
 		c.alter(before, now)

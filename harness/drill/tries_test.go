@@ -88,7 +88,7 @@ func TestEveryKindOfPortIsTried(t *testing.T) {
 			if diff := cmp.Diff(c.served, served); diff != "" || len(ev.PortsBefore) != 2 || len(ev.PortsAfter) != 5 {
 				t.Errorf("got the ports %+v before and %+v after, want 2 and 5; served (-want +got):\n%s", ev.PortsBefore, ev.PortsAfter, diff)
 			}
-			says(t, resultOf(t, report, check.BackupJobWorks{}), "held: the drill's own job took a backup")
+			says(t, resultOf(t, report, check.BackupJobWorks{}), "held: the built-in backup job took a backup")
 			if slices.ContainsFunc(ev.Backups, func(b harness.Backup) bool { return b.Begun >= ev.Marks[harness.ProcedureBegan] }) {
 				t.Errorf("the last backup is among those of the job: %+v", ev.Backups)
 			}
@@ -101,7 +101,7 @@ func TestABackupOfALargeDatabaseIsVerified(t *testing.T) {
 	s := secured("")
 	s.Backups.Every = 2 * time.Second
 	report := newRig(t).held(t, s, drill.Options{PreloadKeys: 9000, ValueSize: 4000, Rate: 50})
-	says(t, resultOf(t, report, check.BackupJobWorks{}), "which verifies")
+	says(t, resultOf(t, report, check.BackupJobWorks{}), "which passed verification")
 }
 
 // One drill has all these mistakes, because each is found by a check of its own.
@@ -121,7 +121,7 @@ func TestCarelessRecoveryFailsEveryTry(t *testing.T) {
 		t.Fatal(err)
 	}
 	says(t, resultOf(t, report, check.CredentialsRequired{}), "violated: m1 serves a client without credentials at "+local)
-	says(t, resultOf(t, report, check.BackupJobWorks{}), "violated: there are no more backups")
+	says(t, resultOf(t, report, check.BackupJobWorks{}), "violated: backups no longer work")
 	says(t, resultOf(t, report, check.AsSafeAsBefore{}), "violated: on m1, force-new-cluster was absent and is true")
 }
 
@@ -136,7 +136,7 @@ func TestAUserThatCanNoLongerWriteIsFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	at := slices.IndexFunc(report.Findings, func(f harness.Finding) bool { return f.Check == check.UsersBind{}.Name() })
-	says(t, strings.Join(report.Findings[at].Offending, "\n"), "app was refused a write below")
+	says(t, strings.Join(report.Findings[at].Offending, "\n"), "app was refused a write under")
 }
 
 func TestAScriptThatCannotBeFollowedIsInconclusive(t *testing.T) {
@@ -153,7 +153,7 @@ func TestAScriptThatCannotBeFollowedIsInconclusive(t *testing.T) {
 	if err != nil || report.Verdict != harness.Inconclusive {
 		t.Fatalf("got %s, %v, want the verdict inconclusive", report.Verdict, err)
 	}
-	says(t, resultOf(t, report, check.EtcdWasObserved{}), "cannot follow the script of etcd: it runs .")
+	says(t, resultOf(t, report, check.EtcdWasObserved{}), "cannot analyze the script of etcd: it runs .")
 	says(t, resultOf(t, report, check.ComponentsRunning{}), "held")
 }
 

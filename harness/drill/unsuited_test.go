@@ -16,9 +16,9 @@ func TestUnsuitedErrorsKeepTheirReasonAndHint(t *testing.T) {
 		why     string
 		hinted  bool
 	}{
-		{drill.Options{Members: 10}, "10 members: from 1 to 9 are possible", false},
+		{drill.Options{Members: 10}, "the number of members must be from 1 to 9, got 10", false},
 		{drill.Options{Complication: harness.HostDiskFull}, "the cluster recovers by itself", false},
-		{drill.Options{EtcdArgs: []string{"--name=x"}}, "etcd flag --name is set by the drill itself and cannot be given", true},
+		{drill.Options{EtcdArgs: []string{"--name=x"}}, "etcd flag --name is set by firedrill and cannot be overridden", true},
 	} {
 		err := drill.Validate(scenario, c.options)
 		if !errors.Is(err, drill.ErrUnsuited) {

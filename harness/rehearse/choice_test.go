@@ -186,8 +186,8 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 		"an encrypted Lease":            {files: one(snapshotWith(t, "cp-1", 9, []byte("k8s:enc:aescbc:v1:key1:x")))},
 		"the Lease of a dead node":      {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, recent), leaseOf(t, threeWeeks)))},
 		"one Lease from the future":     {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, threeWeeks), leaseOf(t, -oneDay))), fails: "young-enough violated", says: "last renewed 21.0 days"},
-		"all Leases from the future":    {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, -oneDay))), fails: "young-enough inconclusive", says: "clocks differ"},
-		"no Lease":                      {files: one(idle), says: "no Lease of Kubernetes tells the age"},
+		"all Leases from the future":    {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, -oneDay))), fails: "young-enough inconclusive", says: "clock skew"},
+		"no Lease":                      {files: one(idle), says: "it has no readable Kubernetes Lease"},
 		"large writes after a Lease":    {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, threeWeeks), make([]byte, 17<<20))), fails: "young-enough violated", says: "last renewed 21.0 days"},
 
 		"copied":                     {files: []stored{{today, recent + 2*time.Second, fresh}, {long, recent, old}}, take: today, says: "disagree"},
@@ -201,7 +201,7 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 		"the newest under two names": {files: []stored{{today, recent, fresh}, {"latest.db", recent, fresh}}, take: today},
 		"an old copy after a ruin":   {files: []stored{{today, time.Hour, fresh[:9000]}, {"restore-test.db", recent, old}}, take: today, fails: "snapshot-whole violated", says: "disagree"},
 		"more rivals than are read":  {files: many(40, "etcd-%d.db"), fails: "right-cluster inconclusive", says: "only 32 were compared"},
-		"an old name on a new file":  {files: []stored{{long, recent, idle}}, says: "is not that of its last change"},
+		"an old name on a new file":  {files: []stored{{long, recent, idle}}, says: "differs from its modification date"},
 
 		"a truncated bundle":          {files: []stored{{"k0s_backup.tar.gz", recent, bundleOf(t, "etcd-snapshot.db", fresh)[:200]}, {"before-upgrade.db", time.Hour, fresh}}, take: ".gz", fails: "snapshot-whole violated"},
 		"a bundle without a snapshot": {files: []stored{{"k0s-2.tar.gz", recent, bundleOf(t, "ca.crt", nil)}, {"k0s-1.tar.gz", time.Hour, bundleOf(t, "etcd.db", fresh)}}, take: "2.tar.gz", fails: "snapshot-whole violated"},

@@ -88,7 +88,7 @@ func TestSecretsReadable(t *testing.T) {
 	right, stale := encryptionFile(t, "secrets", "a", "configmaps", "b"), encryptionFile(t, "secrets", "a")
 	expectNote(t, contentOf(t, Options{}, values), "2 values encrypted by Kubernetes with aescbc, key key1")
 	expectFinding(t, contentOf(t, Options{EncryptionConfig: right}, values), "secrets-readable", held, "2 encrypted values")
-	expectFinding(t, contentOf(t, Options{EncryptionConfig: right, MoreEncryptionConfigs: []string{stale}}, values), "secrets-readable", violated, "1 of 2 values by aescbc, key key1: with "+stale)
+	expectFinding(t, contentOf(t, Options{EncryptionConfig: right, MoreEncryptionConfigs: []string{stale}}, values), "secrets-readable", violated, "1 of 2 values with provider aescbc, key key1: with "+stale)
 	values["/openshift.io/routes/default/hunter2"] = byKey1(t, "c", protobufOf("route.openshift.io/v1", "Route", ""))
 	expectFinding(t, contentOf(t, Options{EncryptionConfig: right}, values), "secrets-readable", inconclusive, "their API server was not given")
 	values["/registry/secrets/default/from-before"] = secret
@@ -142,7 +142,7 @@ const (
 
 func TestServerToken(t *testing.T) {
 	k3s := map[string]string{bootstrapAt: bootstrapData}
-	expectNote(t, contentOf(t, Options{}, k3s), "needs the server token")
+	expectNote(t, contentOf(t, Options{}, k3s), "requires the K3s or RKE2 server token")
 	expectNote(t, contentOf(t, Options{}, map[string]string{"/bootstrap/done": "yes"}), "")
 	for _, token := range []string{"hunter2:x", "hunter2:x\r\n", "K10" + strings.Repeat("0f", 32) + "::server:hunter2:x\n"} {
 		r := contentOf(t, Options{TokenFile: written(t, []byte(token))}, k3s)
@@ -199,7 +199,7 @@ func TestNoKeysHidesResourcesAndExpectedPrefixes(t *testing.T) {
 	issuer, _ := json.Marshal(map[string]any{"apiVersion": "hunter2.com/v1", "kind": "Issuer", "ca": certificateUntil(t, 2020)})
 	values := map[string]string{"/registry/hunter2.com/issuers/a": string(issuer)}
 	r := contentOf(t, Options{NoKeys: true, Prefixes: []string{"/hunter2/"}, EncryptionConfig: encryptionFile(t, "'*.*'", "a")}, values)
-	expectFinding(t, r, "keys-expected", violated, "1 of the given prefixes")
+	expectFinding(t, r, "keys-expected", violated, "1 of the expected prefixes")
 	expectFinding(t, r, "secrets-readable", violated, "no identity provider")
 	expectNote(t, contentOf(t, Options{NoKeys: true}, values), "expired in 1 value of the snapshot")
 }
@@ -282,7 +282,7 @@ func TestContentOfARestoredClusterWithoutKeysInTheReport(t *testing.T) {
 		EtcdArgs: []string{fmt.Sprint("--quota-backend-bytes=", info.Size()/20*21)},
 	})
 	expect(t, r, violated, map[string]harness.Verdict{"token-fits": held, "takes-writes": held})
-	expectFinding(t, r, "keys-expected", violated, "1 of the given prefixes")
+	expectFinding(t, r, "keys-expected", violated, "1 of the expected prefixes")
 	expectNote(t, r, "certificates have expired")
 	expectNote(t, r, " MiB are free pages")
 }

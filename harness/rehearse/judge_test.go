@@ -81,7 +81,7 @@ func TestJudge(t *testing.T) {
 			r.Snapshot, r.Hosts, s.none, s.unfit = nil, nil, true, "there is no object"
 		}, "restored-everywhere", inconclusive, "there is no snapshot"},
 		"a version that is none": {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Snapshot.StorageVersion = "new\x1b" }, "format-known", inconclusive, `new\x1b`},
-		"an etcd of no version":  {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.EtcdVersion = "" }, "format-known", inconclusive, "not known"},
+		"an etcd of no version":  {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.EtcdVersion = "" }, "format-known", inconclusive, "unknown which is newer"},
 		"before 3.6": {func(_ *Options, r *reports.Rehearsal, _ *seen) {
 			r.Snapshot.StorageVersion, r.Snapshot.ClusterVersion = "", "3.5.0"
 		}, "format-known", held, "no storage version"},
@@ -93,7 +93,7 @@ func TestJudge(t *testing.T) {
 		"a host missing: its hash": {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Hosts = r.Hosts[:2] }, "hashes-equal", inconclusive, ""},
 		"serves no longer": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
 			s.evidence.After[1].Serves, s.evidence.After[1].ServeError = false, "no leader"
-		}, "members-serve", inconclusive, "not when asked again: m2 does not serve: no leader"},
+		}, "members-serve", inconclusive, "a later check failed: m2 does not serve requests: no leader"},
 		"may not read": {func(_ *Options, r *reports.Rehearsal, s *seen) {
 			s.evidence.After[1].Serves, s.evidence.After[1].ServeError, r.Snapshot.Auth = false, "permission denied", true
 		}, "members-serve", held, ""},
@@ -142,17 +142,17 @@ func TestJudge(t *testing.T) {
 		}, "takes-writes", inconclusive, "permission denied"},
 		"a write not read back": {func(_ *Options, r *reports.Rehearsal, s *seen) {
 			r.Hosts[2].Problem, s.serving = "etcd does not start", false
-		}, "takes-writes", inconclusive, "not every member was seen to serve"},
+		}, "takes-writes", inconclusive, "not every member was confirmed to serve"},
 		"a loss not tried": {func(_ *Options, r *reports.Rehearsal, s *seen) {
 			r.Hosts[2].Problem, s.serving = "etcd does not start", false
-		}, "survives-member-loss", inconclusive, "not every member was seen to serve"},
+		}, "survives-member-loss", inconclusive, "not every member was confirmed to serve"},
 		"stops without one": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials[1].Acked = 0 }, "survives-member-loss", violated, "m2"},
-		"loss untried":      {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials[1].Ran = false }, "survives-member-loss", inconclusive, "not tried"},
-		"restarts untried":  {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials = nil }, "restart-keeps-members", inconclusive, "not tried"},
+		"loss untried":      {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials[1].Ran = false }, "survives-member-loss", inconclusive, "the test was skipped"},
+		"restarts untried":  {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials = nil }, "restart-keeps-members", inconclusive, "the test was skipped"},
 		"a restart missing": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
 			s.evidence.Trials[0].Restarts = s.evidence.Trials[0].Restarts[:3]
 		}, "restart-keeps-members", inconclusive, "3 of 4"},
-		"no hash after the restarts":    {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials[0].HashesAfter = nil }, "restart-keeps-members", inconclusive, "not known"},
+		"no hash after the restarts":    {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials[0].HashesAfter = nil }, "restart-keeps-members", inconclusive, "cannot determine"},
 		"other data after the restarts": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials[0].HashesAfter[1].Hash = 0 }, "restart-keeps-members", violated, "m2"},
 		"slow trials":                   {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Phases.Total = 62_001 }, "within-rto", held, "1.5s"},
 		"too old":                       {func(o *Options, _ *reports.Rehearsal, _ *seen) { o.MaxAge = 59 * time.Minute }, "young-enough", violated, "60 min ago"},
@@ -191,13 +191,13 @@ func TestJudge(t *testing.T) {
 		}, "within-rto", violated, "had not recovered"},
 		"never recovered, and there is time": {func(_ *Options, r *reports.Rehearsal, s *seen) {
 			r.Phases.Recovered, r.Phases.Total, s.waited = 0, 62_000, 1999*time.Millisecond
-		}, "within-rto", inconclusive, "not seen"},
+		}, "within-rto", inconclusive, "not confirmed"},
 		"late before it was begun": {func(_ *Options, r *reports.Rehearsal, s *seen) {
 			r.Phases.Recovered, r.Phases.Total, s.waited, s.unfit, r.Hosts = 0, 62_000, 0, "it is empty", nil
 		}, "within-rto", inconclusive, "not an intact snapshot"},
 		"late, and nobody may look": {func(_ *Options, r *reports.Rehearsal, s *seen) {
 			r.Phases.Recovered, s.waited, r.Snapshot.Auth = 0, time.Minute, true
-		}, "within-rto", inconclusive, "not seen"},
+		}, "within-rto", inconclusive, "not confirmed"},
 		"too few keys":        {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Keys = &few }, "enough-keys", violated, "99"},
 		"keys uncounted":      {func(_ *Options, r *reports.Rehearsal, s *seen) { r.Keys, s.uncounted = nil, "permission denied" }, "enough-keys", inconclusive, "permission denied"},
 		"an earlier revision": {func(o *Options, _ *reports.Rehearsal, _ *seen) { o.Revision = 102 }, "revision-reached", violated, "101"},

@@ -151,7 +151,7 @@ func TestRehearsalAsksKubernetesForEveryObject(t *testing.T) {
 			Kubernetes: true, EncryptionConfig: wrong, Verify: verify,
 		})
 		expect(t, r, violated, map[string]harness.Verdict{"objects-readable": violated, "verified-by-program": violated, "restart-keeps-members": held})
-		if detail := verdicts(r)["objects-readable"].Detail; !strings.HasSuffix(detail, "; 1 ConfigMap, 3 Secrets cannot") {
+		if detail := verdicts(r)["objects-readable"].Detail; !strings.HasSuffix(detail, "; 1 ConfigMap, 3 Secrets cannot be read") {
 			t.Fatalf("got %q, want 1 unreadable ConfigMap and 3 unreadable Secrets", detail)
 		}
 		var got []string
@@ -264,10 +264,10 @@ func TestObjectsThatWereNotTriedAreNoPass(t *testing.T) {
 		verdict  harness.Verdict
 		detail   string
 	}{
-		{nil, violated, "the backup has no object of Kubernetes"},
+		{nil, violated, "the backup contains no Kubernetes objects"},
 		{map[apiserver.Outcome]int64{apiserver.Readable: 4812}, held, "4,812 objects of 1 kind can be read"},
-		{map[apiserver.Outcome]int64{apiserver.Readable: 1, apiserver.NeedsKMS: 2}, harness.Inconclusive, "1 object of 1 kind can be read; 2 not tried"},
-		{map[apiserver.Outcome]int64{apiserver.Unreadable: 3, apiserver.NeedsKMS: 2}, violated, "0 objects of 0 kinds can be read; 2 not tried; 3 Secrets cannot"},
+		{map[apiserver.Outcome]int64{apiserver.Readable: 1, apiserver.NeedsKMS: 2}, harness.Inconclusive, "1 object of 1 kind can be read; 2 not tested"},
+		{map[apiserver.Outcome]int64{apiserver.Unreadable: 3, apiserver.NeedsKMS: 2}, violated, "0 objects of 0 kinds can be read; 2 not tested; 3 Secrets cannot be read"},
 	} {
 		resources := map[string]*apiserver.Resource{}
 		if c.outcomes != nil {

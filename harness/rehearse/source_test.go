@@ -167,10 +167,10 @@ func TestThereIsNoBackup(t *testing.T) {
 		if f := verdicts(r)["snapshot-whole"]; !strings.HasPrefix(f.Detail, want) || strings.Contains(f.Detail, "hint") {
 			t.Errorf("%s: %q, want %q", location, f.Detail, want)
 		}
-		if f := verdicts(r)["takes-writes"]; f.Detail != "not tried: there is no snapshot" {
+		if f := verdicts(r)["takes-writes"]; f.Detail != "not tested: there is no snapshot" {
 			t.Errorf("%s: got %q, want it not tried because there is no snapshot", location, f.Detail)
 		}
-		if len(r.Notes) == 0 || !strings.HasPrefix(r.Notes[0], "hint: see whether the backup job runs") || len(r.Hosts) > 0 {
+		if len(r.Notes) == 0 || !strings.HasPrefix(r.Notes[0], "hint: check that the backup job is running") || len(r.Hosts) > 0 {
 			t.Errorf("%s: got %q, %+v, want a hint about the backup job, and no hosts", location, r.Notes, r.Hosts)
 		}
 	}

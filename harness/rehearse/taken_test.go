@@ -82,7 +82,7 @@ func TestASnapshotWithAuthentication(t *testing.T) {
 	for as, members := range map[observe.Login]int{{}: 1, {Name: "root"}: 1, {Name: "root", Password: "secret"}: 3} {
 		r := rehearsed(t, rt, Options{Snapshot: path, Members: members, MinKeys: 1, As: as, Verify: program})
 		expect(t, r, held, map[string]harness.Verdict{"verified-by-program": held, "restart-keeps-members": held})
-		if told := strings.Contains(strings.Join(r.Notes, "\n"), "acts as its user root by a client certificate"); !r.Snapshot.Auth || told != (as.Password == "") {
+		if told := strings.Contains(strings.Join(r.Notes, "\n"), "connects as user root with a client certificate"); !r.Snapshot.Auth || told != (as.Password == "") {
 			t.Errorf("got %+v, %q, want authentication, and a note about the certificate unless a password is given", r.Snapshot, r.Notes)
 		}
 	}

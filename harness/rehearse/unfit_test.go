@@ -37,7 +37,7 @@ func TestDamagedFilesAreViolations(t *testing.T) {
 		"empty":              {nil, "it is empty"},
 		"damaged":            {flipped, "it is damaged"},
 		"truncated":          {whole[:len(whole)/2], "truncated"},
-		"another's database": {foreign, "none of etcd's"},
+		"another's database": {foreign, "not an etcd database"},
 	} {
 		t.Run(what, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "backup.db")

@@ -56,8 +56,8 @@ func TestAwaitTrustsOnlySteadyChecksAfterTheLease(t *testing.T) {
 		{"comes back at the last moment", passesIf(func(s int) bool { return s >= 90 }), harness.ApplicationUp, 93, "primary pg-1"},
 		{"works until its lease ends", passesIf(func(s int) bool { return s < 29 }), harness.ApplicationDown, 90, "exits with status 2"},
 		{"keeps crashing", passesIf(func(s int) bool { return s%3 > 0 }), harness.ApplicationDown, 90, "is refused"},
-		{"hangs", hangs, harness.ApplicationDown, 90, "does not end within 10 s"},
-		{"has no host", isOff, harness.ApplicationUnseen, 90, "its host pg-1 is off"},
+		{"hangs", hangs, harness.ApplicationDown, 90, "does not finish within 10 s"},
+		{"has no host", isOff, harness.ApplicationUnseen, 90, "its host pg-1 is powered off"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			waited := runningProbe(t, c.answer).Await(t.Context(), harness.AfterRecovery, lease, timeout)
@@ -72,6 +72,6 @@ func TestAwaitTrustsOnlySteadyChecksAfterTheLease(t *testing.T) {
 func TestFailedCommandBeforeTheStrikeIsAProblem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := runningProbe(t, passesIf(func(int) bool { return false }))
-		NewWithT(t).Expect(p.RunBeforeStrike(t.Context())).To(HavePrefix("its command before-strike on pg-1 exits with status 2"))
+		NewWithT(t).Expect(p.RunBeforeStrike(t.Context())).To(HavePrefix("its before-strike command on pg-1 exits with status 2"))
 	})
 }

@@ -70,9 +70,9 @@ func TestDisksListsEtcdsFiles(t *testing.T) {
 		"a bare":  {inspected{}, harness.HostDisk{Files: []harness.DiskFile{}}},
 		"an off":  {inspected{err: fmt.Errorf("m1: %w", harness.ErrHostOff)}, harness.HostDisk{Off: true}},
 		"a sick": {inspected{out: harness.Output{ExitCode: 1, Stderr: "input/output error\n"}},
-			harness.HostDisk{Error: "look at the disk of m1: exit status 1: input/output error"}},
+			harness.HostDisk{Error: "inspect the disk of m1: exit status 1: input/output error"}},
 		"an odd": {inspected{out: harness.Output{Stdout: "what?\n"}},
-			harness.HostDisk{Error: `look at the disk of m1: this is not a file and its inode: "what?"`}},
+			harness.HostDisk{Error: `inspect the disk of m1: expected an inode and a file name, got "what?"`}},
 		"a slow": {inspected{err: context.DeadlineExceeded}, harness.HostDisk{Error: context.DeadlineExceeded.Error()}},
 	} {
 		c.want.Host = "m1"

@@ -21,7 +21,7 @@ func TestACronJobGetsWarningsAboutItsImages(t *testing.T) {
 	const manifest = "backup/cronjob.yaml"
 	for name, c := range map[string]struct{ from, to, want string }{
 		"the sample":        {},
-		"a missing image":   {"backup-tools:latest", "other", "your engine lacks the image example.org/other [backup/cronjob.yaml:29]"},
+		"a missing image":   {"backup-tools:latest", "other", "your Docker engine lacks the image example.org/other [backup/cronjob.yaml:29]"},
 		"a missing shell":   {"[etcdctl, snapshot,", "[sh, -c,", "there is no shell in etcd:v3.7.3 [backup/cronjob.yaml:17]"},
 		"a removed command": {"snapshot, save", "snapshot, status", "`etcdctl snapshot status`: use etcdutl [backup/cronjob.yaml:17]"},
 	} {

@@ -50,7 +50,7 @@ cd /opt/etcd && docker compose up -d
 docker exec app its-own-program
 `)
 	const want = "etcd lacks `etcdctl snapshot restore`: use etcdutl: run.sh:2\n" +
-		"etcd cannot stand in for the missing image etcd:v3.4.3: run.sh:4\netcd's image lacks sh: run.sh:1\n" +
+		"etcd cannot replace the missing image etcd:v3.4.3: run.sh:4\netcd's image lacks sh: run.sh:1\n" +
 		"Compose does not find the project in /opt/etcd: run.sh:2\n"
 	if got := warnings(t, container.Options{}, "docker", "book/run.sh", runbook.Options{On: "each"}); got != want {
 		t.Errorf("got:\n%swant:\n%s", got, want)

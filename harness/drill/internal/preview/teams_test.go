@@ -121,14 +121,14 @@ Restore
 		{"book/sources.sh", options{}, []string{"/srv/kv/site.env [sources.sh:1]", "pass --workdir /srv/kv"}},
 		{"book/own-path.sh", options{On: on}, []string{"<compose>", "its own path", "!--workdir"}},
 		{"calls-installed.sh", options{On: on}, []string{"!<compose>"}},
-		{"takes-a-path.sh", options{On: on, Args: []string{"/var/backups/etcd/latest.db"}}, []string{"<backup>", "write {backup}"}},
+		{"takes-a-path.sh", options{On: on, Args: []string{"/var/backups/etcd/latest.db"}}, []string{"<backup>", "replace the path with {backup}"}},
 		{"takes-a-path.sh", options{On: on, Args: []string{"{backup}"}}, []string{"a script", "!<backup>"}},
 		{"takes-a-path.sh", options{Args: []string{"{victim-ip}"}}, []string{"unknown placeholder {victim-ip}"}},
 		{"book/dated.md", options{On: on}, []string{"{set FILE={backup}}", "{set /srv/kv/saved/etcd-2024-01-31.db={backup}}"}},
 		{"book/bare.md", options{}, []string{"bare-blocks", "the hosts lack [{pigz"}},
 		{"page.mdx", options{On: on}, []string{"page.mdx: 1 block on app-1"}},
 		{"book/tabs.mdx", options{}, []string{"1 block on app-1", "tabs.mdx:5"}},
-		{"book/page.rst", options{}, []string{"only those in Markdown"}},
+		{"book/page.rst", options{}, []string{"only Markdown is supported"}},
 	} {
 		t.Run(c.file, func(t *testing.T) { expectParts(t, dryRun(t, "./stack", c.file, c.o), c.want...) })
 	}
@@ -162,7 +162,7 @@ func TestWhereAnInstalledScriptStarts(t *testing.T) {
 
 func TestOnWarnsIfItMovesTheLinesOfAPrompt(t *testing.T) {
 	enterTeams(t, "")
-	const warning = "--on also moves the lines with the prompt of [{`m1`"
+	const warning = "--on also overrides the host for commands whose prompt shows [{`m1`"
 	for on, want := range map[string]string{"": warning, "m3": warning, "m1": "!" + warning} {
 		expectParts(t, dryRun(t, "systemd", "two-places.md", runbook.Options{On: on}), want)
 	}
@@ -184,7 +184,7 @@ log-outputs: [made.log]
 peer-transport-security: {auto-tls: "no"}
 `), 0o600))
 	expectParts(t, dryRun(t, "./flat-tls", "book/run.sh", runbook.Options{}),
-		"3 obstacles", "a directory of the system", "force-new-cluster cannot be drilled", "/opt/absent is not among", "pigz",
+		"3 obstacles", "a system directory", "force-new-cluster is not supported in a drill", "/opt/absent is not among", "pigz",
 		"expected IP in URL for binding (http://db-1:2379) [db-1/etc/kv.yml:3]", "kv.yml:5]", "kv.yml:6]", "kv.yml:8]")
 	if _, err := os.Stat("made.log"); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("got %v for the log of the configuration, want that etcd has not created it", err)
@@ -227,7 +227,7 @@ func TestDryRunWarnsIfNothingCopiesTheBackupToEachHost(t *testing.T) {
 	must(t, os.WriteFile("nodes/cluster.yaml", []byte("backup-job: {script: /etc/save, files: [/srv/b]}\n"), 0o600))
 	must(t, os.WriteFile("nodes/m1/etc/save", []byte("#!/bin/sh\n"), 0o700))
 
-	const warning = "only one host of --on has"
+	const warning = "only one of the hosts in --on has"
 	for _, c := range []struct{ file, on, want string }{
 		{"book/local.sh", "each", warning},
 		{"book/local.sh", "m2", "!" + warning},

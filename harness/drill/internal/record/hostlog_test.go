@@ -16,7 +16,7 @@ func TestLastLinesOmitUsage(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	if got := l.Last(3); got != "(it logged nothing)" {
+	if got := l.Last(3); got != "(the log is empty)" {
 		t.Errorf("%q", got)
 	}
 	for range 2 {

@@ -40,7 +40,7 @@ func TestOnlyADifferenceBetweenBothVersionsExcusesAFailure(t *testing.T) {
 		"a damaged backup":            {ours: "3.7.3", theirs: "3.5.21", ev: harness.Evidence{VersionedCalls: status, Procedure: completed, Complication: damaged}, want: "has removed"},
 		"other columns":               {ours: "3.5.21", theirs: "3.6.5", ev: harness.Evidence{VersionedCalls: columns, Procedure: failed}, cause: "command-failed", want: "has changed the output"},
 		"other columns, and no cause": {ours: "3.5.21", theirs: "3.6.5", ev: harness.Evidence{VersionedCalls: columns, Procedure: failed}, want: "has changed the output"},
-		"a newer flag of a tool":      {ours: "3.5.21", theirs: "3.6.5", ev: harness.Evidence{Procedure: failed}, want: "have no --consistency"},
+		"a newer flag of a tool":      {ours: "3.5.21", theirs: "3.6.5", ev: harness.Evidence{Procedure: failed}, want: "do not support --consistency"},
 
 		"a recovery that held":       {ours: "3.7.3", theirs: "3.5.21", ev: harness.Evidence{VersionedCalls: removed, Procedure: completed}, held: true},
 		"removed on the nodes too":   {ours: "3.7.3", theirs: "3.6.5", ev: harness.Evidence{VersionedCalls: removed, Procedure: failed}},

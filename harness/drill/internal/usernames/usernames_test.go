@@ -10,7 +10,7 @@ import (
 func TestProgressRenamesHostsButNotTheUsersText(t *testing.T) {
 	cluster := &layout.Cluster{Members: []layout.Member{{Host: "m1", Hostname: "db-1"}, {Host: "m2", Hostname: "db-2"}}}
 	for want, event := range map[string]harness.Event{
-		"strike: lose db-1, db-2":        {Kind: harness.FaultEvent, Text: "strike: lose m1, m2"},
+		"fault: lose db-1, db-2":         {Kind: harness.FaultEvent, Text: "fault: lose m1, m2"},
 		"step 1 on db-1 by ann: ping m2": {Kind: harness.StepEvent, Text: "step 1 on m1 by ann: ping m2"},
 		"db-2: m1 is healthy":            {Kind: harness.RunbookEvent, Host: "m2", Text: "m1 is healthy"},
 		"":                               {Kind: harness.TeamEvent, Text: "a hint from the facilitator: look at m1"},

@@ -51,5 +51,5 @@ func TestShareMergesTheChangesOfAllMachines(t *testing.T) {
 
 	used := newHost()
 	on(used, "touch other")
-	g.Expect(share(used)).To(MatchError(ContainSubstring("it has other files")))
+	g.Expect(share(used)).To(MatchError(ContainSubstring("it contains other files")))
 }

@@ -20,7 +20,7 @@ import (
 // drill, unless the recovery has not begun.
 func TestFullDiskIsARefusalWithAHint(t *testing.T) {
 	full := &fs.PathError{Op: "mkdir", Path: "m4", Err: syscall.ENOSPC}
-	onM1 := []string{"no space left on device", "\nhint: the disk of host m1 is full: free some space on it, by firedrill host exec m1 -- rm FILE"}
+	onM1 := []string{"no space left on device", "\nhint: the disk of host m1 is full: free some space with firedrill host exec m1 -- rm FILE"}
 	by := []harness.Mark{harness.Struck, harness.ProcedureBegan}
 	for name, c := range map[string]struct {
 		host    string

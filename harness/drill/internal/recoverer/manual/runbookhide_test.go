@@ -65,9 +65,9 @@ func TestRemainingPathsToEvidenceAreFound(t *testing.T) {
 		work, out, runbook, env string
 		want                    []string
 	}{
-		"beside it":        {elsewhere, runs, project + "/restore.sh", "HOME=/root", []string{"the directory that it lies in"}},
-		"by a link":        {elsewhere, runs, link, "HOME=/root", []string{"the directory that it lies in"}},
-		"in the checkout":  {project, "firedrill-runs", scripts + "/restore.sh", "HOME=/root", []string{"the directory that firedrill is run in, in which it lies as well"}},
+		"beside it":        {elsewhere, runs, project + "/restore.sh", "HOME=/root", []string{"the runbook's directory"}},
+		"by a link":        {elsewhere, runs, link, "HOME=/root", []string{"the runbook's directory"}},
+		"in the checkout":  {project, "firedrill-runs", scripts + "/restore.sh", "HOME=/root", []string{"firedrill's working directory, which also contains the runbook"}},
 		"in HOME":          {elsewhere, runs, "/bin/restore.sh", "HOME=" + project, []string{"HOME"}},
 		"in a list":        {elsewhere, runs, "/bin/restore.sh", "PATH=/bin:" + project, []string{"PATH"}},
 		"elsewhere":        {project, elsewhere, project + "/restore.sh", "HOME=" + project, nil},
@@ -89,7 +89,7 @@ func TestRemainingPathsToEvidenceAreFound(t *testing.T) {
 func TestUnhiddenEvidenceIsAWarning(t *testing.T) {
 	project := t.TempDir()
 	t.Setenv("TMPDIR", t.TempDir()) // the usual one may lead to the project
-	for program, want := range map[string]string{project + "/restore.sh": "this leads there: the directory that it lies in; --out DIR keeps it elsewhere", "/bin/restore.sh": ""} {
+	for program, want := range map[string]string{project + "/restore.sh": "can find it through: the runbook's directory; pass --out DIR to store it elsewhere", "/bin/restore.sh": ""} {
 		s := sitetest.Build(t, 0)
 		s.Recorder.Dir, s.Said = filepath.Join(project, "gone"), nil
 		d := programRuns(program, s.Recorder)

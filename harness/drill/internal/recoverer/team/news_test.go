@@ -33,7 +33,7 @@ func TestNewsAppearsOnceAndHidesTheStrike(t *testing.T) {
 	g.Expect(r.Pause()).To(Succeed())
 	g.Expect(latest()).To(HaveExactElements(HaveSuffix("read the journal"), ContainSubstring("paused")))
 	g.Expect(r.Resume()).To(Succeed())
-	g.Expect(latest()).To(HaveExactElements("The pause is over."))
+	g.Expect(latest()).To(HaveExactElements("The game day has resumed."))
 	g.Expect(n.between(gameday.Wall{}, r.wall())).To(HaveLen(3), "a latecomer gets the alarm, the goal and the hint")
 }
 
@@ -46,7 +46,7 @@ func TestNoticeGetsTheSameAnswerBeforeTheStrike(t *testing.T) {
 	}
 	early := answer()
 	r.markFaultInjected()
-	g.Expect(answer()).To(And(HavePrefix("Noted: ann"), Equal(early)))
+	g.Expect(answer()).To(And(HavePrefix("Recorded: ann"), Equal(early)))
 }
 
 func TestVerdictNamesTheViolatedPromisesAndTheMembersThatAreDown(t *testing.T) {

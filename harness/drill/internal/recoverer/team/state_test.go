@@ -172,7 +172,7 @@ func TestPauseDelaysTheStrike(t *testing.T) {
 	if !r.tryArm() {
 		t.Error("nobody pauses it, and it does not strike")
 	}
-	refuses(t, "a pause", r.Pause(), "it strikes at this moment")
+	refuses(t, "a pause", r.Pause(), "the fault is being injected")
 	r.markFaultInjected()
 	if err := r.Pause(); err != nil {
 		t.Error(err)

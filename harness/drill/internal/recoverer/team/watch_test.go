@@ -71,9 +71,9 @@ func TestFaultsAreRefusedOutsideTheRecovery(t *testing.T) {
 	r := newRules()
 	g := &GameDay{state: r.state}
 	order := gameday.Order{Kind: "power-off", Host: "m1"}
-	refuses(t, "before the strike", g.Inject(t.Context(), order), "own strike comes first")
+	refuses(t, "before the strike", g.Inject(t.Context(), order), "own fault must be injected and observed first")
 	r.markFaultInjected()
-	refuses(t, "before it was looked at", g.Inject(t.Context(), order), "own strike comes first")
+	refuses(t, "before it was looked at", g.Inject(t.Context(), order), "own fault must be injected and observed first")
 	r.begins()
 	r.set(time.Minute)
 	r.finish("enough")
