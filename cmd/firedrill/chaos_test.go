@@ -73,16 +73,16 @@ func TestShardsOfASearchAreMerged(t *testing.T) {
 		if code := a.execute(t.Context(), "chaos", "--runtime", "kubernetes", "--for", "1ns", "--shard", shard, "--report", filepath.Dir(shard)+".json"); code != exitHeld {
 			t.Fatalf("got exit code %d, want %d: %s", code, exitHeld, &a.stderr)
 		}
-		expectTexts(t, a.stdout.String(), "1 schedule held", "10 of 10 took effect", "cut-all-power (hosts that are pods", "upgrade (it needs two versions")
+		expectTexts(t, a.stdout.String(), "1 schedule passed", "10 of 10 took effect", "cut-all-power (hosts that run as pods", "upgrade (it requires the process runtime and two etcd versions")
 	}
 	for _, c := range []struct {
 		line, want string
 		code       int
 	}{
-		{"1.json 2.json --report all.json", "2 schedules held", exitHeld},
+		{"1.json 2.json --report all.json", "2 schedules passed", exitHeld},
 		{"1.json --report half.json", "no result shard 2", exitBroke},
 		{"half.json", "no result shard 2", exitBroke},
-		{"1.json all.json", "are not different shards of one command", exitBroke},
+		{"1.json all.json", "are not distinct shards of the same command", exitBroke},
 	} {
 		a := chaosApp(t, "")
 		if code := a.execute(t.Context(), strings.Fields("report merge "+c.line)...); code != c.code {

@@ -84,7 +84,7 @@ func TestAHeldDrillPrintsAtMost40Lines(t *testing.T) {
 			t.Errorf("verbose %v: got %d lines, want more than 40 only with --verbose:\n%s", verbose, lines, log)
 		}
 		if !verbose {
-			expectTexts(t, log, "HELD held", "hazards: revisions-unique", "20 notes on the runbook", "more warnings follow")
+			expectTexts(t, log, "HELD held", "hazards: revisions-unique", "20 notes about the runbook", "more warnings follow")
 		}
 	}
 }
@@ -102,7 +102,7 @@ func TestCheckShowsAPolicyAndASearch(t *testing.T) {
 	p.expectCheck(t, "elsewhere", exitViolated, "VIOLATED")
 
 	chaosApp(t, "").execute(t.Context(), "chaos", "--for", "1ns")
-	p.expectCheck(t, defaultRunsDir, exitHeld, "1 schedule held")
+	p.expectCheck(t, defaultRunsDir, exitHeld, "1 schedule passed")
 }
 
 func TestCheckIgnoresTheComparisonOfAGameDay(t *testing.T) {

@@ -32,7 +32,7 @@ func TestRealHostsAreImported(t *testing.T) {
 			useSSHOfKeptDrill(t, slices.Concat(drill, []string{"--cluster", samples + c.cluster, "--keep"}))
 			awaitEtcd(t, strings.Fields(c.hosts))
 			dir := t.TempDir()
-			wantOutput(t, `: etcd 3\.\d+\.\d+ by `+c.found, append([]string{"cluster", "import", "--dir", dir}, strings.Fields(c.hosts)...))
+			wantOutput(t, `: etcd 3\.\d+\.\d+ started by `+c.found, append([]string{"cluster", "import", "--dir", dir}, strings.Fields(c.hosts)...))
 			wantOutput(t, `(?m)^HELD `, slices.Concat(drill, []string{"--cluster", dir}))
 		})
 	}

@@ -94,12 +94,12 @@ func TestDryRunsAndMisuseDownloadNothing(t *testing.T) {
 		valid + " --dry-run":                               "",
 		valid + " --kubernetes-bin bin":                    "cannot be combined with --kubernetes-bin",
 		valid + " --kubernetes-mirror=":                    "--kubernetes-mirror is empty",
-		valid + " --kubernetes-mirror /srv":                "is not a URL",
+		valid + " --kubernetes-mirror /srv":                "must be an https:// or http:// URL",
 		"--kubernetes --kubernetes-version=":               "--kubernetes-version is empty",
 		"--kubernetes --kubernetes-version 1.34 --dry-run": `got "1.34"`,
 		"--kubernetes --kubernetes-version ../1.34.1":      "must be a version",
-		"--kubernetes-version 1.34.1":                      "needs --kubernetes",
-		"--kubernetes-mirror /srv":                         "needs --kubernetes-version",
+		"--kubernetes-version 1.34.1":                      "requires --kubernetes",
+		"--kubernetes-mirror /srv":                         "requires --kubernetes-version",
 	} {
 		for _, command := range [][]string{{"run", "held"}, {"rehearse", backup}} {
 			t.Run(command[0]+" "+flags, func(t *testing.T) {

@@ -13,17 +13,17 @@ func TestExplainChecksAndCauses(t *testing.T) {
 		code int
 		text string
 	}{
-		"explain nothing-lost":         {exitHeld, "holds if    Every acknowledged write"},
+		"explain nothing-lost":         {exitHeld, "passes if   Every acknowledged write"},
 		"explain young-enough":         {exitHeld, "otherwise   Check that the backup job"},
 		"explain every-drill-held":     {exitHeld, "Every planned drill"},
 		"explain rto -o json":          {exitHeld, `{"check":"rto","holds_if":"In every run`},
 		"__complete explain wal":       {exitHeld, "\nwal-kept\t"},
 		"explain nothing-lots":         {exitBroke, "did you mean nothing-lost or nothing-done?"},
 		"explain zzz":                  {exitBroke, `no scenario, check or cause "zzz"`},
-		"explain wal-kept --members 5": {exitBroke, "--members is for scenarios"},
+		"explain wal-kept --members 5": {exitBroke, "--members applies only to scenarios"},
 
 		"explain old-token":             {exitHeld, "mistake     The restore kept the old cluster ID"},
-		"explain alarm-left":            {exitHeld, "remedy      Remove its reason"},
+		"explain alarm-left":            {exitHeld, "remedy      Fix the cause of the alarm"},
 		"explain old-token --json":      {exitHeld, `{"cause":"old-token","mistake":"The restore kept`},
 		"__complete explain old":        {exitHeld, "\nold-token\ta cause\n"},
 		"explain restored-apartx":       {exitBroke, "did you mean restored-apart"},

@@ -60,8 +60,8 @@ func TestRealHostsGameDayWithRemotePlayers(t *testing.T) {
 	facilitator.Do(browser.Click("form[action$=start] button"))
 	ana.sees("The game day has started")
 	ana.sees("ALARM")
-	wall.Reads(".symptom", "The alarm:")
-	ben.types("firedrill gameday --notice", "Noted: ben")
+	wall.Reads(".symptom", "Alarm:")
+	ben.types("firedrill gameday --notice", "Recorded: ben")
 	facilitator.Do(browser.Click("form[action$=prepared] button"))
 	ana.sees("A hint from the facilitator")
 	ben.types("firedrill gameday --check; echo status $?", `(?s)not met +Every member serves.*status 1`)
@@ -85,7 +85,7 @@ until firedrill gameday --check; do sleep 1; done; echo all are met`, "all are m
 	ben.sees("HELD +member-lost")
 
 	// The wall outlives the drill, until the facilitator closes it.
-	day.firedrill.sees("The wall stays open")
+	day.firedrill.sees("The dashboard stays open")
 	wall.Do(chromedp.Navigate(ana.wallURL))
 	wall.Reads(".outcome", "The recovery passed")
 	wall.Reads(".debrief", "What broke")
@@ -138,7 +138,7 @@ func openRemoteGameDay(t *testing.T) *remoteGameDay {
 	day.firedrill = day.start("firedrill", "gameday", "member-lost", "--victim", "m3", "--cluster", "systemd", "--base-image", debian.BaseImage(t),
 		"--invite", "ana.pub", "--invite", "ben.pub", "--ssh-listen", "127.0.0.1:0",
 		"--quiet-least", "1s", "--quiet-most", "1s", "--rate", "40", "--no-comparison")
-	day.firedrill.sees("When they have joined")
+	day.firedrill.sees("When the players have joined")
 	return day
 }
 

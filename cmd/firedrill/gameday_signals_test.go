@@ -84,13 +84,13 @@ func TestSignalsOfAGameDay(t *testing.T) {
 		"none":                        {nil, exitViolated, 2, "", true, ""},
 		"closed before it is open":    {map[string][]os.Signal{"before it is open": {hangUp}}, exitViolated, 2, "", true, ""},
 		"closed while it is on":       {map[string][]os.Signal{"while it is on": {hangUp, hangUp}}, exitViolated, 2, "", true, ""},
-		"closed and interrupted":      {map[string][]os.Signal{"while it is on": {hangUp, interrupt}}, exitViolated, 1, "interrupted", true, "the game day is stopped, and the checks run"},
-		"interrupted":                 {map[string][]os.Signal{"while it is on": {interrupt}}, exitViolated, 1, "interrupted", true, "hint: a second interrupt tears the cluster down at once, without a report"},
-		"terminated":                  {map[string][]os.Signal{"while it is on": {syscall.SIGTERM}}, exitViolated, 1, "interrupted", true, "the game day is stopped, and the checks run"},
+		"closed and interrupted":      {map[string][]os.Signal{"while it is on": {hangUp, interrupt}}, exitViolated, 1, "interrupted", true, "stopping the game day and running the checks"},
+		"interrupted":                 {map[string][]os.Signal{"while it is on": {interrupt}}, exitViolated, 1, "interrupted", true, "hint: a second interrupt tears the cluster down immediately, without a report"},
+		"terminated":                  {map[string][]os.Signal{"while it is on": {syscall.SIGTERM}}, exitViolated, 1, "interrupted", true, "stopping the game day and running the checks"},
 		"interrupted twice":           {map[string][]os.Signal{"while it is on": {interrupt, interrupt}}, exitBroke, 1, "interrupted", false, "tearing down"},
 		"interrupted once more later": {map[string][]os.Signal{"while it is on": {interrupt}, "while it is judged": {interrupt}}, exitBroke, 1, "interrupted", false, "tearing down"},
 		"interrupted before":          {map[string][]os.Signal{"before it is open": {interrupt}}, exitBroke, 1, "", false, "tearing down"},
-		"interrupted in the checks":   {map[string][]os.Signal{"while it is judged": {interrupt}}, exitViolated, 1, "", true, "the checks are completed, without a comparison"},
+		"interrupted in the checks":   {map[string][]os.Signal{"while it is judged": {interrupt}}, exitViolated, 1, "", true, "finishing the checks and skipping the comparison"},
 		"interrupted after them":      {map[string][]os.Signal{"while it is compared": {interrupt}}, exitViolated, 2, "", true, "tearing down"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -232,7 +232,7 @@ func TestAGameDayIsHeld(t *testing.T) {
 			if strings.Contains(text, "HIDDEN") || strings.Contains(text, "by the book") != (c.drill == 2) {
 				t.Errorf("it tells:\n%s", text)
 			}
-			if _, err := os.Stat(filepath.Join(kept, "comparison.json")); (err == nil) != (c.drill == 2) || strings.Contains(text, "beside the documented procedure") != (c.drill == 2) {
+			if _, err := os.Stat(filepath.Join(kept, "comparison.json")); (err == nil) != (c.drill == 2) || strings.Contains(text, "comparison with the documented procedure") != (c.drill == 2) {
 				t.Errorf("the comparison: %v\n%s", err, text)
 			}
 			if c.err == nil {
@@ -269,7 +269,7 @@ func TestUnusableListenAddressStartsNothing(t *testing.T) {
 		pages:   func(context.Context, string, gameday.Exercise) (gamedayrun.Pages, error) { return &fakePages{}, nil },
 	}
 	code := a.execute(t.Context(), []string{"gameday", "--surprise", "--listen", "127.0.0.1:none", "--out", t.TempDir()})
-	if code != exitBroke || !strings.Contains(errs.String(), "--listen 127.0.0.1:none") || !strings.Contains(errs.String(), "\nhint: name another address; port 0 is any that is free") {
+	if code != exitBroke || !strings.Contains(errs.String(), "--listen 127.0.0.1:none") || !strings.Contains(errs.String(), "\nhint: use a different address; port 0 selects a free port") {
 		t.Errorf("%d: %s", code, errs.String())
 	}
 }

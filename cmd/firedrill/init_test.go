@@ -21,10 +21,10 @@ func TestInitWritesAValidPlanForACluster(t *testing.T) {
 		plan := c.dir + "/firedrill.yaml"
 		expectTexts(t, fileText(t, plan), c.line)
 		p.call("test data-lost --plan "+plan, exitHeld)
-		p.call("rehearse --plan "+plan, exitBroke, "does not say where your backups are")
+		p.call("rehearse --plan "+plan, exitBroke, "does not specify the location of your backups")
 	}
 
-	p.call("init one --cluster "+samples+"/cronjob", exitHeld, "replace-member.sh does not fit")
+	p.call("init one --cluster "+samples+"/cronjob", exitHeld, "replace-member.sh does not support")
 	plan := fileText(t, "one/firedrill.yaml")
 	expectTexts(t, plan, "# member-lost is NOT COVERED: ")
 	if !strings.Contains(plan, "\nkubernetes: true") || strings.Contains(plan, "member-lost:") || strings.Contains(plan, "interval") {
@@ -45,18 +45,18 @@ func TestARefusedInitWritesNothing(t *testing.T) {
 	writeInput(t, "imported/cluster/cluster.yaml", "")
 
 	for line, want := range map[string]string{
-		"init --from db-1":                       "firedrill.yaml exists already",
+		"init --from db-1":                       "firedrill.yaml already exists",
 		"init imported --from db-1":              "firedrill init imported --cluster ./imported/cluster",
 		"init new --from db-1":                   "read db-1",
 		"init new --from ,":                      "--from is empty",
 		"init new --cluster=":                    "--cluster is empty",
-		"init --from db-1 new db-3":              "by commas",
+		"init --from db-1 new db-3":              "with commas",
 		"init new --from db-1 --cluster systemd": "cannot be combined",
-		"init new --ssh-arg=-v":                  "needs --from",
+		"init new --ssh-arg=-v":                  "requires --from",
 		"init new --cluster ./absent":            "absent",
 		"init cluster/new --cluster cluster":     "cannot be inside",
-		"init ours --from db-1":                  "restore.sh exists already",
-		"init ours --cluster systemd":            "restore.sh exists already",
+		"init ours --from db-1":                  "restore.sh already exists",
+		"init ours --cluster systemd":            "restore.sh already exists",
 	} {
 		p.call(line, exitBroke, want)
 	}
@@ -89,7 +89,7 @@ func TestRunbookNewWritesAStarterAndTheCommandThatTestsIt(t *testing.T) {
 	p.call("runbook new data-lost --cluster kubeadm", exitHeld, "snapshot restore")
 	p.call("runbook new data-lost replace.sh --cluster kubeadm", exitBroke, "not overwritten")
 	p.call("runbook new disk-full other.sh", exitBroke, "disk-full", "fixtures/runbooks")
-	p.call("runbook new etcd-snapshot-restore other.sh --cluster systemd", exitBroke, "--cluster is for disasters")
+	p.call("runbook new etcd-snapshot-restore other.sh --cluster systemd", exitBroke, "--cluster applies only to disasters")
 	if exists("other.sh") {
 		t.Error("got other.sh, want no file after a refusal")
 	}

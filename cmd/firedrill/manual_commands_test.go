@@ -45,7 +45,7 @@ func TestManualCommandsWithMistakesAreFound(t *testing.T) {
 		{block("firedrill run --all --runtime gone"), `"gone" is unknown`},
 		{block("firedrill run --all --cluster"), "needs an argument"},
 		{block("firedrill run --all --cluster ''"), "is empty"},
-		{block("firedrill rehearse a b"), "takes one argument"},
+		{block("firedrill rehearse a b"), "accepts at most one argument"},
 		{block("firedrill rehearse 'a"), "closing quote"},
 		{block("firedrill run quorum-lost gone"), `"gone" is unknown`},
 		{block("firedrill manifest rehearse -- --gone"), "unknown flag"},

@@ -175,7 +175,7 @@ func TestOnlyRehearseReadsTheBackups(t *testing.T) {
 	p.call("test", exitBroke, "must not be copied to the hosts")
 
 	p.edit("backups: runbooks", "")
-	p.call("rehearse", exitBroke, "does not say where your backups are")
+	p.call("rehearse", exitBroke, "does not specify the location of your backups")
 }
 
 func TestPlanWinsOnlyOverTheConfigurationFile(t *testing.T) {
@@ -267,10 +267,10 @@ func TestFilesTakeEitherNameOfAKey(t *testing.T) {
 		p.call("policy p.yaml --dry-run", exitHeld, "repeat 7", "time-scale 60")
 	}
 	writeInput(t, "p.yaml", "sweep: {runs: 3, repeat: 4}")
-	p.call("policy p.yaml", exitBroke, "two names of one key")
+	p.call("policy p.yaml", exitBroke, "aliases of the same key")
 
 	p.edit("rto: 5m", "max-outage: 6m")
 	p.call("policy --dry-run", exitHeld, "targets.rto 6m")
 	p.edit("rpo:", "rto:")
-	p.call("test", exitBroke, "max-outage and rto are two names of one key")
+	p.call("test", exitBroke, "max-outage and rto are aliases of the same key")
 }

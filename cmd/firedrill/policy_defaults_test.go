@@ -93,7 +93,7 @@ disasters:
     input: periwinkle
 `)
 	p.interrupt(t, "--sizes 1MiB --victim m1,m2 --out s")
-	expectTexts(t, p.stderr.String(), "--resume s --plan firedrill.yaml continues")
+	expectTexts(t, p.stderr.String(), "--resume s --plan firedrill.yaml resumes")
 
 	p.call("policy --resume s --plan firedrill.yaml", exitHeld)
 	p.expectRunbookGot(t, "CUSTOMER=marmalade")

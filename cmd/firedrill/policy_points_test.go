@@ -53,7 +53,7 @@ func TestAPointThatNoProcedureSuits(t *testing.T) {
 	if len(r.Runs) != 9 || r.Planned != 9 || !r.Finished || len(th.options) != 9 {
 		t.Errorf("%d runs of %d planned, %d drills", len(r.Runs), r.Planned, len(th.options))
 	}
-	const says = "restore-survived with 1 member was not tried, because with m1 as the only host nothing is lost"
+	const says = "restore-survived with 1 member was not tested, because the survivor m1 is the only host"
 	text, err := os.ReadFile("s.md")
 	if err != nil || !strings.Contains(string(text), says) || strings.Count(th.stdout.String(), "restore-survived with 1 member") != 2 {
 		t.Errorf("%v: not said in %s\nor %s", err, text, th.stdout.String())
@@ -75,7 +75,7 @@ func TestASweepNeedsRoom(t *testing.T) {
 	if code := th.policy(t, "small.yaml", "--sizes", "1MiB,1TiB"); code != exitBroke || len(th.options) > 0 {
 		t.Errorf("exit %d, %d drills", code, len(th.options))
 	}
-	for _, want := range []string{" left, and about ", "1.0 TiB for the datasets", "4.0 TiB for the backups of a drill", "7.0 TiB for the hosts of a drill", "hint: smaller --sizes"} {
+	for _, want := range []string{" free, but about ", "1.0 TiB for the datasets", "4.0 TiB for the backups of a drill", "7.0 TiB for the hosts of a drill", "hint: reduce --sizes"} {
 		if !strings.Contains(th.stderr.String(), want) {
 			t.Errorf("%q is not in %s", want, th.stderr.String())
 		}

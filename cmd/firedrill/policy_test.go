@@ -128,8 +128,8 @@ func TestPolicyRunsItsSweep(t *testing.T) {
 		t.Errorf("left in the sweep's directory: %v, %v", left, err)
 	}
 	for _, want := range []string{
-		"a database of 1.0 MiB: ", "run 1 of 12: restore-here, 1.0 MiB of 2048-byte values, 3 members, number 1, seed 1; 12 left, no estimate yet",
-		"HELD  policy small", "3600: the drills compressed the interval of 1 h to 1 s", "etcd 3.7.3",
+		"a database of 1.0 MiB: ", "run 1 of 12: restore-here, 1.0 MiB of 2048-byte values, 3 members, repetition 1, seed 1; 12 left, no estimate yet",
+		"HELD  policy small", "3600: the drills shortened the backup interval from 1 h to 1 s", "etcd 3.7.3",
 	} {
 		if !strings.Contains(th.stdout.String(), want) {
 			t.Errorf("%q is not in\n%s", want, th.stdout.String())
@@ -227,7 +227,7 @@ func TestExitCodesOfPolicy(t *testing.T) {
 				return errors.New("boot m1: no")
 			}
 			return nil
-		}, nil, exitBroke, "the harness broke"},
+		}, nil, exitBroke, "firedrill failed after"},
 		"a busy machine": {func(_ int, r *reports.Report) error { r.Unfit = []string{"busy"}; return nil }, nil, exitInconclusive, "INCONCLUSIVE  policy small"},
 	} {
 		th := newPolicyApp(t)
@@ -248,7 +248,7 @@ func TestAnInterruptedPolicyIsResumed(t *testing.T) {
 			cancel(console.ErrInterrupted)
 		}
 	}
-	if code := th.execute(ctx, "policy", "small.yaml", "--out", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "--resume s continues the sweep") {
+	if code := th.execute(ctx, "policy", "small.yaml", "--out", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "--resume s resumes the sweep") {
 		t.Errorf("exit %d, %s", code, th.stderr.String())
 	}
 	if r := stored(t, "s"); r.Finished || len(r.Runs) != 4 {
@@ -261,12 +261,12 @@ func TestAnInterruptedPolicyIsResumed(t *testing.T) {
 
 	// Another plan is refused, and costs nothing.
 	for says, args := range map[string][]string{
-		"sweep.runs is 4, and was 3":              {"--runs", "4"},
-		"the list of etcd flags has other values": {"--etcd-arg", "--snapshot-count=1"},
-		"policy.interval is 30m, and was 1h":      {"other.yaml"},
-		"leave out one of them":                   {"--out", "t"},
-		"there is no sweep":                       {"--resume", "nowhere"},
-		"scenario task-crash restores no backup":  {"--procedures", "task-crash"},
+		"sweep.runs is 4, but was 3":                    {"--runs", "4"},
+		"the values of the etcd flags have changed":     {"--etcd-arg", "--snapshot-count=1"},
+		"policy.interval is 30m, but was 1h":            {"other.yaml"},
+		"remove one of the two options":                 {"--out", "t"},
+		"no sweep found":                                {"--resume", "nowhere"},
+		"scenario task-crash does not restore a backup": {"--procedures", "task-crash"},
 	} {
 		th.write(t, "other.yaml", strings.Replace(small, "1h", "30m", 1))
 		before := len(th.options)
@@ -287,13 +287,13 @@ func TestAnInterruptedPolicyIsResumed(t *testing.T) {
 			t.Errorf("%v: exit %d after %d drills, %s", args, code, len(th.options), th.stderr.String())
 		}
 	}
-	if code := th.policy(t, "other.yaml", "--resume", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "with another plan") {
+	if code := th.policy(t, "other.yaml", "--resume", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "with different settings") {
 		t.Errorf("exit %d, %s", code, th.stderr.String())
 	}
 	if text, err := os.ReadFile("again.csv"); err != nil || bytes.Count(text, []byte("\n")) != 13 {
 		t.Errorf("%d lines, %v", bytes.Count(text, []byte("\n")), err)
 	}
-	if code := th.policy(t, "small.yaml", "--out", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "there is one already") {
+	if code := th.policy(t, "small.yaml", "--out", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "already contains a sweep") {
 		t.Errorf("begun again: exit %d, %s", code, th.stderr.String())
 	}
 }
@@ -327,25 +327,25 @@ func TestSweepIsNotResumedWithAnEditedRunbook(t *testing.T) {
 
 func TestMisusedPoliciesStartNothing(t *testing.T) {
 	for line, want := range map[string][]string{
-		"":                                            {"policy.interval (--interval): it is missing", "sweep.sizes (--sizes)", "sweep.procedures (--procedures)", "hint: firedrill policy --help"},
-		"missing.yaml":                                {"missing.yaml", "hint: name a YAML file"},
-		"a.yaml b.yaml":                               {"takes one argument"},
-		"bad.yaml":                                    {"bad.yaml: the policy has errors", "sweep.sises: there is no such key, did you mean sizes?", "policy.interval (--interval): \"soon\" is not a duration", "policy.zebra: there is no such key: the keys are name"},
-		"text.yaml":                                   {"text.yaml: it is not a policy file"},
+		"":                                            {"policy.interval (--interval): missing", "sweep.sizes (--sizes)", "sweep.procedures (--procedures)", "hint: firedrill policy --help"},
+		"missing.yaml":                                {"missing.yaml", "hint: pass a YAML file"},
+		"a.yaml b.yaml":                               {"accepts at most one argument"},
+		"bad.yaml":                                    {"bad.yaml: the policy has errors", "sweep.sises: unknown key, did you mean sizes?", "policy.interval (--interval): \"soon\" is not a duration", "policy.zebra: unknown key: valid keys are name"},
+		"text.yaml":                                   {"text.yaml: not a policy file"},
 		"small.yaml --procedures restore":             {`there is no procedure "restore"`, "did you mean restore-here or restore-there?"},
-		"small.yaml --procedures xyzzy":               {"these restore a backup: restore-here, restore-there"},
-		"small.yaml --procedures task-crash":          {"restores no backup", "these do: restore-here, restore-there"},
+		"small.yaml --procedures xyzzy":               {"these scenarios restore a backup: restore-here, restore-there"},
+		"small.yaml --procedures task-crash":          {"does not restore a backup", "these scenarios restore a backup: restore-here, restore-there"},
 		"small.yaml --interval soon":                  {`"soon" is not a duration`, "hint: firedrill policy --help"},
 		"small.yaml --runs 0":                         {"sweep.repeat (--repeat): 0"},
 		"small.yaml --runs many":                      {`"many" is not a whole number`},
 		"small.yaml --intervall 1h":                   {"did you mean --interval?"},
 		"small.yaml --value-sizes 4":                  {"values of 4 bytes", "hint: firedrill explain restore-here"},
-		"small.yaml --members 3,12":                   {"12 is none of members"},
+		"small.yaml --members 3,12":                   {"invalid value 12: expected a list of member counts"},
 		"small.yaml --runtime prozess":                {"did you mean process?"},
 		"small.yaml --image x --etcd-bin y":           {"--image cannot be combined with --etcd-bin"},
 		"small.yaml --markdown no/such/dir/x":         {"--markdown: ", "hint: the directory must exist"},
 		"small.yaml --csv .":                          {"--csv: . is a directory"},
-		"small.yaml --time-scale 100000":              {"sweep.time-scale (--time-scale): compressed 100000 times"},
+		"small.yaml --time-scale 100000":              {"sweep.time-scale (--time-scale): a time scale of 100000"},
 		"small.yaml --s3-endpoint http://x --store d": {"policy.s3-endpoint (--s3-endpoint)"},
 		"small.yaml --etcd-arg --data-dir=/x":         {"data-dir"},
 	} {
@@ -399,7 +399,7 @@ func TestTrendCommand(t *testing.T) {
 		"slow before":                          {exitHeld, "FASTER"},
 		"before slow --json":                   {exitViolated, `"change": "slower"`},
 		"before slow --markdown":               {exitViolated, "## SLOWER: restoring takes longer"},
-		"before":                               {exitBroke, "needs two files or more"},
+		"before":                               {exitBroke, "requires at least two files"},
 		"before damaged.json":                  {exitBroke, "damaged.json: "},
 		"before missing.json":                  {exitBroke, "missing.json"},
 		"before after --json --markdown":       {exitBroke, "json"},

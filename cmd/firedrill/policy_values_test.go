@@ -114,21 +114,21 @@ func TestSweepNeitherStoresNorPrintsValues(t *testing.T) {
 	th.expect(t, "--resume out/s", exitHeld, "3 of 3 drills") // a finished sweep needs no values
 	th.expect(t, runbookSweep+"--input ***", exitBroke, "missing: --input (1 line)")
 	th.expect(t, runbookSweep+"--env TICKET=***", exitBroke, "missing: --env TICKET")
-	th.expect(t, runbookSweep+"--env NEVER_SET", exitBroke, "environment has no value for NEVER_SET")
+	th.expect(t, runbookSweep+"--env NEVER_SET", exitBroke, "no value is set for NEVER_SET")
 }
 
 func TestResumedSweepGetsItsValuesAgain(t *testing.T) {
 	th := newRunbookPolicyApp(t)
 	t.Setenv("REGION", "springfield")
 	th.interrupt(t, runbookSweep+"--env CUSTOMER=marmalade --env TICKET=4711 --env REGION --input periwinkle --out out/s")
-	if got, want := th.stderr.String(), "--resume out/s --env 'CUSTOMER=***' --env 'TICKET=***' --input '***' continues"; !strings.Contains(got, want) {
+	if got, want := th.stderr.String(), "--resume out/s --env 'CUSTOMER=***' --env 'TICKET=***' --input '***' resumes"; !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant %q in it", got, want)
 	}
 
 	t.Setenv("CUSTOMER", "marmalade") // it must not replace a value that was given
 	th.expect(t, "--resume out/s", exitBroke, "missing: --env CUSTOMER, --env TICKET, --input (1 line)")
 	th.expect(t, "--resume out/s --input periwinkle --env CUSTOMER --env TICKET=***", exitBroke, "missing: --env TICKET\n")
-	th.expect(t, "--resume out/s --input periwinkle --input 2 --env springfield+/==", exitBroke, "the sweep did not have", "--input has 2 lines, and had 1")
+	th.expect(t, "--resume out/s --input periwinkle --input 2 --env springfield+/==", exitBroke, "the original sweep did not have", "--input has 2 lines, but originally had 1")
 
 	th.expect(t, "--resume out/s --input periwinkle --env CUSTOMER --env TICKET=4711", exitHeld)
 	th.expectRunbookGot(t, "CUSTOMER TICKET=4711 REGION")
@@ -173,8 +173,8 @@ func TestReleasedSweepIsResumedWithItsValuesAndPrintedWithout(t *testing.T) {
 	}
 
 	th.expect(t, "--resume sweep --dry-run", exitHeld, "CUSTOMER=*** TICKET=***")
-	th.expect(t, "--resume sweep --env CUSTOMER=springfield --input yes", exitBroke, "--env CUSTOMER has another value", "--input has other lines")
-	th.expect(t, "--resume sweep"+everyFile, exitHeld, "3 of 3 drills", "39e6cf142938 began this sweep")
+	th.expect(t, "--resume sweep --env CUSTOMER=springfield --input yes", exitBroke, "--env CUSTOMER has a different value", "--input has different lines")
+	th.expect(t, "--resume sweep"+everyFile, exitHeld, "3 of 3 drills", "39e6cf142938 and resumed by")
 	th.expectRunbookGot(t, "CUSTOMER=marmalade TICKET=4711")
 	if got, want := fileText(t, "out/s.md"), "39e6cf142938, "; !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant both versions of firedrill: %q", got, want)

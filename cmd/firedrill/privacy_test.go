@@ -157,7 +157,7 @@ func (r *markedRun) checkWarning() {
 	switch {
 	case warned != r.exposed:
 		r.t.Errorf("warning: firedrill has warned that other users can reach the data: got %t, want %t", warned, r.exposed)
-	case warned && strings.Contains(before, "host is on"):
+	case warned && strings.Contains(before, "host powered on"):
 		r.t.Error("warning: it came after a host had started, want it before")
 	}
 }

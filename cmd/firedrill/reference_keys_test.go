@@ -26,25 +26,25 @@ func TestReferenceOfKeysIsCurrent(t *testing.T) {
 
 // keyMeanings describes the keys of plans and policies for which the help of a flag is wrong or not enough.
 var keyMeanings = map[string]string{
-	"disasters":    "the [disasters](../09-choose-a-disaster.md) to drill, by their names. Each needs a `runbook`.",
+	"disasters":    "the [disasters](../09-choose-a-disaster.md) to drill, by name. Each requires a `runbook`.",
 	"complication": "add a drill for each [complication](../10-add-complications.md) in this list, or for `all` that are possible",
-	"env":          "set these variables for the runbook, each as `NAME=VALUE`, or as `NAME` to read a secret from the environment. The lists of the top, of the disaster and of `--env` add up.",
+	"env":          "set these variables for the runbook, each as `NAME=VALUE`, or as `NAME` to read a secret from the environment. The top-level list, the disaster's list and `--env` are combined.",
 	"expect-loss":  "the writes that the runbook may lose: `none`, `snapshot` for those after the newest backup, or `survivor=HOST`",
-	"etcd-bin":     "run the etcd, etcdctl and etcdutl of this directory",
-	"image":        "run the etcd of this image",
-	"runbook":      "recover with this file: a program, an Ansible playbook or a Markdown page",
-	"twice":        "if a drill without a complication holds, run it a second time on the hosts that it has recovered",
-	"victim": "the hosts to strike, such as `m1`. `each` adds a drill for each choice, and the first gets the complications. " +
-		"`{victim}` and `{survivor}` in the runbook's keys name hosts (default: set by the disaster)",
+	"etcd-bin":     "run the etcd, etcdctl and etcdutl in this directory",
+	"image":        "run the etcd in this image",
+	"runbook":      "recover with this file: a program, an Ansible playbook or a Markdown runbook",
+	"twice":        "if a drill without a complication passes, run it a second time on the recovered hosts",
+	"victim": "inject the fault on these hosts, such as `m1`. `each` adds a drill for each choice, and the first gets the complications. " +
+		"`{victim}` and `{survivor}` in the runbook's keys expand to host names (default: set by the disaster)",
 	"backups":  "the [location](../21-rehearse-a-backup.md) of your real backups. Only `rehearse` reads them.",
-	"rpo":      "the recovery point objective: the longest time span of writes that may be lost. `policy` judges it, and `rehearse` fails an older backup.",
+	"rpo":      "the recovery point objective: the longest time span of writes that may be lost. `policy` checks it, and `rehearse` fails an older backup.",
 	"policy":   "[flags of `policy`](flags.md#firedrill-policy): " + keysOfSection(option.PolicySection),
 	"rehearse": "[flags of `rehearse`](flags.md#firedrill-rehearse): " + keysOfSection(option.RehearseSection),
-	"rto": "the recovery time objective: the longest outage, with the detection of the disaster and without [firedrill's own part](glossary.md). " +
+	"rto": "the recovery time objective: the longest outage, including the time to detect the disaster and excluding [harness overhead](glossary.md). " +
 		"A longer outage is inconclusive if a delay of the machine can explain it.",
 
 	"sweep.sizes":   "database sizes to measure, such as `[256MiB, 1GiB, 4GiB]`",
-	"sweep.members": "numbers of members to measure, such as `[1, 3, 5]` (default: that of the cluster, or 3)",
+	"sweep.members": "cluster sizes to measure, such as `[1, 3, 5]` (default: set by the cluster, or 3)",
 	"sweep.within":  "give each recovery this much time (default: the longer of the RTO and the scenario's deadline, plus one second for every 4 MiB)",
 }
 

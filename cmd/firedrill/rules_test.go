@@ -37,7 +37,7 @@ func TestEveryRuleRefusesItsOptions(t *testing.T) {
 		}
 		for _, term := range rule.Terms {
 			if rule.Needs != "" {
-				expectRefusal(t, rule, term, "needs", rule.Needs)
+				expectRefusal(t, rule, term, "requires", rule.Needs)
 			}
 			for _, other := range rule.Excludes {
 				expectRefusal(t, rule, term, "cannot be combined with", other)
@@ -110,10 +110,10 @@ func TestReferenceOfCombinationsIsCurrent(t *testing.T) {
 	for _, rule := range option.Rules() {
 		text := "excludes " + flags(rule.Excludes...)
 		if rule.Needs != "" {
-			text = "needs " + flags(rule.Needs)
+			text = "requires " + flags(rule.Needs)
 		}
 		if rule.If != "" {
-			text += ", if there is a " + flags(rule.If)
+			text += ", if used with " + flags(rule.If)
 		}
 		if rule.Unless != "" {
 			text += ", except with " + flags(rule.Unless)

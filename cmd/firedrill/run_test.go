@@ -123,8 +123,8 @@ func TestTheWorstDrillDecides(t *testing.T) {
 
 func TestMisuseStartsNothing(t *testing.T) {
 	for line, want := range map[string]string{
-		"run":                                       "either names",
-		"run held --all":                            "either names",
+		"run":                                       "exactly one of: scenario names",
+		"run held --all":                            "exactly one of: scenario names",
 		"run hled":                                  "did you mean held?",
 		"run unheard-of":                            "hint: firedrill list",
 		"run held voilated":                         "did you mean violated?",
@@ -136,20 +136,20 @@ func TestMisuseStartsNothing(t *testing.T) {
 		"run held --within -3s":                     "must be positive",
 		"run held --members 10":                     "from 1 to 9",
 		"run held --runtime prozess":                "did you mean process?",
-		"run held --runtime process --image x":      "an image needs containers",
+		"run held --runtime process --image x":      "an image requires containers",
 		"run held --runtime container --etcd-bin x": "--etcd-bin cannot be combined with --runtime container",
 		"run held --image x --etcd-bin y":           "--image cannot be combined with --etcd-bin",
-		"run held --keep --repeat 2":                "--keep is for one drill",
+		"run held --keep --repeat 2":                "--keep requires a single drill",
 		"run held --preload-from /no/such/file":     "--preload-from",
 		"run held --junit /no/such/dir/x":           "--junit",
 		"run held --html /no/such/dir/x":            "--html",
 		"run held --markdown /no/such/dir/x":        "--markdown",
 		"run held --etcd-arg --data-dir=/x":         "data-dir",
 		"rnu held":                                  "did you mean run?",
-		"list extra":                                "takes no argument",
-		"explain":                                   "takes one argument",
+		"list extra":                                "accepts no arguments",
+		"explain":                                   "requires one argument",
 		"explain hled":                              "did you mean held?",
-		"check":                                     "takes one argument",
+		"check":                                     "requires one argument",
 		"check damaged":                             "record 4",
 	} {
 		s := newTestApp(t)
@@ -241,7 +241,7 @@ func TestPanicExitsWith3AndPrintsItsStack(t *testing.T) {
 	if code := s.execute(t.Context(), "run", "panicked", "held"); code != exitBroke {
 		t.Errorf("exit %d", code)
 	}
-	for _, want := range []string{"a nil map", "run_test.go", "hint: this is an error in firedrill: please report it"} {
+	for _, want := range []string{"a nil map", "run_test.go", "hint: this is a bug in firedrill: please report it"} {
 		if !strings.Contains(s.stderr.String(), want) {
 			t.Errorf("no %q in %s", want, s.stderr.String())
 		}
@@ -330,7 +330,7 @@ func TestKeepWaitsForTheUser(t *testing.T) {
 	ended := make(chan int, 1)
 	go func() { ended <- s.execute(ctx, "run", "held", "--keep") }()
 	var shown strings.Builder
-	for !strings.Contains(shown.String(), "Ctrl-C ends it") {
+	for !strings.Contains(shown.String(), "press Ctrl-C to stop the cluster") {
 		select {
 		case text := <-said:
 			shown.WriteString(text)

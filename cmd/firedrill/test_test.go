@@ -99,13 +99,13 @@ func TestTheVariablesOfAPlanAndOfTheCommandLineAddUp(t *testing.T) {
 func TestAWrongPlanStartsNothingAndNamesItsLine(t *testing.T) {
 	enterExample(t)
 	for _, c := range []struct{ old, wrong, want string }{
-		{"    rate: 60", "\trate: 60", "line 10 is indented by a tab"},
+		{"    rate: 60", "\trate: 60", "line 10 is indented with a tab"},
 		{"rate: 60", "rat: 60", "line 10: there is no key \"rat\"\nhint: did you mean rate?"},
 		{"rate: 60", "max-outage: 60", "line 10: invalid argument"},
 		{"rate: 60", "max-outage:", "line 10: the value of rto is empty"},
 		{"rate: 60", "max-outage: 0s", "line 10 (data-lost): --rto must be positive"},
-		{"rate: 60", "image: etcd", "line 10: image is the same for all disasters"},
-		{"rate: 60", "set: {A: b}", "line 10: set takes a value or a list"},
+		{"rate: 60", "image: etcd", "line 10: image applies to all disasters"},
+		{"rate: 60", "set: {A: b}", "line 10: set must be a value or a list"},
 		{"rate: 60", "runbook: absent.sh", "line 10 (data-lost): "},
 		{"rate: 60", "expect-loss: Snapshot\n    within: -1s", "line 10 (data-lost): "},
 		{"rate: 60", "on: m9", "line 10 (data-lost): "},
@@ -127,17 +127,17 @@ func TestAWrongPlanStartsNothingAndNamesItsLine(t *testing.T) {
 		{"rate: 50", "kubernetes-version: 1.34.1", "line 2 (quorum-lost): "},
 		{"rate: 50", "image: etcd\netcd-bin: bin", "line 2 (quorum-lost): "},
 		{"rate: 50", "writers: -1", "line 2 (quorum-lost): "},
-		{"rate: 50", "strict: perhaps", "line 2: strict cannot be \"perhaps\"\nhint: write true or false"},
+		{"rate: 50", "strict: perhaps", "line 2: strict cannot be \"perhaps\"\nhint: use true or false"},
 		{"rate: 50", "accept-hazard:\n- caches-fresh\n- backup-spread", "line 4: there is no hazard \"backup-spread\"\nhint: did you mean backups-spread?"},
 		{"rate: 60", "accept-hazard: nothing-lost", "line 10: there is no hazard \"nothing-lost\""},
-		{"rate: 50", "on: each", "line 2: on belongs to one disaster"},
+		{"rate: 50", "on: each", "line 2: on must be set per disaster"},
 		{"data-lost", "data-loss", "line 7: there is no disaster"},
 		{"<<: *restore", "", "line 7: data-lost has no runbook"},
 		{"backup-missing", "", "line 11: the value of complication is empty"},
-		{"../cluster", "../kubeadm", "line 1 (quorum-lost): the scenario cannot be run like this: quorum-lost: the cluster"},
+		{"../cluster", "../kubeadm", "line 1 (quorum-lost): the scenario cannot run with these options: quorum-lost: the cluster"},
 		{"backup-missing", "rain", "line 11 (data-lost): --complication"},
-		{"cluster: ../cluster", "", "the plan names no cluster"},
-		{samplePlan, "", "has no disaster"},
+		{"cluster: ../cluster", "", "the plan does not specify a cluster"},
+		{samplePlan, "", "lists no disasters"},
 	} {
 		got := drillsOfPlan(t, strings.Replace(samplePlan, c.old, c.wrong, 1), "")
 		if !strings.HasPrefix(got, "exit 3 after 0 drills") || !strings.Contains(got, c.want) {

@@ -28,11 +28,11 @@ func TestTwiceIsRefusedWhereItCannotWork(t *testing.T) {
 	enterExample(t)
 	const own = "run quorum-lost --twice --cluster systemd --runbook runbooks/restore.sh "
 	for line, want := range map[string]string{
-		"run held --twice":                    "--twice needs --cluster, because only real hosts can be struck again\nhint: add --cluster",
-		"manifest run held -- --twice":        "--twice needs real hosts, which a pod cannot have",
+		"run held --twice":                    "--twice requires --cluster, because the disaster can be repeated only in system containers\nhint: add --cluster",
+		"manifest run held -- --twice":        "--twice requires system containers, which cannot run in a pod",
 		own + "--complication backup-damaged": "--twice cannot be combined with",
 		own + "--interrupt 2":                 "--twice cannot be combined with",
-		own + "--expect-members m1":           "needs 3 members, and the recovery is expected to leave only m1",
+		own + "--expect-members m1":           "requires 3 members, but the recovery is expected to leave only m1",
 	} {
 		s, code := withDisasters(t, line)
 		if got := s.stderr.String(); code != exitBroke || len(s.options) > 0 || !strings.Contains(got, want) {

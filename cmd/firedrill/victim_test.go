@@ -57,23 +57,23 @@ func TestPlaceholdersStayTextWithoutVictim(t *testing.T) {
 	if code != exitHeld || len(s.options) != 1 || s.options[0].Runbook.Args[0] != "{victim}" || s.options[0].Victims != nil {
 		t.Errorf("got exit %d and %+v, want one drill with the argument as it was typed", code, s.options)
 	}
-	if want := "warning: the runbook gets the text {victim}"; !strings.Contains(s.stderr.String(), want) {
+	if want := "warning: the runbook receives the literal text {victim}"; !strings.Contains(s.stderr.String(), want) {
 		t.Errorf("got %s, want %q", &s.stderr, want)
 	}
 }
 
 func TestWrongVictimsStartNothing(t *testing.T) {
 	for line, want := range map[string]string{
-		"member-lost --victim db-9":                      "give each, or some of db-1,db-2,db-3",
-		"member-lost --victim db-1,db-2":                 "it strikes 1 host, as with --victim db-3",
-		"quorum-lost --victim db-1,db-2,db-3":            "cannot strike db-1, db-2 and db-3 together",
-		"member-lost --victim each,db-1":                 "and further hosts",
-		"member-lost --victim ,":                         "names no host",
-		"member-lost --victim each --keep":               "--keep is for one drill",
+		"member-lost --victim db-9":                      "pass --victim each, or choose from db-1,db-2,db-3",
+		"member-lost --victim db-1,db-2":                 "the disaster affects 1 host, for example --victim db-3",
+		"quorum-lost --victim db-1,db-2,db-3":            "cannot affect db-1, db-2 and db-3 together",
+		"member-lost --victim each,db-1":                 "cannot be combined with host names",
+		"member-lost --victim ,":                         "contains no host name",
+		"member-lost --victim each --keep":               "--keep requires a single drill",
 		"member-lost --victim each --complication all":   "cannot be combined with",
 		"data-lost --victim each --input {survivor}":     "{survivor} has no value",
 		"data-lost --victim each --env GOOD={survivor}a": "{survivor} has no value",
-		"held --victim each":                             "its document names them",
+		"held --victim each":                             "documented procedure names specific hosts",
 	} {
 		s, code := withDisasters(t, "run "+line+onSample)
 		if code != exitBroke || len(s.options) > 0 || !strings.Contains(s.stderr.String(), want) {

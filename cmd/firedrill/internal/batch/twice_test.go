@@ -90,18 +90,18 @@ func TestEveryOutputNamesTheSecondTime(t *testing.T) {
 	if err := errors.Join(render.JUnit(&junit, outcomes), render.HTML(&html, outcomes), render.GitHubAnnotations(&annotations, outcomes)); err != nil {
 		t.Fatal(err)
 	}
-	names := []string{"sound, second time", "once, second time", "never, second time", "breaks, second time", "not tried"}
+	names := []string{"sound, second time", "once, second time", "never, second time", "breaks, second time"}
 	for output, c := range map[string]struct {
 		text  string
 		wants []string
 	}{
-		"table":       {render.Style{}.Table(outcomes), names},
-		"JUnit":       {junit.String(), names},
-		"HTML":        {html.String(), names},
-		"Markdown":    {render.Markdown(outcomes), names},
+		"table":       {render.Style{}.Table(outcomes), append(names, "not tested")},
+		"JUnit":       {junit.String(), append(names, "not tried")},
+		"HTML":        {html.String(), append(names, "not tested")},
+		"Markdown":    {render.Markdown(outcomes), append(names, "not tested")},
 		"annotations": {annotations.String(), []string{"once%2C second time"}},
-		"second":      {render.Style{}.Summary(outcomes[3].Report), []string{"This is the second time", "once, second time"}},
-		"first":       {render.Style{}.Summary(outcomes[4].Report), []string{"So the second time was not tried."}},
+		"second":      {render.Style{}.Summary(outcomes[3].Report), []string{"This is the second disaster", "once, second time"}},
+		"first":       {render.Style{}.Summary(outcomes[4].Report), []string{"The second disaster was therefore skipped."}},
 	} {
 		for _, want := range c.wants {
 			if !strings.Contains(strings.ToLower(strings.Join(strings.Fields(c.text), " ")), strings.ToLower(want)) {

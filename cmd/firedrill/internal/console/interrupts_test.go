@@ -19,7 +19,7 @@ func TestInterrupts(t *testing.T) {
 			t.Errorf("%s: %v, %q", s, err, messages.String())
 		}
 		i.Handle(s)
-		if !strings.Contains(messages.String(), "still tearing down\nhint: after SIGKILL, ") {
+		if !strings.Contains(messages.String(), "still tearing down\nhint: if you use SIGKILL, ") {
 			t.Errorf("%s: %q", s, messages.String())
 		}
 		stop()

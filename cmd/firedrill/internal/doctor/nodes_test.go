@@ -13,11 +13,11 @@ func TestKernelBlocksRealNodesOnlyWithProof(t *testing.T) {
 		state  State
 		detail string
 	}{
-		"no lists of modules": {nil, Untried, "only a boot"},
-		"loaded":              {map[string]string{builtIn: "", installed: "", "sys/module/macvlan/refcnt": "0"}, Untried, "only a boot"},
-		"built in":            {map[string]string{builtIn: "net/macvlan.ko\n", installed: ""}, Untried, "only a boot"},
-		"installed":           {map[string]string{builtIn: "", installed: "net/macvlan.ko.xz:\n"}, Untried, "only a boot"},
-		"no macvlan":          {map[string]string{builtIn: "", installed: "net/vxlan.ko:\n"}, Blocked, "no module macvlan"},
+		"no lists of modules": {nil, Untried, "only by starting a node"},
+		"loaded":              {map[string]string{builtIn: "", installed: "", "sys/module/macvlan/refcnt": "0"}, Untried, "only by starting a node"},
+		"built in":            {map[string]string{builtIn: "net/macvlan.ko\n", installed: ""}, Untried, "only by starting a node"},
+		"installed":           {map[string]string{builtIn: "", installed: "net/macvlan.ko.xz:\n"}, Untried, "only by starting a node"},
+		"no macvlan":          {map[string]string{builtIn: "", installed: "net/vxlan.ko:\n"}, Blocked, "macvlan kernel module is missing"},
 		"no user namespaces":  {map[string]string{"proc/sys/user/max_user_namespaces": "0\n"}, Blocked, "max_user_namespaces is 0"},
 	} {
 		root := fstest.MapFS{"proc/sys/kernel/osrelease": {Data: []byte("6.1\n")}}

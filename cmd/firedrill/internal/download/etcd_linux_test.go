@@ -61,10 +61,10 @@ func TestEtcdIsDownloadedOnceForAllItsPrograms(t *testing.T) {
 func TestUnverifiedEtcdIsNotKept(t *testing.T) {
 	const sums = "/release/v3.5.21/SHA256SUMS"
 	for want, damage := range map[string]func(files mirror, archive string){
-		"SHA256SUMS: 404 Not Found\nhint: check that this version":          func(files mirror, _ string) { delete(files, sums) },
-		"it is not a SHA-256 checksum":                                      func(files mirror, _ string) { files[sums] = "<html>" },
-		"it has no checksum of etcd-v3.5.21-linux-":                         func(files mirror, _ string) { files[sums] = strings.ReplaceAll(files[sums], "linux", "windows") },
-		"was discarded; try again, or name another server by --etcd-mirror": func(files mirror, archive string) { files[archive] += "x" },
+		"SHA256SUMS: 404 Not Found\nhint: check that this version":           func(files mirror, _ string) { delete(files, sums) },
+		"invalid SHA-256 checksum":                                           func(files mirror, _ string) { files[sums] = "<html>" },
+		"no checksum is listed for etcd-v3.5.21-linux-":                      func(files mirror, _ string) { files[sums] = strings.ReplaceAll(files[sums], "linux", "windows") },
+		"was discarded; try again, or use another server with --etcd-mirror": func(files mirror, archive string) { files[archive] += "x" },
 	} {
 		files, archive := etcdRelease(t, "3.5.21", "etcd", "etcdctl", "etcdutl")
 		damage(files, archive)

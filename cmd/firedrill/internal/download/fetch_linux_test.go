@@ -115,8 +115,8 @@ func TestFailedDownloadKeepsNothing(t *testing.T) {
 		program, want string
 	}{
 		"no checksum":     {mirror{kubeletPath: "kubelet"}, "kubelet", "kubelet.sha256: 404 Not Found\nhint: check that this version"},
-		"login page":      {mirror{kubeletPath + ".sha256": "<html>"}, "kubelet", "not a SHA-256 checksum"},
-		"damaged program": {mirror{kubeletPath: "x", kubeletPath + ".sha256": otherSum}, "kubelet", "the published one is " + otherSum},
+		"login page":      {mirror{kubeletPath + ".sha256": "<html>"}, "kubelet", "invalid SHA-256 checksum"},
+		"damaged program": {mirror{kubeletPath: "x", kubeletPath + ".sha256": otherSum}, "kubelet", "the published checksum is " + otherSum},
 		"damaged archive": {mirror{crictlPath: archiveWith(t, "crictl"), crictlPath + ".sha256": otherSum}, "crictl", "--crictl-mirror"},
 		"wrong archive":   {mirror{}.publish(crictlPath, archiveWith(t, "critest")), "crictl", "has no file crictl"},
 	} {

@@ -27,10 +27,10 @@ func TestEtcdBin(t *testing.T) {
 		{values: []string{"old", "m2=new", "m10=/opt/new"}, all: "old", on: map[string]string{"m2": "new", "m10": "/opt/new"}},
 		{values: []string{"m2=new,old"}, all: "old", on: map[string]string{"m2": "new"}},
 		{values: []string{"./a=b"}, all: "./a=b"},
-		{values: []string{"m2="}, says: "a directory is missing"},
+		{values: []string{"m2="}, says: "the directory is missing"},
 		{values: []string{"old", "new", "m2=a"}, all: "old", to: "new", on: map[string]string{"m2": "a"}},
-		{values: []string{"m2=a", "m2=b"}, says: "two directories for m2"},
-		{values: []string{"a", "b", "c"}, says: "three directories for all hosts"},
+		{values: []string{"m2=a", "m2=b"}, says: "two directories are specified for m2"},
+		{values: []string{"a", "b", "c"}, says: "at most two directories can apply to all hosts"},
 	} {
 		var b EtcdBin
 		var err error

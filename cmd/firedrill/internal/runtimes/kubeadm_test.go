@@ -21,11 +21,11 @@ func TestKubeadmMustWriteFlagsThatEtcdHas(t *testing.T) {
 		hosts   Options
 		want    string
 	}{
-		{"v1.30.1", release("3.5.21"), "need Kubernetes 1.31"},
-		{"v1.33.5", Options{}, "that etcd 3.7 has removed"},
-		{"1.36.0", release("3.5.21"), "came with etcd 3.6"},
-		{"v1.37.2", Options{Image: "mirror:5000/etcd:3.5.21-0"}, "came with etcd 3.6"},
-		{"v1.38.0", Options{}, "needs containerd 2"},
+		{"v1.30.1", release("3.5.21"), "require Kubernetes 1.31"},
+		{"v1.33.5", Options{}, "that etcd 3.7 removed"},
+		{"1.36.0", release("3.5.21"), "were added in etcd 3.6"},
+		{"v1.37.2", Options{Image: "mirror:5000/etcd:3.5.21-0"}, "were added in etcd 3.6"},
+		{"v1.38.0", Options{}, "requires containerd 2"},
 
 		{"v1.38.0", Options{BaseImage: "ours"}, "<nil>"},
 		{"v1.38.0", Options{Cluster: withDockerfile}, "<nil>"},

@@ -62,7 +62,7 @@ func TestAutoUsesProcessesInAJobContainer(t *testing.T) {
 
 func TestAutoUsesProcessesBesideAForwardedEngine(t *testing.T) {
 	foreignEngine(t, "tcp", "127.0.0.1:0")
-	if name, why := (Options{Runtime: "auto"}).Choose(t.Context()); name != "process" || !strings.Contains(why, "cannot reach the ports") || strings.Contains(why, "hint") {
+	if name, why := (Options{Runtime: "auto"}).Choose(t.Context()); name != "process" || !strings.Contains(why, "cannot reach the hosts' ports") || strings.Contains(why, "hint") {
 		t.Errorf("the runtime is %s, %s", name, why)
 	}
 }

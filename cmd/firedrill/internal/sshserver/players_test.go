@@ -20,7 +20,7 @@ func TestAPlayerIsNamedByTheArgumentOrTheFile(t *testing.T) {
 	}
 	g.Expect(players).To(And(HaveLen(2), HaveKeyWithValue("ana", HaveLen(2)), HaveKeyWithValue("ben", HaveLen(4))))
 	for _, name := range []string{"", "-v", "the facilitator", "completion"} {
-		g.Expect(players.Invite(name + "=ana.pub")).To(MatchError(ContainSubstring("cannot be a player's name")))
+		g.Expect(players.Invite(name + "=ana.pub")).To(MatchError(ContainSubstring("is not a valid player name")))
 	}
 }
 

@@ -180,10 +180,10 @@ func TestUnfitClustersAreRefused(t *testing.T) {
 		{variable("ETCD_ADVERTISE_CLIENT_URLS=http://HOST:2379\nETCD_LISTEN_CLIENT_HTTP_URLS=http://0.0.0.0:2382"), "data-lost", "health check"},
 		{service("DynamicUser=yes"), "data-lost", "DynamicUser=yes"},
 		{service("BindPaths=/srv/etcd:/var/lib/etcd"), "data-lost", "BindPaths="},
-		{cluster(t, files{unitFile: unit(start + " --initial-cluster-state ${MODE}\nEnvironment=MODE=new")}), "member-lost", "no simple edit"},
+		{cluster(t, files{unitFile: unit(start + " --initial-cluster-state ${MODE}\nEnvironment=MODE=new")}), "member-lost", "by editing one file"},
 		{samples + "compose-patroni", "member-lost", "fewer than three members"},
 		{samples + "testdata/rke2", "data-lost", "not in kubeadm's directory"},
-		{samples + "testdata/docker-mixed", "data-lost", "differs from that on kv-1"},
+		{samples + "testdata/docker-mixed", "data-lost", "differ from those on kv-1"},
 	} {
 		_, err := For(drill.Options{Cluster: c.dir}, c.disaster)
 		if !errors.Is(err, ErrNoFit) || !strings.Contains(err.Error(), c.want) {
