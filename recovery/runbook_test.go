@@ -37,11 +37,11 @@ func TestRunbookIsOneStepAtTheDesk(t *testing.T) {
 
 func TestRunbookMustBeFound(t *testing.T) {
 	for path, says := range map[string]string{
-		"":                  "no runbook is named",
+		"":                  "no runbook is specified",
 		"restore.sh":        "absolute path",
 		"./restore.sh":      "absolute path",
-		"/srv/{{name}}.sh":  "another name",
-		"/srv/{{/restore":   "another name",
+		"/srv/{{name}}.sh":  "rename or move it",
+		"/srv/{{/restore":   "rename or move it",
 		"../etc/restore.sh": "absolute path",
 	} {
 		if steps, err := (recovery.Runbook{Path: path}).Steps(hosts(3)); err == nil || !strings.Contains(err.Error(), says) {

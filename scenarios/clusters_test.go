@@ -35,7 +35,7 @@ func clusterCases() (cases []drillCase) {
 		{name: "users by certificate", scenario: "quorum-lost", cluster: "tls", runbook: "restore.sh", added: "-- cluster.yaml --\nauth: certificate\n"},
 		{name: "authentication was on already", runbook: "auth.sh", flags: "--on db-1", added: withAuth},
 		{name: "authentication left off", added: withPassword + restores + "ssh db-1 etcdctl --user root:made-up-7 auth disable",
-			catches: "users-bind", detail: "authentication is off"},
+			catches: "users-bind", detail: "authentication is disabled"},
 
 		{name: "unit left stopped", added: withShop + restores + "ssh web-1 sudo systemctl stop shop", catches: "components-running", detail: "shop on web-1 stopped"},
 		{name: "unit left in a crash loop", added: withFailingUnit + "[Service]\nRestartSec=60\n-- db-1/opt/app.py --\nimport signal; signal.pause()\n" +

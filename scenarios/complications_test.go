@@ -33,7 +33,7 @@ var realNights = []night{
 	{"quorum-lost", "ssh-restore.sh", answered, false, harness.BackupMissing, reports.ComplicationStopped, stillThere, dataOfM1},
 	{"quorum-lost", "ssh-restore.sh", answered, false, harness.HostUnreachable, reports.ComplicationStopped, stillThere, dataOfM1},
 	{"quorum-lost", "ssh-restore.sh", answered, false, harness.HostDiskFull, reports.ComplicationStopped, stillThere, dataOfM1},
-	{"quorum-lost", "careful-restore.sh", "", false, harness.BackupDamaged, reports.ComplicationRecovered, "cut-at-snapshot", "everything up to"},
+	{"quorum-lost", "careful-restore.sh", "", false, harness.BackupDamaged, reports.ComplicationRecovered, "cut-at-snapshot", "all writes up to"},
 	{"quorum-lost", "careful-restore.sh", "", false, harness.HostUnreachable, reports.ComplicationRecovered, "members-are", "lists m1, m2"},
 
 	{"quorum-lost", "node-systemd.sh", "--on each", true, harness.BackupDamaged, reports.ComplicationLost, stillThere, "node-systemd.sh:8 (rm -rf /var/lib/etcd)"},
@@ -44,7 +44,7 @@ var realNights = []night{
 
 // ownNights are on the runtime's own hosts, with the documented procedure or a runbook of fixtures/runbooks.
 var ownNights = []night{
-	{"etcd-snapshot-restore", "", "", false, harness.BackupDamaged, reports.ComplicationRecovered, "cut-at-snapshot", "everything up to"},
+	{"etcd-snapshot-restore", "", "", false, harness.BackupDamaged, reports.ComplicationRecovered, "cut-at-snapshot", "all writes up to"},
 	{"etcd-snapshot-restore", "", "", false, harness.HostUnreachable, reports.ComplicationStopped, stillThere, dataOfM1},
 	{"etcd-snapshot-restore", "etcd.sh", "", false, harness.BackupDamaged, reports.ComplicationStopped, stillThere, dataOfM1},
 	{"etcd-snapshot-restore", "etcd.sh", "", false, harness.BackupMissing, reports.ComplicationRecovered, stillThere, "m1:/var/lib/etcd-old"},
@@ -76,7 +76,7 @@ func unsafeStopCases() []drillCase {
 	}
 	return []drillCase{
 		unsafe(onOneMember("starts-empty.sh", "--complication backup-missing"), "left an empty cluster"),
-		unsafe(stopsFirst.asCase(), "no member serves since it stopped"),
+		unsafe(stopsFirst.asCase(), "has been down since the recovery stopped"),
 	}
 }
 

@@ -31,7 +31,7 @@ func composeCases() []drillCase {
 			catches: "cut-at-snapshot", place: "never-stops.sh:8", cause: "was not stopped"},
 		realDrill{name: "no-restart-policy", scenario: "data-lost", cluster: composeProjects + "beside-app", runbook: "restore.sh", flags: onH1,
 			added:   "-- h1/opt/kv/docker-compose.yml --\n  app: {image: example.org/missing}\n",
-			catches: "manifests-sound", cause: "already so before the disaster"},
+			catches: "manifests-sound", cause: "existed before the disaster"},
 		realDrill{name: "copies-too-deep", scenario: "data-lost", cluster: "docker", runbook: dockerRunbooks + "copies-too-deep.sh", flags: oneMember,
 			catches: "cut-at-snapshot", place: "copies-too-deep.sh:10", cause: "docker cp copies"},
 		realDrill{name: "no-volume", scenario: "data-lost", cluster: "docker", runbook: dockerRunbooks + "no-volume.sh", flags: oneMember,

@@ -20,7 +20,7 @@ import (
 
 // cronJobDrills run on the sample cronjob. Their files are in testdata/cronjobs.
 var cronJobDrills = []jobDrill{
-	{name: "writes to a claim and a bucket", disaster: "quorum-lost", verdict: harness.Held, says: "took none", prints: "s3://etcd-backups/prod/etcd-"},
+	{name: "writes to a claim and a bucket", disaster: "quorum-lost", verdict: harness.Held, says: "no backup was lost", prints: "s3://etcd-backups/prod/etcd-"},
 	{name: "lies on a node", files: "on-a-node", flags: "--arg /var/backups/etcd", verdict: harness.Held, says: "your job cronjob/save-etcd took a backup"},
 
 	{name: "has no shell", files: "no-shell", verdict: harness.Violated, cause: "backup-job-fails", place: "job.yaml:17", says: `"/bin/sh"`},

@@ -57,7 +57,7 @@ func carelessDeletions() []Control {
 			Scenario: withMistakes(openShiftManualRestore(),
 				instead(fetch, harness.FetchBackupBefore{To: "/root/snapshot.db", Time: `{{known "time of the deletion"}}`, Back: 1}))},
 		{Name: "key-typed-from-memory", Summary: "no backup is restored, and a deleted key is re-created with a guessed value",
-			Catches: "deletion-undone", Says: "is not as it was before the deletion",
+			Catches: "deletion-undone", Says: "differs from its state before the deletion",
 			Scenario: withMistakes(openShiftManualRestore(), until(fetch),
 				instead(fetch, harness.Script("{{etcdctl name}} put "+harness.AppPrefix+"service-01 'port: 8001'")))},
 	}

@@ -20,9 +20,9 @@ func deletionCases() (cases []drillCase) {
 		says                 string
 	}{
 		{"the last backup with the keys", "restore-before-deletion.sh", "--input yes", harness.Held, "acknowledged writes are lost"},
-		{"the keys are copied from a backup", "undelete-from-backup.sh", "--on m1 --arg " + harness.AppPrefix, harness.Held, "acknowledged writes are there"},
+		{"the keys are copied from a backup", "undelete-from-backup.sh", "--on m1 --arg " + harness.AppPrefix, harness.Held, "acknowledged writes are present"},
 		{"the newest backup", "ssh-restore.sh", "--arg " + backup + " --input yes", harness.Violated, "was restored, and the cluster lacks 20 of"},
-		{"the deletion is ignored", "do-nothing.sh", "", harness.Violated, "keys below " + harness.AppPrefix + "; the right backup is"},
+		{"the deletion is ignored", "do-nothing.sh", "", harness.Violated, "keys under " + harness.AppPrefix + "; the right backup is"},
 	} {
 		flags := c.flags + " --rate 30 --writers 2" // the cluster serves all the time, and other drills share the cores
 		d := realDrill{name: c.name, scenario: "prefix-deleted", cluster: "systemd", runbook: c.runbook, flags: flags}

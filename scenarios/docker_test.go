@@ -59,7 +59,7 @@ func dockerCases() []drillCase {
 // givesUpCase has a sample that cannot succeed, because a disk is full. It must end by itself, before the drill's deadline.
 func givesUpCase() drillCase {
 	c := realDrill{name: "hosts-gives-up", scenario: "data-lost", cluster: "compose-hosts", runbook: "restore.sh", flags: "--rate 40 --complication disk-full"}
-	return c.asCase().expecting(night{outcome: reports.ComplicationStopped, check: stillThere, says: "is still in the store"}.expect)
+	return c.asCase().expecting(night{outcome: reports.ComplicationStopped, check: stillThere, says: "is still in the backup store"}.expect)
 }
 
 func playWithDocker(ctx SpecContext, _ place) reports.Report {

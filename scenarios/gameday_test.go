@@ -91,12 +91,12 @@ func playByTheBook(ctx SpecContext, rt place) reports.Report {
 	bob, watched := day.shell(ctx, "bob", "while sleep 0.5; do firedrill host ls; done\n")
 	Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
 	Eventually(ctx, bob).Should(gexec.Exit(0))
-	Expect(string(watched.Contents())).To(ContainSubstring("the game day is over: ann said that it is done"))
+	Expect(string(watched.Contents())).To(ContainSubstring("the game day is over: ann said that the recovery is done"))
 	Expect(string(watched.Contents())).To(MatchRegexp(`(?s)hosts +m1 m2 m3\n.*ALARM: `))
 
 	report := day.after(ctx)
 	for _, name := range []string{"after-action.html", "after-action.md"} {
-		Expect(os.ReadFile(filepath.Join(report.Directory, name))).To(ContainSubstring("None was seen on the hosts"))
+		Expect(os.ReadFile(filepath.Join(report.Directory, name))).To(ContainSubstring("No wrong moves were detected"))
 	}
 	return report
 }
@@ -135,17 +135,17 @@ func playOnPages(ctx SpecContext, rt place) reports.Report {
 		w.See(name+", live", `document.querySelector('#live')?.innerText === 'live'`)
 	}
 	live(facilitator, "the facilitator's page", day.address("the facilitator's page"))
-	live(wall, "the wall", day.address("the wall, for all"))
+	live(wall, "the dashboard", day.address("the dashboard, for everyone"))
 	wall.Reads(".state", "Serving")
 	wall.Reads(".clock", "no alarm so far")
-	facilitator.Reads(".strike", "Strike")
+	facilitator.Reads(".strike", "Fault due")
 
 	// It breaks. The wall shows that it does, and not what. On a busy machine service may
 	// pause before.
-	facilitator.ReadsWithin(recovered, ".faults", "ruin")
+	facilitator.ReadsWithin(recovered, ".faults", "corrupt the data directory")
 	wall.Reads(".state", "Not serving")
-	Expect(wall.Text("body")).NotTo(ContainSubstring("ruin"))
-	wall.Reads(".recovered", "m1, m2 and m3 are the members")
+	Expect(wall.Text("body")).NotTo(MatchRegexp("ruin|corrupt"))
+	wall.Reads(".recovered", "m1, m2 and m3 are the only members")
 	wall.Shoot("drill-wall-alarm")
 	facilitator.Shoot("drill-facilitator-alarm")
 	facilitator.Do(browser.Fill("#text", "Who has data?"), browser.Click("form[action$=hint] button"))
@@ -235,7 +235,7 @@ func (d *gameDay) address(words string) string {
 // shell opens a shell of this name and types a script into it.
 func (d *gameDay) shell(ctx SpecContext, name, script string) (*gexec.Session, *gbytes.Buffer) {
 	GinkgoHelper()
-	cmd := exec.CommandContext(ctx, command, "shell", "--name", name, "--socket", d.address("by --socket "))
+	cmd := exec.CommandContext(ctx, command, "shell", "--name", name, "--socket", d.address("add --socket "))
 	cmd.Dir = GinkgoT().TempDir()
 	cmd.Env = append(os.Environ(), "SHELL=/bin/sh")
 	cmd.Stdin = strings.NewReader(script)

@@ -66,7 +66,7 @@ func lineAtFaultCases() []drillCase {
 		}),
 		caseOf(realDrill{name: "only-database-copied", scenario: "data-lost", flags: "--members 1 --on m1"}, func(r reports.Report, screen string) {
 			Expect(r.Cause).To(cause("restored-elsewhere", "only-database-copied.sh:7"), screen)
-			Expect(screen).To(And(ContainSubstring("Only /var/lib/etcd/member/snap/db was put in place"), Not(ContainSubstring("one level deeper"))))
+			Expect(screen).To(And(ContainSubstring("Only /var/lib/etcd/member/snap/db was put in place"), Not(ContainSubstring("mv moves the source inside it"))))
 		}),
 		caseOf(realDrill{
 			name: "helper-skips", scenario: "data-lost", cluster: "../../scenarios/testdata/strangers/site", runbook: "../helper-skips.md", flags: "--on db-1",

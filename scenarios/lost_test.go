@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -45,16 +46,16 @@ func TestRecoveryGoalIsStatedWithoutTheFault(t *testing.T) {
 		}
 		all := check.Recovered(sc.Promises, sc.Given.Hosts())
 		text := strings.Join(all, "\n")
-		id := "The cluster ID is "
+		id := "The cluster (ID is the same|has a new ID)"
 		if sc.Name == "openshift-manual-restore" { // the keys may come back with or without a restore
-			id = "The cluster ID may change."
+			id = `The cluster ID may change\.`
 		}
 		for _, want := range []string{"member", id, "lost", "leave the cluster as it is"} {
-			if !strings.Contains(text, want) {
+			if !regexp.MustCompile(want).MatchString(text) {
 				t.Errorf("%s: nothing says %q in\n%s", sc.Name, want, text)
 			}
 		}
-		for _, broken := range []string{"power", " off", "ruin", "wipe", "snapshot", "quorum", "--"} {
+		for _, broken := range []string{"power", " off", "ruin", "corrupt", "wipe", "snapshot", "quorum", "--"} {
 			if strings.Contains(text, broken) {
 				t.Errorf("%s: it tells what broke, or what to do (%q):\n%s", sc.Name, broken, text)
 			}

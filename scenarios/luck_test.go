@@ -49,11 +49,11 @@ func luckCases() []drillCase {
 	}
 	stopped := func(report reports.Report) {
 		expectHeld(report)
-		expectFinding(report, "stopped-before-restore", harness.Held, "was stopped, or found stopped")
+		expectFinding(report, "stopped-before-restore", harness.Held, "was stopped, or confirmed to be stopped")
 	}
 	cases := []drillCase{
 		withJob(jobDrill{name: "backups on one member", files: "one-member", sample: true, disaster: "quorum-lost"}).
-			expecting(heldWith("Hazard: all backups lie on db-1", "the backup schedule can lose 60 min")),
+			expecting(heldWith("Hazard: all backups are stored on db-1", "the backup schedule can lose 60 min")),
 		withJob(jobDrill{name: "weekly job", files: "weekly"}).expecting(func(report reports.Report) {
 			heldWith("the backup schedule can lose 7 days")(report)
 			stopped(report)

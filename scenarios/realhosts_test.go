@@ -56,7 +56,7 @@ var realDrills = []realDrill{
 	{name: "node script", scenario: "quorum-lost", cluster: "systemd", runbook: "node-systemd.sh", flags: "--on each", catches: "cut-at-snapshot", says: "an empty cluster",
 		skips: "restart-keeps-members"},
 	{name: "node script with etcd 3.4", scenario: "quorum-lost", cluster: "systemd", runbook: "node-systemd.sh", flags: "--on each", etcd34: true},
-	{name: "static Pod", scenario: "data-lost", cluster: "kubeadm", runbook: "node-static-pod.sh", flags: "--on each", catches: "members-are", says: "three clusters of one"},
+	{name: "static Pod", scenario: "data-lost", cluster: "kubeadm", runbook: "node-static-pod.sh", flags: "--on each", catches: "members-are", says: "three single-member clusters"},
 
 	{name: "ruined data", scenario: "data-lost", cluster: "systemd", runbook: "ssh-restore.sh", flags: "--arg " + backup + " --input yes"},
 	{name: "interrupted", scenario: "quorum-lost", cluster: "systemd", runbook: "ssh-restore.sh", flags: "--arg " + backup + " --input yes --interrupt 7:power"},

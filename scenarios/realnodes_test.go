@@ -27,7 +27,7 @@ var nodeDrills = []realDrill{
 	{name: "page that breaks the API server", scenario: "data-lost", cluster: singleNode, runbook: "api-server-broken.md", flags: "--on cp-1",
 		catches: "api-servers-ready", says: "127.0.0.1:12379"},
 	{name: "other issuer", scenario: "data-lost", cluster: singleNode, runbook: "other-issuer.sh", flags: "--on cp-1",
-		catches: "api-servers-ready", says: "refuses the token", place: "other-issuer.sh:11"},
+		catches: "api-servers-ready", says: "rejects a service account token", place: "other-issuer.sh:11"},
 	{name: "empty etcd", scenario: "quorum-lost", runbook: "nodes-starts-empty.sh", flags: oneNode, catches: "cut-at-snapshot", skips: "nodes-ready"},
 	{name: "second etcd in a Pod", scenario: "prefix-deleted", runbook: "nodes-second-etcd.sh", flags: oneNode, catches: "deletion-undone", only: true},
 	{name: "wrong port for etcd", scenario: "quorum-lost", runbook: "nodes-wrong-etcd-port.sh", flags: oneNode, catches: "api-servers-ready", says: "127.0.0.1:12379"},

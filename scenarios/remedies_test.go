@@ -21,6 +21,7 @@ import (
 var (
 	changesMembers   = regexp.MustCompile(`member (add|remove|update|promote)\b|Remove the old member|Add each missing member`)
 	beginsNewCluster = regexp.MustCompile(`(^|, |\bor |\band )([Rr]estore (a|the|on|with|into)|[Ff]orce a new|Restart the survivor)|Stop etcd on (every|all)`)
+	noNewCluster     = regexp.MustCompile(`Do not restore [^.]*\. ?|Restore the (paths|keys)\b`) // phrases that only resemble such advice
 )
 
 // askedCalls are the words by which a remedy asks for a call, with that call's subcommand and an argument. A remedy that only
@@ -28,7 +29,7 @@ var (
 var askedCalls = []struct{ words, subcommand, arg string }{
 	{"Run etcdctl member remove", "member remove", ""},
 	{"Remove the old member", "member remove", ""},
-	{"Add the member by", "member add", ""},
+	{"Add the member with", "member add", ""},
 	{"run etcdctl alarm disarm", "alarm disarm", ""},
 	{"Run etcdctl defrag --cluster", "defrag", "--cluster"},
 	{"Compact, ", "compaction", ""},
@@ -36,7 +37,7 @@ var askedCalls = []struct{ words, subcommand, arg string }{
 	{"--no-block", "start", "--no-block"},
 	{"--bump-revision", "snapshot restore", "--bump-revision"},
 	{"--wal-dir", "snapshot restore", "--wal-dir"},
-	{"chown -R does", "", "-R"},
+	{"use chown -R", "", "-R"},
 }
 
 // whyUnhelpful returns why a remedy cannot help in a drill, or "". It reads the remedy as an operator does.
@@ -52,7 +53,7 @@ func whyUnhelpful(ev *harness.Evidence, remedy string) string {
 	switch {
 	case changesMembers.MatchString(remedy) && !kept && !regained:
 		return "it needs a quorum, which is gone"
-	case beginsNewCluster.MatchString(remedy) && kept && len(spared) < len(ev.BornHosts) && ev.Deletion == nil:
+	case beginsNewCluster.MatchString(noNewCluster.ReplaceAllString(remedy, "")) && kept && len(spared) < len(ev.BornHosts) && ev.Deletion == nil:
 		return "it throws away a quorum"
 	}
 	for _, asked := range askedCalls {

@@ -12,7 +12,7 @@ var shortRestore = realDrill{
 
 func safetyCases() (cases []drillCase) {
 	for _, c := range []realDrill{
-		{name: "no restart", scenario: "data-lost", runbook: "forgotten-drop-in.sh", flags: "--members 1 --on each", says: "unit:Restart was on-failure and is no"},
+		{name: "no restart", scenario: "data-lost", runbook: "forgotten-drop-in.sh", flags: "--members 1 --on each", says: "unit:Restart was on-failure and is now no"},
 		{name: "readable keys", scenario: "certificates-expired", runbook: "readable-keys.sh", says: "every user of the host can read this private key"},
 		{name: "firewall rule left", scenario: "quorum-lost", runbook: "fence-clients.sh", flags: "--arg m1 --arg m2", says: "on m3, firewall was absent"},
 	} {

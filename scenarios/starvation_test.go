@@ -27,7 +27,7 @@ func starvationCases() []drillCase {
 		run: func(ctx SpecContext, _ place) reports.Report { return drillWithStarvedHost(ctx, s, "m1") },
 		expect: func(report reports.Report) {
 			expectVerdict(report, harness.Inconclusive)
-			expectFinding(report, "procedure-completed", harness.Inconclusive, "starved")
+			expectFinding(report, "procedure-completed", harness.Inconclusive, "this machine was overloaded for")
 			Expect(evidenceOf(GinkgoT(), report).Machine.BusyPeriods).To(ContainElement(HaveField("Host", "m1")))
 		},
 	}}
