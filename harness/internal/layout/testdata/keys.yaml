@@ -24,7 +24,7 @@
       meaning: "the state of [a machine that replaces a lost Docker host](../17-drill-etcd-in-docker.md#replacement-machines): `prepared` or `empty`"
       default: "`prepared`"
     - key: units
-      meaning: further services that run on every node, also without a file. `[]` starts no service from the files.
+      meaning: additional services that run on every node, even without a file. `[]` starts no service from the files.
     - key: images
       meaning: the Dockerfiles of containers, by the names of their images
       default: the images of your container engine
@@ -34,7 +34,7 @@
     - key: auth
       meaning: enables etcd's authentication, by `password` or `certificate`. With `certificate`, each client's certificate names a user too.
     - key: passwords
-      meaning: "the etcd users of your runbook, with made-up passwords: `{root: made-up}`. They get the role root."
+      meaning: "the etcd users of your runbook, with dummy passwords: `{root: made-up}`. They get the role root."
 
 - title: Client certificates
   text: |-
@@ -42,41 +42,41 @@
     `%H` is the node's host name.
   rows:
     - key: client-certificates.ca
-      meaning: the authority's certificate; optional
+      meaning: the CA's certificate; optional
     - key: client-certificates.cert
       meaning: the client's certificate
     - key: client-certificates.key
       meaning: the client's private key
 
-- title: Single nodes
+- title: Individual nodes
   text: NAME is a host name. A node that is listed here needs no directory.
   rows:
     - key: hosts.NAME.address
       meaning: its IPv4 address, if etcd's URLs do not have it
     - key: hosts.NAME.aliases
-      meaning: its further names, which etcd's URLs do not have
+      meaning: its additional names, which etcd's URLs do not have
     - key: hosts.NAME.ssh-host
       meaning: the alias or address by which a [starter runbook](starter-runbooks.md) reaches it; the default is its host name
     - key: hosts.NAME.etcd
       meaning: "`false` for a node without etcd, although etcd's unit is in `all/`"
     - key: hosts.NAME.docker-start
-      meaning: the command that creates the containers of this node, also if it has no etcd
+      meaning: the command that creates the containers of this node, even if it has no etcd
     - key: hosts.NAME.units
-      meaning: further services that run on this node
+      meaning: additional services that run on this node
     - key: hosts.NAME.system
-      meaning: the keys of `system`. Each wins for this node.
+      meaning: the keys of `system`. Each overrides the top-level value for this node.
 
 - title: The nodes' system
   text: The hosts are Debian 12. These keys say how your nodes differ, and [the import](../13-import-your-cluster.md) writes them.
   rows:
     - key: system.tools
       meaning: all paths of `etcdctl`, `etcdutl` and `etcd`. The host has the drill's version there, and nowhere else. A unit keeps its `etcd`.
-      default: in `/usr/local/bin`, and beside the unit's `etcd`
+      default: in `/usr/local/bin`, and next to the unit's `etcd`
     - key: system.users
-      meaning: users to create. The host loses `etcd` and `ops` if the list lacks them. It keeps Debian's users, the ssh user, and those of etcd's unit and the backup job.
+      meaning: users to create. `etcd` and `ops` are removed unless listed. The host keeps Debian's users, the ssh user, and those of etcd's unit and the backup job.
       default: "`etcd` and `ops`"
     - key: system.path
-      meaning: the `PATH` of a login. Debian's is inserted before its first directory of the system, such as `/usr/bin`.
+      meaning: the `PATH` of a login. Debian's is inserted before its first system directory, such as `/usr/bin`.
     - key: system.sudo-path
       meaning: sudo's `secure_path`
       default: Debian's, with `/usr/local/bin`
@@ -91,56 +91,56 @@
       default: "`dash`"
 
 - title: The backup job
-  text: Name [your backup job](../15-test-your-backup-job.md) by one of `cron`, `timer`, `script` and `cronjob`, and give its `files`.
+  text: Name [your backup job](../15-test-your-backup-job.md) by one of `cron`, `timer`, `script` and `cronjob`, and set its `files`.
   rows:
     - key: backup-job.cron
-      meaning: a file in `/etc/cron.d` or `/var/spool/cron`, `/etc/crontab`, a script in `/etc/cron.daily` and the like, or a CronJob's file on a node. Cron's commands run in the order of the day.
+      meaning: a file in `/etc/cron.d` or `/var/spool/cron`, `/etc/crontab`, a script in `/etc/cron.daily` and the like, or a CronJob's file on a node. Cron's commands run in order of their time of day.
     - key: backup-job.lines
       meaning: the lines of the cron file that belong to the job, such as `[3, 4]`
       default: all
     - key: backup-job.timer
-      meaning: a timer of systemd, such as `etcd-backup.timer`
+      meaning: a systemd timer, such as `etcd-backup.timer`
     - key: backup-job.script
       meaning: a script among the files, with its arguments
     - key: backup-job.user
       meaning: the user that runs `script`
       default: root
     - key: backup-job.files
-      meaning: the directories, on any node, and the prefixes in buckets (`s3://BUCKET/PREFIX`) to which **each** run writes a backup. For a CronJob, give the path on the node.
+      meaning: the directories, on any node, and the prefixes in buckets (`s3://BUCKET/PREFIX`) to which **each** run writes a backup. For a CronJob, use the path on the node.
     - key: backup-job.hosts
       meaning: the nodes that run the job
       default: each node that has its file. A file in `all/` counts for the members.
     - key: backup-job.path
-      meaning: the `PATH` of a script, or the default of your cron. For cron it wins over `system.cron-path`.
+      meaning: the `PATH` of a script, or the default of your cron. For cron it overrides `system.cron-path`.
       default: that of the host
     - key: backup-job.decrypt
-      meaning: a command that turns an encrypted backup on its standard input into the plain one, as root on a node of the job. Private keys are never copied, so make a key up.
+      meaning: a command that turns an encrypted backup on its standard input into the plain one, as root on a node of the job. Private keys are never copied, so use a dummy key.
     - key: backup-job.cronjob
       meaning: files or directories with [one CronJob](../16-test-a-backup-cronjob.md) and its objects, relative to `cluster.yaml`. The output of `kubectl get -o yaml` works.
     - key: backup-job.volumes
       meaning: "a directory for each of the CronJob's volumes on network storage, by its name in the Pod: `{shelf: /mnt/backups}`"
     - key: backup-job.secrets
-      meaning: "the CronJob's Secrets that are made of the first node's files: `{etcd-client: {ca.crt: /etc/kubernetes/pki/etcd/ca.crt}}`. Use it for etcd's certificates, because the drill issues its own."
+      meaning: "the CronJob's Secrets that are created from the first node's files: `{etcd-client: {ca.crt: /etc/kubernetes/pki/etcd/ca.crt}}`. Use it for etcd's certificates, because the drill issues its own."
 
 - title: Buckets
-  text: These keys describe the drill's own S3 server, which stands in for yours.
+  text: These keys describe the drill's own S3 server, which replaces yours.
   rows:
     - key: s3.buckets
-      meaning: further buckets, which start empty
+      meaning: additional buckets, which start empty
     - key: s3.region
-      meaning: a region beside `us-east-1`, such as `eu-central-1`
+      meaning: a region in addition to `us-east-1`, such as `eu-central-1`
     - key: s3.endpoints
       meaning: the URLs of your own servers, such as `https://minio.example.org:9000`. The name or IPv4 address must not be a node's.
     - key: s3.profiles
-      meaning: the names of profiles of aws, and of remotes of rclone
+      meaning: the names of aws profiles and rclone remotes
 
 - title: Applications
   text: NAME is the name of [the application](../18-check-your-application.md) in results. Only `before-strike` is optional.
   rows:
     - key: applications.NAME.prefix
-      meaning: the start of its keys. `dataset-intact` leaves them out. The drill warns if there are none.
+      meaning: the prefix of its keys. `dataset-intact` leaves them out. The drill warns if there are none.
     - key: applications.NAME.host
-      meaning: the node that runs the commands. Prefer a node without etcd, because no disaster strikes it.
+      meaning: the node that runs the commands. Prefer a node without etcd, because no disaster affects it.
     - key: applications.NAME.check
       meaning: a command for `sh`. Exit status 0 means that the application works. It runs as root once a second, and fails after 10 s.
     - key: applications.NAME.before-strike

@@ -3,10 +3,10 @@
 - title: Keys of a schedule
   rows:
     - key: seed
-      meaning: a whole number that chooses the clients' values
+      meaning: an integer that determines the clients' values
       default: 1
     - key: members
-      meaning: the size of the cluster, from 1 to 9. m1 leads at the start.
+      meaning: the size of the cluster, from 1 to 9. m1 is the first leader.
       default: 3, or the members of `--cluster`
     - key: aged
       meaning: if `true`, the members begin with a Raft snapshot, a truncated log and a compacted history
@@ -20,29 +20,29 @@
 
     - `for` repairs [a fault](faults.md) after this time, and the next event waits for that.
     - `after` is a pause before the event.
-    - `meanwhile` lets a fault strike during the operation above it. `after` then counts from the start of that operation.
+    - `meanwhile` injects a fault during the operation above it. `after` then counts from the start of that operation.
   column: kind
   rows:
     - key: kill-etcd
       meaning: Kills etcd. Its supervisor starts it again.
     - key: pause-etcd, stop-etcd, power-off
-      meaning: Faults of the process or the host. They end by `for` or `repair`.
+      meaning: Process and host faults. They end with `for` or `repair`.
     - key: partition, partition-pair, partition-inbound, partition-outbound, cut-clients, delay, lose-packets, flap
-      meaning: Faults of the network. They end by `for` or `repair`.
+      meaning: Network faults. They end with `for` or `repair`.
     - key: disk-full, disk-read-only, disk-errors, slow-writes, slow-fsync, cut-power, cut-all-power
-      meaning: Faults of the disk. They end by `for` or `repair`. `cut-all-power` names no host.
+      meaning: Disk faults. They end with `for` or `repair`. `cut-all-power` names no host.
     - key: lose-host, ruin-data, flip-wal
-      meaning: Faults that destroy the member's data. They end by its replacement.
+      meaning: Faults that destroy the member's data. They last until the member is replaced.
     - key: repair
       meaning: Ends the fault on this host.
     - key: replace-member
-      meaning: Removes the member, deletes its data, and adds a new voter on its host. A fault meanwhile counts from the removal.
+      meaning: Removes the member, deletes its data, and adds a new voter on its host. The delay of a `meanwhile` fault counts from the removal.
     - key: replace-with-learner
       meaning: Does the same, but the new member is a learner until `promote-learner`, or until the end.
     - key: promote-learner
       meaning: Makes this learner a voter.
     - key: change-peer-url
-      meaning: Gives the member a second peer URL, and takes it away again.
+      meaning: Adds a second peer URL, then removes it.
     - key: move-leader
       meaning: Makes this member the leader.
     - key: compact
@@ -52,4 +52,4 @@
     - key: restart
       meaning: Restarts this member.
     - key: upgrade
-      meaning: Restarts the member with the newer etcd of `--etcd-bin OLD --etcd-bin NEW`. The others follow in the end.
+      meaning: Restarts the member with the newer etcd of `--etcd-bin OLD --etcd-bin NEW`. The others are upgraded at the end.
