@@ -73,12 +73,11 @@ const (
 )
 
 const moreHelp = `Usage:
-  firedrill COMMAND --help         describe a command
-  firedrill list                   list the disasters and documented scenarios
-  firedrill help overview          learn how firedrill works
-  firedrill help troubleshooting   solve common problems
-  firedrill help commands          list all commands, such as doctor
-  firedrill help manual            list all manual pages, such as configuration
+  firedrill COMMAND --help   describe a command
+  firedrill list             list the disasters and documented scenarios
+  firedrill help overview    learn how firedrill works
+  firedrill help commands    list all commands, such as doctor
+  firedrill help manual      list all pages: troubleshooting, configuration, …
 Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 error.
 `
 

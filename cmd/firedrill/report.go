@@ -186,12 +186,12 @@ func (a *app) interruptionsCommand() *cobra.Command {
 		Short: "show where a recovery must not be interrupted",
 		Long: "Summarize the drills of `run --interrupt`. For each step, show the outcome if the recovery is interrupted there and then\n" +
 			"run again from the start. In Markdown, several procedures get one row each. The outcomes are:\n\n" +
-			"  converges         all required checks pass\n" +
-			"  data still there  another recovery is needed, and the original data still exists\n" +
-			"  no data yet       another installation is needed, and there was no cluster that could lose data\n" +
-			"  WRITES LOST       the original data still exists, but the running cluster is missing acknowledged writes\n" +
-			"  LOST              the original data is gone\n" +
-			"  not seen          the drill could not determine the outcome",
+			"  recovers     all required checks pass\n" +
+			"  data intact  another recovery is needed, and the original data still exists\n" +
+			"  no data yet  another installation is needed, and there was no cluster that could lose data\n" +
+			"  WRITES LOST  the original data still exists, but the running cluster is missing acknowledged writes\n" +
+			"  LOST         the original data is gone\n" +
+			"  unknown      the drill could not determine the outcome",
 		Example: `  # Interrupt every step, and summarize the drills
   firedrill run etcd-snapshot-restore --interrupt every-step --out interrupted
   firedrill report interruptions interrupted`,

@@ -20,7 +20,7 @@ try etcd --version
 version=$(echo "$said" | sed -n 's/^etcd Version: //p')
 case $version in
     "") fail "etcd --version prints no version of etcd: $said" ;;
-    [0-2].* | 3.[0-3].*) fail "etcd has version $version, and real hosts need 3.4 or later" ;;
+    [0-2].* | 3.[0-3].*) fail "etcd has version $version, but --cluster requires 3.4 or later" ;;
 esac
 try etcdctl version
 [ ! -e $own/etcdutl ] || try etcdutl version
