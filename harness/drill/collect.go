@@ -160,7 +160,7 @@ func (d *drill) inspectStorage(ctx context.Context) (found record.Storage) {
 	if d.runsCheck(check.DataStillThere{}) {
 		found.Copies = d.site.Disks.Copies(ctx)
 	} else if d.plan.mayLack && !d.recorder.Marked(harness.ProcedureBegan) {
-		found.Copies = d.site.Disks.MemberData(ctx) // checksAfter may add DataStillThere later: see machinesLacked
+		found.Copies = d.site.Disks.MemberData(ctx) // checksAfter may add DataStillThere later, if a dependency was missing
 	}
 	if d.runsCheck(check.BackupsKept{}) || d.runsCheck(check.DataStillThere{}) {
 		found.Backups = d.site.Backups.Evidence(ctx)

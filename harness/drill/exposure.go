@@ -68,7 +68,7 @@ func (g guardedRuntime) Build(ctx context.Context, drill string) (harness.Rack, 
 func (g guardedRuntime) report(reason error) {
 	who := "other users of this machine"
 	if g.Name() == "kubernetes" {
-		who = "other users of this machine, and other Pods,"
+		who = "other Pods and other users of this machine"
 	}
 	g.warn(fmt.Sprintf("%s can read and change the data of --preload-from while the hosts run, because %v", who, reason))
 }

@@ -35,7 +35,8 @@ func (d *drill) needsRevisionGap() bool {
 	return mayRestore && hasRoom && hasApplications && !isSweep
 }
 
-// openRevisionGap advances the revision between the last backup and the fault: see package revisiongap.
+// openRevisionGap advances the revision between the last backup and the fault, so that a restore moves it backwards by
+// more than the traffic can quickly make up.
 func (d *drill) openRevisionGap(ctx context.Context) error {
 	if !d.needsRevisionGap() {
 		return nil

@@ -13,9 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// awaitJoinable waits until a member serves and has decided its cluster's version, because an etcd that joins before that
-// exits. A leader that misses its first commit decides it 4 s later (isCompatibleWithVers and monitorClusterVersions in
-// etcd's server/etcdserver).
+// awaitJoinable waits until a member serves requests and reports a cluster version, because a new member exits if it joins
+// before that version is set. The leader normally sets the version right after its first commit, but if it misses that
+// notification, its next attempt is 4 s later (isCompatibleWithVers and monitorClusterVersions in etcd's server/etcdserver).
 func awaitJoinable(ctx context.Context, member observe.Target) error {
 	if err := wait.Until(ctx, wait.Often, member.Host+" serves requests", func(ctx context.Context) (bool, string) {
 		view := observe.Members(ctx, []observe.Target{member})[0]

@@ -99,7 +99,8 @@ func (r *review) checkPrograms(ctx context.Context) {
 	for _, c := range r.missing(ctx, hosts) {
 		hint := r.howToAdd(hosts)
 		if r.runbook == nil && path.IsAbs(requiredProgram(c)) {
-			hint = "the backup job needs this program: copy it with its path into the node's directory or all/, or install it in the cluster's Dockerfile"
+			hint = "the backup job needs this program: copy it to NODE/PATH or all/PATH in the cluster's directory, " +
+				"where PATH is its path on the node, or install it in the cluster's Dockerfile"
 		}
 		r.warnOfProgram(c, hosts, hint)
 	}

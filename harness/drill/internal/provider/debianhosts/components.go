@@ -22,8 +22,8 @@ func (p *Provider) RecordComponents(ctx context.Context, hosts []harness.Host) e
 // podsTimeout is how long a kubelet may take to start a Pod whose manifest the last step has moved back.
 const podsTimeout = 10 * time.Second
 
-// notePods records the state runs for each running container of a static Pod, except etcd's. Before the recovery the caller
-// passes false, so that a container counts as running only if it is seen again when the evidence is collected.
+// notePods finds the running containers of static Pods, except etcd's, and records them as running or, if runs is false, as
+// stopped. Before the recovery the caller passes false, so that a container counts as running only if it is seen again afterwards.
 func (p *Provider) notePods(ctx context.Context, runs bool) error {
 	return onEach(ctx, p.site.Hosts.WithOthers(), func(ctx context.Context, h harness.Host) error {
 		if !p.layoutOf(h.Name()).HasKubelet() || site.IsOff(ctx, h) {

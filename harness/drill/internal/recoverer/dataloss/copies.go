@@ -57,8 +57,8 @@ func (m *Detector) look(ctx context.Context, h harness.Host) (is data, err error
 	return data{there: true, wal: path.Base(oldest), head: heads.Log, db: heads.Database}, nil
 }
 
-// mayHaveCopyElsewhere reports whether a copy of a host's data may exist elsewhere on that host. In system containers it also searches the
-// other hosts and the workstation.
+// mayHaveCopyElsewhere reports whether a copy of a host's data may exist elsewhere on that host. In system containers it also
+// searches the other hosts and the workstation.
 func (m *Detector) mayHaveCopyElsewhere(ctx context.Context, h harness.Host, was data) bool {
 	m.stateMu.Lock()
 	least := m.known[h.Name()].revision
@@ -75,8 +75,9 @@ func (m *Detector) mayHaveCopyElsewhere(ctx context.Context, h harness.Host, was
 }
 
 // hasCopy reports whether a machine has a copy of the data at revision least or later. In case of doubt, such as an archive, it
-// returns true, so that nobody is blamed on a guess. The live database of another member does not count; see loss.
-func (m *Detector) hasCopy(ctx context.Context, h harness.Host, was data, least int64, another bool) bool {
+// returns true, so that nobody is blamed on a guess. isOtherHost means that the data did not come from h. The live database of
+// h is then left out of the comparison of revisions, because Detector.loss already compares the members.
+func (m *Detector) hasCopy(ctx context.Context, h harness.Host, was data, least int64, isOtherHost bool) bool {
 	files, err := m.site.Disks.Files(ctx, h)
 	if err != nil {
 		return true
@@ -93,7 +94,7 @@ func (m *Detector) hasCopy(ctx context.Context, h harness.Host, was data, least 
 	own := cmp.Or(state.DataDir, m.site.Hosts.DataDir(h.Name()).Dir) + "/member/snap/db"
 	// A copy need not be identical: a snapshot has different first pages, and etcd changes other pages when it exits.
 	for _, f := range files {
-		if another && f.Path == own {
+		if isOtherHost && f.Path == own {
 			continue
 		}
 		if revision, err := m.site.Disks.RevisionOf(ctx, h, f); err != nil || revision >= max(least, 1) {
@@ -129,8 +130,13 @@ func (m *Detector) savedBy(c bastion.Call, step harness.StepRecord) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	host := command.Host(c)
-	for name, is := range m.copies {
-		is.taken = is.taken || host == "" || (name != host && m.isNamed(name, text))
+	savedByOperator := host == "" // the snapshot could be of any member
+	for name, tracked := range m.copies {
+		if tracked.taken {
+			continue
+		}
+		savedOnOtherHost := !savedByOperator && name != host && m.isNamed(name, text)
+		tracked.taken = savedByOperator || savedOnOtherHost
 	}
 }
 

@@ -73,9 +73,9 @@ type interruption struct {
 // waiting for the script that was stopped.
 const otherHostsTimeout = 15 * time.Second
 
-// begins must be called before each command, and ended after it. Past the interruption point, begins stops the runbook and
-// waits for it to exit, so that the command never starts. For a script on a host it only returns an error, and the caller stops
-// the script.
+// begins must be called before each command, and the returned function after it. Past the interruption point, begins stops the
+// runbook and waits for it to exit, so that the command never starts. For a script on a host it only returns an error, and the
+// caller stops the script.
 func (i *interruption) begins(ctx context.Context, c bastion.Call, change int) (ended func(), err error) {
 	ended = func() {}
 	if i == nil || change == 0 {

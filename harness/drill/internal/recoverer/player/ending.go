@@ -13,9 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/keyring"
 )
 
-// repairAll plays the events that return the cluster to health (Model.Ending), followed by more. It always repairs every fault.
-// Once an event has stalled or etcd keeps exiting, it stops changing members, because replacing one would hide the problem from
-// the checks.
+// repairAll plays the events that return the cluster to health (Model.Ending), and then the events in more. It always repairs
+// every fault. Once an event has stalled or etcd keeps exiting, it stops changing members, because replacing one would hide the
+// problem from the checks.
 func (p *player) repairAll(ctx context.Context, more []harness.ScheduleEvent) (harness.ProcedureRecord, error) {
 	p.site.Recorder.Say(harness.DrillEvent, "", "the schedule has ended: repairing all faults")
 	ending := harness.ProcedureRecord{Completed: true}

@@ -81,7 +81,7 @@ func (e *state) paused() bool {
 	return n > 0 && e.kept.Pauses[n-1].To == 0
 }
 
-// waitUntilFault waits until the planned time of the fault; see waitSince.
+// waitUntilFault waits until the planned time of the fault, which pauses postpone.
 func (e *state) waitUntilFault(ctx context.Context) error {
 	e.mu.Lock()
 	since := e.planned
@@ -90,7 +90,7 @@ func (e *state) waitUntilFault(ctx context.Context) error {
 	return e.waitSince(ctx, since, limit)
 }
 
-// waitSinceFault waits until limit has elapsed since the fault; see waitSince.
+// waitSinceFault waits until limit has elapsed since the fault, not counting pauses.
 func (e *state) waitSinceFault(ctx context.Context, limit time.Duration) error {
 	e.mu.Lock()
 	since := e.struck

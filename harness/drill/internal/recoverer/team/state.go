@@ -57,7 +57,7 @@ type state struct {
 	goalsAt time.Duration
 
 	planned  time.Duration // when strikeAt was decided
-	strikeAt time.Duration // the planned time of the fault, not counting pauses
+	strikeAt time.Duration // the planned time of the fault; pauses since it was planned delay it further
 	armed    bool          // the fault is imminent, so pausing is refused
 	struck   time.Duration // when the fault was injected; 0 before that
 

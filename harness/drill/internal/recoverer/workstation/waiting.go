@@ -48,8 +48,10 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 	defer s.trace.mu.Unlock()
 	script := s.trace.recent.script()
 	for _, one := range seen {
-		stillMissed := one.Times > 1 && now-one.Last < 2*time.Second+2*(one.Last-one.Missing.At)/time.Duration(one.Times-1)
-		if (overdue && (!stillMissed || one.Times < minRounds)) || (s.host != "" && one.Missing.Host != s.host && one.Line == "") {
+		stillMissed := isStillRetried(one, now)
+		keepsFailing := stillMissed && one.Times >= minRounds
+		fromOtherHost := s.host != "" && one.Missing.Host != s.host && one.Line == ""
+		if (overdue && !keepsFailing) || fromOtherHost {
 			continue
 		}
 		timeout, waits := waitsFor(script, one, r.runbook.LineAt(one.Line))
@@ -60,7 +62,9 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 			found = append(found, one)
 		}
 	}
-	for _, step := range steps { // sh reports nothing, and a task's output comes only at its end
+	// Also look for loops in the commands that are still running. They may have produced no sighting yet, because sh has no hook
+	// for missing programs, and Ansible delivers a task's output only when the task finishes.
+	for _, step := range steps {
 		text := step.step.Command
 		age := now - step.record.At
 		if step.step.Kind == realstep.Block || (s.host != "" && s.host != step.record.Host) || age < loopTimeout {
@@ -75,6 +79,17 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 		}
 	}
 	return found
+}
+
+// isStillRetried reports whether the runbook appears to be retrying a missing dependency: the time since the last attempt is
+// less than twice the average interval between attempts, plus a margin.
+func isStillRetried(s harness.Sighting, now time.Duration) bool {
+	if s.Times <= 1 {
+		return false
+	}
+	const margin = 2 * time.Second
+	twoIntervals := 2 * (s.Last - s.Missing.At) / time.Duration(s.Times-1)
+	return now-s.Last < twoIntervals+margin
 }
 
 // awaitedProgram returns the program that must succeed for a script's loop to end, or "". It also returns "" if a definition or
@@ -110,7 +125,8 @@ func timeoutOf(loop string) time.Duration {
 	return loopTimeout
 }
 
-// isCondition reports whether a missing thing is in the condition of a loop in a text. A loop of Python is not parsed.
+// isCondition reports whether the condition of a loop in text names the missing dependency. A Python while loop cannot be parsed,
+// so its raw text is searched.
 func isCondition(s harness.Sighting, text string) bool {
 	return slices.ContainsFunc(shellscan.Calls(text), func(c shellscan.Call) bool {
 		return (c.Awaited || (c.Unparsed && c.Program == "while")) && lack.IsNamedIn(s, c.Text)
@@ -154,7 +170,8 @@ func (s *shell) waitsInside(script traced.Script, one harness.Sighting, running 
 	} else {
 		text = s.runner.runbook.LineAt(one.Line)
 	}
-	if isCondition(one, text) || one.Args == retried {
+	retriedByAnsible := one.Args == retried
+	if isCondition(one, text) || retriedByAnsible {
 		return timeoutOf(text), true
 	}
 	return countingTimeout, lack.Explains(one, text, "") && !one.Printed && one.Times >= 2*minRounds
