@@ -111,7 +111,7 @@ func (s Search) Broke() bool {
 // maxCrashes is how many crashes a Search lists.
 const maxCrashes = 5
 
-// Add adds the counts and the findings of another search, and sets the verdict. A search holds only if it was not interrupted,
+// Add adds the counts and the findings of another search, and sets the verdict. A search passes only if it was not interrupted,
 // and each of its schedules has passed.
 func (s *Search) Add(other Search) {
 	s.EtcdVersion = cmp.Or(s.EtcdVersion, other.EtcdVersion)

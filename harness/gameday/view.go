@@ -25,7 +25,7 @@ type view struct {
 type cell struct {
 	Text    string        `json:"text"`
 	Tone    string        `json:"tone,omitempty"`  // held, violated, open, muted, absent
-	Count   string        `json:"count,omitempty"` // how the time is written: see running
+	Count   string        `json:"count,omitempty"` // the timer's format, such as countFor
 	At      time.Duration `json:"at_ns,omitempty"` // the moment that it counts from
 	Running string        `json:"-"`               // the timer's current text: see view.at
 }

@@ -4,7 +4,7 @@
 //	Plan     what a policy file holds: a Policy and a Sweep
 //	Policy   what its owner decided: how often, how many are kept, where, how they are verified, and the targets
 //	Sweep    what is tried: database sizes, value sizes, members, procedures, and the number of runs of each
-//	Point    one combination of them
+//	Point    one combination of them (a configuration)
 //	Run      one drill of a configuration, reduced to measurements
 //	Result   all runs, and what follows from them; its JSON form is what `firedrill policy` keeps
 //

@@ -40,7 +40,7 @@ type Result struct {
 	OwnData *OwnData `json:"own_data,omitempty"`
 	// DiskSpeed was measured when the sweep began. It is nil for hosts in pods, and in sweeps of older versions.
 	DiskSpeed *reports.DiskSpeed `json:"disk_speed,omitempty"`
-	// Untried lists the combinations that have no drill. Points excludes them.
+	// Untried lists the combinations that have no drill. The Points method excludes them.
 	Untried []Untried `json:"untried,omitempty"`
 
 	Runs         []Run         `json:"runs"`

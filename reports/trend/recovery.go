@@ -64,7 +64,7 @@ func (r Recovery) more() int {
 // failsMore reports whether the failure rate rose, even insignificantly.
 func (r Recovery) failsMore() bool { return r.Change != NotInBoth && r.more() > 0 }
 
-// classify classifies the change, given the adjusted p-value. Going from no failures to only failures needs no test. If the failure
+// classify returns the Change, given the adjusted p-value. Going from no failures to only failures needs no test. If the failure
 // rate rose at all, the result is never Unchanged.
 func (r Recovery) classify(adjusted float64) Change {
 	first, last := r.ends()

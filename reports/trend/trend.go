@@ -196,7 +196,7 @@ func adjust(looks []testResult) {
 	}
 }
 
-// classify classifies the change, given the p-value adjusted over a number of rows. If even the smallest possible p-value would be
+// classify returns the Change, given the p-value adjusted over a number of rows. If even the smallest possible p-value would be
 // insignificant after adjustment, a difference is reported as TooFew.
 func (r Row) classify(adjusted float64, of int) Change {
 	switch {

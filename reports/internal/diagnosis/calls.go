@@ -154,7 +154,7 @@ func (l *line) target() string {
 	return l.Operands[len(l.Operands)-1]
 }
 
-// inside reports whether a path is a directory, or is under it.
+// inside reports whether file equals dir or is under dir.
 func inside(file, dir string) bool { return dir != "" && strings.HasPrefix(file+"/", dir+"/") }
 
 // fills matches a move or a copy into a directory.

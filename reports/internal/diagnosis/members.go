@@ -231,7 +231,7 @@ func tooManyMembers(d *drill) *mistake {
 	}
 }
 
-// healthyMemberStopped detects the stop of a member that the quorum needed, because another one was down already.
+// healthyMemberStopped detects the stop of a member that the quorum needed, because another member was down already.
 func healthyMemberStopped(d *drill) *mistake {
 	healthy := lists.Filter(d.BornHosts, func(h string) bool { return !d.struck(h) })
 	exit := lists.Find(d.Exits, func(e harness.HostExit) bool { return e.Asked && e.At > d.began && slices.Contains(healthy, e.Host) })

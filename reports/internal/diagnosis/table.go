@@ -15,7 +15,7 @@ type Cause struct {
 // mistake is the result of a diagnosis that matches.
 type mistake struct {
 	text, remedy string
-	line         *line // nil: no line is at fault, or the evidence does not show
+	line         *line // nil: no line is at fault, or the evidence does not identify one
 }
 
 // noDiagnosis stops the search without a cause. A diagnosis returns it when only a command's own error explains the failure,

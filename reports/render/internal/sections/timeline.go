@@ -31,7 +31,7 @@ func (c course) timeline(id string) Section {
 	return s
 }
 
-// chart returns the chart of a part of the drill.
+// chart returns the drill's timeline between the offsets from and to.
 func (c course) chart(id, title string, from, to int64) chart.Timeline {
 	t := chart.Timeline{Heading: chart.Heading{ID: id, Title: title, Description: c.description()}, From: from, To: to, Origin: max(c.struck, 0)}
 	for i, s := range c.Strikes {

@@ -113,7 +113,7 @@ func victimsSentence(drills []Outcome, unknown int) string {
 // subjectOf returns the user's name of the host that tells a drill's victims from the other choices.
 func subjectOf(o Outcome) string { return o.Report.WithHostNames(o.Report.Victims.Subject) }
 
-// subjectsByVerdict returns the subjects of the choices whose drills have all passed, and of those with a violated drill.
+// subjectsByVerdict returns the descriptions of the victim choices whose drills all passed, and of those with a violated drill.
 func subjectsByVerdict(drills []Outcome) (held, violated []string) {
 	subjects := lists.Map(drills, subjectOf)
 	for _, subject := range slices.Compact(slices.Sorted(slices.Values(subjects))) {
