@@ -30,9 +30,9 @@ var errReleased = errors.New("the connection to the host was closed")
 type Host struct {
 	spec      harness.HostSpec
 	power     Power
-	fullUntil atomic.Int64                   // see IsFull; in Unix seconds
+	fullUntil atomic.Int64                   // Unix time in seconds until which an injected fault explains "no space" errors
 	rack      *impairments                   // nil if the host supports no network or disk faults
-	calls     atomic.Pointer[func(net.Conn)] // see realhost.Host.HandleCalls
+	calls     atomic.Pointer[func(net.Conn)] // handles connections from the host to the drill; set by HandleCalls
 
 	switching sync.Mutex // held while power changes
 	telling   sync.Mutex // held while an event is delivered

@@ -101,7 +101,7 @@ func enter(b realhost.Boot, argv []string) error {
 
 // relayToAgent relays the standard streams to the agent. It first powers on a host with a user namespace.
 func relayToAgent(b realhost.Boot) (err error) {
-	runtime.GOMAXPROCS(1)                          // see runReal
+	runtime.GOMAXPROCS(1)                          // relaying a request costs less than waking a second thread
 	signal.Ignore(syscall.SIGTERM, syscall.SIGHUP) // the session outlasts a shutdown
 	root := ""
 	if b.UserNamespace {

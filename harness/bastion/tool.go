@@ -43,8 +43,10 @@ func Main(args []string) (ran bool) {
 		}
 	}
 	socket := os.Getenv(SocketVariable)
-	if len(args) == 0 || socket == "" || !slices.Contains(Tools, filepath.Base(args[0])) || filepath.Dir(args[0]) == reportedDir ||
-		(len(args) > 1 && strings.HasPrefix(args[1], "__complete")) { // shell tab completion
+	isTool := len(args) > 0 && slices.Contains(Tools, filepath.Base(args[0]))
+	alreadyReported := isTool && filepath.Dir(args[0]) == reportedDir
+	isTabCompletion := len(args) > 1 && strings.HasPrefix(args[1], "__complete")
+	if socket == "" || !isTool || alreadyReported || isTabCompletion {
 		return false
 	}
 	self, err := os.Executable()

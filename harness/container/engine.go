@@ -47,7 +47,7 @@ func (e *engine) close() error { return e.api.Close() }
 // creationTimeout is the timeout for creating one resource, such as a container or a network.
 const creationTimeout = time.Minute
 
-// creationContext returns a context for creating a resource that ignores the cancellation of ctx. The engine completes a request even
+// creationContext returns a context for creating a resource. It ignores the cancellation of ctx. The engine completes a request even
 // if the client disconnects, so a cancelled request could create the resource after cleanup has looked for it.
 func creationContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), creationTimeout)

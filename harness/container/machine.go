@@ -49,8 +49,8 @@ type machine struct {
 	name        string // container name
 	id          string
 	place       func() place
-	attach      []string      // see request
-	agentOnDisk bool          // see request
+	attach      []string      // the command that relays to the agent
+	agentOnDisk bool          // a runbook can remove the agent binary
 	direct      *directSocket // nil: the container has none
 
 	mu     sync.Mutex
@@ -204,8 +204,11 @@ func (m *machine) lacksAgent(ctx context.Context) bool {
 	if errdefs.IsNotFound(err) {
 		return true
 	}
-	// Other errors also count as missing, because engines do not report every broken path as "not found".
-	return (err != nil && ctx.Err() == nil) || (err == nil && (!theirs.Stat.Mode.IsRegular() || theirs.Stat.Size != ours.Size()))
+	if err != nil {
+		// Any error but a cancellation counts as missing, because engines do not report every broken path as "not found".
+		return ctx.Err() == nil
+	}
+	return !theirs.Stat.Mode.IsRegular() || theirs.Stat.Size != ours.Size()
 }
 
 // PowerOff kills the container and waits until it has exited. It does nothing if the host is already off.

@@ -25,7 +25,7 @@ type rack struct {
 	owner   *owner.Owner
 	network string // network name
 	subnet  netip.Prefix
-	private bool // see BuildPrivate
+	private bool // only the current user may reach the hosts; set by BuildPrivate
 
 	hosts agent.Hosts[place]
 }

@@ -19,7 +19,7 @@ import (
 type realImages struct {
 	host, workstation string
 	programs          sharedVolume // our binary and etcd's programs
-	template          sharedVolume // see realhost.TemplateDir; unset without user namespaces
+	template          sharedVolume // the root file system that all hosts share; unset without user namespaces
 	whyConfined       string       // why the hosts have no user namespace, or ""
 }
 

@@ -26,8 +26,8 @@ type realMachine struct {
 	forwarder *forwarder
 
 	hasUserNamespace bool
-	settings         string     // see request
-	setup            string     // see request
+	settings         string     // a hash of the container's configuration, excluding setup
+	setup            string     // the first-boot setup: the content of realhost.SetupPath
 	vacancies        *vacancies // the rack's pool of reusable containers
 }
 

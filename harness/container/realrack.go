@@ -67,7 +67,7 @@ type realRack struct {
 	// machines lists the hosts and then the workstation, each with its initial Address. The index determines a machine's
 	// endpoint.
 	machines []layout.Member
-	nodes    []string // see realhost.Boot
+	nodes    []string // the host names, if the hosts are Kubernetes nodes
 	moved    int      // how many of newAddresses Move has consumed
 
 	provisioned    sync.Map // names of the hosts with etcd in Docker that were provisioned before

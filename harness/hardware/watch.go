@@ -114,7 +114,7 @@ func (w *Watch) note(s harness.Stall) {
 	}
 }
 
-// LateSince returns the longest timer delay since the offset at.
+// LateSince returns the longest timer delay since a given time, measured from the start of the run.
 func (w *Watch) LateSince(at time.Duration) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()

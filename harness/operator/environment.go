@@ -50,25 +50,30 @@ func (S3) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "(S3 server)") 
 // defaultPath is used if the caller's environment has no PATH.
 const defaultPath = "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin"
 
-// Environment returns the whole environment of a program at this desk. It begins with own, the caller's variables
-// ("NAME=value"), except those that belong to another drill or cluster, or that lead to the caller's working directory.
-// The facts follow, by name:
+// Environment returns the complete environment for an operator's program, such as a runbook, that runs in the workspace d.
+// It starts from own, the caller's variables ("NAME=value"), and drops those that refer to another drill, another cluster or
+// the caller's working directory. It then sets these variables:
 //
-//	PATH                        the desk's tools first
-//	ETCDCTL_ENDPOINTS           comma-separated
-//	ETCDCTL_CACERT, _CERT, _KEY where the desk has certificates
-//	KUBECONFIG                  of the drill's Kubernetes; without one it leads nowhere
-//	FIREDRILL_BASTION, _BY
-//	FIREDRILL_HOSTS, _HOSTS_UP, _HOSTS_LOST, _SPARES    names, separated by spaces
-//	FIREDRILL_BACKUPS, _CLUSTER_TOKEN
-//	FIREDRILL_PEER_URL_m1, FIREDRILL_CLIENT_URL_m1      a host's; - becomes _
-//	AWS_*                       the drill's own S3 server's, in place of the caller's
+//	PATH                         the workspace's bin directory, followed by the caller's PATH
+//	ETCDCTL_ENDPOINTS            etcd's client URLs, separated by commas
+//	ETCDCTL_CACERT, _CERT, _KEY  the client's TLS files, once Certify has written them
+//	KUBECONFIG                   selects the drill's Kubernetes cluster, or an invalid server if there is none
+//	FIREDRILL_BASTION            the path of the drill's control socket
+//	FIREDRILL_BY                 the name under which the program's commands are recorded
+//	FIREDRILL_HOSTS, _HOSTS_UP, _HOSTS_LOST, _SPARES
+//	                             host names, separated by spaces
+//	FIREDRILL_BACKUPS            the location of the backups, if there are any
+//	FIREDRILL_CLUSTER_TOKEN      the initial cluster token, if there is one
+//	FIREDRILL_PEER_URL_<host>, FIREDRILL_CLIENT_URL_<host>
+//	                             the URLs of each host; a "-" in the host name is written as "_"
+//
+// If the drill runs an S3 server, that server's address and credentials replace all of the caller's AWS_* variables.
 func (d *Desk) Environment(own []string, f Facts) []string { return d.Kit(f).Environment(own) }
 
-// Kit holds a desk's additions to the environment, so that they can be sent to another process, which starts a shell in the
+// Kit holds the variables that a drill adds to the environment, so that they can be sent to another process, which starts a shell in the
 // user's terminal. Its JSON form includes the secrets in Facts.
 type Kit struct {
-	Bin string            `json:"bin"` // the directory of the desk's tools
+	Bin string            `json:"bin"` // the directory of firedrill, etcdctl and etcdutl
 	Set map[string]string `json:"set"` // the variables to set, except PATH
 	// Workstation is true if the hosts are system containers. The shell then runs on their workstation instead of this machine.
 	Workstation bool `json:"workstation,omitempty"`
@@ -78,7 +83,7 @@ type Kit struct {
 	News string `json:"news,omitempty"`
 }
 
-// Kit returns the environment additions for this desk and these facts.
+// Kit returns the environment additions for the workspace d and the facts f.
 func (d *Desk) Kit(f Facts) Kit {
 	set := map[string]string{
 		BastionVariable: f.Bastion, ByVariable: f.By,
@@ -116,7 +121,7 @@ func (d *Desk) Kit(f Facts) Kit {
 	return Kit{Bin: filepath.Join(d.dir, binDir), Set: set}
 }
 
-// Exports are the kit's variables as lines that a POSIX shell reads: `export NAME='VALUE'`.
+// Exports returns the variables in k.Set as POSIX shell commands, one per line: `export NAME='VALUE'`.
 func (k Kit) Exports() string {
 	var lines strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(k.Set)) {
@@ -125,18 +130,19 @@ func (k Kit) Exports() string {
 	return lines.String()
 }
 
-// s3Variable names the drill's own S3 server, where there is one.
+// s3Variable holds the address of the drill's S3 server, if the drill runs one.
 const s3Variable = "AWS_ENDPOINT_URL"
 
-// Environment is as Desk.Environment.
+// Environment combines the caller's variables, own, with those of the kit. Desk.Environment describes the result.
 func (k Kit) Environment(own []string) []string {
-	_, s3 := k.Set[s3Variable]
+	_, drillHasS3 := k.Set[s3Variable]
 	path := defaultPath
 	var env []string
 	for _, entry := range own {
 		name, value, ok := strings.Cut(entry, "=")
+		replacedByDrill := drillHasS3 && strings.HasPrefix(name, "AWS_")
 		switch {
-		case !ok || foreign(name) || (s3 && strings.HasPrefix(name, "AWS_")):
+		case !ok || foreign(name) || replacedByDrill: // drop the variable
 		case name == "PATH":
 			path = cmp.Or(value, path)
 		default:
@@ -150,8 +156,8 @@ func (k Kit) Environment(own []string) []string {
 	return env
 }
 
-// foreign reports whether a variable of the caller's must not reach the program: a shell's variables for its directory and
-// its last command, another drill's variables, and those that make etcdctl speak to another cluster.
+// foreign reports whether an inherited variable must not reach the program: a shell's variables for its directory and
+// its last command, another drill's variables, and those that make etcdctl connect to another cluster.
 func foreign(name string) bool {
 	return slices.Contains([]string{"", "PWD", "OLDPWD", "_"}, name) ||
 		strings.HasPrefix(name, "FIREDRILL_") || strings.HasPrefix(name, "ETCDCTL_")

@@ -94,13 +94,13 @@ func powerOn(host string) error {
 	}
 	defer log.Close()
 	// The agent gets its own session, because it must outlive this command.
-	inmate := exec.Command(own)
-	inmate.Args = []string{"firedrill", "agent", "socket", socketPath, host}
-	inmate.Dir = "/"
-	inmate.Stdout = log
-	inmate.Stderr = log
-	inmate.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	if err := inmate.Start(); err != nil {
+	cmd := exec.Command(own)
+	cmd.Args = []string{"firedrill", "agent", "socket", socketPath, host}
+	cmd.Dir = "/"
+	cmd.Stdout = log
+	cmd.Stderr = log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	if err := cmd.Start(); err != nil {
 		return err
 	}
 	return agent.Attach(socketPath)

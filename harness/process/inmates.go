@@ -19,7 +19,7 @@ func chrootedIn(dir string) eviction.Rule {
 	}
 }
 
-// within reports whether path, as /proc shows it, is dir or lies in it.
+// within reports whether path, as /proc shows it, is dir or is inside it.
 func within(dir, path string) bool {
 	path = strings.TrimSuffix(path, " (deleted)")
 	return path == dir || strings.HasPrefix(path, dir+"/")

@@ -122,8 +122,8 @@ func (m *machine) watch(r *running) {
 	r.err = crew.Surely(func() error { return m.reap(r.agent) })
 }
 
-func (m *machine) reap(inmate *os.Process) error {
-	if _, err := inmate.Wait(); err != nil {
+func (m *machine) reap(agentProcess *os.Process) error {
+	if _, err := agentProcess.Wait(); err != nil {
 		return fmt.Errorf("wait for the agent to exit: %w", err)
 	}
 	if m.fence.pids {

@@ -99,7 +99,7 @@ func besideThis() string {
 	return filepath.Dir(self)
 }
 
-// module is where the source of the programs lies in a checkout of firedrill.
+// module is the path of the programs' source code in a checkout of firedrill.
 const module = "fixtures/controlplane"
 
 // checkout returns the directory of the module, in this directory or one above.

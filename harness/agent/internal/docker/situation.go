@@ -35,7 +35,7 @@ type files struct {
 	name, restartPolicy string             // the container's name and restart policy
 	settings            *etcdconfig.Config // nil if err is set
 	dataDir, walDir     string             // on the host
-	inputs              []string           // see layout.Inputs; only with a layout.Launch
+	inputs              []string           // the command line and environment, for comparison; set only with a layout.Launch
 	err                 error
 }
 

@@ -214,7 +214,10 @@ func hostPathFlaw(p staticpod.Pod) string {
 	for _, m := range p.Mounts {
 		kind, created := strings.CutSuffix(m.Type, "OrCreate")
 		info, err := os.Stat(m.HostPath)
-		if (kind == "Directory" || kind == "File") && ((err != nil && !created) || (err == nil && info.IsDir() != (kind == "Directory"))) {
+		isChecked := kind == "Directory" || kind == "File"
+		isMissing := err != nil && !created
+		hasWrongType := err == nil && info.IsDir() != (kind == "Directory")
+		if isChecked && (isMissing || hasWrongType) {
 			return fmt.Sprintf("has the hostPath %s of type %s, and there is no such %s on the host", m.HostPath, m.Type, strings.ToLower(kind))
 		}
 	}

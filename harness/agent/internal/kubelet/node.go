@@ -124,7 +124,8 @@ func (k *Kubelet) StopEtcd(ctx context.Context) error {
 	return errors.Join(err, context.Cause(ctx))
 }
 
-// StartEtcd undoes StopEtcd. It starts etcd even if the kubelet's units are stopped, but those are still reported as a problem.
+// StartEtcd undoes StopEtcd. If the kubelet's units are stopped, it still starts etcd once, and the stopped units continue to
+// be reported as a problem.
 func (k *Kubelet) StartEtcd(ctx context.Context) error {
 	k.Settle(ctx)
 	return k.call(ctx, func() error {

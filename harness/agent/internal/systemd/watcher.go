@@ -65,7 +65,7 @@ type Watcher struct {
 // process is one run of etcd.
 type process struct {
 	pid        int
-	given      string // see harness.EtcdState.Settings
+	given      string // the settings at etcd's start, in the format of harness.EtcdState.Settings
 	dataDir    string
 	clientURLs string // the value of listen-client-urls
 	wal        lifecycle.WAL
