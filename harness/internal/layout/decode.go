@@ -17,7 +17,7 @@ import (
 // maxQuoted is how many characters of a key or a value an error quotes.
 const maxQuoted = 60
 
-// normalize normalizes the YAML value n of a key so that it decodes into type t: where t is a slice, a single value becomes a
+// normalize adjusts the YAML value n of a key so that it decodes into type t: where t is a slice, a single value becomes a
 // one-element list. It rejects unknown keys and values of the wrong type. Each error begins with the line number.
 func normalize(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	switch kind := t.Kind(); {

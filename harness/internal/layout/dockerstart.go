@@ -24,7 +24,7 @@ type creations struct {
 	etcds    []*inDocker
 	all      []dockerconfig.Container
 	images   []string // the images of all containers
-	started  []string // the images of those that are not idle
+	started  []string // the same, without the Compose services that the commands do not start
 	networks []string
 	err      error // the error from the first command that could not be analyzed
 }
@@ -85,7 +85,7 @@ func (n *node) noteCreations(p etcdconfig.Process) {
 			continue
 		}
 		d := &inDocker{node: n, Container: c, call: call, caller: p, files: read, project: containers}
-		if d.follow() {
+		if runsMember := d.follow(); runsMember {
 			n.created.etcds = append(n.created.etcds, d)
 		} else if d.resemblesEtcd() {
 			d.err = errEntrypoint
@@ -203,7 +203,8 @@ func (files composeFiles) read(n *node) error {
 
 func (files composeFiles) isAbsent(n *node) bool { return !n.hasContainer(files) }
 
-// composeCommand returns Container.ComposeCommand.
+// composeCommand returns a shell command that calls Compose with the same directory, variables and global flags as the user's
+// command. It has no subcommand, so that callers can append one.
 func (d *inDocker) composeCommand() string {
 	words := []string{"cd", quoted(d.caller.Dir), "&&"}
 	for _, variable := range slices.Sorted(slices.Values(d.caller.Env)) {

@@ -33,7 +33,8 @@ func RefusePlatform(name, text string) error {
 		byText := p.words != nil && !slices.ContainsFunc(p.words, func(word string) bool { return !strings.Contains(text, word) })
 		if byPath || byText {
 			return hint.Add(fmt.Errorf("%s belongs to %s, which a drill's hosts cannot run", name, p.name),
-				"`firedrill rehearse SNAPSHOT` tests your backups, and the documented scenarios run without --cluster, such as `firedrill run %s`", p.scenario)
+				"to test your backups, run `firedrill rehearse SNAPSHOT`; "+
+					"to test a documented recovery procedure, run `firedrill run %s` without --cluster", p.scenario)
 		}
 	}
 	return nil

@@ -61,8 +61,8 @@ var (
 	obscured = lazyregexp.New(`^pass(word2?)? = [\w-]{22,}$`)
 )
 
-// replacementFor returns the placeholder for a secret. This is Redacted, except for two programs that would reject it: `openssl enc
-// -K` accepts only hexadecimal digits, and rclone needs at least 16 bytes in base64.
+// replacementFor returns the placeholder for a secret. This is Redacted, except for two programs that would reject it:
+// `openssl enc -K` accepts only hexadecimal digits, and rclone needs at least 16 bytes in base64.
 func (f file) replacementFor(s span) string {
 	switch value := f.value(s); {
 	case hexKey.MatchString(value) && strings.Contains(f.text, " -K "):

@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// BootVariable is the environment variable that holds a machine's Boot as JSON. An argument would not do, because `pkill -f
-	// etcd` must not match the agent.
+	// BootVariable is the environment variable that holds a machine's Boot as JSON. An argument would not do, because
+	// `pkill -f etcd` must not match the agent.
 	BootVariable = "FIREDRILL_BOOT"
 	// BootDir contains the files that a container's PID 1 reads. The system that boots in the container cannot change them.
 	BootDir = "/.firedrill-boot"

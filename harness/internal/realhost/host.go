@@ -37,8 +37,8 @@ const (
 	// OverridesPath lists settings ("name=value", one per line) that override etcd's configuration at each start.
 	OverridesPath = RunDir + "/birth"
 	// ToolCallsLog has a line for each call of etcdctl and etcdutl: the tool, its arguments, and two of its environment
-	// variables written as flags. Sandboxed systemd units can write to it too. The workstation's files etcdtool and install
-	// also use this path.
+	// variables written as flags. Sandboxed systemd units can write to it too. The path is also hard-coded in the scripts
+	// files/etcdtool and files/install of package workstation.
 	ToolCallsLog = "/dev/shm/firedrill-etcd-calls"
 )
 
@@ -87,7 +87,8 @@ type Host interface {
 	Dial(ctx context.Context, address string) (net.Conn, error)
 }
 
-// Power is an additional interface of a system container's agent.Power.
+// Power lets the code that powers a system container on and off (an agent.Power) obtain the container's Host. Package agent
+// checks for this optional interface after the first boot.
 type Power interface {
 	// Booted is called with the machine's Host when its agent first responds.
 	Booted(Host)

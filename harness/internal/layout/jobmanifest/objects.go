@@ -47,8 +47,8 @@ func Parse(file string, content []byte) (objects []Object, err error) {
 	return objects, nil
 }
 
-// Fields returns the object in a form that can be applied to another cluster, without the cluster-specific fields that `kubectl
-// get` prints. namespace is used if the object has none; kubectl drops it for cluster-scoped kinds.
+// Fields returns the object in a form that can be applied to another cluster, without the cluster-specific fields that
+// `kubectl get` prints. namespace is used if the object has none; kubectl drops it for cluster-scoped kinds.
 func (o Object) Fields(namespace string) map[string]any {
 	fields := o.Top.plain().(map[string]any) // an object with a kind is always a mapping
 	fields["metadata"] = map[string]any{"name": o.Name, "namespace": cmp.Or(o.Namespace, namespace), "labels": o.Top.At("metadata", "labels").plain()}

@@ -156,7 +156,7 @@ func Parse(text []byte) (Pod, error) {
 	return p, nil
 }
 
-// probesAndFlaw returns Pod.Probes and Pod.Flaw.
+// probesAndFlaw returns a container's HTTP liveness and startup probes, and why it would fail under a real kubelet, or "".
 func (m manifest) probesAndFlaw(c container) (probes []url.URL, flaw string) {
 	named := map[string]any{}
 	reached := m.Spec.HostNetwork

@@ -171,8 +171,8 @@ func (r *reader) noteDefaults(script string) {
 }
 
 // Inherited returns a variable's value in the runbook's environment. A drill passes only the variables of --env, so any other
-// variable for which the runbook has a default is unset. The remaining values are Unknown unless they are in Start.Values. That
-// includes those of --env, so that warnings cannot quote a secret.
+// variable for which the runbook has a default is unset. The remaining values are Unknown unless they are in Start.Values. Even
+// a value of --env may therefore be Unknown, which keeps secrets out of warnings.
 func (r *reader) Inherited(name string) (value string, set bool) {
 	for _, variable := range r.start.Values {
 		if value, ok := strings.CutPrefix(variable, name+"="); ok {

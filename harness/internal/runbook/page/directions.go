@@ -121,7 +121,11 @@ func directionsOf(b block, lines []line, host func(string) string) []direction {
 	all[len(all)-1].lines = lines[from:]
 	hasPlace := func(l line) bool { return l.mark.on != "" || host(l.prompt.host) != "" }
 	return slices.DeleteFunc(all, func(d direction) bool {
-		return d.place == "" || !slices.ContainsFunc(d.lines, line.isCommand) || slices.ContainsFunc(d.lines, hasPlace) || slices.ContainsFunc(callsIn(textOf(d.lines)), reachesOtherHosts)
+		if d.place == "" || !slices.ContainsFunc(d.lines, line.isCommand) {
+			return true
+		}
+		linesChooseHosts := slices.ContainsFunc(d.lines, hasPlace) || slices.ContainsFunc(callsIn(textOf(d.lines)), reachesOtherHosts)
+		return linesChooseHosts
 	})
 }
 
