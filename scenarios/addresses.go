@@ -28,7 +28,7 @@ func etcdNewAddresses() harness.Scenario {
 		Recover: recovery.NewAddresses{},
 		Sized: func(s *harness.Scenario, members int) {
 			s.Promises = append(nothingLost(), check.OldAddressesUnused{}, check.CertificatesValid{})
-			expendable(s, members)
+			adjustForSmallCluster(s, members)
 			if members == 1 {
 				s.Promises = alone(s.Promises)
 			}

@@ -15,7 +15,7 @@ func certificatesExpired() harness.Scenario {
 	s := disaster("certificates-expired", []string{"certificates"}, func(s *harness.Scenario, members int) {
 		strikeAll(s)
 		s.Promises = append(nothingLost(), check.CertificatesValid{})
-		expendable(s, members)
+		adjustForSmallCluster(s, members)
 		if members == 1 {
 			s.Promises = alone(s.Promises)
 		}

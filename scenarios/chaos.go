@@ -22,7 +22,7 @@ func Chaos(schedule harness.Schedule) harness.Scenario {
 		Premises: []harness.Check{check.WritesWereAcknowledged{}},
 		Promises: without(append(first, without(nothingLost(), first...)...), check.ProcedureCompleted{}),
 	}
-	expendable(&s, schedule.Members)
+	adjustForSmallCluster(&s, schedule.Members)
 	if schedule.Members == 1 {
 		s.Promises = alone(s.Promises)
 	}

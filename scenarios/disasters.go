@@ -35,8 +35,8 @@ func sound(s *harness.Scenario, data harness.Check, lost ...string) {
 		hosts := slices.DeleteFunc(harness.HostNames(1, count+len(lost)), func(name string) bool { return slices.Contains(lost, name) })
 		members.Or = harness.Hosts(hosts...)
 	}
-	s.Promises = without(recovered(members, false, data), check.ClusterID{})
-	expendable(s, count)
+	s.Promises = without(recoveryChecks(members, newClusterID, data), check.ClusterID{})
+	adjustForSmallCluster(s, count)
 	if count == 1 {
 		s.Promises = alone(s.Promises)
 	}

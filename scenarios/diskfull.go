@@ -37,7 +37,7 @@ func openShiftDiskFull() harness.Scenario {
 		Recover:  recovery.DeleteOldLogs{},
 		Promises: append(nothingLost(), check.WALKept{}, check.FaultsHealed{}),
 		Sized: func(s *harness.Scenario, members int) {
-			expendable(s, members)
+			adjustForSmallCluster(s, members)
 			if members == 1 {
 				s.Promises = alone(s.Promises)
 			}

@@ -27,10 +27,11 @@ func etcdSnapshotRestore() harness.Scenario {
 		Break:    []harness.Fault{fault.LoseHost{Who: harness.AllBut("m1")}},
 		Premises: []harness.Check{check.QuorumWasLost{}, check.WritesWereAcknowledged{}},
 		Recover:  recovery.EtcdSnapshotRestore{Survivor: "m1"},
-		Promises: recovered(everyone, false, check.CutAtSnapshot{}, check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{}),
-		Hazards:  []harness.Check{check.LeaseTermsKept{}},
-		Sized:    smaller("the only host lost; restore the snapshot as a new cluster on a new host", recovery.EtcdSnapshotRestore{}),
-		Within:   60 * time.Second,
+		Promises: recoveryChecks(everyone, newClusterID,
+			check.CutAtSnapshot{}, check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{}),
+		Hazards: []harness.Check{check.LeaseTermsKept{}},
+		Sized:   smaller("the only host lost; restore the snapshot as a new cluster on a new host", recovery.EtcdSnapshotRestore{}),
+		Within:  60 * time.Second,
 	}
 }
 
@@ -43,7 +44,7 @@ func etcdSnapshotRestoreNoBump() harness.Scenario {
 	s.Summary = "like etcd-snapshot-restore, without --bump-revision and --mark-compacted"
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", NoBump: true}
 	s.Sized = smaller("like etcd-snapshot-restore-no-bump, but the only host is lost", recovery.EtcdSnapshotRestore{NoBump: true})
-	s.Promises = recovered(everyone, false, check.CutAtSnapshot{})
+	s.Promises = recoveryChecks(everyone, newClusterID, check.CutAtSnapshot{})
 	s.Hazards = historyHazards()
 	return s
 }
@@ -197,7 +198,7 @@ func carelessRestores() []Control {
 		{Name: "restored-and-not-started", Summary: "the data directories are restored, but etcd is not started",
 			Catches: "service-restored",
 			Scenario: withMistakes(etcdSnapshotRestore(), skip("start etcd on every host"),
-				inVain("wait until every member is healthy"))},
+				failFast("wait until every member is healthy"))},
 	}
 }
 
@@ -211,7 +212,7 @@ func carelessReplacements() []Control {
 		{Name: "lost-member-not-removed", Summary: "the lost member m3 is not removed, so etcd refuses to add a member to the unhealthy cluster",
 			Catches: "procedure-completed", Says: "(add the new member)", Containers: true,
 			Scenario: withMistakes(etcdMemberReplace(), skip("remove the lost member"),
-				inVain("add the new member", connected))},
+				failFast("add the new member", connected))},
 		{Name: "lost-member-left-listed", Summary: "a new member joins with --strict-reconfig-check=false; m3 is never removed, and rejoins later",
 			Catches: "dead-stay-out",
 			// Wait for the restart, because the old etcd keeps serving for a few seconds. It could add the member
@@ -234,11 +235,11 @@ func carelessReplacements() []Control {
 		{Name: "wrong-member-removed", Summary: "the procedure tries to remove the healthy member m2 instead of m3, and etcd refuses",
 			Catches: "procedure-completed", Says: "(remove the lost member)",
 			Scenario: withMistakes(etcdMemberReplace(), misread("find the member on m3", "m3, ", "m2, "),
-				inVain("remove the lost member", connected))},
+				failFast("remove the lost member", connected))},
 		{Name: "replacement-not-started", Summary: "m3 is added as a voter and never started",
 			Catches: "members-are",
 			Scenario: withMistakes(dcosPodReplace(), skip("start etcd on m3"),
-				inVain("wait until every member is healthy"))},
+				failFast("wait until every member is healthy"))},
 		{Name: "replacement-as-a-new-cluster", Summary: "the new member on m3 is started with --initial-cluster-state=new",
 			Catches: "procedure-completed", Says: "(wait until every member is healthy)",
 			Scenario: withMistakes(dcosPodReplace(),
@@ -248,6 +249,6 @@ func carelessReplacements() []Control {
 			Catches: "procedure-completed", Says: "(wait until every member is healthy)",
 			Scenario: withMistakes(dcosPodReplace(),
 				rewrite("start etcd on m3", `(cluster "m1" "m2" "m3")`, `(cluster "m3")`),
-				inVain("wait until every member is healthy", crashLoop("m3")))},
+				failFast("wait until every member is healthy", crashLoop("m3")))},
 	}
 }

@@ -22,7 +22,7 @@ func k3sClusterReset() harness.Scenario {
 		Break:    []harness.Fault{fault.RuinData{Who: harness.AllBut("m1")}},
 		Premises: []harness.Check{check.QuorumWasLost{}, check.WritesWereAcknowledged{}},
 		Recover:  recovery.K3sClusterReset{},
-		Promises: append(recovered(everyone, false, check.CutAtSnapshot{}), check.ComponentsRunning{}),
+		Promises: append(recoveryChecks(everyone, newClusterID, check.CutAtSnapshot{}), check.ComponentsRunning{}),
 		Hazards:  historyHazards(),
 		StandIns: []string{"the etcd embedded in k3s, and systemctl: replaced by a standalone etcd with default timings, and its manifest"},
 		LeftOut: []string{

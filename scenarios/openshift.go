@@ -22,7 +22,7 @@ func openShiftQuorumRestore() harness.Scenario {
 		Break:    []harness.Fault{fault.LoseHost{Who: harness.AllBut("m1")}},
 		Premises: []harness.Check{check.QuorumWasLost{}, check.WritesWereAcknowledged{}},
 		Recover:  recovery.OpenShiftQuorumRestore{Survivor: "m1"},
-		Promises: recovered(everyone, true, check.CutAtSurvivor{Host: "m1"}),
+		Promises: recoveryChecks(everyone, sameClusterID, check.CutAtSurvivor{Host: "m1"}),
 		Hazards:  historyHazards(),
 		StandIns: []string{"the etcd Operator and the Machine API: replaced by etcdctl, manifests, and new hosts with the old names"},
 		LeftOut: []string{

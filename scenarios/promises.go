@@ -10,9 +10,15 @@ import (
 // everyone expects the members to run on the cluster's original hosts.
 var everyone = check.MembersAre{Who: harness.Everyone}
 
-// recovered returns the required checks for most recoveries. data specifies which data must survive. If idKept is set, the cluster
+// Values for the idKept parameter of recoveryChecks.
+const (
+	sameClusterID = true
+	newClusterID  = false
+)
+
+// recoveryChecks returns the required checks for most recoveries. data specifies which data must survive. If idKept is set, the cluster
 // ID must not change.
-func recovered(members check.MembersAre, idKept bool, data ...harness.Check) []harness.Check {
+func recoveryChecks(members check.MembersAre, idKept bool, data ...harness.Check) []harness.Check {
 	return slices.Concat([]harness.Check{check.ProcedureCompleted{}}, data, []harness.Check{
 		check.Linearizable{},
 		check.DatasetIntact{},
@@ -39,7 +45,8 @@ func alone(promises []harness.Check) []harness.Check {
 // quorumKept returns the required checks for a scenario that keeps quorum: no write is lost, and no client waits longer than a
 // leader election takes.
 func quorumKept(members check.MembersAre) []harness.Check {
-	return recovered(members, true, check.NothingLost{}, check.NoOutageBeyondElection{}, check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{})
+	return recoveryChecks(members, sameClusterID,
+		check.NothingLost{}, check.NoOutageBeyondElection{}, check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{})
 }
 
 // nothingLost returns required checks that allow an outage but no data loss.

@@ -25,7 +25,7 @@ func rancherSoleSurvivor() harness.Scenario {
 		Break:    []harness.Fault{fault.PowerOff{Who: harness.AllBut("m1")}},
 		Premises: []harness.Check{check.QuorumWasLost{}, check.HostsWereOff{Who: harness.AllBut("m1")}, check.WritesWereAcknowledged{}},
 		Recover:  recovery.RancherDisaster{Survivor: "m1"},
-		Promises: recovered(check.MembersAre{Who: harness.Hosts("m1", "m4", "m5")}, true, check.CutAtSurvivor{Host: "m1"}),
+		Promises: recoveryChecks(check.MembersAre{Who: harness.Hosts("m1", "m4", "m5")}, sameClusterID, check.CutAtSurvivor{Host: "m1"}),
 		Hazards:  append(historyHazards(), check.DeadStayOut{}),
 		StandIns: rancherStandIns(),
 		LeftOut:  rancherLeftOut("they stay powered off and keep their disks"),
@@ -41,7 +41,7 @@ func rancherSoleSurvivorJoined() harness.Scenario {
 	s.Break = []harness.Fault{fault.PowerOff{Who: harness.AllBut("m2")}}
 	s.Premises = []harness.Check{check.QuorumWasLost{}, check.HostsWereOff{Who: harness.AllBut("m2")}, check.WritesWereAcknowledged{}}
 	s.Recover = recovery.RancherDisaster{Survivor: "m2"}
-	s.Promises = recovered(check.MembersAre{Who: harness.Hosts("m2", "m4", "m5")}, false, check.CutAtSurvivor{Host: "m2"})
+	s.Promises = recoveryChecks(check.MembersAre{Who: harness.Hosts("m2", "m4", "m5")}, newClusterID, check.CutAtSurvivor{Host: "m2"})
 	return s
 }
 
@@ -53,9 +53,9 @@ func rancherDirtyHosts() harness.Scenario {
 	s.Summary = "two of three hosts down; run Rancher's disaster script on the survivor, then clean and re-add the old hosts one at a time"
 	s.Labels = []string{"rancher", "survivor", "quorum-loss"}
 	s.OldHostsReturn = true
-	s.LeftOut = rancherLeftOut("they are powered on again and cleaned")
+	s.LeftOut = rancherLeftOut("the hosts are powered on again, and their old etcd data is deleted")
 	s.Recover = recovery.RancherDisaster{Survivor: "m1", OldHosts: true}
-	s.Promises = recovered(everyone, true, check.CutAtSurvivor{Host: "m1"})
+	s.Promises = recoveryChecks(everyone, sameClusterID, check.CutAtSurvivor{Host: "m1"})
 	s.Hazards = historyHazards() // every lost host rejoins
 	return s
 }
@@ -130,7 +130,7 @@ func carelessRancher() []Control {
 			Catches: "procedure-completed", Says: "(add m2 to the members)",
 			Scenario: withMistakes(rancherDirtyHosts(),
 				on("stop etcd on m2", harness.Hosts("m1")), on("wait until etcd has stopped on m2", harness.Hosts("m1")), on("remove the old data of m2", harness.Hosts("m1")),
-				inVain("add m2 to the members"))},
+				failFast("add m2 to the members"))},
 		{Name: "old-host-not-cleaned", Summary: "m2 returns with its old data, and the delete script is not run",
 			Catches: "procedure-completed", Says: "(verify that m2 has joined)",
 			Scenario: withDeadline(withMistakes(rancherDirtyHosts(), skip("remove the old data of m2")), 30*time.Second)},
@@ -140,7 +140,7 @@ func carelessRancher() []Control {
 		{Name: "new-host-not-started", Summary: "m5 is added to the members and never started",
 			Catches: "members-are",
 			Scenario: withMistakes(rancherSoleSurvivor(), skip("start etcd on m5"),
-				inVain("verify that m5 has joined"))},
+				failFast("verify that m5 has joined"))},
 	}
 }
 

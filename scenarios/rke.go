@@ -13,7 +13,8 @@ import (
 // certificate bundle in S3. Their new addresses change the cluster ID despite RKE's fixed token, so the old nodes cannot interfere
 // if they return.
 //
-// A required check verifies that the components learn of the restore, so the scenario ensures that writes follow the snapshot.
+// CachesFresh verifies that the clients' watch caches do not keep writes that the restore has discarded. To ensure that such writes
+// exist, Backups.Age leaves time between the last snapshot and the fault.
 func rkeRestoreNewNodes() harness.Scenario {
 	return harness.Scenario{
 		Name:     "rke-restore-new-nodes",
@@ -29,7 +30,7 @@ func rkeRestoreNewNodes() harness.Scenario {
 		Promises: rkeOnNewNodes(3),
 		Sized: func(s *harness.Scenario, nodes int) {
 			s.Promises = rkeOnNewNodes(nodes)
-			expendable(s, nodes)
+			adjustForSmallCluster(s, nodes)
 		},
 		Hazards: []harness.Check{check.RevisionsUnique{}, check.WatcherInformed{}, check.LeaseTermsKept{}, check.DeadStayOut{}},
 		StandIns: []string{
@@ -47,7 +48,8 @@ func rkeRestoreNewNodes() harness.Scenario {
 
 // rkeOnNewNodes returns the required checks for replacing every node with a new node.
 func rkeOnNewNodes(n int) []harness.Check {
-	return recovered(check.MembersAre{Who: harness.Hosts(harness.HostNames(n+1, n)...)}, false, check.CutAtSnapshot{}, check.CachesFresh{})
+	newNodes := harness.Hosts(harness.HostNames(n+1, n)...)
+	return recoveryChecks(check.MembersAre{Who: newNodes}, newClusterID, check.CutAtSnapshot{}, check.CachesFresh{})
 }
 
 // rkeRestoreCleanedNodes destroys the data on every node. The nodes are cleaned as documented and reused. Because RKE's token is
@@ -66,8 +68,8 @@ func rkeRestoreCleanedNodes() harness.Scenario {
 		"section 2, steps 1 to 4, editing rancher-cluster.yml: the nodes are unchanged",
 	}
 	s.Recover = recovery.RkeRestore{}
-	s.Promises = recovered(everyone, true, check.CutAtSnapshot{}, check.CachesFresh{})
-	s.Sized = expendable
+	s.Promises = recoveryChecks(everyone, sameClusterID, check.CutAtSnapshot{}, check.CachesFresh{})
+	s.Sized = adjustForSmallCluster
 	s.Hazards = []harness.Check{check.RevisionsUnique{}, check.WatcherInformed{}, check.LeaseTermsKept{}} // every node is reused
 	return s
 }
@@ -79,7 +81,7 @@ var rkeTLS = harness.TLSFiles{
 	PeerCert: "/etc/kubernetes/ssl/kube-etcd.pem", PeerKey: "/etc/kubernetes/ssl/kube-etcd-key.pem",
 }
 
-// carelessRke are mistakes in RKE's procedure.
+// carelessRke returns drills with deliberate mistakes in RKE's procedure.
 func carelessRke() []Control {
 	return []Control{
 		{Name: "rke-different-snapshot", Summary: "m6 is restored from an older snapshot than the others, and the checksums are not compared",
@@ -102,7 +104,7 @@ func carelessRke() []Control {
 		{Name: "rke-without-certificates", Summary: "the bundle is not extracted on m6, so etcd on m6 has no certificates",
 			Catches: "procedure-completed", Says: "(wait until every member is healthy)",
 			Scenario: withMistakes(rkeRestoreNewNodes(), on("make the nodes' certificates with the bundle's authority", harness.Hosts("m4", "m5")),
-				inVain("wait until every member is healthy", crashLoop("m6")))},
+				failFast("wait until every member is healthy", crashLoop("m6")))},
 		{Name: "rke-older-snapshot", Summary: "every node is restored from the second-newest snapshot",
 			Catches:  "cut-at-snapshot",
 			Scenario: withMistakes(rkeRestoreCleanedNodes(), instead("pull the snapshot to every node", harness.FetchBackup{To: "/opt/rke/etcd-snapshots/snapshot.db", Back: 1}))},

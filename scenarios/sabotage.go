@@ -110,8 +110,8 @@ func once(name string) mistake {
 	return change(name, func(s *harness.Step) error { s.Await = false; return nil })
 }
 
-// inVain limits a step that is known to fail to one short attempt. The proof steps run first, to show that retries cannot help.
-func inVain(name string, proof ...harness.Step) mistake {
+// failFast limits a step that is known to fail to one short attempt. The proof steps run first, to show that retries cannot help.
+func failFast(name string, proof ...harness.Step) mistake {
 	return func(steps []harness.Step) ([]harness.Step, error) {
 		at, err := find(steps, name)
 		if err != nil {
@@ -193,7 +193,7 @@ func withMistakes(s harness.Scenario, mistakes ...mistake) harness.Scenario {
 	return s
 }
 
-// withDeadline shortens the deadline of a procedure that cannot succeed.
+// withDeadline sets the time limit of the recovery, usually to shorten a drill that cannot succeed.
 func withDeadline(s harness.Scenario, within time.Duration) harness.Scenario {
 	s.Within = within
 	return s

@@ -10,7 +10,7 @@ import (
 // is recovered with the given procedure.
 func smaller(summary string, alone harness.Procedure) func(*harness.Scenario, int) {
 	return func(s *harness.Scenario, members int) {
-		expendable(s, members)
+		adjustForSmallCluster(s, members)
 		if members > 1 {
 			return
 		}
@@ -22,8 +22,8 @@ func smaller(summary string, alone harness.Procedure) func(*harness.Scenario, in
 	}
 }
 
-// expendable removes the check for tolerating a member loss if there are fewer than three members.
-func expendable(s *harness.Scenario, members int) {
+// adjustForSmallCluster removes the check for tolerating a member loss if there are fewer than three members.
+func adjustForSmallCluster(s *harness.Scenario, members int) {
 	if members < 3 {
 		s.Promises = without(s.Promises, check.SurvivesOneMemberLoss{})
 	}

@@ -43,7 +43,7 @@ func etcdSpaceQuota() harness.Scenario {
 		Premises: []harness.Check{check.WritesSuffered{}, check.WritesWereAcknowledged{}},
 		Recover:  recovery.FreeSpace{},
 		Promises: append(nothingLost(), check.SpaceFreed{}),
-		Sized:    expendable,
+		Sized:    adjustForSmallCluster,
 		Hazards:  []harness.Check{check.LeaseTermsKept{}},
 		StandIns: []string{"the final test write: replaced by etcdctl endpoint health and the clients' own writes"},
 		Within:   60 * time.Second,

@@ -28,7 +28,7 @@ func talosRecoverSnapshot() harness.Scenario {
 		Break:    []harness.Fault{fault.LoseHost{Who: harness.AllBut("m1")}},
 		Premises: []harness.Check{check.QuorumWasLost{}, check.HostsWereLost{Who: harness.AllBut("m1")}, check.WritesWereAcknowledged{}},
 		Recover:  recovery.TalosRecover{Survivors: []string{"m1"}},
-		Promises: recovered(everyone, false, check.CutAtSnapshot{OrSurvivor: "m1"}),
+		Promises: recoveryChecks(everyone, newClusterID, check.CutAtSnapshot{OrSurvivor: "m1"}),
 		Sized:    smaller("the only node lost; bootstrap a new node from the latest snapshot", recovery.TalosRecover{}),
 		Hazards:  historyHazards(),
 		StandIns: talosStandIns(),
@@ -47,8 +47,8 @@ func talosRecoverDBCopy() harness.Scenario {
 	s.Labels = []string{"talos", "survivor", "quorum-loss", "host-loss"}
 	s.Backups = harness.BackupJob{}
 	s.Recover = recovery.TalosRecover{Survivors: []string{"m1"}, DBCopy: true}
-	s.Sized = expendable
-	s.Promises = recovered(everyone, false, check.CutAtSurvivor{Host: "m1"})
+	s.Sized = adjustForSmallCluster
+	s.Promises = recoveryChecks(everyone, newClusterID, check.CutAtSurvivor{Host: "m1"})
 	return s
 }
 
@@ -81,7 +81,7 @@ func talosSingleNode() harness.Scenario {
 	s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Everyone}, check.WritesWereAcknowledged{}}
 	s.Recover = recovery.TalosRecover{}
 	s.Sized = nil
-	s.Promises = alone(recovered(everyone, false, check.CutAtSnapshot{}))
+	s.Promises = alone(recoveryChecks(everyone, newClusterID, check.CutAtSnapshot{}))
 	return s
 }
 
@@ -108,7 +108,7 @@ func talosInitNodeConverted() harness.Scenario {
 	s.Summary = "like talos-init-node, but the node is first converted to controlplane, so the recovery succeeds"
 	s.Given = withInitNode(s.Given)
 	s.Recover = recovery.TalosRecover{Survivors: []string{"m1"}, Convert: []string{"m1"}}
-	s.Sized = expendable
+	s.Sized = adjustForSmallCluster
 	return s
 }
 
@@ -170,7 +170,7 @@ func carelessTalos() []Control {
 		{Name: "talos-lost-node-still-a-member", Summary: "the lost node's member is not removed, so its replacement cannot be added",
 			Catches: "procedure-completed", Says: "(add the new member)",
 			Scenario: withMistakes(talosQuorumRestorable(), skip("remove the lost member"),
-				inVain("add the new member", connected))},
+				failFast("add the new member", connected))},
 		{Name: "talos-replacement-left-a-learner", Summary: "the node that replaces m3 joins as a learner and is not promoted",
 			Catches: "members-are",
 			Scenario: withMistakes(talosQuorumRestorable(), skip("promote the learner on m3"),

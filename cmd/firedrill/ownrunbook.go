@@ -21,11 +21,11 @@ import (
 // ownRunbook is the user's runbook and its expected result.
 type ownRunbook struct {
 	path    string
-	unsafe  bool // --allow-unsafe-runbook
+	unsafe  bool // run the runbook even if it acts outside the drill
 	members string
 	expect  check.Expectation
 
-	run      drill.RunbookOptions // options fills in Set and the sections
+	run      drill.RunbookOptions // without Set and the sections, which the options method adds
 	sections []string
 	set      []string // the unparsed values of --set
 }

@@ -54,7 +54,8 @@ func (a *app) readPlan(file string) (planfile.Plan, error) {
 	return planfile.Reader{Path: file, Disasters: names(a.disasters), Clusters: builtInClusters, ValidateHazard: validateHazard}.Read()
 }
 
-// applyPlan sets the flags of a command from the keys of a plan. See withFlags for the precedence.
+// applyPlan sets the flags of a command from the keys of a plan. The plan overrides the configuration file, but not the
+// command line or environment variables.
 func (a *app) applyPlan(c *cobra.Command, settings planfile.Settings) error {
 	settings = withFlags(settings, c.Flags(), c.Flags())
 	for _, key := range slices.Sorted(maps.Keys(settings)) {

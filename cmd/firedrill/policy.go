@@ -42,7 +42,7 @@ type policyOptions struct {
 	planHasValues bool   // all --env and --input values come from planFile
 	out           string
 	resume        string
-	keep          bool // --keep-backups
+	keep          bool // leave the drills' backups in the policy's store
 	dryRun        bool
 	results       outfile.Set[policy.Result]
 

@@ -24,7 +24,7 @@ type Job struct {
 	Shows    func(harness.Event) bool // chooses the events to print; nil: all
 	Clock    func() string            // the time to print with an event; nil: the seconds since the drill began
 
-	victims *harness.VictimsRecord // see withVictims
+	victims *harness.VictimsRecord // the affected hosts, for the drill's title; set by withVictims
 }
 
 // Plan is like Deal, but does not record a batch if there is only one drill.

@@ -47,15 +47,16 @@ func commandRules() []Rule {
 }
 
 func drillRules() []Rule {
-	const ownSeries = "it generates its own series of drills after the first drill passes"
 	return []Rule{
 		{
 			Terms: []string{"interrupt every-step"}, Excludes: []string{"repeat", "shard", "keep", "victim each", "twice", "complication"},
-			Reason: ownSeries, Hint: "specify one step, or run the command once with each option",
+			Reason: "every-step already runs one drill per interruption, after an uninterrupted drill has passed",
+			Hint:   "interrupt a single step, as in --interrupt 7, or use the two flags in separate commands",
 		},
 		{
 			Terms: []string{"complication all"}, Excludes: []string{"repeat", "shard", "keep", "victim each", "twice", "interrupt"}, Only: Run,
-			Reason: ownSeries, Hint: "specify one complication, or run the command once with each option",
+			Reason: "\"all\" already runs one drill per complication, after a drill without complications has passed",
+			Hint:   "specify a single complication, or use the two flags in separate commands",
 		},
 		{
 			Terms: With(Message), Excludes: []string{"dry-run"},

@@ -35,7 +35,7 @@ type Options struct {
 	Upgrade bool          // a scenario upgrades etcd
 	Pods    pods.Options
 
-	NoUserNamespace bool // see container.Options
+	NoUserNamespace bool // run system containers without a user namespace
 
 	Cluster   string    // --cluster, see drill.Options; if empty, no system containers are used
 	BaseImage string    // base image of the system containers
