@@ -104,8 +104,8 @@ type Evidence struct {
 	// FailedLines are the commands of a script on the workstation whose last run failed, in order. They are not steps.
 	// Absent in evidence of older versions.
 	FailedLines []FailedLine `json:"failed_lines,omitempty"`
-	// IgnoredPlaces holds the file and line of each failed command whose failure the script ignores, for example with `||
-	// true`. Absent in evidence of older versions.
+	// IgnoredPlaces holds the file and line of each failed command whose failure the script ignores, for example with
+	// `|| true`. Absent in evidence of older versions.
 	IgnoredPlaces []string `json:"ignored_places,omitempty"`
 	// Down are the members that were down at collection, on hosts that were on. It is derived when evidence of older versions
 	// is opened.
@@ -369,8 +369,8 @@ type SiteHost struct {
 	Impairments string `json:"impairments,omitempty"`
 	// DiskError says why the free space of a disk with a capacity could not be measured.
 	DiskError string `json:"disk_error,omitempty"`
-	// Member is the name of a system container's member. Names are its hostname, its other names and its address, with spaces
-	// between them.
+	// Member is the etcd member's name, if the host is a system container. Names are the host's hostname, other names and
+	// address, separated by spaces.
 	Member string `json:"member,omitempty"`
 	Names  string `json:"names,omitempty"`
 	// Aliases are the names that /etc/hosts gives its address on every running host, with spaces between them.

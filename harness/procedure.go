@@ -312,7 +312,7 @@ const ControllersWait = 6 * time.Second
 // StartControllers is an Action on the operator's machine: start kube-controller-manager and kube-scheduler once the API server
 // has answered for a while.
 type StartControllers struct {
-	After time.Duration // how long the API server must have been responding; see ControllersWait
+	After time.Duration // how long the API server must have been responding; ControllersWait is a good choice
 }
 
 func (a StartControllers) String() string {

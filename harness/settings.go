@@ -23,8 +23,8 @@ type HostSettings struct {
 	// static Pod. KEY is spelled as in the file: "unit:Restart=no", "pod:restartPolicy=Never".
 	Supervision []string     `json:"supervision,omitempty"`
 	Files       []FileAccess `json:"files,omitempty"`
-	// Firewall has the rules in effect, as nft prints them, each after its table and chain: "ip filter INPUT: tcp dport 2379
-	// drop".
+	// Firewall has the rules in effect, as nft prints them, each after its table and chain:
+	// "ip filter INPUT: tcp dport 2379 drop".
 	Firewall []string `json:"firewall,omitempty"`
 }
 

@@ -3,7 +3,7 @@ package harness
 import "time"
 
 // SupervisorCall records a runbook's attempt to stop or start etcd in a system container. Only the first attempt of each kind
-// is recorded. It reveals a stop command that had no effect because etcd was already down.
+// on each host is recorded. It reveals a stop command that had no effect because etcd was already down.
 type SupervisorCall struct {
 	Host string             `json:"host"`
 	At   time.Duration      `json:"at_ns"`

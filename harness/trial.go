@@ -36,10 +36,10 @@ type Recovered interface {
 	Dead(ctx context.Context) []Host
 	// Lead makes the member on a host the leader.
 	Lead(ctx context.Context, host string) error
-	// Write writes n keys under the name below, through a new client of the given hosts. It returns how many writes were
-	// acknowledged before ctx ended.
+	// Write writes n keys through a new client of the given hosts. The argument below names their key prefix. It returns how
+	// many writes were acknowledged before ctx ended.
 	Write(ctx context.Context, below string, n int, hosts []string) (acked int, err error)
-	// Read counts the keys under the name below, with a linearizable read through a new client of the given hosts.
+	// Read counts the keys under the same prefix as Write, with a linearizable read through a new client of the given hosts.
 	Read(ctx context.Context, below string, hosts []string) (found int, err error)
 	// Members asks every host of the cluster that is up for its own view.
 	Members(ctx context.Context) []MemberView
@@ -61,7 +61,7 @@ type TrialRecord struct {
 	Read   bool          `json:"read"`             // they were read back
 	Found  int           `json:"found"`            // keys that were found then
 	Told   []MemberView  `json:"told,omitempty"`   // members as each host lists them afterwards
-	Notes  []string      `json:"notes,omitempty"`  // a human-readable description
+	Notes  []string      `json:"notes,omitempty"`  // remarks, for display
 	Exits  []HostExit    `json:"exits,omitempty"`  // unexpected exits of the recovered cluster's etcd processes during the test
 	Return *Return       `json:"return,omitempty"` // set only by power-on-the-dead
 	// Through are the hosts that writes were sent to, if clients do not know all.

@@ -4,13 +4,13 @@ package harness
 type Victims struct {
 	Hosts    []string `json:"hosts"`
 	Survivor string   `json:"survivor,omitempty"` // a host with the newest data; empty if all hosts are affected equally
-	// Subject and Predicate tell this choice from the others: "m3" and "is lost", or "m1" and "survives". They are empty if a
-	// disaster has only one choice.
+	// Subject and Predicate form a label for this set: "m3" and "is lost", or "m1" and "survives". They are empty if the
+	// disaster has only one possible set.
 	Subject   string `json:"subject,omitempty"`
 	Predicate string `json:"predicate,omitempty"`
 }
 
-// String returns the subject and the predicate, as in "m3 is lost", or "" if the disaster has only this choice.
+// String returns the subject and the predicate, as in "m3 is lost", or "" if the disaster has only one possible set.
 func (v Victims) String() string {
 	if v.Subject == "" {
 		return ""
@@ -26,7 +26,8 @@ type VictimsRecord struct {
 	Leader  string `json:"leader,omitempty"` // the leader's host before the fault; "" if it was not seen
 }
 
-// WithVictims returns the disaster for one of its Choices, or for its default with the zero value.
+// WithVictims returns a copy of the scenario whose faults affect the hosts in v. v is an element of Scenario.Choices, or the
+// zero value for the scenario's default hosts.
 func (s Scenario) WithVictims(v Victims) Scenario {
 	s.Victims = v
 	if s.Sized != nil {

@@ -238,8 +238,8 @@ func (c FailedToStart) Judge(ev *harness.Evidence) harness.Result {
 	})
 }
 
-// HostsWereOff is the precondition of a recovery from hosts that are unavailable but keep their disks. Each host must have been
-// powered off by the fault, and still be off when the procedure began.
+// HostsWereOff is the precondition of a recovery that must do without some hosts, whose disks still exist. Each of them must have
+// been powered off by the fault, and still be off when the procedure began.
 type HostsWereOff struct {
 	none
 	Who harness.Selector // among the hosts that the cluster was created on

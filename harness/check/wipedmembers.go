@@ -59,7 +59,7 @@ func keptItsLog(ev *harness.Evidence, v harness.MemberView) bool {
 }
 
 // startedWithoutOwnData reports whether a host's member began on an empty disk after the fault, or on other data after the
-// fault had destroyed its own. Data that were only moved away and back do not count.
+// fault had destroyed its own. Data that was only moved away and back does not count.
 func startedWithoutOwnData(ev *harness.Evidence, host string) bool {
 	_, destroyed := ev.Gone[host]
 	destroyed = destroyed || slices.ContainsFunc(ev.Faults, func(f harness.FaultRecord) bool { return f.LogRemoved && slices.Contains(f.Hosts, host) })

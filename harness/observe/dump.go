@@ -33,8 +33,8 @@ const (
 )
 
 // hashesDuringDump is how many members compute their hash concurrently while a dump is being read. On two cores, a dump leaves one
-// core idle about half of the time, which is enough for one hash. Three concurrent hashes were measured to take 1.18 to 1.40
-// times as long as the dump alone.
+// core idle about half of the time, which is enough for one hash. More hashes slow the dump down: with three at once, it was
+// measured to take 1.18 to 1.40 times as long as alone.
 var hashesDuringDump = max(1, runtime.NumCPU()-1)
 
 // Sink receives the keys of the traffic in byte order, each once.

@@ -20,9 +20,9 @@ import (
 
 // Options select the snapshot to rehearse, and the limits that it must meet. A limit of 0 is not checked.
 type Options struct {
-	Snapshot    string            // the location: see snapshot.Locate
+	Snapshot    string            // a file, a directory or a remote location; see snapshot.Locate
 	S3Endpoint  string            // URL of the S3 server; "" means Amazon's
-	Credentials store.Credentials // credentials for the S3 server; if zero, see store.Options
+	Credentials store.Credentials // credentials for the S3 server; if zero, they come from the environment
 	Members     int               // the size of the temporary cluster, 1 to 9; 0 means DefaultMembers
 	EtcdArgs    []string          // further server flags for every member, "--name=value"
 	As          observe.Login     // the etcd user, root by default; without a password, a client certificate is used

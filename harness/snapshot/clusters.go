@@ -8,6 +8,9 @@ import (
 	"time"
 )
 
+// This file separates the backups of one cluster from those of other clusters at the same location. It groups the files into
+// series: files whose names differ only in a date or counter, such as prod-1.db and prod-2.db.
+
 const (
 	maxCompared = 8                // the most backups that are read to detect other clusters
 	maxTries    = 3                // the most files of a series that are read to identify its cluster
@@ -24,7 +27,7 @@ func firstReadable(ctx context.Context, files []*backup) *backup {
 	return nil
 }
 
-// ofMember returns the files of the newest series (see backup) whose cluster has the given member, plus the unreadable backups
+// ofMember returns the files of the newest series whose cluster has the given member, plus the unreadable backups
 // that may belong to that cluster.
 func (c *choice) ofMember(ctx context.Context, member string) []*backup {
 	i := slices.IndexFunc(c.files, func(b *backup) bool {
@@ -40,9 +43,11 @@ func (c *choice) ofMember(ctx context.Context, member string) []*backup {
 		if b.series != own.series {
 			return sameFolder(b, own) && unidentified(b)
 		}
-		// Two clusters may share a series, so skip newer backups that lack the member. Keep those that are more than half a day
-		// newer, because they show that the job has switched to the other cluster.
-		return b == own || b.facts == nil || b.modified.Sub(own.modified) > day/2
+		// Two clusters may share a series. The search above stopped at own, so any other backup whose members it has read
+		// belongs to another cluster. Such a backup is kept only if it is so much newer that the job must have switched clusters.
+		membersUnknown := b.facts == nil
+		jobSwitchedCluster := b.modified.Sub(own.modified) > day/2
+		return b == own || membersUnknown || jobSwitchedCluster
 	})
 }
 
@@ -58,6 +63,7 @@ func (c *choice) otherClusters(ctx context.Context, own *backup) (others []strin
 		if !leadsSeries && !sameRun {
 			continue
 		}
+		// Skip companion files, such as checksums and logs. A large .json or .txt file may be an encoded backup.
 		metadata := b.namedAsCompanion() && (!b.namedAsText() || b.bytes < minDatabase)
 		if metadata || unfinished.MatchString(b.name) {
 			continue
@@ -94,8 +100,8 @@ func (c *choice) otherClusters(ctx context.Context, own *backup) (others []strin
 	return others
 }
 
-// sameCluster reports whether two backups have both a member ID and a member name in common. Either alone can repeat between
-// clusters, because etcd derives IDs from peer URLs. A backup without members matches any cluster.
+// sameCluster reports whether two backups have both a member ID and a member name in common. Different clusters can have the
+// same names, or the same IDs, which etcd derives from peer URLs. A backup without members matches any cluster.
 func sameCluster(a, b *backup) bool {
 	unknown := len(a.facts.Members) == 0 || len(b.facts.Members) == 0
 	return unknown || (overlap(a.facts.MemberIDs, b.facts.MemberIDs) && overlap(a.facts.Members, b.facts.Members))

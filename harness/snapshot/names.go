@@ -53,6 +53,7 @@ func (b *backup) parseName() {
 	}
 }
 
+// namedAsCompanion reports whether the name suggests a file that accompanies backups, such as a checksum, a log or a key.
 func (b *backup) namedAsCompanion() bool {
 	return companion.MatchString(wrappings.ReplaceAllString(b.name, ""))
 }

@@ -35,8 +35,11 @@ func (c *choice) isUnidentified(ctx context.Context, b *backup) bool {
 	if slices.Contains(c.uploads, b) {
 		return true
 	}
-	if slices.Contains(c.files, b) { // it took part in the choice
-		return b.known == isUnclear && !b.identified
+	if slices.Contains(c.files, b) {
+		// The file was a candidate, so use the cached result of b.role instead of reading the file.
+		roleIsUnclear := b.known == isUnclear
+		certainlyNotSnapshot := b.identified // for example, a log or a program
+		return roleIsUnclear && !certainlyNotSnapshot
 	}
 
 	// ofMember has excluded the file. ofMember reads only the newest files of a series, and assumes that the older ones belong

@@ -36,8 +36,9 @@ func (t *Traffic) Stats() Stats {
 	}
 }
 
-// AwaitSteady waits until all clients work: every writer has made at least perWriter acknowledged changes, the probe and the StockOp client can write, the watcher receives events, every lease has its keys, and every cache is loaded and watching. If
-// ctx ends first, the error names the first unmet condition.
+// AwaitSteady waits until all clients work: every writer has made at least perWriter acknowledged changes, the probe and the
+// client with default settings can write, the watcher receives events, every lease has its keys, and every cache is loaded and
+// watching. If ctx ends first, the error names the first unmet condition.
 func (t *Traffic) AwaitSteady(ctx context.Context, perWriter int) error {
 	return t.await(ctx, "traffic is steady", func() (bool, string) {
 		lacking := t.whyNotSteady(perWriter)

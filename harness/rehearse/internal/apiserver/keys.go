@@ -47,7 +47,8 @@ func findObjects(ctx context.Context, etcd observe.Target, revision int64, prefi
 		if below && parts != nil && !ownRecords[parts[1]] {
 			directory = parts[1]
 			object = parts[2]
-		} else if below || !bytes.HasPrefix(value, []byte("k8s")) { // objects outside the prefix are counted: they belong to another API server, as in OpenShift
+		} else if below || !bytes.HasPrefix(value, []byte("k8s")) {
+			// The key is not an object. Objects outside the prefix do count: they belong to another API server, as in OpenShift.
 			return nil
 		}
 		if resources[directory] == nil {
