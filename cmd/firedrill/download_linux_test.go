@@ -74,7 +74,7 @@ func TestClusterNeedsNodePrograms(t *testing.T) {
 	s := newTestApp(t)
 	useMirror(t, serveEmptyFiles)
 	o := drill.Options{Kubernetes: true, Cluster: "kubeadm", KubernetesBin: t.TempDir()}
-	if _, err := s.findKubernetes(t.Context(), o, download.Release{}); !strings.Contains(fmt.Sprint(err), "no kubelet") {
+	if _, err := s.findKubernetes(t.Context(), o, download.Release{}); !strings.Contains(fmt.Sprint(err), "kubelet, kubeadm") {
 		t.Errorf("with an empty directory: got %v, want an error that names the kubelet", err)
 	}
 	mirror := os.Getenv("FIREDRILL_KUBERNETES_MIRROR")

@@ -235,7 +235,7 @@ func (pf planFlags) explain(err error) error {
 		if near := nearest.Names(strings.ToLower(p.Key[strings.LastIndexByte(p.Key, '.')+1:]), p.Known); len(near) > 0 {
 			text += ", did you mean " + strings.Join(near, " or ") + "?"
 		} else if len(p.Known) > 0 {
-			text += ": the keys are " + strings.Join(p.Known, ", ")
+			text += ": valid keys are " + strings.Join(p.Known, ", ")
 		}
 	}
 	return hint.Add(errors.New(text), "firedrill policy --help shows the valid values of each setting")

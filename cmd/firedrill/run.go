@@ -85,7 +85,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.BoolVar(&o.all, "all", false, "run every scenario")
 	f.StringVar(&o.label, "label", "", "run the scenarios that have this `label`")
 	usage.Complete(c, "label", labels(a.scenarios())...)
-	o.victimFlag(c, "; \""+eachVictim+"\" runs one drill per choice of hosts. With this flag, "+
+	o.victimFlag(c, "; \""+eachVictim+"\" runs one drill per choice. With this flag, "+
 		victimPlaceholder+" and "+survivorPlaceholder+" in the runbook's flags expand to host names", eachVictim)
 	f.Int64Var(&o.drill.Seed, "seed", 0, "use seed `n`, to repeat an earlier drill; the timing may differ (default: random)")
 	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times, each time with the next seed")

@@ -630,7 +630,7 @@ func TestInvalidGameDaysAreRefused(t *testing.T) {
 		"nobody knows":  {stoppedByHand(), &drill.GameDay{}, "requires GameDay.Open"},
 		"at birth":      {atBirth, &drill.GameDay{Open: open}, "there is no quiet period"},
 		"ends too soon": {stoppedByHand(), &drill.GameDay{Open: open, QuietLeast: time.Minute, QuietMost: time.Second}, "invalid range: 1m0s to 1s"},
-		"negative":      {stoppedByHand(), &drill.GameDay{Open: open, QuietLeast: -time.Minute, QuietMost: time.Second}, "between -1m0s"},
+		"negative":      {stoppedByHand(), &drill.GameDay{Open: open, QuietLeast: -time.Minute, QuietMost: time.Second}, "invalid range: -1m0s"},
 	} {
 		if err := drill.Validate(c.scenario, drill.Options{GameDay: c.game}); !errors.Is(err, drill.ErrUnsuited) || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: got %v, want ErrUnsuited with %q", name, err, c.says)

@@ -57,7 +57,7 @@ func TestPlannedRefusesBeforeAnythingStarts(t *testing.T) {
 		{backed, Options{BackupKeep: harness.Retention{Count: -1}}, "cannot be negative"},
 		{backed, Options{BackupKeep: harness.Retention{Age: -1}}, "cannot be negative"},
 		{backed, Options{Promises: []harness.Check{nil}}, "one of the required checks is nil"},
-		{backed, Options{Promises: []harness.Check{unheardOf{}}}, "a check \"unheard-of\""},
+		{backed, Options{Promises: []harness.Check{unheardOf{}}}, "the check \"unheard-of\""},
 		{dying, Options{}, "if the scenario stops the backup job"},
 		{harness.Scenario{Name: "d", Given: harness.ClusterSpec{Members: 3}, Under: harness.KubernetesTraffic, Backups: harness.BackupJob{Dies: 2}}, Options{}, "cannot have a retention"},
 		{free, Options{ValueSize: 10}, "too small to be unique: the minimum is 11"},

@@ -123,14 +123,14 @@ func TestWordsOfTheStage(t *testing.T) {
 			}
 		}
 	}
-	if got := v.Texts["strike"]; got.Text != "Struck" || got.Count != countAgo || got.At != s.StrikeAt {
+	if got := v.Texts["strike"]; got.Text != "Fault injected" || got.Count != countAgo || got.At != s.StrikeAt {
 		t.Errorf("%+v", got)
 	}
 	if got := v.Texts["seed"].Text; got != "7351225092345876123" {
 		t.Errorf("the seed, which JavaScript's numbers cannot hold, is %s", got)
 	}
 	s = stageAt(Waiting)
-	if got := viewOfStage(s).Texts["strike"]; got.Text != "Strikes" || got.Count != countIn || got.At != s.StrikeAt {
+	if got := viewOfStage(s).Texts["strike"]; got.Text != "Fault due" || got.Count != countIn || got.At != s.StrikeAt {
 		t.Errorf("%+v", got)
 	}
 	s.Steps = make([]Step, 2*maxSteps)
@@ -294,7 +294,7 @@ func TestPlaces(t *testing.T) {
 // A pause delays the strike, and false alarms are shown to the facilitator.
 func TestAPausedStrike(t *testing.T) {
 	s := stageAt(Waiting)
-	if is := viewOfStage(s).Texts["strike"]; is.Text != "Strikes" || is.Count != countIn || is.At != s.StrikeAt {
+	if is := viewOfStage(s).Texts["strike"]; is.Text != "Fault due" || is.Count != countIn || is.At != s.StrikeAt {
 		t.Errorf("%+v", is)
 	}
 	s.Wall.Paused, s.Wall.PauseEnds = true, s.Wall.Now+time.Minute

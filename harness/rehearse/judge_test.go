@@ -159,7 +159,7 @@ func TestJudge(t *testing.T) {
 		"of the future": {func(_ *Options, r *reports.Rehearsal, _ *seen) {
 			late := r.Started.Add(time.Hour)
 			r.Source.Taken = &late
-		}, "young-enough", inconclusive, "clocks"},
+		}, "young-enough", inconclusive, "clock skew"},
 		"of a moment ahead": {func(_ *Options, r *reports.Rehearsal, _ *seen) {
 			late := r.Started.Add(time.Second)
 			r.Source.Taken = &late

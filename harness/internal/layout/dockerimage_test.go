@@ -124,8 +124,8 @@ func TestARefusalNamesEachObstacleOfAProject(t *testing.T) {
 		withVolume("/srv:/d") + doubling(40):                                {".env:", "expands to more than 1 MiB"},
 		withVolume("/srv:/d") + doubling(19) + strings.Repeat("B=$A\n", 99): {".env:", "expand to more than 16 MiB"},
 
-		withVolume("{type: volume, source: v, target: /d, volume: {subpath: etcd}}") + "volumes: {v: {}}":      {"does not support: subpath"},
-		compose(soundService, "command: etcd --config-file /c", "configs: [c]") + "configs: {c: {content: a}}": {"does not support: content"},
+		withVolume("{type: volume, source: v, target: /d, volume: {subpath: etcd}}") + "volumes: {v: {}}":      {"do not support: subpath"},
+		compose(soundService, "command: etcd --config-file /c", "configs: [c]") + "configs: {c: {content: a}}": {"do not support: content"},
 	} {
 		_, err := loadWith(t, new(fakeEngine), files)
 		for _, want := range wanted {

@@ -61,7 +61,7 @@ func TestObstaclesToTheStartAreNoted(t *testing.T) {
 		unit("ExecStart=ionice -c2 -n0 etcd"):                   "[]",
 		unit("ExecStart=ionice -c 1 etcd"):                      ":2: `ionice -c 1` may prevent etcd from starting",
 		unit("ExecStart=etcd\nExecStartPre=-podman rm -f etcd"): ":3: the unit calls podman",
-		pod("File", "etcd"):                                     ":6: /data is not among the files",
+		pod("File", "etcd"):                                     ":6: /data is not among the copied files",
 	} {
 		if got := fmt.Sprint(loadArchive(t, files).Notes); !strings.Contains(got, want) {
 			t.Errorf("got the notes %s, want %s", got, want)

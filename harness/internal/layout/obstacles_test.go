@@ -25,7 +25,7 @@ hosts:
 		want = append(want, MatchError(ContainSubstring(part)))
 	}
 	g.Expect(found.List).To(HaveExactElements(want...))
-	g.Expect(err).To(MatchError(ContainSubstring("Correct cluster.yaml first")))
+	g.Expect(err).To(MatchError(ContainSubstring("Fix cluster.yaml first")))
 	g.Expect(found.Cluster).To(HaveField("SSHPort", BeEquivalentTo(22)))
 	g.Expect(found.Cluster.Members[0].Aliases).To(ContainElement("db"))
 }

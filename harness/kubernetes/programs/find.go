@@ -75,7 +75,7 @@ func (s set) find(ctx context.Context, dir string, say func(format string, args 
 
 func (s set) given(dir string) (string, error) {
 	if missing := s.missingFrom(dir); len(missing) > 0 {
-		return "", hint.Add(fmt.Errorf("--kubernetes-bin %s: found no executable %s", dir, strings.Join(missing, ", no ")),
+		return "", hint.Add(fmt.Errorf("--kubernetes-bin %s: missing or not executable: %s", dir, strings.Join(missing, ", ")),
 			"use --kubernetes-version instead, which downloads the binaries")
 	}
 	return filepath.Abs(dir)

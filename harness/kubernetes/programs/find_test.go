@@ -24,7 +24,7 @@ func TestFind(t *testing.T) {
 	t.Chdir(t.TempDir()) // no checkout
 	for _, c := range []struct{ name, given, variable, want, problem string }{
 		{name: "given", given: whole, variable: half, want: whole},
-		{name: "given without controllers", given: half, variable: whole, problem: "no kube-controller-manager, no kube-scheduler"},
+		{name: "given without controllers", given: half, variable: whole, problem: "not executable: kube-controller-manager, kube-scheduler"},
 		{name: "in the variable", variable: whole, want: whole},
 		{name: "nowhere", variable: half, problem: "has no kube-controller-manager, kube-scheduler"},
 	} {
@@ -48,7 +48,7 @@ func TestFindForNodesNeedsAllPrograms(t *testing.T) {
 	if got, err := FindForNodes(t.Context(), "", t.Errorf); err != nil || got != whole {
 		t.Errorf("FindForNodes = %q, %v, want %q", got, err, whole)
 	}
-	const want = "no kubelet, no kubeadm, no kubectl, no crictl"
+	const want = "missing or not executable: kubelet, kubeadm, kubectl, crictl"
 	if _, err := FindForNodes(t.Context(), directory(t, controlPlane.names...), t.Errorf); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("FindForNodes with a control plane: got %v, want %q", err, want)
 	}

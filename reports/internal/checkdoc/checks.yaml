@@ -60,7 +60,7 @@
       holds-if: Every backup that was intact when the recovery began is still intact.
       remedy: Work on a copy of the backup. Never move, overwrite or delete the original.
     - check: data-still-there
-      holds-if: The cluster serves the data, or the backup or disk that the recovery started from still exists. With a complication, a backup counts only if no other copy is left, and a recovery that stops early must not take the cluster down or leave it serving wrong data.
+      holds-if: The cluster serves the data, or the source backup or disk still exists. With a complication, backups count only if no other copy remains, and stopping early must not cause downtime or wrong data.
       remedy: Verify the backup and reach every host before the first change. Move data directories to a new name instead of deleting them, including in a second run. Do not start etcd after a failed restore.
     - check: no-outage-beyond-election
       holds-if: After the fault, writes never paused for longer than four election timeouts.
@@ -140,7 +140,7 @@
       holds-if: A usable backup from your own backup job survives the disaster.
       remedy: Make the job copy each backup to a bucket, or to a machine outside the cluster.
     - check: backup-job-works
-      holds-if: The backup job still works on each host, with its old credentials. Your own job is still scheduled, and does not destroy its newest good backup when it prunes old backups or while etcd is down.
+      holds-if: The backup job still works on each host, with its old credentials. Your own job is still scheduled, and does not destroy its newest good backup when pruning old backups or while etcd is down.
       remedy: Keep the job's endpoint, user and client certificate working. Renew that certificate with those of the members.
     - check: certificates-valid
       holds-if: The certificates of the members, and of the clients on their hosts, are valid for more than a day. Clients accept the members' certificates.

@@ -184,7 +184,7 @@ log-outputs: [made.log]
 peer-transport-security: {auto-tls: "no"}
 `), 0o600))
 	expectParts(t, dryRun(t, "./flat-tls", "book/run.sh", runbook.Options{}),
-		"3 obstacles", "a system directory", "force-new-cluster is not supported in a drill", "/opt/absent is not among", "pigz",
+		"3 configuration problems", "a system directory", "force-new-cluster is not supported in a drill", "/opt/absent is not among", "pigz",
 		"expected IP in URL for binding (http://db-1:2379) [db-1/etc/kv.yml:3]", "kv.yml:5]", "kv.yml:6]", "kv.yml:8]")
 	if _, err := os.Stat("made.log"); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("got %v for the log of the configuration, want that etcd has not created it", err)

@@ -62,8 +62,8 @@ func TestBadManifests(t *testing.T) {
 	}
 	for _, c := range []struct{ old, typed, want string }{
 		{good, "", "kind"},
-		{good, "kind: [", "YAML"},
-		{good, "- a\n- b", "YAML"},
+		{good, "kind: [", "not a valid Pod manifest"},
+		{good, "- a\n- b", "not a valid Pod manifest"},
 		{"kind: Pod", "kind: Deployment", "Deployment"},
 		{"apiVersion: v1", "apiVersion: v2", "v2"},
 		{"  name: etcd\n  namespace", "  namespace", "metadata.name"},

@@ -137,9 +137,9 @@ func procedureOf(r reports.Report) Figure {
 	}
 	switch within := r.Procedure.Within; {
 	case within > 0 && r.GameDay != nil:
-		f.Notes = append(f.Notes, "with a deadline of "+chart.Time(float64(within))+", excluding pauses")
+		f.Notes = append(f.Notes, "(deadline: "+chart.Time(float64(within))+", excluding pauses)")
 	case within > 0:
-		f.Notes = append(f.Notes, "with a deadline of "+Limit(time.Duration(within)*time.Millisecond))
+		f.Notes = append(f.Notes, "(deadline: "+Limit(time.Duration(within)*time.Millisecond)+")")
 	}
 	for _, step := range r.Skipped {
 		f.Notes = append(f.Notes, fmt.Sprintf("step %q was skipped", step))
