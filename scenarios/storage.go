@@ -140,7 +140,7 @@ func carelessCorruptions() []Control {
 			Scenario: withMistakes(etcdMemberCorrupt(), on("stop etcd on m3", harness.Everyone), on("wait until etcd has stopped on m3", harness.Everyone),
 				until("wait until etcd has stopped on m3"), after("wait until etcd has stopped on m3", forceNewCluster("m3")))},
 		{Name: "damaged-key-deleted", Summary: "the damaged key is deleted and compacted away, so that all hashes are equal again",
-			Catches: "dataset-intact", Says: "is gone",
+			Catches: "dataset-intact", Says: "is missing",
 			Scenario: withMistakes(etcdMemberCorrupt(), until("find the member whose hash differs"), after("find the member whose hash differs",
 				harness.Step{Name: "delete the key", On: harness.Hosts("m1"),
 					Do:     harness.Script("{{etcdctl name}} del --write-out=json --prefix " + harness.WitnessPrefix),
