@@ -250,4 +250,4 @@ func nothing(ts *testscript.TestScript, neg bool, _ []string) {
 }
 
 // blamesDelay matches a result that a delay of this machine has made inconclusive. Its lines may be wrapped.
-var blamesDelay = regexp.MustCompile(`too\s+busy|this\s+machine\s+(stalled|lost|was\s+starved)`)
+var blamesDelay = regexp.MustCompile(`too\s+busy|this\s+machine\s+(stalled|was\s+overloaded)|delayed\s+this\s+machine`)
