@@ -184,8 +184,8 @@ func TestRealHostsImagesSayWhyTheyCannotBeBuilt(t *testing.T) {
 	lacksLibrary := map[string]string{"etcd": strings.Replace(string(debians["etcd"]), "libc.so.6", "libx.so.6", 1), "etcdctl": ""}
 	for want, files := range map[string]map[string]string{
 		"etcd has version 3.3.27, but --cluster requires 3.4 or later": fakeEtcd("3.3.27"),
-		"etcd needs libraries that the image lacks: libx.so.6":      lacksLibrary,
-		"etcd cannot run in the image":                              {"etcd": "\x7fELF\x00", "etcdctl": ""},
+		"etcd needs libraries that the image lacks: libx.so.6":         lacksLibrary,
+		"etcd cannot run in the image":                                 {"etcd": "\x7fELF\x00", "etcdctl": ""},
 	} {
 		it.runtime.opt.EtcdBin = directoryOf(t, files)
 		it.Expect(it.runtime.ForRealHosts(t.Context(), &layout.Cluster{})).Error().To(MatchError(ContainSubstring(want)))

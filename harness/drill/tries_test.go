@@ -122,7 +122,7 @@ func TestCarelessRecoveryFailsEveryTry(t *testing.T) {
 	}
 	says(t, resultOf(t, report, check.CredentialsRequired{}), "violated: m1 serves a client without credentials at "+local)
 	says(t, resultOf(t, report, check.BackupJobWorks{}), "violated: backups no longer work")
-	says(t, resultOf(t, report, check.AsSafeAsBefore{}), "violated: on m1, force-new-cluster was absent and is true")
+	says(t, resultOf(t, report, check.AsSafeAsBefore{}), "violated: on m1, force-new-cluster was absent and is now true")
 }
 
 func TestAUserThatCanNoLongerWriteIsFound(t *testing.T) {

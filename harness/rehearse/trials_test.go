@@ -38,7 +38,7 @@ func (h badDiskHost) PowerOff(ctx context.Context) error {
 }
 
 // blamesDelay matches a finding that a delay of this machine has made inconclusive.
-var blamesDelay = regexp.MustCompile(`because (this machine|the machine|the disk) `)
+var blamesDelay = regexp.MustCompile(`because (this machine|the machine|the disk|other load) `)
 
 func TestMemberThatDoesNotRestartIsAViolation(t *testing.T) {
 	for members, also := range map[int]map[string]harness.Verdict{1: nil, 3: {"survives-member-loss": inconclusive}} {
