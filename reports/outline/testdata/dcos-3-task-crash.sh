@@ -1,17 +1,17 @@
 #!/bin/sh
-# dcos-3-task-crash: the single member's process dies; it is restarted in place
+# dcos-3-task-crash: the only member's process crashes and is restarted in place
 #
-# after dcos-troubleshooting-etcd.md, Scenario 3, the task crashes but the agent remains healthy
+# based on dcos-troubleshooting-etcd.md, Scenario 3, the task crashes but the agent remains healthy
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1. Make it yours, and try
-# it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1. Adapt it, then test it:
 #
 #     firedrill run dcos-3-task-crash --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - the DC/OS agent that restarts the task: the agent on the host, which restarts an etcd that ends
+# Substitutes for the source document's dependencies:
+# - the DC/OS agent that restarts the task: replaced by firedrill's host agent, which restarts etcd
+#   when it exits
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-# Nobody does anything here: what runs etcd on the hosts starts it again. Say what you would do.
+# This scenario has no manual steps: the hosts restart etcd automatically. Add your own steps here.

@@ -1,36 +1,36 @@
 #!/bin/sh
 # dcos-4-pod-replace: one of three hosts lost; its member is removed and relaunched on another host
 #
-# after dcos-troubleshooting-etcd.md, Scenario 4, a single etcd task crashes permanently
+# based on dcos-troubleshooting-etcd.md, Scenario 4, a single etcd task crashes permanently
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run dcos-4-pod-replace --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - dcos beta-kubernetes pod replace, which cleans up and relaunches a task: the commands of etcd's
-#   own guide, the member removed first
+# Substitutes for the source document's dependencies:
+# - dcos beta-kubernetes pod replace, which cleans up and relaunches a task: replaced by the steps
+#   in etcd's guide, which remove the member first
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -38,17 +38,17 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
 step '1. check that the other members are healthy'
 # from etcd operations guide: runtime reconfiguration, replace a failed machine
-# without a quorum no member can be removed or added: that takes a restore
-# if this fails the procedure does not apply, and goes no further
+# without a quorum, members cannot be removed or added, and a restore is required
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" endpoint health || refuse
 
@@ -66,12 +66,12 @@ until_ok firedrill host exec m1 -- etcdctl \
 
 step '4. order a new host'
 # from dcos-troubleshooting-etcd.md, Scenario 4, a single etcd task crashes permanently
-# machine and disk of m3 are gone; a new one takes its name
+# host m3 and its disk were destroyed; the new host reuses its name
 firedrill host new m3
 
 step '5. add the new member'
 # from etcd operations guide: runtime reconfiguration, add a new member
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" member add m3 \
     --peer-urls="$FIREDRILL_PEER_URL_m3"
@@ -88,5 +88,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '8. point clients at all members'
-# the new member serves at the address of the old one; clients reconnect to it
+# the new member uses the old address, so clients reconnect
 firedrill announce m1 m2 m3

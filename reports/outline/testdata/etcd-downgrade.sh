@@ -2,37 +2,37 @@
 # etcd-downgrade: a completed rolling upgrade must be undone; downgrade the cluster to the old
 # version
 #
-# after etcd downgrade guide, downgrade procedure
+# based on etcd downgrade guide, downgrade procedure
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run etcd-downgrade --runbook ./FILE
 #
-# What the document says that is not done here:
-# - step 2, asking the leader for the snapshot: the first member is asked
-# - step 5, downgrading the leader last: members go in the order of their names, which can cost more
-#   changes of leader
+# Parts of the source document that this script omits:
+# - step 2, taking the snapshot from the leader: it is taken from the first member
+# - step 5, downgrading the leader last: members are downgraded in name order, which can cause extra
+#   leader elections
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-120} # seconds that any one thing is waited for
+patience=${PATIENCE:-120} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -40,12 +40,12 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# url PEER|CLIENT HOST: where other members, or clients, reach the etcd on a host.
+# url PEER|CLIENT HOST: prints the peer or client URL of a host's etcd.
 url() { eval "echo \"\$FIREDRILL_$1_URL_$(echo "$2" | tr - _)\""; }
 
 step '1. check that every member is healthy'
 # from etcd downgrade guide, step 1
-# if this fails the procedure does not apply, and goes no further
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health || refuse
 
@@ -71,7 +71,7 @@ firedrill host exec m1 -- sh -c "set -- \$(/opt/etcd-old/etcd --version) && mino
 
 step '6. wait until the data have the old storage version'
 # from etcd downgrade guide, step 4
-# the old etcd does not start from data of the new one
+# the old etcd version cannot start from the new version's data
 for host in m1 m2 m3; do
     until_ok firedrill host exec "$host" -- sh -c 'set -- $(/opt/etcd-old/etcd --version) && minor=${3%.*}
 answer=$(wget -qO- '"$(url CLIENT "$host")"'/version) && echo "$answer"
@@ -83,7 +83,7 @@ step '7. stop etcd on m1'
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '8. wait until etcd has stopped on m1'
-# its program is replaced next
+# the etcd binary is replaced next
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '9. install the other etcd on m1'
@@ -104,7 +104,7 @@ step '12. stop etcd on m2'
 firedrill host exec m2 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '13. wait until etcd has stopped on m2'
-# its program is replaced next
+# the etcd binary is replaced next
 until_ok firedrill host exec m2 -- sh -c '! pidof etcd'
 
 step '14. install the other etcd on m2'
@@ -125,7 +125,7 @@ step '17. stop etcd on m3'
 firedrill host exec m3 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '18. wait until etcd has stopped on m3'
-# its program is replaced next
+# the etcd binary is replaced next
 until_ok firedrill host exec m3 -- sh -c '! pidof etcd'
 
 step '19. install the other etcd on m3'

@@ -1,38 +1,39 @@
 #!/bin/sh
-# etcd-member-corrupt: a bit flips in one member's database; find it by its hash, and replace it
+# etcd-member-corrupt: a bit flips in one member's database; find the member by comparing hashes,
+# and replace it
 #
-# after etcd operations guide: data corruption, replace member
+# based on etcd operations guide: data corruption, replace member
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run etcd-member-corrupt --runbook ./FILE
 #
-# What the document says that is not done here:
-# - the alarm CORRUPT and its removal: etcd raises it only if a periodic check is enabled
-# - the initial check for corruption, as in K3s and OpenShift: it stops a member that starts with
-#   other data than its peers. --etcd-arg enables it: --feature-gates=InitialCorruptCheck=true from
-#   etcd 3.6 on, and --experimental-initial-corrupt-check before
+# Parts of the source document that this script omits:
+# - disarming the CORRUPT alarm: etcd raises it only if a periodic check is enabled
+# - the initial corruption check, enabled in K3s and OpenShift: it stops a member whose data differs
+#   from its peers' at startup. Enable it with --etcd-arg: --feature-gates=InitialCorruptCheck=true
+#   for etcd 3.6 or later, otherwise --experimental-initial-corrupt-check
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -40,10 +41,10 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
@@ -56,8 +57,8 @@ revision=$(printf '%s\n' "$said" | learn 'revision' '^.*"revision":([0-9]+).*$')
 
 step '2. find the member whose hash differs'
 # from etcd operations guide: data corruption, latest revision hash check
-# the leader compares the same hashes if its periodic check is enabled, which it is not by default
-# if this fails the procedure does not apply, and goes no further
+# the leader's periodic corruption check compares the same hashes, but is disabled by default
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'digest() { "$@" get quorum >&2 && line=$("$@" --command-timeout=60s endpoint hashkv --rev='"$revision"') && echo "$line" >&2 && set -- $line && echo "${2%,}"; }
 good=$(digest etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"') && suspect=$(digest etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m3"') || exit 1
 other=$(digest etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m2"') || exit 1
@@ -89,7 +90,7 @@ until_ok firedrill host exec m1 -- etcdctl \
 
 step '8. add m3 to the members'
 # from etcd operations guide: data corruption, replace member
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m3 \
     --peer-urls="$FIREDRILL_PEER_URL_m3"
 

@@ -1,33 +1,33 @@
 #!/bin/sh
-# etcd-member-replace: one of three hosts off for good; remove its member, add a learner on a new
-# host, promote it; the old one comes back
+# etcd-member-replace: one of three hosts powered off; remove its member, add a learner on a new
+# host, promote it; then the old host returns
 #
-# after etcd operations guide: runtime reconfiguration, replace a failed machine
+# based on etcd operations guide: runtime reconfiguration, replace a failed machine
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run etcd-member-replace --runbook ./FILE
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -35,8 +35,7 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# order HOST…: orders new hosts, but for spares, which stand ready, and notes down where they are
-# reached.
+# order HOST…: creates new hosts, except for spares that already exist, and records their URLs.
 order() {
     wanted=
     for new; do
@@ -49,23 +48,23 @@ order() {
     [ -z "$wanted" ] || firedrill host new $wanted
     for new; do
         peer=$(firedrill host status "$new" | awk '/^peer url/ { print $NF }')
-        [ -n "$peer" ] || { echo "where $new is reached is not known" >&2; exit 1; }
+        [ -n "$peer" ] || { echo "the peer URL of $new is unknown" >&2; exit 1; }
         eval "FIREDRILL_PEER_URL_$(echo "$new" | tr - _)=\$peer"
         eval "FIREDRILL_CLIENT_URL_$(echo "$new" | tr - _)=\${peer%:2380}:2379"
     done
 }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
 step '1. check that the other members are healthy'
 # from etcd operations guide: runtime reconfiguration, replace a failed machine
-# without a quorum no member can be removed or added: that takes a restore
-# if this fails the procedure does not apply, and goes no further
+# without a quorum, members cannot be removed or added, and a restore is required
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" endpoint health || refuse
 
@@ -83,12 +82,12 @@ until_ok firedrill host exec m1 -- etcdctl \
 
 step '4. order a new host'
 # from etcd operations guide: runtime reconfiguration, replace a failed machine
-# m3 is given up, and its disk with it; a new one, under another name, takes its place
+# m3 and its disk are abandoned; a new host with a different name replaces it
 order m4
 
 step '5. add the new member'
 # from etcd operations guide: runtime reconfiguration, add a new member
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" member add m4 --learner \
     --peer-urls="$FIREDRILL_PEER_URL_m4")
@@ -103,7 +102,7 @@ firedrill host start m4 \
 
 step '7. promote the learner on m4'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" member promote "$id_of_the_new_m4"
 
@@ -113,5 +112,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m4" endpoint health
 
 step '9. point clients at all members'
-# the new member has an address of its own, and m3 must get no requests if it comes back
+# the new member has a different address, and m3 must not receive requests if it returns
 firedrill announce m1 m2 m4

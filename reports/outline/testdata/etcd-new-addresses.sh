@@ -1,36 +1,36 @@
 #!/bin/sh
-# etcd-new-addresses: every host has a new address; new certificates, force the newest member,
-# update its peer URL, add the others
+# etcd-new-addresses: every host has a new address; reissue certificates, force a new cluster from
+# the most up-to-date member, add the others
 #
-# after etcd operations guide: runtime reconfiguration, restart cluster from majority failure
+# based on etcd operations guide: runtime reconfiguration, restart cluster from majority failure
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run etcd-new-addresses --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - the authority that issues certificates for the new addresses: its key, in a bundle beside the
-#   backups
+# Substitutes for the source document's dependencies:
+# - the CA that issues certificates for the new addresses: replaced by a CA key bundle stored with
+#   the backups
 #
-# What the document says that is not done here:
-# - the link to the guide on disaster recovery, which restores a snapshot: the forced member has the
-#   old data, and a backup would lose writes
+# Parts of the source document that this script omits:
+# - the snapshot restore in the linked disaster recovery guide: the disks are intact, and restoring
+#   a backup would lose writes
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-90} # seconds that any one thing is waited for
+patience=${PATIENCE:-90} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -38,24 +38,24 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# all_done: waits for what was begun on several hosts at once; fails if it failed on one.
+# all_done: waits for the commands that were started in parallel, and fails if any of them failed.
 jobs=
 all_done() {
     for job in $jobs; do
-        wait "$job" || { echo "it failed on a host" >&2; exit 1; }
+        wait "$job" || { echo "the command failed on a host" >&2; exit 1; }
     done
     jobs=
 }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
 step '1. fetch the bundle of certificates to every host'
-# it has the key of the cluster's CA
+# the bundle contains the cluster's CA key
 for host in m1 m2 m3; do
     firedrill host cp "$FIREDRILL_BACKUPS/pki.bundle.tar.gz" "$host:/root/pki.bundle.tar.gz" &
     jobs="$jobs $!"
@@ -84,7 +84,7 @@ printf '%s\n' "$said"
 newest_revision=$(printf '%s\n' "$said" | learn 'newest revision' '^.*"revision":([0-9]+).*$')
 
 step '5. verify that no host has a newer revision'
-# the guide does not say which member to force; writes that it lacks would be lost
+# the guide does not say which member to rebuild from, and using a stale member would lose writes
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'status=$(etcdutl snapshot status /var/lib/etcd/member/snap/db --write-out=json) && echo "$status" && revision=${status#*'\''"revision":'\''} &&
 if test "${revision%%,*}" -gt '"$newest_revision"'; then echo "this host has newer data"; exit 1; fi' &
@@ -93,7 +93,7 @@ done
 all_done
 
 step '6. make certificates for the new addresses'
-# peers and clients refuse a certificate that lacks the member's address
+# peers and clients reject a certificate that lacks the member's address
 for host in m1 m2 m3; do
     firedrill host certify "$host" /root/pki.bundle.tar.gz &
     jobs="$jobs $!"
@@ -102,7 +102,7 @@ all_done
 
 step '7. force a new cluster on m3'
 # from etcd operations guide: runtime reconfiguration, restart cluster from majority failure
-# from here on members start from other data than clients were last told
+# from here on, members start from data that differs from what clients last saw
 firedrill host start m3 --listen-peer-urls="$FIREDRILL_PEER_URL_m3" \
     --initial-advertise-peer-urls="$FIREDRILL_PEER_URL_m3" \
     --listen-client-urls="$FIREDRILL_CLIENT_URL_m3" \
@@ -161,7 +161,7 @@ all_done
 
 step '16. add m1 to the members'
 # from etcd operations guide: runtime reconfiguration, add a new member
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m3 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m3" \
     --cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/root.crt \
     --key=/etc/etcd/pki/root.key member add m1 --learner --peer-urls="$FIREDRILL_PEER_URL_m1")
@@ -183,14 +183,14 @@ case "$list" in *", started, m1, "*) ;; *) echo "m1 has not joined yet"; exit 1 
 
 step '19. promote the learner on m1'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m3 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m3" \
     --cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/root.crt \
     --key=/etc/etcd/pki/root.key member promote "$id_of_m1"
 
 step '20. add m2 to the members'
 # from etcd operations guide: runtime reconfiguration, add a new member
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m3 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m3" \
     --cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/root.crt \
     --key=/etc/etcd/pki/root.key member add m2 --learner --peer-urls="$FIREDRILL_PEER_URL_m2")
@@ -213,7 +213,7 @@ case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 
 
 step '23. promote the learner on m2'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m3 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m3" \
     --cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/root.crt \
     --key=/etc/etcd/pki/root.key member promote "$id_of_m2"

@@ -1,31 +1,31 @@
 #!/bin/sh
-# etcd-partition-minority: the leader is cut off from the majority, which keeps serving; repair the
-# network
+# etcd-partition-minority: the leader is partitioned from the majority, which keeps serving; repair
+# the network
 #
-# after etcd operations guide: failure modes, network partition
+# based on etcd operations guide: failure modes, network partition
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run etcd-partition-minority --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - the repair of the network: firedrill host heal
+# Substitutes for the source document's dependencies:
+# - repairing the network: replaced by firedrill host heal
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1

@@ -1,28 +1,28 @@
 #!/bin/sh
-# etcd-snapshot-restore-no-bump: as etcd-snapshot-restore, without --bump-revision and
+# etcd-snapshot-restore-no-bump: like etcd-snapshot-restore, without --bump-revision and
 # --mark-compacted
 #
-# after etcd operations guide: disaster recovery, restoring a cluster
+# based on etcd operations guide: disaster recovery, restoring a cluster
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run etcd-snapshot-restore-no-bump --runbook ./FILE
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -30,33 +30,33 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# all_done: waits for what was begun on several hosts at once; fails if it failed on one.
+# all_done: waits for the commands that were started in parallel, and fails if any of them failed.
 jobs=
 all_done() {
     for job in $jobs; do
-        wait "$job" || { echo "it failed on a host" >&2; exit 1; }
+        wait "$job" || { echo "the command failed on a host" >&2; exit 1; }
     done
     jobs=
 }
 
-# url PEER|CLIENT HOST: where other members, or clients, reach the etcd on a host.
+# url PEER|CLIENT HOST: prints the peer or client URL of a host's etcd.
 url() { eval "echo \"\$FIREDRILL_$1_URL_$(echo "$2" | tr - _)\""; }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
-# backup N: the name of the newest backup for 1, of the one before it for 2, and so on; they are
-# listed newest first. etcdutl refuses to restore a damaged one: BACKUP=NAME takes another.
+# backup N: prints the name of the Nth newest backup. etcdutl refuses to restore a damaged backup:
+# set BACKUP=NAME to choose another.
 backup() { firedrill backups | awk -v n="$1" '$1 ~ /\.db$/ && ++seen == n { print $1 }'; }
 BACKUP=${BACKUP:-$(backup 1)}
-[ -n "$BACKUP" ] || { echo "no backup is kept in $FIREDRILL_BACKUPS" >&2; exit 1; }
+[ -n "$BACKUP" ] || { echo "no backup found in $FIREDRILL_BACKUPS" >&2; exit 1; }
 
 step '1. order new hosts'
-# machine and disk of the others are gone; new ones take their names
+# the other hosts and their disks were destroyed; the new hosts reuse their names
 firedrill host new m2 m3
 
 step '2. fetch the snapshot to every host'
@@ -86,21 +86,21 @@ done
 all_done
 
 step '5. stop etcd on m1'
-# an old member takes no part in the restore, and clients could still reach it
+# the old member is not part of the restored cluster, but clients could still reach it
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '6. wait until etcd has stopped on m1'
-# its data directory is moved next
+# the data directory is moved next
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '7. move the old data of m1 aside'
-# kept, not removed: until the restore is proven it is the last copy of the writes after the
-# snapshot
+# the old data is kept until the restore is verified, because it is the only copy of the writes made
+# after the snapshot
 firedrill host exec m1 -- sh -c 'if test -e /var/lib/etcd; then mv /var/lib/etcd "$(mktemp -d -p /var/lib etcd-old-XXXXXX)"; fi'
 
 step '8. restore the snapshot on every host'
 # from etcd operations guide: disaster recovery, restoring a cluster
-# from here on members start from other data than clients were last told
+# from here on, members start from data that differs from what clients last saw
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- etcdutl snapshot restore /root/snapshot.db \
         --data-dir /var/lib/etcd --name "$host" \
@@ -125,5 +125,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '11. point clients at the new cluster'
-# the new members serve at the addresses of the old ones; clients reconnect
+# the new members use the old addresses, so clients reconnect
 firedrill announce m1 m2 m3

@@ -1,35 +1,35 @@
 #!/bin/sh
 # etcd-space-quota: the database exceeds its quota; compact, defragment, disarm the alarm
 #
-# after etcd operations guide: maintenance, space quota
+# based on etcd operations guide: maintenance, space quota
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run etcd-space-quota --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - the put that tests the cluster at the end: etcdctl endpoint health, and the clients' own writes
+# Substitutes for the source document's dependencies:
+# - the final test write: replaced by etcdctl endpoint health and the clients' own writes
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -37,19 +37,19 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# url PEER|CLIENT HOST: where other members, or clients, reach the etcd on a host.
+# url PEER|CLIENT HOST: prints the peer or client URL of a host's etcd.
 url() { eval "echo \"\$FIREDRILL_$1_URL_$(echo "$2" | tr - _)\""; }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
 step '1. confirm that the alarm is raised'
 # from etcd operations guide: maintenance, space quota
-# if this fails the procedure does not apply, and goes no further
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'alarms=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' alarm list) && echo "$alarms" &&
 case "$alarms" in *NOSPACE*) ;; *) echo "no member is out of space"; exit 1 ;; esac' || refuse
 
@@ -62,7 +62,7 @@ revision=$(printf '%s\n' "$said" | learn 'revision' '^.*"revision":([0-9]+).*$')
 
 step '3. compact all old revisions'
 # from etcd operations guide: maintenance, space quota
-# --physical waits until they are removed, because a defragmentation would copy them otherwise
+# --physical waits until the old revisions are removed; otherwise defragmentation would copy them
 firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" \
     --command-timeout=60s compact --physical "$revision"
 

@@ -1,36 +1,36 @@
 #!/bin/sh
-# etcd-upgrade-member-lost: one of three hosts lost in the middle of a rolling upgrade; replace its
-# member, and upgrade the rest
+# etcd-upgrade-member-lost: one of three hosts lost during a rolling upgrade; replace its member,
+# and finish the upgrade
 #
-# after etcd upgrade guide, upgrade procedure
+# based on etcd upgrade guide, upgrade procedure
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run etcd-upgrade-member-lost --runbook ./FILE
 #
-# What the document says that is not done here:
+# Parts of the source document that this script omits:
 # - step 2, the snapshot before the upgrade: nothing is rolled back here
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-120} # seconds that any one thing is waited for
+patience=${PATIENCE:-120} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -38,20 +38,20 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# url PEER|CLIENT HOST: where other members, or clients, reach the etcd on a host.
+# url PEER|CLIENT HOST: prints the peer or client URL of a host's etcd.
 url() { eval "echo \"\$FIREDRILL_$1_URL_$(echo "$2" | tr - _)\""; }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
 step '1. check that the other members are healthy'
 # from etcd operations guide: runtime reconfiguration, replace a failed machine
-# without a quorum no member can be removed or added: that takes a restore
-# if this fails the procedure does not apply, and goes no further
+# without a quorum, members cannot be removed or added, and a restore is required
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" endpoint health || refuse
 
@@ -69,12 +69,12 @@ until_ok firedrill host exec m1 -- etcdctl \
 
 step '4. order a new host'
 # from etcd upgrade guide, upgrade requirements
-# machine and disk of m3 are gone; a new one takes its name
+# host m3 and its disk were destroyed; the new host reuses its name
 firedrill host new m3
 
 step '5. add the new member'
 # from etcd operations guide: runtime reconfiguration, add a new member
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" member add m3 --learner \
     --peer-urls="$FIREDRILL_PEER_URL_m3")
@@ -89,7 +89,7 @@ firedrill host start m3 \
 
 step '7. promote the learner on m3'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" member promote "$id_of_the_new_m3"
 
@@ -99,7 +99,7 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '9. point clients at all members'
-# the new member serves at the address of the old one; clients reconnect to it
+# the new member uses the old address, so clients reconnect
 firedrill announce m1 m2 m3
 
 step '10. stop etcd on m2'
@@ -107,7 +107,7 @@ step '10. stop etcd on m2'
 firedrill host exec m2 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '11. wait until etcd has stopped on m2'
-# its program is replaced next
+# the etcd binary is replaced next
 until_ok firedrill host exec m2 -- sh -c '! pidof etcd'
 
 step '12. install the other etcd on m2'
@@ -128,7 +128,7 @@ step '15. stop etcd on m3'
 firedrill host exec m3 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '16. wait until etcd has stopped on m3'
-# its program is replaced next
+# the etcd binary is replaced next
 until_ok firedrill host exec m3 -- sh -c '! pidof etcd'
 
 step '17. install the other etcd on m3'

@@ -1,41 +1,41 @@
 #!/bin/sh
-# k3s-cluster-reset: quorum lost; --cluster-reset with a snapshot on the first server, the others
-# join with empty disks
+# k3s-cluster-reset: quorum lost; run --cluster-reset with a snapshot on the first server, then the
+# others join with empty disks
 #
-# after K3s documentation: snapshot restore steps, multiple servers
+# based on K3s documentation: snapshot restore steps, multiple servers
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run k3s-cluster-reset --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - the etcd within the k3s process, and systemctl: an etcd of its own with default timings, and its
-#   manifest
+# Substitutes for the source document's dependencies:
+# - the etcd embedded in k3s, and systemctl: replaced by a standalone etcd with default timings, and
+#   its manifest
 #
-# What the document says that is not done here:
+# Parts of the source document that this script omits:
 # - the server's token, /var/lib/rancher/k3s/server/token: K3s needs it to decrypt the certificates
 #   and the encryption configuration in the snapshot, so new machines cannot use a snapshot without
 #   it
-# - the file reset-flag: it prevents a second reset only if no snapshot is restored
-# - the initial check for corruption, as in K3s: it stops a member that starts with other data than
-#   its peers. --etcd-arg enables it: --feature-gates=InitialCorruptCheck=true from etcd 3.6 on, and
-#   --experimental-initial-corrupt-check before
+# - the reset-flag file: it prevents a second reset only if no snapshot is restored
+# - the initial corruption check, enabled in K3s: it stops a member whose data differs from its
+#   peers' at startup. Enable it with --etcd-arg: --feature-gates=InitialCorruptCheck=true for etcd
+#   3.6 or later, otherwise --experimental-initial-corrupt-check
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-90} # seconds that any one thing is waited for
+patience=${PATIENCE:-90} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -43,40 +43,40 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# all_done: waits for what was begun on several hosts at once; fails if it failed on one.
+# all_done: waits for the commands that were started in parallel, and fails if any of them failed.
 jobs=
 all_done() {
     for job in $jobs; do
-        wait "$job" || { echo "it failed on a host" >&2; exit 1; }
+        wait "$job" || { echo "the command failed on a host" >&2; exit 1; }
     done
     jobs=
 }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
-# backup N: the name of the newest backup for 1, of the one before it for 2, and so on; they are
-# listed newest first. etcdutl refuses to restore a damaged one: BACKUP=NAME takes another.
+# backup N: prints the name of the Nth newest backup. etcdutl refuses to restore a damaged backup:
+# set BACKUP=NAME to choose another.
 backup() { firedrill backups | awk -v n="$1" '$1 ~ /\.db$/ && ++seen == n { print $1 }'; }
 BACKUP=${BACKUP:-$(backup 1)}
-[ -n "$BACKUP" ] || { echo "no backup is kept in $FIREDRILL_BACKUPS" >&2; exit 1; }
+[ -n "$BACKUP" ] || { echo "no backup found in $FIREDRILL_BACKUPS" >&2; exit 1; }
 
 step '1. fetch the snapshot to m1'
-# the document begins with the snapshot on the first server
+# the document assumes that the snapshot is on the first server
 firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" m1:/root/snapshot.db
 
 step '2. stop the controllers'
 # from K3s documentation: snapshot restore steps, step 1
-# the control plane is part of the k3s process, and ends and starts with it
+# the control plane stops and starts with the k3s process, in which it is embedded
 firedrill stop-controllers
 
 step '3. stop the API servers'
 # from K3s documentation: snapshot restore steps, step 1
-# the control plane is part of the k3s process, and ends and starts with it
+# the control plane stops and starts with the k3s process, in which it is embedded
 firedrill stop-api-servers
 
 step '4. stop etcd on all servers'
@@ -99,15 +99,16 @@ firedrill host exec m1 -- sh -c 'if test -e /var/lib/etcd; then mv /var/lib/etcd
 
 step '7. restore the snapshot on m1'
 # from K3s documentation: snapshot restore steps, step 2
-# K3s gives etcd no cluster token, so the cluster gets a new ID
+# K3s passes no cluster token to etcd, so the cluster gets a new ID
 firedrill host exec m1 -- sh -c "etcdutl snapshot restore /root/snapshot.db --data-dir /var/lib/etcd \\
   --name m1 --initial-advertise-peer-urls $FIREDRILL_PEER_URL_m1 \\
   --initial-cluster m1=$FIREDRILL_PEER_URL_m1 --initial-cluster-token ''"
 
 step '8. reset the members to m1'
 # from K3s documentation: snapshot restore steps, step 2
-# during the reset K3s listens on loopback alone; a port that no client knows stands in for that
-# from here on members start from other data than clients were last told
+# K3s listens only on loopback during the reset; the drill simulates this with a port that clients
+# do not use
+# from here on, members start from data that differs from what clients last saw
 firedrill host start m1 --force-new-cluster=true \
     --listen-client-urls="${FIREDRILL_CLIENT_URL_m1}0"
 
@@ -135,7 +136,7 @@ until_ok firedrill host exec m1 -- etcdctl \
 
 step '14. restart the components'
 # from K3s documentation: snapshot restore steps, step 3
-# the control plane is part of the k3s process, and ends and starts with it
+# the control plane stops and starts with the k3s process, in which it is embedded
 firedrill restart-components
 
 step '15. delete the data of the other servers'
@@ -148,7 +149,7 @@ all_done
 
 step '16. add m2 to the members'
 # from K3s documentation: snapshot restore steps, step 5
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m2 --learner \
     --peer-urls="$FIREDRILL_PEER_URL_m2")
@@ -167,13 +168,13 @@ case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 
 
 step '19. promote the learner on m2'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m2"
 
 step '20. add m3 to the members'
 # from K3s documentation: snapshot restore steps, step 5
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m3 --learner \
     --peer-urls="$FIREDRILL_PEER_URL_m3")
@@ -193,7 +194,7 @@ case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 
 
 step '23. promote the learner on m3'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m3"
 

@@ -2,38 +2,39 @@
 # kubeadm-certificates-expired: the certificates of all members have expired; renew them on every
 # node, and restart the static Pods
 #
-# after Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
+# based on Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run kubeadm-certificates-expired --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - a year that passes: certificates that are issued with an end in the past
-# - kubeadm certs renew, which takes the names from the old certificates: firedrill host certify,
-#   which knows the host's
-# - the 20 s that a kubelet may take to notice a manifest: a wait until etcd has stopped
+# Substitutes for the source document's dependencies:
+# - waiting a year for expiry: replaced by issuing certificates that have already expired
+# - kubeadm certs renew, which copies the names from the old certificates: replaced by firedrill
+#   host certify, which uses the host's names
+# - waiting 20 s for the kubelet to notice a manifest change: replaced by waiting until etcd has
+#   stopped
 #
-# What the document says that is not done here:
-# - the certificates of Kubernetes' own components, and the copy of admin.conf: only etcd's expire
-#   here
-# - renewal by the certificates API or by an external authority: they are alternatives
+# Parts of the source document that this script omits:
+# - renewing the Kubernetes components' certificates and copying admin.conf: only etcd's
+#   certificates expire in this drill
+# - renewal through the certificates API or an external CA: these are alternative methods
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -41,23 +42,24 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# all_done: waits for what was begun on several hosts at once; fails if it failed on one.
+# all_done: waits for the commands that were started in parallel, and fails if any of them failed.
 jobs=
 all_done() {
     for job in $jobs; do
-        wait "$job" || { echo "it failed on a host" >&2; exit 1; }
+        wait "$job" || { echo "the command failed on a host" >&2; exit 1; }
     done
     jobs=
 }
 
 step '1. check the expiration'
 # from Kubernetes documentation: certificate management with kubeadm, check certificate expiration
-# stands in for kubeadm certs check-expiration: etcdctl fails, and prints when the member's
-# certificate expired
+# simulates kubeadm certs check-expiration: etcdctl fails, and prints when the member's certificate
+# expired
 firedrill host exec m1 -- sh -c "etcdctl --endpoints=$FIREDRILL_PEER_URL_m1 --cacert=/etc/kubernetes/pki/etcd/ca.crt --command-timeout=1s endpoint status || true"
 
 step "2. bring the authority's key to every node"
-# kubeadm finds it in /etc/kubernetes/pki; here it lies in a bundle beside the backups
+# kubeadm reads the CA key from /etc/kubernetes/pki; in the drill, the key is in a bundle stored
+# with the backups
 for host in m1 m2 m3; do
     firedrill host cp "$FIREDRILL_BACKUPS/pki.bundle.tar.gz" "$host:/root/pki.bundle.tar.gz" &
     jobs="$jobs $!"
@@ -66,7 +68,7 @@ all_done
 
 step '3. renew the certificates on every node'
 # from Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
-# stands in for kubeadm certs renew all
+# simulates kubeadm certs renew all
 for host in m1 m2 m3; do
     firedrill host certify "$host" /root/pki.bundle.tar.gz &
     jobs="$jobs $!"
@@ -105,5 +107,5 @@ until_ok firedrill host exec m1 -- etcdctl \
 
 step '8. restart the components'
 # from Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
-# stands in for moving the other static Pods' manifests away and back
+# simulates moving the other static Pods' manifests away and back
 firedrill restart-components

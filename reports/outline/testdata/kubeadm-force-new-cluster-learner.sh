@@ -1,37 +1,37 @@
 #!/bin/sh
-# kubeadm-force-new-cluster-learner: as kubeadm-force-new-cluster, improved: the others come back as
+# kubeadm-force-new-cluster-learner: like kubeadm-force-new-cluster, but the other members rejoin as
 # learners and are promoted
 #
-# after kubeadm-force-new-cluster.md, Recovering from a major etcd failure
+# based on kubeadm-force-new-cluster.md, Recovering from a major etcd failure
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run kubeadm-force-new-cluster-learner --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - the page's v2 flags of etcdctl (--ca-file, --cert-file, --key-file): the v3 ones
-# - docker container ls, docker logs and docker exec on m1: etcdctl endpoint health, and a shell on
-#   the host
-# - moving manifests past a kubelet: the agent on each host, which runs etcd from that very file
+# Substitutes for the source document's dependencies:
+# - the document's etcdctl v2 flags (--ca-file, --cert-file, --key-file): replaced by the v3 flags
+# - docker container ls, docker logs and docker exec on m1: replaced by etcdctl endpoint health and
+#   a shell on the host
+# - the kubelet: replaced by firedrill's host agent, which runs etcd from the same manifest
 #
-# What the document says that is not done here:
-# - step 1, choosing the progenitor: the scenario says which master it is
+# Parts of the source document that this script omits:
+# - step 1, choosing the master to rebuild from: the scenario specifies the master
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -39,24 +39,23 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# all_done: waits for what was begun on several hosts at once; fails if it failed on one.
+# all_done: waits for the commands that were started in parallel, and fails if any of them failed.
 jobs=
 all_done() {
     for job in $jobs; do
-        wait "$job" || { echo "it failed on a host" >&2; exit 1; }
+        wait "$job" || { echo "the command failed on a host" >&2; exit 1; }
     done
     jobs=
 }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
-# change_manifest HOST FILE --FLAG=VALUE…: in a manifest of etcd's on a host, these flags are put in
-# the place of those of the same names, or added.
+# change_manifest HOST FILE --FLAG=VALUE…: adds or replaces flags in an etcd manifest on a host.
 change_manifest() {
     at=$1
     file=$2
@@ -84,7 +83,8 @@ done
 all_done
 
 step '2. wait until etcd has stopped on all masters'
-# a clean stop matters, because the flag discards entries that were not yet persisted as committed
+# a clean stop matters, because --force-new-cluster discards entries that were not yet persisted as
+# committed
 for host in m1 m2 m3; do
     until_ok firedrill host exec "$host" -- sh -c '! pidof etcd' &
     jobs="$jobs $!"
@@ -97,18 +97,18 @@ change_manifest m1 /root/etcd.yaml --force-new-cluster=true
 
 step '4. start etcd on m1'
 # from kubeadm-force-new-cluster.md, step 4
-# from here on members start from other data than clients were last told
+# from here on, members start from data that differs from what clients last saw
 firedrill host exec m1 -- mv /root/etcd.yaml /etc/kubernetes/manifests/etcd.yaml
 
 step '5. verify that etcd on m1 is OK'
 # from kubeadm-force-new-cluster.md, step 5
-# stands in for looking at docker container ls and docker logs
+# replaces checking docker container ls and docker logs
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" \
     --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
     --key=/etc/kubernetes/pki/etcd/server.key endpoint health
 
 step '6. point clients at m1'
-# stands in for the API server on m1, which uses the etcd of its own master
+# simulates the API server on m1, which uses its local etcd member
 firedrill announce m1
 
 step '7. check that m1 is the only member'
@@ -119,8 +119,7 @@ case "$list" in *"
 
 step '8. add m2 to the members'
 # from kubeadm-force-new-cluster.md, step 6.2
-# repeated while etcd refuses because the member before has not been connected for its 5 s health
-# interval
+# retried, because etcd rejects the change until the previous member has been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" \
     --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
     --key=/etc/kubernetes/pki/etcd/server.key member add m2 --learner \
@@ -149,15 +148,14 @@ case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 
 
 step '13. promote the learner on m2'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" \
     --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
     --key=/etc/kubernetes/pki/etcd/server.key member promote "$id_of_m2"
 
 step '14. add m3 to the members'
 # from kubeadm-force-new-cluster.md, step 8.1
-# repeated while etcd refuses because the member before has not been connected for its 5 s health
-# interval
+# retried, because etcd rejects the change until the previous member has been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" \
     --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
     --key=/etc/kubernetes/pki/etcd/server.key member add m3 --learner \
@@ -186,7 +184,7 @@ case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 
 
 step '19. promote the learner on m3'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" \
     --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
     --key=/etc/kubernetes/pki/etcd/server.key member promote "$id_of_m3"
@@ -199,20 +197,20 @@ case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 
 case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 ;; esac'
 
 step '21. point clients at all masters'
-# stands in for the API servers, each of which uses the etcd of its own master
+# simulates the API servers, each of which uses its local etcd member
 firedrill announce m1 m2 m3
 
 step '22. stop etcd on m1 again'
-# the document leaves --force-new-cluster in the manifest: the next restart of m1 would expel every
+# the document leaves --force-new-cluster in the manifest: the next restart of m1 would remove every
 # other member
 firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
 
 step '23. wait until etcd has stopped on m1 again'
-# so that the next steps verify the etcd without the flag; the others serve meanwhile
+# the next steps must verify etcd without --force-new-cluster; the other members keep serving
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '24. start etcd on m1 without the flag'
-# this restores its manifest from before the disaster
+# this restores the manifest from before the disaster
 firedrill host start m1
 
 step '25. verify that m1 serves again'

@@ -1,41 +1,41 @@
 #!/bin/sh
-# openshift-disk-full: old logs fill every host's file system, and etcd exits; delete them
+# openshift-disk-full: old logs fill every host's file system, and etcd exits; delete the logs
 #
-# after OpenShift runbook: NodeFilesystemSpaceFillingUp, mitigation
+# based on OpenShift runbook: NodeFilesystemSpaceFillingUp, mitigation
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run openshift-disk-full --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - oc debug, df and du: the host's shell, with a file that cannot be created and ls
-# - the journal and journalctl --vacuum-time: audit logs on the disk of etcd, and rm
+# Substitutes for the source document's dependencies:
+# - oc debug, df and du: replaced by creating a test file and running ls on the host
+# - the journal and journalctl --vacuum-time: replaced by audit logs on etcd's disk, and rm
 #
-# What the document says that is not done here:
+# Parts of the source document that this script omits:
 # - mitigation, steps 1 and 4, unused images and oc adm cordon: the hosts have neither images nor a
 #   scheduler
-# - mitigation, step 3, larger partitions and log rotation: they are for the long term
+# - mitigation, step 3, larger partitions and log rotation: these are long-term measures
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -45,7 +45,7 @@ until_ok() {
 
 step '1. confirm that the file system is full'
 # from OpenShift runbook: NodeFilesystemSpaceFillingUp, diagnosis, step 2
-# if this fails the procedure does not apply, and goes no further
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'if file=$(mktemp -p /var/lib); then rm "$file"; echo "the file system has room"; exit 1; fi' || refuse
 
 step '2. look for large logs'
@@ -61,6 +61,6 @@ for host in m1 m2 m3; do
 done
 
 step '4. wait until every member is healthy'
-# the runbook names the crash of etcd as an impact, and does not check that it is back
+# the runbook warns that etcd can crash, but does not check that etcd has recovered
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health

@@ -1,36 +1,37 @@
 #!/bin/sh
-# openshift-manual-restore: somebody deleted a prefix; restore the last backup from before that on
-# every member
+# openshift-manual-restore: a key prefix was deleted; restore the last backup from before the
+# deletion on every member
 #
-# after OpenShift documentation: restoring a cluster manually from an etcd backup, steps 2 to 11
+# based on OpenShift documentation: restoring a cluster manually from an etcd backup, steps 2 to 11
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run openshift-manual-restore --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - the report of the person who deleted the keys: the prefix and the time, in /var/tmp/incident.txt
+# Substitutes for the source document's dependencies:
+# - the incident report: replaced by the deleted prefix and the time of deletion in
+#   /var/tmp/incident.txt
 #
-# What the document says that is not done here:
-# - --skip-hash-check of step 6: these backups have a hash, so it is checked
+# Parts of the source document that this script omits:
+# - --skip-hash-check in step 6: the drill's backups include a hash, so the hash is verified
 # - the comparison of member IDs in step 7: every host gets the same flags
 # - SELinux in step 8, and the kubelets and OVN in step 11: the hosts have none of them
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-90} # seconds that any one thing is waited for
+patience=${PATIENCE:-90} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -38,31 +39,30 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# all_done: waits for what was begun on several hosts at once; fails if it failed on one.
+# all_done: waits for the commands that were started in parallel, and fails if any of them failed.
 jobs=
 all_done() {
     for job in $jobs; do
-        wait "$job" || { echo "it failed on a host" >&2; exit 1; }
+        wait "$job" || { echo "the command failed on a host" >&2; exit 1; }
     done
     jobs=
 }
 
-# url PEER|CLIENT HOST: where other members, or clients, reach the etcd on a host.
+# url PEER|CLIENT HOST: prints the peer or client URL of a host's etcd.
 url() { eval "echo \"\$FIREDRILL_$1_URL_$(echo "$2" | tr - _)\""; }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
-# backup_before TIME N: the name of the newest backup that was finished before a time for 1, of the
-# one before it for 2, and so on.
+# backup_before TIME N: prints the name of the Nth newest backup that finished before TIME.
 backup_before() { firedrill backups | awk -v time="$1" -v n="$2" '$1 ~ /\.db$/ && $7 < time && ++seen == n { print $1 }'; }
 
 step '1. read when the keys were deleted'
-# the document leaves the choice of the backup to the reader, and the newest one lacks the keys too
+# the document does not say which backup to use, and the newest backup lacks the deleted keys
 said=$(firedrill host exec m1 -- cat /var/tmp/incident.txt)
 printf '%s\n' "$said"
 time_of_the_deletion=$(printf '%s\n' "$said" | learn 'time of the deletion' '^time: ([0-9TZ:-]+).*$')
@@ -117,7 +117,7 @@ all_done
 
 step '12. restore the snapshot on every host'
 # from OpenShift documentation: restoring a cluster manually from an etcd backup, steps 5 to 8
-# from here on members start from other data than clients were last told
+# from here on, members start from data that differs from what clients last saw
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- etcdutl snapshot restore /root/snapshot.db \
         --data-dir /var/lib/etcd --name "$host" \

@@ -1,43 +1,44 @@
 #!/bin/sh
-# openshift-quorum-restore: two of three machines lost; quorum-restore.sh on the third, then new
-# machines join
+# openshift-quorum-restore: two of three machines lost; run quorum-restore.sh on the survivor, then
+# new machines join
 #
-# after OpenShift documentation: restoring etcd quorum, high availability clusters
+# based on OpenShift documentation: restoring etcd quorum, high availability clusters
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run openshift-quorum-restore --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - the operator of etcd and the Machine API: etcdctl, manifests, and new hosts under the old names
+# Substitutes for the source document's dependencies:
+# - the etcd Operator and the Machine API: replaced by etcdctl, manifests, and new hosts with the
+#   old names
 #
-# What the document says that is not done here:
-# - --force-new-cluster-bump-amount of the restore pod: etcd's own releases lack it, so revisions
-#   may be handed out twice here
-# - the initial check for corruption, as in OpenShift: it stops a member that starts with other data
-#   than its peers. --etcd-arg enables it: --feature-gates=InitialCorruptCheck=true from etcd 3.6
-#   on, and --experimental-initial-corrupt-check before
+# Parts of the source document that this script omits:
+# - the restore pod's --force-new-cluster-bump-amount: upstream etcd lacks this flag, so revision
+#   numbers may be reused in this drill
+# - the initial corruption check, enabled in OpenShift: it stops a member whose data differs from
+#   its peers' at startup. Enable it with --etcd-arg: --feature-gates=InitialCorruptCheck=true for
+#   etcd 3.6 or later, otherwise --experimental-initial-corrupt-check
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-90} # seconds that any one thing is waited for
+patience=${PATIENCE:-90} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -45,16 +46,16 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
 step '1. verify that etcd runs on m1'
 # from OpenShift documentation: restoring etcd quorum, step 3
-# if this fails the procedure does not apply, and goes no further
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'pidof etcd || { echo "etcd does not run on the recovery host"; exit 1; }' || refuse
 
 step '2. stop etcd on m1'
@@ -67,7 +68,7 @@ until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '4. start the restore pod on m1'
 # from OpenShift documentation: restoring etcd quorum, step 4
-# from here on members start from other data than clients were last told
+# from here on, members start from data that differs from what clients last saw
 firedrill host start m1 --force-new-cluster=true
 
 step '5. wait until m1 serves'
@@ -81,7 +82,7 @@ firedrill host new m2 m3
 
 step '7. add m2 to the members'
 # from OpenShift documentation: restoring etcd quorum, step 6
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m2 --learner \
     --peer-urls="$FIREDRILL_PEER_URL_m2")
@@ -100,13 +101,13 @@ case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 
 
 step '10. promote the learner on m2'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m2"
 
 step '11. add m3 to the members'
 # from OpenShift documentation: restoring etcd quorum, step 6
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m3 --learner \
     --peer-urls="$FIREDRILL_PEER_URL_m3")
@@ -126,7 +127,7 @@ case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 
 
 step '14. promote the learner on m3'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m3"
 
@@ -140,8 +141,8 @@ until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '17. roll out the usual pod on m1'
 # from OpenShift documentation: restoring etcd quorum, step 6
-# the operator's new revision replaces the restore pod, which would expel the others at its next
-# start
+# the etcd Operator's new revision replaces the restore pod, which would remove the other members at
+# its next start
 firedrill host start m1
 
 step '18. wait until every member is healthy'

@@ -1,41 +1,41 @@
 #!/bin/sh
-# rancher-sole-survivor: two of three hosts off for good; disaster on the survivor, then new hosts
-# join
+# rancher-sole-survivor: two of three hosts permanently down; run Rancher's disaster script on the
+# survivor, then new hosts join
 #
-# after rancher-1.5-disaster-recovery.md, Kubernetes - Disaster Recovery
+# based on rancher-1.5-disaster-recovery.md, Kubernetes - Disaster Recovery
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run rancher-sole-survivor --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - etcdctl cluster-health, a command of etcd's v2 API: a linearizable read through the survivor
-# - the scripts disaster and delete of Rancher's image: the commands they ran
+# Substitutes for the source document's dependencies:
+# - etcdctl cluster-health (etcd v2 API): replaced by a linearizable read through the survivor
+# - the disaster and delete scripts in Rancher's image: replaced by the commands that they run
 #
-# What the document says that is not done here:
-# - step 2, deleting the disconnected hosts: they stay off, with their disks
+# Parts of the source document that this script omits:
+# - step 2, deleting the disconnected hosts: they stay powered off and keep their disks
 # - step 4, labels for separated planes: every host may run etcd
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-90} # seconds that any one thing is waited for
+patience=${PATIENCE:-90} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -43,8 +43,7 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# order HOST…: orders new hosts, but for spares, which stand ready, and notes down where they are
-# reached.
+# order HOST…: creates new hosts, except for spares that already exist, and records their URLs.
 order() {
     wanted=
     for new; do
@@ -57,7 +56,7 @@ order() {
     [ -z "$wanted" ] || firedrill host new $wanted
     for new; do
         peer=$(firedrill host status "$new" | awk '/^peer url/ { print $NF }')
-        [ -n "$peer" ] || { echo "where $new is reached is not known" >&2; exit 1; }
+        [ -n "$peer" ] || { echo "the peer URL of $new is unknown" >&2; exit 1; }
         eval "FIREDRILL_PEER_URL_$(echo "$new" | tr - _)=\$peer"
         eval "FIREDRILL_CLIENT_URL_$(echo "$new" | tr - _)=\${peer%:2380}:2379"
     done
@@ -65,8 +64,8 @@ order() {
 
 step '1. check that the cluster is unhealthy'
 # from rancher-1.5-disaster-recovery.md, step 1
-# stands in for etcdctl cluster-health, a command of etcd's v2 API
-# if this fails the procedure does not apply, and goes no further
+# replaces etcdctl cluster-health, which requires etcd's v2 API
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'if answer=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' get quorum --keys-only 2>&1)
 then echo "cluster is healthy: there is no disaster, stop immediately"; exit 1
 fi
@@ -77,8 +76,8 @@ esac' || refuse
 
 step '2. take a snapshot of the sole survivor'
 # from rancher-1.5-disaster-recovery.md, step 3, disaster
-# the script ends here if this fails, and etcd is as it was
-# if this fails the procedure does not apply, and goes no further
+# if the snapshot fails, the script exits and leaves etcd unchanged
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c "etcdctl --endpoints=$FIREDRILL_CLIENT_URL_m1 snapshot save /root/disaster.db && etcdutl snapshot status /root/disaster.db" || refuse
 
 step '3. stop etcd on the sole survivor'
@@ -86,12 +85,12 @@ step '3. stop etcd on the sole survivor'
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '4. wait until etcd has stopped on the sole survivor'
-# its data directory is removed next
+# the data directory is removed next
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '5. restore the sole survivor as a cluster of one'
 # from rancher-1.5-disaster-recovery.md, step 3, disaster
-# from here on members start from other data than clients were last told
+# from here on, members start from data that differs from what clients last saw
 firedrill host exec m1 -- sh -c "rm -rf /var/lib/etcd &&
 etcdutl snapshot restore /root/disaster.db --data-dir /var/lib/etcd \\
   --name m1 --initial-advertise-peer-urls $FIREDRILL_PEER_URL_m1 \\
@@ -99,19 +98,19 @@ etcdutl snapshot restore /root/disaster.db --data-dir /var/lib/etcd \\
 
 step '6. start etcd on the sole survivor'
 # from rancher-1.5-disaster-recovery.md, step 3, disaster
-# the script gives --force-new-cluster to this one start; the restored data are a cluster of one
-# already, and in a manifest the flag would stay
+# the script passes --force-new-cluster once; the drill omits it, because the restore leaves one
+# member and a manifest would keep the flag
 firedrill host start m1 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1" \
     --initial-cluster-state=new
 
 step '7. wait until the sole survivor is healthy'
 # from rancher-1.5-disaster-recovery.md, step 3
-# system functionality will be restored
+# according to the document, service is restored at this point
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
 
 step '8. point clients at the sole survivor'
-# stands in for the service's name, which leaves out containers that are not healthy
+# simulates the service name, which resolves only to healthy containers
 firedrill announce m1
 
 step '9. add new host m4'
@@ -120,7 +119,7 @@ order m4
 
 step '10. add m4 to the members'
 # from rancher-1.5-disaster-recovery.md, step 4
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m4 \
     --peer-urls="$FIREDRILL_PEER_URL_m4"
 
@@ -140,7 +139,7 @@ order m5
 
 step '14. add m5 to the members'
 # from rancher-1.5-disaster-recovery.md, step 4
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m5 \
     --peer-urls="$FIREDRILL_PEER_URL_m5"
 
@@ -157,10 +156,10 @@ case "$list" in *", started, m5, "*) ;; *) echo "m5 has not joined yet"; exit 1 
 
 step '17. wait until every member is healthy'
 # from rancher-1.5-disaster-recovery.md, step 4
-# stands in for looking at the stack, in which everything heals
+# replaces watching the Rancher stack until all services are healthy
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m4,$FIREDRILL_CLIENT_URL_m5" endpoint health
 
 step '18. point clients at all members'
-# stands in for the service's name, which resolves to every container
+# simulates the service name, which resolves to every container
 firedrill announce m1 m4 m5

@@ -1,41 +1,42 @@
 #!/bin/sh
-# talos-quorum-restorable: one of three nodes lost, quorum kept: no recovery, the node is replaced
+# talos-quorum-restorable: one of three nodes lost, quorum intact; replace the node without
+# restoring a snapshot
 #
-# after talos-disaster-recovery.md, Recovery
+# based on talos-disaster-recovery.md, Recovery
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run talos-quorum-restorable --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - talosctl: the commands that it runs on a node
-# - a node's machine type, part of its machine configuration: the file /system/state/machinetype
-# - the EPHEMERAL partition: etcd's data directory, which is wiped without a reboot
+# Substitutes for the source document's dependencies:
+# - talosctl: replaced by the commands that it runs on a node
+# - the machine type in a node's machine configuration: replaced by the file
+#   /system/state/machinetype
+# - the EPHEMERAL partition: replaced by etcd's data directory, which is wiped without a reboot
 #
-# What the document says that is not done here:
-# - Preparing Control Plane Nodes, pointing the Kubernetes endpoint to other addresses: nodes keep
-#   theirs
+# Parts of the source document that this script omits:
+# - Preparing Control Plane Nodes, updating the Kubernetes endpoint: the nodes keep their addresses
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -43,32 +44,32 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# url PEER|CLIENT HOST: where other members, or clients, reach the etcd on a host.
+# url PEER|CLIENT HOST: prints the peer or client URL of a host's etcd.
 url() { eval "echo \"\$FIREDRILL_$1_URL_$(echo "$2" | tr - _)\""; }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
 step '1. list the members on m1'
 # from talos-disaster-recovery.md, recovery
-# stands in for talosctl etcd members; a member answers this without a quorum, whatever its version
+# simulates talosctl etcd members; every etcd version responds to this request without a quorum
 said=$(firedrill host exec m1 -- sh -c 'list=$(wget -qO- '"$FIREDRILL_PEER_URL_m1"'/members) && echo "$list"')
 printf '%s\n' "$said"
 member_list=$said
 
 step '2. compare the members on the other nodes'
 # from talos-disaster-recovery.md, recovery
-# if this fails the procedure does not apply, and goes no further
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m2 -- sh -c "list=\$(wget -qO- $FIREDRILL_PEER_URL_m2/members) && echo \"\$list\" &&
 if test \"\$list\" != '$member_list'; then echo \"this node lists other members than m1\"; exit 1; fi" || refuse
 
 step '3. check that the quorum can be restored'
 # from talos-disaster-recovery.md, recovery
-# if this fails the procedure does not apply, and goes no further
+# if this step fails, the procedure does not apply and stops
 for host in m1 m2; do
     firedrill host exec "$host" -- etcdctl --endpoints="$(url CLIENT "$host")" get quorum \
         --keys-only || refuse
@@ -76,8 +77,8 @@ done
 
 step '4. check that the other members are healthy'
 # from etcd operations guide: runtime reconfiguration, replace a failed machine
-# without a quorum no member can be removed or added: that takes a restore
-# if this fails the procedure does not apply, and goes no further
+# without a quorum, members cannot be removed or added, and a restore is required
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" endpoint health || refuse
 
@@ -95,12 +96,12 @@ until_ok firedrill host exec m1 -- etcdctl \
 
 step '7. order a new host'
 # from talos-disaster-recovery.md, recovery, restoring quorum
-# machine and disk of m3 are gone; a new one takes its name
+# host m3 and its disk were destroyed; the new host reuses its name
 firedrill host new m3
 
 step '8. add the new member'
 # from etcd operations guide: runtime reconfiguration, add a new member
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" member add m3 --learner \
     --peer-urls="$FIREDRILL_PEER_URL_m3")
@@ -115,7 +116,7 @@ firedrill host start m3 \
 
 step '10. promote the learner on m3'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" member promote "$id_of_the_new_m3"
 
@@ -125,5 +126,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '12. point clients at all members'
-# the new member serves at the address of the old one; clients reconnect to it
+# the new member uses the old address, so clients reconnect
 firedrill announce m1 m2 m3

@@ -1,42 +1,42 @@
 #!/bin/sh
-# talos-recover-snapshot: two of three nodes lost; save the survivor's database, wipe, bootstrap
-# from it, the others join as learners
+# talos-recover-snapshot: two of three nodes lost; snapshot the survivor, wipe it, bootstrap from
+# the snapshot, add the others as learners
 #
-# after talos-disaster-recovery.md, Recovering from the Backup
+# based on talos-disaster-recovery.md, Recovering from the Backup
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
-# and try it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
+# test it:
 #
 #     firedrill run talos-recover-snapshot --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - talosctl: the commands that it runs on a node
-# - a node's machine type, part of its machine configuration: the file /system/state/machinetype
-# - the EPHEMERAL partition: etcd's data directory, which is wiped without a reboot
+# Substitutes for the source document's dependencies:
+# - talosctl: replaced by the commands that it runs on a node
+# - the machine type in a node's machine configuration: replaced by the file
+#   /system/state/machinetype
+# - the EPHEMERAL partition: replaced by etcd's data directory, which is wiped without a reboot
 #
-# What the document says that is not done here:
-# - Preparing Control Plane Nodes, pointing the Kubernetes endpoint to other addresses: nodes keep
-#   theirs
+# Parts of the source document that this script omits:
+# - Preparing Control Plane Nodes, updating the Kubernetes endpoint: the nodes keep their addresses
 #
-# Exit status 77: it does not apply, and nothing was touched.
+# Exit status 77: the procedure does not apply, and nothing was changed.
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# refuse: the command before said why.
+# refuse: exits because the procedure does not apply. The previous command printed the reason.
 refuse() { exit 77; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -44,30 +44,30 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# all_done: waits for what was begun on several hosts at once; fails if it failed on one.
+# all_done: waits for the commands that were started in parallel, and fails if any of them failed.
 jobs=
 all_done() {
     for job in $jobs; do
-        wait "$job" || { echo "it failed on a host" >&2; exit 1; }
+        wait "$job" || { echo "the command failed on a host" >&2; exit 1; }
     done
     jobs=
 }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
 step '1. list the members on m1'
 # from talos-disaster-recovery.md, recovery
-# stands in for talosctl etcd members; a member answers this without a quorum, whatever its version
+# simulates talosctl etcd members; every etcd version responds to this request without a quorum
 firedrill host exec m1 -- sh -c 'list=$(wget -qO- '"$FIREDRILL_PEER_URL_m1"'/members) && echo "$list"'
 
 step '2. check that the quorum cannot be restored'
 # from talos-disaster-recovery.md, recovery
-# if this fails the procedure does not apply, and goes no further
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'if answer=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' get quorum --keys-only 2>&1)
 then echo "there is a quorum: restore the members that are missing instead"; exit 1
 fi
@@ -78,8 +78,8 @@ esac' || refuse
 
 step '3. create a snapshot of m1'
 # from talos-disaster-recovery.md, latest etcd snapshot
-# stands in for talosctl etcd snapshot, which works although the cluster is unhealthy: writes since
-# the last scheduled snapshot are kept
+# simulates talosctl etcd snapshot, which works on an unhealthy cluster and preserves the writes
+# since the last scheduled snapshot
 said=$(firedrill host exec m1 -- sh -c "etcdctl --endpoints=$FIREDRILL_CLIENT_URL_m1 snapshot save /root/db.snapshot && etcdutl snapshot status /root/db.snapshot &&
 etcdutl snapshot status /root/db.snapshot --write-out=json")
 printf '%s\n' "$said"
@@ -90,22 +90,22 @@ total_size_at_save=$(printf '%s\n' "$said" | learn 'total size at save' '^.*"tot
 
 step '4. check that no node is of type init'
 # from talos-disaster-recovery.md, init node
-# if this fails the procedure does not apply, and goes no further
+# if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'type=$(cat /system/state/machinetype) && echo "m1 is of type $type" &&
 if test "$type" = init; then echo "nodes of type init cannot be recovered: convert it to controlplane first"; exit 1; fi' || refuse
 
 step '5. stop etcd on the remaining hosts'
 # from talos-disaster-recovery.md, preparing control plane nodes
-# stands in for talosctl reset of the EPHEMERAL partition, which stops the running members
+# simulates talosctl reset of the EPHEMERAL partition, which stops the running members
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '6. wait until etcd has stopped'
-# its data directory is wiped next
+# the data directory is wiped next
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step "7. wipe the old cluster's data"
 # from talos-disaster-recovery.md, preparing control plane nodes
-# stands in for talosctl reset of the EPHEMERAL partition, which frees the disk
+# simulates talosctl reset of the EPHEMERAL partition, which frees the disk
 firedrill host exec m1 -- rm -rf /var/lib/etcd
 
 step '8. order new nodes'
@@ -114,7 +114,7 @@ firedrill host new m2 m3
 
 step '9. apply the machine configuration'
 # from talos-disaster-recovery.md, preparing control plane nodes
-# stands in for the backup of the machine configuration
+# simulates restoring the machine configuration from its backup
 for host in m2 m3; do
     firedrill host exec "$host" -- sh -c 'mkdir -p /system/state && echo controlplane > /system/state/machinetype' &
     jobs="$jobs $!"
@@ -123,7 +123,7 @@ all_done
 
 step '10. make sure that etcd is preparing on every node'
 # from talos-disaster-recovery.md, recovering from the backup
-# stands in for talosctl service etcd
+# simulates talosctl service etcd
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'if pidof etcd; then echo "STATE Running"; exit 1; fi
 if test -e /var/lib/etcd && test -n "$(ls -A /var/lib/etcd)"; then echo "STATE Finished, the data directory is not empty"; exit 1; fi
@@ -134,8 +134,8 @@ all_done
 
 step '11. check the snapshot against the saved figures'
 # from talos-disaster-recovery.md, recovering from the backup
-# talosctl bootstrap prints the figures before it restores: they must match those that were printed
-# when the snapshot was taken
+# talosctl bootstrap prints the snapshot's hash, revision, key count and size, which must match the
+# values from when it was taken
 firedrill host exec m1 -- sh -c "info=\$(etcdutl snapshot status /root/db.snapshot) && json=\$(etcdutl snapshot status /root/db.snapshot --write-out=json) &&
 echo \"recovering from snapshot: \$info\" &&
 case \"\$info\" in \"$hash_at_save, $revision_at_save, $total_keys_at_save, \"*) ;; *) echo \"this is not the snapshot that was saved\"; exit 1 ;; esac &&
@@ -143,7 +143,7 @@ case \"\$json\" in *'\"totalSize\":$total_size_at_save'[,}]*) ;; *) echo \"its s
 
 step '12. bootstrap m1 from the snapshot'
 # from talos-disaster-recovery.md, recovering from the backup
-# from here on members start from other data than clients were last told
+# from here on, members start from data that differs from what clients last saw
 firedrill host exec m1 -- sh -c "etcdutl snapshot restore /root/db.snapshot --data-dir /var/lib/etcd \\
   --name m1 --initial-advertise-peer-urls $FIREDRILL_PEER_URL_m1 \\
   --initial-cluster m1=$FIREDRILL_PEER_URL_m1 --initial-cluster-token ''"
@@ -164,7 +164,7 @@ firedrill announce m1
 
 step '16. add m2 to the members'
 # from talos-disaster-recovery.md, recovering from the backup
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m2 --learner \
     --peer-urls="$FIREDRILL_PEER_URL_m2")
@@ -183,13 +183,13 @@ case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 
 
 step '19. promote the learner on m2'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m2"
 
 step '20. add m3 to the members'
 # from talos-disaster-recovery.md, recovering from the backup
-# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+# retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m3 --learner \
     --peer-urls="$FIREDRILL_PEER_URL_m3")
@@ -209,7 +209,7 @@ case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 
 
 step '23. promote the learner on m3'
 # from etcd operations guide: runtime reconfiguration, promote a learner member
-# repeated while etcd refuses because the learner is not in sync with the leader
+# retried, because etcd rejects the promotion until the learner has caught up with the leader
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m3"
 
@@ -219,5 +219,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '25. point clients at all nodes'
-# the API server of each node uses the etcd of its own node
+# the API server of each node uses its local etcd member
 firedrill announce m1 m2 m3

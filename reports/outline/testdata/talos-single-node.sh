@@ -1,36 +1,35 @@
 #!/bin/sh
-# talos-single-node: the only node is lost; a new one is bootstrapped from the latest snapshot
+# talos-single-node: the only node is lost; bootstrap a new node from the latest snapshot
 #
-# after talos-disaster-recovery.md, Single Control Plane Node Cluster
+# based on talos-disaster-recovery.md, Single Control Plane Node Cluster
 #
-# Written by firedrill from the scenario's own steps, for a cluster of m1. Make it yours, and try
-# it:
+# Written by firedrill from the scenario's own steps, for a cluster of m1. Adapt it, then test it:
 #
 #     firedrill run talos-single-node --runbook ./FILE
 #
-# What stands in for what the document relies on:
-# - talosctl: the commands that it runs on a node
-# - a node's machine type, part of its machine configuration: the file /system/state/machinetype
-# - the EPHEMERAL partition: etcd's data directory, which is wiped without a reboot
+# Substitutes for the source document's dependencies:
+# - talosctl: replaced by the commands that it runs on a node
+# - the machine type in a node's machine configuration: replaced by the file
+#   /system/state/machinetype
+# - the EPHEMERAL partition: replaced by etcd's data directory, which is wiped without a reboot
 #
-# What the document says that is not done here:
-# - Preparing Control Plane Nodes, pointing the Kubernetes endpoint to other addresses: nodes keep
-#   theirs
+# Parts of the source document that this script omits:
+# - Preparing Control Plane Nodes, updating the Kubernetes endpoint: the nodes keep their addresses
 #
-# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+# shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu
 
-patience=${PATIENCE:-60} # seconds that any one thing is waited for
+patience=${PATIENCE:-60} # timeout of each wait, in seconds
 
 step() { echo "== $*"; }
 
-# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+# until_ok COMMAND…: retries the command until it succeeds, and prints its last output.
 until_ok() {
     end=$(($(date +%s) + patience))
     until answer=$("$@" 2>&1); do
         if [ "$(date +%s)" -ge "$end" ]; then
-            echo "waited $patience s in vain for: $*" >&2
-            echo "the last answer: $answer" >&2
+            echo "timed out after $patience s waiting for: $*" >&2
+            echo "last output: $answer" >&2
             exit 1
         fi
         sleep 1
@@ -38,20 +37,20 @@ until_ok() {
     printf '%s\n' "$answer"
 }
 
-# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+# learn WHAT PATTERN: prints the pattern's group from the first matching line of standard input.
 learn() {
     found=$(sed -nE "s/$2/\\1/p" | sed 1q)
-    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    [ -n "$found" ] || { echo "no $1 found in the output" >&2; exit 1; }
     echo "$found"
 }
 
-# backup N: the name of the newest backup for 1, of the one before it for 2, and so on; they are
-# listed newest first. etcdutl refuses to restore a damaged one: BACKUP=NAME takes another.
+# backup N: prints the name of the Nth newest backup. etcdutl refuses to restore a damaged backup:
+# set BACKUP=NAME to choose another.
 backup() { firedrill backups | awk -v n="$1" '$1 ~ /\.db$/ && ++seen == n { print $1 }'; }
 BACKUP=${BACKUP:-$(backup 1)}
-[ -n "$BACKUP" ] || { echo "no backup is kept in $FIREDRILL_BACKUPS" >&2; exit 1; }
+[ -n "$BACKUP" ] || { echo "no backup found in $FIREDRILL_BACKUPS" >&2; exit 1; }
 
-# saved NAME: what was printed when the backup was taken. The file ends in 32 bytes that are its hash.
+# saved NAME: prints the status recorded when the backup was taken. The file's last 32 bytes are its hash.
 saved() {
     firedrill backups | awk -v name="$1" '$1 == name {
         printf "%s: hash %s, revision %s, total keys %s, total size %.0f\n", $1, $5, $3, $4, $6 - 32
@@ -64,7 +63,7 @@ firedrill host new m1
 
 step '2. apply the machine configuration'
 # from talos-disaster-recovery.md, preparing control plane nodes
-# stands in for the backup of the machine configuration
+# simulates restoring the machine configuration from its backup
 firedrill host exec m1 -- sh -c 'mkdir -p /system/state && echo controlplane > /system/state/machinetype'
 
 step '3. fetch the latest snapshot'
@@ -80,15 +79,15 @@ total_size_at_save=$(printf '%s\n' "$said" | learn 'total size at save' '^.*tota
 
 step '4. make sure that etcd is preparing on every node'
 # from talos-disaster-recovery.md, recovering from the backup
-# stands in for talosctl service etcd
+# simulates talosctl service etcd
 firedrill host exec m1 -- sh -c 'if pidof etcd; then echo "STATE Running"; exit 1; fi
 if test -e /var/lib/etcd && test -n "$(ls -A /var/lib/etcd)"; then echo "STATE Finished, the data directory is not empty"; exit 1; fi
 echo "STATE Preparing"'
 
 step '5. check the snapshot against the saved figures'
 # from talos-disaster-recovery.md, recovering from the backup
-# talosctl bootstrap prints the figures before it restores: they must match those that were printed
-# when the snapshot was taken
+# talosctl bootstrap prints the snapshot's hash, revision, key count and size, which must match the
+# values from when it was taken
 firedrill host exec m1 -- sh -c "info=\$(etcdutl snapshot status /root/db.snapshot) && json=\$(etcdutl snapshot status /root/db.snapshot --write-out=json) &&
 echo \"recovering from snapshot: \$info\" &&
 case \"\$info\" in \"$hash_at_save, $revision_at_save, $total_keys_at_save, \"*) ;; *) echo \"this is not the snapshot that was saved\"; exit 1 ;; esac &&
@@ -96,7 +95,7 @@ case \"\$json\" in *'\"totalSize\":$total_size_at_save'[,}]*) ;; *) echo \"its s
 
 step '6. bootstrap m1 from the snapshot'
 # from talos-disaster-recovery.md, recovering from the backup
-# from here on members start from other data than clients were last told
+# from here on, members start from data that differs from what clients last saw
 firedrill host exec m1 -- sh -c "etcdutl snapshot restore /root/db.snapshot --data-dir /var/lib/etcd \\
   --name m1 --initial-advertise-peer-urls $FIREDRILL_PEER_URL_m1 \\
   --initial-cluster m1=$FIREDRILL_PEER_URL_m1 --initial-cluster-token ''"
@@ -121,5 +120,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
 
 step '11. point clients at all nodes'
-# the API server of each node uses the etcd of its own node
+# the API server of each node uses its local etcd member
 firedrill announce m1
