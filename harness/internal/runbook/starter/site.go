@@ -24,6 +24,7 @@ type site struct {
 	NeedsSudo      bool
 	NeedsPath      bool // sudo's PATH may lack crictl or docker
 	NeedsPassword  bool
+	HasBackupJob   bool
 	MayBePacked    bool // a backup may be compressed
 	InBucket       bool
 	BucketEndpoint string
@@ -82,7 +83,8 @@ func (s *site) anyMember(is func(member) bool) bool { return slices.ContainsFunc
 
 func (s *site) readBackups() {
 	c := s.cluster
-	s.MayBePacked = c.Job != nil || slices.Contains([]string{".gz", ".tgz", ".tar"}, path.Ext(c.Backup))
+	s.HasBackupJob = c.Job != nil
+	s.MayBePacked = s.HasBackupJob || slices.Contains([]string{".gz", ".tgz", ".tar"}, path.Ext(c.Backup))
 	s.InBucket = slices.ContainsFunc(c.BackupLocations(), func(place string) bool { return strings.HasPrefix(place, "s3://") })
 	if c.S3 != nil && len(c.S3.Endpoints) > 0 {
 		s.BucketEndpoint = c.S3.Endpoints[0]
