@@ -58,6 +58,8 @@ type BackupFile struct {
 	Path   string `json:"path"`
 	Packed string `json:"packed,omitempty"` // the layers around the snapshot, outermost first, such as "gzip, tar"
 	Lost   bool   `json:"lost,omitempty"`   // the fault destroyed the file
+	// Revision is the revision of the snapshot in the file. It is 0 in evidence of older versions.
+	Revision int64 `json:"revision,omitempty"`
 }
 
 // JobFailure is a run of the user's backup job that failed.

@@ -183,7 +183,9 @@ func (j *Job) BeforeRecovery(ctx context.Context, _ site.Recovery) error {
 	j.record.Files = []harness.BackupFile{}
 	for _, f := range before {
 		lost := !slices.Contains(j.catalog.files, f)
-		j.record.Files = append(j.record.Files, harness.BackupFile{Host: f.host, Path: f.path, Packed: f.content.packed, Lost: lost})
+		j.record.Files = append(j.record.Files, harness.BackupFile{
+			Host: f.host, Path: f.path, Packed: f.content.packed, Lost: lost, Revision: f.content.revision,
+		})
 		if lost && !j.catalog.has(harness.Backup{Revision: f.content.revision}) {
 			j.site.Recorder.AddNote(f.host, "", "The disaster destroyed backups that lay only in "+f.location+".")
 		}

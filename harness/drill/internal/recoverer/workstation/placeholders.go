@@ -61,41 +61,21 @@ func backupFor(s *site.Site, cluster *layout.Cluster, rb *runbook.Runbook) harne
 // newestFile returns a file of the job's last run that the disaster has left. It prefers the job's first location, and then
 // the first of these hosts. If every file is lost, it returns a lost one.
 func newestFile(job harness.BackupJobRecord, taken []harness.Backup, hosts []string) harness.BackupFile {
-	runs := map[string]int{}      // by the name of a file
-	isReused := map[string]bool{} // several runs have written this name
-	lastRunOn := map[string]int{} // by host
-	for _, one := range taken {
-		name := strings.TrimSuffix(one.Name, fmt.Sprint("@", one.Revision))
-		isReused[name] = isReused[name] || (runs[name] != 0 && runs[name] != one.Run)
-		runs[name] = one.Run
-		lastRunOn[one.Host] = one.Run
+	// The revision identifies a file's run. Its name does not, because a job may reuse a name or store copies under several.
+	runByRevision := map[int64]int{}
+	for _, backup := range taken {
+		runByRevision[backup.Revision] = backup.Run
 	}
-
-	ranks := map[harness.BackupFile][]int{}
-	newestIn := map[int]string{} // the path of each location's newest file
-	run := 0
-	for age, f := range job.Files {
-		run = cmp.Or(runs[path.Base(f.Path)], run) // a file without a record has the revision of its neighbour
+	rank := func(f harness.BackupFile) []int {
 		location := slices.IndexFunc(job.Locations, func(dir string) bool { return strings.HasPrefix(f.Path, strings.TrimSuffix(dir, "/")+"/") })
-		ranks[f] = []int{-run, location, slices.Index(hosts, f.Host)}
-
-		// If the name does not tell the run, as in RUN/etcd.db, a file that may be from an earlier run is ranked by its age alone.
-		newestIn[location] = cmp.Or(newestIn[location], f.Path)
-		isNewestOfHost := !slices.ContainsFunc(job.Files[:age], func(newer harness.BackupFile) bool {
-			return newer.Host == f.Host && ranks[newer][1] == location
-		})
-		isCopy := f.Path == newestIn[location] && lastRunOn[f.Host] == 0 // the job saved nothing on this host
-		isOfLastRun := isCopy || (isNewestOfHost && lastRunOn[f.Host] == run)
-		if isReused[path.Base(f.Path)] && !isOfLastRun {
-			ranks[f][0] = age
-		}
+		return []int{-runByRevision[f.Revision], location, slices.Index(hosts, f.Host)}
 	}
 
 	left := slices.DeleteFunc(slices.Clone(job.Files), func(f harness.BackupFile) bool { return f.Lost })
 	if len(left) == 0 {
 		return job.Files[0]
 	}
-	return slices.MinFunc(left, func(a, b harness.BackupFile) int { return slices.Compare(ranks[a], ranks[b]) })
+	return slices.MinFunc(left, func(a, b harness.BackupFile) int { return slices.Compare(rank(a), rank(b)) })
 }
 
 // fillPlaceholders puts the values of the placeholders into the runbook's options, and into the workstation's files. The hosts

@@ -8,11 +8,11 @@ import (
 )
 
 func TestBackupIsFromTheLastRunThatSurvives(t *testing.T) {
-	taken := []harness.Backup{{Name: "old", Run: 1}, {Name: "a", Run: 2}, {Name: "b", Run: 2}}
+	taken := []harness.Backup{{Name: "old", Run: 1, Revision: 10}, {Name: "a", Run: 2, Revision: 20}, {Name: "b", Run: 2, Revision: 21}}
 	for lost, want := range []string{"/b/a", "/b/b", "s3://b/b", "/b/old", "s3://b/b"} {
 		job := harness.BackupJobRecord{Locations: []string{"/b", "s3://b"}, Files: []harness.BackupFile{
-			{Path: "s3://b/b", Lost: lost > 2}, {Host: "m2", Path: "/b/b", Lost: lost > 1},
-			{Host: "m1", Path: "/b/a", Lost: lost > 0}, {Host: "m1", Path: "/b/old", Lost: lost > 3},
+			{Path: "s3://b/b", Revision: 21, Lost: lost > 2}, {Host: "m2", Path: "/b/b", Revision: 21, Lost: lost > 1},
+			{Host: "m1", Path: "/b/a", Revision: 20, Lost: lost > 0}, {Host: "m1", Path: "/b/old", Revision: 10, Lost: lost > 3},
 		}}
 		if got := newestFile(job, taken, []string{"m1", "m2"}).Path; got != want {
 			t.Errorf("with %d lost files: got %s, want %s", lost, got, want)
@@ -53,7 +53,9 @@ func TestABackupIsSplitIntoItsDirectoryAndName(t *testing.T) {
 
 func TestBackupIsFromTheLastRunIfAllRunsUseOneName(t *testing.T) {
 	job := harness.BackupJobRecord{Locations: []string{"/b"}, Files: []harness.BackupFile{
-		{Host: "m3", Path: "/b/21/etcd.db"}, {Host: "m2", Path: "/b/20/etcd.db"}, {Host: "m1", Path: "/b/10/etcd.db"},
+		{Host: "m3", Path: "/b/21/etcd.db", Revision: 21},
+		{Host: "m2", Path: "/b/20/etcd.db", Revision: 20},
+		{Host: "m1", Path: "/b/10/etcd.db", Revision: 10},
 	}}
 	taken := []harness.Backup{
 		{Name: "etcd.db", Host: "m1", Run: 1, Revision: 10},
@@ -68,10 +70,35 @@ func TestBackupIsFromTheLastRunIfAllRunsUseOneName(t *testing.T) {
 
 func TestBackupIsFromTheNewLeaderIfEachRunOverwritesOnePath(t *testing.T) {
 	job := harness.BackupJobRecord{Locations: []string{"/b"}, Files: []harness.BackupFile{
-		{Host: "m2", Path: "/b/etcd.db"}, {Host: "m1", Path: "/b/etcd.db"},
+		{Host: "m2", Path: "/b/etcd.db", Revision: 20}, {Host: "m1", Path: "/b/etcd.db", Revision: 10},
 	}}
 	taken := []harness.Backup{
 		{Name: "etcd.db", Host: "m1", Run: 1, Revision: 10},
+		{Name: "etcd.db@20", Host: "m2", Run: 2, Revision: 20},
+	}
+	if got := newestFile(job, taken, []string{"m1", "m2"}).Host; got != "m2" {
+		t.Errorf("got the file of %s, want that of m2", got)
+	}
+}
+
+func TestBackupIsFromTheLastRunIfItsCopiesHaveDifferentNames(t *testing.T) {
+	job := harness.BackupJobRecord{Locations: []string{"/b", "s3://b"}, Files: []harness.BackupFile{
+		{Path: "/b/new.db", Revision: 20}, {Path: "s3://b/new.db.gz", Revision: 20},
+		{Path: "/b/old.db", Revision: 10}, {Path: "s3://b/old.db.gz", Revision: 10},
+	}}
+	taken := []harness.Backup{{Name: "old.db.gz", Run: 1, Revision: 10}, {Name: "new.db.gz", Run: 2, Revision: 20}}
+	const want = "/b/new.db"
+	if got := newestFile(job, taken, []string{"m1"}).Path; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestBackupIsNotAStaleCopyAtTheSamePath(t *testing.T) {
+	job := harness.BackupJobRecord{Locations: []string{"/b"}, Files: []harness.BackupFile{
+		{Host: "m2", Path: "/b/etcd.db", Revision: 20}, {Host: "m1", Path: "/b/etcd.db", Revision: 10},
+	}}
+	taken := []harness.Backup{
+		{Name: "etcd.db", Host: "m2", Run: 1, Revision: 10},
 		{Name: "etcd.db@20", Host: "m2", Run: 2, Revision: 20},
 	}
 	if got := newestFile(job, taken, []string{"m1", "m2"}).Host; got != "m2" {
