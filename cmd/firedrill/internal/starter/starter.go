@@ -29,5 +29,9 @@ func For(o drill.Options, disaster string) (Runbook, error) {
 		return Runbook{}, err
 	}
 	runbook, err := cluster.StarterRunbook(recovery.StarterTemplates(), disaster)
+	if o.Kubernetes && runbook.ExpectLoss == "snapshot" {
+		// No restore can keep the Kubernetes objects that changed after its snapshot.
+		runbook.AcceptHazards = append(runbook.AcceptHazards, "objects-kept")
+	}
 	return Runbook(runbook), err
 }

@@ -212,3 +212,16 @@ func TestRisksGetWarnings(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyARestoreMayLoseKubernetesObjects(t *testing.T) {
+	for _, disaster := range Disasters {
+		r, err := For(drill.Options{Cluster: "kubeadm", Kubernetes: true}, disaster)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := disaster == "data-lost"
+		if got := slices.Contains(r.AcceptHazards, "objects-kept"); got != want {
+			t.Errorf("%s accepts objects-kept: got %t, want %t", disaster, got, want)
+		}
+	}
+}
