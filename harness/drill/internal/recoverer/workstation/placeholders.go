@@ -68,7 +68,11 @@ func newestFile(job harness.BackupJobRecord, taken []harness.Backup, hosts []str
 	}
 	rank := func(f harness.BackupFile) []int {
 		location := slices.IndexFunc(job.Locations, func(dir string) bool { return strings.HasPrefix(f.Path, strings.TrimSuffix(dir, "/")+"/") })
-		return []int{-runByRevision[f.Revision], location, slices.Index(hosts, f.Host)}
+		run, isKnown := runByRevision[f.Revision]
+		if !isKnown { // an earlier drill on these hosts left the file, and job.Files lists the newest first
+			return []int{0, slices.Index(job.Files, f)}
+		}
+		return []int{-run, location, slices.Index(hosts, f.Host)}
 	}
 
 	left := slices.DeleteFunc(slices.Clone(job.Files), func(f harness.BackupFile) bool { return f.Lost })

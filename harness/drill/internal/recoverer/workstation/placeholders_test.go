@@ -105,3 +105,13 @@ func TestBackupIsNotAStaleCopyAtTheSamePath(t *testing.T) {
 		t.Errorf("got the file of %s, want that of m2", got)
 	}
 }
+
+func TestBackupIsTheNewestFileOfAnEarlierDrillIfNoOtherIsLeft(t *testing.T) {
+	job := harness.BackupJobRecord{Locations: []string{"/b", "s3://b"}, Files: []harness.BackupFile{
+		{Path: "s3://b/new.db", Revision: 20}, {Path: "/b/old.db", Revision: 10},
+	}}
+	const want = "s3://b/new.db"
+	if got := newestFile(job, nil, []string{"m1"}).Path; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
