@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -74,7 +75,8 @@ func TestClusterNeedsNodePrograms(t *testing.T) {
 	s := newTestApp(t)
 	useMirror(t, serveEmptyFiles)
 	o := drill.Options{Kubernetes: true, Cluster: "kubeadm", KubernetesBin: t.TempDir()}
-	if _, err := s.findKubernetes(t.Context(), o, download.Release{}); !strings.Contains(fmt.Sprint(err), "kubelet, kubeadm") {
+	want := regexp.MustCompile(`missing or not executable: .*kubelet, kubeadm`)
+	if _, err := s.findKubernetes(t.Context(), o, download.Release{}); !want.MatchString(fmt.Sprint(err)) {
 		t.Errorf("with an empty directory: got %v, want an error that names the kubelet", err)
 	}
 	mirror := os.Getenv("FIREDRILL_KUBERNETES_MIRROR")

@@ -24,7 +24,7 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 		"no targets": {func(r *policy.Result) { r.Policy.Targets = policy.Targets{} }, took + strings.TrimSuffix(loses, ": ") + ". No RTO or RPO is set."},
 		"one run": {
 			func(r *policy.Result) { *r = swept(1, false) },
-			took + loses + "the RTO of 2 min and the RPO of 25 h are not proven. A verdict requires 3 drills per database size, but --repeat is 1.",
+			took + loses + "the RTO of 2 min and the RPO of 25 h are not proven. A verdict requires 3 drills per database size, but this sweep has 1.",
 		},
 		"slow": {
 			func(r *policy.Result) { r.Runs[0].Recovered = 130_000 },

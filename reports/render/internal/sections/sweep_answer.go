@@ -100,7 +100,7 @@ func sweepCaveats(r policy.Result) (caveats []string) {
 	case !r.Finished:
 		caveats = append(caveats, "The sweep is not finished.")
 	case r.Sweep.Runs < policy.MinRuns && r.Verdict() == harness.Inconclusive:
-		caveats = append(caveats, fmt.Sprintf("A verdict requires %d drills per database size, but --repeat is %d.", policy.MinRuns, r.Sweep.Runs))
+		caveats = append(caveats, fmt.Sprintf("A verdict requires %d drills per database size, but this sweep has %d.", policy.MinRuns, r.Sweep.Runs))
 	case len(r.Untried) > 0:
 		caveats = append(caveats, "Not every procedure was tested with every cluster size.")
 	}
