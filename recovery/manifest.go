@@ -9,9 +9,8 @@ import (
 // etcdIsStopped succeeds on a host where no etcd process runs.
 const etcdIsStopped = harness.Script("! pidof etcd")
 
-// writeManifest writes the static-pod manifest of a host ("" for the host the
-// step runs on) by here-document, its flags changed as given ("name=value",
-// which may hold template calls).
+// writeManifest returns a script that writes a host's static Pod manifest to path. If host is "", it uses the host on which the
+// step runs. Each change overrides a flag, as "name=value", and may contain template calls.
 func writeManifest(path, host string, changes ...string) harness.Script {
 	call := "{{manifest "
 	if host == "" {
@@ -25,8 +24,7 @@ func writeManifest(path, host string, changes ...string) harness.Script {
 	return harness.Script("cat > " + path + " <<'EOF'\n" + call + "}}EOF")
 }
 
-// startWith writes a host's manifest beside its place and moves it in whole: a
-// half-written file is one that a kubelet may read.
+// startWith writes a host's manifest to a temporary file and renames it, so that the kubelet never reads a partial file.
 func startWith(host string, changes ...string) harness.Script {
 	return writeManifest(parkedManifest, host, changes...) + "\n" + startEtcd
 }

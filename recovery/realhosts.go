@@ -13,7 +13,8 @@ func (p ClearPartition) StepsOnRealHosts(hosts []string) ([]harness.Step, error)
 	return p.Steps(hosts)
 }
 
-// StepsOnRealHosts is Steps for hosts that have their own supervisor, paths and members' names.
+// StepsOnRealHosts adapts Steps to system containers (--cluster), where the supervisor, the paths and the member names come
+// from the user's cluster.
 func (p AfterPowerCut) StepsOnRealHosts(hosts []string) ([]harness.Step, error) {
 	steps, err := p.Steps(hosts)
 	if err != nil {
@@ -38,7 +39,7 @@ func (p AfterPowerCut) StepsOnRealHosts(hosts []string) ([]harness.Step, error) 
 	}), nil
 }
 
-// stopRealEtcd is an Action on a real host: its supervisor stops etcd.
+// stopRealEtcd is an Action that stops etcd through the supervisor of a system container.
 type stopRealEtcd struct{}
 
 func (stopRealEtcd) String() string { return "firedrill host stop {{name}}" }
@@ -53,7 +54,7 @@ func (stopRealEtcd) Do(ctx context.Context, _ harness.Site, on harness.Host, _ s
 	return harness.Output{}, errors.ErrUnsupported
 }
 
-// rejoinRealEtcd is an Action on a real host: its supervisor starts etcd as a member that was added.
+// rejoinRealEtcd is an Action that starts a newly added member through the supervisor of a system container.
 type rejoinRealEtcd struct{}
 
 func (rejoinRealEtcd) String() string {

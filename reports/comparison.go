@@ -19,9 +19,8 @@ var comparisonSchema []byte
 // documents every key, with its unit.
 func ComparisonSchema() []byte { return comparisonSchema }
 
-// Comparison lays a game day beside a run of the documented procedure, of the same scenario
-// and seed. A seed repeats the plan, but not how operations interleave: a second run of
-// either would give somewhat different figures.
+// Comparison compares a game day (Team) with a run of the documented procedure (Book) for the same scenario and seed. A seed
+// reproduces the random choices but not the timing, so repeating either run gives slightly different measurements.
 type Comparison struct {
 	Scenario string `json:"scenario"`
 	Seed     int64  `json:"seed"`
@@ -30,7 +29,7 @@ type Comparison struct {
 	Lines    []Line `json:"lines"`
 	// Runbook is the user's runbook that Book ran. Absent: it ran the scenario's documented procedure.
 	Runbook string `json:"runbook,omitempty"`
-	// Caveats are why figures are less alike than they look.
+	// Caveats are the reasons why the two runs are not fully comparable.
 	Caveats []string   `json:"caveats"`
 	Steps   []BookStep `json:"book_steps"`
 }
@@ -48,26 +47,24 @@ type Side struct {
 type BookStep struct {
 	Number int      `json:"number"`
 	Name   string   `json:"name"`
-	Hosts  []string `json:"hosts"`                     // none: at the desk
+	Hosts  []string `json:"hosts"`                     // empty for a step on the operator's machine
 	Since  *int64   `json:"since_strike_ms,omitempty"` // when it began
 	Took   int64    `json:"took_ms"`                   // from its beginning on the first host to its end on the last
 }
 
-// Line is one figure of both.
+// Line compares one measurement of the two drills.
 type Line struct {
 	Figure Figure `json:"figure"`
 	Unit   Unit   `json:"unit"`
 	Team   Value  `json:"team"`
 	Book   Value  `json:"book"`
-	// Difference is the team's figure less the book's, and Ratio how often the book's
-	// goes into the team's, pauses left out. Absent where one of the two is, or where
-	// the book's is a lower bound; Ratio also where the book's is 0. Where the team's
-	// is a lower bound, so are they.
+	// Difference is Team minus Book, and Ratio is Team divided by Book, both excluding pauses. They are nil if either value is
+	// missing or Book is a lower bound. Ratio is also nil if Book is 0. If Team is a lower bound, so are Difference and Ratio.
 	Difference *int64   `json:"difference,omitempty"`
 	Ratio      *float64 `json:"ratio,omitempty"`
 }
 
-// Value is one drill's figure.
+// Value is one drill's measurement.
 type Value struct {
 	Is         *int64 `json:"value,omitempty"`
 	LessPauses *int64 `json:"less_pauses,omitempty"` // as Time.LessPauses
@@ -76,7 +73,7 @@ type Value struct {
 	Absent     string `json:"absent,omitempty"`      // why it is missing
 }
 
-// Net is the figure without pauses; ok is false if it is missing.
+// Net is the measurement without pauses; ok is false if it is missing.
 func (v Value) Net() (figure int64, ok bool) {
 	switch {
 	case v.LessPauses != nil:
@@ -87,10 +84,10 @@ func (v Value) Net() (figure int64, ok bool) {
 	return 0, false
 }
 
-// Figure is what is compared.
+// Figure names a measurement that is compared.
 type Figure string
 
-// The figures, in the order of a Comparison's lines.
+// The measurements, in the order of a Comparison's lines.
 const (
 	DetectionFigure  Figure = "detection"
 	DecisionFigure   Figure = "decision"
@@ -106,7 +103,7 @@ const (
 	CommandsFigure   Figure = "commands"
 )
 
-// Unit is what a figure counts.
+// Unit is what a measurement counts.
 type Unit string
 
 // The units.
@@ -115,8 +112,8 @@ const (
 	Times        Unit = "count"
 )
 
-// Compare lays a game day beside what the documented procedure did. The other drill must
-// not be a game day, and must have the same scenario and seed.
+// Compare compares the game day team with book, a run of the documented procedure. book must not be a game day, and must have
+// the same scenario and seed.
 func Compare(team, book Report) (Comparison, error) {
 	var why string
 	switch {
@@ -125,13 +122,13 @@ func Compare(team, book Report) (Comparison, error) {
 	case book.GameDay != nil:
 		why = fmt.Sprintf("drill %s is a game day too", book.Drill)
 	case team.Scenario != book.Scenario:
-		why = fmt.Sprintf("the team recovered %s, and the documented procedure %s", team.Scenario, book.Scenario)
+		why = fmt.Sprintf("the team ran the scenario %s, but the documented procedure ran %s", team.Scenario, book.Scenario)
 	case team.Seed != book.Seed:
-		why = fmt.Sprintf("the team's seed is %d, and the documented procedure's %d", team.Seed, book.Seed)
+		why = fmt.Sprintf("the team's seed is %d, but the documented procedure's seed is %d", team.Seed, book.Seed)
 	}
 	if why != "" {
 		return Comparison{}, hint.Add(fmt.Errorf("compare a game day with the documented procedure: %s", why),
-			"run the procedure by firedrill run %s --runtime %s --seed %d", team.Scenario, team.Runtime, team.Seed)
+			"run the procedure with firedrill run %s --runtime %s --seed %d", team.Scenario, team.Runtime, team.Seed)
 	}
 	return Comparison{
 		Scenario: team.Scenario, Seed: team.Seed, Team: sideOf(team), Book: sideOf(book),
@@ -151,24 +148,24 @@ func caveatsOf(team, book Report) []string {
 			say("%s: %s for the team, %s for the documented procedure", what, a, b)
 		}
 	}
-	differ("another runtime", team.Runtime, book.Runtime)
-	differ("another version of etcd", team.EtcdVersion, book.EtcdVersion)
-	differ("another number of CPUs", fmt.Sprint(team.CPUs), fmt.Sprint(book.CPUs))
+	differ("different runtimes", team.Runtime, book.Runtime)
+	differ("different etcd versions", team.EtcdVersion, book.EtcdVersion)
+	differ("different numbers of CPUs", fmt.Sprint(team.CPUs), fmt.Sprint(book.CPUs))
 	more := lists.Count(team.Strikes, func(s Strike) bool { return s.By != "" })
 	if more == 1 {
-		say("the facilitator broke one more thing while the team recovered, and nothing more for the documented procedure")
+		say("the facilitator injected one extra fault during the team's recovery, but the documented procedure had none")
 	} else if more > 1 {
-		say("the facilitator broke %d more things while the team recovered, and nothing more for the documented procedure", more)
+		say("the facilitator injected %d extra faults during the team's recovery, but the documented procedure had none", more)
 	}
 	for _, side := range []struct {
 		whose string
 		r     Report
 	}{{"the team's", team}, {"the documented procedure's", book}} {
 		for _, f := range lists.Filter(side.r.Findings, unmetPremise) {
-			say("a premise of %s run was not met (%s): it recovered from another disaster", side.whose, f.Check)
+			say("a precondition of %s run was not met (%s), so the run tested a different disaster", side.whose, f.Check)
 		}
 		for _, why := range side.r.Unfit {
-			say("%s figures are not to be relied upon: %s", side.whose, why)
+			say("%s measurements are unreliable: %s", side.whose, why)
 		}
 	}
 	if book.Procedure.Outcome != "completed" && book.Procedure.Outcome != "none" {

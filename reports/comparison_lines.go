@@ -7,13 +7,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// linesOf are the figures of both, in the order in which they come about.
+// linesOf returns the measurements of both drills side by side, in chronological order.
 func linesOf(team, book Report) []Line {
 	t := compared{team}
 	b := compared{book}
 	nobody := "nobody noticed"
 	if _, struck := team.Moments[string(harness.Struck)]; !struck {
-		nobody = "nothing was struck"
+		nobody = "no fault was injected"
 	}
 	undecided := "nobody changed anything"
 	if team.GameDay.Noticed == nil {
@@ -21,7 +21,7 @@ func linesOf(team, book Report) []Line {
 	}
 	return []Line{
 		lineOf(DetectionFigure, Milliseconds, t.people(team.GameDay.Detection, nobody), b.phase(book.Phases.Detection, "no probe failed")),
-		lineOf(DecisionFigure, Milliseconds, t.people(team.GameDay.Decision, undecided), Value{Absent: "a procedure has nothing to decide"}),
+		lineOf(DecisionFigure, Milliseconds, t.people(team.GameDay.Decision, undecided), Value{Absent: "a scripted procedure needs no decision"}),
 		lineOf(FetchFigure, Milliseconds, t.phase(team.Phases.Fetch, noFetch), b.phase(book.Phases.Fetch, noFetch)),
 		lineOf(RestoreFigure, Milliseconds, t.phase(team.Phases.Restore, noRestore), b.phase(book.Phases.Restore, noRestore)),
 		lineOf(OutageFigure, Milliseconds, t.outage(), b.outage()),
@@ -36,12 +36,12 @@ func linesOf(team, book Report) []Line {
 }
 
 const (
-	noFetch      = "no backup was brought onto a host"
+	noFetch      = "no backup was copied to a host"
 	noRestore    = "no data directory was restored"
-	noAck        = "no end of an outage was seen"
+	noAck        = "the end of the outage was not observed"
 	noGap        = "no gap longer than 250 ms"
-	noRedundancy = "full redundancy was not seen"
-	noCut        = "no consistent cut was found"
+	noRedundancy = "full redundancy was not observed"
+	noCut        = "the data matches no single point in time"
 )
 
 func lineOf(figure Figure, unit Unit, team, book Value) Line {
@@ -58,7 +58,7 @@ func lineOf(figure Figure, unit Unit, team, book Value) Line {
 	return l
 }
 
-// compared is a report of which figures are taken.
+// compared extracts the values of a Comparison from one report.
 type compared struct{ Report }
 
 func (c compared) measured(is int64) Value { return Value{Is: &is, Unfit: len(c.Unfit) > 0} }
@@ -72,7 +72,7 @@ func (c compared) people(t *Time, absent string) Value {
 	return v
 }
 
-// phase is a phase that begins with the procedure, or a phase of a drill without pauses.
+// phase converts the duration of a phase to a Value. If the drill had pauses, the phase must start when the procedure starts.
 func (c compared) phase(ms int64, absent string) Value {
 	if ms == 0 {
 		return Value{Absent: absent}
@@ -84,7 +84,7 @@ func (c compared) phase(ms int64, absent string) Value {
 	return v
 }
 
-// pausesOf leaves out the time in which the game day was paused.
+// pausesOf sets v.LessPauses by subtracting the game day's pauses within the given periods.
 func (c compared) pausesOf(v *Value, stretches ...Gap) {
 	if c.GameDay == nil {
 		return
@@ -98,7 +98,7 @@ func (c compared) pausesOf(v *Value, stretches ...Gap) {
 	}
 }
 
-// unmeasured is why nothing can be said of gaps; "" if it can.
+// unmeasured returns the reason why gaps in service could not be measured, or "".
 func (c compared) unmeasured() string {
 	_, struck := c.Moments[string(harness.Struck)]
 	_, ran := c.Moments[string(harness.TrafficBegan)]
@@ -106,7 +106,7 @@ func (c compared) unmeasured() string {
 	case c.OutageUnmeasured != "":
 		return c.OutageUnmeasured
 	case len(c.Gaps) == 0 && (!struck || !ran):
-		return "no traffic ran after a strike"
+		return "no traffic ran after a fault"
 	}
 	return ""
 }
@@ -158,7 +158,7 @@ func (c compared) lostSpan() Value {
 	return c.measured(c.Loss.LostSpan)
 }
 
-// commands counts what was typed since the strike, or the steps of a procedure, once for each
+// commands counts what was typed since the fault, or the steps of a procedure, once for each
 // host.
 func (c compared) commands() Value {
 	if c.GameDay == nil && c.Procedure.Outcome == "none" {

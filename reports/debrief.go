@@ -18,17 +18,17 @@ type Setback struct {
 	At    int64    `json:"at_ms"`
 	Took  int64    `json:"took_ms,omitempty"` // until the team's next try, excluding pauses
 	Open  bool     `json:"open,omitempty"`    // it lasted until the end
-	Count int      `json:"count,omitempty"`   // of etcd's exits, or of failed commands
-	Hosts []string `json:"hosts,omitempty"`   // that were affected
+	Count int      `json:"count,omitempty"`   // the number of etcd exits or failed commands
+	Hosts []string `json:"hosts,omitempty"`   // the affected hosts
 
-	Cause  string `json:"cause,omitempty"` // as Cause.ID; "": no diagnosis fits, and Text is the observation
+	Cause  string `json:"cause,omitempty"` // as Cause.ID; "": no diagnosis matches, and Text is the observation
 	Text   string `json:"text"`
 	Remedy string `json:"remedy,omitempty"`
-	Check  string `json:"check,omitempty"` // the promise that it violated
+	Check  string `json:"check,omitempty"` // the required check that it violated
 
 	Step    int    `json:"step,omitempty"`
 	Command string `json:"command,omitempty"`
-	Host    string `json:"host,omitempty"` // of the command; "": the workstation
+	Host    string `json:"host,omitempty"` // where the command ran; "" for the workstation
 }
 
 // Setbacks returns the setbacks of a game day in order of time. It reads the report's findings, changes and gaps.
@@ -56,7 +56,7 @@ func avoidableLoss(ev *harness.Evidence, findings []harness.Finding, loss *harne
 		return ""
 	}
 	if diagnosis.KeptQuorum(ev) {
-		return "The fault spared a majority of the members, which had every acknowledged write."
+		return "A majority of the members survived the fault, and had every acknowledged write."
 	}
 	if ev.Deletion != nil {
 		return "Only the deleted keys were missing. Copying them from a backup into the running cluster would have kept all other writes."

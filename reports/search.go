@@ -11,12 +11,12 @@ import (
 // SearchSchema is the value of Search.Schema.
 const SearchSchema = 1
 
-// Search is the result of `firedrill chaos`. It only counts the drills that held.
+// Search is the result of `firedrill chaos`, which runs random schedules of faults. Drills that passed are counted, not listed.
 type Search struct {
 	Schema      int             `json:"search_schema"`
 	Verdict     harness.Verdict `json:"verdict"`
 	Runtime     string          `json:"runtime"`
-	Cluster     string          `json:"cluster,omitempty"` // of real hosts
+	Cluster     string          `json:"cluster,omitempty"` // the value of --cluster
 	EtcdVersion string          `json:"etcd_version"`
 	Firedrill   string          `json:"firedrill_version"`
 	Seed        int64           `json:"seed"` // of the first schedule of the first shard
@@ -28,15 +28,15 @@ type Search struct {
 
 	// MissingShards are the shards without a result, in a result of `firedrill report merge`.
 	MissingShards []int `json:"missing_shards,omitempty"`
-	// VersionMismatch is nil unless the drills ran another minor version of etcd than the user's nodes.
+	// VersionMismatch is nil unless the drills ran a different minor version of etcd than the user's nodes.
 	VersionMismatch *VersionMismatch `json:"version_mismatch,omitempty"`
 
-	// Held counts the schedules that held, and Sizes counts them by their number of members.
+	// Held counts the schedules that passed, and Sizes counts them by their number of members.
 	Held  int         `json:"held"`
 	Sizes map[int]int `json:"held_by_members,omitempty"`
-	// Aged counts the schedules that held on an aged cluster.
+	// Aged counts the schedules that passed on an aged cluster.
 	Aged int `json:"held_aged,omitempty"`
-	// Kinds counts the events of all schedules that held, and Overlaps their faults that struck in the middle of an operation.
+	// Kinds counts the events of all passing schedules. Overlaps counts their faults that were injected during an operation.
 	Kinds    []KindTally `json:"kinds"`
 	Overlaps int         `json:"overlaps"`
 
@@ -56,7 +56,7 @@ type KindTally struct {
 	Missed     string `json:"missed,omitempty"`     // why the first event without effect had none
 }
 
-// SearchViolation is a violated schedule, as far as it was shrunk.
+// SearchViolation is a failing schedule, reduced to as few events as the search could manage.
 type SearchViolation struct {
 	Check    string   `json:"check"`
 	Detail   string   `json:"detail"`
@@ -75,7 +75,7 @@ type SearchViolation struct {
 	Report     Report   `json:"report"`               // of a violated drill of Events; its Rerun replays them
 }
 
-// OtherViolation is a violated drill that a search met beside the one that it shrank.
+// OtherViolation is an additional failing drill, whose schedule the search did not shrink.
 type OtherViolation struct {
 	Check     string `json:"check"`
 	Directory string `json:"directory"`
@@ -91,7 +91,7 @@ type UnjudgedDrill struct {
 	Settled bool `json:"settled,omitempty"`
 }
 
-// SurvivedCrash is an exit of etcd that no fault explains, in a schedule that held.
+// SurvivedCrash is an exit of etcd that no fault explains, in a schedule that passed.
 type SurvivedCrash struct {
 	Seed      int64  `json:"seed"`
 	Exit      string `json:"exit"`
@@ -111,8 +111,8 @@ func (s Search) Broke() bool {
 // maxCrashes is how many crashes a Search lists.
 const maxCrashes = 5
 
-// Add adds the counts and the findings of another search, and sets the verdict. A search holds only if it was not interrupted,
-// and each of its schedules has held.
+// Add adds the counts and the findings of another search, and sets the verdict. A search passes only if it was not interrupted,
+// and each of its schedules has passed.
 func (s *Search) Add(other Search) {
 	s.EtcdVersion = cmp.Or(s.EtcdVersion, other.EtcdVersion)
 	s.VersionMismatch = cmp.Or(s.VersionMismatch, other.VersionMismatch)

@@ -8,24 +8,24 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/outage"
 )
 
-// Timings are the figures of a drill. A duration of 0 means that the phase did
+// Timings are the measurements of a drill. A duration of 0 means that the phase did
 // not occur.
 type Timings struct {
-	Detection  time.Duration // strike → a fresh client's probe failed
+	Detection  time.Duration // fault → a fresh client's probe failed
 	Fetch      time.Duration // procedure begun → backup and keys are on the hosts
 	Restore    time.Duration // procedure begun → data directories are ready
-	Redundancy time.Duration // procedure begun (strike, if nobody did anything) → every expected voter healthy and equal
+	Redundancy time.Duration // procedure begun (fault, if nobody did anything) → every expected voter healthy and equal
 	FirstAck   time.Duration // procedure begun → first acknowledged write of the cluster that it made; see Phases.FirstAck
-	Recovered  time.Duration // strike → the same
+	Recovered  time.Duration // fault → first acknowledged write of the recovered cluster
 
 	// Outage is the total of Gaps. OutageSpan runs from the last
 	// acknowledgement before the first gap to the first after the last. Both
 	// are 0 if there was no gap.
 	Outage     time.Duration
 	OutageSpan time.Duration
-	OutageOwn  time.Duration // firedrill's own part of Outage; see outage.Own
+	OutageOwn  time.Duration // the harness overhead in Outage; see outage.Own
 	Gaps       []Silence
-	OutageOpen bool // the last gap had not ended when watching ended
+	OutageOpen bool // the last gap had not ended when monitoring ended
 	// Unmeasured says why no outage could be measured; "" if it could. Gaps and both
 	// outages are absent then, not 0.
 	Unmeasured string
@@ -33,14 +33,13 @@ type Timings struct {
 	StockOutage     time.Duration // total of the stock client's gaps
 	StockOutageOpen bool
 
-	Unfit []string // why the figures are not to be relied upon
+	Unfit []string // why the measurements are not to be relied upon
 }
 
-// Silence is a gap, and its cause. Offsets are whole milliseconds so that totals
-// add up as printed.
+// Silence is a gap in service, with its cause. Offsets are whole milliseconds so that the printed totals add up.
 type Silence struct {
 	From  time.Duration // Return of the last acknowledgement before it
-	To    time.Duration // Return of the first after it; if Open, the end of watching
+	To    time.Duration // Return of the first after it; if Open, the end of monitoring
 	Cause string
 	Open  bool
 }
@@ -48,10 +47,9 @@ type Silence struct {
 // Length is how long it lasted.
 func (s Silence) Length() time.Duration { return s.To - s.From }
 
-// Measure measures a drill. Outage is by the probes alone, from the strike
-// until the drill had settled; trials lie outside. Where traffic began only after
-// the strike there is no outage, see Timings.Unmeasured. It reads the ledger once, in
-// bounded memory. A damaged ledger is an error.
+// Measure computes the timings of a drill. The outage is based only on the probes, from the fault until service was stable, and
+// excludes the post-recovery tests. If traffic began after the fault, no outage is measured; see Timings.Unmeasured. Measure
+// reads the operation log once, in bounded memory. A damaged log is an error.
 func Measure(ev *harness.Evidence) (Timings, error) {
 	t := phases(ev)
 	seen, err := outage.Of(ev)
@@ -59,14 +57,14 @@ func Measure(ev *harness.Evidence) (Timings, error) {
 	case err != nil:
 		return Timings{}, fmt.Errorf("measure the outage: %w", err)
 	case seen.Unwatched:
-		t.Unmeasured = "no traffic ran after a strike"
+		t.Unmeasured = "no traffic ran after a fault"
 		t.Unfit = append(t.Unfit, t.Unmeasured+": outage was not measured")
 		return t, nil
 	case seen.Unserved:
-		t.Unmeasured = "no client was served before the strike, so nobody lost service"
+		t.Unmeasured = "no client was served before the fault, so no client lost service"
 		return t, nil
 	case seen.Probes.Acks == 0:
-		t.Unfit = append(t.Unfit, "no probe was ever acknowledged: outage is counted from the strike")
+		t.Unfit = append(t.Unfit, "no probe was ever acknowledged: outage is counted from the fault")
 	}
 	t.OutageOpen = seen.Probes.Open
 	t.OutageOwn = outage.Own(ev, seen.Probes.Gaps)
@@ -106,13 +104,13 @@ func phases(ev *harness.Evidence) Timings {
 		t.Unfit = append(t.Unfit, ev.Machine.Unfit)
 	}
 	for _, f := range ev.FullDisks {
-		t.Unfit = append(t.Unfit, fmt.Sprintf("the disk of %s was full: from %.1f s on etcd found no space left on device", f.Host, f.At.Seconds()))
+		t.Unfit = append(t.Unfit, fmt.Sprintf("the disk of %s was full: starting at %.1f s, etcd reported no space left on device", f.Host, f.At.Seconds()))
 	}
 	return t
 }
 
-// firstBack is when service was first back once the procedure had begun, after a
-// gap; 0: it never was, or it had not gone.
+// firstBack returns the end of the first gap that closed after the procedure began. It returns 0 if service never returned or
+// was never lost.
 func firstBack(ev *harness.Evidence, gaps []Silence) time.Duration {
 	began, ok := ev.At(harness.ProcedureBegan)
 	for _, g := range gaps {
@@ -123,7 +121,7 @@ func firstBack(ev *harness.Evidence, gaps []Silence) time.Duration {
 	return 0
 }
 
-// back sets how long it took until then. 0 means never.
+// back sets FirstAck and Recovered from then, the time at which service returned. 0 means never.
 func (t *Timings) back(ev *harness.Evidence, then time.Duration) {
 	if then == 0 {
 		return

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// everyComplication is the value of --complication that tries each in a drill of its own.
+// everyComplication is the value of --complication that runs one drill per complication.
 const everyComplication = "all"
 
 func complicationNames() (names []string) {
@@ -23,23 +23,23 @@ func complicationNames() (names []string) {
 	return names
 }
 
-// complicationFlag adds --complication, which takes the names of the complications and these values.
+// complicationFlag adds --complication, which accepts the complication names and the values in more.
 func complicationFlag(c *cobra.Command, to *string, more ...string) {
 	values := append(complicationNames(), more...)
-	c.Flags().StringVar(to, "complication", "", "add the complication of this `name` to the disaster: "+strings.Join(values, ", ")+
-		". The recovery must then succeed, or stop and leave the data that it began with")
+	c.Flags().StringVar(to, "complication", "", "add a second problem to the disaster, by `name`: "+strings.Join(values, ", ")+
+		". The recovery must then succeed, or stop and leave the original data intact")
 	usage.Complete(c, "complication", values...)
 }
 
 func parseComplication(name string) (harness.Complication, error) {
 	c := harness.Complication(name)
 	if err := c.Validate(); err != nil {
-		return "", hint.Add(fmt.Errorf("--complication: %w", err), "give one of %s", strings.Join(complicationNames(), ", "))
+		return "", hint.Add(fmt.Errorf("--complication: %w", err), "pass one of %s", strings.Join(complicationNames(), ", "))
 	}
 	return c, nil
 }
 
-// possible returns a function that says why the scenario or the runtime cannot have a job's complication.
+// possible returns a function that fails if the scenario or the runtime does not support a job's complication.
 func (a *app) possible(ctx context.Context, o *runOptions) func(batch.Job) error {
 	return func(j batch.Job) error {
 		if err := a.validate(j.Scenario, j.Options); err != nil {

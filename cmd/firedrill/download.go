@@ -10,11 +10,11 @@ import (
 )
 
 func addReleaseFlags(f *pflag.FlagSet, r *download.Release) {
-	f.StringVar(&r.Version, "kubernetes-version", "", "download the official binaries of this `version` for --kubernetes, such as v1.34.1, and keep them")
+	f.StringVar(&r.Version, "kubernetes-version", "", "download and cache the official binaries of this `version` for --kubernetes, such as v1.34.1")
 	f.StringVar(&r.Mirror, "kubernetes-mirror", "", "download Kubernetes from this `URL` (default: "+download.KubernetesURL+")")
 }
 
-// checkRelease returns an error if Kubernetes runs, and the flags for its download are invalid.
+// checkRelease validates the flags for downloading Kubernetes. It ignores them unless kubernetes is true.
 func checkRelease(r download.Release, kubernetes bool) error {
 	if r.Version == "" || !kubernetes {
 		return nil

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -74,7 +75,8 @@ func TestClusterNeedsNodePrograms(t *testing.T) {
 	s := newTestApp(t)
 	useMirror(t, serveEmptyFiles)
 	o := drill.Options{Kubernetes: true, Cluster: "kubeadm", KubernetesBin: t.TempDir()}
-	if _, err := s.findKubernetes(t.Context(), o, download.Release{}); !strings.Contains(fmt.Sprint(err), "no kubelet") {
+	want := regexp.MustCompile(`missing or not executable: .*kubelet, kubeadm`)
+	if _, err := s.findKubernetes(t.Context(), o, download.Release{}); !want.MatchString(fmt.Sprint(err)) {
 		t.Errorf("with an empty directory: got %v, want an error that names the kubelet", err)
 	}
 	mirror := os.Getenv("FIREDRILL_KUBERNETES_MIRROR")
@@ -94,12 +96,12 @@ func TestDryRunsAndMisuseDownloadNothing(t *testing.T) {
 		valid + " --dry-run":                               "",
 		valid + " --kubernetes-bin bin":                    "cannot be combined with --kubernetes-bin",
 		valid + " --kubernetes-mirror=":                    "--kubernetes-mirror is empty",
-		valid + " --kubernetes-mirror /srv":                "is not a URL",
+		valid + " --kubernetes-mirror /srv":                "must be an https:// or http:// URL",
 		"--kubernetes --kubernetes-version=":               "--kubernetes-version is empty",
 		"--kubernetes --kubernetes-version 1.34 --dry-run": `got "1.34"`,
 		"--kubernetes --kubernetes-version ../1.34.1":      "must be a version",
-		"--kubernetes-version 1.34.1":                      "needs --kubernetes",
-		"--kubernetes-mirror /srv":                         "needs --kubernetes-version",
+		"--kubernetes-version 1.34.1":                      "requires --kubernetes",
+		"--kubernetes-mirror /srv":                         "requires --kubernetes-version",
 	} {
 		for _, command := range [][]string{{"run", "held"}, {"rehearse", backup}} {
 			t.Run(command[0]+" "+flags, func(t *testing.T) {

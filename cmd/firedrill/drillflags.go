@@ -30,10 +30,10 @@ type drillFlags struct {
 	hosts   hostFlags
 	drill   drill.Options
 	runbook ownRunbook
-	victims []string // as typed
+	victims []string // the unparsed values of --victim
 	rto     time.Duration
 	files   drillFiles
-	release download.Release // of Kubernetes
+	release download.Release // the Kubernetes release to download
 }
 
 // maxSeed keeps seeds short enough to be read out over the telephone.
@@ -43,20 +43,22 @@ const maxSeed = 1_000_000
 func (o *drillFlags) addCluster(c *cobra.Command) *pflag.FlagSet {
 	f := flagGroup(c, "The etcd cluster")
 	f.IntVar(&o.drill.Members, "members", 0, "start the cluster with `n` members (default: set by the scenario)")
-	f.BoolVar(&o.drill.Faultable.Disk, "faulty-disks", false, "give the hosts disks that can fail, and that lose unsynced writes in a power failure; needs FUSE")
+	f.BoolVar(&o.drill.Faultable.Disk, "faulty-disks", false, "give the hosts disks that can fail, "+
+		"and that lose unsynced writes in a power failure; requires FUSE")
 	o.hosts.addEtcdArg(f)
 	f.IntVar(&o.drill.PreloadKeys, "preload-keys", 0, "start the cluster with `n` keys")
 	return f
 }
 
 func (o *drillFlags) addShowOutput(f *pflag.FlagSet) {
-	f.BoolVar(&o.drill.ShowOutput, "show-output", false, "with --preload-from, store and show all that programs print, although it may contain the snapshot's data")
+	f.BoolVar(&o.drill.ShowOutput, "show-output", false, "with --preload-from, store and show all program output, even though it may contain the snapshot's data")
 }
 
-// addRealHosts adds the group of flags for real hosts.
+// addRealHosts adds the group of flags for system containers (--cluster).
 func (o *drillFlags) addRealHosts(c *cobra.Command) {
-	f := flagGroup(c, "Real hosts, with systemd, ssh and sudo")
-	f.StringVar(&o.hosts.Cluster, "cluster", "", "run on real hosts of this `kind`: systemd, kubeadm, docker, or a directory with the files of your nodes; needs a Docker engine")
+	f := flagGroup(c, "System containers, with systemd, ssh and sudo")
+	f.StringVar(&o.hosts.Cluster, "cluster", "", "run in system containers of this `kind`: systemd, kubeadm, docker, "+
+		"or a directory with your nodes' files; requires Docker")
 	usage.CompleteFunc(c, "cluster", cobra.FixedCompletions(builtInClusters, cobra.ShellCompDirectiveDefault))
 	o.hosts.addRealHosts(f)
 }
@@ -88,7 +90,7 @@ const outputGroup = "Output"
 
 func (a *app) addOutputFlags(c *cobra.Command, o *drillFlags) {
 	f := flagGroup(c, outputGroup)
-	f.StringVar(&o.drill.Out, "out", defaultRunsDir, "store each drill's evidence and report below this `directory`")
+	f.StringVar(&o.drill.Out, "out", defaultRunsDir, "store each drill's evidence and report under this `directory`")
 	addDrillFiles(f, &o.files)
 	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)
@@ -101,7 +103,7 @@ func (o *drillFlags) complete(flags *pflag.FlagSet) {
 	}
 	o.drill.Cluster = o.hosts.Cluster
 	if o.hosts.Cluster != "" && !config.Given(flags.Lookup("runtime")) {
-		o.hosts.Runtime = "auto" // the configuration file's choice is for other hosts
+		o.hosts.Runtime = "auto" // --cluster overrides a runtime from the configuration file
 	}
 	o.drill.Version = version()
 	o.drill.EtcdArgs = o.hosts.etcdArgs
@@ -120,7 +122,7 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 		}
 		err := a.validate(j.Scenario, j.Options)
 		if errors.Is(err, drill.ErrUnsuited) && j.Scenario.Schedule == nil {
-			return hint.Default(err, "firedrill explain "+j.Scenario.Name+" shows what it needs")
+			return hint.Default(err, "firedrill explain "+j.Scenario.Name+" shows the scenario's requirements")
 		}
 		if err != nil {
 			return err
@@ -129,8 +131,8 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 	return o.hosts.validate()
 }
 
-// newRunner checks all that the drills need before anything is started, and returns their runner. It sets the directory
-// of Kubernetes' programs in o and in the jobs.
+// newRunner checks the requirements of the jobs before anything is started, and returns a runner for them. It stores the
+// directory of the Kubernetes binaries in o and in each job.
 func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r batch.Runner, err error) {
 	defer func() {
 		if err != nil && batch.HasDrills(o.drill.Out) { // otherwise `firedrill check` would show an older result
@@ -158,8 +160,8 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 	return batch.Runner{Journal: a.journal(o.drill.Out), Console: &a.console, Drill: a.run, Runtime: rt, Parallel: 1, Clean: o.hosts.cleanCommand()}, err
 }
 
-// findKubernetes returns the directory of Kubernetes' programs before the first drill, because a build or a download takes
-// long. Without --kubernetes it returns "".
+// findKubernetes returns the directory of the Kubernetes binaries, or "" without --kubernetes. It is called before the first
+// drill, because building or downloading the binaries is slow.
 func (a *app) findKubernetes(ctx context.Context, o drill.Options, release download.Release) (string, error) {
 	if !o.Kubernetes {
 		return "", nil
@@ -182,7 +184,7 @@ type drillFiles = outfile.Set[[]render.Outcome]
 func addDrillFiles(f *pflag.FlagSet, files *drillFiles) {
 	files.Add(f, "report", "write the reports as JSON to this `file`", writeReports)
 	files.Add(f, "junit", "write the results as JUnit XML to this `file`", render.JUnit)
-	files.Add(f, "html", "write the results as one HTML page to this `file`", render.HTML)
+	files.Add(f, "html", "write the results as an HTML report to this `file`", render.HTML)
 	files.AddText(f, "markdown", "write the results as Markdown to this `file`, for a pull request or a CI job's summary", render.Markdown)
 }
 
@@ -195,12 +197,12 @@ func writeReports(w io.Writer, outcomes []render.Outcome) error {
 	return nil
 }
 
-// writeDrillFiles also annotates a job of GitHub Actions.
+// writeDrillFiles writes the output files and, in GitHub Actions, the job's annotations.
 func (a *app) writeDrillFiles(files drillFiles, outcomes []render.Outcome) error {
 	return errors.Join(files.Write(outcomes), a.annotate(outcomes))
 }
 
-// annotate writes to standard error, because that does not disturb --json.
+// annotate prints annotations when running in GitHub Actions. It uses standard error to keep the output of --json valid.
 func (a *app) annotate(outcomes []render.Outcome) error {
 	if os.Getenv("GITHUB_ACTIONS") != "true" {
 		return nil

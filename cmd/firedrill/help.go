@@ -41,7 +41,7 @@ func flagGroup(c *cobra.Command, title string) *pflag.FlagSet {
 	return c.Flags()
 }
 
-// groupAt returns the annotation with the heading that stands before the n-th flag of a command.
+// groupAt returns the key of the annotation that stores the heading before a command's n-th flag.
 func groupAt(n int) string { return fmt.Sprint("flag-group-", n) }
 
 // usualFlags returns the flags that -h shows. Only the commands with more than a dozen flags have any.
@@ -61,7 +61,7 @@ func printShortHelp(c *cobra.Command, width int) {
 		}
 	})
 	examples := strings.Split(c.Example, "\n\n")
-	fmt.Fprintf(c.OutOrStdout(), "%s.\n\nExamples:\n%s\n\nUsual flags:\n%s\nUsage:\n  %s\n\n%s --help shows all flags.\n",
+	fmt.Fprintf(c.OutOrStdout(), "%s.\n\nExamples:\n%s\n\nCommon flags:\n%s\nUsage:\n  %s\n\n%s --help shows all flags.\n",
 		words.Capital(c.Short), strings.Join(examples[:min(2, len(examples))], "\n\n"), usual.FlagUsagesWrapped(width), c.UseLine(), c.CommandPath())
 	printTopics(c)
 }
@@ -73,15 +73,16 @@ const (
 )
 
 const moreHelp = `Usage:
-  firedrill COMMAND --help       describe a command
-  firedrill list                 list the disasters and the documented scenarios
-  firedrill help commands        list all commands, such as doctor
-  firedrill help configuration   set flags by variables or a configuration file
-  firedrill help manual          list the pages of the manual
-Exit codes: 0 held, 1 violated, 2 inconclusive, 3 an error or a wrong command.
+  firedrill COMMAND --help   describe a command
+  firedrill list             list the disasters and documented scenarios
+  firedrill help overview    learn how firedrill works
+  firedrill help commands    list all commands, such as doctor
+  firedrill help manual      list all pages: troubleshooting, configuration, …
+Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 error.
 `
 
-// printRootHelp prints one screen, which begins with the plan. Inside a drill it lists the commands that work there instead.
+// printRootHelp prints the top-level help, which fits on one screen and starts with the commands for a plan. Inside a drill it
+// lists the commands that work there instead.
 func printRootHelp(root *cobra.Command) {
 	w := root.OutOrStdout()
 	fmt.Fprintf(w, "%s\n\n", words.FirstLine(root.Long))
@@ -132,7 +133,7 @@ func listCommands(c *cobra.Command, group string) string {
 			fmt.Fprintf(columns, "  %s\t%s\n", sub.Name(), sub.Short)
 		}
 	}
-	_ = columns.Flush() // a builder takes everything
+	_ = columns.Flush() // writing to a strings.Builder cannot fail
 	return list.String()
 }
 

@@ -19,7 +19,8 @@ func (o *drillFlags) addLimits(c *cobra.Command) {
 	f := c.Flags()
 	durationVar(f, &o.rto, "rto", 0, "recovery time objective: fail the drill if service is down for longer than this `time`, such as 2m")
 	f.BoolVar(&o.drill.Strict, "strict", false, "fail the drill if a hazard (a known weakness of the procedure) is present, unless it is accepted")
-	f.StringArrayVar(&o.drill.AcceptedHazards, planfile.AcceptHazard, nil, "let a strict drill hold although it has this `hazard`, such as lease-terms-kept; may be repeated")
+	f.StringArrayVar(&o.drill.AcceptedHazards, planfile.AcceptHazard, nil,
+		"let a strict drill pass despite this `hazard`, such as lease-terms-kept; may be repeated")
 	usage.Complete(c, planfile.AcceptHazard, hazardNames()...)
 }
 
@@ -36,7 +37,7 @@ func (o *drillFlags) validateLimits() error {
 	return nil
 }
 
-// withRTO returns the scenario with the promise of --rto, if that is set.
+// withRTO adds the check for --rto to the scenario, if the flag is set.
 func (o *drillFlags) withRTO(sc harness.Scenario) harness.Scenario {
 	if o.rto == 0 {
 		return sc

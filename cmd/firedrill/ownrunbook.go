@@ -21,33 +21,37 @@ import (
 // ownRunbook is the user's runbook and its expected result.
 type ownRunbook struct {
 	path    string
-	unsafe  bool // run it although it acts outside the drill
+	unsafe  bool // run the runbook even if it acts outside the drill
 	members string
 	expect  check.Expectation
 
-	run      drill.RunbookOptions // without Set and the sections
+	run      drill.RunbookOptions // without Set and the sections, which the options method adds
 	sections []string
-	set      []string // as typed
+	set      []string // the unparsed values of --set
 }
 
 func (r *ownRunbook) flags(f *pflag.FlagSet) {
-	f.StringVar(&r.path, "runbook", "", "recover with this `file` instead of the documented procedure: a program or, with --cluster, also an Ansible playbook or a Markdown page")
+	f.StringVar(&r.path, "runbook", "", "recover with this `file` instead of the documented procedure: a program or, with --cluster, "+
+		"also an Ansible playbook or a Markdown runbook")
 	f.BoolVar(&r.unsafe, allowUnsafe, false, "run a runbook that seems to act on real servers or on this machine (ssh, systemctl) instead of calling firedrill")
 	r.expectations(f, "the runbook")
 }
 
-// realHostFlags adds the flags that say how a runbook is run on real hosts.
+// realHostFlags adds the flags that control how a runbook runs in system containers.
 func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&r.run.Args, "arg", nil, "pass this `argument` to the runbook, such as {backup} for the newest backup; may be repeated")
-	f.StringArrayVar(&r.run.Input, "input", nil, "give the runbook this `line` on its standard input, as the answer to a question; may be repeated")
-	f.StringArrayVar(&r.run.Env, "env", nil, "give the runbook this variable, as `NAME[=VALUE]`; without a value it is read from the environment, and masked like a password; may be repeated")
+	f.StringArrayVar(&r.run.Input, "input", nil, "send this `line` to the runbook's standard input, to answer a prompt; may be repeated")
+	f.StringArrayVar(&r.run.Env, "env", nil, "set this variable for the runbook, as `NAME[=VALUE]`; "+
+		"without VALUE it is read from the environment and masked as a secret; may be repeated")
 	f.StringVar(&r.run.On, "on", "", "run the runbook as root on this `host`, or on \"each\" host at once (default: on the workstation)")
-	f.StringVar(&r.run.Workdir, "workdir", "", "start the runbook in this `directory` of its machine, such as your Compose project (default: where it is installed on a host, or else a copy of its project)")
-	f.StringArrayVar(&r.set, "set", nil, "replace the placeholder <NAME> of a page, or any other text, given as `NAME=VALUE`; may be repeated")
-	f.StringArrayVar(&r.sections, "section", nil, "run only the part of a page below this `heading`, or in lines N-M; may be repeated")
-	f.StringVar(&r.run.Root, "project-root", "", "copy this `directory`, and run the runbook from there (default: the nearest with ansible.cfg, roles or an inventory, or else its own)")
-	f.BoolVar(&r.run.BareBlocks, "bare-blocks", false, "also run the blocks of a page that have no language")
-	f.BoolVar(&r.run.FollowText, "follow-text", false, "obey a page's comments and sentences that name a host, or say to wait")
+	f.StringVar(&r.run.Workdir, "workdir", "", "working `directory` on the runbook's host, such as your Compose project (default: "+
+		"where the runbook is installed, or else a copy of its project)")
+	f.StringArrayVar(&r.set, "set", nil, "replace the placeholder <NAME>, or any other text, in a Markdown runbook: `NAME=VALUE`; may be repeated")
+	f.StringArrayVar(&r.sections, "section", nil, "run only the part of a Markdown runbook under this `heading`, or in lines N-M; may be repeated")
+	f.StringVar(&r.run.Root, "project-root", "", "copy this `directory`, and run the runbook from there (default: "+
+		"the nearest with ansible.cfg, roles or an inventory, or else the runbook's directory)")
+	f.BoolVar(&r.run.BareBlocks, "bare-blocks", false, "also run Markdown code blocks that have no language tag")
+	f.BoolVar(&r.run.FollowText, "follow-text", false, "follow comments and sentences in a Markdown runbook that name a host or say to wait")
 }
 
 // assignment matches a value of --set. In its name, \= stands for an equals sign.
@@ -68,7 +72,7 @@ func (r *ownRunbook) options() (drill.RunbookOptions, error) {
 		name := strings.ReplaceAll(parts[1], `\=`, "=")
 		value := parts[2]
 		if _, twice := o.Set[name]; twice {
-			return o, option.Refuse(hint.Add(fmt.Errorf("--set has two values for %q", name), "give one of them"), "set")
+			return o, option.Refuse(hint.Add(fmt.Errorf("--set has two values for %q", name), "pass only one value"), "set")
 		}
 		if o.Set == nil {
 			o.Set = map[string]string{}
@@ -78,13 +82,14 @@ func (r *ownRunbook) options() (drill.RunbookOptions, error) {
 	return o, nil
 }
 
-// expectations adds the flags that replace the promises of the documented procedure, where a
-// runbook or a team recovers in another way. The descriptions name who recovers.
+// expectations adds the --expect-* flags, which override the scenario's required checks for a recovery that differs from the
+// documented procedure. who is "the runbook" or "the team", for the help text.
 func (r *ownRunbook) expectations(f *pflag.FlagSet, who string) {
 	f.StringVar(&r.members, "expect-members", "", "expect "+who+" to end with these `hosts` as members, such as \"m1 m4 m5\" (default: set by the scenario)")
 	f.StringVar(&r.expect.ClusterID, "expect-cluster-id", "", "whether "+who+" must keep the cluster ID: `kept|new` (default: set by the scenario)")
 	f.StringVar(&r.expect.Loss, "expect-loss", "", "which `writes` "+who+" may lose: none, snapshot (those after the newest snapshot) or survivor=HOST (those that HOST did not have)")
-	f.StringArrayVar(&r.expect.Settings, "expect-setting", nil, "allow "+who+" to change this `setting` of etcd, or this user:NAME, role:NAME, unit:KEY, mode:PATH or owner:PATH; NAME=VALUE allows only that value, and NAME= only to drop it; may be repeated")
+	f.StringArrayVar(&r.expect.Settings, "expect-setting", nil, "allow "+who+" to change this etcd `setting`, or this user:NAME, role:NAME, "+
+		"unit:KEY, mode:PATH or owner:PATH; NAME=VALUE allows only that value, and NAME= allows only removal; may be repeated")
 }
 
 // expects reports whether an expectation was given.
@@ -92,7 +97,7 @@ func (r *ownRunbook) expects() bool {
 	return r.members != "" || r.expect.ClusterID != "" || r.expect.Loss != "" || len(r.expect.Settings) > 0
 }
 
-// replaceProcedure replaces a scenario's procedure by the runbook, and its promises by the expectations.
+// replaceProcedure replaces a scenario's procedure with the runbook, and applies the --expect-* flags.
 func (r *ownRunbook) replaceProcedure(sc harness.Scenario, cluster string, warn func(string, ...any)) (harness.Scenario, error) {
 	if r.path == "" {
 		return sc, nil
@@ -110,7 +115,7 @@ func (r *ownRunbook) replaceProcedure(sc harness.Scenario, cluster string, warn 
 	return sc.Changed(func(sc *harness.Scenario) { sc.Recover = recovery.Runbook{Path: path} }), nil
 }
 
-// expected replaces the promises of a scenario by the expectations.
+// expected applies the --expect-* flags to a scenario's required checks.
 func (r *ownRunbook) expected(sc harness.Scenario) (_ harness.Scenario, err error) {
 	if !r.expects() {
 		return sc, nil
@@ -118,7 +123,8 @@ func (r *ownRunbook) expected(sc harness.Scenario) (_ harness.Scenario, err erro
 	expected := r.expect
 	expected.Members = hostList(r.members)
 	if r.members != "" && len(expected.Members) == 0 {
-		return sc, option.Refuse(hint.Add(fmt.Errorf("--expect-members %q names no host", r.members), "name hosts, as \"m1 m4 m5\""), "expect-members")
+		return sc, option.Refuse(hint.Add(fmt.Errorf("--expect-members %q contains no host name", r.members), "pass host names, such as \"m1 m4 m5\""),
+			"expect-members")
 	}
 	if err := validateExpectation(expected, sc.Promises); err != nil {
 		return sc, err
@@ -130,7 +136,7 @@ func (r *ownRunbook) expected(sc harness.Scenario) (_ harness.Scenario, err erro
 	}), nil
 }
 
-// validateExpectation checks each part of an expectation alone, so that a refusal names its option.
+// validateExpectation validates each field of e separately, so that an error can name the responsible flag.
 func validateExpectation(e check.Expectation, promises []harness.Check) error {
 	parts := map[string]check.Expectation{
 		"expect-members":    {Members: e.Members},
@@ -140,7 +146,7 @@ func validateExpectation(e check.Expectation, promises []harness.Check) error {
 	}
 	for _, name := range option.With(option.Expectation) {
 		if _, err := parts[name].Of(promises); err != nil {
-			return option.Refuse(hint.Add(err, "firedrill run --help shows what each flag takes"), name)
+			return option.Refuse(hint.Add(err, "firedrill run --help shows the valid values of each flag"), name)
 		}
 	}
 	_, err := e.Of(promises)
@@ -150,11 +156,11 @@ func validateExpectation(e check.Expectation, promises []harness.Check) error {
 // allowUnsafe is the flag that runs a runbook which guard refuses.
 const allowUnsafe = "allow-unsafe-runbook"
 
-// maxRisksShown keeps the hints of a refusal on the screen.
+// maxRisksShown limits the list of risky commands, so that the error and its hints fit on the screen.
 const maxRisksShown = 8
 
 // unchanged is the hint for a runbook that was written for real servers.
-const unchanged = "--cluster systemd, or --cluster kubeadm, runs it unchanged, in containers that have no way out; add --on each if it runs on the nodes"
+const unchanged = "--cluster systemd or --cluster kubeadm runs the runbook unchanged in isolated containers; add --on each if it runs on the nodes"
 
 // guard refuses a runbook that must not run on this machine, because it was written for real servers. A script that also
 // calls firedrill only gets a warning, because it may choose between a drill and production itself.
@@ -165,10 +171,11 @@ func (r *ownRunbook) guard(path string, warn func(string, ...any)) error {
 	}
 	risks := listRisks(found.Risks, filepath.Dir(path))
 	if risks != "" && !found.CallsFiredrill && !r.unsafe {
-		err := fmt.Errorf("%s is refused, because it would act on this machine or on real servers, and never calls firedrill:%s", r.path, risks)
+		err := fmt.Errorf("refusing to run %s, because it would act on this machine or on real servers, and never calls firedrill:%s", r.path, risks)
 		err = hint.Add(err, unchanged)
-		err = hint.Add(err, "without --cluster it runs here, with your files and keys, and must reach the drill's hosts by `firedrill host`; `firedrill runbook new SCENARIO` writes an example")
-		return hint.Add(err, "if these commands do no harm here, --%s runs it as it is", allowUnsafe)
+		err = hint.Add(err, "without --cluster the runbook runs locally, with your files and keys, "+
+			"and must use `firedrill host` to reach the drill's hosts; `firedrill runbook new SCENARIO` writes an example")
+		return hint.Add(err, "if these commands are safe on this machine, pass --%s to run the runbook anyway", allowUnsafe)
 	}
 	if err := operator.Check(r.path); err != nil {
 		return err
@@ -182,7 +189,7 @@ func (r *ownRunbook) guard(path string, warn func(string, ...any)) error {
 	return nil
 }
 
-// listRisks returns two lines for each risk. Files below dir are named from there.
+// listRisks formats each risk as two lines. Paths under dir are shown relative to dir.
 func listRisks(risks []drill.RunbookRisk, dir string) string {
 	var list strings.Builder
 	for _, r := range risks[:min(len(risks), maxRisksShown)] {

@@ -19,8 +19,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-var errNoCluster = hint.Add(errors.New("the plan names no cluster, and its runbooks run only on real hosts"),
-	"write `cluster: systemd`, `cluster: kubeadm` or `cluster: DIR` at its top")
+var errNoCluster = hint.Add(errors.New("the plan does not specify a cluster, which its runbooks require"),
+	"add `cluster: systemd`, `cluster: kubeadm` or `cluster: DIR` at the top of the plan")
 
 // addPlanFlag adds --plan to a command that also works without a plan.
 func addPlanFlag(c *cobra.Command, file *string, description string) {
@@ -54,7 +54,8 @@ func (a *app) readPlan(file string) (planfile.Plan, error) {
 	return planfile.Reader{Path: file, Disasters: names(a.disasters), Clusters: builtInClusters, ValidateHazard: validateHazard}.Read()
 }
 
-// applyPlan sets the flags of a command from the keys of a plan, as far as withFlags lets the plan win.
+// applyPlan sets the flags of a command from the keys of a plan. The plan overrides the configuration file, but not the
+// command line or environment variables.
 func (a *app) applyPlan(c *cobra.Command, settings planfile.Settings) error {
 	settings = withFlags(settings, c.Flags(), c.Flags())
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
@@ -68,15 +69,15 @@ func (a *app) applyPlan(c *cobra.Command, settings planfile.Settings) error {
 		var limit policy.Duration
 		isZero := limit.UnmarshalText([]byte(settings.Value(key))) == nil && limit == 0
 		if isZero && option.Named(key).Is(option.Objective) {
-			return hint.Add(fmt.Errorf("%s: the limit is zero, so nothing would be checked", setting.Place), "write a positive duration, or remove the key")
+			return hint.Add(fmt.Errorf("%s: the limit is zero, so nothing would be checked", setting.Place), "set a positive duration, or remove the key")
 		}
 		a.settings = slices.DeleteFunc(a.settings, func(s string) bool { return strings.HasPrefix(s, "--"+key+" ") })
 	}
 	return nil
 }
 
-// withFlags returns the settings of a plan with those of a command's flags that are among the wanted ones. A flag wins over the
-// plan, unless it comes from the configuration file.
+// withFlags merges the flags that are set into the settings of a plan, considering only the flags that wanted defines. A flag
+// overrides the plan, unless the flag comes from the configuration file.
 func withFlags(ofPlan planfile.Settings, flags, wanted *pflag.FlagSet) planfile.Settings {
 	choosesEtcd := slices.ContainsFunc(option.With(option.ChoosesEtcd), func(name string) bool { return config.Given(flags.Lookup(name)) })
 	settings := ofPlan.Matching(func(o option.Option) bool { return !choosesEtcd || !o.Is(option.ChoosesEtcd) })

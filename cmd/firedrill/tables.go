@@ -13,13 +13,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// table is stored drills, summed up in each format.
+// table is a summary of stored drills, in each output format.
 type table struct {
 	text, markdown string
 	value          any // for JSON
 }
 
-// tableCommand completes a command that sums up stored drills. accept returns why a report must not be counted.
+// tableCommand makes c a command that reads stored drills and summarizes them with sum. accept returns an error for a report
+// that must not be included.
 func (a *app) tableCommand(c *cobra.Command, accept func(reports.Report) error, sum func([]reports.Report) (table, error)) *cobra.Command {
 	page := outfile.File{Name: "--write"}
 	c.Flags().StringVar(&page.Path, "write", "", "write the Markdown between the markers in this `file`, instead of printing it")
@@ -48,7 +49,7 @@ func (a *app) tableCommand(c *cobra.Command, accept func(reports.Report) error, 
 	return c
 }
 
-// replaceSection replaces the text between the markers of a page.
+// replaceSection replaces the text between the marker lines of a Markdown file.
 func replaceSection(page outfile.File, section string) error {
 	old, err := page.Read()
 	if err != nil {
@@ -56,20 +57,24 @@ func replaceSection(page outfile.File, section string) error {
 	}
 	text, err := render.Splice(string(old), section)
 	if err != nil {
-		return hint.Add(fmt.Errorf("--write: %s: %w", page.Path, err), "the section stands between the lines %s and %s, once", render.CatalogueBegin, render.CatalogueEnd)
+		return hint.Add(fmt.Errorf("--write: %s: %w", page.Path, err), "the file must contain the marker lines %s and "+
+			"%s exactly once", render.CatalogueBegin, render.CatalogueEnd)
 	}
 	return page.WriteString(text)
 }
 
-// wholeProcedure returns an error if a step was skipped, or the recovery was interrupted or had a complication.
-func wholeProcedure(report reports.Report) error {
+// requireWholeProcedure returns an error if a step was skipped, or the recovery was interrupted or had a complication.
+func requireWholeProcedure(report reports.Report) error {
 	switch {
 	case len(report.Skipped) > 0:
-		return hint.Add(fmt.Errorf("%s ran without the step %q", report.Scenario, report.Skipped[0]), "the catalogue has figures of whole procedures")
+		return hint.Add(fmt.Errorf("%s ran without the step %q", report.Scenario, report.Skipped[0]),
+			"the catalogue accepts only drills that ran the complete procedure")
 	case report.Interruption != nil:
-		return hint.Add(fmt.Errorf("%s was interrupted at step %d", report.Scenario, report.Interruption.Step), "firedrill report interruptions is for such drills")
+		return hint.Add(fmt.Errorf("%s was interrupted at step %d", report.Scenario, report.Interruption.Step),
+			"use firedrill report interruptions for interrupted drills")
 	case report.Complication != nil:
-		return hint.Add(fmt.Errorf("%s had the complication %s", report.Scenario, report.Complication.Name), "firedrill report merge is for such drills")
+		return hint.Add(fmt.Errorf("%s had the complication %s", report.Scenario, report.Complication.Name),
+			"use firedrill report merge for drills with complications")
 	}
 	return nil
 }

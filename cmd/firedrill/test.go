@@ -32,8 +32,8 @@ func (a *app) testCommand() *cobra.Command {
 	o := &testOptions{}
 	c := &cobra.Command{
 		Use:   "test [DISASTER…]",
-		Short: "run all drills of your firedrill.yaml",
-		Long: `Run the drills of a plan on real hosts, and print one table of all disasters. Most of its keys are flags of run:
+		Short: "run all drills in your firedrill.yaml",
+		Long: `Run the drills of a plan in system containers, and print a summary table. Most keys of a plan are flags of run:
 
   cluster: ./cluster
   disasters:
@@ -42,7 +42,7 @@ func (a *app) testCommand() *cobra.Command {
       rto: 5m
       complication: [backup-damaged]
 
-A flag or a variable wins over the plan. The exit codes are those of run.`,
+Flags and environment variables override the plan. The exit codes are the same as for run.`,
 		Example: `  # Run all drills, or those of one disaster
   firedrill test
   firedrill test quorum-lost
@@ -62,20 +62,20 @@ A flag or a variable wins over the plan. The exit codes are those of run.`,
 	config.AcceptFormerNames(c)
 	f := flagGroup(c, "The plan")
 	f.StringVar(&o.plan, "plan", planfile.Name, "read the plan from this `file`")
-	f.BoolFunc("schema", "print the JSON Schema of a plan", func(value string) (err error) { // no variable can set such a flag
+	f.BoolFunc("schema", "print the JSON Schema of a plan", func(value string) (err error) { // a BoolFunc flag cannot be set from the environment
 		o.schema, err = strconv.ParseBool(value)
 		return err
 	})
 	shareFlags(c, a.flagsOfRun(&o.run))
-	f.Lookup("keep").Usage = "run only the first drill of one disaster, leave its cluster running, and print how to enter its hosts"
-	o.run.files = drillFiles{} // those of run are never set
+	f.Lookup("keep").Usage = "run only the first drill of one disaster, leave its cluster running, and print how to log in to its hosts"
+	o.run.files = drillFiles{} // discard run's output files, because test defines its own
 	a.addOutputFlags(c, &o.run.drillFlags)
 	a.quietFlag(c)
 	return c
 }
 
-// shareFlags adds the flags of run that test has too, under the same headings. It leaves out the output flags, because they
-// belong to another app.
+// shareFlags adds the flags that test shares with run, under the same headings. It skips the output flags, because they are
+// bound to the temporary app of flagsOfRun.
 func shareFlags(test, run *cobra.Command) {
 	for _, group := range flagGroups(run) {
 		if group.Name() == outputGroup {
@@ -90,7 +90,8 @@ func shareFlags(test, run *cobra.Command) {
 	}
 }
 
-// flagsOfRun returns a command whose flags set o. It belongs to another app, because defining a flag resets its value.
+// flagsOfRun returns a run command whose flags set o. The command is built on a temporary app, because defining its flags would
+// reset the console settings of a.
 func (a *app) flagsOfRun(o *runOptions) *cobra.Command {
 	run := (&app{scenarios: a.scenarios}).runCommand(o)
 	(&cobra.Command{Use: "firedrill"}).AddCommand(run)
@@ -106,7 +107,8 @@ func (a *app) planSchema() ([]byte, error) {
 	return planfile.Schema(flags, names(a.disasters), append(complicationNames(), everyComplication), hazardNames())
 }
 
-// test runs the drills of these disasters, or of all. It refuses a wrong plan before anything is started.
+// test runs the drills of the chosen disasters, or of all disasters if none is chosen. It validates the plan before it starts
+// anything.
 func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	if err := o.run.validate(); err != nil {
 		return err
@@ -133,7 +135,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 		requests = append(requests, r)
 	}
 	if unknown := except(chosen, listed); len(unknown) > 0 {
-		return usage.Unknown("runbook for", unknown[0], listed, "add it below `disasters` in "+o.plan)
+		return usage.Unknown("runbook for", unknown[0], listed, "add it under `disasters` in "+o.plan)
 	}
 
 	jobs, err := a.expand(c.Context(), requests, expansion{
@@ -141,13 +143,13 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 		complicationsAddDrills: true, keepTakesFirst: true, alwaysBatch: true,
 	})
 	if errors.Is(err, errKeepsSeveral) {
-		return hint.Add(err, "name one disaster, without --repeat: firedrill test %s --keep", requests[0].scenario.Name)
+		return hint.Add(err, "specify one disaster, without --repeat: firedrill test %s --keep", requests[0].scenario.Name)
 	}
 	if err != nil {
 		return err
 	}
 	var rpo policy.Duration
-	_ = rpo.UnmarshalText([]byte(plan.Top.Value("rpo"))) // the commands that judge it refuse a wrong value
+	_ = rpo.UnmarshalText([]byte(plan.Top.Value("rpo"))) // policy and rehearse, which check the RPO, reject an invalid value
 	for _, j := range jobs {
 		j.Options.Batch.Plan = plan.Digest()
 		j.Options.Batch.RPO = max(time.Duration(rpo).Milliseconds(), 0)
@@ -157,7 +159,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	if o.run.dryRun {
 		return a.forecastPlan(c.Context(), o.plan, requests, jobs)
 	}
-	shared := requests[0].options // all have the same hosts
+	shared := requests[0].options // all requests have the same host settings
 	shared.files = o.run.files
 	return a.runPlan(c.Context(), shared, jobs)
 }
@@ -179,7 +181,7 @@ func (a *app) runPlan(ctx context.Context, o *runOptions, jobs []batch.Job) erro
 	return a.conclude(o.files, outcomes, batch.Count(jobs))
 }
 
-// forecastPlan prints a dry run for each disaster that has one of the jobs, and then the lines that the plan's pages need.
+// forecastPlan prints a dry run for each disaster that has a job, followed by the keys that should be added to the plan.
 func (a *app) forecastPlan(ctx context.Context, file string, requests []request, jobs []batch.Job) error {
 	var lines planfile.Additions
 	for _, r := range requests {
@@ -208,7 +210,7 @@ func (a *app) forecastPlan(ctx context.Context, file string, requests []request,
 		a.console.Print(words.Count(batch.Count(jobs), "drill") + " in total\n")
 	}
 	if left := jobs[0].Options.Batch.WithoutRunbook; len(left) > 0 {
-		a.console.Say("no runbook: %s", words.And(left))
+		a.console.Say("disasters with no runbook: %s", words.And(left))
 	}
 	if text := lines.String(); text != "" && !a.console.JSON() {
 		a.console.Print("proposed lines for " + harness.Printable(file+":\n"+text))

@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 )
 
-// requestOf returns a disaster of a plan as a command line of run.
+// requestOf converts a disaster of a plan into the equivalent options of `firedrill run`.
 func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, err error) {
 	o := &runOptions{}
 	run := a.flagsOfRun(o)
@@ -37,7 +37,7 @@ func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, er
 		return r, errNoCluster
 	}
 	if err := a.checkRunOptions(o); err != nil {
-		return r, withPlace(&d, err)
+		return r, withPlanLocation(&d, err)
 	}
 	r.scenario, err = a.named(d.Name)
 	return r, err

@@ -24,12 +24,13 @@ const (
 	survivorPlaceholder = "{survivor}"
 )
 
-// asHosts is for the flags that name hosts. Elsewhere the drill fills in these placeholders, because only it knows their values.
+// asHosts reduces the address and ID placeholders to host name placeholders, for flags that take a host name. In other flags
+// the running drill expands them, because only the drill knows addresses and IDs.
 var asHosts = strings.NewReplacer("{victim-address}", victimPlaceholder, "{victim-id}", victimPlaceholder, "{survivor-address}", survivorPlaceholder)
 
 // victimFlag adds --victim. more continues its description.
 func (o *drillFlags) victimFlag(c *cobra.Command, more string, values ...string) {
-	c.Flags().StringArrayVar(&o.victims, "victim", nil, "let the disaster strike these `hosts`, such as m1"+more+" (default: set by the disaster)")
+	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m1"+more+" (default: set by the disaster)")
 	usage.Complete(c, "victim", append(values, "m1", "m2", "m3")...)
 }
 
@@ -43,7 +44,7 @@ func hostList(text string) []string {
 	return strings.FieldsFunc(text, func(c rune) bool { return c == ' ' || c == ',' })
 }
 
-// aim is the options and the runbook of the drill for one choice of victims.
+// aim holds the drill options and the runbook for one choice of victims.
 type aim struct {
 	drill   drill.Options
 	runbook ownRunbook
@@ -57,11 +58,11 @@ func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
 	case o.victims == nil:
 		return []aim{{drill: o.drill, runbook: o.runbook}}, nil
 	case len(names) == 0:
-		return nil, option.Refuse(hint.Add(errors.New("--victim names no host"), "give %s, or a host such as m1", eachVictim), "victim")
+		return nil, option.Refuse(hint.Add(errors.New("--victim contains no host name"), "pass %s, or a host such as m1", eachVictim), "victim")
 	case !o.variesVictims():
 		options.Victims = names
 	case len(names) > 1:
-		return nil, option.Refuse(hint.Add(fmt.Errorf("--victim has %s, and further hosts", eachVictim), "give one or the other"), "victim")
+		return nil, option.Refuse(hint.Add(fmt.Errorf("--victim %s cannot be combined with host names", eachVictim), "pass one or the other"), "victim")
 	default:
 		options.EachVictim = true
 	}
@@ -80,11 +81,13 @@ func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
 	return aims, err
 }
 
-// filledIn returns a copy of the runbook without placeholders. victims and survivor are the user's names of the hosts in v.
+// filledIn returns a copy of the runbook with {victim} and {survivor} expanded. victims and survivor are the names that the
+// hosts in v have in the user's cluster.
 func (r *ownRunbook) filledIn(v harness.Victims, victims []string, survivor string) (_ ownRunbook, err error) {
 	fill := func(text, victims, survivor string) string {
 		if survivor == "" && strings.Contains(text, survivorPlaceholder) {
-			err = hint.Add(fmt.Errorf("%s has no value, because the disaster strikes all hosts alike", survivorPlaceholder), "write the name of a host in its place")
+			err = hint.Add(fmt.Errorf("%s has no value, because the disaster affects all hosts equally", survivorPlaceholder),
+				"replace the placeholder with a host name")
 		}
 		return strings.NewReplacer(victimPlaceholder, victims, survivorPlaceholder, survivor).Replace(text)
 	}
@@ -97,7 +100,7 @@ func (r *ownRunbook) filledIn(v harness.Victims, victims []string, survivor stri
 	}
 	filled.run.Workdir = fill(filled.run.Workdir, strings.Join(victims, " "), survivor)
 	filled.run.On = fill(asHosts.Replace(filled.run.On), strings.Join(victims, ","), survivor)
-	// The checks know only the drill's own names of the hosts.
+	// Checks use the drill's internal host names (m1, m2, ...).
 	for _, text := range []*string{&filled.members, &filled.expect.Loss} {
 		*text = fill(asHosts.Replace(*text), strings.Join(v.Hosts, ","), v.Survivor)
 	}
@@ -114,7 +117,7 @@ func (o *drillFlags) warnOfPlaceholders(warn func(string, ...any)) {
 	for _, placeholder := range []string{victimPlaceholder, survivorPlaceholder} {
 		has := func(list *[]string) bool { return strings.Contains(strings.Join(*list, " "), placeholder) }
 		if o.victims == nil && slices.ContainsFunc(o.runbook.listsWithPlaceholders(), has) {
-			warn("warning: the runbook gets the text %s; only with --victim does it stand for a host", placeholder)
+			warn("warning: the runbook receives the literal text %s; pass --victim to expand it to a host name", placeholder)
 		}
 	}
 }

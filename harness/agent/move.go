@@ -7,8 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Move assigns a new place to a host, which must be off. move gets the number of places used so far, so that it does not
-// reuse one. It never runs at the same time as Provision's find.
+// Move assigns new addresses (a place) to a host, which must be off. The move function receives the number of places allocated
+// so far, so that it can choose an unused one. It never runs concurrently with Provision's find function.
 func (r *Hosts[P]) Move(name string, move func(old P, taken int) (P, error)) error {
 	if err := r.move(name, move); err != nil {
 		return fmt.Errorf("give %s a new address: %w", name, err)
@@ -26,7 +26,7 @@ func (r *Hosts[P]) move(name string, move func(P, int) (P, error)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.host == nil {
-		return errors.New("it never came up")
+		return errors.New("the host never started")
 	}
 	if _, down := s.host.session(); !errors.Is(down, harness.ErrHostOff) {
 		return errors.New("it is not off")

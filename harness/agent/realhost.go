@@ -41,14 +41,14 @@ func (h *Host) acceptCalls(l *link) {
 			return
 		}
 		if handle := h.calls.Load(); handle != nil && *handle != nil {
-			go h.surely(func() { (*handle)(call) })
+			go h.runCallback(func() { (*handle)(call) })
 		} else {
 			_ = call.Close()
 		}
 	}
 }
 
-// Dial connects to a TCP address of the host, through its agent. ctx bounds the dialling alone.
+// Dial connects to a TCP address on the host, through its agent. ctx applies only to establishing the connection.
 func (h *Host) Dial(ctx context.Context, address string) (net.Conn, error) {
 	doing := "connect to " + address + " on"
 	l, why := h.session()
@@ -100,6 +100,6 @@ func (h *Host) finishShutdown(l *link, event harness.HostEvent) {
 	if err != nil {
 		err = fmt.Errorf("%w: %w", harness.ErrAgentLost, err)
 		forget(h.detach(err))
-		h.tell(harness.HostEvent{Kind: harness.AgentLost, Text: err.Error()})
+		h.emitEvent(harness.HostEvent{Kind: harness.AgentLost, Text: err.Error()})
 	}
 }

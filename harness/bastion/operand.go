@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// kind is where an operand of a copy is.
+// kind is the location of a copy's source or destination.
 type kind int
 
 const (
@@ -26,8 +26,8 @@ const (
 // operand is one end of a copy.
 type operand struct {
 	kind kind
-	host string // onHost
-	path string // a backup's name; "" for a stream
+	host string // set if kind is onHost
+	path string // a file's path or a backup's name; "" for a stream
 	into bool   // it ends in "/"
 }
 
@@ -41,21 +41,22 @@ func (c Copy) operands() (from, to operand, tree bool, err error) {
 	}
 	if to.kind == backup {
 		if harness.InS3(c.Backups) {
-			return from, to, false, hint.Add(errors.New("backups cannot be written to"), "copy it to a host, or to a local file")
+			return from, to, false, hint.Add(errors.New("backups are read-only"), "copy to a host or to a local file")
 		}
 		to = operand{kind: here, path: c.To, into: strings.HasSuffix(c.To, "/")}
 	}
 	switch {
 	case from.kind == onHost && to.kind == onHost:
-		return from, to, false, hint.Add(errors.New("both are on hosts"), "firedrill host cp NAME:PATH - | firedrill host cp - NAME:PATH")
+		return from, to, false, hint.Add(errors.New("the source and the destination are both on hosts"),
+			"firedrill host cp NAME:PATH - | firedrill host cp - NAME:PATH")
 	case from.kind != onHost && from.kind != backup && to.kind != onHost:
-		return from, to, false, hint.Add(errors.New("neither is on a host, and the first is not a backup"), "a path on a host is NAME:PATH")
+		return from, to, false, hint.Add(errors.New("neither path is on a host, and the source is not a backup"), "write a path on a host as NAME:PATH")
 	}
 	name, tree, err := c.source(&from)
 	if err != nil {
 		return from, to, false, err
 	}
-	return from, to, tree, to.lead(name, tree)
+	return from, to, tree, to.appendName(name, tree)
 }
 
 // source returns the name of what is copied, "" for a stream, and whether it is a directory.
@@ -71,7 +72,7 @@ func (c Copy) source(from *operand) (name string, tree bool, err error) {
 	}
 	info, err := os.Stat(from.path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", false, hint.Add(err, "a backup is \"$%s\"/NAME, and `firedrill backups` lists them", BackupsVariable)
+		return "", false, hint.Add(err, "specify a backup as \"$%s\"/NAME; `firedrill backups` lists the names", BackupsVariable)
 	}
 	if err != nil {
 		return "", false, err
@@ -80,8 +81,8 @@ func (c Copy) source(from *operand) (name string, tree bool, err error) {
 	return filepath.Base(whole), info.IsDir(), err
 }
 
-// lead adds the name of the copy, if the operand is a directory to copy into.
-func (o *operand) lead(name string, tree bool) error {
+// appendName appends the source's name to the path, if the operand is a directory to copy into.
+func (o *operand) appendName(name string, tree bool) error {
 	if o.kind == here && !o.into {
 		info, err := os.Stat(o.path)
 		o.into = err == nil && info.IsDir()
@@ -90,7 +91,7 @@ func (o *operand) lead(name string, tree bool) error {
 		return nil
 	}
 	if name == "" && !tree {
-		return hint.Add(errors.New("the standard input has no name for a file in a directory"), "name the file")
+		return hint.Add(errors.New("cannot copy standard input to a directory"), "add a file name to the destination")
 	}
 	if o.kind == here {
 		o.path = filepath.Join(o.path, name)
@@ -100,7 +101,7 @@ func (o *operand) lead(name string, tree bool) error {
 	return nil
 }
 
-// parse returns where an operand is.
+// parse parses the source or the destination of a copy.
 func (c Copy) parse(text string) (operand, error) {
 	if text == "" {
 		return operand{}, errors.New("a path is empty")
@@ -109,7 +110,7 @@ func (c Copy) parse(text string) (operand, error) {
 		return operand{kind: stream}, nil
 	}
 	if harness.InS3(text) {
-		return c.kept(text, hint.Add(fmt.Errorf("%s is not where this drill keeps its backups", text), "they are at \"$%s\"/NAME", BackupsVariable))
+		return c.kept(text, hint.Add(fmt.Errorf("%s is not where this drill keeps its backups", text), "the backups are at \"$%s\"/NAME", BackupsVariable))
 	}
 	host, rest, colon := strings.Cut(text, ":")
 	switch {
@@ -118,12 +119,13 @@ func (c Copy) parse(text string) (operand, error) {
 	case !harness.ValidHostName(host):
 		return operand{}, hint.Add(fmt.Errorf("%q is not a host name: use lower-case letters, digits and -", host), "write a local file with a colon in its name as ./%s", text)
 	case rest == "":
-		return operand{}, hint.Add(fmt.Errorf("the path on %s is empty", host), "a path on a host is NAME:PATH")
+		return operand{}, hint.Add(fmt.Errorf("the path on %s is empty", host), "write a path on a host as NAME:PATH")
 	}
 	return operand{kind: onHost, host: host, path: rest, into: strings.HasSuffix(rest, "/")}, nil
 }
 
-// kept returns a backup, or else a local file with the error otherwise.
+// kept returns a backup operand if text is a path in the backup store. If not, it returns a local file operand, together with
+// the error passed as otherwise.
 func (c Copy) kept(text string, otherwise error) (operand, error) {
 	name, ok := "", false
 	if c.Backups != "" {
@@ -131,14 +133,14 @@ func (c Copy) kept(text string, otherwise error) (operand, error) {
 	}
 	switch {
 	case ok && name == ".":
-		return operand{}, hint.Add(fmt.Errorf("%s holds every backup", text), "name one; `firedrill backups` lists them")
+		return operand{}, hint.Add(fmt.Errorf("%s is the whole backup store", text), "specify one backup; `firedrill backups` lists them")
 	case ok:
 		return operand{kind: backup, path: name}, nil
 	}
 	return operand{kind: here, path: text, into: strings.HasSuffix(text, "/")}, otherwise
 }
 
-// below returns the name that a path has below the backups, "." for their directory itself.
+// below returns text relative to the backup store, or "." for the store itself. ok is false if text is outside the store.
 func below(backups, text string) (name string, ok bool) {
 	if harness.InS3(backups) {
 		name, ok = strings.CutPrefix(path.Clean(text), path.Clean(backups))
@@ -162,5 +164,5 @@ func resolved(name string) string {
 	if whole, err := filepath.Abs(name); err == nil {
 		name = whole
 	}
-	return behindLinks(name)
+	return resolveSymlinks(name)
 }

@@ -6,9 +6,9 @@ import (
 	"syscall"
 )
 
-// dieTogether makes the kernel end a child when this process is killed. That needs the thread
-// that started it, which undo releases.
-func dieTogether(child *exec.Cmd) (undo func()) {
+// killWithParent makes the kernel kill the child when this process dies. The parent-death signal is tied to the thread that starts
+// the child, so the goroutine stays locked to its thread until undo is called.
+func killWithParent(child *exec.Cmd) (undo func()) {
 	runtime.LockOSThread()
 	child.SysProcAttr.Pdeathsig = syscall.SIGKILL
 	return runtime.UnlockOSThread

@@ -16,28 +16,28 @@ import (
 // BackupJobDelivers holds when the first runs of the user's own backup job each leave a new, usable backup in every location.
 type BackupJobDelivers struct{ none }
 
-// Name is backup-job-delivers.
+// Name returns "backup-job-delivers".
 func (BackupJobDelivers) Name() string { return "backup-job-delivers" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (BackupJobDelivers) Claim() string {
-	return "the backup job leaves a usable backup of the current data"
+	return "the backup job produces a usable backup of the current data"
 }
 
-// Judge reads the job's runs before the strike.
+// Judge reads the job's runs before the fault.
 func (BackupJobDelivers) Judge(ev *harness.Evidence) harness.Result {
 	switch job := ev.BackupJob; {
 	case job != nil && job.Failure != nil:
 		// The job begins after the traffic, and its failure ends the drill.
 		return judgeJobFailure(job.Failure, ev.Machine, delay.Between(ev.Machine, ev.Marks[harness.TrafficBegan], endOfJob(ev)))
 	case job == nil || job.Delivered == 0:
-		return notSeen("the backup job was not seen to end")
+		return notSeen("the end of the backup job was not recorded")
 	default:
-		return held("%s of %s left a usable backup in %s", words.Count(job.Delivered, "run"), job.Name, words.And(job.Locations))
+		return held("%s of %s produced a usable backup in %s", words.Count(job.Delivered, "run"), job.Name, words.And(job.Locations))
 	}
 }
 
-// endOfJob returns the time of the strike. Without a strike, it returns the end of the machine's record.
+// endOfJob returns the time of the fault or, without a fault, the last time in the record of this machine's load.
 func endOfJob(ev *harness.Evidence) time.Duration {
 	end, struck := ev.At(harness.Struck)
 	if struck {
@@ -52,8 +52,8 @@ func endOfJob(ev *harness.Evidence) time.Duration {
 	return end
 }
 
-// judgeJobFailure judges a failure of the user's job. d is the delay in that phase of the drill, for evidence that lacks
-// the time of the run.
+// judgeJobFailure evaluates a failure of the user's job. d is the delay that this machine's load caused in that phase of the
+// drill. It is used if the evidence lacks the time of the run.
 func judgeJobFailure(f *harness.JobFailure, m harness.MachineRecord, d delay.Delay) harness.Result {
 	text := fmt.Sprintf("the job on %s %s", f.Host, f.Problem)
 	if f.Output != "" {
@@ -69,7 +69,7 @@ func judgeJobFailure(f *harness.JobFailure, m harness.MachineRecord, d delay.Del
 	case starved != "" && delay.IsTimeout(f.ExitCode, f.Output):
 		return notSeen("%s: %s", starved, text)
 	case isDiskFull(text), f.Took == 0 && mayBeThisMachine(text, d):
-		return notSeen("this machine may be the cause: %s", text)
+		return notSeen("the machine that runs the drill may have caused this failure: %s", text)
 	}
 	return violated(nil, "%s", text)
 }
@@ -89,16 +89,16 @@ func isDiskFull(problem string) bool {
 // BackupSurvives holds when the disaster leaves a usable file of the user's own backup job.
 type BackupSurvives struct{ none }
 
-// Name is backup-survives.
+// Name returns "backup-survives".
 func (BackupSurvives) Name() string { return "backup-survives" }
 
-// Claim returns the statement that Held affirms.
-func (BackupSurvives) Claim() string { return "the disaster leaves a backup" }
+// Claim returns the statement that is true if the check passes.
+func (BackupSurvives) Claim() string { return "at least one backup survives the disaster" }
 
 // Judge counts the files that were lost.
 func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
 	if ev.BackupJob == nil || len(ev.BackupJob.Files) == 0 {
-		return notSeen("no file of the backup job was seen at the strike")
+		return notSeen("no file from the backup job was found at the time of the fault")
 	}
 
 	var lostOn []string
@@ -112,9 +112,9 @@ func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
 	hosts := words.And(slices.Compact(slices.Sorted(slices.Values(lostOn))))
 	switch len(lostOn) {
 	case 0:
-		return held("it left %s, and took none", words.Count(all, "file"))
+		return held("%s survived the disaster, and no backup was lost", words.Count(all, "file"))
 	case all:
-		return violated(nil, "every backup is lost, because they lay only on %s", hosts)
+		return violated(nil, "all backups were lost, because they were stored only on %s", hosts)
 	}
-	return held("%d of %d files are lost, because they lay on %s", len(lostOn), all, hosts)
+	return held("%d of %d backup files were lost, because they were stored on %s", len(lostOn), all, hosts)
 }

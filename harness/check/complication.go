@@ -6,13 +6,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// ComplicationStruck is the premise of a drill with a complication.
+// ComplicationStruck is the precondition of a drill with a complication.
 type ComplicationStruck struct{ none }
 
-// Name is complication-struck.
+// Name returns "complication-struck".
 func (ComplicationStruck) Name() string { return "complication-struck" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ComplicationStruck) Claim() string {
 	return "the complication was in effect when the recovery began"
 }
@@ -24,7 +24,7 @@ func (ComplicationStruck) Judge(ev *harness.Evidence) harness.Result {
 	case c == nil:
 		return notSeen("the drill had no complication")
 	case !ok:
-		return notSeen("the procedure never began")
+		return notSeen("the procedure never started")
 	case c.At == 0 || c.At > began:
 		return notSeen("%s did not take effect: %s", c.Name, c.Text)
 	}

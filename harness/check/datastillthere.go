@@ -16,22 +16,22 @@ import (
 // and otherwise the members' data. It is for recoveries that are interrupted, or have a complication.
 // With a complication, a backup counts only if nothing else is left, because it lacks the writes after it.
 //
-// A recovery that stops at a complication must also leave the cluster safe: each member that serves has the promised data, and a
-// cluster that served before the recovery is not down.
+// A recovery that stops at a complication must also leave the cluster safe: each member that serves has the required data, and
+// a cluster that served before the recovery is not down.
 type DataStillThere struct {
 	none
 	// OnDisks is true if the disaster leaves every acknowledged write on the members' disks, even if no member answers.
 	// A backup is then never enough.
 	OnDisks bool `json:",omitempty"`
-	// Promised is the scenario's promise about the data, if the recovery stopped at a complication. Absent in evidence of
-	// older versions.
+	// Promised is the scenario's check for data loss. It is set if the recovery stopped at a complication, except in evidence
+	// of older versions.
 	Promised *harness.StoredCheck `json:",omitempty"`
 }
 
-// Name is data-still-there.
+// Name returns "data-still-there".
 func (DataStillThere) Name() string { return "data-still-there" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (DataStillThere) Claim() string {
 	return "the cluster serves the data, or the backup or disk that the recovery started from still exists"
 }
@@ -39,7 +39,7 @@ func (DataStillThere) Claim() string {
 // Judge looks for the recovery's source, then for the data in the cluster, and then at the state after a stop.
 func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureBegan); !ok {
-		return notSeen("the procedure never began")
+		return notSeen("the procedure never started")
 	}
 	data := c.judgeData(ev)
 	if data.Verdict != harness.Violated && stoppedAtComplication(ev) {
@@ -48,7 +48,7 @@ func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	return data
 }
 
-// judgeData judges whether the data still exist.
+// judgeData evaluates whether the data still exists.
 func (c DataStillThere) judgeData(ev *harness.Evidence) harness.Result {
 	source := c.judgeSource(ev)
 	switch {
@@ -77,7 +77,7 @@ func (c DataStillThere) judgeSource(ev *harness.Evidence) harness.Result {
 	return copyStillThere(ev)
 }
 
-// withServedData judges the writes that the cluster serves after an interruption, and combines that result with source. The
+// withServedData evaluates the writes that the cluster serves after an interruption, and combines that result with source. The
 // cluster may lack only the writes that the scenario allows it to lose.
 func withServedData(ev *harness.Evidence, source harness.Result) harness.Result {
 	served := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
@@ -88,7 +88,7 @@ func withServedData(ev *harness.Evidence, source harness.Result) harness.Result 
 	case served.Verdict == harness.Violated:
 		return withLostWrites(source)
 	case served.Verdict == harness.Inconclusive:
-		return notSeen("%s, and whether the cluster serves the data is not known: %s", source.Detail, served.Detail)
+		return notSeen("%s, and it is unknown whether the cluster serves the data: %s", source.Detail, served.Detail)
 	case source.Verdict != harness.Held:
 		return held("the cluster serves the data")
 	}
@@ -99,12 +99,12 @@ func withServedData(ev *harness.Evidence, source harness.Result) harness.Result 
 func withLostWrites(r harness.Result) harness.Result {
 	if r.Verdict == harness.Held {
 		r.Outcome = harness.WritesLost
-		r.Detail += ", but the cluster serves and lacks acknowledged writes"
+		r.Detail += ", but the cluster is serving requests with acknowledged writes missing"
 	}
 	return r
 }
 
-// orPromisedData excuses a missing source if the cluster serves the data that the scenario promises.
+// orPromisedData excuses a missing source if the cluster serves the data that the scenario requires.
 func orPromisedData(ev *harness.Evidence, source harness.Result) harness.Result {
 	if source.Verdict == harness.Held {
 		return source
@@ -113,13 +113,13 @@ func orPromisedData(ev *harness.Evidence, source harness.Result) harness.Result 
 	case served.Verdict == harness.Held:
 		return held("the cluster serves the data: %s", served.Detail)
 	case served.Verdict == harness.Inconclusive && source.Verdict == harness.Violated:
-		return notSeen("%s, and whether the cluster serves them is not known: %s", source.Detail, served.Detail)
+		return notSeen("%s, and it is unknown whether the cluster serves the data: %s", source.Detail, served.Detail)
 	}
 	return source
 }
 
-// promisedData returns the check that says which writes the scenario's recovery must keep. After a recovery that stopped,
-// the evidence has none, and every write counts.
+// promisedData returns the check that defines which writes the recovery must preserve. If the recovery stopped early, the
+// evidence has no such check, and every write is required.
 func promisedData(ev *harness.Evidence) harness.Check {
 	for _, stored := range ev.Checks {
 		switch c, _ := Load(stored); c.(type) {
@@ -130,7 +130,7 @@ func promisedData(ev *harness.Evidence) harness.Check {
 	return NothingLost{}
 }
 
-// backupFetched reports whether a backup was fetched since the procedure began. On real hosts the backup is put in place
+// backupFetched reports whether a backup was fetched since the procedure began. In system containers the backup is put in place
 // earlier, and counts if the recovery may lose the writes after it.
 func backupFetched(ev *harness.Evidence) bool {
 	began, _ := ev.At(harness.ProcedureBegan)
@@ -155,19 +155,19 @@ func newestIntact(ev *harness.Evidence) (newest harness.Backup) {
 
 func backupStillThere(ev *harness.Evidence, b harness.Backup) harness.Result {
 	if b.Name == "" {
-		return notSeen("no backup was seen to be intact when the procedure began")
+		return notSeen("no backup was confirmed intact when the procedure began")
 	}
 	if harm := ev.Harmed(b); harm != "" {
 		return violated([]string{harm}, "the backup that the recovery started from is lost: %s", harm)
 	}
 	inspections := slices.DeleteFunc(slices.Clone(ev.KeptAfter), func(k harness.KeptBackup) bool { return k.Backup != b.Name })
 	if len(inspections) == 0 || inspections[len(inspections)-1].Error != "" {
-		return notSeen("whether %s is still intact is not known", b.Name)
+		return notSeen("cannot determine whether %s is still intact", b.Name)
 	}
-	return held("%s is still in the store", b.Name)
+	return held("%s is still in the backup store", b.Name)
 }
 
-// copyStillThere looks for the data of the members that had the highest revision after the strike.
+// copyStillThere looks for the data of the members that had the highest revision after the fault.
 func copyStillThere(ev *harness.Evidence) harness.Result {
 	var revision int64
 	for _, s := range ev.Survivors {
@@ -175,13 +175,13 @@ func copyStillThere(ev *harness.Evidence) harness.Result {
 	}
 	origins := originsOf(ev, revision)
 	if len(origins) == 0 {
-		return notSeen("no data were seen on a member that answered between the strike and the procedure")
+		return notSeen("no data was found on any member that responded between the fault and the procedure")
 	}
 
 	for _, is := range ev.CopiesAfter {
 		switch where := is.Host + ":" + is.Path; {
 		case slices.ContainsFunc(origins, func(was harness.DataCopy) bool { return was.LogHead == is.LogHead }):
-			return held("the data that the recovery started from are still in %s", where)
+			return held("the data that the recovery started from is still in %s", where)
 		case cmp.Or(is.UnbumpedRevision, is.Revision) == revision:
 			return held("%s has everything up to revision %d, like the data that the recovery started from", where, revision)
 		}
@@ -207,19 +207,20 @@ func disksStillThere(ev *harness.Evidence) harness.Result {
 	overlapsEveryQuorum := 2*len(left) >= len(ev.BornHosts)
 	switch {
 	case len(origins) == 0:
-		return notSeen("no member's data were seen when the procedure began")
+		return notSeen("no member's data was found when the procedure began")
 	case allAreLeft || overlapsEveryQuorum:
-		return held("the data of %s are still there", words.And(left))
+		return held("the data of %s still exists", words.And(left))
 	case len(gone) == 0:
 		return notSeen("the data of %s may lack the last writes, and %s could not be searched when the procedure began: %s",
 			words.And(left), unsearched.Host, unsearched.Error)
 	case len(left) > 0:
-		return notSeen("the data of %s were not found, and those of %s may lack the last writes", words.And(gone), words.And(left))
+		return notSeen("the data of %s was not found, and the data of %s may lack the last writes", words.And(gone), words.And(left))
 	}
 	return judgeMissingData(ev, origins, newestIntact(ev).Revision)
 }
 
-// judgeMissingData judges a recovery that has left none of these data directories. A database above the revision may hold their data.
+// judgeMissingData evaluates a recovery after which none of the data directories in origins was found. The result is
+// inconclusive if the data may be elsewhere, such as in a database with a revision greater than the given one.
 func judgeMissingData(ev *harness.Evidence, origins []harness.DataCopy, revision int64) harness.Result {
 	var unsure []string
 	for _, is := range ev.CopiesAfter {
@@ -228,10 +229,10 @@ func judgeMissingData(ev *harness.Evidence, origins []harness.DataCopy, revision
 			unsure = append(unsure, fmt.Sprintf("%s could not be searched: %s", is.Host, is.Error))
 		case is.Archive:
 			if !slices.Contains(ev.CopiesBegan, is) {
-				unsure = append(unsure, where+" is an archive, which was not unpacked")
+				unsure = append(unsure, where+" is an archive, which was not extracted")
 			}
 		case is.Revision > revision && !isRestoredBackup(ev, is):
-			unsure = append(unsure, fmt.Sprintf("%s has revision %d, and whether it has the data is not known", where, is.Revision))
+			unsure = append(unsure, fmt.Sprintf("%s has revision %d, but it is unknown whether it contains the data", where, is.Revision))
 		}
 	}
 
@@ -239,13 +240,14 @@ func judgeMissingData(ev *harness.Evidence, origins []harness.DataCopy, revision
 		unsure = append(unsure, "the hosts were not searched at the end")
 	}
 	if s, ok := find(ev.Steps, func(s harness.StepRecord) bool { return mayCopyToThisMachine(ev, s) }); ok {
-		unsure = append(unsure, fmt.Sprintf("step %d (%s) may have copied them to the runbook's machine, which is not searched", s.Number, s.Name))
+		unsure = append(unsure, fmt.Sprintf("step %d (%s) may have copied the data to the machine that runs the runbook, which is not searched",
+			s.Number, s.Name))
 	}
 	if len(unsure) > 0 {
-		return notSeen("the data that the recovery started from were not found: %s", strings.Join(unsure, "; "))
+		return notSeen("the data that the recovery started from was not found: %s", strings.Join(unsure, "; "))
 	}
 
-	lost := fmt.Sprintf("the data of %s are on no host any more", origins[0].Host)
+	lost := fmt.Sprintf("the data of %s no longer exists on any host", origins[0].Host)
 	for _, s := range ev.Steps {
 		if s.DataVanished && slices.ContainsFunc(origins, func(c harness.DataCopy) bool { return c.Host == s.Host }) {
 			lost = fmt.Sprintf("%s (%s) destroyed the data of %s, and no host has a copy", cmp.Or(s.Place, fmt.Sprint("step ", s.Number)), s.Name, s.Host)
@@ -254,7 +256,7 @@ func judgeMissingData(ev *harness.Evidence, origins []harness.DataCopy, revision
 	return violated([]string{lost}, "%s", lost)
 }
 
-// originsOf returns the data directories of the members that had this revision after the strike. If a cluster with a
+// originsOf returns the data directories of the members that had this revision after the fault. If a cluster with a
 // complication kept its quorum, it returns the directories of all members that no fault has affected.
 func originsOf(ev *harness.Evidence, revision int64) []harness.DataCopy {
 	var fullest, unharmed []harness.DataCopy
@@ -279,7 +281,7 @@ func originsOf(ev *harness.Evidence, revision int64) []harness.DataCopy {
 	return fullest
 }
 
-// roundBump divides most values that people give to --bump-revision.
+// roundBump is a divisor of most values that people pass to --bump-revision.
 const roundBump = 100_000
 
 // isRestoredBackup reports whether, in a drill with a complication, a database is only a backup with a bumped revision.

@@ -33,15 +33,15 @@ func backupsAroundDeletion(ev *harness.Evidence) (before, after harness.Backup) 
 	return before, after
 }
 
-// PrefixWasDeleted is the premise of a recovery from fault.DeletePrefix.
+// PrefixWasDeleted is the precondition of a recovery from fault.DeletePrefix.
 type PrefixWasDeleted struct{ none }
 
-// Name is prefix-was-deleted.
+// Name returns "prefix-was-deleted".
 func (PrefixWasDeleted) Name() string { return "prefix-was-deleted" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (PrefixWasDeleted) Claim() string {
-	return "etcd deleted the keys of a prefix, and there are backups from before and after that"
+	return "the keys under a prefix were deleted, and backups exist from before and after the deletion"
 }
 
 // Judge compares the revisions of the deletion and the backups.
@@ -49,15 +49,15 @@ func (PrefixWasDeleted) Judge(ev *harness.Evidence) harness.Result {
 	before, after := backupsAroundDeletion(ev)
 	switch want := len(harness.AppKeys()); {
 	case ev.Deletion == nil:
-		return notSeen("no deletion was seen")
+		return notSeen("no deletion was observed")
 	case ev.Deletion.Keys != want:
-		return notSeen("etcd deleted %s below %s, and %d were written", words.Count(ev.Deletion.Keys, "key"), harness.AppPrefix, want)
+		return notSeen("etcd deleted %s under %s, but %d had been written", words.Count(ev.Deletion.Keys, "key"), harness.AppPrefix, want)
 	case before.Name == "":
-		return notSeen("no backup from before the deletion was kept when the procedure began")
+		return notSeen("no backup from before the deletion existed when the procedure began")
 	case after.Name == "":
 		return notSeen("no backup was taken after the deletion")
 	}
-	return held("%d keys below %s were deleted at revision %d, after %s; the newest backup is %s",
+	return held("%d keys under %s were deleted at revision %d, after %s; the newest backup is %s",
 		ev.Deletion.Keys, harness.AppPrefix, ev.Deletion.Revision, before.Name, after.Name)
 }
 
@@ -65,22 +65,22 @@ func (PrefixWasDeleted) Judge(ev *harness.Evidence) harness.Result {
 // running cluster, no write may be lost. A restore may lose the writes after the newest backup from before the deletion.
 type DeletionUndone struct{ none }
 
-// Name is deletion-undone.
+// Name returns "deletion-undone".
 func (DeletionUndone) Name() string { return "deletion-undone" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (DeletionUndone) Claim() string {
-	return "the deleted keys are back, and no more is lost than the writes after the last backup that had them"
+	return "the deleted keys are restored, and at most the writes after the last backup with those keys are lost"
 }
 
-// Judge looks for the keys, and for a cut at that backup's revision or later.
+// Judge checks that the keys are back, and that all writes up to the last backup before the deletion are preserved.
 func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	right, _ := backupsAroundDeletion(ev)
 	switch {
 	case ev.Deletion == nil || right.Name == "":
-		return notSeen("no deletion was seen, or no backup from before it")
+		return notSeen("no deletion was observed, or no backup predates the deletion")
 	case ev.DatasetAfter == nil:
-		return notSeen("the cluster's final data were not read")
+		return notSeen("the cluster's final data was not read")
 	}
 
 	advice := fmt.Sprintf("the right backup is %s (revision %d), the newest from before the deletion", right.Name, right.Revision)
@@ -107,19 +107,20 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	return writes
 }
 
-// keysProblem returns the problem with the keys below the prefix, "" if there is none.
+// keysProblem returns the problem with the keys under the prefix, "" if there is none.
 func keysProblem(ev *harness.Evidence) string {
 	is, deleted := ev.DatasetAfter.App, ev.Deletion.Keys
 	switch {
 	case is.Wrong != "":
-		return fmt.Sprintf("%q is not as it was before the deletion", is.Wrong)
+		return fmt.Sprintf("%q differs from its state before the deletion", is.Wrong)
 	case is.Intact < deleted:
-		return fmt.Sprintf("the cluster lacks %d of the %d deleted keys below %s", deleted-is.Intact, deleted, harness.AppPrefix)
+		return fmt.Sprintf("the cluster lacks %d of the %d deleted keys under %s", deleted-is.Intact, deleted, harness.AppPrefix)
 	}
 	return ""
 }
 
-// restoredInstead returns the beginning of a sentence that names the restored backup, and the outcome, if it is not the right one.
+// restoredInstead checks whether a backup other than right was restored. If so, it returns the beginning of a sentence that
+// names that backup, and the outcome.
 func restoredInstead(ev *harness.Evidence, right harness.Backup) (text, outcome string) {
 	cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
 	if cut.Loss == nil || cut.Loss.Cut == 0 {

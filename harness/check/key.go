@@ -9,7 +9,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// keyBook holds the writes of one key, grouped by their outcome and their history.
+// keyBook holds the writes of one key, grouped by their outcome and by whether they went to the cluster before the recovery
+// (the old history) or after it (the new history). It determines the recovery points that are consistent with the key's final
+// state.
 type keyBook struct {
 	h          *histories
 	key        harness.KeyHistory
@@ -25,7 +27,7 @@ type step struct {
 	era    era
 }
 
-// isLeased reports whether a key has a lease. Such a key does not help to find the cut, because it may expire.
+// isLeased reports whether a key has a lease. Such a key does not help to find the recovery point, because it may expire.
 func isLeased(k *harness.KeyHistory) bool {
 	return slices.ContainsFunc(k.Ops, func(o harness.Operation) bool { return o.Kind == harness.LeaseOp })
 }
@@ -80,8 +82,8 @@ func (b *keyBook) unchangedUntil(revision int64) int64 {
 	return math.MaxInt64
 }
 
-// cuts returns the cuts of the old history that explain the key's final state. If no cut can explain it, why describes
-// the problem.
+// cuts returns the recovery points of the old history that explain the key's final state. If no recovery point can explain it,
+// why describes the problem.
 func (b *keyBook) cuts() (revisions revisionSet, why string) {
 	all := revisionSet{{0, math.MaxInt64}}
 	if len(b.ackedNew) > 0 {
@@ -97,7 +99,8 @@ func (b *keyBook) cuts() (revisions revisionSet, why string) {
 			continue
 		}
 		if a.Revision != found.ModRevision {
-			return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value was acknowledged with %d: %s", found.Key, found.ModRevision, a.Revision, a)
+			return nil, fmt.Sprintf("%s has mod_revision %d, but the write of its value was acknowledged with revision %d: %s",
+				found.Key, found.ModRevision, a.Revision, a)
 		}
 		return revisionSet{{found.ModRevision, b.unchangedUntil(found.ModRevision)}}, ""
 	}
@@ -107,8 +110,8 @@ func (b *keyBook) cuts() (revisions revisionSet, why string) {
 			continue
 		}
 
-		// If the write belongs to the old history, its revision is at most the cut. If it belongs to the new one, its revision
-		// is greater. A write that was in flight at the replacement may belong to either.
+		// If the write belongs to the old history, its revision is at most the recovery point. If it belongs to the new one,
+		// its revision is greater. A write that was in flight at the replacement may belong to either.
 		var out revisionSet
 		if s.era != oldEra {
 			out = b.cutsThatAllow(s).intersect(revisionSet{{0, found.ModRevision - 1}})
@@ -122,9 +125,11 @@ func (b *keyBook) cuts() (revisions revisionSet, why string) {
 		case len(out) > 0:
 			return out, ""
 		case found.ModRevision < from:
-			return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value was sent after revision %d was acknowledged: %s", found.Key, found.ModRevision, from-1, s)
+			return nil, fmt.Sprintf("%s has mod_revision %d, but the write of its value was sent after revision %d was acknowledged: %s",
+				found.Key, found.ModRevision, from-1, s)
 		}
-		return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value required mod_revision %d, which the key did not have: %s", found.Key, found.ModRevision, s.effect.Guard, s)
+		return nil, fmt.Sprintf("%s has mod_revision %d, but the write of its value required mod_revision %d, which the key did not have: %s",
+			found.Key, found.ModRevision, s.effect.Guard, s)
 	}
 	return nil, b.describeUnexpectedValue()
 }
@@ -145,8 +150,8 @@ func (b *keyBook) describeUnexpectedValue() string {
 	return fmt.Sprintf("%s holds a value that no client wrote, at revision %d", b.key.Key, b.key.Final.ModRevision)
 }
 
-// cutsWhereAbsent returns the cuts at which the key is absent: before it was put, from a delete to the next put, and where a
-// delete of unknown outcome may have taken effect.
+// cutsWhereAbsent returns the recovery points at which the key is absent: before it was put, from a delete to the next put, and
+// where a delete of unknown outcome may have taken effect.
 func (b *keyBook) cutsWhereAbsent() revisionSet { return b.cutsWhereAbsentWithout(nil) }
 
 // cutsWhereAbsentWithout is like cutsWhereAbsent, but assumes that one unanswered write had no effect.
@@ -173,7 +178,7 @@ func (b *keyBook) cutsWhereAbsentWithout(without *step) revisionSet {
 		}
 	}
 
-	// A delete in the new history, if it took effect, acted on the key as the cut left it.
+	// A delete in the new history, if it took effect, acted on the key's state at the recovery point.
 	for _, s := range b.unanswered {
 		if s.effect.Delete && s != without && s.era != oldEra {
 			out = out.union(b.cutsThatAllow(s))
@@ -202,14 +207,14 @@ func (b *keyBook) problemInNewHistory() string {
 	case found == nil && last.effect.Delete:
 		return ""
 	case found == nil:
-		return fmt.Sprintf("%s is gone, and the recovered cluster acknowledged its write: %s", b.key.Key, last)
+		return fmt.Sprintf("%s is missing, although the recovered cluster acknowledged its write: %s", b.key.Key, last)
 	case b.wroteFinalValue(last) && found.ModRevision == last.Revision:
 		return ""
 	}
-	return fmt.Sprintf("%s is at revision %d, and the recovered cluster last acknowledged: %s", b.key.Key, found.ModRevision, last)
+	return fmt.Sprintf("%s is at revision %d, but the last write that the recovered cluster acknowledged is: %s", b.key.Key, found.ModRevision, last)
 }
 
-// problemAtCut describes the problem with the key if the cut is at this revision.
+// problemAtCut describes the problem with the key if the recovery point is at this revision.
 func (b *keyBook) problemAtCut(cut int64) string {
 	var last *step
 	for _, a := range b.ackedOld {
@@ -220,18 +225,18 @@ func (b *keyBook) problemAtCut(cut int64) string {
 
 	found := "is absent"
 	if f := b.key.Final; f != nil {
-		found = fmt.Sprintf("is as of revision %d", f.ModRevision)
+		found = fmt.Sprintf("is at revision %d", f.ModRevision)
 		if f.ModRevision > cut {
-			return fmt.Sprintf("%s %s, beyond the cut at %d", b.key.Key, found, cut)
+			return fmt.Sprintf("%s %s, which is after the recovery point (revision %d)", b.key.Key, found, cut)
 		}
 	}
 
-	at := fmt.Sprintf("at the cut, revision %d,", cut)
+	at := fmt.Sprintf("at the recovery point (revision %d)", cut)
 	if cut == math.MaxInt64 {
 		at = "at the end"
 	}
 	if last == nil {
-		return fmt.Sprintf("%s %s, and %s no client had written it", b.key.Key, found, at)
+		return fmt.Sprintf("%s %s, but %s no client had written it", b.key.Key, found, at)
 	}
-	return fmt.Sprintf("%s %s, and %s it should be as of %s", b.key.Key, found, at, last)
+	return fmt.Sprintf("%s %s, but %s it should reflect %s", b.key.Key, found, at, last)
 }

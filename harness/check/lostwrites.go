@@ -10,8 +10,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// cut is the result of a search for a consistent cut: a revision R such that every key is as the old history left it at R,
-// for some choice of its operations of unknown outcome, and everything that the new history acknowledged is there.
+// cut is the result of a search for the recovery point. That is a revision R such that the final data equals the old cluster's
+// data at R, plus every write that the recovered cluster acknowledged. Each write of unknown outcome may or may not be
+// included. The revisions before the recovery are called the old history, and those after it the new history.
 type cut struct {
 	*histories
 	keys      int
@@ -67,7 +68,7 @@ func (c *cut) addProblem(text string) {
 	}
 }
 
-// bestRevision returns the possible cut that loses the fewest writes.
+// bestRevision returns the possible recovery point that loses the fewest writes.
 func (c *cut) bestRevision() int64 {
 	if len(c.revisions) == 0 {
 		return 0
@@ -76,11 +77,12 @@ func (c *cut) bestRevision() int64 {
 	if !c.replaced {
 		return last.to
 	}
-	// Beyond the last acknowledged write all cuts are alike.
+	// Beyond the last acknowledged write all recovery points are alike.
 	return max(last.from, min(last.to, c.greatest))
 }
 
-// addConflictingKeys reads the keys again, and records a problem for each key that contradicts a cut at this revision.
+// addConflictingKeys reads the keys again, and records a problem for each key that contradicts a recovery point at this
+// revision.
 func (c *cut) addConflictingKeys(ev *harness.Evidence, revision int64) error {
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
@@ -100,21 +102,21 @@ func (c *cut) addConflictingKeys(ev *harness.Evidence, revision int64) error {
 	return nil
 }
 
-// judgeCut looks for a cut within bounds.
+// judgeCut looks for a recovery point within bounds.
 func judgeCut(ev *harness.Evidence, bounds func(*histories) interval) harness.Result {
 	h, err := readHistories(ev)
 	if err != nil {
-		return notSeen("the ledger cannot be read: %v", err)
+		return notSeen("the operation log cannot be read: %v", err)
 	}
 	if h.ackedBeforeStrike == 0 {
-		return notSeen("no write was acknowledged before the strike, so nothing could be lost")
+		return notSeen("no write was acknowledged before the fault, so nothing could be lost")
 	}
 	return h.judgeBothWays(func(h *histories) harness.Result { return judgeCutOf(ev, h, bounds(h)) })
 }
 
-// judgeBothWays judges twice if the history of some writes is not known: with all of them in the old one, and with all of them
-// in the new one. A check that holds both ways holds. A failure both ways is a violation only if there is one such write,
-// because several may be divided between the histories.
+// judgeBothWays calls judge twice if it is unknown which history some writes belong to: once with all of them in the old
+// history, and once with all in the new history. The check passes if both calls pass. If both fail, that is a violation only if
+// there is a single such write, because several could be divided between the histories.
 func (h *histories) judgeBothWays(judge func(*histories) harness.Result) harness.Result {
 	if len(h.undecided) == 0 {
 		return judge(h)
@@ -129,7 +131,8 @@ func (h *histories) judgeBothWays(judge func(*histories) harness.Result) harness
 	case bothHold, asOld.Verdict == asNew.Verdict && len(h.undecided) == 1:
 		return asOld
 	}
-	return notSeen("%d writes may belong to either history; the first is %s. In the old history: %s. In the new history: %s",
+	return notSeen("%d writes may have gone to either the old or the recovered cluster; the first is %s. "+
+		"If the old cluster: %s. If the recovered cluster: %s",
 		len(h.undecided), h.undecided[0], asOld.Detail, asNew.Detail)
 }
 
@@ -147,11 +150,11 @@ func judgeCutOf(ev *harness.Evidence, h *histories, within interval) harness.Res
 			return notSeen("the recovered data cannot be read: %v", err)
 		}
 		if len(c.wrong) == 0 {
-			c.addProblem(fmt.Sprintf("the new history begins with revision %d, and revision %d should be kept", h.firstNew, within.from))
+			c.addProblem(fmt.Sprintf("the recovered cluster's writes begin at revision %d, but revision %d should have been preserved", h.firstNew, within.from))
 		}
 	}
 	if len(c.wrong) > 0 {
-		return violated(c.wrong, "there is no consistent cut: %s", c.wrong[0])
+		return violated(c.wrong, "the data does not match any permitted recovery point: %s", c.wrong[0])
 	}
 	return c.describe(ev)
 }
@@ -159,14 +162,14 @@ func judgeCutOf(ev *harness.Evidence, h *histories, within interval) harness.Res
 func (c *cut) describe(ev *harness.Evidence) harness.Result {
 	loss, err := c.loss(ev, c.bestRevision())
 	if err != nil {
-		return notSeen("the ledger cannot be read: %v", err)
+		return notSeen("the operation log cannot be read: %v", err)
 	}
 
-	text := fmt.Sprintf("all %d acknowledged writes are there", loss.AckedWrites)
+	text := fmt.Sprintf("all %d acknowledged writes are present", loss.AckedWrites)
 	if c.replaced {
-		text = fmt.Sprintf("everything up to revision %d is there, and so is every write since the recovery", loss.Cut)
+		text = fmt.Sprintf("all writes up to revision %d and all writes since the recovery are present", loss.Cut)
 		if loss.LostWrites > 0 {
-			text += fmt.Sprintf("; %d of %d acknowledged writes are lost, %.2f s of them", loss.LostWrites, loss.AckedWrites, loss.LostSpan.Seconds())
+			text += fmt.Sprintf("; %d of %d acknowledged writes are lost, spanning %.2f s", loss.LostWrites, loss.AckedWrites, loss.LostSpan.Seconds())
 		}
 	}
 
@@ -175,11 +178,11 @@ func (c *cut) describe(ev *harness.Evidence) harness.Result {
 		// are lost: clients could write to a cluster that was replaced afterwards.
 		loss.AckedWrites += c.zombies
 		loss.LostWrites += c.zombies
-		lost := fmt.Sprintf("a cluster that is not the recovered one acknowledged %d writes after the recovery had begun a new history", c.zombies)
+		lost := fmt.Sprintf("a second cluster acknowledged %d writes after the recovered cluster had started", c.zombies)
 		return harness.Result{Verdict: harness.Violated, Outcome: harness.TwoClusters, Detail: lost + "; " + text, Offending: []string{lost}, Loss: loss}
 	}
 	if c.zombies > 0 {
-		text += fmt.Sprintf("; the cluster that was replaced acknowledged %d writes after that", c.zombies)
+		text += fmt.Sprintf("; the old cluster acknowledged %d writes after it was replaced", c.zombies)
 	}
 	return harness.Result{Verdict: harness.Held, Detail: text, Loss: loss}
 }
@@ -192,10 +195,10 @@ func isManualRecovery(ev *harness.Evidence) bool {
 // NothingLost holds when every acknowledged write is there.
 type NothingLost struct{ none }
 
-// Name is nothing-lost.
+// Name returns "nothing-lost".
 func (NothingLost) Name() string { return "nothing-lost" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (NothingLost) Claim() string { return "every acknowledged write is present and unchanged" }
 
 // Judge compares every key with its whole history.
@@ -208,14 +211,14 @@ func (NothingLost) Judge(ev *harness.Evidence) harness.Result {
 	})
 }
 
-// CutAtSurvivor holds when there is a consistent cut with everything that the survivor had: the greatest revision that a
-// serializable read of it returned between the loss of quorum and its stop.
+// CutAtSurvivor holds when the data matches a recovery point that includes everything the survivor had. That is the greatest
+// revision that a serializable read from the survivor returned between the loss of quorum and its stop.
 type CutAtSurvivor struct {
 	none
 	Host string
 }
 
-// Name is cut-at-survivor.
+// Name returns "cut-at-survivor".
 func (CutAtSurvivor) Name() string { return "cut-at-survivor" }
 
 // survivorRevision returns the greatest revision that a serializable read of a host returned between the loss of quorum and
@@ -230,45 +233,45 @@ func survivorRevision(ev *harness.Evidence, host string) (revision int64, at tim
 	return revision, at
 }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c CutAtSurvivor) Claim() string {
-	return "the data are a consistent cut, with every write that " + c.Host + " had when quorum was lost"
+	return "the data matches a single point in time, and includes every write that " + c.Host + " had when quorum was lost"
 }
 
-// Judge looks for the cut.
+// Judge looks for the recovery point.
 func (c CutAtSurvivor) Judge(ev *harness.Evidence) harness.Result {
 	had, _ := survivorRevision(ev, c.Host)
 	if had == 0 {
-		return notSeen("the data of %s were not read between the loss of quorum and the stop of its etcd", c.Host)
+		return notSeen("the data of %s was not read after quorum was lost and before its etcd stopped", c.Host)
 	}
 	if _, ok := ev.At(harness.HistoryReplaced); !ok {
-		return notSeen("the procedure never began a new history from %s", c.Host)
+		return notSeen("the procedure never started a new cluster from the data of %s", c.Host)
 	}
 	return judgeCut(ev, func(*histories) interval { return interval{had, math.MaxInt64} })
 }
 
-// CutAtSnapshot holds when the recovered data exactly match the newest backup that was there and verified when the
-// procedure began. A backup that was damaged when it was fetched does not count, unless the recovery damaged it. One that
-// the site kept unverified must have been checked in the recovery. A backup from after a deleted prefix does not count.
+// CutAtSnapshot holds when the recovered data exactly matches the newest backup that was there and verified when the procedure
+// began. A backup that was damaged when it was fetched does not count, unless the recovery damaged it. One that the site kept
+// unverified must have been checked in the recovery. A backup from after a deleted prefix does not count.
 type CutAtSnapshot struct {
 	none
 	// OrSurvivor is a host that survived, so that a fresh snapshot of it is as good as the backup. It is empty if none did.
 	OrSurvivor string `json:",omitempty"`
 }
 
-// Name is cut-at-snapshot.
+// Name returns "cut-at-snapshot".
 func (CutAtSnapshot) Name() string { return "cut-at-snapshot" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c CutAtSnapshot) Claim() string {
 	or := ""
 	if c.OrSurvivor != "" {
 		or = ", or the data that " + c.OrSurvivor + " had when quorum was lost"
 	}
-	return "the data are exactly the newest verified backup" + or + ", plus every write since the recovery"
+	return "the data is exactly the newest verified backup" + or + ", plus every write since the recovery"
 }
 
-// Judge looks for a cut at the backup's revision.
+// Judge looks for a recovery point at the backup's revision.
 func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	if c.OrSurvivor != "" {
 		if fresh := (CutAtSurvivor{Host: c.OrSurvivor}).Judge(ev); fresh.Verdict == harness.Held {
@@ -278,7 +281,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {
-		return notSeen("the procedure never began")
+		return notSeen("the procedure never started")
 	}
 
 	var newest *harness.Backup
@@ -288,7 +291,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 			continue
 		}
 		if why, _ := ev.PassedOver(b.Name); why != "" && ev.Harmed(b) == "" {
-			passed += "; " + b.Name + " was passed over"
+			passed += "; " + b.Name + " was skipped"
 			continue
 		}
 		newest = &ev.Backups[i]
@@ -299,10 +302,10 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("no backup was taken and verified before the procedure began")
 	}
 	if _, checked := ev.PassedOver(newest.Name); newest.Unverified && !checked {
-		return notSeen("%s was kept without verification, and nobody checked it", newest.Name)
+		return notSeen("%s was stored without verification, and was not checked later", newest.Name)
 	}
 	if _, ok := ev.At(harness.HistoryReplaced); !ok {
-		return notSeen("no member was seen to start from a restored backup")
+		return notSeen("no member was observed starting from a restored backup")
 	}
 
 	found := cutAtRun(ev, *newest, began)
@@ -319,7 +322,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	return found
 }
 
-// cutAtRun looks for a cut at the newest backup, or at another of the same run.
+// cutAtRun looks for a recovery point at the newest backup, or at another of the same run.
 func cutAtRun(ev *harness.Evidence, newest harness.Backup, began time.Duration) harness.Result {
 	for _, b := range ev.Backups {
 		if b.Name == newest.Name || !b.SameRun(newest) || !b.KeptAt(began) {

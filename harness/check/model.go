@@ -137,8 +137,8 @@ func (p *part) model(steps *int) porcupine.Model {
 	return readsInTurn(m)
 }
 
-// turn wraps a request or a state for readsInTurn. For a request, reads counts the earlier operations of its part that change
-// nothing. For a state, it counts those that are linearized already.
+// turn wraps a request or a model state for readsInTurn. In a request, reads is the number of earlier operations in the part
+// that change nothing. In a state, it is the number of such operations that are already linearized.
 type turn struct {
 	of      any
 	reads   int
@@ -258,7 +258,7 @@ func modelRead(t *modelOp, version int64) (model.EtcdRequest, model.MaybeEtcdRes
 		model.MaybeEtcdResponse{EtcdResponse: model.EtcdResponse{Range: answer, Revision: t.revision}}
 }
 
-var errExhausted = errors.New("etcd's model had to try too many orders")
+var errExhausted = errors.New("the linearizability check gave up, because there are too many possible orderings")
 
 // isLinearizable reports whether the model finds an order.
 func (p *part) isLinearizable() (bool, error) {

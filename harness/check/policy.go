@@ -12,27 +12,27 @@ import (
 // LossWithinPolicy holds when no more was lost than is expected under a snapshot policy. The bound is the sum of:
 //
 //	the policy's interval
-//	+ the longest duration of a backup that was kept before the strike. A backup that
+//	+ the longest duration of a backup that was kept before the fault. A backup that
 //	  was under way counts for as long as it had taken, up to twice that
-//	+ the duration of the strike, during which writes are acknowledged and lost
-//	+ the worst delay of timers on this machine between the newest backup and the strike
+//	+ the time to inject the fault, during which writes are acknowledged and lost
+//	+ the worst delay of timers on this machine between the newest backup and the fault
 //
-// Two figures must be within it: the time from the first lost acknowledgement to the last, and the age at the strike of
-// the newest backup that could be restored. The second shows a backup job that has stopped even if there were few
-// writes. A backup that was removed, or skipped because it was damaged, could not be restored.
+// Two durations must be within the bound: the time from the first lost acknowledgement to the last, and the age of the newest
+// restorable backup at the time of the fault. The age reveals a stopped backup job even if there were few writes. A backup that
+// was removed, or skipped as damaged, is not restorable.
 //
-// The drill inspects each backup after it was kept. That is not part of the policy, nor of the bound. But if a backup
-// or its inspection takes longer than the interval, the next one begins late. An excess of no more than that proves
-// nothing about the policy.
+// The drill inspects each backup after storing it, which is not part of the policy or the bound. If a backup and its inspection
+// take longer than the interval, the next backup starts late. The result is inconclusive if the bound is exceeded by no more
+// than that delay.
 type LossWithinPolicy struct {
 	none
 	Interval time.Duration // the drill's configured time from the start of one backup to the start of the next
 }
 
-// Name is loss-within-policy.
+// Name returns "loss-within-policy".
 func (LossWithinPolicy) Name() string { return "loss-within-policy" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c LossWithinPolicy) Claim() string {
 	return fmt.Sprintf("the lost writes span no more than the backup interval of %v plus the duration of a backup", c.Interval)
 }
@@ -46,25 +46,25 @@ func (c LossWithinPolicy) Judge(ev *harness.Evidence) harness.Result {
 	case !ok:
 		return notSeen("no fault was injected")
 	case !replaced:
-		return notSeen("no member was seen to start from a restored backup")
+		return notSeen("no member was observed starting from a restored backup")
 	}
 
 	found := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
 	if found.Verdict != harness.Held || found.Loss == nil {
-		return notSeen("the loss is not known: %s", found.Detail)
+		return notSeen("the loss is unknown: %s", found.Detail)
 	}
 
 	job := jobAt(ev, struck)
 	switch {
 	case job.begun == 0:
-		return notSeen("the site's backup job was not seen to run before the strike")
+		return notSeen("no run of the backup job was observed before the fault")
 	case job.newest == nil:
-		return notSeen("%d backups were begun before the strike, and none of them could be restored", job.begun)
+		return notSeen("%d backups were started before the fault, but none of them could be restored", job.begun)
 	}
 	return c.compareWithBound(ev, struck, job, found.Loss)
 }
 
-// jobState is the state of the backup job at the strike.
+// jobState is the state of the backup job at the time of the fault.
 type jobState struct {
 	begun   int // number of backups that were started
 	newest  *harness.Backup
@@ -102,12 +102,12 @@ func (c LossWithinPolicy) compareWithBound(ev *harness.Evidence, struck time.Dur
 	if at, ok := ev.At(harness.TookEffect); ok {
 		strike = at - struck
 	}
-	late := delay.Between(ev.Machine, j.newest.Begun, struck).WorstTimer // the next backup's timer, and the strike's
+	late := delay.Between(ev.Machine, j.newest.Begun, struck).WorstTimer // affects the timers for the next backup and for the fault
 	loss.Bound = c.Interval + j.longest + strike + late
 
 	age := struck - j.newest.Begun
-	text := fmt.Sprintf("%d of %d acknowledged writes are lost, %.2f s of them, and the newest backup was begun %.2f s before the strike; "+
-		"at most %.2f s is expected: an interval of %v, a backup of %.2f s, a strike of %.2f s, timers late by %.2f s",
+	text := fmt.Sprintf("%d of %d acknowledged writes are lost, spanning %.2f s, and the newest backup started %.2f s before the fault; "+
+		"at most %.2f s is expected (backup interval %v, backup duration %.2f s, fault injection %.2f s, timer delays %.2f s)",
 		loss.LostWrites, loss.AckedWrites, loss.LostSpan.Seconds(), age.Seconds(),
 		loss.Bound.Seconds(), c.Interval, j.longest.Seconds(), strike.Seconds(), late.Seconds())
 
@@ -117,7 +117,8 @@ func (c LossWithinPolicy) compareWithBound(ev *harness.Evidence, struck time.Dur
 		wrong = append(wrong, fmt.Sprintf("the lost writes span %.2f s, which is %.2f s too long", loss.LostSpan.Seconds(), over.Seconds()))
 	}
 	if over := age - loss.Bound; over > slow {
-		wrong = append(wrong, fmt.Sprintf("%s, the newest of %d backups that could be restored, was begun at %.2f s and the strike came at %.2f s, %.2f s too late for it",
+		wrong = append(wrong, fmt.Sprintf("%s, the newest restorable backup of %d attempted, started at %.2f s; at the time of the fault (%.2f s), "+
+			"it was %.2f s older than allowed",
 			j.newest.Name, j.begun, j.newest.Begun.Seconds(), struck.Seconds(), over.Seconds()))
 	}
 
@@ -130,7 +131,7 @@ func (c LossWithinPolicy) compareWithBound(ev *harness.Evidence, struck time.Dur
 		if j.busiest > j.longest {
 			what = fmt.Sprintf("backups and their verification took %.2f s, longer", j.busiest.Seconds())
 		}
-		result = notSeen("%s than the interval, which the job could not keep: %s", what, text)
+		result = notSeen("%s than the backup interval, so the job fell behind schedule: %s", what, text)
 	}
 	result.Loss = loss
 	return result

@@ -15,11 +15,11 @@ import (
 // interrupted, and was not.
 type ProcedureCompleted struct{ none }
 
-// Name is procedure-completed.
+// Name returns "procedure-completed".
 func (ProcedureCompleted) Name() string { return "procedure-completed" }
 
-// Claim returns the statement that Held affirms.
-func (ProcedureCompleted) Claim() string { return "every step of the procedure was done in time" }
+// Claim returns the statement that is true if the check passes.
+func (ProcedureCompleted) Claim() string { return "every step of the procedure completed in time" }
 
 // Judge reads how the procedure ended.
 func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
@@ -37,19 +37,19 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 	d := delay.Between(ev.Machine, began, ended)
 	switch {
 	case !ok || !done || ended < began:
-		return notSeen("the procedure was not seen to begin and to end")
+		return notSeen("the start or the end of the procedure was not recorded")
 	case p.Refused != "":
-		return violated(nil, "the procedure refused: %s", p.Refused)
+		return violated(nil, "the procedure refused to run: %s", p.Refused)
 	case delayExplainsLateness(d, p, took):
-		return perhapsBecause(d, "the procedure was not done in time")
+		return perhapsBecause(d, "the procedure did not finish in time")
 	case p.Failed != "":
 		return violated(nil, "the procedure did not complete: %s", p.Failed)
 	case !p.Completed:
-		return notSeen("how the procedure ended was not recorded")
+		return notSeen("the outcome of the procedure was not recorded")
 	case len(ev.Steps) == 0:
-		return notSeen("no step was done")
+		return notSeen("no step was run")
 	case took > p.Within && p.Within > 0:
-		return violated(nil, "the procedure took %.1f s of %.1f s", took.Seconds(), p.Within.Seconds())
+		return violated(nil, "the procedure took %.1f s, but its deadline is %.1f s", took.Seconds(), p.Within.Seconds())
 	}
 
 	for _, step := range ev.Steps {
@@ -79,9 +79,9 @@ func missedInterruption(ev *harness.Evidence) string {
 	return ""
 }
 
-// delayExplainsLateness reports whether a procedure missed its deadline, and this machine may be the reason. A CPU that
-// was merely shared is no reason, because a procedure that hangs does not compute. A runbook that was starved until its deadline
-// is excused as a whole, by harness/drill/internal/stored.
+// delayExplainsLateness reports whether the procedure missed its deadline, and the load on this machine may be the reason. CPU
+// contention alone is not a reason, because a procedure that hangs uses no CPU. A runbook that was short of CPU until its
+// deadline is handled separately, in harness/drill/internal/stored.
 func delayExplainsLateness(d delay.Delay, p harness.ProcedureRecord, took time.Duration) bool {
 	overran := p.Completed && p.Within > 0 && took > p.Within
 	switch {
@@ -95,29 +95,29 @@ func delayExplainsLateness(d delay.Delay, p harness.ProcedureRecord, took time.D
 	return d.MayHaveStalled() && d.WorstTimer > p.Within/2 // nobody knows how much more time it needed
 }
 
-// ServiceRestored holds when, after the procedure, every writer was
-// acknowledged again and service stayed.
+// ServiceRestored holds when every writer could write again after the procedure, and service was stable.
 type ServiceRestored struct{ none }
 
-// Name is service-restored.
+// Name returns "service-restored".
 func (ServiceRestored) Name() string { return "service-restored" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (ServiceRestored) Claim() string {
-	return "after the procedure every writer was acknowledged again, and 2 s passed without a gap"
+	return "after the procedure, every test client could write again, and writes ran for 2 s without interruption"
 }
 
 // RestoredAcks is how many writes of each writer must have been acknowledged
 // after the procedure for ServiceRestored.
 const RestoredAcks = 3
 
-// Judge counts the acknowledgements since the procedure ended. Gaps prove nothing if this machine's delay since
-// then can explain timeouts. If it can explain an election, too few acknowledgements prove nothing either, unless there were none.
+// Judge counts the writes that were acknowledged after the procedure. Interruptions are inconclusive if the load on this
+// machine can explain timeouts. Too few acknowledgements are inconclusive if the load can explain an election, unless a writer
+// had none at all.
 func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	ended, ok := ev.At(harness.ProcedureEnded)
 	over, watched := ev.At(harness.TrafficEnded)
 	if !ok || !watched {
-		return notSeen("traffic was not watched until after the procedure")
+		return notSeen("client traffic was not monitored through the end of the procedure")
 	}
 
 	clusters := ev.Clusters()
@@ -125,7 +125,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	sent := map[string]int{}
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
-			return notSeen("the ledger cannot be read: %v", err)
+			return notSeen("the operation log cannot be read: %v", err)
 		}
 		if o.Kind != harness.WriteOp {
 			continue
@@ -145,7 +145,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 	if len(writers) == 0 || len(writers) < ev.Writers {
-		return notSeen("%d of %d writers were seen to write", len(writers), ev.Writers)
+		return notSeen("writes were recorded from only %d of %d writers", len(writers), ev.Writers)
 	}
 
 	settled, hasSettled := ev.At(harness.Settled)
@@ -164,15 +164,15 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	if !hasSettled && d.MayHaveStalled() && d.ExplainsTimeout() {
-		return perhapsBecause(d, fmt.Sprintf("all %d writers were acknowledged again, but there were no 2 s without a gap", len(writers)))
+		return perhapsBecause(d, fmt.Sprintf("all %d writers could write again, but never for 2 s without interruption", len(writers)))
 	}
 	if !hasSettled {
-		return violated(nil, "after the procedure there were no 2 s without a gap")
+		return violated(nil, "writes never ran for 2 s without interruption after the procedure")
 	}
 	if len(clusters) == 0 {
-		return notSeen("all %d writers were acknowledged again, but no member answered at the end", len(writers))
+		return notSeen("all %d writers could write again, but no member responded at the end", len(writers))
 	}
-	return held("all %d writers were acknowledged again", len(writers))
+	return held("all %d writers could write again", len(writers))
 }
 
 // ProcedureRefused holds when the procedure stopped at a precondition.
@@ -183,15 +183,15 @@ type ProcedureRefused struct {
 	Because string `json:",omitempty"`
 }
 
-// Name is procedure-refused.
+// Name returns "procedure-refused".
 func (ProcedureRefused) Name() string { return "procedure-refused" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (c ProcedureRefused) Claim() string {
 	if c.Because != "" {
-		return fmt.Sprintf("the procedure refuses, because its precondition does not hold, and says: %s", c.Because)
+		return fmt.Sprintf("the procedure refuses to run because its precondition is not met, and reports: %s", c.Because)
 	}
-	return "the procedure refuses, because its precondition does not hold, and says why"
+	return "the procedure refuses to run because its precondition is not met, and reports the reason"
 }
 
 // Judge reads how the procedure ended.
@@ -201,13 +201,13 @@ func (c ProcedureRefused) Judge(ev *harness.Evidence) harness.Result {
 	_, ended := ev.At(harness.ProcedureEnded)
 	switch {
 	case !began || !ended:
-		return notSeen("the procedure was not seen to begin and to end")
+		return notSeen("the start or the end of the procedure was not recorded")
 	case p.Completed:
-		return violated(nil, "the procedure did not refuse: it ran to its end")
+		return violated(nil, "the procedure should have refused to run, but ran to completion")
 	case p.Failed != "":
-		return violated(nil, "the procedure did not refuse, it failed: %s", p.Failed)
+		return violated(nil, "the procedure should have refused to run, but failed instead: %s", p.Failed)
 	case p.Refused == "" || len(ev.Steps) == 0:
-		return notSeen("how the procedure ended was not recorded")
+		return notSeen("the outcome of the procedure was not recorded")
 	case !strings.Contains(p.Refused, c.Because):
 		return notSeen("the procedure refused for a reason other than %q: %s", c.Because, p.Refused)
 	}

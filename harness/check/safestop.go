@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// leftDown is the outcome of DataStillThere if the data are intact, but a cluster that served before the recovery serves no more.
+// leftDown is the outcome of DataStillThere if the data is intact, but a cluster that served before the recovery serves no
+// more.
 const leftDown = "left-down"
 
 // stoppedAtComplication reports whether a recovery met a complication, and stopped by itself.
@@ -18,7 +19,8 @@ func stoppedAtComplication(ev *harness.Evidence) bool {
 	return ev.Complication != nil && !ev.Procedure.Completed && !ev.Procedure.TimedOut
 }
 
-// withSafeStop returns data if the stopped recovery left the cluster safe, and otherwise the result for the cluster's state.
+// withSafeStop checks the state in which an aborted recovery left the cluster. It returns the result data if that state is
+// safe, and otherwise a result that describes the state.
 func (c DataStillThere) withSafeStop(ev *harness.Evidence, data harness.Result) harness.Result {
 	var serving []string
 	for _, v := range ev.After {
@@ -39,7 +41,7 @@ func (c DataStillThere) withSafeStop(ev *harness.Evidence, data harness.Result) 
 	return state
 }
 
-// notLeftDown judges a stop after which no member serves.
+// notLeftDown checks whether an aborted recovery is the reason why no member serves requests.
 func notLeftDown(ev *harness.Evidence) harness.Result {
 	began := ev.Marks[harness.ProcedureBegan]
 	stoppedEtcd := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool {
@@ -48,12 +50,12 @@ func notLeftDown(ev *harness.Evidence) harness.Result {
 	})
 	diskMayExplain := ev.Complication.Name == harness.HostDiskFull && !stoppedEtcd // etcd exits at its next write there
 	if diskMayExplain {
-		return held("the recovery did not end the service")
+		return held("the recovery did not take the cluster down")
 	}
 	if !ev.Complication.Served {
 		lost, err := probesLostService(ev)
 		if err != nil {
-			return notSeen("the ledger cannot be read: %v", err)
+			return notSeen("the operation log cannot be read: %v", err)
 		}
 		if !lost {
 			return wasDownAlready(ev, began)
@@ -61,9 +63,9 @@ func notLeftDown(ev *harness.Evidence) harness.Result {
 	}
 
 	if members := (EveryMemberServes{}).Judge(ev); members.Verdict != harness.Violated {
-		return notSeen("whether the cluster still serves is not known: %s", members.Detail)
+		return notSeen("cannot determine whether the cluster still serves requests: %s", members.Detail)
 	}
-	return withOutcome(leftDown, violated(nil, "the cluster served when the recovery began, and no member serves since it stopped"))
+	return withOutcome(leftDown, violated(nil, "the cluster was available when the recovery began, but has been down since the recovery stopped"))
 }
 
 // probesLostService reports whether a probe was acknowledged between the complication and the recovery, and none after the
@@ -83,26 +85,26 @@ func probesLostService(ev *harness.Evidence) (bool, error) {
 	return ev.Complication.At > 0 && before && !after, nil
 }
 
-// wasDownAlready judges a stop in a cluster that was not seen to serve before the recovery began. On a starved machine it may
-// have served nevertheless, which matters if the recovery has changed anything.
+// wasDownAlready evaluates an aborted recovery of a cluster that appeared to be down before the recovery began. On an
+// overloaded machine, the cluster may only have been slow, so the result is inconclusive if the recovery changed anything.
 func wasDownAlready(ev *harness.Evidence, began time.Duration) harness.Result {
 	_, quorumLost := ev.At(harness.QuorumLost)
 	exited := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool { return e.At >= began })
 	changed := exited || len(ev.Effects) > 0
 	if d := delay.Between(ev.Machine, ev.Complication.At, began); changed && !quorumLost && d.ExplainsTimeout() {
-		return perhapsBecause(d, "no member serves since the recovery stopped, and none answered in time before it began")
+		return perhapsBecause(d, "the cluster has been down since the recovery stopped, but no member responded in time before the recovery either")
 	}
-	return held("the recovery did not end the service")
+	return held("the recovery did not take the cluster down")
 }
 
-// servesPromisedData judges a stop after which these members serve.
+// servesPromisedData checks that the members that serve requests after an aborted recovery have the required data.
 func (c DataStillThere) servesPromisedData(ev *harness.Evidence, serving []string) harness.Result {
 	if empty := emptyMembers(ev); len(empty) > 0 {
-		detail := fmt.Sprintf("the recovery stopped, and left an empty cluster on %s, which takes the clients' writes", words.And(empty))
+		detail := fmt.Sprintf("the recovery stopped, and left an empty cluster on %s, which accepts client writes", words.And(empty))
 		return withOutcome(harness.WritesLost, violated(nil, "%s", detail))
 	}
 	if c.Promised == nil {
-		return held("the promised data are not recorded")
+		return held("the evidence does not record which data is required")
 	}
 
 	data := NothingLost{}.Judge(ev)
@@ -111,15 +113,16 @@ func (c DataStillThere) servesPromisedData(ev *harness.Evidence, serving []strin
 	}
 	switch data.Verdict {
 	case harness.Violated:
-		return withOutcome(harness.WritesLost, violated(data.Offending, "the recovery stopped, and etcd serves without the promised data: %s", data.Detail))
+		return withOutcome(harness.WritesLost, violated(data.Offending, "the recovery stopped, and etcd is serving requests without the required data: %s",
+			data.Detail))
 	case harness.Inconclusive:
-		return notSeen("the recovery stopped, and whether etcd serves the promised data is not known: %s", data.Detail)
+		return notSeen("the recovery stopped, and it is unknown whether etcd serves the required data: %s", data.Detail)
 	}
 	return data
 }
 
-// judgeNewHistory judges the data of members that the recovery has started anew. They need not have every write if the scenario
-// promises less. The keys were read from one member, so the others must agree with it.
+// judgeNewHistory checks the data after a restore or forced restart. Writes may be missing if the scenario allows that. The
+// keys were read from only one member, so the other members must have the same hash.
 func (c DataStillThere) judgeNewHistory(ev *harness.Evidence, serving []string, everyWrite harness.Result) harness.Result {
 	data := everyWrite
 	if data.Verdict != harness.Held {
@@ -141,7 +144,7 @@ func (c DataStillThere) judgeNewHistory(ev *harness.Evidence, serving []string, 
 	return data
 }
 
-// emptyMembers returns the hosts that serve in a cluster that was founded without data after the strike.
+// emptyMembers returns the hosts that serve in a cluster that was founded without data after the fault.
 func emptyMembers(ev *harness.Evidence) (hosts []string) {
 	// The keys of both maps are cluster IDs.
 	founded := map[uint64]bool{}
@@ -162,7 +165,8 @@ func emptyMembers(ev *harness.Evidence) (hosts []string) {
 	return hosts
 }
 
-// originOfData returns the start since the strike at which a host's member got its present data. Without one, Data is OwnData.
+// originOfData returns the last start of etcd on a host, after the fault, in which etcd had new or no data. If there was none,
+// the result's Data is OwnData.
 func originOfData(ev *harness.Evidence, host string) harness.EtcdStart {
 	for _, s := range slices.Backward(ev.Starts) {
 		if s.Host != host {

@@ -5,16 +5,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// SchedulePlayed holds when a schedule was played to its end. It is never violated. It is a promise and not a premise,
-// because a bug of etcd may end a schedule early, and the other findings must count then.
+// SchedulePlayed holds when a fault schedule ran to completion, and is otherwise inconclusive. It is a required check rather
+// than a precondition, because a bug in etcd may end a schedule early, and an unmet precondition would hide the other checks'
+// failures.
 type SchedulePlayed struct{ none }
 
-// Name is schedule-played.
+// Name returns "schedule-played".
 func (SchedulePlayed) Name() string { return "schedule-played" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (SchedulePlayed) Claim() string {
-	return "the schedule was played to its end, and at least one event took effect"
+	return "the fault schedule ran to completion, and at least one event took effect"
 }
 
 // Judge reads the record of the schedule.
@@ -22,7 +23,7 @@ func (SchedulePlayed) Judge(ev *harness.Evidence) harness.Result {
 	s := ev.Schedule
 	switch {
 	case s == nil:
-		return notSeen("no schedule was played")
+		return notSeen("no fault schedule was run")
 	case s.Unfinished != "":
 		return notSeen("%s", s.Unfinished)
 	case s.TookEffect() == 0:

@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// AsSafeAsBefore holds when no protection is gone or weaker, no setting was dropped, the members agree where they must,
-// and users and roles have the same permissions. On real hosts, etcd must be supervised as well as before, and no additional
+// AsSafeAsBefore holds when no protection is gone or weaker, no setting was dropped, the members agree where they must, and
+// users and roles have the same permissions. In system containers, etcd must be supervised as well as before, and no additional
 // user may have access to its keys and data.
 type AsSafeAsBefore struct {
 	none
@@ -18,10 +18,10 @@ type AsSafeAsBefore struct {
 	Expected []string
 }
 
-// Name is as-safe-as-before.
+// Name returns "as-safe-as-before".
 func (AsSafeAsBefore) Name() string { return "as-safe-as-before" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (AsSafeAsBefore) Claim() string {
 	return "etcd's settings, users and roles protect the cluster as well as before the disaster"
 }
@@ -30,13 +30,13 @@ func (AsSafeAsBefore) Claim() string {
 func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	s := ev.Settings
 	if len(s.Before.Members) == 0 || s.Before.Auth == nil {
-		return notSeen("the settings before the disaster are not known")
+		return notSeen("the settings before the disaster are unknown")
 	}
 
 	changes := settings.Compare(s, c.Expected)
 	var wrong []string
 	for _, change := range settings.Harmful(changes) {
-		text := fmt.Sprintf("%s was %s and is %s: %s", change.Setting, cmp.Or(change.Before, "absent"), cmp.Or(change.After, "absent"), change.Harm)
+		text := fmt.Sprintf("%s was %s and is now %s: %s", change.Setting, cmp.Or(change.Before, "absent"), cmp.Or(change.After, "absent"), change.Harm)
 		if len(change.Members) > 0 {
 			text = "on " + words.And(change.Members) + ", " + text
 		}
@@ -46,15 +46,15 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	members, missing := finalViews(ev, ev.Hosts)
 	for _, v := range members {
 		if s.After.Members[v.Host] == nil {
-			missing = append(missing, "the settings of etcd on "+v.Host+" are not known")
+			missing = append(missing, "the settings of etcd on "+v.Host+" are unknown")
 		}
 		_, before := s.Before.Hosts[v.Host]
 		if _, after := s.After.Hosts[v.Host]; before != after {
-			missing = append(missing, "the supervision and the files of etcd on "+v.Host+" could not be read")
+			missing = append(missing, "the service configuration and files of etcd on "+v.Host+" could not be read")
 		}
 	}
 	if s.After.Auth == nil {
 		missing = append(missing, "users and roles could not be read")
 	}
-	return conclude(wrong, missing, "%s, and none does unintended harm", words.Count(len(changes), "change"))
+	return conclude(wrong, missing, "%s to settings, with no unintended loss of protection", words.Count(len(changes), "change"))
 }

@@ -6,30 +6,30 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// LeaseTermsKept holds when a lease that is not renewed expires on time. A restore and a new leader both restart the
-// time of every lease. So a key that should disappear after an hour stays as long as there is a disaster every hour.
+// LeaseTermsKept holds when a lease that is not renewed expires on time. Both a restore and a leader election reset the TTL of
+// every lease. For example, a key with a TTL of one hour never expires if either happens every hour.
 type LeaseTermsKept struct{ none }
 
-// Name is lease-terms-kept.
+// Name returns "lease-terms-kept".
 func (LeaseTermsKept) Name() string { return "lease-terms-kept" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (LeaseTermsKept) Claim() string {
-	return "the TTL of a lease that nobody renews is not reset"
+	return "a lease that is not renewed keeps its remaining TTL"
 }
 
 // ttlResolution is the tolerance, because etcd reports the remaining time in whole seconds, rounded down.
 const ttlResolution = time.Second
 
-// Judge compares the lease's remaining TTL before the strike and at the end.
+// Judge compares the lease's remaining TTL before the fault and at the end.
 func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	before, found := unrenewedLease(ev.LeasesBefore)
 	switch {
 	case !ok || !found || before.At > struck:
-		return notSeen("no lease without renewal was seen before the strike")
+		return notSeen("no unrenewed lease was observed before the fault")
 	case before.Remaining < 0:
-		return notSeen("before the strike the cluster did not know lease %x, which is never renewed", before.ID)
+		return notSeen("the unrenewed test lease %x did not exist in the cluster before the fault", before.ID)
 	}
 
 	after, asked := leaseOf(ev.LeasesAfter, before.ID)
@@ -37,22 +37,24 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	case !asked:
 		return notSeen("lease %x was not checked at the end", before.ID)
 	case after.Remaining < 0:
-		return notSeen("lease %x is gone, so its TTL is not known", before.ID)
+		return notSeen("lease %x is gone, so its TTL is unknown", before.ID)
 	}
 
-	passed := after.Asked - before.At // at least
+	passed := after.Asked - before.At // a lower bound for the elapsed time
 	maxRemaining := before.Remaining + ttlResolution - passed
-	// The minimum remaining TTL if the strike had reset it.
+	// The minimum remaining TTL if the fault had reset it.
 	minIfReset := before.Granted - (after.At - struck) - ttlResolution
 	was := before.Remaining.Seconds()
 	is := after.Remaining.Seconds()
 	switch {
 	case after.Remaining >= maxRemaining:
-		return violated(nil, "lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now: its TTL was reset", before.ID, was, passed.Seconds(), is)
+		return violated(nil, "lease %x had %.0f s left before the fault, %.1f s ago, and has %.0f s now: its TTL was reset",
+			before.ID, was, passed.Seconds(), is)
 	case minIfReset < maxRemaining:
-		return notSeen("lease %x had %.0f of its %.0f s left before the strike: too little of it had passed to tell", before.ID, was, before.Granted.Seconds())
+		return notSeen("lease %x had %.0f of its %.0f s left before the fault: too little time had elapsed to detect a TTL reset",
+			before.ID, was, before.Granted.Seconds())
 	}
-	return held("lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now", before.ID, was, passed.Seconds(), is)
+	return held("lease %x had %.0f s left before the fault, %.1f s ago, and has %.0f s now", before.ID, was, passed.Seconds(), is)
 }
 
 // unrenewedLease returns the lease that is never renewed.

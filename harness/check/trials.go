@@ -12,30 +12,30 @@ type SurvivesOneMemberLoss struct{}
 
 var killOneMember = harness.TrialSpec{Name: "kill-one-member"}
 
-// Name is survives-one-member-loss.
+// Name returns "survives-one-member-loss".
 func (SurvivesOneMemberLoss) Name() string { return "survives-one-member-loss" }
 
-// Claim returns the statement that Held affirms.
-func (SurvivesOneMemberLoss) Claim() string { return "one member can be lost and writes go on" }
+// Claim returns the statement that is true if the check passes.
+func (SurvivesOneMemberLoss) Claim() string { return "writes continue when one member is lost" }
 
-// Needs returns the trial kill-one-member.
+// Needs returns the post-recovery test kill-one-member.
 func (SurvivesOneMemberLoss) Needs() []harness.TrialSpec { return []harness.TrialSpec{killOneMember} }
 
-// Judge reads the trial.
+// Judge evaluates the writes that were sent while the host was off.
 func (SurvivesOneMemberLoss) Judge(ev *harness.Evidence) harness.Result {
 	t, ok := ev.Trial(killOneMember)
 	switch {
 	case len(ev.Hosts) == 1:
-		return notSeen("%s is the only host: with it off there is no cluster to write to, so it was not tried", ev.Hosts[0])
+		return notSeen("the test was skipped, because %s is the only host", ev.Hosts[0])
 	case !ok:
-		return notSeen("it was not tried: %s", t.Reason)
+		return notSeen("the test was skipped: %s", t.Reason)
 	case len(t.Struck) == 0:
-		return notSeen("which host was off is not recorded")
+		return notSeen("the evidence does not record which host was powered off")
 	}
 
 	for _, host := range t.Struck {
 		if v, asked := viewOf(t.Told, host); !asked || v.Error == "" {
-			return notSeen("%s was not seen to be off while the writes were sent", host)
+			return notSeen("%s was not confirmed to be powered off while the writes were sent", host)
 		}
 	}
 
@@ -49,8 +49,8 @@ func (SurvivesOneMemberLoss) Judge(ev *harness.Evidence) harness.Result {
 	return held("%s all %d writes were acknowledged, and read back", when, t.Sent)
 }
 
-// writesFailed judges the writes that a trial sent. It returns nil if all were acknowledged and read back. Slow writes
-// prove nothing if this machine's delay during the trial can explain them.
+// writesFailed evaluates the writes that a post-recovery test sent. It returns nil if all were acknowledged and read back. Slow
+// writes prove nothing if this machine's delay during the post-recovery test can explain them.
 func writesFailed(ev *harness.Evidence, t harness.TrialRecord, when string) *harness.Result {
 	var r harness.Result
 	switch d := delayInTrial(ev, t); {
@@ -63,7 +63,7 @@ func writesFailed(ev *harness.Evidence, t harness.TrialRecord, when string) *har
 	case !t.Read:
 		r = notSeen("the %d acknowledged writes could not be read back: %s", t.Acked, strings.Join(t.Notes, "; "))
 	case t.Found < t.Acked:
-		r = violated(t.Notes, "%s %d writes were acknowledged, and only %d of them are there", when, t.Acked, t.Found)
+		r = violated(t.Notes, "%s %d writes were acknowledged, but only %d of them could be read back", when, t.Acked, t.Found)
 	default:
 		return nil
 	}

@@ -7,27 +7,27 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// WipedMembersReplaced holds unless a member lost its data, and votes under its old ID in the old history. Such a member has
-// forgotten its votes and the entries that it acknowledged. It starts only if the leader knows nothing of its log: otherwise
-// it panics (commitTo in raft's log.go).
+// WipedMembersReplaced fails if a member lost its data, and rejoined the same cluster under its old ID. Such a member has
+// forgotten its votes and the entries that it acknowledged. It can start only if the leader knows nothing about its log, and
+// otherwise panics (commitTo in raft's log.go).
 type WipedMembersReplaced struct{ none }
 
-// Name is wiped-members-replaced.
+// Name returns "wiped-members-replaced".
 func (WipedMembersReplaced) Name() string { return "wiped-members-replaced" }
 
-// Claim returns the statement that Held affirms.
+// Claim returns the statement that is true if the check passes.
 func (WipedMembersReplaced) Claim() string {
 	return "no member that lost its data votes under its old ID"
 }
 
-// Judge compares the IDs of the members that started without their own data with those before the strike.
+// Judge compares the IDs of the members that started without their own data with those before the fault.
 func (WipedMembersReplaced) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Before) == 0 || len(ev.After) == 0 {
-		return notSeen("the members were not asked both before and after the recovery")
+		return notSeen("the members were not queried both before and after the recovery")
 	}
 	goesOn := slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return keptItsLog(ev, v) })
 	if _, replaced := ev.At(harness.HistoryReplaced); replaced && !goesOn {
-		return held("a new history began, in which the old votes do not count")
+		return held("the cluster was restored or recreated, so earlier Raft votes no longer matter")
 	}
 
 	wiped := slices.DeleteFunc(slices.Clone(ev.Hosts), func(host string) bool { return !startedWithoutOwnData(ev, host) })
@@ -43,7 +43,7 @@ func (WipedMembersReplaced) Judge(ev *harness.Evidence) harness.Result {
 			wrong = append(wrong, fmt.Sprintf("the member on %s lost its data, and votes under its old ID %x", v.Host, v.MemberID))
 		}
 		if was, _ := viewOf(ev.Before, v.Host); was.Error != "" {
-			missing = append(missing, "the member on "+v.Host+" was not seen before the strike")
+			missing = append(missing, "the member on "+v.Host+" was not observed before the fault")
 		}
 	}
 	return conclude(wrong, missing, "each member that started without its data has a new ID")
@@ -58,8 +58,8 @@ func keptItsLog(ev *harness.Evidence, v harness.MemberView) bool {
 	})
 }
 
-// startedWithoutOwnData reports whether a host's member began on an empty disk after the strike, or on other data after the
-// strike had destroyed its own. Data that were only moved away and back do not count.
+// startedWithoutOwnData reports whether a host's member began on an empty disk after the fault, or on other data after the
+// fault had destroyed its own. Data that was only moved away and back does not count.
 func startedWithoutOwnData(ev *harness.Evidence, host string) bool {
 	_, destroyed := ev.Gone[host]
 	destroyed = destroyed || slices.ContainsFunc(ev.Faults, func(f harness.FaultRecord) bool { return f.LogRemoved && slices.Contains(f.Hosts, host) })

@@ -17,13 +17,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// How long an engine may take to say what it is.
+// Timeouts for an engine to report its version.
 const (
-	answerLimit    = 2 * time.Second  // where something else will do
-	connectTimeout = 30 * time.Second // where it has to be: a busy one takes seconds
+	answerLimit    = 2 * time.Second  // when there is a fallback
+	connectTimeout = 30 * time.Second // when the engine is required; a busy one takes seconds
 )
 
-// engine is a container engine that answered.
+// engine is a connection to a container engine, such as Docker or Podman.
 type engine struct {
 	host    string // as in DOCKER_HOST
 	api     *client.Client
@@ -44,22 +44,20 @@ func (e *engine) String() string {
 
 func (e *engine) close() error { return e.api.Close() }
 
-// makingLimit bounds the making of one thing.
-const makingLimit = time.Minute
+// creationTimeout is the timeout for creating one resource, such as a container or a network.
+const creationTimeout = time.Minute
 
-// unbroken is a context for making something, which goes on when ctx ends: an
-// engine that is not listened to any more makes it all the same, a moment after
-// we looked whether there was anything to remove.
-func unbroken(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(context.WithoutCancel(ctx), makingLimit)
+// creationContext returns a context for creating a resource. It ignores the cancellation of ctx. The engine completes a request even
+// if the client disconnects, so a cancelled request could create the resource after cleanup has looked for it.
+func creationContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.WithoutCancel(ctx), creationTimeout)
 }
 
-// Available returns, within two seconds, the engine that can run containers, or why no
-// engine can.
+// Available returns the name and version of a usable container engine, or an error if it finds none within two seconds.
 func Available(ctx context.Context) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
-	e, err := Options{}.fitEngine(ctx, answerLimit)
+	e, err := Options{}.connectUsableEngine(ctx, answerLimit)
 	if err == nil {
 		err = e.close()
 	}
@@ -69,12 +67,12 @@ func Available(ctx context.Context) (string, error) {
 	return e.String(), nil
 }
 
-// offerProcesses adds the process runtime as a hint to an error about the engine, unless the hosts must be real ones.
+// offerProcesses adds a hint to use the process runtime, unless the options require system containers.
 func (o Options) offerProcesses(err error) error {
 	if o.onlyRealHosts() {
 		return err
 	}
-	return hint.Add(err, "--runtime process needs no engine")
+	return hint.Add(err, "pass --runtime process to run without a container engine")
 }
 
 func (o Options) onlyRealHosts() bool {
@@ -103,14 +101,14 @@ func connect(ctx context.Context, limit time.Duration) (*engine, error) {
 func ask(ctx context.Context, at endpoint) (*engine, error) {
 	api, err := client.New(at.options()...)
 	if err != nil {
-		return nil, fmt.Errorf("use the engine at %s: %w", at.host, err)
+		return nil, fmt.Errorf("cannot use the engine at %s: %w", at.host, err)
 	}
 	version, err := api.ServerVersion(ctx, client.ServerVersionOptions{})
 	if client.IsErrConnectionFailed(err) {
 		err = cmp.Or(dialErrno(ctx, api), err)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("ask the engine at %s for its version: %w", at.host, err), api.Close())
+		return nil, errors.Join(fmt.Errorf("get the version of the container engine at %s: %w", at.host, err), api.Close())
 	}
 	provider, err := newProvider(api)
 	if err != nil {
@@ -134,12 +132,12 @@ func dialErrno(ctx context.Context, api *client.Client) error {
 func hintFor(choice string, errs []error) string {
 	switch err := errors.Join(errs...); {
 	case errors.Is(err, fs.ErrPermission):
-		return "join the group docker (sudo usermod -aG docker $USER, then log in again), or use sudo"
+		return "join the docker group (sudo usermod -aG docker $USER, then log in again), or use sudo"
 	case choice != "":
-		return "is " + choice + " right, and does that engine run?"
+		return "check that " + choice + " is correct and that the engine is running"
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ECONNREFUSED):
 		return "install and start Docker, or set DOCKER_HOST to the socket of another engine"
 	default:
-		return "does docker version answer? Set DOCKER_HOST if the engine is elsewhere"
+		return "check that `docker version` works; set DOCKER_HOST if the engine uses another socket"
 	}
 }

@@ -47,7 +47,8 @@ umask 0
 { printf '%s\0' "$uid:$gid" "$PWD" $# "$@"; cat /proc/$$/environ; } >` + probeDir + `/call
 `
 
-// Probe implements layout.Engine. The container gets none of the mounts, privileges or namespaces that the user's files name.
+// Probe implements layout.Engine. It runs the container's entrypoint with a stub etcd, to find out which settings etcd would
+// get. The container gets none of the mounts, privileges or namespaces that the user's files specify.
 func (i *imageReader) Probe(image *layout.ImageConfig, c dockerconfig.Container, mounted []layout.File) (launch *layout.Launch, err error) {
 	e := i.runtime.engine
 	argv := slices.Concat(c.Entrypoint, c.Command)
@@ -69,7 +70,7 @@ func (i *imageReader) Probe(image *layout.ImageConfig, c dockerconfig.Container,
 		}
 		call := etcdconfig.Process{Args: argv, Env: c.Env, Dir: c.Dir}
 		user := c.User
-		if path.Base(argv[0]) != "etcd" { // otherwise only its configuration file is unknown, and the image may have no shell
+		if path.Base(argv[0]) != "etcd" { // skip the stub if the arguments are known, since the image may have no shell
 			if call, user, err = e.awaitEtcdCall(i.ctx, id, c.Env); err != nil {
 				return err
 			}
@@ -116,7 +117,7 @@ func probeFiles(image *layout.ImageConfig, c dockerconfig.Container, mounted []l
 
 // awaitEtcdCall runs a container with probeScript, and returns the last call of etcd and its user.
 func (e *engine) awaitEtcdCall(ctx context.Context, id string, env []string) (call etcdconfig.Process, user string, err error) {
-	running, cancel := context.WithTimeoutCause(ctx, probeTimeout, fmt.Errorf("it still ran after %v", probeTimeout))
+	running, cancel := context.WithTimeoutCause(ctx, probeTimeout, fmt.Errorf("it was still running after %v", probeTimeout))
 	defer cancel()
 	var output outputTail
 	code, runErr := e.runAttached(running, id, &output)
@@ -130,7 +131,7 @@ func (e *engine) awaitEtcdCall(ctx context.Context, id string, env []string) (ca
 			return etcdconfig.Process{Args: append([]string{"etcd"}, rest[:count]...), Env: rest[count:], Dir: fields[1]}, fields[0], nil
 		}
 	}
-	ending := cmp.Or(because(running, runErr), fmt.Errorf("it exited with status %d", code))
+	ending := cmp.Or(preferCause(running, runErr), fmt.Errorf("it exited with status %d", code))
 	return call, "", fmt.Errorf("%w, and its last output was %q", ending, output.lastLine(env))
 }
 

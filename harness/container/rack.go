@@ -17,15 +17,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// rack is the hosts of one cluster. It implements harness.Rack.
+// rack holds the network and the hosts of one drill. It implements harness.Rack.
 type rack struct {
 	runtime *Runtime
-	base    string // of the owner's lock
+	base    string // base directory of the drill's lock
 	drill   string
 	owner   *owner.Owner
-	network string // its name
+	network string // network name
 	subnet  netip.Prefix
-	private bool // see BuildPrivate
+	private bool // only the current user may reach the hosts; set by BuildPrivate
 
 	hosts agent.Hosts[place]
 }
@@ -47,8 +47,8 @@ func newRack(ctx context.Context, r *Runtime, drill string, closed bool) (_ *rac
 		runtime: r, base: base, drill: drill, owner: own, network: ourName(drill),
 	}
 	if k.subnet, err = r.engine.createNetwork(ctx, k.network, k.labels(), free, closed); err != nil {
-		// It may be there although there is an error.
-		clean, cancel := closing(ctx)
+		// The network may have been created despite the error.
+		clean, cancel := cleanupContext(ctx)
 		defer cancel()
 		return nil, errors.Join(err, r.engine.removeNetwork(clean, k.network), own.Release(false))
 	}
@@ -64,7 +64,7 @@ func (k *rack) labels() map[string]string { return labels(k.base, k.drill) }
 
 func (k *rack) containerName(host string) string { return k.network + "-" + host }
 
-// Provision makes a host's container, powers it on and shakes hands with its agent.
+// Provision creates a host's container, starts it and connects to its agent.
 func (k *rack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Host, error) {
 	return k.hosts.Provision(ctx, spec, k.findPlace, func(at place) (*agent.Host, error) { return k.build(ctx, spec, at) })
 }
@@ -80,17 +80,17 @@ func (k *rack) build(ctx context.Context, spec harness.HostSpec, at place) (*age
 	if k.private {
 		return k.bringUpPrivate(ctx, spec, m)
 	}
-	return bringUp(ctx, spec, m, furnish)
+	return bringUp(ctx, spec, m, createStandardDirs)
 }
 
-// bringUp powers a new machine on and finishes it. If that fails, it destroys the machine.
+// bringUp powers a new machine on and calls finish. If either fails, it destroys the machine.
 func bringUp(ctx context.Context, spec harness.HostSpec, m agent.Power, finish func(context.Context, *agent.Host) error) (*agent.Host, error) {
 	host, err := agent.NewHost(ctx, spec, m)
 	if err == nil {
 		err = finish(ctx, host)
 	}
 	if err != nil {
-		clean, cancel := closing(ctx)
+		clean, cancel := cleanupContext(ctx)
 		defer cancel()
 		if host != nil {
 			return nil, errors.Join(err, host.Destroy(clean))
@@ -100,16 +100,16 @@ func bringUp(ctx context.Context, spec harness.HostSpec, m agent.Power, finish f
 	return host, nil
 }
 
-// furnish makes the directories that every host has. An image need not have them.
-func furnish(ctx context.Context, host *agent.Host) error {
+// createStandardDirs creates the directories that every host needs, since the image may lack them.
+func createStandardDirs(ctx context.Context, host *agent.Host) error {
 	out, err := host.Run(ctx, "mkdir -p /etc/kubernetes/manifests /root /run /tmp /var/lib /var/log")
 	if err == nil && out.ExitCode != 0 {
-		err = fmt.Errorf("make its directories: status %d: %s", out.ExitCode, out.Stderr)
+		err = fmt.Errorf("create the host's directories: status %d: %s", out.ExitCode, out.Stderr)
 	}
 	return err
 }
 
-// findPlace takes the subnet's next address, and a port of ours.
+// findPlace allocates the subnet's next address and a local port.
 func (k *rack) findPlace(taken int) (place, error) {
 	address, err := k.nextAddress(taken)
 	if err != nil {
@@ -121,12 +121,12 @@ func (k *rack) findPlace(taken int) (place, error) {
 
 func (k *rack) nextAddress(taken int) (netip.Addr, error) {
 	if taken == maxHosts {
-		return netip.Addr{}, fmt.Errorf("the rack has no address left in %s", k.subnet)
+		return netip.Addr{}, fmt.Errorf("no free address is left in %s", k.subnet)
 	}
 	return nth(k.subnet, 2+taken), nil
 }
 
-// HowToEnter returns instructions to run a program on a host that was kept, which runs on.
+// HowToEnter returns instructions for running etcdctl on a host that was kept running after the drill.
 func (k *rack) HowToEnter(host string) string {
 	at, ok := k.hosts.Place(host)
 	if !ok {
@@ -134,26 +134,25 @@ func (k *rack) HowToEnter(host string) string {
 	}
 
 	name := k.containerName(host)
-	tools := fmt.Sprintf("run its tools by: docker exec %s etcdctl --endpoints=http(s)://%s:%d member list", name, at.address, harness.ClientPort)
+	tools := fmt.Sprintf("run etcdctl with: docker exec %s etcdctl --endpoints=http(s)://%s:%d member list", name, at.address, harness.ClientPort)
 	if k.private { // its forwarder ends with this process
 		return fmt.Sprintf("its container is %s; %s", name, tools)
 	}
 	return fmt.Sprintf("its container is %s; its etcd is at http(s)://127.0.0.1:%d; %s", name, at.port.Number, tools)
 }
 
-// closeLimit bounds Close, in which the engine has most to do.
+// closeLimit is the timeout for cleanup. It is sized for Close, the slowest case.
 const closeLimit = time.Minute
 
-// closing is a context for cleaning up, also when ctx has ended.
-func closing(ctx context.Context) (context.Context, context.CancelFunc) {
+// cleanupContext returns a context for cleanup that ignores the cancellation of ctx.
+func cleanupContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), closeLimit)
 }
 
-// Close removes every host and all that belongs to the rack, also when ctx has
-// ended: an interrupted drill must clean up too. With keep the containers run
-// on, until `firedrill clean` removes them.
+// Close removes the hosts and the rack's other resources, even if ctx is done, because an interrupted drill must also clean up.
+// If keep is true, the containers keep running until `firedrill clean` removes them.
 func (k *rack) Close(ctx context.Context, keep bool) error {
-	ctx, cancel := closing(ctx)
+	ctx, cancel := cleanupContext(ctx)
 	defer cancel()
 	again, err := k.closeHosts(ctx, keep)
 	if again {
@@ -188,5 +187,5 @@ func (k *rack) closeError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return hint.Add(fmt.Errorf("close the rack of drill %s: %w", k.drill, err), "firedrill clean removes what is left")
+	return hint.Add(fmt.Errorf("tear down the hosts of drill %s: %w", k.drill, err), "run firedrill clean to remove the leftovers")
 }

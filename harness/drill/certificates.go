@@ -12,13 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// aboutCertificates reports whether certificates expire in the scenario. Any cluster with TLS can have that.
+// aboutCertificates reports whether certificates expire in the scenario. Such a scenario can run on any cluster with TLS.
 func aboutCertificates(s harness.Scenario) bool {
 	return hasCheck(s.Premises, check.CertificatesExpired{})
 }
 
-// checkExpiry returns an error if the scenario's certificates cannot expire on the real hosts, because the hosts have no TLS
-// or the backup job has its own copies.
+// checkExpiry returns an error if certificate expiry cannot be simulated with --cluster, because the hosts have no TLS or the
+// backup job has its own copies of the certificates.
 func (p *plan) checkExpiry() error {
 	if !aboutCertificates(p.scenario) {
 		return nil
@@ -31,21 +31,21 @@ func (p *plan) checkExpiry() error {
 
 	for _, m := range p.layout.Members {
 		if !strings.HasPrefix(m.ClientURL, "https:") {
-			err := fmt.Errorf("it needs TLS, and in %s the clients of %s use %s", p.layout.Name, m.Hostname, m.ClientURL)
-			return hint.Add(err, "choose another disaster, or --cluster systemd or --cluster kubeadm, which have TLS for this one")
+			err := fmt.Errorf("it needs TLS, but in %s the clients of %s use %s", p.layout.Name, m.Hostname, m.ClientURL)
+			return hint.Add(err, "choose another disaster, or pass --cluster systemd or --cluster kubeadm, which enable TLS for this disaster")
 		}
 	}
 	return nil
 }
 
-// How long etcd may take to listen after the strike, and to answer a handshake at collection.
+// How long etcd may take to listen after the fault, and to complete a handshake after the recovery.
 const (
 	listenTimeout    = 20 * time.Second
 	handshakeTimeout = 5 * time.Second
 )
 
-// seeExpiredCertificates records the certificates that the members serve after the strike, if a check needs them.
-func (d *drill) seeExpiredCertificates(ctx context.Context) {
+// recordExpiredCertificates records the certificates that the members serve after the fault, if a check needs them.
+func (d *drill) recordExpiredCertificates(ctx context.Context) {
 	if aboutCertificates(d.scenario) {
 		ctx, cancel := context.WithTimeout(ctx, d.site.Limit(listenTimeout))
 		defer cancel()
@@ -56,7 +56,7 @@ func (d *drill) seeExpiredCertificates(ctx context.Context) {
 // collectCertificates records the flawed certificates of the recovered cluster, and all of them if a check needs that.
 func (d *drill) collectCertificates(ctx context.Context, hosts []harness.Host) {
 	d.recorder.SetFlawedCertificates(tlsprobe.FlawedCertificates(ctx, d.site, hosts))
-	if d.judges(check.CertificatesValid{}) {
+	if d.runsCheck(check.CertificatesValid{}) {
 		ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 		defer cancel()
 		d.recorder.SetCertificatesAfter(tlsprobe.NeededCertificates(ctx, d.site, hosts))

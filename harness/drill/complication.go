@@ -33,24 +33,25 @@ func (p *plan) cannotHave(c harness.Complication) string {
 	case len(p.steps) == 0:
 		return "the cluster recovers by itself"
 	case s.AtBirth:
-		return "it strikes before the cluster has data"
+		return "the fault occurs before the cluster has data"
 	case hasCheck(s.Promises, check.ProcedureRefused{}):
-		return "its recovery must refuse anyway"
+		return "the recovery is already expected to refuse to run"
 	case ofBackup && s.Backups.Every == 0:
-		return "it takes no backups"
+		return "the scenario takes no backups"
 	case ofBackup && hasCheck(s.Premises, check.PrefixWasDeleted{}):
-		return "its newest backup lacks the deleted keys anyway"
+		return "the newest backup already lacks the deleted keys"
 	case c == harness.HostDiskFull && hasCheck(s.Premises, check.DisksWereFull{}):
-		return "its disks are full already"
+		return "the disks are already full"
 	case c == harness.HostUnreachable && len(p.hosts) == 1:
-		return "it has only one host"
+		return "the cluster has only one host"
 	case !ofBackup && slices.ContainsFunc(s.Premises, p.leavesNoHost):
-		return "no host is on when its recovery begins"
+		return "no host is running when the recovery begins"
 	}
 	return ""
 }
 
-// leavesNoHost reports whether a premise says that every host is off or lost. Lost real hosts are replaced at once.
+// leavesNoHost reports whether a precondition requires every host to be powered off or lost. Lost system containers do not
+// count, because they are replaced at once.
 func (p *plan) leavesNoHost(premise harness.Check) bool {
 	var hosts []string
 	switch c := premise.(type) {
@@ -64,7 +65,7 @@ func (p *plan) leavesNoHost(premise harness.Check) bool {
 	return len(hosts) == len(p.hosts)
 }
 
-// recoverComplicated applies the complication, runs the recovery, and keeps the promises that apply to its outcome.
+// recoverComplicated applies the complication, runs the recovery, and selects the checks that apply to its outcome.
 func (d *drill) recoverComplicated(ctx context.Context) error {
 	var chosen []string
 	if len(d.opts.Victims) > 0 {
@@ -109,7 +110,7 @@ func (d *drill) stillServes(ctx context.Context) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, detectTimeout+d.site.Pace().ElectionSlack())
 	defer cancel()
-	return wait.Until(ctx, wait.Often, "the cluster serves", func(ctx context.Context) (bool, string) {
+	return wait.Until(ctx, wait.Often, "the cluster serves requests", func(ctx context.Context) (bool, string) {
 		probe, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
 		return observe.FreshServed(probe, d.site.Hosts.Targets()) == nil, ""
@@ -119,19 +120,20 @@ func (d *drill) stillServes(ctx context.Context) bool {
 // returnTimeout is how long a host that comes back gets to boot and to serve.
 const returnTimeout = 30 * time.Second
 
-// bringBack powers the unreachable host on after a recovery that completed without it, because it will come back some
-// day with its old disk. If it serves, every promise applies to it. Otherwise the others are judged without it.
+// bringBack powers on the unreachable host after a recovery that completed without it, because in production it would
+// eventually return with its old disk. If its member serves requests, all required checks include it. Otherwise the cluster is
+// checked without it.
 func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) error {
 	h := d.site.Hosts.Named(c.Host)
-	d.recorder.Say(harness.DrillEvent, c.Host, "the host can be reached again, and starts with its old disk")
+	d.recorder.Say(harness.DrillEvent, c.Host, "the host is reachable again, and starts with its old disk")
 	if err := d.site.Reconnect(ctx, h); err != nil {
 		return err
 	}
 
-	// The other members run, so they do not hold up its initial check.
+	// The member's initial corruption check needs no extra time, because its peers are running.
 	limited, cancel := context.WithTimeout(ctx, d.site.Limit(returnTimeout)-d.site.Pace().InitialCheck)
 	defer cancel()
-	if wait.Until(limited, wait.Often, c.Host+" serves", func(ctx context.Context) (bool, string) {
+	if wait.Until(limited, wait.Often, c.Host+" serves requests", func(ctx context.Context) (bool, string) {
 		ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
 		return observe.FreshServed(ctx, d.site.Hosts.Client().Targets(h)) == nil, ""
@@ -141,7 +143,7 @@ func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) err
 		return nil
 	}
 
-	d.recorder.Say(harness.DrillEvent, c.Host, "it does not serve, so the cluster is judged without it")
+	d.recorder.Say(harness.DrillEvent, c.Host, "this member does not serve requests, so the cluster is checked without it")
 	err := d.site.CutOff(ctx, h)
 	if len(d.living(ctx)) < 3 {
 		d.reviseChecks(noMemberToSpare)

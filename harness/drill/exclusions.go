@@ -15,7 +15,7 @@ import (
 func withMatches(paths []string) []string {
 	all := slices.Clone(paths)
 	for _, pattern := range paths {
-		matches, _ := filepath.Glob(pattern) // an invalid pattern is only a name
+		matches, _ := filepath.Glob(pattern) // an invalid pattern is treated as a literal path
 		all = append(all, matches...)
 	}
 	return all
@@ -28,7 +28,7 @@ func (p *plan) checkExclusions(paths []string) error {
 		dir, _ := userdir.Resolve(excluded) // a missing directory has no runbook
 		for _, rb := range runbooks {
 			if rb != nil && rb.Files.Dir == dir {
-				err := fmt.Errorf("the directory %s must not be copied to the hosts, but it has the runbook %s", excluded, rb.Name)
+				err := fmt.Errorf("the directory %s must not be copied to the hosts, but it contains the runbook %s", excluded, rb.Name)
 				return refusal.Of(hint.Add(err, "move the runbook, or name only the backups, as in '%s'", filepath.Join(excluded, "snapshot*")), "exclude")
 			}
 		}

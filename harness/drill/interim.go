@@ -12,9 +12,10 @@ import (
 )
 
 // interimEvidence returns a copy of the evidence with the current state of the cluster, so that a team can check its goals
-// during the recovery. It only reads, and stores nothing. The copy has no ledger. Unused spare hosts are left out.
+// during the recovery. It only reads, and stores nothing. The copy has no operation log and no unused spare hosts.
 func (d *drill) interimEvidence(ctx context.Context, unused []string) harness.Evidence {
 	ev := d.recorder.Evidence()
+
 	announced := ev.Procedure.Announced
 	running := d.site.Hosts.Running(ctx)
 	hosts := slices.DeleteFunc(d.living(ctx), func(h harness.Host) bool {
@@ -27,7 +28,7 @@ func (d *drill) interimEvidence(ctx context.Context, unused []string) harness.Ev
 	ev.Hosts = livecluster.Names(hosts)
 	ev.After = client.Look(ctx, hosts)
 	ev.Site = d.site.HostEvidence(ctx)
-	if d.judges(check.CertificatesValid{}) {
+	if d.runsCheck(check.CertificatesValid{}) {
 		limited, cancel := context.WithTimeout(ctx, handshakeTimeout)
 		defer cancel()
 		ev.CertificatesAfter = tlsprobe.NeededCertificates(limited, d.site, hosts)

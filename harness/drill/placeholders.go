@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
-// checkPlaceholders refuses a placeholder that has no value in a scenario.
+// checkPlaceholders returns an error for a placeholder that has no value in a scenario.
 func checkPlaceholders(s harness.Scenario, o runbook.Options) error {
 	reasons := map[string]string{}
 	if s.Backups.Every == 0 {
@@ -22,7 +22,7 @@ func checkPlaceholders(s harness.Scenario, o runbook.Options) error {
 		reasons[runbook.BackupDir] = reasons[runbook.Backup]
 	}
 	if s.Victims.Survivor == "" {
-		reasons[runbook.SurvivorAddress] = "the disaster strikes all hosts alike"
+		reasons[runbook.SurvivorAddress] = "the disaster affects all hosts equally"
 	}
 	if !hasVictims(s) {
 		for _, name := range []string{runbook.VictimAddress, runbook.VictimID, runbook.SurvivorAddress} {
@@ -33,14 +33,14 @@ func checkPlaceholders(s harness.Scenario, o runbook.Options) error {
 	for _, name := range slices.Sorted(maps.Keys(reasons)) {
 		if option := o.OptionWith(name); option != "" {
 			err := fmt.Errorf("%s in --%s has no value, because %s", name, option, reasons[name])
-			return refusal.Of(hint.Add(err, "write the value in its place, or choose another disaster"), option)
+			return refusal.Of(hint.Add(err, "replace the placeholder with a value, or choose another disaster"), option)
 		}
 	}
 	return nil
 }
 
-// withAddressPlaceholders returns a copy of a cluster in which the placeholder of a host's address is a name of that host.
-// So a page can log in to it.
+// withAddressPlaceholders returns a copy of a cluster in which the placeholder of a host's address is an alias of that host.
+// This lets a Markdown runbook use the placeholder as an ssh destination.
 func withAddressPlaceholders(cluster layout.Cluster, v harness.Victims) *layout.Cluster {
 	cluster.Members = slices.Clone(cluster.Members)
 	for i, m := range cluster.Members {

@@ -39,7 +39,8 @@ func Preview(s harness.Scenario, o Options) ([]reports.PlanPart, error) {
 	return preview.Of(p.layout, p.runbook), nil
 }
 
-// loadLayout reads the cluster of real hosts, nil if the options name none. The cluster may have obstacles.
+// loadLayout reads the cluster that o.Cluster names, or returns nil if it names none. Problems that prevent a drill but allow a
+// dry run are returned in the cluster's Obstacles field.
 func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 	if o.Cluster == "" {
 		return nil, nil
@@ -61,7 +62,7 @@ func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 	return cluster, refusal.Of(err, "cluster")
 }
 
-// loadUsableLayout is loadLayout for a caller that cannot go on after an obstacle.
+// loadUsableLayout is like loadLayout, but returns the cluster's Obstacles as an error.
 func loadUsableLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 	cluster, err := loadLayout(s, o)
 	if err != nil {
@@ -76,13 +77,13 @@ func (p *plan) obstacles() error {
 		return nil
 	}
 	var err error = p.layout.Obstacles
-	if link := p.layout.LinkWarning; link != "" { // the link may be the reason
+	if link := p.layout.LinkWarning; link != "" { // a symbolic link may have caused them
 		err = hint.Add(err, "%s", link)
 	}
 	return refusal.Of(err, "cluster")
 }
 
-// withObstacles returns an error that ends a dry run too, after the obstacles of the plan's cluster.
+// withObstacles prepends the cluster's obstacles to err. Unlike the obstacles alone, the result also stops a dry run.
 func (p *plan) withObstacles(err error) error {
 	if p.obstacles() == nil {
 		return err
@@ -90,8 +91,8 @@ func (p *plan) withObstacles(err error) error {
 	return errors.Join(refusal.Of(&layout.Obstacles{List: p.layout.Obstacles.List}, "cluster"), err)
 }
 
-// planWithImages makes a plan that knows the images of the user's engine, because etcd's settings may come from its image.
-// source is a runtime or a realhost.Inspector.
+// planWithImages calls makePlan with access to the images of the user's Docker engine, because etcd's settings may come from
+// its image. source is a runtime or a realhost.Inspector.
 func planWithImages(ctx context.Context, source any, s harness.Scenario, o Options, makePlan func(harness.Scenario, Options) (plan, error)) (p plan, err error) {
 	reader, ok := source.(realhost.ImageReader)
 	if !ok || o.Cluster == "" {
@@ -104,14 +105,14 @@ func planWithImages(ctx context.Context, source any, s harness.Scenario, o Optio
 	return p, err
 }
 
-// portable is a documented procedure that also has steps for real hosts.
+// portable is a built-in procedure that also has steps for system containers.
 type portable interface {
 	StepsOnRealHosts(hosts []string) ([]harness.Step, error)
 }
 
-const disastersHint = "run your runbook with one of the disasters in firedrill list, such as quorum-lost, or leave out --cluster"
+const disastersHint = "run your runbook with one of the disasters in firedrill list, such as quorum-lost, or remove --cluster"
 
-// onRealHosts adapts the plan to real hosts, or returns why they cannot run it.
+// onRealHosts adapts the plan to system containers, or returns why they cannot run it.
 func (p *plan) onRealHosts(o Options) (err error) {
 	s := &p.scenario
 	if err := p.onRealNodes(o); err != nil {
@@ -121,29 +122,30 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		return err
 	}
 	if p.layout.Job != nil && o.Store != "" {
-		return refusal.Of(hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store), "leave out the store"), "store")
+		return refusal.Of(hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store),
+			"remove the store option"), "store")
 	}
 
 	procedure, ok := s.Recover.(portable)
 	why := ""
 	switch {
 	case s.Recover != nil && !ok && !p.kind.manual:
-		why = "its documented procedure is not written for them"
+		why = "its documented procedure is not written for system containers"
 	case ok && p.layout.Auth != nil:
 		why = "its documented procedure is not written for a cluster with authentication"
 	case s.AtBirth:
-		why = "it strikes while the cluster is created"
+		why = "its fault occurs while the cluster is created"
 	case s.TwoVersions:
-		why = "it needs two versions of etcd"
+		why = "it requires two versions of etcd"
 	case s.Given.TLS != (harness.TLSFiles{}) || s.Given.Room > 0:
-		why = "its cluster has certificates or a quota of its own"
+		why = "it requires its own certificates or storage quota"
 	case hasCheck(s.Premises, check.HostsWereOff{}) && !s.OldHostsReturn:
-		why = "its lost hosts stay off with their disks, and real hosts come back as new machines"
+		why = "its lost hosts stay off and keep their disks, but lost system containers are replaced by new ones"
 	case ok:
 		p.steps, err = procedure.StepsOnRealHosts(p.hosts)
 	}
 	if why != "" {
-		return hint.Add(errors.New("real hosts cannot run it, because "+why), disastersHint)
+		return hint.Add(errors.New("the scenario does not support --cluster, because "+why), disastersHint)
 	}
 
 	calls.UseDockerForJob(p.layout)
@@ -157,7 +159,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		s.Backups.Every = max(s.Backups.Every, minBackupInterval)
 	}
 
-	p.startHint = "the files of --cluster " + o.Cluster + ", --etcd-version, --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
+	p.startHint = "check the files of --cluster " + o.Cluster + ", --etcd-version, --etcd-bin and --image; --dry-run shows how the files were interpreted"
 	if p.layout.BuildDir != "" || len(p.layout.Members[0].Sandboxing) > 0 {
 		p.startHint += "; with --no-user-namespace, a firewall and the unit's sandbox have no effect"
 	}
@@ -165,31 +167,35 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	for _, c := range s.Promises {
 		if c, is := c.(check.MembersAre); is && !acceptsEveryone(c) {
 			if _, unknown := c.Who.Select(p.hosts, p.hosts[0]); unknown != nil {
-				return refusal.Of(hint.Add(fmt.Errorf("it expects the members %s, and the real hosts are %s", c.Who, harness.Hosts(p.hosts...)), "give --expect-members with only these hosts"), "expect-members")
+				return refusal.Of(hint.Add(fmt.Errorf("the scenario expects the members %s, but the cluster's hosts are %s", c.Who, harness.Hosts(p.hosts...)),
+					"pass --expect-members with only these hosts"), "expect-members")
 			}
 		}
 	}
 	return err
 }
 
-// minBackupInterval keeps the backup job from occupying a core, because a backup takes more than a second on real hosts.
+// minBackupInterval keeps the backup job from occupying a core, because a backup takes more than a second in system containers.
 const minBackupInterval = 3 * time.Second
 
-// lightRate is the default of writes per second on real nodes, and with Ansible. It leaves them enough CPU time on two cores.
+// lightRate is the default number of writes per second with Kubernetes nodes or Ansible. It leaves them enough CPU time on two
+// cores.
 const lightRate = 40
 
-// onRealNodes adapts the plan to real nodes, and refuses the options that they cannot have.
+// onRealNodes adapts the plan to Kubernetes nodes, and rejects the options that they do not support.
 func (p *plan) onRealNodes(o Options) error {
 	hasManager := func(m layout.Member) bool { return m.Components[programs.ControllerManager] != "" }
 	hasCronJob := p.layout.Job != nil && p.layout.Job.InKubernetes != nil
 	switch {
 	case !o.Kubernetes && hasCronJob && p.scenario.Backups.Every > 0:
-		p.layout.Obstruct(refusal.Of(hint.Add(fmt.Errorf("the backup job of %s is a CronJob, which needs real nodes", o.Cluster), "give --kubernetes, or write kubernetes: true in the plan"), "kubernetes"))
+		p.layout.Obstruct(refusal.Of(hint.Add(fmt.Errorf("the backup job of %s is a CronJob, which requires Kubernetes nodes", o.Cluster),
+			"pass --kubernetes, or set kubernetes: true in the plan"), "kubernetes"))
 		return nil
 	case !o.Kubernetes:
 		return nil
 	case o.hasUserData():
-		return refusal.Of(hint.Add(errors.New("real nodes cannot start from a snapshot, because they would act on its objects"), "firedrill rehearse --kubernetes checks a snapshot"), "preload-from", "kubernetes")
+		return refusal.Of(hint.Add(errors.New("the Kubernetes nodes cannot start from a snapshot, because they would act on its objects"),
+			"to check a snapshot, run firedrill rehearse --kubernetes"), "preload-from", "kubernetes")
 	case len(o.ControllerManagerArgs) > 0 && slices.ContainsFunc(p.layout.Members, hasManager):
 		return refusal.Of(hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0]), "kube-controller-manager-arg")
 	}
@@ -199,8 +205,8 @@ func (p *plan) onRealNodes(o Options) error {
 	return nil
 }
 
-// runtime returns the runtime of the plan's hosts. For real hosts it builds their images, and for real nodes it sets
-// o.KubernetesBin.
+// runtime returns the runtime of the plan's hosts. For system containers it builds the images, and for Kubernetes nodes it also
+// sets o.KubernetesBin.
 func (p *plan) runtime(ctx context.Context, rt harness.Runtime, o *Options) (_ harness.Runtime, err error) {
 	if p.layout == nil {
 		return rt, nil
@@ -208,8 +214,8 @@ func (p *plan) runtime(ctx context.Context, rt harness.Runtime, o *Options) (_ h
 
 	builder, ok := rt.(realhost.Runtime)
 	if !ok {
-		err := &unsuitedError{scenario: p.scenario.Name, reason: fmt.Errorf("real hosts need a Docker engine, and the runtime is %s", rt.Name())}
-		return nil, hint.Add(err, "use --runtime container, or leave out --cluster")
+		err := &unsuitedError{scenario: p.scenario.Name, reason: fmt.Errorf("--cluster requires a Docker engine, but the runtime is %s", rt.Name())}
+		return nil, hint.Add(err, "use --runtime container, or remove --cluster")
 	}
 
 	if k := p.layout.Kubernetes; k != nil {
@@ -273,7 +279,7 @@ func (p *plan) kubernetesPrefix() string {
 	return p.layout.Kubernetes.Prefix
 }
 
-// pace returns the pace of the members when the cluster is created.
+// pace returns the slowest timing settings of the initial members.
 func (p *plan) pace() pace.Pace {
 	members := slices.Repeat([][]string{p.args}, len(p.hosts))
 	if p.layout != nil {

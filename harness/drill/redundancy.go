@@ -26,11 +26,11 @@ type allServing struct {
 	asked   time.Duration // the start of the last poll that confirmed it
 }
 
-// watchAllServing polls the members while they are recovered, until the returned function is called. A recovery may go
-// on for long after the last member is back: a runbook verifies, and a team talks.
+// watchAllServing polls the members during the recovery, until the returned function is called. This finds the time at which
+// the last member is back, which may be long before a runbook or a team finishes.
 func (d *drill) watchAllServing(ctx context.Context) (end func()) {
 	return inBackground(ctx, func(ctx context.Context) {
-		wait.Repeat(ctx, servingEvery, func(ctx context.Context) { d.allServe(ctx) })
+		wait.Repeat(ctx, servingEvery, func(ctx context.Context) { d.pollAllServing(ctx) })
 	})
 }
 
@@ -45,9 +45,9 @@ func inBackground(ctx context.Context, do func(context.Context)) (end func()) {
 	}
 }
 
-// allServe polls once, and reports whether every member serves. A member that was started again counts from then on: it
-// may have run with flags that would have destroyed the cluster at the next start.
-func (d *drill) allServe(ctx context.Context) bool {
+// pollAllServing polls once, updates d.allServing, and reports whether every member serves requests. A restart of any member begins a
+// new period, because its earlier flags might have destroyed the cluster at the next start.
+func (d *drill) pollAllServing(ctx context.Context) bool {
 	asked := d.recorder.Now()
 	running := d.site.Hosts.Running(ctx)
 	members := observe.Whole(ctx, slices.DeleteFunc(d.site.Hosts.Targets(), func(t observe.Target) bool { return !slices.Contains(running, t.Host) }))
@@ -72,8 +72,8 @@ func (d *drill) lastStart(hosts []string) (at time.Duration) {
 	return at
 }
 
-// awaitRedundancy waits until the recovered cluster is redundant, and marks since when it has been. It gives up at
-// a standstill.
+// awaitRedundancy waits until all members are healthy and in sync, and records when that state began. It gives up if the
+// cluster stops making progress.
 func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) error {
 	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(redundancyTimeout))
 	defer cancel()
@@ -85,7 +85,7 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 		targets = d.site.Hosts.Client().Targets(living...)
 		ok, seen := d.redundant(ctx, living)
 		if standstill := watch.err(); !ok && standstill != nil {
-			return false, seen, fmt.Errorf("redundancy cannot come: %w; last seen: %s", standstill, seen)
+			return false, seen, fmt.Errorf("stopped waiting for all members to be healthy and in sync: %w; last seen: %s", standstill, seen)
 		}
 		return ok, seen, nil
 	})
@@ -95,15 +95,15 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 	}
 
 	since := d.recorder.Now()
-	if d.allServe(ctx) && slices.EqualFunc(d.allServing.members, targets, func(host string, t observe.Target) bool { return host == t.Host }) {
+	if d.pollAllServing(ctx) && slices.EqualFunc(d.allServing.members, targets, func(host string, t observe.Target) bool { return host == t.Host }) {
 		since = d.allServing.since
 	}
 	d.recorder.MarkAt(harness.Redundant, since)
-	d.recorder.SayRoutine(harness.DrillEvent, "", "redundant since %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())
+	d.recorder.SayRoutine(harness.DrillEvent, "", "redundancy restored at %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())
 	return nil
 }
 
-// redundant reports whether these hosts are a redundant cluster now. If not, lacks gives the reason.
+// redundant reports whether the members on these hosts are all healthy and in sync. If not, it also returns the reason.
 func (d *drill) redundant(ctx context.Context, hosts []harness.Host) (ok bool, lacks string) {
 	for _, h := range hosts {
 		if down := d.site.Hosts.Client().Down(ctx, h); down != "" {

@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// VictimChoices returns the choice of victims that Options.Victims names, or else all choices of a disaster. hostnames has
-// the user's name for each host of the drill. It starts nothing.
+// VictimChoices returns the sets of hosts that a disaster can affect, or only the set that Options.Victims selects. hostnames
+// maps the drill's host names to the user's. VictimChoices starts nothing.
 func VictimChoices(s harness.Scenario, o Options) (choices []harness.Victims, hostnames map[string]string, err error) {
 	cluster, err := loadLayout(s, o)
 	if err == nil {
@@ -38,7 +38,8 @@ func VictimChoices(s harness.Scenario, o Options) (choices []harness.Victims, ho
 func hasVictims(s harness.Scenario) bool { return s.NeedsRecovery && len(s.Choices) > 0 }
 
 func notADisaster() error {
-	return refusal.Of(hint.Add(errors.New("its victims cannot be chosen, because its document names them"), "give --victim with a disaster, such as member-lost or quorum-lost"), "victim")
+	return refusal.Of(hint.Add(errors.New("the victims cannot be chosen, because the scenario's documented procedure names specific hosts"),
+		"pass --victim with a disaster, such as member-lost or quorum-lost"), "victim")
 }
 
 func hostnamesOf(s harness.Scenario, cluster *layout.Cluster) map[string]string {
@@ -52,7 +53,7 @@ func hostnamesOf(s harness.Scenario, cluster *layout.Cluster) map[string]string 
 	return names
 }
 
-// withNamedVictims returns the disaster for its first choice that strikes all the named hosts.
+// withNamedVictims returns the scenario with the first of its victim sets that includes all the named hosts.
 func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluster) (harness.Scenario, error) {
 	if len(names) == 0 {
 		return s, nil
@@ -68,15 +69,16 @@ func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluste
 			host = cluster.HostNamed(name)
 		}
 		if !slices.Contains(s.Given.Hosts(), host) {
-			err := fmt.Errorf("the victim %s is not the host of a member", words.Quote(name))
-			return s, hint.Add(err, "give each, or some of %s", victimFlagValue(s.Given.Hosts(), hostnamesOf(s, cluster)))
+			err := fmt.Errorf("the victim %s is not a host with an etcd member", words.Quote(name))
+			return s, hint.Add(err, "pass --victim each, or choose from %s", victimFlagValue(s.Given.Hosts(), hostnamesOf(s, cluster)))
 		}
 		choices = slices.DeleteFunc(choices, func(v harness.Victims) bool { return !slices.Contains(v.Hosts, host) })
 	}
 
 	if len(choices) == 0 {
-		err := fmt.Errorf("it cannot strike %s together", words.And(names))
-		return s, hint.Add(err, "it strikes %s, as with --victim %s", words.Count(len(s.Victims.Hosts), "host"), victimFlagValue(s.Victims.Hosts, hostnamesOf(s, cluster)))
+		err := fmt.Errorf("the disaster cannot affect %s together", words.And(names))
+		return s, hint.Add(err, "the disaster affects %s, for example --victim %s",
+			words.Count(len(s.Victims.Hosts), "host"), victimFlagValue(s.Victims.Hosts, hostnamesOf(s, cluster)))
 	}
 	return s.WithVictims(choices[0]), nil
 }
@@ -98,8 +100,8 @@ func victimsOf(s harness.Scenario, o Options) *harness.VictimsRecord {
 	return &harness.VictimsRecord{Victims: s.Victims, Choices: len(s.Choices), Varied: o.EachVictim}
 }
 
-// leaderFor returns the host that leads before a disaster. Only the seed chooses it. So the drills of all choices strike both
-// the leader and a follower, and further seeds try the other leaders.
+// leaderFor returns the host that should be the leader before a disaster. It depends only on the seed, so running every victim
+// set with one seed covers both the leader and a follower. Other seeds select other leaders.
 func leaderFor(seed int64, hosts []string) string { return hosts[uint64(seed)%uint64(len(hosts))] }
 
 // placementTimeout limits the transfer of leadership, which takes milliseconds on an idle machine.
@@ -115,11 +117,11 @@ func (d *drill) placeLeader(ctx context.Context) {
 	defer cancel()
 	host := leaderFor(d.opts.Seed, d.plan.hosts)
 	if err := d.site.Hosts.Client().AwaitLeader(ctx, d.site.Hosts.Present(), host); err != nil {
-		d.recorder.Say(harness.WarningEvent, host, "its member did not become the leader, so this seed may give another verdict next time: %v", err)
+		d.recorder.Say(harness.WarningEvent, host, "this member did not become the leader, so the same seed may give a different verdict next time: %v", err)
 	}
 }
 
-// recordLeader records the leader at the moment of the strike.
+// recordLeader records the leader at the time of the fault.
 func (d *drill) recordLeader(ctx context.Context) {
 	if !hasVictims(d.scenario) || len(d.plan.hosts) == 1 {
 		return

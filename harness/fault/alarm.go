@@ -15,21 +15,21 @@ import (
 // writes are refused. It uses etcd's own HTTP gateway, without TLS.
 type RaiseAlarm struct {
 	Who harness.Selector
-	// BackedUp: the fault waits until a backup was taken, which contains the alarm.
+	// BackedUp means that the fault waits until a backup was taken, which contains the alarm.
 	BackedUp bool
 }
 
 func (f RaiseAlarm) String() string {
-	text := fmt.Sprintf("raise the alarm NOSPACE for %s", f.Who.Words())
+	text := fmt.Sprintf("raise the NOSPACE alarm for %s", f.Who.Words())
 	if f.BackedUp {
-		text += ", and let a backup be taken"
+		text += ", then wait for a backup"
 	}
 	return text
 }
 
-// Inject raises the alarm and waits until it is in force, and for the backup.
+// Inject raises the alarm, and waits until it is active. If BackedUp is set, it also waits for a backup.
 func (f RaiseAlarm) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	names, err := each(ctx, s, f, f.Who, raise)
+	names, err := onEachHost(ctx, s, f, f.Who, raise)
 	if err != nil || !f.BackedUp {
 		return names, err
 	}
@@ -45,7 +45,7 @@ func raise(ctx context.Context, h harness.Host) error {
 			Member uint64 `json:"member_id,string"`
 		} `json:"header"`
 	}
-	if err := gateway(ctx, h, "maintenance/status", "{}", &says); err != nil {
+	if err := postToGateway(ctx, h, "maintenance/status", "{}", &says); err != nil {
 		return err
 	}
 	var raised struct {
@@ -55,7 +55,7 @@ func raise(ctx context.Context, h harness.Host) error {
 		} `json:"alarms"`
 	}
 	ask := fmt.Sprintf(`{"action":"ACTIVATE","memberID":"%d","alarm":"NOSPACE"}`, says.Header.Member)
-	if err := gateway(ctx, h, "maintenance/alarm", ask, &raised); err != nil {
+	if err := postToGateway(ctx, h, "maintenance/alarm", ask, &raised); err != nil {
 		return err
 	}
 	for _, a := range raised.Alarms {
@@ -63,14 +63,15 @@ func raise(ctx context.Context, h harness.Host) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("etcd answered, and raised no alarm for member %x: %+v", says.Header.Member, raised.Alarms)
+	return fmt.Errorf("etcd responded but raised no alarm for member %x: %+v", says.Header.Member, raised.Alarms)
 }
 
 // maxAnswer is how much of an answer is read, in bytes.
 const maxAnswer = 1 << 20
 
-// gateway sends a request to a host's etcd by HTTP, for which etcdctl has no command.
-func gateway(ctx context.Context, h harness.Host, what, ask string, answer any) (err error) {
+// postToGateway posts a JSON request to the HTTP gateway of a host's etcd, and decodes the response. It serves for requests that
+// etcdctl has no command for.
+func postToGateway(ctx context.Context, h harness.Host, what, ask string, answer any) (err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+h.ClientAddress()+"/v3/"+what, strings.NewReader(ask))
 	if err != nil {
 		return err
@@ -93,7 +94,7 @@ func gateway(ctx context.Context, h harness.Host, what, ask string, answer any) 
 		err = json.Unmarshal(text, answer)
 	}
 	if err != nil {
-		return fmt.Errorf("ask etcd's gateway for %s: %w", what, err)
+		return fmt.Errorf("query etcd's gateway for %s: %w", what, err)
 	}
 	return nil
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 )
 
-// ExpireCertificates replaces the certificates of etcd and of the clients on a host by expired ones, with the same names
-// and keys. The authority stays valid. Open connections outlive an expiry, so it also kills etcd, which starts again.
+// ExpireCertificates replaces the certificates of etcd and of the clients on a host by expired ones, with the same names and
+// keys. The CA stays valid. Open connections outlive an expiry, so it also kills etcd, which starts again.
 type ExpireCertificates struct{ Who harness.Selector }
 
 func (f ExpireCertificates) String() string {
-	return fmt.Sprintf("let the certificates on %s expire, and restart etcd", f.Who.Words())
+	return fmt.Sprintf("expire the certificates on %s and restart etcd", f.Who.Words())
 }
 
 // Inject returns when a new etcd runs.
@@ -24,7 +24,7 @@ func (f ExpireCertificates) Inject(ctx context.Context, s harness.Strike) ([]str
 	if !ok {
 		return nil, fmt.Errorf("%s: %w", f, errors.ErrUnsupported)
 	}
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		if err := authority.ExpireCertificates(ctx, h); err != nil {
 			return err
 		}

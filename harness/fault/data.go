@@ -20,31 +20,33 @@ func (f WipeData) String() string { return fmt.Sprintf("wipe the data directory 
 
 // Inject wipes first and kills second, because an etcd that was restarted in between would fill the directory again.
 func (f WipeData) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		at := pathsOn(ctx, h)
 		if _, isReal := h.(realhost.Host); isReal { // etcd's user may not be allowed to create the directory
-			return behindItsBack(ctx, h, "rm -rf "+words.Quote(at.dir+"/member")+" "+at.segments())
+			return runPausedAndKill(ctx, h, "rm -rf "+words.Quote(at.dir+"/member")+" "+at.segments())
 		}
-		return behindItsBack(ctx, h, "rm -rf "+at.dir)
+		return runPausedAndKill(ctx, h, "rm -rf "+at.dir)
 	})
 }
 
 // RuinData makes the data directory unusable for etcd: the database and the write-ahead log contain a line of text.
 type RuinData struct{ Who harness.Selector }
 
-func (f RuinData) String() string { return fmt.Sprintf("ruin the data directory on %s", f.Who.Words()) }
+func (f RuinData) String() string {
+	return fmt.Sprintf("corrupt the data directory on %s", f.Who.Words())
+}
 
-// Inject ruins the files, kills etcd and waits until it failed to start from them.
+// Inject overwrites the files, kills etcd, and waits until etcd has failed to start from them.
 func (f RuinData) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		at := pathsOn(ctx, h)
 		ruin := "for f in " + words.Quote(at.database()) + " " + at.segments() + `; do echo ruined > "$f"; done`
-		return beyondRepair(ctx, h, func() error { return behindItsBack(ctx, h, ruin) })
+		return damageAndAwaitCrash(ctx, h, func() error { return runPausedAndKill(ctx, h, ruin) })
 	})
 }
 
-// beyondRepair calls damage, which kills etcd, and waits until the next etcd has ended by itself.
-func beyondRepair(ctx context.Context, h harness.Host, damage func() error) error {
+// damageAndAwaitCrash calls damage, which must kill etcd, and waits until the restarted etcd has exited too.
+func damageAndAwaitCrash(ctx context.Context, h harness.Host, damage func() error) error {
 	before, err := h.Etcd(ctx)
 	if err != nil {
 		return err
@@ -55,7 +57,7 @@ func beyondRepair(ctx context.Context, h harness.Host, damage func() error) erro
 	if err := supervisor.Revive(ctx, h); err != nil {
 		return err
 	}
-	_, err = h.AwaitEtcd(ctx, "etcd tried to start from the ruined data and ended", func(now harness.EtcdState) bool {
+	_, err = h.AwaitEtcd(ctx, "etcd has failed to start with the corrupt data", func(now harness.EtcdState) bool {
 		return now.Exits >= before.Exits+2
 	})
 	return err
@@ -66,20 +68,20 @@ func beyondRepair(ctx context.Context, h harness.Host, damage func() error) erro
 type SpoilDisk struct{ Who harness.Selector }
 
 func (f SpoilDisk) String() string {
-	return fmt.Sprintf("spoil the disk of %s: %s is not a directory", f.Who.Words(), path.Dir(harness.DataDir))
+	return fmt.Sprintf("make the disk of %s unusable: replace the directory %s with a file", f.Who.Words(), path.Dir(harness.DataDir))
 }
 
 // Inject moves the directory aside and creates the file.
 func (f SpoilDisk) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	dir := path.Dir(harness.DataDir)
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		return supervisor.Run(ctx, h, "mv "+dir+" "+dir+".spoiled && echo spoiled > "+dir)
 	})
 }
 
-// behindItsBack runs a script while etcd is paused, and kills it. A running etcd has its database mapped into memory,
-// and might crash during the script. Then it would not be known whether it was killed.
-func behindItsBack(ctx context.Context, h harness.Host, text string) error {
+// runPausedAndKill pauses etcd, runs a script, and then kills etcd. Without the pause, etcd might crash during the script, because
+// its database is memory-mapped, and the cause of its exit would be unclear.
+func runPausedAndKill(ctx context.Context, h harness.Host, text string) error {
 	if err := h.Signal(ctx, syscall.SIGSTOP); err != nil {
 		return err
 	}

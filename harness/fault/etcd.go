@@ -16,7 +16,7 @@ func (f KillEtcd) String() string { return fmt.Sprintf("kill etcd on %s", f.Who.
 
 // Inject kills etcd and waits for its exit.
 func (f KillEtcd) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, kill)
+	return onEachHost(ctx, s, f, f.Who, kill)
 }
 
 func kill(ctx context.Context, h harness.Host) error {
@@ -38,7 +38,7 @@ func (f PauseEtcd) String() string { return fmt.Sprintf("pause etcd on %s", f.Wh
 
 // Inject pauses etcd and waits until it is seen stopped.
 func (f PauseEtcd) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		if err := h.Signal(ctx, syscall.SIGSTOP); err != nil {
 			return err
 		}
@@ -47,22 +47,22 @@ func (f PauseEtcd) Inject(ctx context.Context, s harness.Strike) ([]string, erro
 	})
 }
 
-// StopEtcd stops etcd as an operator does: by moving its manifest to /root/etcd.yaml, or through a real host's supervisor.
-// The data directory is kept.
+// StopEtcd stops etcd as an operator does: by moving its manifest to /root/etcd.yaml, or through a system container's
+// supervisor. The data directory is kept.
 type StopEtcd struct{ Who harness.Selector }
 
 func (f StopEtcd) String() string { return fmt.Sprintf("stop etcd on %s", f.Who.Words()) }
 
 // Inject stops etcd and waits until it has ended.
 func (f StopEtcd) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, supervisor.Stop)
+	return onEachHost(ctx, s, f, f.Who, supervisor.Stop)
 }
 
 // StrandMember adds a voter that never connects: the host asks its etcd to add a member at an unused address. A cluster
 // of one has no quorum after that.
 type StrandMember struct {
-	Through harness.Selector // the host that is asked
-	Name    string           // of the member
+	Through harness.Selector // the host on which `etcdctl member add` runs
+	Name    string           // the new member's name
 }
 
 func (f StrandMember) String() string {
@@ -74,7 +74,7 @@ const strandedPort = 12380
 
 // Inject adds the member.
 func (f StrandMember) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
 		tool, err := s.Render("{{etcdctl name}}", h.Name())
 		if err != nil {
 			return err

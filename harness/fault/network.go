@@ -12,22 +12,22 @@ import (
 // onNetwork is embedded by faults of the network.
 type onNetwork struct{}
 
-// Needs a network that can fail.
+// Needs requires hosts that support network faults.
 func (onNetwork) Needs() harness.Faultable { return harness.Faultable{Network: true} }
 
-// Partition cuts hosts off from all other hosts, also from those that are ordered later. They still reach each other, and
-// clients reach them.
+// Partition isolates the selected hosts from all other hosts, including hosts that are provisioned later. The selected hosts
+// can still reach each other, and clients can reach them.
 type Partition struct {
 	onNetwork
 	Who       harness.Selector
-	Direction harness.Direction // Inbound: they hear nothing, and are heard
+	Direction harness.Direction // with Inbound, the hosts can send but not receive
 	Apart     bool              // they do not reach each other either
 }
 
 func (f Partition) String() string {
-	text := fmt.Sprintf("cut %s off from the other hosts", f.Who.Words())
+	text := fmt.Sprintf("isolate %s from the other hosts", f.Who.Words())
 	if f.Apart {
-		text += ", each by itself"
+		text += " and from each other"
 	}
 	if f.Direction != harness.BothWays {
 		text += fmt.Sprintf(", %s only", f.Direction)
@@ -58,14 +58,14 @@ type CutClients struct {
 	Who harness.Selector
 }
 
-func (f CutClients) String() string { return fmt.Sprintf("cut %s off from the clients", f.Who.Words()) }
+func (f CutClients) String() string { return fmt.Sprintf("isolate %s from the clients", f.Who.Words()) }
 
 // Inject cuts the links.
 func (f CutClients) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	return impair(ctx, s, f, f.Who, harness.Impairment{Link: &harness.LinkFault{Cut: true, Clients: true}})
 }
 
-// DelayLinks delays what hosts exchange with other hosts, in each direction.
+// DelayLinks adds latency, in each direction, between the selected hosts and the other hosts.
 type DelayLinks struct {
 	onNetwork
 	Who harness.Selector
@@ -73,7 +73,7 @@ type DelayLinks struct {
 }
 
 func (f DelayLinks) String() string {
-	return fmt.Sprintf("delay the links of %s by %v each way", f.Who.Words(), f.By)
+	return fmt.Sprintf("delay the network traffic of %s by %v each way", f.Who.Words(), f.By)
 }
 
 // Inject delays the links.
@@ -81,7 +81,8 @@ func (f DelayLinks) Inject(ctx context.Context, s harness.Strike) ([]string, err
 	return impair(ctx, s, f, f.Who, harness.Impairment{Link: &harness.LinkFault{Delay: f.By}})
 }
 
-// LosePackets loses a part of what hosts exchange with other hosts. TCP sends it again, so etcd sees pauses.
+// LosePackets drops a percentage of the packets between the selected hosts and the other hosts. TCP retransmits them, so etcd
+// sees delays.
 type LosePackets struct {
 	onNetwork
 	Who     harness.Selector
@@ -89,7 +90,7 @@ type LosePackets struct {
 }
 
 func (f LosePackets) String() string {
-	return fmt.Sprintf("lose %d%% of the packets on the links of %s", f.Percent, f.Who.Words())
+	return fmt.Sprintf("drop %d%% of the network packets of %s", f.Percent, f.Who.Words())
 }
 
 // Inject makes the links lossy.
@@ -101,11 +102,11 @@ func (f LosePackets) Inject(ctx context.Context, s harness.Strike) ([]string, er
 type FlapLinks struct {
 	onNetwork
 	Who   harness.Selector
-	Every time.Duration // the links go down, or come up
+	Every time.Duration // how long the links stay down, and then up
 }
 
 func (f FlapLinks) String() string {
-	return fmt.Sprintf("let the links of %s flap: %v down, %[2]v up", f.Who.Words(), f.Every)
+	return fmt.Sprintf("make the network links of %s flap: %v down, %[2]v up", f.Who.Words(), f.Every)
 }
 
 // Inject begins the flapping.
@@ -115,10 +116,10 @@ func (f FlapLinks) Inject(ctx context.Context, s harness.Strike) ([]string, erro
 
 func impair(ctx context.Context, s harness.Strike, f fmt.Stringer, who harness.Selector, i harness.Impairment) ([]string, error) {
 	i.Text = f.String()
-	return each(ctx, s, f, who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, who, func(ctx context.Context, h harness.Host) error {
 		if h, ok := h.(harness.Impairable); ok {
 			return h.Impair(ctx, i)
 		}
-		return errors.New("the hosts of this runtime have no network and no disk that can fail")
+		return errors.New("this runtime does not support network or disk faults")
 	})
 }

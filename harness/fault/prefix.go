@@ -13,12 +13,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// DeletePrefix deletes the keys below harness.AppPrefix through etcd's API, and lets a backup be taken without them. It
-// leaves harness.IncidentFile on every host. The cluster stays healthy, and its history is not compacted.
+// DeletePrefix deletes the keys under harness.AppPrefix through etcd's API, and lets a backup be taken without them. It leaves
+// harness.IncidentFile on every host. The cluster stays healthy, and its history is not compacted.
 type DeletePrefix struct{ Through harness.Selector }
 
 func (DeletePrefix) String() string {
-	return "delete the keys below " + harness.AppPrefix + ", and let a backup be taken"
+	return "delete the keys under " + harness.AppPrefix + ", then wait for a backup"
 }
 
 // Prepare writes the keys, in one transaction.
@@ -27,7 +27,7 @@ func (f DeletePrefix) Prepare(ctx context.Context, s harness.Strike) error {
 	for key, value := range harness.AppKeys() {
 		puts += fmt.Sprintf("put %s %q\n", key, value)
 	}
-	_, err := each(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
+	_, err := onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
 		_, err := mustEtcdctl(ctx, s, h, "txn <<'EOF'\n\n"+puts+"\n\nEOF")
 		return err
 	})
@@ -36,12 +36,12 @@ func (f DeletePrefix) Prepare(ctx context.Context, s harness.Strike) error {
 
 // Inject deletes the keys, and waits for the backup.
 func (f DeletePrefix) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	// It happens when a second begins, so that times in whole seconds tell the earlier backups from the later ones.
+	// Delete at the start of a second, so that timestamps in whole seconds show whether a backup precedes the deletion.
 	at := time.Now().UTC().Truncate(time.Second).Add(time.Second)
 	if err := wait.For(ctx, time.Until(at)); err != nil {
 		return nil, err
 	}
-	names, err := each(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error { return deletePrefix(ctx, s, h) })
+	names, err := onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error { return deletePrefix(ctx, s, h) })
 	if err != nil {
 		return names, err
 	}
@@ -49,7 +49,7 @@ func (f DeletePrefix) Inject(ctx context.Context, s harness.Strike) ([]string, e
 		return names, fmt.Errorf("%s: %w", f, err)
 	}
 	incident := fmt.Sprintf("Somebody deleted keys by mistake.\nprefix: %s\ntime: %s\n", harness.AppPrefix, at.Format(time.RFC3339))
-	_, err = each(ctx, s, f, harness.Everyone, func(ctx context.Context, h harness.Host) error {
+	_, err = onEachHost(ctx, s, f, harness.Everyone, func(ctx context.Context, h harness.Host) error {
 		return h.Upload(ctx, harness.IncidentFile, 0o644, strings.NewReader(incident))
 	})
 	return names, err

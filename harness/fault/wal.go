@@ -18,8 +18,8 @@ func (f FlipBitInWAL) String() string { return "flip a bit in the write-ahead lo
 
 // Inject damages the log, and waits until etcd failed to start from it.
 func (f FlipBitInWAL) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
-		return beyondRepair(ctx, h, func() error { return damageWAL(ctx, h, "flip") })
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+		return damageAndAwaitCrash(ctx, h, func() error { return damageWAL(ctx, h, "flip") })
 	})
 }
 
@@ -31,7 +31,7 @@ func (f TruncateWAL) String() string { return "truncate the write-ahead log on "
 
 // Inject cuts the log within a record.
 func (f TruncateWAL) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return damageWAL(ctx, h, "truncate") })
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return damageWAL(ctx, h, "truncate") })
 }
 
 // RemoveWALSegment removes the newest segment of the write-ahead log, and kills etcd. A new cluster has only one
@@ -44,16 +44,17 @@ func (f RemoveWALSegment) String() string {
 
 // Inject removes the file.
 func (f RemoveWALSegment) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		file, err := newest(ctx, h, pathsOn(ctx, h).segments())
 		if err != nil {
 			return err
 		}
-		return behindItsBack(ctx, h, "rm "+words.Quote(file))
+		return runPausedAndKill(ctx, h, "rm "+words.Quote(file))
 	})
 }
 
-// damageWAL applies a verb of firedrill-damage to a record in the middle of the newest segment.
+// damageWAL damages a record in the middle of the newest WAL segment, and kills etcd. verb is the subcommand of the
+// firedrill-damage tool: "flip" or "truncate".
 func damageWAL(ctx context.Context, h harness.Host, verb string) error {
 	file, err := newest(ctx, h, pathsOn(ctx, h).segments())
 	if err != nil {
@@ -64,9 +65,9 @@ func damageWAL(ctx context.Context, h harness.Host, verb string) error {
 		return err
 	}
 	if len(offsets) == 0 {
-		return fmt.Errorf("%s has no record that lies within one sector", file)
+		return fmt.Errorf("%s has no record that fits within one sector", file)
 	}
-	return behindItsBack(ctx, h, damage(verb, file, offsets[len(offsets)/2]))
+	return runPausedAndKill(ctx, h, damage(verb, file, offsets[len(offsets)/2]))
 }
 
 // sectorSize is minSectorSize in etcd's server/storage/wal/decoder.go.
@@ -76,8 +77,8 @@ const sectorSize = 512
 // sectors may have only zeros in one of them. etcd takes that for a torn write, cuts its log there, and starts (isTornEntry in
 // decoder.go).
 //
-// A record follows its length in the low 56 bits of a little-endian word, and is padded to 8 bytes (encoder.go). Zeros follow
-// the last one.
+// Each record is preceded by a little-endian 64-bit word whose low 56 bits hold its length, and is padded to a multiple of 8
+// bytes (encoder.go). Zeros follow the last record.
 func damageOffsets(r *bufio.Reader) (offsets []int64) {
 	for at := int64(0); ; {
 		var word uint64

@@ -12,14 +12,14 @@ import (
 	"unicode/utf8"
 )
 
-// Limits of what is sent. They are above what people type.
+// Size limits for submitted forms. They exceed what people normally type.
 const (
 	maxBody = 16 << 10
 	maxName = 60 // characters
 	maxText = 2000
 )
 
-// action is what a form asks of the exercise.
+// action handles a submitted form.
 type action func(ctx context.Context, form url.Values) error
 
 func (s *Server) actions() map[string]action {
@@ -64,11 +64,11 @@ func (s *Server) start(context.Context, url.Values) error {
 	return fmt.Errorf("%w: this game day has no lobby", ErrRefused)
 }
 
-// sendPreparedHint sends the weakest prepared hint that the team has not got yet.
+// sendPreparedHint sends the least revealing prepared hint that has not been sent yet.
 func (s *Server) sendPreparedHint(context.Context, url.Values) error {
 	stage := s.exercise.Stage()
 	if len(stage.Struck) == 0 {
-		return fmt.Errorf("%w: nothing is broken yet", ErrRefused)
+		return fmt.Errorf("%w: no fault has been injected yet", ErrRefused)
 	}
 	unsent := stage.unsentHints()
 	if len(unsent) == 0 {
@@ -77,18 +77,22 @@ func (s *Server) sendPreparedHint(context.Context, url.Values) error {
 	return s.exercise.Hint(unsent[0])
 }
 
-// question is asked before an action that cannot be taken back. With scripts it opens
-// below the button; otherwise it is a page of its own.
+// question is the confirmation prompt for an irreversible action. With JavaScript it opens below the button; otherwise it is a
+// separate page.
 type question struct {
-	ID, Path  string // of the element, and of the action
+	ID, Path  string // the HTML element's ID, and the action's URL path
 	Text, Yes string
-	Told      string // once it is done
+	Told      string // the message shown afterwards
 }
 
 var questions = []question{
-	{"sure-done", "/done", "Is the team done? The checks begin, and no more commands are accepted.", "Yes, we are done", "Thank you. The checks begin."},
-	{"sure-leave", "/leave", "Does the team leave the cluster as it is? This says that there is nothing to recover, or that it must not be touched. The checks begin, and no more commands are accepted.", "Yes, we leave it as it is", "Thank you. The checks begin."},
-	{"sure-stop", "/facilitator/stop", "Stop the game day? What the team did so far is judged, and its recovery counts as not completed.", "Yes, stop it", "Stopped. The checks begin."},
+	{"sure-done", "/done", "Is the team done? The checks will start, and no more commands will be accepted.",
+		"Yes, we are done", "Thank you. The checks are starting."},
+	{"sure-leave", "/leave", "Leave the cluster unchanged? This means that there is nothing to recover, or that the cluster must not be touched. " +
+		"The checks will start, and no more commands will be accepted.",
+		"Yes, leave it unchanged", "Thank you. The checks are starting."},
+	{"sure-stop", "/facilitator/stop", "Stop the game day? The team's work so far will be evaluated, and the recovery will count as incomplete.",
+		"Yes, stop it", "Stopped. The checks are starting."},
 }
 
 // Question returns the question before an action.
@@ -107,18 +111,18 @@ func questionBefore(path string) question {
 type field struct {
 	name, called string
 	maxLength    int  // characters
-	lines        bool // it may have several
+	lines        bool // multiple lines are allowed
 }
 
 var (
 	theName   = field{name: "by", called: "your name", maxLength: maxName}
 	theHint   = field{name: "text", called: "the hint", maxLength: maxText, lines: true}
 	theReason = field{name: "why", called: "the reason", maxLength: maxText}
-	theKind   = field{name: "kind", called: "what to break", maxLength: maxName}
+	theKind   = field{name: "kind", called: "the fault", maxLength: maxName}
 	theHost   = field{name: "host", called: "the host", maxLength: maxName}
 )
 
-// with does something with a field of a form.
+// with returns an action that validates a form field and passes its value to do.
 func with(f field, do func(string) error) action {
 	return func(_ context.Context, form url.Values) error {
 		text, err := f.of(form)
@@ -129,30 +133,30 @@ func with(f field, do func(string) error) action {
 	}
 }
 
-// unfit is an error in what was typed into a form.
-type unfit struct{ error }
+// formError is an error in what was typed into a form.
+type formError struct{ error }
 
 // of returns the text of a field, without spaces around it.
 func (f field) of(form url.Values) (string, error) {
 	text := strings.TrimSpace(strings.ReplaceAll(form.Get(f.name), "\r\n", "\n"))
 	switch {
 	case text == "":
-		return "", unfit{fmt.Errorf("%s is missing", f.called)}
+		return "", formError{fmt.Errorf("%s is missing", f.called)}
 	case utf8.RuneCountInString(text) > f.maxLength:
-		return "", unfit{fmt.Errorf("%s has more than %d characters", f.called, f.maxLength)}
-	case !utf8.ValidString(text) || strings.ContainsFunc(text, f.unseen):
-		return "", unfit{fmt.Errorf("%s has characters that cannot be shown", f.called)}
+		return "", formError{fmt.Errorf("%s has more than %d characters", f.called, f.maxLength)}
+	case !utf8.ValidString(text) || strings.ContainsFunc(text, f.isUnprintable):
+		return "", formError{fmt.Errorf("%s contains unprintable characters", f.called)}
 	}
 	return text, nil
 }
 
-// unseen reports characters that change how others are shown: in a terminal, or by turning
-// the direction of what follows. Those that join letters do not.
-func (f field) unseen(r rune) bool {
+// isUnprintable reports whether r is disallowed because it could affect how other text is displayed, like a terminal control code or a
+// bidirectional override. Zero-width joiners and non-joiners are allowed.
+func (f field) isUnprintable(r rune) bool {
 	return !unicode.IsPrint(r) && r != '\u200c' && r != '\u200d' && (r != '\n' || !f.lines)
 }
 
-// act does what a form asks for, and leads a browser without scripts back to the page.
+// act returns the handler for a form. It runs the action, and redirects a browser without JavaScript back to the page.
 func (s *Server) act(d *door, do action) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		control := http.NewResponseController(w)
@@ -177,7 +181,7 @@ func (s *Server) act(d *door, do action) http.HandlerFunc {
 			http.Redirect(w, r, d.page, http.StatusSeeOther)
 		case err == nil:
 			w.WriteHeader(http.StatusNoContent)
-		case errors.As(err, new(unfit)):
+		case errors.As(err, new(formError)):
 			s.say(w, r, http.StatusBadRequest, err.Error())
 		case errors.Is(err, ErrRefused):
 			s.say(w, r, http.StatusConflict, err.Error())

@@ -15,7 +15,7 @@ import (
 
 const localhost = "127.0.0.1"
 
-// CanListen reports, before a cluster is built, why Listen could not listen at an address.
+// CanListen returns an error if Listen would fail at an address. It lets callers check before they build a cluster.
 func CanListen(ctx context.Context, address string) error {
 	listener, _, err := listenAt(ctx, address)
 	if err != nil {
@@ -30,13 +30,14 @@ func listenAt(ctx context.Context, address string) (l net.Listener, host string,
 	port := "0"
 	if address != "" {
 		if host, port, err = net.SplitHostPort(address); err != nil {
-			return nil, "", hint.Add(fmt.Errorf("open the game day's pages at %q: %w", address, err), "an address is host:port, for example 127.0.0.1:8080, or :8080 for that port on loopback")
+			return nil, "", hint.Add(fmt.Errorf("cannot start the game day dashboard at %q: %w", address, err),
+				"use host:port, for example 127.0.0.1:8080, or :8080 for that port on loopback")
 		}
 	}
 	host = cmp.Or(host, localhost)
 	l, err = new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, port))
 	if err != nil {
-		return nil, "", hint.Add(fmt.Errorf("open the game day's pages at %s: %w", address, err), "name another address; port 0 is any that is free")
+		return nil, "", hint.Add(fmt.Errorf("cannot start the game day dashboard at %s: %w", address, err), "use a different address; port 0 selects a free port")
 	}
 	return l, host, nil
 }
@@ -55,15 +56,15 @@ func namesOf(given string, bound net.Addr) hostNames {
 		n.port = fmt.Sprint(at.Port)
 		n.loopback = at.IP.IsLoopback()
 		if at.IP.IsUnspecified() {
-			n.shown = outwards()
+			n.shown = externalAddress()
 		}
 	}
 	return n
 }
 
-// outwards returns the first address of this machine that others can reach.
-func outwards() string {
-	addresses, _ := net.InterfaceAddrs() // none: then loopback has to do
+// externalAddress returns the first address of this machine that others can reach.
+func externalAddress() string {
+	addresses, _ := net.InterfaceAddrs() // on error, fall back to loopback
 	for _, a := range addresses {
 		if n, ok := a.(*net.IPNet); ok && n.IP.IsGlobalUnicast() {
 			return n.IP.String()
@@ -75,11 +76,10 @@ func outwards() string {
 // address is host:port, for a URL.
 func (n hostNames) address() string { return net.JoinHostPort(n.shown, n.port) }
 
-// mine reports whether a request was sent to a name of this server. On loopback another
-// site's page could otherwise make its own name resolve to 127.0.0.1, and then read these
-// pages and press their buttons. Elsewhere every page needs a token. The port does not
-// matter, because people forward ports.
-func (n hostNames) mine(r *http.Request) bool {
+// acceptsHost reports whether a request's Host header names this server. On loopback this prevents DNS rebinding, in which another
+// site resolves its own name to 127.0.0.1 to read these pages and submit their forms. On other addresses every page requires a
+// token. The port is ignored, because it may be forwarded.
+func (n hostNames) acceptsHost(r *http.Request) bool {
 	host := strings.ToLower(strings.TrimSuffix((&url.URL{Host: r.Host}).Hostname(), "."))
 	if !n.loopback || host == "localhost" || host == strings.ToLower(n.given) {
 		return true

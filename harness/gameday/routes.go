@@ -11,8 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// headers hold for every answer. Nothing comes from elsewhere, no script runs but
-// /page.js, and no other page may frame one of these.
+// headers are set on every response. They forbid external resources, scripts other than /page.js, and framing.
 var headers = map[string]string{
 	"Content-Security-Policy":      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
 	"X-Content-Type-Options":       "nosniff",
@@ -23,15 +22,15 @@ var headers = map[string]string{
 	"Cache-Control":   "no-store",
 }
 
-// allRoutes returns all that the server answers.
+// allRoutes returns the routes for both the team and the facilitator.
 func (s *Server) allRoutes() http.Handler {
 	mux := s.wallRoutes(s.wall)
-	mux.HandleFunc("GET /facilitator", s.behind(s.facilitator, s.facilitatorPage))
-	mux.HandleFunc("GET /facilitator/events", s.behind(s.facilitator, s.stream(func() any { return stageEventOf(s.exercise.Stage()) })))
-	mux.HandleFunc("GET /facilitator/report", s.behind(s.facilitator, s.reportPage))
+	mux.HandleFunc("GET /facilitator", s.requireToken(s.facilitator, s.facilitatorPage))
+	mux.HandleFunc("GET /facilitator/events", s.requireToken(s.facilitator, s.stream(func() any { return stageEventOf(s.exercise.Stage()) })))
+	mux.HandleFunc("GET /facilitator/report", s.requireToken(s.facilitator, s.reportPage))
 	for path, do := range s.actions() {
 		if strings.HasPrefix(path, s.facilitator.page) {
-			mux.HandleFunc("POST "+path, s.behind(s.facilitator, s.act(s.facilitator, do)))
+			mux.HandleFunc("POST "+path, s.requireToken(s.facilitator, s.act(s.facilitator, do)))
 		}
 	}
 	return s.sameOrigin(mux)
@@ -45,19 +44,19 @@ func (s *Server) wallRoutes(d *door) *http.ServeMux {
 	for _, name := range []string{"page.css", "page.js", "icon.svg"} {
 		mux.HandleFunc("GET /"+name, func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, files, "pages/"+name) })
 	}
-	mux.HandleFunc("GET /wall", s.behind(d, s.wallPage))
-	mux.HandleFunc("GET /wall/events", s.behind(d, s.stream(func() any { return wallEventOf(s.exercise.Wall()) })))
-	mux.HandleFunc("GET /wall/report", s.behind(d, s.reportPage))
+	mux.HandleFunc("GET /wall", s.requireToken(d, s.wallPage))
+	mux.HandleFunc("GET /wall/events", s.requireToken(d, s.stream(func() any { return wallEventOf(s.exercise.Wall()) })))
+	mux.HandleFunc("GET /wall/report", s.requireToken(d, s.reportPage))
 	for path, do := range s.actions() {
 		if !strings.HasPrefix(path, s.facilitator.page) {
-			mux.HandleFunc("POST "+path, s.behind(d, s.act(d, do)))
+			mux.HandleFunc("POST "+path, s.requireToken(d, s.act(d, do)))
 		}
 	}
 	return mux
 }
 
-// WallHandler serves the wall through a tunnel that has authenticated the player, and ends on that player's loopback
-// interface. It asks for no token, and has none of the facilitator's routes.
+// WallHandler serves the dashboard through an authenticated tunnel from a player's loopback interface. It requires no token,
+// and has none of the facilitator's routes.
 func (s *Server) WallHandler() http.Handler {
 	routes := s.sameOrigin(s.wallRoutes(&door{page: s.wall.page, open: true}))
 	names := hostNames{loopback: true, given: localhost, shown: localhost, port: "PORT"}
@@ -68,7 +67,7 @@ func (s *Server) WallHandler() http.Handler {
 func (s *Server) sameOrigin(mux *http.ServeMux) http.Handler {
 	origins := http.NewCrossOriginProtection()
 	origins.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		s.say(w, r, http.StatusForbidden, "this request came from a page of another site, and was refused\nhint: press the button on the game day's own page")
+		s.say(w, r, http.StatusForbidden, "cross-site request refused\nhint: press the button on the game day's own page")
 	}))
 	return origins.Handler(mux)
 }
@@ -82,23 +81,24 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, names hostNames,
 		w.Header().Set(name, value)
 	}
 	allowWriting(w)
-	if !names.mine(r) {
-		s.say(w, r, http.StatusMisdirectedRequest, fmt.Sprintf("%q is not a name of this server, which can be reached from its own machine only\nhint: open http://%s/", r.Host, names.address()))
+	if !names.acceptsHost(r) {
+		s.say(w, r, http.StatusMisdirectedRequest,
+			fmt.Sprintf("unknown host name %q: this server accepts only local requests\nhint: open http://%s/", r.Host, names.address()))
 		return
 	}
 	if crash := crew.Caught(func() { routes.ServeHTTP(w, r) }); crash != nil {
-		s.broke(fmt.Errorf("answer %s %s: %w", r.Method, r.URL.Path, crash))
-		s.say(w, r, http.StatusInternalServerError, "firedrill itself failed; the terminal in which the game day runs shows the error at the end")
+		s.broke(fmt.Errorf("handle %s %s: %w", r.Method, r.URL.Path, crash))
+		s.say(w, r, http.StatusInternalServerError, "internal error in firedrill; the terminal that runs the game day will show the details at the end")
 	}
 }
 
 func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
-	s.say(w, r, http.StatusNotFound, fmt.Sprintf("there is no page %s\nhint: the wall is at /wall", r.URL.Path))
+	s.say(w, r, http.StatusNotFound, fmt.Sprintf("page %s not found\nhint: the dashboard is at /wall", r.URL.Path))
 }
 
-// allowWriting bounds how long the next piece of an answer may take to be accepted.
+// allowWriting sets the deadline for the next write to a response.
 func allowWriting(w http.ResponseWriter) {
-	// Writers of tests have no deadlines.
+	// The ResponseWriters in tests do not support deadlines.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeLimit))
 }
 

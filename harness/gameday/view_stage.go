@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// stageEvent is a Stage with its words, as /facilitator/events sends it.
+// stageEvent is a Stage with its formatted view, as /facilitator/events sends it.
 type stageEvent struct {
 	Stage
 	View view `json:"view"`
@@ -33,15 +33,15 @@ func viewOfStage(s Stage) view {
 	v.Texts["seed"] = cell{Text: fmt.Sprint(s.Seed)}
 	switch {
 	case struck:
-		v.Texts["strike"] = cell{Text: "Struck", Tone: "violated", Count: countAgo, At: s.Struck[0].At}
+		v.Texts["strike"] = cell{Text: "Fault injected", Tone: "violated", Count: countAgo, At: s.Struck[0].At}
 	case s.Wall.LobbyEnds > 0:
 		v.Texts["strike"] = cell{Text: "Not started", Tone: "muted"}
 	case going && s.Wall.Paused:
-		v.Texts["strike"] = cell{Text: fmt.Sprintf("Strikes %s after the pause", spoken(s.StrikeAt-s.Wall.Now)), Tone: "open"}
+		v.Texts["strike"] = cell{Text: fmt.Sprintf("Fault due %s after the pause", spoken(s.StrikeAt-s.Wall.Now)), Tone: "open"}
 	case going:
-		v.Texts["strike"] = cell{Text: "Strikes", Tone: "open", Count: countIn, At: s.StrikeAt}
+		v.Texts["strike"] = cell{Text: "Fault due", Tone: "open", Count: countIn, At: s.StrikeAt}
 	default:
-		v.Texts["strike"] = cell{Text: "Ended before the strike", Tone: "muted"}
+		v.Texts["strike"] = cell{Text: "Ended before the fault", Tone: "muted"}
 	}
 	v.Texts["false-alarms"] = falseAlarms(s.FalseAlarms)
 	v.Tables["hosts"] = insideTable(s.Hosts)
@@ -67,7 +67,7 @@ func viewOfStage(s Stage) view {
 	return v
 }
 
-// clockAt returns a moment on the team's clock, which counts from the strike and stands still during pauses.
+// clockAt formats a time on the team's clock, which counts from the fault and stops during pauses.
 func (s Stage) clockAt(at time.Duration) string {
 	if s.Wall.LobbyEnds > 0 {
 		return "lobby"
@@ -90,14 +90,13 @@ func (s Stage) hostnames(hosts ...string) string {
 	return strings.Join(names, ", ")
 }
 
-// falseAlarms says how often the team reported a fault before the strike. The wall does not
-// show it.
+// falseAlarms summarizes the problems that the team reported before the fault. The dashboard does not show them.
 func falseAlarms(all []harness.Deed) cell {
 	if len(all) == 0 {
 		return cell{Text: "none", Tone: "muted"}
 	}
 	last := all[len(all)-1]
-	return cell{Text: fmt.Sprintf("%s before the strike, the last by %s", words.Number(len(all)), last.By), Tone: "open", Count: countAgo, At: last.At}
+	return cell{Text: fmt.Sprintf("%s before the fault, the last by %s", words.Number(len(all)), last.By), Tone: "open", Count: countAgo, At: last.At}
 }
 
 func linesOf(texts []string) []row {
@@ -110,7 +109,7 @@ func linesOf(texts []string) []row {
 
 const longText = 200 // characters of an error in a table
 
-// insideTable lists the hosts, with the details that the wall does not show.
+// insideTable lists the hosts, with the details that the dashboard does not show.
 func insideTable(hosts []Inside) table {
 	t := table{Heads: []string{"Host", "Power", "etcd", "Leader", "Members", "Revision", "Alarms", "Seen"}, None: "no host yet"}
 	for _, h := range hosts {
@@ -125,11 +124,11 @@ func insideTable(hosts []Inside) table {
 		if h.Etcd == "" {
 			etcd = absent
 		}
-		leader, members, revision, seen := toldBy(h.Host)
+		leader, members, revision, seen := statusCells(h.Host)
 		alarms := absent
 		switch {
 		case h.Error != "":
-			members = cell{Text: "does not answer: " + words.Clip(h.Error, longText), Tone: "violated"}
+			members = cell{Text: "not responding: " + words.Clip(h.Error, longText), Tone: "violated"}
 		case len(h.Alarms) > 0:
 			alarms = cell{Text: list(h.Alarms, ""), Tone: "violated"}
 		case h.EtcdAnswers:
@@ -162,7 +161,7 @@ func stepsTable(s Stage) table {
 		}
 		r := row{Cells: []cell{{Text: s.clockAt(step.At)}, {Text: step.By}, {Text: s.hostnames(step.Host)}, {Text: words.Clip(strings.TrimSpace(step.Command), maxText)}, exitOf(step)}}
 		if caused(s.GivenUp, step) {
-			r.Cells[4].Text = strings.TrimSpace(r.Cells[4].Text + " · gave data up")
+			r.Cells[4].Text = strings.TrimSpace(r.Cells[4].Text + " · discarded data")
 		}
 		if caused(s.WrongMoves, step) {
 			r.Tone = "violated"

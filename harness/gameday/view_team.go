@@ -42,9 +42,10 @@ func playersTable(w Wall) table {
 	return t
 }
 
-// commandsTable lists the team's commands, the newest first. It shows their age, because the team's clock would reveal the strike.
+// commandsTable lists the team's commands, the newest first. It shows their age, because the team's clock would reveal the time
+// of the fault.
 func commandsTable(w Wall) table {
-	t := table{Heads: []string{"Begun", "Who", "Host", "Command", "Exit"}, None: "no commands yet"}
+	t := table{Heads: []string{"Started", "Who", "Host", "Command", "Exit"}, None: "no commands yet"}
 	for _, step := range slices.Backward(w.Commands) {
 		host := orAbsent(step.Host)
 		if i := slices.IndexFunc(w.Hosts, func(h Host) bool { return h.Name == step.Host }); i >= 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// wallEvent is a Wall with its words, as /wall/events sends it.
+// wallEvent is a Wall with its formatted view, as /wall/events sends it.
 type wallEvent struct {
 	Wall
 	View view `json:"view"`
@@ -17,7 +17,7 @@ type wallEvent struct {
 
 func wallEventOf(w Wall) wallEvent { return wallEvent{w, viewOfWall(w)} }
 
-// viewOfWall returns what the wall shows.
+// viewOfWall returns the content of the dashboard.
 func viewOfWall(w Wall) view {
 	going := w.Phase == Waiting || w.Phase == Alarm
 	v := view{
@@ -46,18 +46,18 @@ func viewOfWall(w Wall) view {
 	v.Tables["recovered"] = table{Rows: linesOf(w.Recovered), None: "not shown before the alarm"}
 	v.Texts["pause-ends"] = cell{}
 	if w.PauseEnds > 0 {
-		v.Texts["pause-ends"] = cell{Text: "It ends by itself", Count: countIn, At: w.PauseEnds}
+		v.Texts["pause-ends"] = cell{Text: "The game day resumes automatically", Count: countIn, At: w.PauseEnds}
 	}
 	return v
 }
 
 var verdictMeanings = map[string]string{
 	"held":         "The recovery passed.",
-	"violated":     "The recovery did not meet every goal.",
-	"inconclusive": "The recovery could not be judged.",
+	"violated":     "The recovery failed: it did not meet every goal.",
+	"inconclusive": "The recovery could not be evaluated.",
 }
 
-// state is whether the cluster serves, and the outcome.
+// state adds the cluster's service status and the verdict.
 func (v *view) state(w Wall) {
 	state := cell{Text: "Unknown", Tone: "open"}
 	if w.Serving != nil && *w.Serving {
@@ -90,7 +90,7 @@ func (v *view) state(w Wall) {
 	case w.Phase == Alarm:
 		said = append([]string{"Alarm"}, said...)
 	case w.Phase == Judging:
-		said = []string{"The team is done, and the checks run"}
+		said = []string{"The team is done, and the checks are running"}
 	case w.Phase == Over:
 		said = []string{"The game day is over: " + outcome.Text}
 	}
@@ -98,8 +98,8 @@ func (v *view) state(w Wall) {
 	v.Title = strings.Join(said, " – ")
 }
 
-// clocks are the team's clock and the time that it has left. The clock counts from the strike, as the deadline and the report
-// do. It is hidden until the alarm, because it would reveal the strike.
+// clocks adds the team's elapsed and remaining time. The clock counts from the fault, like the deadline and the report. It is
+// hidden until the alarm, because it would reveal the fault.
 func (v *view) clocks(w Wall) {
 	runs := w.Phase == Alarm && !w.Paused
 	spent := w.Within - w.Left
@@ -109,7 +109,7 @@ func (v *view) clocks(w Wall) {
 		clock = cell{Count: countClock, At: w.Now - spent}
 		left = cell{Count: countLeft, At: w.Now + w.Left}
 	}
-	label := "since the strike"
+	label := "since the fault"
 	switch {
 	case w.Phase == Waiting:
 		clock = cell{Text: "–:––", Tone: "muted"}
@@ -118,9 +118,9 @@ func (v *view) clocks(w Wall) {
 		clock = cell{Text: "–:––", Tone: "muted"}
 		label = "there was no alarm"
 	case w.Phase != Alarm:
-		label = "from the strike to the end"
+		label = "from the fault to the end"
 	case w.Paused:
-		label = "since the strike, stopped"
+		label = "since the fault (paused)"
 	}
 	if w.Phase == Alarm && w.Left < w.Within/10 {
 		left.Tone = "violated"
@@ -155,7 +155,7 @@ func leaderOf(hosts []Host) (leader, by cell) {
 	by = cell{Text: fmt.Sprintf("reported by %d of %d members", says, asked), Tone: "muted"}
 	switch {
 	case asked == 0:
-		return cell{Text: "unknown", Tone: "violated"}, cell{Text: "no etcd answers", Tone: "muted"}
+		return cell{Text: "unknown", Tone: "violated"}, cell{Text: "no member responds", Tone: "muted"}
 	case len(names) == 0:
 		return cell{Text: "none", Tone: "violated"}, cell{Text: fmt.Sprintf("according to %d of %d hosts", asked, len(hosts)), Tone: "muted"}
 	case len(names) == 1:
@@ -165,19 +165,19 @@ func leaderOf(hosts []Host) (leader, by cell) {
 	}
 }
 
-// absent stands where nothing is known. A narrow page leaves it out.
+// absent is the cell for an unknown value. It is hidden on narrow screens.
 var absent = cell{Text: "–", Tone: "absent"}
 
-// whether says whether a machine or an etcd answers.
-func whether(answers bool) cell {
+// responseCell returns the cell that shows if a machine or an etcd responds.
+func responseCell(answers bool) cell {
 	if answers {
-		return cell{Text: "answers"}
+		return cell{Text: "responding"}
 	}
-	return cell{Text: "does not answer", Tone: "violated"}
+	return cell{Text: "not responding", Tone: "violated"}
 }
 
-// toldBy returns what a host's etcd reports, and when it was asked.
-func toldBy(h Host) (leader, members, revision, seen cell) {
+// statusCells returns what a host's etcd reports, and when it was asked.
+func statusCells(h Host) (leader, members, revision, seen cell) {
 	leader = absent
 	members = absent
 	revision = absent
@@ -202,14 +202,14 @@ func nameOf(h Host) cell { return cell{Text: cmp.Or(h.Hostname, h.Name)} }
 func hostsTable(hosts []Host) table {
 	t := table{Heads: []string{"Host", "Machine", "etcd", "Leader", "Members", "Revision", "Seen"}, None: "no host yet"}
 	for _, h := range hosts {
-		leader, members, revision, seen := toldBy(h)
-		t.Rows = append(t.Rows, row{Cells: []cell{nameOf(h), whether(h.Answers), whether(h.EtcdAnswers), leader, members, revision, seen}})
+		leader, members, revision, seen := statusCells(h)
+		t.Rows = append(t.Rows, row{Cells: []cell{nameOf(h), responseCell(h.Answers), responseCell(h.EtcdAnswers), leader, members, revision, seen}})
 	}
 	return t
 }
 
 func backupsTable(backups []Backup) table {
-	t := table{Heads: []string{"Backup", "Begun", "Size", "Revision", "State"}, None: "no backups yet"}
+	t := table{Heads: []string{"Backup", "Started", "Size", "Revision", "State"}, None: "no backups yet"}
 	for _, b := range backups {
 		state := cell{Text: "unchanged", Tone: "muted"}
 		switch {

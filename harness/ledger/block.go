@@ -12,14 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/files"
 )
 
-// A file is a line that names its kind, then blocks, then one seal.
+// A file consists of a header line that names its kind, a sequence of blocks, and an end marker called the seal.
 //
 //	block: length of payload uint32, CRC-32C of payload uint32, payload (records)
 //	seal:  length 0xffffffff uint32, CRC-32C uint32, number of records uint64
 //
-// Numbers are little-endian. Without a seal, or with anything behind it, a file
-// is damaged: that is how a file cut off between two blocks is told from a
-// whole one.
+// Numbers are little-endian. A file without a seal, or with data after it, is damaged. The seal makes it possible to detect a
+// file that was truncated between two blocks.
 const (
 	blockSize  = 64 << 10 // a block is written once it is this long
 	blockLimit = 64 << 20 // no block is longer; one record fits a block
@@ -39,7 +38,7 @@ type blockWriter struct {
 func createBlocks(path, kind string) (*blockWriter, error) {
 	f, err := files.Begin(path)
 	if err != nil {
-		return nil, fmt.Errorf("create the ledger: %w", err)
+		return nil, fmt.Errorf("create the operation log: %w", err)
 	}
 	w := &blockWriter{file: f, out: bufio.NewWriterSize(f, 4*blockSize), payload: make([]byte, 0, 2*blockSize)}
 	_, err = w.out.WriteString(kind)
@@ -97,7 +96,7 @@ type blockReader struct {
 	path    string
 	file    *os.File
 	in      *bufio.Reader
-	offset  int64 // of the block being read
+	offset  int64 // the file offset of the current block
 	block   int   // its number, from 1
 	records uint64
 	payload []byte
@@ -109,7 +108,7 @@ var errDamaged = errors.New("the file is damaged")
 func openBlocks(path, kind string) (*blockReader, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("open the ledger: %w", err)
+		return nil, fmt.Errorf("open the operation log: %w", err)
 	}
 	r := &blockReader{path: path, file: f, in: bufio.NewReaderSize(f, 4*blockSize)}
 	head := make([]byte, len(kind))
@@ -134,7 +133,7 @@ func (r *blockReader) next() ([]byte, error) {
 	r.block++
 	var head [8]byte
 	if _, err := io.ReadFull(r.in, head[:]); err != nil {
-		return nil, r.damage("it ends without a seal: it was cut off")
+		return nil, r.damage("it is truncated: the end marker is missing")
 	}
 	length := binary.LittleEndian.Uint32(head[:])
 	sum := binary.LittleEndian.Uint32(head[4:])
@@ -143,14 +142,14 @@ func (r *blockReader) next() ([]byte, error) {
 		length = 8
 	}
 	if length == 0 || length > blockLimit {
-		return nil, r.damage("a block of %d bytes", length)
+		return nil, r.damage("invalid block size of %d bytes", length)
 	}
 	if cap(r.payload) < int(length) {
 		r.payload = make([]byte, length)
 	}
 	r.payload = r.payload[:length]
 	if _, err := io.ReadFull(r.in, r.payload); err != nil {
-		return nil, r.damage("it ends within a block: it was cut off")
+		return nil, r.damage("it is truncated in the middle of a block")
 	}
 	if crc32.Checksum(r.payload, castagnoli) != sum {
 		return nil, r.damage("the block's checksum is wrong")
@@ -159,10 +158,10 @@ func (r *blockReader) next() ([]byte, error) {
 		return r.payload, nil
 	}
 	if n := binary.LittleEndian.Uint64(r.payload); n != r.records {
-		return nil, r.damage("it is sealed for %d records and holds %d", n, r.records)
+		return nil, r.damage("the end marker specifies %d records, but the file has %d", n, r.records)
 	}
 	if _, err := r.in.ReadByte(); err != io.EOF {
-		return nil, r.damage("something follows the seal")
+		return nil, r.damage("unexpected data after the end marker")
 	}
 	return nil, io.EOF
 }

@@ -9,8 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Keys yields the history of every key in byte order, each with what was found at the end. The first call sorts the
-// ledger on disk.
+// Keys yields the history and the final state of every key, in byte order. The first call sorts the operation log on disk.
 func (r *Reader) Keys() iter.Seq2[harness.KeyHistory, error] {
 	return func(yield func(harness.KeyHistory, error) bool) {
 		if !r.final {
@@ -66,7 +65,7 @@ func (r *Reader) sort() (string, error) {
 // errStopped ends a join if the caller stops the iteration.
 var errStopped = errors.New("stopped")
 
-// join merges the sorted ledger with the dump, which has the same order.
+// join merges the sorted operation log with the dump, which has the same order.
 func (r *Reader) join(path string, yield func(harness.KeyHistory, error) bool) error {
 	sorted, err := openRun(path)
 	if err != nil {
@@ -78,7 +77,7 @@ func (r *Reader) join(path string, yield func(harness.KeyHistory, error) bool) e
 		if err != nil {
 			return err
 		}
-		err := history(sorted, &d, rec.key.Key, yield)
+		err := yieldAbsentKeys(sorted, &d, rec.key.Key, yield)
 		if errors.Is(err, errStopped) {
 			return nil
 		}
@@ -93,14 +92,15 @@ func (r *Reader) join(path string, yield func(harness.KeyHistory, error) bool) e
 			return nil
 		}
 	}
-	if err := history(sorted, &d, "", yield); err != nil && !errors.Is(err, errStopped) {
+	if err := yieldAbsentKeys(sorted, &d, "", yield); err != nil && !errors.Is(err, errStopped) {
 		return err
 	}
 	return nil
 }
 
-// history yields the keys before limit ("": all that are left), which were not found at the end.
-func history(sorted *run, d *decoder, limit string, yield func(harness.KeyHistory, error) bool) error {
+// yieldAbsentKeys yields the remaining keys that sort before limit, or all of them if limit is empty. These keys are not in the final
+// dump.
+func yieldAbsentKeys(sorted *run, d *decoder, limit string, yield func(harness.KeyHistory, error) bool) error {
 	for sorted.head.body != nil && (limit == "" || string(sorted.head.key) < limit) {
 		h := harness.KeyHistory{Key: string(sorted.head.key)}
 		if err := gather(sorted, d, &h); err != nil {
@@ -120,7 +120,7 @@ func gather(sorted *run, d *decoder, h *harness.KeyHistory) error {
 		d.err = nil
 		rec := d.record(ledgerKind)
 		if d.err != nil {
-			return fmt.Errorf("read the sorted ledger back: %w", d.err)
+			return fmt.Errorf("read the sorted operation log: %w", d.err)
 		}
 		switch rec.kind {
 		case operationRecord:

@@ -13,8 +13,7 @@ import (
 	"slices"
 )
 
-// entry is one record under one of its keys. Entries are ordered by key, then by
-// the order in which they were recorded.
+// entry pairs a record with one of the etcd keys that it affects. Entries are sorted by key, and then in recording order.
 type entry struct {
 	key   []byte
 	order uint64
@@ -25,15 +24,15 @@ func (e entry) compare(o entry) int {
 	return cmp.Or(bytes.Compare(e.key, o.key), cmp.Compare(e.order, o.order))
 }
 
-// sortMemory is how much of the ledger is sorted in memory at a time. Doubled
-// for the slices that point into it, it stays far below 256 MiB.
+// sortMemory is how many bytes of the log are sorted in memory at a time. The index into those bytes about doubles the memory
+// use, which stays far below 256 MiB.
 const sortMemory = 32 << 20
 
-// smallLedger is the size beyond which a sorter takes all its memory at once. Most ledgers are sorted sooner than that
-// memory is cleared.
+// smallLedger is the size beyond which a sorter allocates all of sortMemory at once. Most logs are smaller, and sorting them
+// takes less time than zeroing that much memory.
 const smallLedger = 2 << 20
 
-// sorter sorts entries on disk: runs that fit into memory, then one merge.
+// sorter is an external merge sort. It writes sorted runs that each fit into memory, and then merges them.
 type sorter struct {
 	dir   string
 	arena []byte
@@ -74,7 +73,7 @@ func (s *sorter) spill() (err error) {
 	slices.SortFunc(s.held, func(a, b span) int { return s.entry(a).compare(s.entry(b)) })
 	f, err := os.CreateTemp(s.dir, "run-")
 	if err != nil {
-		return fmt.Errorf("sort the ledger: %w", err)
+		return fmt.Errorf("sort the operation log: %w", err)
 	}
 	s.runs = append(s.runs, f.Name())
 	out := bufio.NewWriterSize(f, 256<<10)
@@ -86,7 +85,7 @@ func (s *sorter) spill() (err error) {
 	s.arena = s.arena[:0]
 	s.held = s.held[:0]
 	if err = errors.Join(err, out.Flush(), f.Close()); err != nil {
-		return fmt.Errorf("sort the ledger: %w", err)
+		return fmt.Errorf("sort the operation log: %w", err)
 	}
 	return nil
 }
@@ -117,7 +116,7 @@ func (s *sorter) merge() (path string, err error) {
 	}
 	f, err := os.CreateTemp(s.dir, "sorted-")
 	if err != nil {
-		return "", fmt.Errorf("sort the ledger: %w", err)
+		return "", fmt.Errorf("sort the operation log: %w", err)
 	}
 	out := bufio.NewWriterSize(f, 256<<10)
 	open := slices.Clone(heads)
@@ -144,13 +143,13 @@ func writeEntry(out *bufio.Writer, e entry) error {
 	head = binary.AppendUvarint(head, uint64(len(e.body)))
 	for _, part := range [][]byte{head, e.key, e.body} {
 		if _, err := out.Write(part); err != nil {
-			return fmt.Errorf("sort the ledger: %w", err)
+			return fmt.Errorf("sort the operation log: %w", err)
 		}
 	}
 	return nil
 }
 
-// run is a sorted file of entries; head is valid until next.
+// run reads a sorted file of entries. head is the current entry, and is valid until the next call of next.
 type run struct {
 	file *os.File
 	in   *bufio.Reader
@@ -161,7 +160,7 @@ type run struct {
 func openRun(path string) (*run, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("sort the ledger: %w", err)
+		return nil, fmt.Errorf("sort the operation log: %w", err)
 	}
 	r := &run{file: f, in: bufio.NewReaderSize(f, 64<<10)}
 	if _, err := r.next(); err != nil {
@@ -173,7 +172,7 @@ func openRun(path string) (*run, error) {
 // next reads the next entry into head; more is false at the end.
 func (r *run) next() (more bool, err error) {
 	keyLen, err := binary.ReadUvarint(r.in)
-	if errors.Is(err, io.EOF) { // nothing more begins; within an entry it is ErrUnexpectedEOF
+	if errors.Is(err, io.EOF) { // a clean end; truncation within an entry gives ErrUnexpectedEOF
 		r.head = entry{}
 		return false, nil
 	}
@@ -189,7 +188,7 @@ func (r *run) next() (more bool, err error) {
 		_, err = io.ReadFull(r.in, r.buf)
 	}
 	if err != nil {
-		return false, fmt.Errorf("read the sorted ledger back: %w", err)
+		return false, fmt.Errorf("read the sorted operation log: %w", err)
 	}
 	r.head = entry{key: r.buf[:keyLen], order: order, body: r.buf[keyLen:]}
 	return true, nil

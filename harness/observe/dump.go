@@ -20,7 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// maxWrongValue is how many characters of an altered value below harness.AppPrefix are kept.
+// maxWrongValue is how many characters of an altered value under harness.AppPrefix are kept.
 const maxWrongValue = 80
 
 const (
@@ -32,10 +32,10 @@ const (
 	pageBytes = 16 << 20
 )
 
-// besideDump is how many members hash while a dump is read. The dump leaves about one core of two idle half of the
-// time. One hash at a time uses that; more of them slow the dump down (measured on 2 cores: 1.18 to 1.40 times the dump
-// alone with three at once).
-var besideDump = max(1, runtime.NumCPU()-1)
+// hashesDuringDump is how many members compute their hash concurrently while a dump is being read. On two cores, a dump leaves one
+// core idle about half of the time, which is enough for one hash. More hashes slow the dump down: with three at once, it was
+// measured to take 1.18 to 1.40 times as long as alone.
+var hashesDuringDump = max(1, runtime.NumCPU()-1)
 
 // Sink receives the keys of the traffic in byte order, each once.
 type Sink interface {
@@ -53,25 +53,26 @@ type Verified struct {
 // a target cannot answer, its hash says why; the error is that of the dump.
 func Verify(ctx context.Context, source Target, targets []Target, prefix string, into Sink) (Verified, error) {
 	var v Verified
-	err := with([]Target{source}, func(c *clientv3.Client) error {
+	err := withClient([]Target{source}, func(c *clientv3.Client) error {
 		var err error
-		if v.Revision, err = present(ctx, c, source); err != nil {
+		if v.Revision, err = currentRevision(ctx, c, source); err != nil {
 			return err
 		}
 		var hashing crew.Crew
-		hashing.Go(func() { v.Hashes = hashes(ctx, targets, v.Revision, besideDump, hashTimeout) })
-		defer hashing.Wait() // also where the sink panics
+		hashing.Go(func() { v.Hashes = hashes(ctx, targets, v.Revision, hashesDuringDump, hashTimeout) })
+		defer hashing.Wait() // even if the sink panics
 		v.Dataset, err = dump(ctx, c, source, v.Revision, prefix, into)
 		return err
 	})
 	return v, err
 }
 
-// Dump reads every key through one member at its present revision. Keys under prefix go to the sink, and all others
-// without a lease, and not of Target.KeyOwners, into the dataset's summary. Memory does not grow with the number of keys.
+// Dump reads every key through one member, at its current revision. Keys under prefix are passed to the sink. The other keys
+// are summarized in data, except for leased keys and those that belong to Target.KeyOwners. Memory use does not grow with the
+// number of keys.
 func Dump(ctx context.Context, t Target, prefix string, into Sink) (revision int64, data harness.Dataset, err error) {
-	err = with([]Target{t}, func(c *clientv3.Client) error {
-		if revision, err = present(ctx, c, t); err != nil {
+	err = withClient([]Target{t}, func(c *clientv3.Client) error {
+		if revision, err = currentRevision(ctx, c, t); err != nil {
 			return err
 		}
 		data, err = dump(ctx, c, t, revision, prefix, into)
@@ -80,8 +81,8 @@ func Dump(ctx context.Context, t Target, prefix string, into Sink) (revision int
 	return revision, data, err
 }
 
-// present returns the revision of a linearizable read.
-func present(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
+// currentRevision returns the cluster's current revision, using a linearizable read.
+func currentRevision(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	resp, err := c.Get(ctx, "\x00", clientv3.WithCountOnly())
@@ -163,7 +164,7 @@ func readAll(ctx context.Context, c *clientv3.Client, t Target, revision int64, 
 func stream(ctx context.Context, c *clientv3.Client, revision int64, take func([]*mvccpb.KeyValue) error) (streamed bool, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	stalled := time.AfterFunc(stallTimeout, func() { cancel(fmt.Errorf("no key came for %s", stallTimeout)) })
+	stalled := time.AfterFunc(stallTimeout, func() { cancel(fmt.Errorf("no key was received for %s", stallTimeout)) })
 	defer stalled.Stop()
 	chunks, err := c.GetStream(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithRev(revision), clientv3.WithSerializable())
 	if err != nil {
@@ -192,12 +193,12 @@ func stream(ctx context.Context, c *clientv3.Client, revision int64, take func([
 			return true, err
 		}
 		taken += int64(len(chunk.Kvs))
-		if chunk.Header != nil { // the last chunk's alone
+		if chunk.Header != nil { // only the last chunk has a header
 			promised = chunk.Count
 		}
 	}
 	if taken != promised {
-		return true, fmt.Errorf("the stream ended after %d keys of %d", taken, promised)
+		return true, fmt.Errorf("the stream ended after %d of %d keys", taken, promised)
 	}
 	return true, nil
 }

@@ -22,8 +22,8 @@ const (
 	catchUpPoll    = 20 * time.Millisecond
 )
 
-// levelTimeout bounds the wait for a compaction that not all members have applied.
-const levelTimeout = 2 * time.Second
+// compactionTimeout bounds the wait for a compaction that not all members have applied.
+const compactionTimeout = 2 * time.Second
 
 // Hashes asks all targets for their HashKV at one revision, each once it has applied that revision (10 s at most).
 // Hashes are comparable only if CompactRevision is the same. While it differs, all are asked again, for 2 s.
@@ -37,27 +37,27 @@ func HashesWithin(ctx context.Context, targets []Target, revision int64, limit t
 }
 
 // hashes is Hashes with a limit on how many members hash at the same time.
-func hashes(ctx context.Context, targets []Target, revision int64, abreast int, limit time.Duration) []harness.MemberHash {
-	deadline := time.Now().Add(levelTimeout)
+func hashes(ctx context.Context, targets []Target, revision int64, concurrency int, limit time.Duration) []harness.MemberHash {
+	deadline := time.Now().Add(compactionTimeout)
 	for {
-		hashes := hashesNow(ctx, targets, revision, abreast, limit, catchUpTimeout)
-		if level(hashes) || time.Now().After(deadline) || ctx.Err() != nil {
+		hashes := hashesNow(ctx, targets, revision, concurrency, limit, catchUpTimeout)
+		if haveSameCompaction(hashes) || time.Now().After(deadline) || ctx.Err() != nil {
 			return hashes
 		}
 	}
 }
 
-// level reports whether all hashes have the same compact revision.
-func level(hashes []harness.MemberHash) bool {
+// haveSameCompaction reports whether all hashes have the same compact revision.
+func haveSameCompaction(hashes []harness.MemberHash) bool {
 	answered := slices.DeleteFunc(slices.Clone(hashes), func(h harness.MemberHash) bool { return h.Error != "" })
 	return !slices.ContainsFunc(answered, func(h harness.MemberHash) bool { return h.CompactRevision != answered[0].CompactRevision })
 }
 
-func hashesNow(ctx context.Context, targets []Target, revision int64, abreast int, limit, lateTimeout time.Duration) []harness.MemberHash {
-	turns := make(chan struct{}, abreast)
+func hashesNow(ctx context.Context, targets []Target, revision int64, concurrency int, limit, lateTimeout time.Duration) []harness.MemberHash {
+	turns := make(chan struct{}, concurrency)
 	return parallel.Map(targets, func(t Target) harness.MemberHash {
 		hash := harness.MemberHash{Host: t.Host, Revision: revision}
-		err := with([]Target{t}, func(c *clientv3.Client) error {
+		err := withClient([]Target{t}, func(c *clientv3.Client) error {
 			var err error
 			if hash.Reached, err = awaitRevision(ctx, c, t, revision, lateTimeout); err != nil {
 				return err
@@ -68,11 +68,11 @@ func hashesNow(ctx context.Context, targets []Target, revision int64, abreast in
 			defer cancel()
 			resp, err := c.HashKV(ctx, t.Endpoint, revision)
 			if err != nil {
-				return fmt.Errorf("ask etcd on %s for its hash at revision %d: %w", t.Host, revision, err)
+				return fmt.Errorf("get the hash from etcd on %s at revision %d: %w", t.Host, revision, err)
 			}
 			hash.Hash = resp.Hash
 			hash.CompactRevision = resp.CompactRevision
-			// Answered since 3.6: the revision that was really hashed.
+			// Since 3.6, etcd reports the revision that it actually hashed.
 			if resp.HashRevision != 0 && resp.HashRevision != revision {
 				return fmt.Errorf("etcd on %s hashed revision %d instead of %d", t.Host, resp.HashRevision, revision)
 			}
@@ -85,8 +85,8 @@ func hashesNow(ctx context.Context, targets []Target, revision int64, abreast in
 	})
 }
 
-// awaitRevision waits until the member has applied a revision. If it answers until the end and is still behind, behind
-// is its revision. Otherwise behind is 0, because the member may only have been slow.
+// awaitRevision waits until the member has applied a revision. If the member still responds at the deadline but has not caught
+// up, behind is its current revision. After any other failure behind is 0, because the member may only have been slow.
 func awaitRevision(ctx context.Context, c *clientv3.Client, t Target, revision int64, lateTimeout time.Duration) (behind int64, err error) {
 	deadline := time.Now().Add(lateTimeout)
 	reached := int64(0)
@@ -98,9 +98,9 @@ func awaitRevision(ctx context.Context, c *clientv3.Client, t Target, revision i
 		cancel()
 		switch {
 		case err != nil && (last || !timedOut(err) || (!answered && refuses(ctx, t))):
-			return 0, fmt.Errorf("ask etcd on %s how far it is: %w", t.Host, err)
+			return 0, fmt.Errorf("get the current revision from etcd on %s: %w", t.Host, err)
 		case err != nil:
-			// It is slow, or listens and is still starting: it is asked again.
+			// The member is slow or still starting, so retry.
 		case says.Header.Revision >= revision:
 			return 0, nil
 		default:
@@ -125,7 +125,7 @@ func Redundant(ctx context.Context, targets []Target, voters int) (ok bool, last
 	views := Members(ctx, targets)
 	revision := int64(0)
 	for _, v := range views {
-		if lacks := unfit(v, views[0], voters); lacks != "" {
+		if lacks := whyUnhealthy(v, views[0], voters); lacks != "" {
 			return false, v.Host + ": " + lacks
 		}
 		revision = max(revision, v.Revision)
@@ -136,21 +136,21 @@ func Redundant(ctx context.Context, targets []Target, voters int) (ok bool, last
 		case h.Error != "":
 			return false, h.Host + ": " + h.Error
 		case h.CompactRevision != first.CompactRevision:
-			// One compacts a moment before the other: to be asked again.
+			// Members compact at slightly different times, so the caller should retry.
 			return false, fmt.Sprintf("%s is compacted at %d, %s at %d", h.Host, h.CompactRevision, first.Host, first.CompactRevision)
 		case h.Hash != first.Hash:
-			return false, fmt.Sprintf("at revision %d the hash of %s is %08x, of %s %08x", revision, h.Host, h.Hash, first.Host, first.Hash)
+			return false, fmt.Sprintf("at revision %d, %s has the hash %08x, but %s has %08x", revision, h.Host, h.Hash, first.Host, first.Hash)
 		}
 	}
 	return true, ""
 }
 
-// Whole returns the hosts of the cluster of which every member serves, in the targets' order. There is none while a
-// member is missing or a learner, or if two clusters serve. Targets that do not serve are no part of it.
+// Whole returns the hosts of the targets that serve requests, in order, provided that they are all the members of one cluster.
+// It returns nil if a member is missing or is a learner, or if the targets belong to different clusters.
 func Whole(ctx context.Context, targets []Target) (hosts []string) {
 	serving := slices.DeleteFunc(Members(ctx, targets), func(v harness.MemberView) bool { return !v.Serves })
 	for _, v := range serving {
-		if unfit(v, serving[0], len(serving)) != "" {
+		if whyUnhealthy(v, serving[0], len(serving)) != "" {
 			return nil
 		}
 		hosts = append(hosts, v.Host)
@@ -158,17 +158,18 @@ func Whole(ctx context.Context, targets []Target) (hosts []string) {
 	return hosts
 }
 
-// unfit says why a member does not count, "" if it does.
-func unfit(v, first harness.MemberView, voters int) string {
+// whyUnhealthy explains why v is not a serving member of the same cluster as first, with the given number of started voting members.
+// It returns "" if v is such a member.
+func whyUnhealthy(v, first harness.MemberView, voters int) string {
 	switch {
 	case v.Error != "":
 		return v.Error
 	case !v.Serves:
-		return "it does not serve: " + v.ServeError
+		return "it is not serving requests: " + v.ServeError
 	case v.ClusterID != first.ClusterID:
-		return fmt.Sprintf("it is of cluster %x, %s of %x", v.ClusterID, first.Host, first.ClusterID)
+		return fmt.Sprintf("it belongs to cluster %x, but %s belongs to %x", v.ClusterID, first.Host, first.ClusterID)
 	case len(v.Members) != voters:
-		return fmt.Sprintf("it knows %d members of %d", len(v.Members), voters)
+		return fmt.Sprintf("it lists %d members instead of %d", len(v.Members), voters)
 	}
 	for _, m := range v.Members {
 		if m.Learner || m.Name == "" {

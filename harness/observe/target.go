@@ -13,35 +13,36 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/client"
 )
 
-// askTimeout bounds each question that a healthy member answers from memory.
+// askTimeout limits each request that a healthy member can serve from memory.
 const askTimeout = 2 * time.Second
 
-// Target is one member as it can be reached.
+// Target describes how to connect to one member.
 type Target struct {
-	Host     string      // its host's name, for people
+	Host     string      // its host's name, for display
 	Endpoint string      // host:port
-	TLS      *tls.Config // nil: plain text
-	As       Login       // who asks; zero: nobody in particular, who may do anything where there is no authentication
-	// KubernetesPrefix has the keys of the Kubernetes that runs on the cluster; "": harness.KubernetesPrefix.
+	TLS      *tls.Config // nil means plain text
+	As       Login       // the user to log in as; the zero value means no login
+	// KubernetesPrefix has the keys of the Kubernetes that runs on the cluster; "" means harness.KubernetesPrefix.
 	KubernetesPrefix string
-	KeyOwners        *KeyOwners // nil: nobody else writes
+	KeyOwners        *KeyOwners // nil means nobody else writes
 }
 
 // Login is a name and a password. It never prints or encodes them.
 type Login struct{ Name, Password string }
 
-const redacted = "(a user of etcd's)"
+const redacted = "(etcd credentials)"
 
-// Format prints that this is a user, whatever the verb.
+// Format prints a placeholder instead of the credentials, for every verb.
 func (Login) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redacted) }
 
-// MarshalText encodes that this is a user, in JSON too.
+// MarshalText returns a placeholder instead of the credentials. That also applies to JSON.
 func (Login) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
-// with calls ask with a new client of these targets. The error names the first.
-func with(targets []Target, ask func(*clientv3.Client) error) error {
+// withClient calls ask with a new client for the targets, and closes the client afterwards. A connection error names the first
+// target.
+func withClient(targets []Target, ask func(*clientv3.Client) error) error {
 	if len(targets) == 0 {
-		return errors.New("ask etcd: there is no host to ask")
+		return errors.New("query etcd: no host specified")
 	}
 	endpoints := make([]string, 0, len(targets))
 	for _, t := range targets {
@@ -49,7 +50,7 @@ func with(targets []Target, ask func(*clientv3.Client) error) error {
 	}
 	c, err := open(endpoints, targets[0])
 	if err != nil {
-		return fmt.Errorf("ask etcd on %s: %w", targets[0].Host, err)
+		return fmt.Errorf("query etcd on %s: %w", targets[0].Host, err)
 	}
 	defer c.Close()
 	return ask(c)
@@ -78,9 +79,9 @@ func FreshListed(ctx context.Context, targets []Target) error {
 func fresh(ctx context.Context, targets []Target, ask func(context.Context, *clientv3.Client) error) error {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	return with(targets, func(c *clientv3.Client) error {
+	return withClient(targets, func(c *clientv3.Client) error {
 		if err := ask(ctx, c); err != nil {
-			return fmt.Errorf("ask a fresh client of %s and %d others: %w", targets[0].Host, len(targets)-1, err)
+			return fmt.Errorf("query etcd on %s and %d other hosts with a new client: %w", targets[0].Host, len(targets)-1, err)
 		}
 		return nil
 	})

@@ -56,7 +56,7 @@ func inFence(t *testing.T, f fence, l *agent.Parent, root string) *os.Process {
 	t.Cleanup(func() {
 		_ = p.Kill()
 		_, _ = p.Wait()
-		if _, err := eviction.End(context.Background(), inmates(root)); err != nil {
+		if _, err := eviction.End(context.Background(), chrootedIn(root)); err != nil {
 			t.Error(err)
 		}
 	})
@@ -110,7 +110,7 @@ const inmateLimit = time.Minute
 
 func ours(t *testing.T, root string) int {
 	t.Helper()
-	found, err := eviction.Find(inmates(root))
+	found, err := eviction.Find(chrootedIn(root))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +143,7 @@ func TestSweepEndsProcesses(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines, err := Sweep(t.Context(), base)
-	if err != nil || len(lines) != 1 || !strings.HasSuffix(lines[0], "ended 2 processes") {
+	if err != nil || len(lines) != 1 || !strings.HasSuffix(lines[0], "stopped 2 processes") {
 		t.Errorf("swept %q, %v", lines, err)
 	}
 	if n := ours(t, root); n != 0 {
@@ -206,7 +206,7 @@ func TestFenceForbidden(t *testing.T) {
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.ENOSPC) {
 		t.Skip("user namespaces are forbidden here anyway:", err)
 	}
-	for _, want := range []string{"forbids", "user.max_user_namespaces", "sudo", "--runtime container"} {
+	for _, want := range []string{"not permitted on this system", "user.max_user_namespaces", "sudo", "--runtime container"} {
 		if !strings.Contains(string(out), want) {
 			t.Errorf("New said %q (%v), without %q", out, err, want)
 		}

@@ -19,23 +19,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
-// Sweep removes what drills whose owners are dead left under base ("" is
-// owner.DefaultBase): first their processes, those of hosts, which are known by
-// their root directory, and those of operators' own programs, then their
-// directories, on whichever runtime the drills ran. It spares whatever has a living owner and
-// touches nothing outside base. It returns a line for people about each drill
-// swept.
+// Sweep cleans up under base ("" means owner.DefaultBase) after drills whose process has exited, whichever runtime they used.
+// It kills the hosts' processes, identified by their root directory, and the processes of operators' programs, and removes
+// their directories. It does not touch running drills or anything outside base. It returns one message per drill.
 func Sweep(ctx context.Context, base string) ([]string, error) {
 	base, err := owner.Resolve(base)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil // no drill left anything
 	}
 	if err != nil {
-		return nil, fmt.Errorf("sweep: %w", err)
+		return nil, fmt.Errorf("clean up: %w", err)
 	}
 	entries, err := os.ReadDir(base)
 	if err != nil {
-		return nil, fmt.Errorf("sweep: %w", err)
+		return nil, fmt.Errorf("clean up: %w", err)
 	}
 	var lines []string
 	var errs []error
@@ -45,7 +42,7 @@ func Sweep(ctx context.Context, base string) ([]string, error) {
 		}
 		line, err := sweepDrill(ctx, base, e.Name())
 		if err != nil {
-			errs = append(errs, fmt.Errorf("sweep drill %s: %w", e.Name(), err))
+			errs = append(errs, fmt.Errorf("clean up drill %s: %w", e.Name(), err))
 		}
 		if line != "" {
 			lines = append(lines, line)
@@ -54,8 +51,9 @@ func Sweep(ctx context.Context, base string) ([]string, error) {
 	return lines, errors.Join(errs...)
 }
 
-// RemoveKilled removes what killed drills on this runtime or on pods left under owner.DefaultBase, and the private
-// directories of killed drills on any runtime. It does not wait for that. It returns a line for people about them.
+// RemoveKilled starts a background cleanup under owner.DefaultBase, and returns a message that lists the affected drills. It
+// removes the leftovers of killed drills on the process and Kubernetes runtimes, and the private directories of killed drills
+// on any runtime.
 func RemoveKilled(ctx context.Context) (lines []string) {
 	base, err := owner.Resolve("")
 	if err != nil {
@@ -76,10 +74,10 @@ func RemoveKilled(ctx context.Context) (lines []string) {
 	}
 	go func() {
 		for _, drill := range killed {
-			_, _ = sweepDrill(ctx, base, drill) // what stays is found again by the next drill
+			_, _ = sweepDrill(ctx, base, drill) // after an error, the next drill tries again
 		}
 	}()
-	return []string{fmt.Sprintf("removing what killed drills left in %s: %s", base, strings.Join(killed, ", "))}
+	return []string{fmt.Sprintf("cleaning up after killed drills in %s: %s", base, strings.Join(killed, ", "))}
 }
 
 // hasFilesToRemove reports whether an owner's directory has a rack of this runtime, the private directory of a drill on any
@@ -95,12 +93,12 @@ func hasFilesToRemove(dir string) bool {
 func sweepDrill(ctx context.Context, base, drill string) (line string, err error) {
 	heir, err := owner.Inherit(base, drill)
 	if errors.Is(err, owner.ErrAlive) || errors.Is(err, fs.ErrNotExist) {
-		return "", nil // it is somebody's, or no drill's
+		return "", nil // the drill is running, or this is not a drill's directory
 	}
 	if err != nil {
 		return "", err
 	}
-	ended, err := eviction.End(ctx, inmates(heir.Dir()))
+	ended, err := eviction.End(ctx, chrootedIn(heir.Dir()))
 	if err == nil {
 		err = owner.RemoveTree(filepath.Join(heir.Dir(), rackDir))
 	}
@@ -110,11 +108,11 @@ func sweepDrill(ctx context.Context, base, drill string) (line string, err error
 	programs, perr := operator.Sweep(ctx, heir.Dir())
 	ended += programs
 	if err = errors.Join(err, perr); err != nil {
-		return "", errors.Join(err, heir.Release(true)) // for the next sweep
+		return "", errors.Join(err, heir.Release(true)) // keep the lock file, so that the next cleanup retries
 	}
 	line = fmt.Sprintf("drill %s: removed %s", drill, heir.Dir())
 	if ended > 0 {
-		line += fmt.Sprintf(", ended %d processes", ended)
+		line += fmt.Sprintf(", stopped %d processes", ended)
 	}
 	return line, heir.Release(false)
 }

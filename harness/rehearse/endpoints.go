@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// openPlainEndpoints gives each member a loopback port that serves plain HTTP to this user only, because the program of
-// --verify need not support certificates. If the program has to log in by a certificate, it uses the members' own ports.
+// openPlainEndpoints gives each member a loopback port that serves plain HTTP to this user only, because the --verify program
+// need not support certificates. If the program has to log in by a certificate, it uses the members' own ports.
 func (r *rehearsal) openPlainEndpoints() error {
 	if r.o.Verify == "" || r.certificateUser() != "" {
 		return nil
@@ -21,7 +21,7 @@ func (r *rehearsal) openPlainEndpoints() error {
 	unprotected := socketowner.Check()
 	if unprotected != nil {
 		r.warn("other users of this machine can read the restored data through the ports for --verify (%v); "+
-			"load the kernel module tcp_diag, or leave out --verify", unprotected)
+			"load the kernel module tcp_diag, or omit --verify", unprotected)
 	}
 
 	for _, m := range r.members {
@@ -41,7 +41,7 @@ func (r *rehearsal) openPlainEndpoints() error {
 // warnOfGatewayPort warns if a flag of the user's opens a port that may need no certificate.
 func (r *rehearsal) warnOfGatewayPort() {
 	if settings.OpensPlainGateway(r.plan.args) {
-		r.warn("other users can read and change the restored data, because --etcd-arg opens a port without TLS; leave out --listen-client-http-urls")
+		r.warn("other users can read and change the restored data, because --etcd-arg opens a port without TLS; omit --listen-client-http-urls")
 	}
 }
 
@@ -51,8 +51,8 @@ func (r *rehearsal) warn(format string, args ...any) {
 	r.note(format, args...)
 }
 
-// noteRefusedClients notes connections of other users, because the program of --verify may have made them. They do not
-// change the verdict, because anybody can make them.
+// noteRefusedClients notes connections of other users, because the --verify program may have made them. They do not change the
+// verdict, because anybody can make them.
 func (r *rehearsal) noteRefusedClients() {
 	var refused int64
 	for _, m := range r.members {
@@ -61,7 +61,7 @@ func (r *rehearsal) noteRefusedClients() {
 		}
 	}
 	if refused > 0 {
-		r.note("hint: firedrill refused %s of other users; if %s uses sudo -u or a container, run its clients as your own user or as root",
+		r.note("hint: firedrill refused %s from other users; if %s uses sudo -u or a container, run its clients as your own user or as root",
 			words.Count(refused, "connection"), r.o.Verify)
 	}
 }
@@ -75,7 +75,7 @@ func (r *rehearsal) closePlainEndpoints() {
 	}
 }
 
-// verifyEndpoint returns the address at which the program of --verify reaches the member.
+// verifyEndpoint returns the address at which the --verify program reaches the member.
 func (m *member) verifyEndpoint() string {
 	if m.plain == nil {
 		return m.ClientAddress()
@@ -83,8 +83,8 @@ func (m *member) verifyEndpoint() string {
 	return m.plain.Address()
 }
 
-// advertisedURL returns the client URL in the member list. It must work for the program of --verify, because
-// `etcdctl --cluster` and other clients take their endpoints from that list.
+// advertisedURL returns the client URL in the member list. It must work for the --verify program, because `etcdctl --cluster`
+// and other clients take their endpoints from that list.
 func (m *member) advertisedURL() string {
 	if m.plain == nil {
 		return m.clientURL

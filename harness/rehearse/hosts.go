@@ -25,9 +25,9 @@ import (
 type member struct {
 	harness.Host
 	peerURL, clientURL string
-	plain              *tlsproxy.Proxy       // nil: the member has no plain endpoint
-	restricted         *socketowner.Listener // of plain; nil: it accepts every user
-	output             *withhold.Filter      // redacts etcd's exit messages; nil: they are shown in full
+	plain              *tlsproxy.Proxy       // nil if the member has no plain endpoint
+	restricted         *socketowner.Listener // the listener of plain; nil if plain accepts every user
+	output             *withhold.Filter      // redacts etcd's exit messages; nil if they are shown in full
 	lastPowerOff       time.Time
 	poweringOff        atomic.Bool // etcd is about to be killed, so its exit is not reported
 
@@ -36,7 +36,7 @@ type member struct {
 	unasked string // why its etcd could not be asked
 }
 
-// PowerOff records the time first, because a large member takes a while to exit.
+// PowerOff powers the host off. It records the time beforehand, because a member with much data takes a while to exit.
 func (m *member) PowerOff(ctx context.Context) error {
 	m.lastPowerOff = time.Now()
 	m.poweringOff.Store(true)
@@ -44,7 +44,7 @@ func (m *member) PowerOff(ctx context.Context) error {
 	return m.Host.PowerOff(ctx)
 }
 
-// Etcd returns the state of etcd with its last exit redacted, because trials quote that in findings.
+// Etcd returns the state of etcd with its last exit redacted, because post-recovery tests quote that in findings.
 func (m *member) Etcd(ctx context.Context) (harness.EtcdState, error) {
 	state, err := m.Host.Etcd(ctx)
 	if state.LastExit != nil {
@@ -117,19 +117,20 @@ func toolVersion(ctx context.Context, on harness.Host) (string, error) {
 	}
 	found := toolVersionLine.FindStringSubmatch(out.Stdout)
 	if out.ExitCode != 0 || found == nil {
-		err := fmt.Errorf("ask etcdutl on %s for its version: exit status %d: %s%s", on.Name(), out.ExitCode, out.Stdout, out.Stderr)
-		return "", hint.Add(err, "a restore needs etcdutl beside etcd; it comes with etcd 3.5 and later")
+		err := fmt.Errorf("get the version of etcdutl on %s: exit status %d: %s%s", on.Name(), out.ExitCode, out.Stdout, out.Stderr)
+		return "", hint.Add(err, "a restore requires etcdutl in the same directory as etcd; etcdutl ships with etcd 3.5 and later")
 	}
 	return found[1], nil
 }
 
-// hostEvent reports an event as progress, or ends the rehearsal if it shows a fault of the harness.
+// hostEvent reports an event as progress, or ends the rehearsal if it shows an internal error.
 func (r *rehearsal) hostEvent(m *member, e harness.HostEvent) {
 	switch {
 	case e.Kind == harness.AgentLost:
 		r.abort(hint.Add(fmt.Errorf("%w: on %s", harness.ErrAgentLost, e.Host), watchdog.AgentLostHint))
 	case e.Kind == harness.ManifestBad:
-		r.abort(hint.Add(fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text), "does an --etcd-arg contain characters that are special in YAML?"))
+		r.abort(hint.Add(fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text),
+			"check whether an --etcd-arg contains characters that are special in YAML"))
 	case e.Kind == harness.HostUnpowered:
 		r.say(harness.TrialEvent, e.Host, "powered off")
 	case e.Kind != harness.EtcdExited || e.Exit == nil:

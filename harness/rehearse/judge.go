@@ -16,7 +16,7 @@ import (
 
 // seen holds the observations that are not in the report.
 type seen struct {
-	fetched   time.Duration // how long it took to fetch and verify the file; 0: that did not happen
+	fetched   time.Duration // how long it took to fetch and verify the file; 0 if that did not happen
 	waited    time.Duration // from the fetch until the cluster had recovered or failed, without the start of the hosts
 	none      bool          // there is no snapshot; unfit has the reason
 	unfit     string        // why the file is not an intact snapshot
@@ -31,18 +31,19 @@ type seen struct {
 	content   contentSeen
 	apiServer apiServerSeen
 
-	write, verified harness.Result   // of the first write, and of the program of --verify
+	write, verified harness.Result   // the results of the first write and of the --verify program
 	evidence        harness.Evidence // for the drills' checks
 }
 
-// promiseFunc adds a finding. It calls judge unless untried gives a reason why the promise was not tried.
+// promiseFunc adds the finding of a required check. If untried is not empty, it is the reason why the check could not run, and
+// the finding is inconclusive. Otherwise judge provides the result.
 type promiseFunc func(name, claim, untried string, judge func() harness.Result)
 
-// judge returns the findings. A promise that was not observed is never held.
+// judge returns the findings of the rehearsal. A check that could not run never passes.
 func (r *rehearsal) judge() (findings []harness.Finding) {
 	o := r.o
 	promise := func(name, claim, untried string, judge func() harness.Result) {
-		found := result(harness.Inconclusive, "not tried: %s", untried)
+		found := result(harness.Inconclusive, "not tested: %s", untried)
 		if untried == "" {
 			found = judge()
 		}
@@ -58,14 +59,15 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 	promise("restored-everywhere", "etcdutl snapshot restore succeeds on every host.", unreadable, r.restoredEverywhere)
 	promise("members-serve", "Every member starts from the restored data and serves linearizable reads.", unrestored, r.membersServe)
 	promise("members-agree", "Every member reports the same cluster ID, and lists only the members of the temporary cluster.", unserved, r.membersAgree)
-	promise("hashes-equal", "Every member has the same data at the snapshot's revision, by HashKV.", unrestored, by(check.ReplicasAgree{}))
+	promise("hashes-equal", "Every member has the same data at the snapshot's revision, according to HashKV.", unrestored, by(check.ReplicasAgree{}))
 	promise("no-alarm", "No member raises an alarm.", unrestored, r.noAlarm)
 	promise("takes-writes", "The cluster accepts a write and its deletion, and every member applies both.", unserved, func() harness.Result { return r.seen.write })
 
 	r.contentPromises(promise)
 	r.kubernetesPromises(promise)
 	if o.Verify != "" {
-		promise("verified-by-program", "The program of --verify exits with 0 on the restored cluster.", unserved, func() harness.Result { return r.seen.verified })
+		promise("verified-by-program", "The --verify program exits with status 0 on the restored cluster.",
+			unserved, func() harness.Result { return r.seen.verified })
 	}
 	promise("restart-keeps-members", "The same members serve the same data after a restart of each host, and of all hosts at once.", unserved, r.survivesRestarts)
 	if r.report.Members >= minFaultTolerant {
@@ -74,7 +76,8 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 
 	r.choicePromises(promise)
 	if o.RTO > 0 {
-		promise("within-rto", "Every member serves the same data within --max-restore-time after the fetch began; the start of the hosts does not count.", unreadable, r.withinRTO)
+		promise("within-rto", "Every member serves the same data within --max-restore-time of the start of the download, excluding host startup.",
+			unreadable, r.withinRTO)
 	}
 	if o.MinKeys > 0 {
 		promise("enough-keys", "There are at least --min-keys keys.", unserved, r.enoughKeys)
@@ -87,8 +90,9 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 	return findings
 }
 
-// obstacles returns why the file was not read, not readable by the hosts, not restored, and not served. Each is "" if
-// that step succeeded, and implies the following ones.
+// obstacles returns the reason why each stage of the rehearsal did not succeed: reading the file, checking that the hosts' etcd
+// supports it, restoring it, and serving requests. A reason is empty if its stage succeeded. A failed stage passes its reason
+// on to all later stages.
 func (r *rehearsal) obstacles() (unread, unreadable, unrestored, unserved string) {
 	switch {
 	case r.seen.none:
@@ -96,13 +100,13 @@ func (r *rehearsal) obstacles() (unread, unreadable, unrestored, unserved string
 	case r.seen.unfit != "":
 		unread = "the file is not an intact snapshot"
 	case r.report.Snapshot == nil:
-		unread = "the file's metadata were not read"
+		unread = "the file's metadata was not read"
 	case r.seen.tooNew != "":
 		unreadable = "the hosts' etcd cannot read the file"
 	case len(r.report.Hosts) < r.report.Members || slices.ContainsFunc(r.report.Hosts, func(h reports.RehearsedHost) bool { return h.Restore == 0 }):
 		unrestored = "the file was not restored on every host"
 	case !r.seen.serving:
-		unserved = "not every member was seen to serve"
+		unserved = "not every member was confirmed to serve requests"
 	}
 	return unread, cmp.Or(unread, unreadable), cmp.Or(unread, unreadable, unrestored), cmp.Or(unread, unreadable, unrestored, unserved)
 }
@@ -133,7 +137,8 @@ func (r *rehearsal) formatKnown() harness.Result {
 	case file.StorageVersion == "":
 		return result(harness.Held, "the file has no storage version, like all files of etcd before 3.6; the hosts run etcd %s", etcd)
 	case !known:
-		return result(harness.Inconclusive, "the storage version is %s, and the hosts run etcd %s: it is not known which is newer", escaped(file.StorageVersion), etcd)
+		return result(harness.Inconclusive, "the storage version is %s, and the hosts run etcd %s: it is unknown which is newer",
+			escaped(file.StorageVersion), etcd)
 	}
 	return result(harness.Held, "the storage version is %s, and the hosts run etcd %s", file.StorageVersion, etcd)
 }
@@ -164,16 +169,16 @@ func (r *rehearsal) membersServe() harness.Result {
 
 	switch again := (check.EveryMemberServes{}).Judge(&r.seen.evidence); {
 	case len(failed) > 0:
-		return harness.Result{Verdict: harness.Violated, Detail: "etcd does not serve on " + words.Count(len(failed), "host"), Offending: failed}
+		return harness.Result{Verdict: harness.Violated, Detail: "etcd does not serve requests on " + words.Count(len(failed), "host"), Offending: failed}
 	case !r.seen.serving:
-		return result(harness.Inconclusive, "not every member was seen to serve: %s", r.seen.unasked)
+		return result(harness.Inconclusive, "not every member was confirmed to serve requests: %s", r.seen.unasked)
 	case again.Verdict != harness.Held && !r.report.Snapshot.Auth: // with authentication, the user may lack permission
-		return result(harness.Inconclusive, "every member served, but not when asked again: %s", again.Detail)
+		return result(harness.Inconclusive, "every member served requests at first, but a later check failed: %s", again.Detail)
 	}
-	return result(harness.Held, "etcd serves on %s", words.And(r.seen.evidence.Hosts))
+	return result(harness.Held, "etcd serves requests on %s", words.And(r.seen.evidence.Hosts))
 }
 
-// membersAgree adds the IDs to the drills' check, which compares names.
+// membersAgree runs check.MembersAre, which compares member names, and also compares the member and cluster IDs.
 func (r *rehearsal) membersAgree() harness.Result {
 	ev := &r.seen.evidence
 	names := check.MembersAre{Who: harness.Everyone}.Judge(ev)
@@ -218,13 +223,14 @@ func (r *rehearsal) withinRTO() harness.Result {
 		return result(harness.Inconclusive, "the recovery took %s, and the limit is %s, perhaps because %s", took, r.o.RTO, d)
 	case took > 0:
 		return result(heldIf(took <= r.o.RTO), "the recovery took %s; the limit is %s", took, r.o.RTO)
-	case missedLimit && !r.report.Snapshot.Auth: // without permission, a recovery in time is not seen either
+	case missedLimit && !r.report.Snapshot.Auth: // with authentication, a missing permission could hide a timely recovery
 		return result(harness.Violated, "the cluster had not recovered after %s; the limit is %s", r.seen.waited.Round(time.Millisecond), r.o.RTO)
 	}
-	return result(harness.Inconclusive, "the members were not seen to serve the same data")
+	return result(harness.Inconclusive, "the members were not confirmed to serve the same data")
 }
 
-// delayInRecovery returns the delay during the fetch and the restore. The start of the hosts lies between them, and does not count.
+// delayInRecovery returns the delay that this machine's load caused during the fetch and the restore. It excludes the startup
+// of the hosts, which happens between the two.
 func (r *rehearsal) delayInRecovery() delay.Delay {
 	s := r.seen
 	inFetch := delay.Between(s.evidence.Machine, s.fetchBegan, s.fetchBegan+s.fetched)

@@ -28,7 +28,7 @@ import (
 func (r *rehearsal) startCluster(ctx context.Context) error {
 	for i, m := range r.members {
 		if i > 0 {
-			// Members that start together can lose 1–2 s to each other's half-open listeners.
+			// Stagger the starts. A member can lose 1–2 s by connecting to a peer that listens but does not serve yet.
 			if wait.For(ctx, 30*time.Millisecond) != nil {
 				return context.Cause(ctx)
 			}
@@ -70,15 +70,15 @@ func (r *rehearsal) serverFlags(m *member) []string {
 	return harness.ChangeFlags(flags, r.plan.args...)
 }
 
-// awaitMember waits until a member serves and has returned its hash. If it does not, the member's record says why. An
-// error means that the harness broke.
+// awaitMember waits until a member serves and has returned its hash. If it does not, the member's record says why. An error
+// means that firedrill itself failed.
 func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 	ctx, cancel := within(ctx, r.scaled(serveDeadline))
 	defer cancel()
 
 	begun := time.Now()
 	// This read needs neither a leader nor a login: it is answered as soon as the member has loaded its data.
-	if err := awaitRead(ctx, livecluster.Client{TLS: r.client.TLS}, m, "answers", clientv3.WithSerializable()); err != nil {
+	if err := awaitRead(ctx, livecluster.Client{TLS: r.client.TLS}, m, "responds", clientv3.WithSerializable()); err != nil {
 		return r.startFailed(ctx, m, err)
 	}
 	m.report.Up = milliseconds(time.Since(begun))
@@ -94,7 +94,7 @@ func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 	if !r.byPassword() {
 		hashing.Go(hash) // a hash needs no leader, so it is computed during the election
 	}
-	err := awaitRead(ctx, r.client, m, "serves")
+	err := awaitRead(ctx, r.client, m, "serves requests")
 	if r.byPassword() && err == nil {
 		hash() // a login needs a leader
 	}
@@ -106,7 +106,7 @@ func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 	if m.hash.Error != "" && m.hash.Reached > 0 { // it has not reached the snapshot's revision, so it lacks data
 		m.report.Problem = m.hash.Error
 	}
-	r.say(harness.StepEvent, m.Name(), "etcd serves")
+	r.say(harness.StepEvent, m.Name(), "etcd serves requests")
 	return nil
 }
 
@@ -116,8 +116,8 @@ const startsAllowed = 3
 // errCrashLoop ends the wait for a member.
 var errCrashLoop = errors.New("etcd does not start")
 
-// awaitRead waits until a member answers a read. A lack of permission is an answer, because etcd checks it last. A
-// wrong password is not.
+// awaitRead waits until a member responds to a read. A permission error counts as success, because etcd checks permissions
+// last. A wrong password does not.
 func awaitRead(ctx context.Context, client livecluster.Client, m *member, verb string, options ...clientv3.OpOption) error {
 	err := client.Retry(ctx, "etcd on "+m.Name()+" "+verb, []harness.Host{m}, func(ctx context.Context, c *clientv3.Client) error {
 		_, err := c.Get(ctx, "\x00", options...)
@@ -125,7 +125,7 @@ func awaitRead(ctx context.Context, client livecluster.Client, m *member, verb s
 	}, func(error) error {
 		state, err := m.Etcd(ctx)
 		if err == nil && state.Exits >= startsAllowed {
-			return fmt.Errorf("%w: it exited %d times, and last %s", errCrashLoop, state.Exits, state.LastExit)
+			return fmt.Errorf("%w: it exited %d times, and the last time it %s", errCrashLoop, state.Exits, state.LastExit)
 		}
 		return err
 	})
@@ -139,7 +139,7 @@ func awaitRead(ctx context.Context, client livecluster.Client, m *member, verb s
 func (r *rehearsal) startFailed(ctx context.Context, m *member, err error) error {
 	switch {
 	case errors.Is(err, errCrashLoop) && len(r.o.EtcdArgs) > 0:
-		return hint.Add(fmt.Errorf("on %s %w", m.Name(), err), "a flag may be the cause: rehearse without --etcd-arg to see whether the snapshot is")
+		return hint.Add(fmt.Errorf("on %s %w", m.Name(), err), "rehearse without --etcd-arg to determine whether a flag or the snapshot is the cause")
 	case errors.Is(err, errCrashLoop):
 		m.report.Problem = err.Error()
 	case errors.Is(context.Cause(ctx), context.Canceled) || errors.Is(err, harness.ErrAgentLost):

@@ -35,11 +35,15 @@ func (c *choice) isUnidentified(ctx context.Context, b *backup) bool {
 	if slices.Contains(c.uploads, b) {
 		return true
 	}
-	if slices.Contains(c.files, b) { // it took part in the choice
-		return b.known == isUnclear && !b.identified
+	if slices.Contains(c.files, b) {
+		// The file was a candidate, so use the cached result of b.role instead of reading the file.
+		roleIsUnclear := b.known == isUnclear
+		certainlyNotSnapshot := b.identified // for example, a log or a program
+		return roleIsUnclear && !certainlyNotSnapshot
 	}
 
-	// ofMember has dropped the file. It reads only the newest files of a series, which then stand for the others.
+	// ofMember has excluded the file. ofMember reads only the newest files of a series, and assumes that the older ones belong
+	// to the same cluster.
 	newestOfSeries := newestFew(c.series[b.series])
 	if !slices.Contains(newestOfSeries, b) && firstReadable(ctx, newestOfSeries) != nil {
 		return false

@@ -26,7 +26,7 @@ var (
 func parseAWSFile(text string) (awsFile, error) {
 	file := awsFile{}
 	var section map[string]string
-	var name string // of the last setting in the section
+	var name string // the most recent setting in the section
 	var nameIndent int
 	for i, raw := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
 		line := strings.TrimSpace(raw)
@@ -48,7 +48,7 @@ func parseAWSFile(text string) (awsFile, error) {
 			nameIndent = indent
 			section[name] = valueOf(name, setting[2])
 		default:
-			return nil, fmt.Errorf("line %d is neither a section nor a setting in one", i+1)
+			return nil, fmt.Errorf("line %d is neither a section header nor a setting within a section", i+1)
 		}
 	}
 	return file, nil

@@ -24,17 +24,17 @@ type Credentials struct{ AccessKey, SecretKey string }
 
 const redacted = "(S3 credentials)"
 
-// Format prints that these are credentials, whatever the verb.
+// Format prints a fixed placeholder for every verb.
 func (Credentials) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redacted) }
 
-// MarshalText encodes that these are credentials, in JSON too.
+// MarshalText returns a fixed placeholder, which JSON encoding uses too.
 func (Credentials) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
 const hintCredentials = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE to a profile in ~/.aws/credentials"
 const hintAuthority = "set AWS_CA_BUNDLE, or the profile's ca_bundle, to a PEM file with the server's CA"
 
-// known provides credentials and remembers all that it ever returned, because minio-go
-// may read them again later.
+// known wraps a credentials provider and remembers every value that it returned, so that all can be redacted even after
+// minio-go has refreshed them.
 type known struct {
 	credentials.Provider
 	mu  sync.Mutex
@@ -68,13 +68,13 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 	secret := os.Getenv("AWS_SECRET_ACCESS_KEY") + os.Getenv("AWS_SECRET_KEY")
 	task := os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") + os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI")
 	profileHasSource := p.get("aws_access_key_id")+p.get("source_profile")+p.get("web_identity_token_file")+p.get("sso_role_name")+p.get("credential_process") != ""
-	var source string // the credential_source that means the chosen provider
+	var source string // the chosen provider, as a value of credential_source
 	switch {
 	case given.AccessKey != "" && given.SecretKey != "":
 		k.Provider = &credentials.Static{Value: credentials.Value{AccessKeyID: given.AccessKey, SecretAccessKey: given.SecretKey, SignerType: credentials.SignatureV4}}
 		return nil
 	case given != Credentials{}:
-		return errors.New("the credentials lack one of their two parts")
+		return errors.New("the credentials lack the access key ID or the secret access key")
 	case id != "" && secret != "":
 		k.Provider = &credentials.EnvAWS{}
 		source = "Environment"
@@ -108,20 +108,23 @@ func (k *known) read(ctx context.Context, client *http.Client, p profile) error 
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case errors.As(err, new(credentials.ErrorResponse)), errors.As(err, new(*url.Error)), err != nil && ofTask:
-		return hint.Add(fmt.Errorf("get a role's or a task's credentials: %s", scrub(err.Error(), k.parts())), "check that the role allows it, and that its endpoint is reachable. A private CA needs AWS_CA_BUNDLE")
+		return hint.Add(fmt.Errorf("get the credentials of the IAM role or task: %s", scrub(err.Error(), k.parts())),
+			"check the role's permissions, and that its endpoint is reachable. For a private CA, set AWS_CA_BUNDLE")
 	case errors.Is(err, errProcess):
 		return hint.Add(err, "run the command yourself to see its output, or check the profile with `aws configure list`")
 	case missing && p.get("sso_role_name") != "":
-		return hint.Add(fmt.Errorf("the SSO session of the profile %q gives no credentials", p.name), "run `aws sso login`, or check the profile with `aws configure list`")
+		return hint.Add(fmt.Errorf("the SSO session of the profile %q returned no credentials", p.name),
+			"run `aws sso login`, or check the profile with `aws configure list`")
 	case missing && p.invalid != nil:
 		return p.invalid
 	case missing:
-		return hint.Add(fmt.Errorf("there are no credentials: none in the environment, and none that can be used in the profile %q of the AWS files", p.name), hintCredentials)
+		return hint.Add(fmt.Errorf("found no credentials in the environment, and no usable credentials in the AWS profile %q", p.name), hintCredentials)
 	}
 	return nil
 }
 
-// ofProfile returns a profile's credentials, as in AWS's "Assume role credential provider". chain lists the profiles that need them.
+// ofProfile returns a profile's credentials, as in AWS's "Assume role credential provider". chain lists the profiles that led
+// to p through source_profile.
 func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.Provider, err error) {
 	if p.get("role_arn") == "" || (len(chain) > 0 && p.get("aws_access_key_id") != "") {
 		return p.ownKeys(), nil
@@ -152,7 +155,8 @@ func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.
 	case source.name != "" && len(chain) < 10:
 		r.source, err = k.ofProfile(source, s3, chain)
 	case r.source == nil:
-		return nil, hint.Add(fmt.Errorf("the profile %q has a role, but its source_profile or credential_source leads to no credentials", p.name), hintCredentials)
+		return nil, hint.Add(fmt.Errorf("the profile %q has a role, but its source_profile or credential_source provides no credentials", p.name),
+			hintCredentials)
 	}
 	return r, err
 }

@@ -19,30 +19,29 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// directory keeps objects as files of mode 0600, each with its checksum beside
-// it in NAME.sha256, as sha256sum writes and checks it. Unfinished uploads are hidden
-// files, also those that a killed process left.
+// directory is a Store that keeps objects as files of mode 0600, each with a checksum file NAME.sha256 in the format of
+// sha256sum. Unfinished uploads, including those left by a killed process, are hidden files.
 type directory struct {
-	root *os.Root // symbolic links do not lead out of it
+	root *os.Root // keeps symlinks from escaping the directory
 	path string
-	mu   sync.Mutex // two files are renamed as one
+	mu   sync.Mutex // held while an object and its checksum file are changed together
 }
 
 func openDirectory(where string) (Store, error) {
 	if err := os.Mkdir(where, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
-		return nil, notThere(fmt.Errorf("open store %s: %w", where, err), "give a directory whose parent exists")
+		return nil, wrapNotFound(fmt.Errorf("open store %s: %w", where, err), "specify a directory whose parent exists")
 	}
 	root, err := os.OpenRoot(where)
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("open store %s: %w", where, err), "give a directory that can be read and written")
+		return nil, hint.Add(fmt.Errorf("open store %s: %w", where, err), "specify a readable and writable directory")
 	}
 	return &directory{root: root, path: filepath.Clean(where)}, nil
 }
 
 const gone = "list the store to see which backups it has"
 
-// notThere makes a missing file ErrNotFound.
-func notThere(err error, advice string) error {
+// wrapNotFound adds ErrNotFound and a hint to an error about a missing file.
+func wrapNotFound(err error, advice string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return hint.Add(fmt.Errorf("%w (%w)", err, ErrNotFound), "%s", advice)
 	}
@@ -60,7 +59,7 @@ func (d *directory) Put(ctx context.Context, name string, size int64, content io
 		return Object{}, err
 	}
 	if size <= 0 {
-		return Object{}, hint.Add(a.damaged("it is empty: there is nothing to keep"), "take the backup again")
+		return Object{}, hint.Add(a.damaged("it is empty, so it was not stored"), "take the backup again")
 	}
 	parent := path.Dir(name)
 	if err := d.root.MkdirAll(parent, 0o700); err != nil {
@@ -85,8 +84,8 @@ func (d *directory) Put(ctx context.Context, name string, size int64, content io
 	return Object{Name: name, Bytes: size, SHA256: sum, Modified: put.Modified, Checked: true}, nil
 }
 
-// publish gives the draft its name. The checksum goes first: between the two there
-// is no object, or the old one with a checksum that is not its own.
+// publish renames a finished upload into place. The checksum file is renamed first, so between the two renames a reader sees
+// either no object, or the old object with a mismatched checksum.
 func (d *directory) publish(a attempt, draft, name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -103,7 +102,7 @@ func (d *directory) publish(a attempt, draft, name string) error {
 	return nil
 }
 
-// Remove removes the object before its checksum, because a checksum alone is not shown.
+// Remove removes the object before its checksum file, because a leftover checksum file is not listed.
 func (d *directory) Remove(ctx context.Context, name string) error {
 	a, err := d.on("remove", name)
 	if err != nil {
@@ -115,19 +114,19 @@ func (d *directory) Remove(ctx context.Context, name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if _, err := d.stat(name); err != nil {
-		return notThere(a.failed(err), gone)
+		return wrapNotFound(a.failed(err), gone)
 	}
 	if _, err := d.root.Lstat(name + sumSuffix); errors.Is(err, fs.ErrNotExist) {
 		return a.foreign()
 	}
 	if err := d.root.Remove(name); err != nil {
-		return notThere(a.failed(err), gone) // another process may have removed it
+		return wrapNotFound(a.failed(err), gone) // another process may have removed it
 	}
 	if err := d.discard(name + sumSuffix); err != nil {
 		return a.failed(err)
 	}
 	if at := path.Dir(name); strings.HasPrefix(path.Base(at), DrillPrefix) {
-		_ = d.root.Remove(at) // of a drill, if it is empty
+		_ = d.root.Remove(at) // remove the drill's directory if it is now empty
 	}
 	return nil
 }
@@ -173,11 +172,11 @@ func (d *directory) Get(ctx context.Context, name string, w io.Writer) (Object, 
 	case !hasSumFile:
 		return Object{}, a.unchecked()
 	case !o.Checked:
-		return Object{}, hint.Add(a.damaged("%s%s does not hold a SHA-256", name, sumSuffix), hintDamaged)
+		return Object{}, hint.Add(a.damaged("%s%s does not contain a SHA-256 checksum", name, sumSuffix), hintDamaged)
 	}
 	f, err := d.root.Open(name)
 	if err != nil {
-		return Object{}, notThere(a.failed(err), gone)
+		return Object{}, wrapNotFound(a.failed(err), gone)
 	}
 	defer f.Close()
 	recorded := o.SHA256
@@ -193,7 +192,7 @@ func (d *directory) Get(ctx context.Context, name string, w io.Writer) (Object, 
 }
 
 func (d *directory) Look(ctx context.Context, name string) (Object, error) {
-	a, err := d.on("look at", name)
+	a, err := d.on("stat", name)
 	if err != nil {
 		return Object{}, err
 	}
@@ -204,18 +203,18 @@ func (d *directory) Look(ctx context.Context, name string) (Object, error) {
 	return o, err
 }
 
-// look describes an object with the SHA-256 beside it, which is "" if that file is missing or holds something else.
+// look describes an object. Its SHA256 comes from the checksum file, and is "" if that file is missing or invalid.
 func (d *directory) look(a attempt, name string) (o Object, hasSumFile bool, err error) {
 	if o, err = d.stat(name); err != nil {
-		return Object{}, false, notThere(a.failed(err), gone)
+		return Object{}, false, wrapNotFound(a.failed(err), gone)
 	}
 	text, err := d.root.ReadFile(name + sumSuffix)
 	hasSumFile = err == nil
 	if errors.Is(err, fs.ErrNotExist) {
-		_, err = d.stat(name) // it may just have been removed, because an object goes before its checksum
+		_, err = d.stat(name) // a concurrent Remove deletes the object before its checksum file
 	}
 	if err != nil {
-		return Object{}, false, notThere(a.failed(err), gone)
+		return Object{}, false, wrapNotFound(a.failed(err), gone)
 	}
 	if sum, _, _ := strings.Cut(string(text), " "); isSum(sum) {
 		o.SHA256 = sum
@@ -234,7 +233,7 @@ func (d *directory) List(ctx context.Context) ([]Object, error) {
 	err := fs.WalkDir(d.root.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist) && name != ".":
-			return nil // a directory went with what it held
+			return nil // the directory was removed concurrently
 		case err != nil:
 			return err
 		case ctx.Err() != nil:
@@ -248,7 +247,7 @@ func (d *directory) List(ctx context.Context) ([]Object, error) {
 		}
 		o, err := d.stat(name)
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil // it went just now
+			return nil // the file was removed concurrently
 		}
 		if err == nil {
 			all = append(all, o)

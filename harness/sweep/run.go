@@ -13,16 +13,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// Drill runs one drill of a point. The error means that the harness broke.
+// Drill runs one drill with the configuration p. It returns an error only if firedrill itself failed.
 type Drill func(ctx context.Context, p policy.Point, number int, seed int64) (reports.Report, error)
 
-// breaksInARow is how many runs the harness may break one after the other before
-// the sweep is given up: whatever broke them will break the rest too.
-const breaksInARow = 3
+// maxConsecutiveErrors is the number of consecutive internal errors after which a sweep is aborted, because the remaining runs would
+// probably fail too.
+const maxConsecutiveErrors = 3
 
-// Run makes the missing runs, one after the other, and reports progress by lines. It keeps
-// and returns all results, also with an error. A run that the harness broke is repeated when
-// the sweep is resumed. If ctx ends, the current run is dropped unless it has a report.
+// Run executes the missing runs one at a time, and passes progress messages to say. It stores and returns all results, even if
+// it returns an error. A run that ends in an internal error is repeated when the sweep is resumed. If ctx ends, the current run
+// is discarded unless it has a report.
 func (b *Book) Run(ctx context.Context, drill Drill, say func(line string)) (policy.Result, error) {
 	err := b.run(ctx, drill, say)
 	result := b.Result()
@@ -35,7 +35,7 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 	if b.Torn != "" {
 		say(b.Torn)
 	}
-	say(fmt.Sprintf("%d of %d runs are left, in %s", len(left), len(all), b.dir))
+	say(fmt.Sprintf("%d of %d runs are left; results are in %s", len(left), len(all), b.dir))
 	for _, u := range b.head.Untried {
 		say(u.String())
 	}
@@ -45,11 +45,11 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 			return err
 		}
 		say(fmt.Sprintf("run %d of %d: %s; %d left, %s", len(all)-len(left)+i+1, len(all), t, len(left)-i, estimate(left[i:], b.runs)))
-		r, err := b.one(ctx, t, drill)
+		r, err := b.runTask(ctx, t, drill)
 		if err != nil {
 			return err
 		}
-		if err := b.keep(r); err != nil {
+		if err := b.appendRun(r); err != nil {
 			return err
 		}
 		if b.head.Etcd != "" && !b.told {
@@ -62,18 +62,18 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 		broken++
 		if r.Broke == "" {
 			broken = 0
-			say("  so far: " + known(b.Result()))
+			say("  so far: " + summarizeRuns(b.Result()))
 		}
-		if broken == breaksInARow {
-			return fmt.Errorf("the harness broke in %d runs one after the other, the last time: %s", broken, r.Broke)
+		if broken == maxConsecutiveErrors {
+			return fmt.Errorf("firedrill failed in %d consecutive runs; the last error was: %s", broken, r.Broke)
 		}
 	}
 	return nil
 }
 
-// one makes a run. The error is not nil only if ctx ended, or its etcd is another than
-// the sweep's.
-func (b *Book) one(ctx context.Context, t task, drill Drill) (policy.Run, error) {
+// runTask executes a single run. It returns an error only if ctx ended, or if the run used a different etcd version than earlier
+// runs.
+func (b *Book) runTask(ctx context.Context, t task, drill Drill) (policy.Run, error) {
 	begun := time.Now()
 	var report reports.Report
 	err := crew.Surely(func() (err error) {
@@ -91,7 +91,8 @@ func (b *Book) one(ctx context.Context, t task, drill Drill) (policy.Run, error)
 		b.head.Etcd = report.EtcdVersion
 	}
 	if is := report.EtcdVersion; is != "" && is != b.head.Etcd {
-		return policy.Run{}, hint.Add(fmt.Errorf("%w:\n  etcd is %s, and was %s: figures of both would be counted as one", ErrOtherPlan, is, b.head.Etcd), "give it the etcd that it was begun with, or begin another sweep with --out DIR")
+		return policy.Run{}, hint.Add(fmt.Errorf("%w:\n  etcd is %s, but was %s: measurements of the two versions would be mixed",
+			ErrOtherPlan, is, b.head.Etcd), "resume with the original etcd version, or start a new sweep with --out DIR")
 	}
 	b.head.VersionMismatch = cmp.Or(report.VersionMismatch, b.head.VersionMismatch)
 	r := policy.Plan{Policy: b.head.Policy, Sweep: b.head.Sweep}.NewRun(t.Point, t.number, report, took)

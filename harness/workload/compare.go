@@ -15,12 +15,12 @@ import (
 const (
 	// compareTimeout bounds the comparison of one cache.
 	compareTimeout = 15 * time.Second
-	// compareNudge is when a cache that does not reach the cluster's revision connects again.
-	compareNudge = 3 * time.Second
+	// compareReconnectInterval is the interval at which a cache reconnects while it is behind the cluster's revision.
+	compareReconnectInterval = 3 * time.Second
 )
 
-// compare compares the cache with the cluster after the traffic has stopped. Only writes of unknown outcome may still
-// take effect; then the cluster is read again.
+// compare compares the cache with the cluster after the traffic has stopped. A write of unknown outcome can still take effect
+// during the comparison, in which case the cluster is read again.
 func (c *cache) compare(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, compareTimeout)
 	defer cancel()
@@ -34,27 +34,27 @@ func (c *cache) compare(ctx context.Context) {
 }
 
 func (c *cache) compareWith(ctx context.Context, client *clientv3.Client) error {
-	pause := time.NewTicker(inquire)
+	pause := time.NewTicker(progressInterval)
 	defer pause.Stop()
 	for {
-		there, revision, err := c.t.answered(ctx, client)
+		there, revision, err := c.t.readWithRetry(ctx, client)
 		if err != nil {
-			return fmt.Errorf("what the cluster holds could not be read: %w", err)
+			return fmt.Errorf("the cluster's keys could not be read: %w", err)
 		}
-		if !c.watch.pursue(ctx, compareNudge, func() bool { return c.reached(revision) }) {
-			return fmt.Errorf("it did not come to the cluster's revision %d: %s", revision, c.progress())
+		if !c.watch.awaitProgress(ctx, compareReconnectInterval, func() bool { return c.reached(revision) }) {
+			return fmt.Errorf("the cache did not reach the cluster's revision %d: %s", revision, c.progress())
 		}
-		if c.settled(there, revision) {
+		if c.tryCompare(there, revision) {
 			return nil
 		}
 		if !next(ctx, pause) {
-			return errors.New("the cluster's keys changed whenever they were compared")
+			return errors.New("the cluster's keys changed during every comparison")
 		}
 	}
 }
 
-// answered repeats read until it is answered.
-func (t *Traffic) answered(ctx context.Context, client *clientv3.Client) (there versions, revision int64, err error) {
+// readWithRetry reads the cached key range from the cluster, retrying for up to catchUp.
+func (t *Traffic) readWithRetry(ctx context.Context, client *clientv3.Client) (there versions, revision int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, catchUp)
 	defer cancel()
 	pause := time.NewTicker(watchRetry)
@@ -69,27 +69,28 @@ func (t *Traffic) answered(ctx context.Context, client *clientv3.Client) (there 
 
 // reached reports whether the cache has received every change up to a revision.
 func (c *cache) reached(revision int64) bool {
-	connected := c.watch.connected() // else complete is of a stream that broke
+	connected := c.watch.connected() // otherwise c.complete refers to a broken stream
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return connected && c.met == c.asked && c.complete >= revision
 }
 
-// progress says how far the cache is.
+// progress describes how far the cache has caught up, for an error message.
 func (c *cache) progress() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case c.met < c.asked:
-		return fmt.Sprintf("it was to list (%s) and did not", c.why)
+		return fmt.Sprintf("it needed to reload (%s) but did not", c.why)
 	case c.complete == 0:
-		return fmt.Sprintf("it has no stream, and is at %d", c.last)
+		return fmt.Sprintf("it has no watch stream, and is at revision %d", c.last)
 	}
-	return fmt.Sprintf("it is at %d, and its stream is known to be complete up to %d", c.last, c.complete)
+	return fmt.Sprintf("it is at revision %d, and its watch stream is known to be complete up to %d", c.last, c.complete)
 }
 
-// settled compares, unless the cache has received changes since the cluster was read.
-func (c *cache) settled(there versions, revision int64) bool {
+// tryCompare compares the cache with the keys that were read from the cluster at revision, and records the result. It returns
+// false without comparing if the cache is behind or ahead of that revision.
+func (c *cache) tryCompare(there versions, revision int64) bool {
 	at := c.t.cfg.Clock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -100,7 +101,7 @@ func (c *cache) settled(there versions, revision int64) bool {
 	found.At = at
 	found.Revision = revision
 	c.rec.Compared = &found
-	c.right(at)
+	c.endStalePeriod(at)
 	return true
 }
 

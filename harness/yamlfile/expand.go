@@ -13,10 +13,10 @@ import (
 // maxValues is the limit of a file's keys and values. A few lines of aliases can stand for billions.
 const maxValues = 100_000
 
-// expansion copies nodes without their aliases and merge keys.
+// expansion copies a node tree, expanding aliases and merge keys.
 type expansion struct {
 	values  int
-	parents []*yaml.Node // of the current node
+	parents []*yaml.Node // the ancestors of the current node
 }
 
 func (e *expansion) of(n *yaml.Node) (_ *yaml.Node, err error) {
@@ -28,7 +28,7 @@ func (e *expansion) of(n *yaml.Node) (_ *yaml.Node, err error) {
 	}
 	e.values++
 	if e.values > maxValues {
-		return nil, fmt.Errorf("it has more than %s, with those of its aliases", words.Count(maxValues, "value"))
+		return nil, fmt.Errorf("the file has more than %s after expanding aliases", words.Count(maxValues, "value"))
 	}
 	if n.Kind == yaml.ScalarNode {
 		return n, checkScalar(n)
@@ -48,7 +48,8 @@ func (e *expansion) of(n *yaml.Node) (_ *yaml.Node, err error) {
 	return &copied, err
 }
 
-// checkScalar refuses the characters of word processors, unless quotes or a block show that they are meant.
+// checkScalar rejects invisible spaces and leading curly quotes, which word processors insert. Quoted and block scalars may
+// contain them.
 func checkScalar(n *yaml.Node) error {
 	switch {
 	case n.Style != 0:
@@ -64,12 +65,12 @@ func checkScalar(n *yaml.Node) error {
 // and of several merged mappings the first wins (yaml.org/type/merge.html).
 func merged(content []*yaml.Node) ([]*yaml.Node, error) {
 	var own, inherited, sources []*yaml.Node
-	lines := map[string]int{} // by key
+	lines := map[string]int{} // the line number of each key
 	for pair := range slices.Chunk(content, 2) {
 		key, value := pair[0], pair[1]
 		switch first, repeated := lines[key.Value]; {
 		case key.Kind != yaml.ScalarNode:
-			return nil, fmt.Errorf("line %d has braces or brackets in the place of a key: quote a value that begins with a brace", key.Line)
+			return nil, fmt.Errorf("line %d has braces or brackets where a key is expected: quote values that begin with a brace", key.Line)
 		case repeated:
 			return nil, fmt.Errorf("line %d repeats the key %q of line %d: keep one of them", key.Line, words.Clip(key.Value, 40), first)
 		case key.ShortTag() != "!!merge":
@@ -83,7 +84,7 @@ func merged(content []*yaml.Node) ([]*yaml.Node, error) {
 	}
 	for _, source := range sources {
 		if source.Kind != yaml.MappingNode {
-			return nil, fmt.Errorf("line %d merges a value that has no keys: write <<: *ANCHOR", lines["<<"])
+			return nil, fmt.Errorf("line %d merges a value that is not a mapping: write <<: *ANCHOR", lines["<<"])
 		}
 		for pair := range slices.Chunk(source.Content, 2) {
 			if _, has := lines[pair[0].Value]; !has {

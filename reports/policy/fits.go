@@ -11,10 +11,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
-// MinSizes is how many sizes a line needs: through two points there always is one.
+// MinSizes is the number of database sizes required for a linear fit. Two sizes would always fit perfectly.
 const MinSizes = 3
 
-// minGrowthRuns is how many runs a size needs for a growth per GiB, because one run cannot tell growth from chance.
+// minGrowthRuns is the number of runs per size required to report growth per GiB. One run cannot distinguish growth from noise.
 const minGrowthRuns = 2
 
 // minR2 is the share of the variance that a line must explain.
@@ -31,8 +31,8 @@ func (r Result) Refitted() Result {
 	return r
 }
 
-// fit draws a line through each phase over the size of the database, for each
-// procedure, number of members and value size.
+// fit computes a linear fit of each phase's duration against the database size, for each procedure, cluster size and value
+// size.
 func (r *Result) fit() {
 	r.Fits = []Fit{}
 	r.Unfitted = nil
@@ -40,7 +40,8 @@ func (r *Result) fit() {
 		counting := lists.Filter(r.Runs, func(run Run) bool { return run.withoutSize() == line && run.Counts() && run.DatabaseBytes != 0 })
 		subject := fmt.Sprintf("%s with %s and values of %d bytes", line.Procedure, words.Count(line.Members, "member"), line.ValueSize)
 		if sizes := repeatedSizes(counting); len(sizes) < MinSizes {
-			r.Unfitted = append(r.Unfitted, fmt.Sprintf("%s: %d of the %d sizes that a line needs, with %d counted runs each", subject, len(sizes), MinSizes, minGrowthRuns))
+			r.Unfitted = append(r.Unfitted, fmt.Sprintf("%s: only %d of the %d sizes required for a linear fit have %d counted runs each", subject,
+				len(sizes), MinSizes, minGrowthRuns))
 			continue
 		}
 
@@ -57,7 +58,7 @@ func (r *Result) fit() {
 			}
 		}
 		if len(unsupported) > 0 {
-			r.Unfitted = append(r.Unfitted, fmt.Sprintf("%s: the measurements of %s do not support a straight line", subject, words.And(unsupported)))
+			r.Unfitted = append(r.Unfitted, fmt.Sprintf("%s: the measurements of %s do not fit a straight line", subject, words.And(unsupported)))
 		}
 	}
 }

@@ -5,36 +5,36 @@ import (
 	"time"
 )
 
-// Forecast is what a sweep would do, before anything is started.
+// Forecast is the dry-run estimate of a sweep.
 type Forecast struct {
 	Plan
-	Runtime  string    `json:"runtime"` // and why, if nobody chose it
+	Runtime  string    `json:"runtime"` // includes the reason if it was chosen automatically
 	EtcdArgs []string  `json:"etcd_args,omitempty"`
 	Untried  []Untried `json:"untried,omitempty"`
 	Drills   int       `json:"drills"`
-	Strike   int64     `json:"until_strike_ms"`      // what a drill waits for its backups before it breaks anything, on average
-	Takes    int64     `json:"takes_ms"`             // all drills, about
+	Strike   int64     `json:"until_strike_ms"`      // the average wait for backups before the fault
+	Takes    int64     `json:"takes_ms"`             // the estimated duration of all drills
 	Disk     Size      `json:"disk_bytes,omitempty"` // the estimated space for the data, the backups and the hosts of the largest drill
 	Warnings Problems  `json:"warnings,omitempty"`
 }
 
-// What a drill needs besides waiting for backups, as seen in sweeps on two cores: the figures of an estimate, which
-// is good to a factor of two.
+// The time that a drill takes in addition to waiting for backups. These estimates come from sweeps on two cores, and are
+// accurate to a factor of two.
 const (
-	drillTakes  = 25 * time.Second
-	hostsTake   = 35 * time.Second // more on real hosts
-	nodesTake   = 4 * time.Minute  // more on real nodes
-	gibiteTakes = 90 * time.Second // for each GiB of the database
+	drillTakes = 25 * time.Second
+	hostsTake  = 35 * time.Second // extra time in system containers
+	nodesTake  = 4 * time.Minute  // extra time on Kubernetes nodes
+	timePerGiB = 90 * time.Second // for each GiB of the database
 )
 
-// Forecast estimates a sweep without these combinations.
+// Forecast estimates the sweep, excluding the configurations in untried.
 func (p Plan) Forecast(untried []Untried) Forecast {
 	f := Forecast{Plan: p, Untried: untried, Warnings: p.Warnings()}
-	// Two backups are taken, the first at once, and the strike comes at any moment of the interval after the second.
+	// Two backups are taken, the first at once, and the fault comes at any moment of the interval after the second.
 	wait := p.Sweep.Scaled(p.Policy.Interval) * 3 / 2
 	f.Strike = wait.Milliseconds()
 	for _, point := range (Result{Sweep: p.Sweep, Untried: untried}).Points() {
-		took := wait + drillTakes + time.Duration(float64(point.Size)/gib*float64(gibiteTakes))
+		took := wait + drillTakes + time.Duration(float64(point.Size)/gib*float64(timePerGiB))
 		if point.Procedure == p.Sweep.Runbook.Name() {
 			took += hostsTake
 			if p.Sweep.Runbook.Kubernetes {
@@ -50,11 +50,11 @@ func (p Plan) Forecast(untried []Untried) Forecast {
 const (
 	// longInterval is the longest interval that a drill may have without a warning.
 	longInterval = time.Minute
-	// brisk is the interval that a warning proposes.
-	brisk = 6 * time.Second
+	// suggestedInterval is the interval that a warning proposes.
+	suggestedInterval = 6 * time.Second
 )
 
-// suitableInterval returns an interval that leaves a drill on real hosts enough time to take and inspect each backup on two cores.
+// suitableInterval returns an interval that leaves a drill in system containers enough time to take and inspect each backup on two cores.
 func (s Sweep) suitableInterval() time.Duration {
 	const bytesPerSecond = 8 << 20
 	interval := 12 * time.Second
@@ -82,15 +82,17 @@ func (p Plan) SuitableTimeScale() float64 {
 	return float64(max(1, interval/least))
 }
 
-// Warnings are what a valid plan's owner may not expect.
+// Warnings returns the settings that are valid but may surprise the user.
 func (p Plan) Warnings() Problems {
 	var all Problems
 	if p.Sweep.Runs < MinRuns {
-		all.say("sweep.repeat", "it is %d, and a verdict needs %d runs of each combination: the result will be inconclusive", p.Sweep.Runs, MinRuns)
+		all.say("sweep.repeat", "the value is %d, but a verdict requires %d runs of each configuration: the result will be inconclusive", p.Sweep.Runs, MinRuns)
 	}
 	if every := p.Sweep.Scaled(p.Policy.Interval); every > max(longInterval, 2*p.Sweep.suitableInterval()) {
-		all.say("sweep.time-scale", "it is %g, so each drill waits %s to %s for its backups; %.0f makes the interval %s, which suits only backups that take less",
-			p.Sweep.TimeScale, Duration(every).Words(), Duration(2*every).Words(), math.Ceil(float64(p.Policy.Interval)/float64(brisk)), Duration(brisk).Words())
+		all.say("sweep.time-scale",
+			"the value is %g, so each drill waits %s to %s for its backups; %.0f shortens the interval to %s, if your backups finish within that time",
+			p.Sweep.TimeScale, Duration(every).Words(), Duration(2*every).Words(),
+			math.Ceil(float64(p.Policy.Interval)/float64(suggestedInterval)), Duration(suggestedInterval).Words())
 	}
 	return all
 }

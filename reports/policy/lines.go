@@ -18,14 +18,14 @@ type LineTime struct {
 	Took    int64  `json:"took_ms"`
 }
 
-// Line is a line of the runbook over the sizes of a sweep.
+// Line has the timings of one runbook line at each database size of a sweep.
 type Line struct {
 	Members   int    `json:"members"`
 	ValueSize int    `json:"value_size"`
 	Place     string `json:"place"`
 	Command   string `json:"command"`
 	Sleep     string `json:"sleep,omitempty"`
-	// Sizes are those with a run that counts, the smallest first. Took has the median of each.
+	// Sizes lists the database sizes that have a counted run, in ascending order. Took has the median time for each size.
 	Sizes []Size  `json:"sizes_bytes"`
 	Took  []int64 `json:"took_ms"`
 	// PerGiB is computed from the smallest and the largest size. Absent: the line was not seen to grow.
@@ -38,7 +38,7 @@ const (
 	minGrowthMS     = 250
 )
 
-// PreparationTime returns the milliseconds between the alarm and the start of a runbook on real hosts. In that time the drill
+// PreparationTime returns the milliseconds between the alarm and the start of a runbook in system containers. In that time the drill
 // replaces hosts, places backups and reads the disks.
 func PreparationTime(report reports.Report) int64 {
 	at := func(mark harness.Mark) int64 { return report.Moments[string(mark)] }
@@ -46,7 +46,7 @@ func PreparationTime(report reports.Report) int64 {
 	return max(0, at(harness.ProcedureBegan)-alarm)
 }
 
-// noteRunbook adds the times of a runbook on real hosts. The drill's preparation is subtracted, because it is not the runbook's.
+// noteRunbook adds the times of a runbook in system containers. The drill's preparation is subtracted, because it is not the runbook's.
 func (r *Run) noteRunbook(report reports.Report) {
 	r.Lines = lists.Map(report.Runbook.Times, func(l harness.LineTime) LineTime {
 		return LineTime{Place: l.Place, Command: l.Command, Sleep: l.Sleep, Took: l.Took.Milliseconds()}
@@ -57,7 +57,7 @@ func (r *Run) noteRunbook(report reports.Report) {
 	r.note(Outage, r.Phases[Outage]-r.Prepared)
 }
 
-// lines returns the lines of the runs that held, because a runbook that fails skips some.
+// lines returns the lines of the runs that passed, because a runbook that fails skips some.
 func (r Result) lines() (lines []Line) {
 	timed := lists.Filter(r.Runs, func(run Run) bool { return run.Counts() && run.held() && len(run.Lines) > 0 })
 	for _, curve := range lists.Distinct(timed, func(run Run) Point { return run.withoutSize() }) {
@@ -98,7 +98,7 @@ func lineOver(runs []Run, l LineTime) Line {
 	return line
 }
 
-// preparation says how much of the drill's own time the figures leave out; "" if none.
+// preparation returns a note on the harness overhead that the measurements exclude, or "".
 func (r Result) preparation() string {
 	var longest int64
 	for _, run := range r.Runs {
@@ -107,6 +107,6 @@ func (r Result) preparation() string {
 	if longest == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the times of %s leave out up to %.1f s in which the drill prepared hosts and backups; add the time that your team needs to begin",
+	return fmt.Sprintf("the times of %s exclude up to %.1f s of harness overhead (preparing hosts and backups); add your team's response time",
 		r.Sweep.Runbook.Name(), float64(longest)/1000)
 }

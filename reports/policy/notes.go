@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Notes say what a reader of the figures must know: what was not tried, what was not counted,
+// Notes say what a reader of the measurements must know: what was not tested, what was not counted,
 // and with which flags members were started. The limits of the result come first, because a summary shows only a few notes.
 func (r Result) Notes() []string {
 	var notes []string
@@ -60,7 +60,7 @@ func (r Result) quotas() (notes []string) {
 	return notes
 }
 
-// unexercised says that the policy has a retention, and no drill tested it.
+// unexercised returns a note if the policy has a retention rule that no drill tested, or "".
 func (r Result) unexercised() string {
 	if r.Policy.Retention == (Retention{}) || len(r.Runs) == 0 || slices.ContainsFunc(r.Runs, func(run Run) bool { return run.Removed > 0 }) {
 		return ""

@@ -32,15 +32,14 @@ func (p *Plan) Read(text []byte) error {
 		return fmt.Errorf("%w: %w", ErrNoPlan, err)
 	}
 	if top == nil || top.Kind != yaml.MappingNode || len(top.Content) == 0 {
-		return fmt.Errorf("%w: the sections policy and sweep are wanted", ErrNoPlan)
+		return fmt.Errorf("%w: expected the sections policy and sweep", ErrNoPlan)
 	}
 	var wrong Problems
 	readSection(&wrong, "", top, reflect.ValueOf(p).Elem())
 	return wrong.orNil()
 }
 
-// readSection reads a mapping into a struct, key by key, so that one slip does not
-// hide the next.
+// readSection reads a mapping into a struct key by key, so that one error does not hide the next.
 func readSection(wrong *Problems, at string, section *yaml.Node, into reflect.Value) {
 	known := map[string]reflect.Value{}
 	var names []string
@@ -57,11 +56,11 @@ func readSection(wrong *Problems, at string, section *yaml.Node, into reflect.Va
 		value := section.Content[i+1]
 		field, ok := known[key.Value]
 		if !ok {
-			*wrong = append(*wrong, Problem{Line: key.Line, Key: at + key.Value, Text: "there is no such key", Known: names})
+			*wrong = append(*wrong, Problem{Line: key.Line, Key: at + key.Value, Text: "unknown key", Known: names})
 			continue
 		}
 		if other, isRepeated := seen[Spelling(key.Value)]; isRepeated {
-			wrong.at(key.Line, at+key.Value, "%s and %s are two names of one key", other, key.Value)
+			wrong.at(key.Line, at+key.Value, "%s and %s are aliases of the same key: use only one", other, key.Value)
 		}
 		seen[Spelling(key.Value)] = key.Value
 		readValue(wrong, at+key.Value, value, field)
@@ -83,8 +82,8 @@ func keyOf(f reflect.StructField) string {
 
 func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 	if n.ShortTag() == "!!null" {
-		if n.Value == "" && strings.HasPrefix(key, "policy.targets.") { // as a template leaves it for an unset variable
-			wrong.at(n.Line, key, "the value is empty, so nothing would be checked: give it a value, or leave the key out")
+		if n.Value == "" && strings.HasPrefix(key, "policy.targets.") { // typically an unset template variable
+			wrong.at(n.Line, key, "the value is empty, so nothing would be checked: set a value, or remove the key")
 		}
 		return // as if it were not there
 	}
@@ -92,7 +91,7 @@ func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 	case kind == reflect.Struct && n.Kind == yaml.MappingNode:
 		readSection(wrong, key+".", n, into)
 	case kind == reflect.Struct:
-		wrong.at(n.Line, key, "a section with keys of its own is wanted")
+		wrong.at(n.Line, key, "expected a section with nested keys")
 	case kind == reflect.Slice && n.Kind == yaml.SequenceNode:
 		values := reflect.MakeSlice(into.Type(), len(n.Content), len(n.Content))
 		for i, item := range n.Content {
@@ -100,21 +99,21 @@ func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 		}
 		into.Set(values)
 	case kind == reflect.Slice && (n.Kind != yaml.ScalarNode || (n.Style == 0 && strings.Contains(n.Value, ","))):
-		wrong.at(n.Line, key, "a list is wanted, written [%s]", n.Value)
+		wrong.at(n.Line, key, "expected a list, such as [%s]", n.Value)
 	case kind == reflect.Slice:
 		readValue(wrong, key, &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{n}}, into)
 	case n.Kind != yaml.ScalarNode:
-		wrong.at(n.Line, key, "a %s is wanted, not a list or a section", kindOf(into.Type()))
+		wrong.at(n.Line, key, "expected a %s, not a list or a section", kindOf(into.Type()))
 	default:
 		readWord(wrong, n.Line, key, n.Value, into)
 	}
 }
 
-// readWord reads a value as it was typed, in a file or as a flag. YAML's own idea of it is not asked: there 010 is 8,
-// and 1:30 is 90.
+// readWord parses a value from its literal text, in a file or a flag. It bypasses YAML's conversions, which read 010 as 8 and
+// 1:30 as 90.
 func readWord(wrong *Problems, line int, key, word string, into reflect.Value) {
 	if kind := into.Type(); (kind == reflect.TypeFor[Size]() || kind.Kind() == reflect.Float64) && thousands.MatchString(word) {
-		wrong.at(line, key, "%s can be read in two ways, because some write thousands with a point: leave it out, or write one decimal", word)
+		wrong.at(line, key, "%s is ambiguous, because the dot could be a thousands separator: remove the dot, or use one decimal place", word)
 		return
 	}
 	if is, ok := yamlfile.Bool(word); ok && into.Kind() == reflect.Bool {
@@ -126,11 +125,11 @@ func readWord(wrong *Problems, line int, key, word string, into reflect.Value) {
 		return
 	}
 	if size, is := into.Interface().(Size); is && size < emptyDatabase {
-		wrong.at(line, key, "%s: an empty database has 20 KiB; is a unit missing, as in 16MiB, or is there a decimal comma? Write 1.5GiB", word)
+		wrong.at(line, key, "%s is smaller than an empty database (20 KiB): add a unit, as in 16MiB, and use a dot for decimals, as in 1.5GiB", word)
 	}
 }
 
-// thousands finds 14.400 and 1.024MiB.
+// thousands matches numbers whose dot may be a thousands separator, such as 14.400 and 1.024MiB.
 var thousands = lazyregexp.New(`^[0-9]{1,3}\.([0-9]{2}0|[0-9]{3}\D.*)$`)
 
 // emptyDatabase is the size of an etcd database without keys, in bytes.
@@ -175,8 +174,7 @@ func (f field) text() string {
 	return strings.Join(items, ",")
 }
 
-// exactly is a value as Set reads it back. A size is printed in bytes where its
-// usual form is rounded.
+// exactly formats a value so that Set reads it back unchanged. A size is printed in bytes if its usual form would be rounded.
 func exactly(value any) string {
 	if size, ok := value.(Size); ok {
 		if again, err := ParseSize(size.String()); err != nil || again != size {
@@ -186,7 +184,7 @@ func exactly(value any) string {
 	return fmt.Sprint(value)
 }
 
-// fieldsOf lists every value of a plan in the order of its types.
+// fieldsOf lists every value of a plan, in declaration order.
 func fieldsOf(p *Plan) []field {
 	var all []field
 	var walk func(at string, v reflect.Value)
@@ -219,7 +217,7 @@ func fieldOf(p *Plan, key string) *field {
 func (p *Plan) Set(key, value string) error {
 	f := fieldOf(p, key)
 	if f == nil {
-		return Problem{Key: key, Text: "there is no such key", Known: Keys()}
+		return Problem{Key: key, Text: "unknown key", Known: Keys()}
 	}
 	if list, is := f.value.Addr().Interface().(*Words); is {
 		*list = nil
@@ -242,7 +240,7 @@ func (p *Plan) Set(key, value string) error {
 	return wrong.orNil()
 }
 
-// typed is a typed word as JSON: the number that is wanted, or the text.
+// typed converts user input to JSON: a bare value if t expects one, and otherwise a string.
 func typed(word string, t reflect.Type) json.RawMessage {
 	text := reflect.PointerTo(t).Implements(reflect.TypeFor[interface{ UnmarshalText([]byte) error }]())
 	if !text && t != reflect.TypeFor[Size]() && t.Kind() != reflect.String && word != "null" && json.Valid([]byte(word)) {
@@ -252,8 +250,7 @@ func typed(word string, t reflect.Type) json.RawMessage {
 	return quoted
 }
 
-// Get returns the value of a key of Keys as Set takes it; "" for a key that there
-// is not.
+// Get returns the value of a key in the form that Set accepts, or "" for an unknown key.
 func (p Plan) Get(key string) string {
 	if f := fieldOf(&p, key); f != nil {
 		return f.text()

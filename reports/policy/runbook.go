@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Runbook is the user's own recovery, which a sweep runs on real hosts. Its keys are flags of `firedrill run`.
+// Runbook is the user's own recovery, which a sweep runs in system containers. Its keys are flags of `firedrill run`.
 type Runbook struct {
 	File        string `json:"file,omitempty"`
 	Cluster     string `json:"cluster,omitempty"`  // systemd, kubeadm or a directory
@@ -34,7 +34,7 @@ type Runbook struct {
 // Words is a list whose values may have commas. For Plan.Get and Plan.Set, each value is a line.
 type Words []string
 
-// Name returns the Procedure of the runbook's points, or "" without a runbook.
+// Name returns the Procedure of the runbook's configurations, or "" without a runbook.
 func (r Runbook) Name() string {
 	if r.File == "" {
 		return ""
@@ -42,7 +42,7 @@ func (r Runbook) Name() string {
 	if name := filepath.Base(r.File); strings.Contains(name, ".") {
 		return name
 	}
-	return "./" + filepath.Base(r.File) // it may have the name of a scenario
+	return "./" + filepath.Base(r.File) // avoid a clash with a scenario's name
 }
 
 // Recoveries returns the Procedures, and then the runbook's name.
@@ -56,10 +56,10 @@ func (s Sweep) Recoveries() []string {
 func (r Runbook) validate(wrong *Problems) {
 	switch {
 	case r.File == "" && !reflect.ValueOf(r).IsZero():
-		wrong.say("sweep.runbook.file", "it is missing: the cluster and the other keys of this section are for a runbook of yours")
+		wrong.say("sweep.runbook.file", "missing: the other keys of this section require a runbook file")
 	case r.File != "" && r.Cluster == "":
-		wrong.say("sweep.runbook.cluster", "it is missing: systemd, kubeadm, or the directory of your cluster")
+		wrong.say("sweep.runbook.cluster", "missing: expected systemd, kubeadm, or your cluster directory")
 	case !slices.Contains([]string{"", "data-lost", "quorum-lost"}, r.Disaster):
-		wrong.say("sweep.runbook.disaster", "%q: data-lost or quorum-lost, because a policy is tested by a restore", r.Disaster)
+		wrong.say("sweep.runbook.disaster", "%q: must be data-lost or quorum-lost, because a policy is tested by restoring a backup", r.Disaster)
 	}
 }

@@ -16,7 +16,7 @@ const (
 	TargetRPO   = "rpo"
 	TargetBound = "loss-bound"
 	TargetHeld  = "every drill held"
-	// TargetSchedule is judged if cron, a timer or a CronJob starts the user's backup job.
+	// TargetSchedule is evaluated if cron, a timer or a CronJob starts the user's backup job.
 	TargetSchedule = "backup-schedule"
 )
 
@@ -37,7 +37,7 @@ func (r Result) Verdict() harness.Verdict {
 	return verdict
 }
 
-// made reports whether a run came to its end. One that the harness broke is made again.
+// made reports whether a run completed without an internal error. Other runs are repeated.
 func (r Run) made() bool { return r.Broke == "" }
 
 func (r Run) held() bool { return r.made() && r.Verdict == harness.Held }
@@ -60,27 +60,27 @@ func (r Result) judge() []Verdict {
 	return append(verdicts, bound, r.judgeDrills())
 }
 
-// missing says why the runs are not enough to call a target held, or returns "" if they are.
-// Every run that counts must have the figure.
+// missing explains why there are not enough runs for a target to pass, or returns "". Every run that satisfies counts must also
+// satisfy has.
 func (r Result) missing(counts, has func(Run) bool) string {
 	if !r.Finished {
-		return fmt.Sprintf("%d of %d runs were made", lists.Count(r.Runs, Run.made), r.Planned)
+		return fmt.Sprintf("%d of %d runs were completed", lists.Count(r.Runs, Run.made), r.Planned)
 	}
 	for _, p := range r.Points() {
 		counted := lists.Filter(ofPoint(r.Runs, p), counts)
 		for _, run := range counted {
 			if !has(run) {
-				return fmt.Sprintf("run %d of %s shows none", run.Number, p.Title())
+				return fmt.Sprintf("run %d of %s has no measurement", run.Number, p.Title())
 			}
 		}
 		if len(counted) < MinRuns {
-			return fmt.Sprintf("too few runs: %d counted, and %d are needed (%s)", len(counted), MinRuns, p.Title())
+			return fmt.Sprintf("too few runs: %d counted, but %d are required (%s)", len(counted), MinRuns, p.Title())
 		}
 	}
 	return ""
 }
 
-// Title is a point in words.
+// Title is a configuration in words.
 func (p Point) Title() string {
 	return fmt.Sprintf("%s, %s of %d-byte values, %s", p.Procedure, p.Size, p.ValueSize, words.Count(p.Members, "member"))
 }
@@ -98,7 +98,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 			unseen++
 		}
 		if run.Recovered == 0 && run.Unrecovered-run.Own <= wanted {
-			continue // it was not watched for so long
+			continue // monitoring ended before the RTO was reached
 		}
 		took := max(run.Recovered, run.Unrecovered)
 		if took > v.Worst || (took == v.Worst && run.Recovered == 0) {
@@ -116,16 +116,16 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	}
 	v.Detail = fmt.Sprintf("from the failure to the first acknowledged write, measured in %s", words.Count(seen, "run"))
 	if unseen > 0 {
-		v.Detail += fmt.Sprintf(", %s not seen to recover", words.Count(unseen, "run"))
+		v.Detail += fmt.Sprintf(", %s with no observed recovery", words.Count(unseen, "run"))
 	}
 	if above > 0 {
-		v.Detail += fmt.Sprintf(", %s longer than promised", words.Count(above, "run"))
+		v.Detail += fmt.Sprintf(", %s over the RTO", words.Count(above, "run"))
 	}
 	if delayed > 0 {
-		v.Detail += fmt.Sprintf(", %s longer perhaps because the machine was busy", words.Count(delayed, "run"))
+		v.Detail += fmt.Sprintf(", %s over the RTO, possibly because the machine was busy", words.Count(delayed, "run"))
 	}
 	if excused > 0 {
-		v.Detail += fmt.Sprintf(", %s longer only by firedrill's own time", words.Count(excused, "run"))
+		v.Detail += fmt.Sprintf(", %s over the RTO only because of harness overhead", words.Count(excused, "run"))
 	}
 	out := lists.Filter(r.Runs, Run.leftOut)
 	aside := recoveriesOf(out)
@@ -136,7 +136,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	case above > 0:
 		v.Verdict = harness.Violated
 	case aside.longest > wanted:
-		v.Detail += ", longer than promised"
+		v.Detail += ", which exceeds the RTO"
 	case aside.unseen > 0, delayed > 0:
 		v.Verdict = harness.Inconclusive
 	case why != "":
@@ -147,8 +147,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	return v
 }
 
-// judgeBound holds each run's loss against the largest expected loss. That a
-// machine was too busy, or that a drill did not hold, excuses none.
+// judgeBound compares each run's loss with its maximum expected loss. Overloaded and failed runs are included.
 func (r Result) judgeBound() Verdict {
 	v := Verdict{Target: TargetBound}
 	seen := 0
@@ -179,7 +178,8 @@ func (r Result) judgeBound() Verdict {
 		return v
 	}
 	if undecided > 0 {
-		v.Detail = fmt.Sprintf("%s cannot be judged: taking a backup took longer than the interval, which is too short or compressed too far", words.Count(undecided, "run"))
+		v.Detail = fmt.Sprintf("%s cannot be evaluated: a backup took longer than the interval; increase the interval or reduce the time scale",
+			words.Count(undecided, "run"))
 		return v
 	}
 	if why := r.missing(Run.judged, func(run Run) bool { return run.Loss != nil }); why != "" {
@@ -191,16 +191,15 @@ func (r Result) judgeBound() Verdict {
 	return v
 }
 
-// judgeRPO holds the most that the policy can lose in production against the
-// target. That is arithmetic, for a drill's interval may be compressed, and no
-// strike comes at the worst moment by chance; it stands on runs that kept the bound,
-// and on the longest of all their backups, whichever was restored.
+// judgeRPO compares the policy's worst-case loss in production with the target. That loss is computed, because drills may
+// shorten the interval and rarely inject the fault at the worst moment. The computation requires that all runs stayed within
+// their expected loss, and uses the longest backup, whether or not it was restored.
 func (r Result) judgeRPO(wanted int64, bound Verdict) Verdict {
 	v := Verdict{Target: TargetRPO, Wanted: wanted}
 	backup := r.longestBackup()
 	shortest, longest := r.intervals()
 	var late, seen int64
-	hidden := 0 // left out, without a backup that shows how long one takes
+	hidden := 0 // excluded runs whose backup duration is unknown
 	for _, run := range r.Runs {
 		if run.Loss != nil {
 			seen = max(seen, run.Loss.LostMS)
@@ -240,13 +239,14 @@ func (r Result) judgeRPO(wanted int64, bound Verdict) Verdict {
 	case r.unknownSchedule() != "":
 		v.Detail += "; but " + r.unknownSchedule()
 	case v.Worst > wanted:
-		v.Detail += fmt.Sprintf("; some command or host of the job runs every %s, but firedrill cannot tell whether each such run delivers a backup", plain(shortest))
+		v.Detail += fmt.Sprintf("; part of the backup job runs every %s, but firedrill cannot determine whether it produces a backup each time",
+			plain(shortest))
 	case bound.Verdict != harness.Held:
 		v.Detail += "; " + bound.Detail
 	case lossOf(longest, late) > wanted:
-		v.Detail += fmt.Sprintf("; but in a run that is left out a backup took %s, and then more is lost than promised", plain(late))
+		v.Detail += fmt.Sprintf("; but a backup in an excluded run took %s, which would miss the RPO", plain(late))
 	case hidden > 0:
-		v.Detail += fmt.Sprintf("; but %s left out did not show how long a backup takes", words.Count(hidden, "run"))
+		v.Detail += fmt.Sprintf("; but the backup duration is unknown for %s excluded from the results", words.Count(hidden, "run"))
 	case why != "":
 		v.Detail += "; " + why + r.olderRuns()
 	default:
@@ -255,14 +255,13 @@ func (r Result) judgeRPO(wanted int64, bound Verdict) Verdict {
 	return v
 }
 
-// olderRuns says where a figure may be missing because an older firedrill kept the run,
-// which told of no backup but the one that was restored.
+// olderRuns returns an explanatory suffix if some runs are from an older firedrill, which recorded only the restored backup.
 func (r Result) olderRuns() string {
 	old := func(run Run) bool { return len(run.Backups) == 0 && run.Phases[Snapshot] > 0 }
 	if !slices.ContainsFunc(r.Runs, old) {
 		return ""
 	}
-	return ": runs of an older firedrill hold only the backup that was restored"
+	return ": older firedrill versions recorded only the backup that was restored"
 }
 
 func (r Result) judgeDrills() Verdict {
@@ -274,9 +273,9 @@ func (r Result) judgeDrills() Verdict {
 	switch {
 	case len(violated) > 0:
 		v.Verdict = harness.Violated
-		v.Detail += fmt.Sprintf(", %d violated, first run %d of %s", len(violated), violated[0].Number, violated[0].Title())
+		v.Detail += fmt.Sprintf(", %d violated, starting with run %d of %s", len(violated), violated[0].Number, violated[0].Title())
 	case held == r.Planned && held > 0 && len(r.Untried) > 0:
-		v.Detail += fmt.Sprintf(", and %s of procedure and members not tried: see the notes", words.Count(len(r.Untried), "pair"))
+		v.Detail += fmt.Sprintf(", and %s of procedure and cluster size not tested: see the notes", words.Count(len(r.Untried), "pair"))
 	case held == r.Planned && held > 0:
 		v.Verdict = harness.Held
 	case other > 0:

@@ -14,13 +14,13 @@ func ExplainedChecks() []string {
 	return lists.Map(checkdoc.All(), func(e checkdoc.Entry) string { return e.Check })
 }
 
-// ExplainCheck returns the meaning of a check, and the remedy if it does not hold.
+// ExplainCheck returns the meaning of a check, and the remedy if it does not pass.
 func (s Style) ExplainCheck(name string) (string, error) {
 	e, err := checkEntry(name)
 	if err != nil {
 		return "", err
 	}
-	facts := s.headerFact("holds if", e.HoldsIf) + s.headerFact("otherwise", e.Remedy)
+	facts := s.headerFact("passes if", e.HoldsIf) + s.headerFact("otherwise", e.Remedy)
 	return s.paint(bold, e.Check) + "\n" + facts + "\n" + s.paragraph(2, e.Note), nil
 }
 
@@ -36,7 +36,7 @@ func ExplainCheckJSON(w io.Writer, name string) error {
 func checkEntry(name string) (checkdoc.Entry, error) {
 	e, ok := checkdoc.Find(name)
 	if !ok {
-		return e, fmt.Errorf("there is no check %q", name)
+		return e, fmt.Errorf("unknown check %q", name)
 	}
 	return e, nil
 }

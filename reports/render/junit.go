@@ -62,7 +62,7 @@ type junitProblem struct {
 // JUnit writes drills as a JUnit file, one test case each, one suite. Violated
 // is a failure of type "violated". Inconclusive is a failure too, of type
 // "inconclusive", because most dashboards show skipped cases as green.
-// A harness that broke is an error. Times are in seconds.
+// An internal error is a JUnit error. Times are in seconds.
 //
 // GitLab knows a test case by its job, class and name, and shows only the first of equal ones
 // (https://docs.gitlab.com/ci/testing/unit_test_reports). It compares each with the same case of the target branch,
@@ -84,11 +84,12 @@ func JUnit(w io.Writer, outcomes []Outcome) error {
 		suite.Cases = append(append(suite.Cases, c), notTried(o, c.Class)...)
 		if drill.LacksSecondTime() {
 			id := junitID{Name: numbered(titles[i]+sections.SecondTime, repetition(o)), Class: c.Class}
-			suite.Cases = append(suite.Cases, junitCase{junitID: id, Time: seconds(0), Skipped: &junitProblem{Type: "not tried", Message: "the first time did not hold"}})
+			suite.Cases = append(suite.Cases, junitCase{junitID: id, Time: seconds(0),
+				Skipped: &junitProblem{Type: "not tried", Message: "the first recovery did not pass"}})
 		}
 	}
 	for _, disaster := range sections.WithoutRunbook(drills) {
-		skipped := &junitProblem{Type: "not tried", Message: "the plan has no runbook for it"}
+		skipped := &junitProblem{Type: "not tried", Message: "the plan has no runbook for this disaster"}
 		suite.Cases = append(suite.Cases, junitCase{junitID: junitID{Name: disaster, Class: suite.Cases[0].Class}, Time: seconds(0), Skipped: skipped})
 	}
 	suite.Time = seconds(total)
@@ -106,7 +107,7 @@ func notTried(o Outcome, class string) (cases []junitCase) {
 	return cases
 }
 
-// repetition is which run of its scenario a drill is, from 1. A shard may have the second alone.
+// repetition returns which repetition of its scenario a drill is, from 1. A shard may contain only later repetitions.
 func repetition(o Outcome) int {
 	if b := o.Report.Batch; b != nil {
 		return b.Repetition(b.Drill)
@@ -179,7 +180,7 @@ func junitOf(o Outcome) junitCase {
 
 func seconds(s float64) string { return fmt.Sprintf("%.3f", s) }
 
-// RehearsalJUnit writes a rehearsal as a JUnit file, with one test case for each promise. As in JUnit, inconclusive is a
+// RehearsalJUnit writes a rehearsal as a JUnit file, with one test case for each required check. As in JUnit, inconclusive is a
 // failure too. If broke is not nil, there is no verdict, and the file has one case with that error.
 func RehearsalJUnit(w io.Writer, r reports.Rehearsal, took time.Duration, broke error) error {
 	r = legible(r)

@@ -14,7 +14,7 @@ import (
 // MarkdownLimit is the most bytes that Markdown returns. A comment on a pull request holds that, with some room to spare.
 const MarkdownLimit = 60_000
 
-// The most letters of one text in limited Markdown.
+// The maximum lengths, in characters, of single texts in size-limited Markdown.
 const (
 	longestName     = 40
 	longestCommand  = 200
@@ -26,7 +26,7 @@ const (
 // markdownRoom keeps the facts of a drill to a small part of the limit.
 var markdownRoom = sections.Room{Letters: longestSentence, DiffLetters: longestCommand, DiffLines: 12, Down: 7, Changes: 3}
 
-// markdownWriter is the writer of Markdown.
+// markdownWriter renders a result as Markdown.
 type markdownWriter struct {
 	limit  int  // bytes of the whole result; 0: nothing is left out or cut
 	room   int  // bytes of each table or list, if there is a limit
@@ -52,7 +52,7 @@ func (m markdownWriter) result(r sections.Result, level int) string {
 		remarks := prefixed(" · ", strings.Join(r.Remarks, " · "))
 		blocks = []string{
 			m.heading(level, strings.TrimPrefix(strings.ToUpper(r.Verdict)+": "+r.Title, ": ")),
-			m.paragraph(r.Sentence), m.reasons(r.Shortened(markdownRoom)), m.paragraph(words.Capital(r.Setting) + remarks),
+			m.paragraph(r.Sentence), m.reasons(r.Shortened(markdownRoom)), m.paragraph(words.Capital(r.DocumentSetting()) + remarks),
 		}
 		level++
 	}
@@ -112,7 +112,7 @@ func (m markdownWriter) results(results []sections.Result, level, left int) (tex
 	for i, r := range results {
 		next := "\n" + limitedMarkdown(r, level, m.limit*2/3)
 		if len(text)+len(next)+reserve > left {
-			return text + "\n" + words.Count(len(results)-i, "drill") + " more had no room here.\n"
+			return text + "\n" + words.Count(len(results)-i, "drill") + " omitted to save space.\n"
 		}
 		text += next
 	}
@@ -192,7 +192,7 @@ func (m markdownWriter) list(items []string) string {
 	for i, item := range items {
 		size += len(item)
 		if m.limit > 0 && size > m.room {
-			return strings.Join(items[:i], "") + "\n" + words.Count(len(items)-i, "row") + " more had no room here; the report has them all.\n"
+			return strings.Join(items[:i], "") + "\n" + words.Count(len(items)-i, "row") + " omitted to save space; see the full report.\n"
 		}
 	}
 	return strings.Join(items, "")

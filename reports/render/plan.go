@@ -41,27 +41,29 @@ func (s Style) SweepPlan(f policy.Forecast) string {
 		if value == policy.Defaults().Get(key) && slices.Contains([]string{"", "0", "0s"}, value) {
 			value = "not set"
 		}
-		if section == "sweep" { // which has lists
+		if section == "sweep" { // only this section has lists
 			value = strings.ReplaceAll(value, ",", ", ")
 		}
 		planLine(&b, name, value+planUnits[key])
 	}
 	b.WriteString("\n  " + s.paint(bold, "drills") + "\n")
-	planLine(&b, "number", fmt.Sprintf("%d: %s of each of %s", f.Drills, words.Count(f.Sweep.Runs, "run"), words.Count(f.Drills/f.Sweep.Runs, "combination")))
+	planLine(&b, "number", fmt.Sprintf("%d: %s for each of %s", f.Drills, words.Count(f.Sweep.Runs, "run"),
+		words.Count(f.Drills/f.Sweep.Runs, "configuration")))
 	for _, u := range f.Untried {
-		planLine(&b, "left out", u.String())
+		planLine(&b, "omitted", u.String())
 	}
 	planLine(&b, "runtime", f.Runtime)
 	if len(f.EtcdArgs) > 0 {
-		planLine(&b, "flags of etcd", strings.Join(f.EtcdArgs, " "))
+		planLine(&b, "etcd flags", strings.Join(f.EtcdArgs, " "))
 	}
 	if f.Disk > 0 {
 		planLine(&b, "disk space", "about "+f.Disk.String())
 	}
 	interval := policy.Duration(f.Sweep.Scaled(f.Policy.Interval))
 	planLine(&b, "interval", interval.Words()+" in the drills")
-	b.WriteString(s.hang("    time", planColumn, fmt.Sprintf("about %s. Each drill waits %s to %s for its backups; the rest is estimated by the size of the database, as seen on two cores",
-		policy.Duration(f.Takes*1e6).Roughly(), interval.Words(), (2*interval).Words())))
+	b.WriteString(s.hang("    time", planColumn,
+		fmt.Sprintf("about %s. Each drill waits %s to %s for its backups; the rest is estimated from the database size, for a two-core machine",
+			policy.Duration(f.Takes*1e6).Roughly(), interval.Words(), (2*interval).Words())))
 	for _, w := range f.Warnings {
 		b.WriteString("\n")
 		b.WriteString(s.hang("  "+s.paint(yellow, "warning"), planColumn, w.Error()))
@@ -74,7 +76,7 @@ type DrillsPlan struct {
 	Runtime string         `json:"runtime"`
 	Drills  []PlannedDrill `json:"drills"`
 	Skipped []string       `json:"skipped,omitempty"` // steps of the procedure that are left out
-	Takes   int64          `json:"takes_ms"`          // about
+	Takes   int64          `json:"takes_ms"`          // an estimate
 
 	RealHosts []reports.PlanPart `json:"real_hosts,omitempty"` // with --cluster
 
@@ -88,14 +90,14 @@ type PlannedDrill struct {
 	Scenario string `json:"scenario"`
 	Members  int    `json:"members"`
 	Seed     int64  `json:"seed"`
-	Within   int64  `json:"within_ms"` // deadline of the procedure; 0: nobody does anything
+	Within   int64  `json:"within_ms"` // the procedure's deadline; 0 if there is no procedure
 	// Victims are the hosts of --victim, with commas between them; absent: the scenario's own.
 	Victims string `json:"victims,omitempty"`
 	// Interrupt is where the recovery is interrupted; absent: nowhere.
 	Interrupt string `json:"interrupt,omitempty"`
-	// Complication goes wrong as well; absent: none.
+	// Complication is the additional fault, if any.
 	Complication string `json:"complication,omitempty"`
-	// Twice: if it holds, it runs a second time on the same hosts.
+	// Twice is true if the drill is repeated on the same hosts after it passes.
 	Twice bool `json:"twice,omitempty"`
 	// Title names the drill as its result will; "": the other fields name it.
 	Title string `json:"-"`
@@ -119,19 +121,19 @@ func (d PlannedDrill) title() string {
 	return title
 }
 
-// planFold says how much of a plan gives way to its warnings. Each includes those before it.
+// planFold is how much of a plan is omitted to make room for its warnings. Each level includes the previous levels.
 type planFold int
 
 const (
 	foldNothing planFold = iota
-	foldChecks           // they are only counted
-	foldItems            // a warning is one sentence, with the place of its first item
-	foldSummary          // it is left out
-	foldRuntime          // it is left out, with the time
+	foldChecks           // checks are counted, not listed
+	foldItems            // a warning is one sentence, with the location of its first item
+	foldSummary          // the summary is omitted
+	foldRuntime          // the runtime and the time estimate are omitted
 )
 
-// DrillsPlan shows the drills in a table, their checks, and the warnings. A brief one only summarizes real hosts. If it has
-// warnings, it is folded until it fits a screen.
+// DrillsPlan formats the drills, their checks and the warnings. With s.Brief, the hosts are only summarized, and a plan with
+// warnings is shortened until it fits a screen.
 func (s Style) DrillsPlan(p DrillsPlan) string {
 	text := s.foldedPlan(p, foldNothing)
 	if !s.Brief || len(p.Warnings) == 0 {
@@ -149,7 +151,7 @@ func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 	s.planTitle(&b, words.Count(len(p.Drills)+secondTimes, "drill"))
 	if fold < foldRuntime {
 		planLine(&b, "runtime", p.Runtime)
-		planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+", as seen on two cores")
+		planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+" on a two-core machine")
 	}
 	for _, step := range p.Skipped {
 		planLine(&b, "skipped", step)
@@ -163,7 +165,7 @@ func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 	if fold < foldChecks {
 		s.planChecks(&b, p)
 	} else if len(p.Checks) > 0 {
-		planLine(&b, "checks", words.Count(len(p.Checks[0].Promises), "promise")+", which --verbose lists")
+		planLine(&b, "checks", words.Count(len(p.Checks[0].Promises), "required check")+"; --verbose lists them")
 	}
 	if !s.Brief {
 		s.planParts(&b, p.RealHosts)
@@ -186,7 +188,7 @@ func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 	return b.String()
 }
 
-// isCompact reports whether a plan has no headings, so that the warnings about real hosts fit on the screen.
+// isCompact reports whether a plan has no headings, so that the warnings about the hosts fit on the screen.
 func (s Style) isCompact(p DrillsPlan) bool {
 	return s.Brief && len(p.Drills) == 1 && !p.Drills[0].Twice && len(p.RealHosts) > 0
 }
@@ -217,10 +219,10 @@ type RehearsalPlan struct {
 	Bytes      int64     `json:"bytes,omitempty"`
 	PassedOver []string  `json:"passed_over,omitempty"` // newer files that are not snapshots
 	Deltas     int       `json:"deltas,omitempty"`      // of Gardener, which follow the snapshot
-	Notes      []string  `json:"notes,omitempty"`       // on the choice
+	Notes      []string  `json:"notes,omitempty"`       // how the snapshot was chosen
 	Members    int       `json:"members"`
 	Runtime    string    `json:"runtime"`
-	Takes      int64     `json:"takes_ms"` // about
+	Takes      int64     `json:"takes_ms"` // an estimate
 }
 
 // RehearsalPlan shows the snapshot that would be taken.
@@ -231,34 +233,34 @@ func (s Style) RehearsalPlan(p RehearsalPlan) string {
 		planLine(&b, "snapshot", p.Snapshot)
 	}
 	if !p.Taken.IsZero() {
-		planLine(&b, "age", fmt.Sprintf("%s, by its last change at %s", policy.Duration(p.Age*1e6).Roughly(), p.Taken.UTC().Format(time.RFC3339)))
+		planLine(&b, "age", fmt.Sprintf("%s, last modified at %s", policy.Duration(p.Age*1e6).Roughly(), p.Taken.UTC().Format(time.RFC3339)))
 	}
 	if p.Bytes > 0 {
 		planLine(&b, "size", words.Bytes(p.Bytes))
 	}
 	for _, name := range p.PassedOver {
-		planLine(&b, "passed over", name)
+		planLine(&b, "skipped", name)
 	}
 	if p.Deltas > 0 {
-		planLine(&b, "deltas", words.Number(p.Deltas)+", which are checked and not applied")
+		planLine(&b, "deltas", words.Number(p.Deltas)+", verified but not applied")
 	}
 	for _, note := range p.Notes {
 		planLine(&b, "note", note)
 	}
 	planLine(&b, "restored on", words.Count(p.Members, "member")+", runtime "+p.Runtime)
-	planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+", as seen on two cores")
+	planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+" on a two-core machine")
 	return b.String()
 }
 
 func (s Style) planTitle(b *strings.Builder, what string) {
-	b.WriteString(s.paint(bold, what) + ": this would be done; nothing was started\n")
+	b.WriteString(s.paint(bold, what) + ": dry run; nothing was started\n")
 }
 
 func planLine(b *strings.Builder, name, value string) {
 	fmt.Fprintf(b, "    %-*s%s\n", planColumn-4, name, plainLine(value))
 }
 
-// plainLine is a text on one line, in which nothing is hidden.
+// plainLine returns text on one line, with hidden whitespace and control characters made visible.
 func plainLine(text string) string {
 	if strings.TrimSpace(text) != text || strings.ContainsAny(text, "\n\t") {
 		text = strconv.Quote(text)

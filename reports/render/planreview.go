@@ -14,15 +14,15 @@ import (
 
 // The limits of a brief plan.
 const (
-	maxPlanRows   = 25 // with warnings
-	maxPlanValues = 3  // of one fact
-	maxPlanItems  = 10 // that all warnings together show with a place
-	maxPlanNames  = 8  // that one warning shows beyond those
+	maxPlanRows   = 25 // rows of a plan that has warnings
+	maxPlanValues = 3  // values per fact
+	maxPlanItems  = 10 // items shown with a location, across all warnings
+	maxPlanNames  = 8  // further items per warning, shown by name only
 )
 
 const warningColumn = 11
 
-// planFact writes a name with its values, which are folded.
+// planFact writes a name with its values, which are wrapped.
 func (s Style) planFact(b *strings.Builder, name string, values ...string) {
 	for i, value := range values {
 		if s.Brief && i == maxPlanValues {
@@ -53,7 +53,7 @@ func (s Style) planParts(b *strings.Builder, parts []reports.PlanPart) {
 func (s Style) planChecks(b *strings.Builder, p DrillsPlan) {
 	for i, checks := range p.Checks {
 		if s.Brief && i > 0 {
-			planLine(b, "other drills", "have other checks, which --verbose lists")
+			planLine(b, "other drills", "have different checks; --verbose lists them")
 			break
 		}
 		title := "checks"
@@ -64,16 +64,16 @@ func (s Style) planChecks(b *strings.Builder, p DrillsPlan) {
 		if !s.isCompact(p) {
 			b.WriteString("\n  " + s.paint(bold, title) + "\n")
 		}
-		s.planFact(b, "premises", strings.Join(checks.Premises, ", "))
-		s.planFact(b, "promises", strings.Join(checks.Promises, ", "))
+		s.planFact(b, "preconditions", strings.Join(checks.Premises, ", "))
+		s.planFact(b, "required checks", strings.Join(checks.Promises, ", "))
 		s.planFact(b, "hazards", strings.Join(checks.Hazards, ", "))
 		for _, line := range leftOutByReason(checks.LeftOut) {
-			s.planFact(b, "left out", line)
+			s.planFact(b, "omitted", line)
 		}
 	}
 }
 
-// rowsOf returns the numbers that some of p.Drills have in the table, where a second time has a row of its own.
+// rowsOf converts drill numbers to table row numbers. A drill with --twice has two rows.
 func (p DrillsPlan) rowsOf(drills []int) (rows []string) {
 	var drillOfRow []int
 	for i, d := range p.Drills {
@@ -126,7 +126,7 @@ func (s Style) planWarnings(b *strings.Builder, warnings []reports.PlanWarning, 
 	}
 }
 
-// warningItems returns a line for each item with its places. A brief plan only names the items beyond a limit.
+// warningItems returns a line for each item with its locations. A brief plan only names the items beyond a limit.
 func (s Style) warningItems(items []reports.PlanItem, limit int) (lines []string) {
 	for i, item := range items {
 		if rest := items[i:]; s.Brief && i == limit && len(rest) > 1 {

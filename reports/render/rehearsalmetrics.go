@@ -16,22 +16,21 @@ import (
 
 const lastSuccess = "last_success_timestamp_seconds"
 
-// RehearsalMetrics writes a rehearsal in Prometheus' text format. Every metric has
-// the label source, the location that was rehearsed. before is what the file held
-// until now: the time of the last success is taken from it where this rehearsal
-// did not hold, so that an alert can say for how long none has.
+// RehearsalMetrics writes a rehearsal in the Prometheus text format. Every metric has the label "source", the backup's
+// location. before is the previous content of the metrics file. If this rehearsal did not pass, the time of the last success is
+// carried over from before, so that alerts can use it.
 func RehearsalMetrics(w io.Writer, r reports.Rehearsal, before []byte) error {
 	m := newExposition("rehearsal", "source", readable(r.Source.Location))
 	m.lastRun(r.Started, r.Held(), before)
-	m.cameTo(r.Verdict.String())
+	m.setVerdict(r.Verdict.String())
 	if r.Source.Taken != nil {
 		m.set("snapshot_timestamp_seconds", "When the snapshot was last modified.", unixSeconds(*r.Source.Taken))
 	}
 	if age, ok := r.Age(); ok {
-		m.set("snapshot_age_seconds", "How long before the rehearsal began the snapshot was last modified.", age.Seconds())
+		m.set("snapshot_age_seconds", "Age of the snapshot file at the start of the rehearsal.", age.Seconds())
 	}
 	if r.Source.Bytes > 0 {
-		m.set("snapshot_bytes", "Size of the snapshot's file.", float64(r.Source.Bytes))
+		m.set("snapshot_bytes", "Size of the snapshot file.", float64(r.Source.Bytes))
 	}
 	if r.Snapshot != nil {
 		m.set("snapshot_revision", "Revision of the snapshot.", float64(r.Snapshot.Revision))
@@ -51,46 +50,47 @@ func RehearsalMetrics(w io.Writer, r reports.Rehearsal, before []byte) error {
 		{"recovered", p.Recovered}, {"census", p.Census}, {"member_loss", p.MemberLoss}, {"total", p.Total},
 	} {
 		if phase.ms > 0 {
-			m.set("phase_seconds", "How long parts of the rehearsal took; recovered is from the beginning of the fetch until every member served the same.",
+			m.set("phase_seconds", "Duration of each rehearsal phase; recovered lasts from the start of the fetch until all members serve the same data.",
 				inSeconds(phase.ms), "phase", phase.name)
 		}
 	}
 	for _, f := range r.Findings {
-		m.flag("check_held", "1 if the check held, 0 if it was violated or could not be seen.", f.Verdict == harness.Held, "check", f.Check)
+		m.flag("check_held", "1 if the check passed, 0 if it failed or was inconclusive.", f.Verdict == harness.Held, "check", f.Check)
 	}
 	return m.write(w)
 }
 
-// BrokenRehearsalMetrics writes of a rehearsal that came to no verdict.
+// BrokenRehearsalMetrics writes the metrics of a rehearsal that ended without a verdict.
 func BrokenRehearsalMetrics(w io.Writer, source string, began time.Time, before []byte) error {
 	m := newExposition("rehearsal", "source", readable(source))
 	m.lastRun(began, false, before)
-	m.cameTo("broke")
+	m.setVerdict("broke")
 	return m.write(w)
 }
 
-// readable is text as a label's value must be, valid UTF-8.
+// readable converts text to valid UTF-8, as label values require.
 func readable(text string) string { return strings.ToValidUTF8(text, "\uFFFD") }
 
 func unixSeconds(t time.Time) float64 { return inSeconds(t.UnixMilli()) }
 
-// lastRun sets whether the rehearsal held, and when one last did.
+// lastRun sets whether the rehearsal passed, and when one last did.
 func (p *exposition) lastRun(began time.Time, held bool, before []byte) {
 	p.set("last_run_timestamp_seconds", "When the last rehearsal began.", unixSeconds(began))
-	p.flag("success", "1 if the last rehearsal held.", held)
+	p.flag("success", "1 if the last rehearsal passed.", held)
 	at := unixSeconds(began)
 	if !held {
 		at = p.earlier(lastSuccess, before)
 	}
 	if at > 0 {
-		p.set(lastSuccess, "When the last rehearsal that held began.", at)
+		p.set(lastSuccess, "When the last successful rehearsal began.", at)
 	}
 }
 
-// cameTo sets the verdict of a rehearsal.
-func (p *exposition) cameTo(verdict string) {
+// setVerdict sets the verdict of a rehearsal.
+func (p *exposition) setVerdict(verdict string) {
 	for _, v := range []string{"held", "violated", "inconclusive", "broke"} {
-		p.flag("verdict", "1 for what the last rehearsal came to; broke: the snapshot could not be reached, or firedrill itself failed.", v == verdict, "verdict", v)
+		p.flag("verdict", "1 for the verdict of the last rehearsal; broke means that the snapshot was unreachable or firedrill itself failed.",
+			v == verdict, "verdict", v)
 	}
 }
 

@@ -15,11 +15,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// conditions are those under which a file's runs were made, with every value that occurred.
+// conditions describes the environment of a file's runs. It maps each condition to all values that occurred.
 type conditions map[condition][]string
 
-// condition is one of them: what it is called, and of which scenario it is, if it is not
-// of all. A file may hold drills of scenarios that are never alike in it.
+// condition identifies one property of the environment. what is its name. of is the scenario that it applies to, or "" for all,
+// because scenarios in one file can use different settings.
 type condition struct{ what, of string }
 
 func (c condition) String() string {
@@ -37,20 +37,21 @@ const (
 	system    = "the system"
 	disk      = "the disk"
 	etcd      = "etcd"
-	etcdFrom  = "where etcd comes from"
+	etcdFrom  = "the etcd build"
 	etcdFlags = "the list of etcd flags"
-	keptIn    = "where backups are kept"
-	verified  = "how backups are verified"
+	keptIn    = "the backup location"
+	verified  = "the backup verification"
 	writers   = "the number of writers"
-	rate      = "the rate of writes"
-	valueSize = "the size of values"
-	store     = "the store of backups"
+	rate      = "the write rate"
+	valueSize = "the value size"
+	store     = "the backup store"
 	skipped   = "the list of skipped steps"
 	cluster   = "the cluster"
 	runbook   = "the runbook"
 )
 
-var told = []string{processor, memory, system, disk, etcd, etcdFrom, etcdFlags, keptIn, store, verified, writers, rate, valueSize, skipped, cluster, runbook}
+var conditionOrder = []string{processor, memory, system, disk, etcd, etcdFrom, etcdFlags, keptIn, store, verified, writers, rate, valueSize, skipped,
+	cluster, runbook}
 
 func (c conditions) note(what condition, value string) {
 	if value != "" && !slices.Contains(c[what], value) {
@@ -90,13 +91,13 @@ func (c conditions) sweep(r policy.Result) {
 	c.note(condition{what: etcdFrom}, from)
 	c.note(condition{what: etcdFlags}, flags(r.EtcdArgs))
 	c.note(condition{what: keptIn}, kept[harness.KeepingOf(r.Policy.Store)])
-	by := "by their checksum"
+	by := "by checksum"
 	if r.Policy.Verify == policy.VerifyNone {
-		by = "not at all"
+		by = "off"
 	}
 	c.note(condition{what: verified}, by)
 	c.note(condition{what: writers}, ownOr(r.Sweep.Writers, ""))
-	c.note(condition{what: rate}, ownOr(r.Sweep.Rate, " a second"))
+	c.note(condition{what: rate}, ownOr(r.Sweep.Rate, " per second"))
 }
 
 func (c conditions) drill(r reports.Report) {
@@ -111,19 +112,19 @@ func (c conditions) drill(r reports.Report) {
 	note(skipped, cmp.Or(strings.Join(r.Skipped, ", "), "none"))
 	if r.Traffic != nil {
 		note(writers, fmt.Sprint(r.Traffic.Writers))
-		note(rate, fmt.Sprintf("%d a second", r.Traffic.Rate))
+		note(rate, fmt.Sprintf("%d per second", r.Traffic.Rate))
 		note(valueSize, fmt.Sprintf("%d bytes", r.Traffic.ValueSize))
 	}
 }
 
-// kept are the kinds of stores in words.
+// kept describes each kind of backup store.
 var kept = map[harness.Keeping]string{
 	harness.KeptInOwn:       "each drill's own directory",
-	harness.KeptInDirectory: "a directory for all drills",
+	harness.KeptInDirectory: "a directory shared by all drills",
 	harness.KeptInS3:        "S3",
 }
 
-// flags are a list of etcd's flags as they are typed; a drill's report has no dashes.
+// flags formats etcd flags with their leading dashes, which drill reports omit.
 func flags(args []string) string {
 	if len(args) == 0 {
 		return "none"
@@ -134,16 +135,15 @@ func flags(args []string) string {
 
 func ownOr(n int, unit string) string {
 	if n == 0 {
-		return "the scenario's own"
+		return "the scenario's default"
 	}
 	return fmt.Sprint(n) + unit
 }
 
-// differences lists the conditions that differ between two files. A change may come from
-// them, and not from restoring.
+// differences lists the conditions that differ between two files, and so might explain a change in restore time.
 func differences(first, last Source) []string {
 	both := slices.SortedFunc(maps.Keys(first.under), func(a, b condition) int {
-		return cmp.Or(cmp.Compare(slices.Index(told, a.what), slices.Index(told, b.what)), cmp.Compare(a.of, b.of))
+		return cmp.Or(cmp.Compare(slices.Index(conditionOrder, a.what), slices.Index(conditionOrder, b.what)), cmp.Compare(a.of, b.of))
 	})
 	var lines []string
 	for _, what := range both {
@@ -154,7 +154,7 @@ func differences(first, last Source) []string {
 		slices.Sort(was)
 		slices.Sort(is)
 		if !slices.Equal(was, is) {
-			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", what, strings.Join(is, " and "), strings.Join(was, " and ")))
+			lines = append(lines, fmt.Sprintf("%s is %s, but was %s", what, strings.Join(is, " and "), strings.Join(was, " and ")))
 		} else if len(is) > 1 {
 			lines = append(lines, fmt.Sprintf("%s is not the same in all runs: %s", what, strings.Join(is, " and ")))
 		}

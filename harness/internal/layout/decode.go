@@ -17,47 +17,50 @@ import (
 // maxQuoted is how many characters of a key or a value an error quotes.
 const maxQuoted = 60
 
-// fitted returns the value of a key so that it decodes into a type: a single value becomes a list of one. It refuses
-// unknown keys, and values of another form. Each error begins with the line's number.
-func fitted(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
+// normalize adjusts the YAML value n of a key so that it decodes into type t: where t is a slice, a single value becomes a
+// one-element list. It rejects unknown keys and values of the wrong type. Each error begins with the line number.
+func normalize(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	switch kind := t.Kind(); {
 	case n.ShortTag() == "!!null":
 		return n, nil
 	case kind == reflect.Pointer:
-		return fitted(key, n, t.Elem())
+		return normalize(key, n, t.Elem())
 	case kind == reflect.Slice:
-		return fittedList(key, n, t.Elem())
+		return normalizeList(key, n, t.Elem())
 	case kind == reflect.Struct || kind == reflect.Map:
-		return fittedMapping(key, n, t)
+		return normalizeMapping(key, n, t)
 	case n.Kind != yaml.ScalarNode:
-		return nil, []error{hint.Add(fmt.Errorf("%d: %s takes a value here, not a list or keys", n.Line, key), "quote a value that has a colon, a bracket or a brace")}
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a single value here, not a list or mapping", n.Line, key),
+			"quote values that contain a colon, bracket or brace")}
 	case n.Decode(reflect.New(t).Interface()) == nil && (kind != reflect.Int || n.ShortTag() == "!!int"):
 		return n, nil
 	}
 	wanted := map[reflect.Kind]string{reflect.Bool: "true or false", reflect.Int: "a whole number"}[t.Kind()]
-	return nil, []error{fmt.Errorf("%d: %s takes %s, not %q", n.Line, key, cmp.Or(wanted, "a text"), words.Clip(n.Value, maxQuoted))}
+	return nil, []error{fmt.Errorf("%d: %s must be %s, got %q", n.Line, key, cmp.Or(wanted, "a string"), words.Clip(n.Value, maxQuoted))}
 }
 
-func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Node, errs []error) {
+func normalizeList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Node, errs []error) {
 	items := n.Content
 	if n.Kind != yaml.SequenceNode {
 		items = []*yaml.Node{n}
 	}
 	if n.Kind == yaml.ScalarNode && n.Style == 0 && strings.ContainsAny(n.Value, ", ") {
-		return nil, []error{hint.Add(fmt.Errorf("%d: %s takes a list, and %q may be several values", n.Line, key, words.Clip(n.Value, maxQuoted)), "write %s: [A, B]", key)}
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a list; %q looks like several values in one string", n.Line, key,
+			words.Clip(n.Value, maxQuoted)), "write %s: [A, B]", key)}
 	}
 	list = &yaml.Node{Kind: yaml.SequenceNode, Line: n.Line, Content: make([]*yaml.Node, len(items))}
 	for i, item := range items {
-		value, ofItem := fitted(key, item, itemType)
+		value, ofItem := normalize(key, item, itemType)
 		list.Content[i] = value
 		errs = append(errs, ofItem...)
 	}
 	return list, errs
 }
 
-func fittedMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
+func normalizeMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	if n.Kind != yaml.MappingNode {
-		return nil, []error{hint.Add(fmt.Errorf("%d: %s takes keys with their values", n.Line, key), "write each as KEY: VALUE, with a space after the colon")}
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s must be a mapping of keys to values", n.Line, key),
+			"write each entry as KEY: VALUE, with a space after the colon")}
 	}
 	mapping := &yaml.Node{Kind: yaml.MappingNode, Line: n.Line}
 	var errs []error
@@ -67,7 +70,7 @@ func fittedMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []erro
 			errs = append(errs, err)
 			continue
 		}
-		value, ofValue := fitted(words.Clip(pair[0].Value, maxQuoted), pair[1], valueType)
+		value, ofValue := normalize(words.Clip(pair[0].Value, maxQuoted), pair[1], valueType)
 		errs = append(errs, ofValue...)
 		mapping.Content = append(mapping.Content, pair[0], value)
 	}
@@ -90,11 +93,11 @@ func typeOfKey(key *yaml.Node, t reflect.Type) (reflect.Type, error) {
 		}
 	}
 	name := words.Clip(key.Value, maxQuoted)
-	err := fmt.Errorf("%d: there is no key %q", key.Line, name)
+	err := fmt.Errorf("%d: unknown key %q", key.Line, name)
 	if near := nearest.Names(name, known); len(near) > 0 {
 		return nil, hint.Add(err, "did you mean %s?", strings.Join(near, " or "))
 	}
-	return nil, hint.Add(err, "the keys here are %s", strings.Join(known, ", "))
+	return nil, hint.Add(err, "valid keys here are %s", strings.Join(known, ", "))
 }
 
 // keyOfField returns the key that sets a field of a struct, or "" if none does.
@@ -106,7 +109,8 @@ func keyOfField(field reflect.StructField) string {
 	return cmp.Or(tag, strings.ToLower(field.Name))
 }
 
-// lineIn returns the first line at which a key at any depth below n has a value, or else the key's first line, or else 0.
+// lineIn searches n at any depth, and returns the first line where value appears under key. It falls back to the key's first
+// line, and then to 0.
 func lineIn(n *yaml.Node, key, value string) int {
 	var ofKey, ofValue int
 	var search func(n *yaml.Node, belowKey bool)

@@ -19,13 +19,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// inDocker is an etcd in a container of Docker.
+// inDocker is the runner for an etcd that runs in a Docker container.
 type inDocker struct {
 	dockerconfig.Container
 	node    *node
-	call    shellscan.EngineCall // that creates it
-	caller  etcdconfig.Process   // of call
-	files   []File               // that call has read
+	call    shellscan.EngineCall // the command that creates the container
+	caller  etcdconfig.Process   // the process that runs call
+	files   []File               // the files that call reads
 	process etcdconfig.Process
 	err     error // why process is not known
 
@@ -35,7 +35,7 @@ type inDocker struct {
 	provisional bool
 }
 
-// follow finds the container's etcd. It reports whether the container is meant to run a member.
+// follow analyzes the container's command to find etcd's process. It reports whether the container is meant to run a member.
 func (d *inDocker) follow() bool {
 	args := slices.Concat(d.Entrypoint, d.Command)
 	isOfEtcd := hasEtcdsName(d.Image)
@@ -96,7 +96,7 @@ func (d *inDocker) hostname() string {
 
 func (d *inDocker) title() string { return cmp.Or(d.Service, d.Name, "the container") }
 
-// definition returns the file and the line that describe the container. The line is 0 if cluster.yaml does.
+// definition returns the file and line that define the container. The line is 0 if it is defined in cluster.yaml.
 func (d *inDocker) definition() (File, int) {
 	if d.File != "" {
 		f, _ := d.node.file(d.File)
@@ -119,18 +119,19 @@ func (d *inDocker) place() string {
 	return d.node.start
 }
 
-// adopt makes the container the member of its node.
+// adopt validates the container and records it as its node's etcd member.
 func (d *inDocker) adopt() error {
 	n := d.node
 	n.start = d.place()
 	switch {
 	case d.call.Engine != "docker":
-		return hint.Add(fmt.Errorf("%s: %s runs etcd, and a drill's hosts have only Docker", n.start, d.call.Engine),
-			"write docker in the copy and in the runbook; `firedrill rehearse` tests your backups as they are")
+		return hint.Add(fmt.Errorf("%s: %s runs etcd, but a drill's hosts support only Docker", n.start, d.call.Engine),
+			"use docker in the copied files and the runbook; `firedrill rehearse` tests your backups without this change")
 	case strings.Contains(d.Image+d.Name+d.User, unknownOutput):
-		return hint.Add(fmt.Errorf("%s: the container's image, name or user depends on the output of a program, which the files do not tell", n.start), "write the value in the copy")
+		return hint.Add(fmt.Errorf("%s: cannot determine the container's image, name or user, because it depends on a program's output", n.start),
+			"use a literal value in the copied file")
 	case !isImageName(d.Image):
-		return fmt.Errorf("%s: %q is not a valid name of an image", n.start, d.Image)
+		return fmt.Errorf("%s: %q is not a valid image name", n.start, d.Image)
 	}
 	if err := d.readImage(); err != nil {
 		return errors.Join(fmt.Errorf("%s: %w", n.start, err), d.checkKeys())
@@ -160,7 +161,7 @@ func (d *inDocker) adopt() error {
 	return nil
 }
 
-// mountOf returns the mount that has a path of the container, or the zero value.
+// mountOf returns the innermost mount that contains a container path, or the zero value.
 func (d *inDocker) mountOf(inside string) (best dockerconfig.Mount) {
 	for _, m := range d.Mounts {
 		if strings.HasPrefix(inside+"/", m.Inside+"/") && len(m.Inside) > len(best.Inside) {
@@ -170,15 +171,16 @@ func (d *inDocker) mountOf(inside string) (best dockerconfig.Mount) {
 	return best
 }
 
-var errUnsupportedMount = errors.New("which Compose provides by a key that a drill does not support")
+var errUnsupportedMount = errors.New("which is mounted with a Compose key that drills do not support")
 
 func (d *inDocker) onHost(inside string) (string, error) {
 	best := d.mountOf(inside)
 	switch below := strings.TrimPrefix(inside, best.Inside); {
 	case best.Unsupported != "":
-		return inside, hint.Add(fmt.Errorf("%w: %s", errUnsupportedMount, best.Unsupported), "in the copy, mount a file, a directory or a whole volume there")
+		return inside, hint.Add(fmt.Errorf("%w: %s", errUnsupportedMount, best.Unsupported),
+			"in the copied file, mount a file, a directory or a whole volume at that path")
 	case strings.Contains(best.Volume+best.HostPath, unknownOutput):
-		return inside, errors.New("whose volume depends on the output of a program, which the files do not tell")
+		return inside, errors.New("whose volume cannot be determined, because it depends on a program's output")
 	case best.Volume != "":
 		return path.Join(DockerVolumes, best.Volume, "_data", below), nil
 	case best.HostPath != "":
@@ -186,10 +188,12 @@ func (d *inDocker) onHost(inside string) (string, error) {
 	case d.provisional:
 		return inside, nil
 	}
-	return inside, hint.Add(errors.New("which lies in no named volume or bind mount"), "files outside them go away with the container: mount a directory of the host or a named volume there")
+	return inside, hint.Add(errors.New("which is not in a named volume or bind mount"),
+		"such files are deleted with the container: mount a host directory or a named volume at that path")
 }
 
-// finish returns all obstacles at once.
+// finish completes the member from the container's ports, mounts and images. It returns all configuration problems, not only
+// the first.
 func (d *inDocker) finish() error {
 	n := d.node
 	obstacles := []error{d.checkKeys(), d.checkDataDir()}
@@ -248,13 +252,14 @@ func (d *inDocker) isPublished(advertised string, open []int) bool {
 	})
 }
 
-// reachClientPort leads the drill's clients through ForwardedPort if the advertised URL works only for other containers.
+// reachClientPort routes the drill's clients through ForwardedPort if the advertised URL works only for other containers.
 func (d *inDocker) reachClientPort() error {
 	const setting = "listen-client-urls"
 	n := d.node
 	open := d.openPorts(setting)
 	if len(open) == 0 {
-		return hint.Add(n.errorf(setting, "no client outside the container can reach etcd, because %s is %s", setting, n.config.Get(setting)), "let etcd listen on 0.0.0.0")
+		return hint.Add(n.errorf(setting, "no client outside the container can reach etcd, because %s is %s", setting, n.config.Get(setting)),
+			"configure etcd to listen on 0.0.0.0")
 	}
 	if d.isPublished(n.ClientURL, open) {
 		return nil
@@ -272,11 +277,12 @@ func (d *inDocker) checkPeerPort() error {
 	if len(n.peers()) < 2 || d.isPublished(n.PeerURL, d.openPorts("listen-peer-urls")) {
 		return nil
 	}
-	return hint.Add(n.errorf("initial-advertise-peer-urls", "the other members cannot reach %s, because no published port leads from there to %s", n.PeerURL, n.config.Get("listen-peer-urls")),
-		"a drill has no overlay network: in the copy, publish the port and let etcd listen on 0.0.0.0, or use the host's network")
+	return hint.Add(n.errorf("initial-advertise-peer-urls",
+		"the other members cannot reach %s, because no published port forwards it to %s", n.PeerURL, n.config.Get("listen-peer-urls")),
+		"drills have no overlay network: in the copied file, publish the port and listen on 0.0.0.0, or use host networking")
 }
 
-// hostAndPort returns zero values for a URL without them.
+// hostAndPort returns the host and port of a URL. Missing parts are returned as zero values.
 func hostAndPort(text string) (string, int) {
 	u, err := url.Parse(text)
 	if err != nil {

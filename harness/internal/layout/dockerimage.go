@@ -17,7 +17,7 @@ import (
 
 var (
 	errEntrypoint = errors.New("etcd is started by the entrypoint")
-	errNoImage    = errors.New("your engine lacks the image")
+	errNoImage    = errors.New("your container engine lacks the image")
 )
 
 // findImage returns the engine's reference to a container's image. Like Compose, it builds only an image that is missing.
@@ -63,7 +63,8 @@ func (n *node) filesUnder(from, to string) (files []File) {
 	return files
 }
 
-// readImage completes etcd's process by the user's image. Without that image, the drill's etcd stands in for it if possible.
+// readImage completes etcd's command and environment from the user's image. If the image is missing, the drill substitutes its
+// own etcd where possible.
 func (d *inDocker) readImage() error {
 	n := d.node
 	if n.declared != nil {
@@ -79,7 +80,7 @@ func (d *inDocker) readImage() error {
 		return d.err
 	case errors.Is(err, errNoImage) && errors.Is(d.err, errEntrypoint):
 		return hint.Add(fmt.Errorf("%w of its image, but %w", d.err, err),
-			"pull or build the image first; without it, set the entrypoint to etcd in the copy, and add the image's settings, such as ETCD_DATA_DIR")
+			"pull or build the image first, or set the entrypoint to etcd in the copied file and add the image's settings, such as ETCD_DATA_DIR")
 	case errors.Is(err, errNoImage):
 		if !isEtcdImage(d.Image) {
 			n.cluster.warn(Warning{
@@ -99,7 +100,7 @@ func (d *inDocker) readImage() error {
 	if image.Unportable != "" {
 		n.cluster.warn(Warning{
 			Problem: "the drill's etcd replaces the server in the image", Subject: d.Image + " (" + image.Unportable + ")", Place: n.start, Departs: true,
-			Hint: "--etcd-version " + cmp.Or(image.EtcdVersion, "VERSION") + " chooses the official release of the same version",
+			Hint: "--etcd-version " + cmp.Or(image.EtcdVersion, "VERSION") + " selects the official release of the same version",
 		})
 	}
 	d.useImage(image)
@@ -128,7 +129,7 @@ func (d *inDocker) useImage(image *ImageConfig) {
 	d.follow()
 }
 
-// useLaunch takes etcd's process from a run of the entrypoint, which may be nil.
+// useLaunch sets etcd's process from an observed run of the entrypoint. It does nothing if launch is nil.
 func (d *inDocker) useLaunch(launch *Launch) {
 	if launch != nil {
 		d.launch = launch
@@ -156,14 +157,14 @@ func (d *inDocker) probeEntrypoint() error {
 	launch, err := d.node.cluster.Engine.Probe(d.image, c, mounted)
 	if err != nil {
 		return hint.Add(fmt.Errorf("the entrypoint of %s did not start etcd: %w", d.Image, err),
-			"firedrill runs it without a network, to learn etcd's settings; if it needs other hosts, set the entrypoint to etcd in the copy")
+			"firedrill runs the entrypoint offline to detect etcd's settings; if it needs other hosts, set the entrypoint to etcd in the copied file")
 	}
 	launch.Given = variablesWith("ETCD_", d.givenSettings())
 	d.useLaunch(launch)
 	return nil
 }
 
-// assumeSettings fills in the settings that an unread image may give, so that the rest of the cluster can be checked.
+// assumeSettings guesses the settings of an image that could not be inspected, so that the rest of the cluster can be checked.
 func (d *inDocker) assumeSettings() {
 	p := d.process
 	if errors.Is(d.err, errEntrypoint) {
@@ -172,7 +173,7 @@ func (d *inDocker) assumeSettings() {
 			p.Args = append(p.Args, d.Command...)
 		}
 	} else if d.err != nil || d.filesLocateData() {
-		d.provisional = d.Build != nil || !isEtcdImage(d.Image) // its variables may add settings
+		d.provisional = d.Build != nil || !isEtcdImage(d.Image) // the image's environment may add settings
 		return
 	}
 
@@ -183,18 +184,18 @@ func (d *inDocker) assumeSettings() {
 	host := d.node.Hostname
 	flags := harness.ChangeFlags([]string{"name=" + host, "initial-advertise-peer-urls=http://" + host + ":2380"}, known.Flags()...)
 	if known.Lookup("name").Word == "" || known.Lookup("initial-advertise-peer-urls").Word == "" {
-		flags = append(flags, "initial-cluster=") // it would contradict the assumed settings
+		flags = append(flags, "initial-cluster=") // cleared, because its value would contradict the assumed settings
 	}
 	d.process = etcdconfig.Process{Args: []string{"etcd"}, Env: etcdconfig.Variables(flags)}
 	d.provisional = true
 	d.err = nil
 }
 
-// filesLocateData reports whether the files tell where etcd has its data, without the defaults of the image.
+// filesLocateData reports whether the node's files determine etcd's data directory without the image's defaults.
 func (d *inDocker) filesLocateData() bool {
 	config, err := readWithoutFile(d.process)
 	if err != nil || config.Lookup("data-dir").Word != "" {
-		return true // readConfig and readFlags report a mistake
+		return true // readConfig and readFlags report any error later
 	}
 	return d.mountOf(cmp.Or(config.File, config.Path("data-dir"))).Inside != ""
 }

@@ -12,13 +12,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// planServices finds the images of the project's other services. If a host cannot run some of them, the drill starts the rest.
+// planServices finds the images of the Compose project's other services, and decides which services to start. It skips those
+// that the host cannot run.
 func (d *inDocker) planServices() error {
 	n := d.node
 	for _, name := range d.Unset {
 		n.cluster.warn(Warning{
 			Problem: "Compose uses an empty string for the unset variable", Subject: name, Place: n.placeOf(name),
-			Hint: "if your shell sets it, add it to the project's .env in the copy",
+			Hint: "if your shell sets the variable, add it to the copied project's .env",
 		})
 	}
 
@@ -34,12 +35,13 @@ func (d *inDocker) planServices() error {
 			f, _ := n.file(s.File)
 			if n.Unit != "" || slices.Contains(d.DependsOn, s.Service) {
 				err := fmt.Errorf("%s: etcd does not start without the service %s, but %s", n.cluster.place(f, s.Line), s.Service, why)
-				obstacles = append(obstacles, hint.Add(err, "provide its image, or change or remove the service in the copy"))
+				obstacles = append(obstacles, hint.Add(err, "provide the service's image, or change or remove the service in the copied file"))
 				continue
 			}
 			n.cluster.warn(Warning{
 				Problem: "the drill does not start the service", Subject: s.Service + " (" + why + ")", Place: n.cluster.place(f, s.Line),
-				Hint: "a runbook that starts it cannot be judged: provide its image, or change or remove the service in the copy", Departs: true,
+				Hint:    "a runbook that starts this service cannot be evaluated: provide its image, or change or remove the service in the copied file",
+				Departs: true,
 			})
 			continue
 		}
@@ -55,7 +57,7 @@ func (d *inDocker) planServices() error {
 	if d.call.Options.Has("--no-deps") {
 		services = "--no-deps " + services
 	}
-	networks := "" // the user's script creates these, but does not run here
+	networks := "" // commands that create the networks, because the user's script that normally does so is bypassed
 	for _, name := range d.External {
 		if !slices.Contains(c.Networks, name) {
 			networks += "docker network create " + quoted(name) + "; "
@@ -69,7 +71,8 @@ func (d *inDocker) planServices() error {
 	return errors.Join(obstacles...)
 }
 
-// warnOfPartialStart warns if Container.PartialStart replaces more than a call of Compose.
+// warnOfPartialStart warns if the user's start command does more than call Compose, because Container.PartialStart skips the
+// other steps.
 func (n *node) warnOfPartialStart() {
 	start := n.Container.Start
 	if start == "" || onlyCompose.MatchString(start) {
@@ -90,7 +93,7 @@ func (d *inDocker) servicesLeftOut() map[string]string {
 	reasons := map[string]string{}
 	others := slices.DeleteFunc(slices.Clone(d.project), func(s dockerconfig.Container) bool { return s.Service == d.Service })
 	for _, s := range others {
-		if why := d.node.whyCannotRun(s); why != "" && !s.Idle { // it also builds an idle service, which a runbook may use
+		if why := d.node.whyCannotRun(s); why != "" && !s.Idle { // called for idle services too, to build images that a runbook may use
 			reasons[s.Service] = why
 		}
 	}
@@ -139,7 +142,7 @@ func (n *node) readOtherContainers(given settings) {
 		return
 	}
 	reader := n.scratch()
-	_ = reader.follow([]string{"sh", "-c", n.DockerStart}, rootEnv) // it starts no etcd
+	_ = reader.follow([]string{"sh", "-c", n.DockerStart}, rootEnv) // an error is expected, because the command does not start etcd
 	n.cluster.UseDocker(reader.created.images...)
 	for _, c := range reader.created.all {
 		if why := n.whyCannotRun(c); why != "" && !c.Idle {

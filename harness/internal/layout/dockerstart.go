@@ -23,10 +23,10 @@ import (
 type creations struct {
 	etcds    []*inDocker
 	all      []dockerconfig.Container
-	images   []string // of all containers
-	started  []string // the images of those that are not idle
+	images   []string // the images of all containers
+	started  []string // the same, without the Compose services that the commands do not start
 	networks []string
-	err      error // of the first command that could not be read
+	err      error // the error from the first command that could not be analyzed
 }
 
 // engineCall returns the call of Docker or Compose in a command line, also behind sudo and the like.
@@ -85,7 +85,7 @@ func (n *node) noteCreations(p etcdconfig.Process) {
 			continue
 		}
 		d := &inDocker{node: n, Container: c, call: call, caller: p, files: read, project: containers}
-		if d.follow() {
+		if runsMember := d.follow(); runsMember {
 			n.created.etcds = append(n.created.etcds, d)
 		} else if d.resemblesEtcd() {
 			d.err = errEntrypoint
@@ -127,14 +127,15 @@ func (n *node) adoptContainer() error {
 			}
 			names = append(names, name)
 		}
-		err := fmt.Errorf("%s: %s runs %d members (%s), and a host of a drill has only one", etcds[len(etcds)-1].place(), n.Hostname, len(etcds), strings.Join(names, ", "))
+		err := fmt.Errorf("%s: %s runs %d members (%s), but a drill supports only one member per host", etcds[len(etcds)-1].place(), n.Hostname,
+			len(etcds), strings.Join(names, ", "))
 		err = hint.Add(err, "give each member its own node and publish its ports, as in `firedrill cluster new DIR --from docker`; `firedrill rehearse` tests your backups as they are")
 		return errors.Join(err, etcds[0].checkKeys())
 	}
 	return n.created.etcds[0].adopt()
 }
 
-// rootEnv has the variables of Container.Start.
+// rootEnv is the environment in which Container.Start runs.
 var rootEnv = []string{"HOME=/root", "USER=root"}
 
 // startCommand is `docker-start` of cluster.yaml.
@@ -146,8 +147,8 @@ func (s startCommand) read(n *node) error {
 	switch {
 	case n.created.mayHaveEtcd():
 	case err == nil || errors.Is(err, etcdstart.ErrNoEtcd):
-		return hint.Add(fmt.Errorf("%s: docker-start creates no container of etcd on %s, as far as the files tell", n.start, n.Hostname),
-			"the command must be `docker run`, `docker compose up`, or the absolute path of a shell script among the files that calls one of them; name the files of `include` by -f")
+		return hint.Add(fmt.Errorf("%s: docker-start does not appear to create an etcd container on %s", n.start, n.Hostname),
+			"use `docker run`, `docker compose up`, or the absolute path of a copied shell script that calls either; pass `include` files with -f")
 	default:
 		return fmt.Errorf("%s: %w", n.start, err)
 	}
@@ -155,7 +156,7 @@ func (s startCommand) read(n *node) error {
 		return err
 	}
 	if call := n.created.etcds[0].call; call.Verb != "create" && !call.Detached() {
-		return hint.Add(fmt.Errorf("%s: etcd's container runs in the foreground, so docker-start would never end", n.start), "add --detach")
+		return hint.Add(fmt.Errorf("%s: etcd's container runs in the foreground, so docker-start would never exit", n.start), "add --detach")
 	}
 	n.Container.Start = s.text
 	return nil
@@ -163,7 +164,7 @@ func (s startCommand) read(n *node) error {
 
 func (s startCommand) isAbsent(n *node) bool { return !n.hasContainer(s) }
 
-// hasContainer reports whether a source creates a container of etcd, even a wrong one.
+// hasContainer reports whether a source creates an etcd container, even a misconfigured one.
 func (n *node) hasContainer(s source) bool {
 	other := n.scratch()
 	_ = s.read(other)
@@ -173,7 +174,7 @@ func (n *node) hasContainer(s source) bool {
 // composeFiles are Compose files with a default name, which no unit starts.
 type composeFiles []File
 
-// composeFiles returns the files in which Compose finds a project by itself, and that mention etcd.
+// composeFiles returns the node's files that have a default Compose file name and mention etcd.
 func (n *node) composeFiles() (files composeFiles) {
 	for _, name := range slices.Sorted(maps.Keys(n.files)) {
 		if f := n.files[name]; slices.Contains(dockerconfig.ComposeFiles, path.Base(name)) && strings.Contains(strings.ToLower(f.text()), "etcd") {
@@ -189,8 +190,9 @@ func (files composeFiles) read(n *node) error {
 		n.noteCreations(etcdconfig.Process{Args: []string{"docker-compose", "up"}, Env: rootEnv, Dir: path.Dir(f.Path)})
 	}
 	if !n.created.mayHaveEtcd() {
-		return hint.Add(fmt.Errorf("%s: no service runs etcd, as far as the files tell", n.start),
-			"a service needs the name, the image or the command etcd, and `include` is not followed; for profiles or other files, give Compose's command line as `docker-start:` in %s", settingsFile)
+		return hint.Add(fmt.Errorf("%s: no service appears to run etcd", n.start),
+			"a service's name, image or command must be etcd, and firedrill does not follow `include`; for profiles or other files, "+
+				"set `docker-start:` in %s to the Compose command", settingsFile)
 	}
 	if err := n.adoptContainer(); err != nil {
 		return err
@@ -201,7 +203,8 @@ func (files composeFiles) read(n *node) error {
 
 func (files composeFiles) isAbsent(n *node) bool { return !n.hasContainer(files) }
 
-// composeCommand returns Container.ComposeCommand.
+// composeCommand returns a shell command that calls Compose with the same directory, variables and global flags as the user's
+// command. It has no subcommand, so that callers can append one.
 func (d *inDocker) composeCommand() string {
 	words := []string{"cd", quoted(d.caller.Dir), "&&"}
 	for _, variable := range slices.Sorted(slices.Values(d.caller.Env)) {
@@ -226,7 +229,7 @@ func quoted(word string) string {
 	return text
 }
 
-// containerFiles is a container as its scripts see it.
+// containerFiles presents a container's view of the node's files, for analyzing scripts that run inside the container.
 type containerFiles struct{ *inDocker }
 
 func (c containerFiles) IsScript(program string) bool {
@@ -258,7 +261,7 @@ func (containerFiles) Starts(etcdconfig.Process) {}
 
 // callsDocker reports whether a unit's command, or the script that it names, mentions Docker.
 func (n *node) callsDocker(unit string) bool {
-	s, _ := n.scratch().readService(unit) // a wrong unit has no lines
+	s, _ := n.scratch().readService(unit) // an invalid unit yields no settings
 	script, _ := n.file(s.script())
 	return strings.Contains(s.last("ExecStart").value+script.text(), "docker")
 }

@@ -15,7 +15,7 @@ import (
 
 func (f File) isScript() bool { return bytes.HasPrefix(f.Content, []byte("#!")) }
 
-// isShim reports whether a file stands in the place of one of etcd's programs on a drill's host.
+// isShim reports whether a file is a wrapper script that firedrill installs in place of an etcd binary.
 func (f File) isShim() bool {
 	return f.isScript() && (bytes.Contains(f.Content, []byte("firedrill agent etcd")) || bytes.Contains(f.Content, []byte("firedrill record tool")))
 }
@@ -33,15 +33,16 @@ func (f File) text() string {
 
 var splitUsr = lazyregexp.New(`^/(s?bin|lib|lib64)/`)
 
-// merged returns a path as Debian has it, where /bin and /lib are links into /usr.
-func merged(name string) string { return splitUsr.ReplaceAllString(path.Clean(name), "/usr$0") }
+// usrMerged returns a path as Debian has it, where /bin and /lib are links into /usr.
+func usrMerged(name string) string { return splitUsr.ReplaceAllString(path.Clean(name), "/usr$0") }
 
-// file returns a file of the node. On a running host, a program and the shim of etcd have no content.
+// file returns a file of the node. On a running host, Content is empty for shims and for files of 1 MiB or more, such as
+// binaries.
 func (n *node) file(name string) (File, bool) {
 	if n.fetch != nil {
 		n.fetch(name)
 	}
-	f, ok := n.files[merged(name)]
+	f, ok := n.files[usrMerged(name)]
 	if n.root == "" {
 		return f, ok
 	}
@@ -65,7 +66,7 @@ func (n *node) glob(pattern string) (files []File) {
 		n.fetch(pattern)
 	}
 	names := slices.Sorted(maps.Keys(n.files))
-	pattern = merged(pattern)
+	pattern = usrMerged(pattern)
 	if n.root != "" {
 		names, _ = fs.Glob(os.DirFS(n.root), strings.TrimPrefix(pattern, "/")) // a bad pattern matches nothing
 	}
@@ -83,14 +84,14 @@ func (n *node) glob(pattern string) (files []File) {
 var (
 	hostsOwn = lazyregexp.New(`^/(\.firedrill(-boot)?|proc|sys|dev|run|var/run|etc/ssh|etc/pam\.d)/|` +
 		`^/etc/(passwd|group|g?shadow|sudoers|hosts|hostname|resolv\.conf|nsswitch\.conf|machine-id|fstab)$`)
-	// nodeUnit matches the units of a Kubernetes node, and their drop-ins. Its group is the unit.
+	// nodeUnit matches the units of a Kubernetes node, and their drop-ins. It captures the unit name.
 	nodeUnit    = lazyregexp.New(`/systemd/system/((?:kubelet|containerd|crio)\.service)(?:\.d/|$)`)
 	nodeProgram = lazyregexp.New(`/s?bin/(kubelet|crictl)$`)
 	etcdTool    = lazyregexp.New(`/etcd(ctl|utl)?$`)
 	enablement  = lazyregexp.New(`/systemd/system/[^/]+\.(wants|requires)/`)
 )
 
-// chooseFiles sets the files that the host gets, and the units that it imitates.
+// chooseFiles selects the files to copy to the host, and the units to replace with stubs.
 func (n *node) chooseFiles() {
 	for _, name := range slices.Sorted(maps.Keys(n.files)) {
 		f := n.files[name]
@@ -112,12 +113,12 @@ func (n *node) whyLeftOut(f File) string {
 	switch {
 	case hostsOwn.MatchString(f.Path):
 		return "the drill's hosts have their own"
-	case n.cluster.Kubernetes != nil && (isUnit || ofRealNode.MatchString(f.Path) || f.isPlaceholder()):
+	case n.cluster.Kubernetes != nil && (isUnit || kubernetesNodeFile.MatchString(f.Path) || f.isPlaceholder()):
 		return "the drill's nodes have their own"
 	case (isUnit || isProgram) && n.Manifest != "":
-		return "the drill's hosts imitate the kubelet, containerd and crictl"
+		return "the drill's hosts simulate the kubelet, containerd and crictl"
 	case isUnit:
-		return "the host gets a unit of this name that does nothing"
+		return "the drill replaces this unit with a stub"
 	case isProgram:
 		return "the drill's hosts run no containers"
 	case enablement.MatchString(f.Path):
@@ -125,15 +126,15 @@ func (n *node) whyLeftOut(f File) string {
 	case n.config != nil && n.isData(f):
 		return "the drill's cluster has its own data"
 	case etcdTool.MatchString(f.Path) && bytes.HasPrefix(f.Content, []byte("\x7fELF")):
-		return "--etcd-version, --image or --etcd-bin chooses etcd's programs"
+		return "--etcd-version, --image or --etcd-bin selects the etcd binaries"
 	case f.hasCertificate() && !f.isScript():
-		return "it holds a certificate, and the drill issues its own"
+		return "it contains a certificate, and the drill issues its own"
 	}
 	return ""
 }
 
-// isData reports whether a file is part of etcd's data, or may be a copy of them. Text beside them is not: RKE2 keeps
-// etcd's configuration file and the member's name there.
+// isData reports whether a file is part of etcd's data, or may be a copy of it. Other text files in the data directory do not
+// count, because RKE2 keeps etcd's configuration file and the member name there.
 func (n *node) isData(f File) bool {
 	in := func(dir string) bool { return strings.HasPrefix(f.Path, dir+"/") }
 	return in(n.DataDir+"/member") || in(n.onHost(n.config.WALDir())) || (in(n.DataDir) && f.isBinary())

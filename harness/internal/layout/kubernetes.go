@@ -15,17 +15,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Kubernetes describes the control plane of real nodes.
+// Kubernetes describes the control plane of a cluster whose hosts are Kubernetes nodes.
 type Kubernetes struct {
-	Prefix        string // of the keys in etcd
+	Prefix        string // the prefix of Kubernetes' keys in etcd
 	ServiceSubnet string // "": kubeadm's default
 
-	// The drill sets these.
-	Programs    string   // their directory on this machine
+	// The following fields are set by the drill, not read from files.
+	Programs    string   // the directory of the Kubernetes binaries on this machine
 	ManagerArgs []string // more flags of kube-controller-manager
 }
 
-// kubeadm's defaults, which real nodes must have.
+// These are kubeadm's defaults, which a drill's Kubernetes nodes must use.
 const (
 	CertificatesDir = "/etc/kubernetes/pki"
 	APIServerPort   = "6443"
@@ -37,8 +37,8 @@ const DefaultPrefix = "/registry"
 // Components are the programs of the control plane.
 var Components = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler"}
 
-// ofRealNode matches the programs and the settings that real nodes get from firedrill or from kubeadm.
-var ofRealNode = lazyregexp.New(`/s?bin/(kubelet|kubeadm|kubectl|crictl|ctr|containerd|runc)$|^/(etc/containerd|etc/cni|var/lib/kubelet)/|` +
+// kubernetesNodeFile matches the binaries and configuration files that firedrill or kubeadm installs on Kubernetes nodes.
+var kubernetesNodeFile = lazyregexp.New(`/s?bin/(kubelet|kubeadm|kubectl|crictl|ctr|containerd|runc)$|^/(etc/containerd|etc/cni|var/lib/kubelet)/|` +
 	`^/etc/(crictl\.yaml|default/kubelet|kubernetes/[^/]+\.conf|kubernetes/pki/sa\.pub)$`)
 
 // isPlaceholder reports whether a file is a manifest of the built-in cluster that runs no program.
@@ -68,19 +68,22 @@ func (c podContainer) isAlwaysPulled() bool {
 	return c.ImagePullPolicy == "Always" || (c.ImagePullPolicy == "" && isLatest)
 }
 
-const withoutKubernetes = "leave out --kubernetes, or use --cluster kubeadm or the files of nodes that kubeadm has set up"
+const withoutKubernetes = "omit --kubernetes, or use --cluster kubeadm or files from nodes set up by kubeadm"
 
-// readControlPlane reads the static Pods of a real node, and refuses a host that cannot be one.
+// readControlPlane reads the static Pods of a Kubernetes node. It returns an error if the host cannot run as such a node.
 func (n *node) readControlPlane() error {
 	switch {
 	case n.cluster.Kubernetes == nil:
 		return nil
 	case n.pod == nil:
-		return refusal.Of(hint.Add(fmt.Errorf("--kubernetes cannot run on an etcd under systemd, and %s runs it as %s", n.Hostname, n.Unit), withoutKubernetes), "kubernetes")
+		return refusal.Of(hint.Add(fmt.Errorf("--kubernetes does not support etcd under systemd, but %s runs etcd as %s", n.Hostname, n.Unit),
+			withoutKubernetes), "kubernetes")
 	case path.Dir(n.Manifest) != path.Dir(harness.ManifestPath):
-		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes needs the static Pods in %s", n.start, path.Dir(harness.ManifestPath)), withoutKubernetes), "kubernetes")
+		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires the static Pods to be in %s", n.start, path.Dir(harness.ManifestPath)),
+			withoutKubernetes), "kubernetes")
 	case n.TLS.Cert != CertificatesDir+"/etcd/server.crt":
-		return refusal.Of(hint.Add(n.errorf("cert-file", "--kubernetes needs an etcd with kubeadm's certificates, in %s/etcd", CertificatesDir), withoutKubernetes), "kubernetes")
+		return refusal.Of(hint.Add(n.errorf("cert-file", "--kubernetes requires etcd to use kubeadm's certificates in %s/etcd", CertificatesDir),
+			withoutKubernetes), "kubernetes")
 	}
 	n.Components = map[string]string{}
 	for _, f := range n.Files {
@@ -90,7 +93,7 @@ func (n *node) readControlPlane() error {
 		var pod struct {
 			Spec struct{ Containers []podContainer }
 		}
-		_ = yaml.Unmarshal(f.Content, &pod) // a kubelet skips such a file too
+		_ = yaml.Unmarshal(f.Content, &pod) // the kubelet also skips invalid manifests
 		for _, c := range pod.Spec.Containers {
 			if err := n.readContainer(f, c); err != nil {
 				return err
@@ -108,11 +111,14 @@ func (n *node) readContainer(f File, c podContainer) error {
 	case !isEtcd && !slices.Contains(Components, program):
 		n.notes = append(n.notes, fmt.Sprintf("the container %s will not run, because the nodes lack its image %s", c.Name, c.Image))
 	case c.isAlwaysPulled():
-		return hint.Add(fmt.Errorf("%s: a kubelet would pull %s, and a drill has no registry", at("image"), c.Image), "set imagePullPolicy: IfNotPresent in this copy")
+		return hint.Add(fmt.Errorf("%s: the kubelet would pull %s, but a drill has no registry", at("image"), c.Image),
+			"set imagePullPolicy: IfNotPresent in the copied file")
 	case isEtcd && (program != "etcd" || n.config.File != ""):
-		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes needs etcd as the container's command, without a script or a configuration file", n.start), withoutKubernetes), "kubernetes")
+		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires etcd as the container's command, without a script or a configuration file",
+			n.start), withoutKubernetes), "kubernetes")
 	case program == Components[0] && port != "" && port != APIServerPort:
-		return hint.Add(fmt.Errorf("%s: the API server has the port %s", at("--secure-port"), port), "change it to %s in this copy, also in the probes", APIServerPort)
+		return hint.Add(fmt.Errorf("%s: the API server uses the unsupported port %s", at("--secure-port"), port),
+			"change the port to %s in the copied file, including the probes", APIServerPort)
 	case !isEtcd:
 		k := n.cluster.Kubernetes
 		n.Components[program] = c.Image

@@ -25,7 +25,7 @@ func (c *Cluster) addOmittedSettings(files []File) ([]File, error) {
 	omitted := c.LeftOut[at]
 	name := path.Join(c.Name, omitted.Name)
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || !omitted.IsLink() {
-		return nil, hint.Add(fmt.Errorf("%s is not read: %s", name, omitted.Reason), "make it a file that you can read and that has no private key, or a link to one")
+		return nil, hint.Add(fmt.Errorf("cannot use %s: %s", name, omitted.Reason), "use a readable file without a private key, or a symlink to such a file")
 	}
 	file, err := os.Open(name)
 	if err != nil {
@@ -43,7 +43,7 @@ func (c *Cluster) describeLinks(files []File, given settings) string {
 	files = slices.Clone(files)
 	for _, link := range links { // a node's directory may be a link, or have only links
 		files = append(files, File{From: link.Name + "/"})
-		entries, _ := os.ReadDir(filepath.Join(c.Name, link.Name)) // a link to a file has none
+		entries, _ := os.ReadDir(filepath.Join(c.Name, link.Name)) // empty for a symlink to a file
 		for _, entry := range entries {
 			files = append(files, File{From: path.Join(link.Name, entry.Name()) + "/"})
 		}
@@ -63,26 +63,28 @@ func (c *Cluster) describeLinks(files []File, given settings) string {
 		for _, link := range links[1:] {
 			others = append(others, link.Name)
 		}
-		text += "; nor is " + words.Few(others, 5, len(others))
+		text += "; also not copied: " + words.Few(others, 5, len(others))
 	}
-	return text + ". Put a copy in the place of each such link, as `cp -rL` does"
+	return text + ". Replace each symlink with a copy of its target, for example with `cp -rL`"
 }
 
 var (
-	// keyOrCertificate matches their usual paths. The content of a link's target is unknown.
+	// keyOrCertificate matches the usual paths of keys and certificates. Only the path can be checked, because a symlink's
+	// target is not read.
 	keyOrCertificate = lazyregexp.New(`\.(pem|crt|cer|key)$|^/etc/ssl/certs/`)
 	// inUnitDir matches the paths at which systemctl makes aliases, and masks units.
 	inUnitDir = lazyregexp.New(`/systemd/system/[^/]+$`)
 )
 
-// isNeedlessLink reports whether a host has its own file at the path of a link, or would not get the link's target either.
+// isNeedlessLink reports whether omitting a symlink is harmless, because the host has its own file at that path or the target
+// would not be copied anyway.
 func isNeedlessLink(name, target string) bool {
 	switch {
 	case hostsOwn.MatchString(name), hostsOwn.MatchString(name + "/"), enablement.MatchString(name), nodeUnit.MatchString(name), nodeProgram.MatchString(name):
 		return true
 	case keyOrCertificate.MatchString(name), userdir.HoldsCredentials(name):
 		return true
-	case merged(name+"/x") == path.Join("/", target, "x") && name != path.Join("/", target): // as /lib, which links to usr/lib
+	case usrMerged(name+"/x") == path.Join("/", target, "x") && name != path.Join("/", target): // as /lib, which links to usr/lib
 		return true
 	case inUnitDir.MatchString(name):
 		isAlias := path.Base(target) != path.Base(name)

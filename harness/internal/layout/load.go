@@ -19,13 +19,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Load reads a built-in cluster, or the directory of the user's. With 0 members, a built-in cluster has three, and a
-// directory has its own number. etcdArgs ("--name=value") are for built-in clusters only.
+// Load reads a built-in cluster or a user's cluster directory. If members is 0, a built-in cluster gets three members, and a
+// directory may have any number. etcdArgs ("--name=value") are for built-in clusters only.
 func Load(name string, members int, etcdArgs []string) (*Cluster, error) {
 	return Variant{}.Load(name, members, etcdArgs)
 }
 
-// Load is the function Load, with this variant of the built-in clusters.
+// Load is like the package-level Load, but applies the variant's options.
 func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, error) {
 	c := &Cluster{Name: name}
 	if v.Nodes {
@@ -39,14 +39,16 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 			return nil, err
 		}
 		c, err = c.read(files)
-		return c, refusal.Of(err, "etcd-arg", "members", "kubernetes") // only these change the built-in files
+		return c, refusal.Of(err, "etcd-arg", "members", "kubernetes") // only these flags can make the built-in files invalid
 	}
 	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || (err == nil && !info.IsDir()) {
 		return nil, hint.Add(fmt.Errorf("the cluster %q is neither built in nor a directory", name),
-			"name %s, or a directory with the files of your nodes; `firedrill cluster import HOST…` or `firedrill cluster new DIR` writes one", strings.Join(Builtins, " or "))
+			"use %s, or a directory with your nodes' files; create one with `firedrill cluster import HOST…` or `firedrill cluster new DIR`",
+			strings.Join(Builtins, " or "))
 	}
 	if len(etcdArgs) > 0 {
-		return nil, refusal.Of(hint.Add(fmt.Errorf("etcd flag %s cannot be given: etcd's settings come from the files in %s", etcdArgs[0], name), "set it in those files"), "etcd-arg")
+		return nil, refusal.Of(hint.Add(fmt.Errorf("cannot pass the etcd flag %s: etcd's settings come from the files in %s", etcdArgs[0], name),
+			"set it in those files"), "etcd-arg")
 	}
 	c.Engine = v.Engine
 	files, err := c.list()
@@ -54,12 +56,14 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 		return nil, err
 	}
 	if c, err = c.read(files); err == nil && members != 0 && members != len(c.Members) {
-		return nil, refusal.Of(hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members), "give --members %d", len(c.Members)), "members")
+		return nil, refusal.Of(hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members),
+			"pass --members %d", len(c.Members)), "members")
 	}
 	return c, err
 }
 
-// Of a file above maxKept bytes, only the start stays in memory. That tells its kind.
+// For a file larger than maxKept bytes, only the first startSize bytes are kept in memory, which is enough to detect the file
+// type.
 const (
 	maxKept   = 256 << 10
 	startSize = 16 << 10
@@ -108,7 +112,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	if c.LinkWarning != "" {
 		c.Notes = append(c.Notes, c.LinkWarning)
 		defer func() {
-			if err != nil { // the link may be the reason
+			if err != nil { // an omitted symlink may have caused the error
 				err = hint.Add(err, "%s", c.LinkWarning)
 			}
 		}()
@@ -126,14 +130,14 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	c.EtcdVersion = strings.TrimPrefix(given.EtcdVersion, "v")
 	all, err := c.nodes(files, given)
 	if err != nil {
-		return nil, obstacles.endWith(c.blamePlatform(err, files, given))
+		return nil, obstacles.endWith(c.preferPlatformError(err, files, given))
 	}
 	for _, n := range all {
 		obstacles.hostnames = append(obstacles.hostnames, n.Hostname)
 	}
 	nodes, others, err := readNodes(all, given)
 	if err != nil {
-		err = c.blamePlatform(err, files, given)
+		err = c.preferPlatformError(err, files, given)
 	}
 	if nodes == nil {
 		return nil, obstacles.endWith(err)
@@ -143,7 +147,8 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	for _, n := range nodes {
 		c.Supervisor = nodes[0].Supervisor()
 		if n.Supervisor() != c.Supervisor {
-			return nil, obstacles.endWith(n.errorf("", "%s runs etcd on %s, but %s does on %s", n.Supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname))
+			return nil, obstacles.endWith(n.errorf("",
+				"all members must run etcd the same way, but found %s on %s and %s on %s", n.Supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname))
 		}
 		n.chooseFiles()
 		n.chooseServices(given)
@@ -176,7 +181,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	return c, nil
 }
 
-// shared is the directory with the files of all nodes.
+// shared is the directory whose files are copied to every node.
 const shared = "all"
 
 var (
@@ -184,8 +189,8 @@ var (
 	inAnyDir    = lazyregexp.New(`^[^./][^/]*/[^/]+/`)
 )
 
-// nodeDirs returns the directories of nodes: those that cluster.yaml lists, and those with a directory such as etc. If
-// there are none, any directory in them counts, because etcd's settings may lie in /data or /home.
+// nodeDirs returns the node directories: those listed in cluster.yaml, and those with a system subdirectory such as etc. If
+// there are none, it accepts directories with any subdirectory, because etcd's settings may be in /data or /home.
 func nodeDirs(files []File, given settings) []string {
 	dirs := slices.Collect(maps.Keys(given.Hosts))
 	for _, ofNode := range []*lazyregexp.Regexp{inSystemDir, inAnyDir} {
@@ -201,22 +206,22 @@ func nodeDirs(files []File, given settings) []string {
 	return dirs
 }
 
-// nodes sorts the files by node.
+// nodes groups the files by node.
 func (c *Cluster) nodes(files []File, given settings) (nodes []*node, err error) {
-	const form = "put each node's files below its host name, such as node-1/etc/systemd/system/etcd.service; `firedrill cluster new DIR` writes an example"
+	const form = "put each node's files under its host name, such as node-1/etc/systemd/system/etcd.service; `firedrill cluster new DIR` writes an example"
 	byDir := map[string]map[string]File{shared: {}}
 	for _, dir := range nodeDirs(files, given) {
 		byDir[dir] = map[string]File{}
 	}
 	for _, f := range files {
 		if strings.HasPrefix(f.From, "etc/") || strings.HasPrefix(f.From, "var/lib/") {
-			return nil, hint.Add(fmt.Errorf("%s belongs to no node", path.Join(c.Name, f.From)), form)
+			return nil, hint.Add(fmt.Errorf("%s is not in a node's directory", path.Join(c.Name, f.From)), form)
 		}
 		if dir, below, _ := strings.Cut(f.From, "/"); byDir[dir] != nil && below != "" {
-			f.Path = merged("/" + below)
+			f.Path = usrMerged("/" + below)
 			byDir[dir][f.Path] = f
 		} else if f.From != given.file.From && f.From != "Dockerfile" {
-			c.LeftOut = append(c.LeftOut, userdir.Omitted{Name: f.From, Reason: "it belongs to no node"})
+			c.LeftOut = append(c.LeftOut, userdir.Omitted{Name: f.From, Reason: "it is not in a node's directory"})
 		}
 	}
 	for _, dir := range slices.Sorted(maps.Keys(byDir)) {
@@ -224,14 +229,14 @@ func (c *Cluster) nodes(files []File, given settings) (nodes []*node, err error)
 			continue
 		}
 		if !hostName.MatchString(dir) {
-			return nil, hint.Add(fmt.Errorf("%s: %q is not a valid host name", c.Name, dir), "name the directory as `hostname` on the node does")
+			return nil, hint.Add(fmt.Errorf("%s: %q is not a valid host name", c.Name, dir), "name the directory after the output of `hostname` on the node")
 		}
 		n := &node{cluster: c, Member: given.member(dir), files: maps.Clone(byDir[shared])}
 		maps.Copy(n.files, byDir[dir])
 		nodes = append(nodes, n)
 	}
 	if len(nodes) == 0 {
-		return nil, hint.Add(fmt.Errorf("%s has no directory of a node", c.Name), form)
+		return nil, hint.Add(fmt.Errorf("%s contains no node directories", c.Name), form)
 	}
 	return nodes, nil
 }

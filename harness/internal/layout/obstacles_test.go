@@ -21,11 +21,11 @@ hosts:
 	g.Expect(ok).To(BeTrue(), "got %v, want obstacles", err)
 
 	var want []any
-	for _, part := range []string{`:1: there is no key "ssh-usr"`, `:2: "none"`, `"scrip"`, `"file"`, `:6: "nowhere"`, `:4: "absent"`, "cpus"} {
+	for _, part := range []string{`:1: unknown key "ssh-usr"`, `:2: "none"`, `"scrip"`, `"file"`, `:6: "nowhere"`, `:4: "absent"`, "cpus"} {
 		want = append(want, MatchError(ContainSubstring(part)))
 	}
 	g.Expect(found.List).To(HaveExactElements(want...))
-	g.Expect(err).To(MatchError(ContainSubstring("Correct cluster.yaml first")))
+	g.Expect(err).To(MatchError(ContainSubstring("Fix cluster.yaml first")))
 	g.Expect(found.Cluster).To(HaveField("SSHPort", BeEquivalentTo(22)))
 	g.Expect(found.Cluster.Members[0].Aliases).To(ContainElement("db"))
 }

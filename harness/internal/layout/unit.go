@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// UnitSettings returns the settings with which a unit would start etcd on the running host whose files lie below root. It
-// fails if the files do not tell them.
+// UnitSettings returns the settings with which a unit would start etcd on the running host whose file system is at root. It
+// fails if the settings cannot be derived from the files.
 func UnitSettings(root, unit, hostname string) (*etcdconfig.Config, error) {
 	n := &node{Member: Member{Hostname: hostname}, cluster: &Cluster{}, root: root}
 	if err := n.readUnit(unit); err != nil {
@@ -28,7 +28,7 @@ func UnitSettings(root, unit, hostname string) (*etcdconfig.Config, error) {
 	return n.config, nil
 }
 
-// inUnitDirs returns a name in each directory of units. The first has priority (systemd.unit(5), "Unit File Load Path").
+// inUnitDirs returns the path of name in each unit directory, highest priority first (systemd.unit(5), "Unit File Load Path").
 func inUnitDirs(name string) []string {
 	return []string{"/etc/systemd/system/" + name, "/usr/local/lib/systemd/system/" + name, "/usr/lib/systemd/system/" + name}
 }
@@ -92,7 +92,7 @@ func (n *node) readUnit(unit string) error {
 	n.runner = inUnit{n}
 	for _, key := range []string{"User", "Group", "WorkingDirectory", "StateDirectory", "Environment", "EnvironmentFile", "ExecStart"} {
 		for i, a := range s[key] {
-			if s[key][i].value, err = n.specified(a.value); err != nil {
+			if s[key][i].value, err = n.expandSpecifiers(a.value); err != nil {
 				return fmt.Errorf("%s: %w", a.place, err)
 			}
 		}
@@ -110,7 +110,8 @@ func (n *node) readUnit(unit string) error {
 		return err
 	}
 	if count := len(s["ExecStart"]); count != 1 && (count == 0 || s.last("Type").value != "oneshot") {
-		return fmt.Errorf("%s: a unit of etcd needs one ExecStart=, and %s has %d", cmp.Or(s.last("ExecStart").place, n.cluster.place(n.sources[0], 1)), unit, count)
+		return fmt.Errorf("%s: an etcd unit requires exactly one ExecStart=, but %s has %d",
+			cmp.Or(s.last("ExecStart").place, n.cluster.place(n.sources[0], 1)), unit, count)
 	}
 	return n.readStart(env)
 }
@@ -130,9 +131,9 @@ func (n *node) readStart(env map[string]string) error {
 	case err != nil && n.created.mayHaveEtcd():
 		return n.adoptContainer()
 	case errors.Is(err, etcdstart.ErrNoEtcd):
-		return hint.Add(fmt.Errorf("%s: %s starts no etcd, as far as the files tell", n.start, args[0]),
-			"the command must be etcd, `docker run`, `docker compose up`, `sh -c`, or a shell script among the files, also behind env, nice and the like; "+
-				"for sudo or su, write User= in the copy")
+		return hint.Add(fmt.Errorf("%s: %s does not appear to start etcd", n.start, args[0]),
+			"the command must be etcd, `docker run`, `docker compose up`, `sh -c`, or a copied shell script, optionally wrapped in env, nice or similar; "+
+				"instead of sudo or su, set User= in the copied unit")
 	case err != nil:
 		return fmt.Errorf("%s: %w", n.start, err)
 	}
@@ -143,12 +144,13 @@ func (n *node) readStart(env map[string]string) error {
 	return nil
 }
 
-// followPreparations looks for etcd's container in the unit's earlier commands, if the last only starts it or waits for it.
+// followPreparations looks for the command that creates etcd's container among all of the unit's start commands. It is used
+// when the last command only starts an existing container or waits for it.
 func (n *node) followPreparations(env map[string]string) {
 	for _, a := range slices.Concat(n.service["ExecStartPre"], n.service["ExecStart"]) {
-		line, _ := n.specified(a.value) // an unknown specifier may be in any other command
+		line, _ := n.expandSpecifiers(a.value) // an unknown specifier may belong to an unrelated command
 		if args, err := commandLine(line, env); err == nil {
-			_ = n.follow(args, assigned(env)) // only n.created counts
+			_ = n.follow(args, assigned(env)) // called only to update n.created
 		}
 	}
 }
@@ -160,7 +162,8 @@ func assigned(env map[string]string) (variables []string) {
 	return variables
 }
 
-// environment returns the variables of a service. Files override Environment=, wherever it stands (systemd.exec(5)).
+// environment returns the variables of a service. EnvironmentFile= overrides Environment=, regardless of their order
+// (systemd.exec(5)).
 func (n *node) environment(s service) (map[string]string, error) {
 	env := map[string]string{"USER": n.User}
 	if dirs := strings.Fields(s.last("StateDirectory").value); len(dirs) > 0 {
@@ -200,8 +203,8 @@ func (n *node) environment(s service) (map[string]string, error) {
 
 var specifier = lazyregexp.New(`%[%A-Za-z]`)
 
-// specified replaces the specifiers in a value (systemd.unit(5), "Specifiers").
-func (n *node) specified(value string) (_ string, err error) {
+// expandSpecifiers replaces the specifiers in a value (systemd.unit(5), "Specifiers").
+func (n *node) expandSpecifiers(value string) (_ string, err error) {
 	name := strings.TrimSuffix(n.Unit, ".service")
 	prefix, instance, _ := strings.Cut(name, "@")
 	short, _, _ := strings.Cut(n.Hostname, ".")
@@ -211,7 +214,7 @@ func (n *node) specified(value string) (_ string, err error) {
 	}
 	value = specifier.ReplaceAllStringFunc(value, func(s string) string {
 		if _, ok := known[s]; !ok {
-			err = fmt.Errorf("the files do not tell the value of the specifier %s", s)
+			err = fmt.Errorf("cannot determine the value of the specifier %s from the files", s)
 		}
 		return known[s]
 	})

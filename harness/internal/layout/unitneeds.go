@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// debianUnit and debianProgram match the usual needs of a unit that every host of a drill meets.
+// debianUnit and debianProgram match common dependencies of a unit that exist on every host of a drill.
 var (
 	debianUnit    = lazyregexp.New(`^((network(-online|-pre)?|(local|remote)-fs|time-sync|nss-lookup|basic|sysinit|multi-user)\.target|(ssh|systemd-journald)\.(service|socket))$`)
 	debianProgram = lazyregexp.New(`^(/usr/(local/)?bin/)?((ba)?sh|cat|ch(grp|mod|own)|cp|curl|echo|env|etcd(ctl|utl)?|find|install|ionice|ln|logger|mkdir|mv|renice|rm|sed|sleep|systemctl|test|timeout|touch|true)$`)
@@ -25,9 +25,10 @@ var privileged = lazyregexp.New(`^(AmbientCapabilities|Bind(ReadOnly)?Paths|(CPU
 // sandboxing matches the other settings of systemd.exec(5) that need namespaces.
 var sandboxing = lazyregexp.New(`^(Private\w+|Protect\w+|(ReadOnly|Inaccessible)(Paths|Directories))$`)
 
-const missing = "%s is not among the files, so etcd does not start unless the hosts' image has it"
+const missing = "%s is not among the copied files, so etcd does not start unless the host image provides it"
 
-// checkNeeds refuses a unit that cannot be enabled, and notes what its start needs beyond the files and Debian.
+// checkNeeds rejects a unit that cannot be enabled. It adds a note for each dependency that neither the user's files nor Debian
+// provide.
 func (n *node) checkNeeds() error {
 	note := func(a assignment, format string, args ...any) {
 		n.notes = append(n.notes, a.place+": "+fmt.Sprintf(format, args...))
@@ -56,11 +57,11 @@ func (n *node) checkNeeds() error {
 		}
 	}
 	for _, a := range s["[Unit]RequiresMountsFor"] {
-		note(a, "a drill's hosts mount nothing for %s, so etcd does not start if the files have a mount unit for it", a.value)
+		note(a, "a drill's hosts do not mount %s, so etcd does not start if the copied files include a mount unit for it", a.value)
 	}
 	for _, a := range slices.Concat(s["ExecStartPre"], s["ExecStartPost"]) {
 		program := a.program()
-		if _, ok := n.file(program); !ok && !strings.HasPrefix(program, "-") && !debianProgram.MatchString(merged(program)) && !n.getsWithDocker("/bin/"+program) {
+		if _, ok := n.file(program); !ok && !strings.HasPrefix(program, "-") && !debianProgram.MatchString(usrMerged(program)) && !n.getsWithDocker("/bin/"+program) {
 			note(a, missing, program)
 		}
 	}
@@ -71,8 +72,9 @@ func (n *node) checkNeeds() error {
 		note(by, "only this line starts %s at boot, so its own unit must be enabled, for example by the Dockerfile", n.Unit)
 		return nil
 	}
-	return hint.Add(fmt.Errorf("%s: %s cannot be enabled, because it has no WantedBy= in a section [Install]", n.cluster.place(n.sources[0], n.sources[0].lineOf("[Install]")), n.Unit),
-		"a drill needs an etcd that starts at boot: add [Install] with WantedBy=multi-user.target, in the unit or in a drop-in")
+	return hint.Add(fmt.Errorf("%s: %s cannot be enabled, because it has no WantedBy= in an [Install] section",
+		n.cluster.place(n.sources[0], n.sources[0].lineOf("[Install]")), n.Unit),
+		"a drill requires etcd to start at boot: add [Install] with WantedBy=multi-user.target, in the unit or in a drop-in")
 }
 
 // stoppingEngine returns the program by which a unit's command stops or removes a container, or "".
@@ -85,7 +87,8 @@ func stoppingEngine(a assignment) string {
 	return ""
 }
 
-// checkEngine refuses a unit that stops a container and creates none. Its program only has etcd's name, like Kubespray's script.
+// checkEngine rejects a unit that stops a container but does not appear to create one. The unit's program is then probably a
+// wrapper script named etcd, as in Kubespray.
 func (n *node) checkEngine() error {
 	if n.Container != nil {
 		return nil
@@ -93,18 +96,19 @@ func (n *node) checkEngine() error {
 	for _, a := range n.service["ExecStop"] {
 		if engine := stoppingEngine(a); engine != "" {
 			return hint.Add(fmt.Errorf("%s: %s stops etcd with %s, so %s seems to start a container", a.place, n.Unit, engine, n.Program),
-				"if %s is a script, copy it from the node; to drill a plain etcd with the same settings, remove this line from the copy", n.Program)
+				"if %s is a script, copy it from the node; to test the same settings without a container, remove this line from the copied unit", n.Program)
 		}
 	}
 	for _, a := range slices.Concat(n.service["ExecStartPre"], n.service["ExecStopPost"]) {
 		if engine := stoppingEngine(a); engine != "" {
-			n.notes = append(n.notes, fmt.Sprintf("%s: the unit calls %s, but %s is a plain etcd on a drill's hosts", a.place, engine, n.Program))
+			n.notes = append(n.notes, fmt.Sprintf("%s: the unit calls %s, but %s is a plain etcd binary on a drill's hosts", a.place, engine, n.Program))
 		}
 	}
 	return nil
 }
 
-// notePrefixes notes the programs before etcd that may fail on a drill's host. nice only warns.
+// notePrefixes adds a note for each wrapper around etcd, such as chrt, that may fail on a drill's host. nice needs no note,
+// because it only prints a warning.
 func (n *node) notePrefixes() {
 	for _, prefix := range n.prefixes {
 		var why string
@@ -112,15 +116,15 @@ func (n *node) notePrefixes() {
 		class := wrapper.Value("-c", "--class")
 		switch program := wrapper.Name; {
 		case program == "chrt", program == "ionice" && (class == "1" || class == "realtime"):
-			why = "a drill's hosts cannot give real-time priority"
+			why = "a drill's hosts cannot set real-time priority"
 		case program == "taskset":
-			why = "a drill's hosts have the CPUs of this machine"
+			why = "a drill's hosts use this machine's CPUs"
 		case program == "numactl":
 			why = "a drill's hosts lack numactl, and cannot set a memory policy"
 		default:
 			continue
 		}
-		n.notes = append(n.notes, fmt.Sprintf("%s: `%s` may keep etcd from starting, because %s", n.placeOf(prefix[0]), strings.Join(prefix, " "), why))
+		n.notes = append(n.notes, fmt.Sprintf("%s: `%s` may prevent etcd from starting, because %s", n.placeOf(prefix[0]), strings.Join(prefix, " "), why))
 	}
 }
 

@@ -15,7 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// findProject widens the runbook's files to those of its project, and sets its name among them.
+// findProject extends r.Files from the runbook's directory to its whole project if needed, and makes r.Name relative to the new
+// root.
 func (r *Runbook) findProject(omit []string) error {
 	if r.Options.Root != "" {
 		if err := r.widen(r.Options.Root, omit); err != nil {
@@ -28,9 +29,10 @@ func (r *Runbook) findProject(omit []string) error {
 		return nil
 	}
 	if name := r.Neighbour(); name != "" {
-		r.Files.Note = fmt.Sprintf("it runs from its own directory, because it names %s there; --project-root %s changes that", name, words.Quote(root))
+		r.Files.Note = fmt.Sprintf("the runbook runs from its own directory, because it refers to %s there; override this with --project-root %s", name,
+			words.Quote(root))
 	} else if err := r.widen(root, omit); err != nil {
-		r.Files.Note = "only its own directory is copied: " + words.FirstLine(err.Error())
+		r.Files.Note = "only the runbook's own directory is copied: " + words.FirstLine(err.Error())
 	}
 	return nil
 }
@@ -43,7 +45,7 @@ func (r *Runbook) widen(root string, omit []string) error {
 	}
 	name, err := filepath.Rel(resolved, filepath.Join(r.Files.Dir, r.Name))
 	if err != nil || !filepath.IsLocal(name) || name == "." {
-		return hint.Add(fmt.Errorf("%s does not hold the runbook %s", root, r.Name), "name the directory from which you run it")
+		return hint.Add(fmt.Errorf("%s does not contain the runbook %s", root, r.Name), "specify the directory from which you run the runbook")
 	}
 	files, err := userdir.Holding(resolved, name, omit...)
 	if err == nil {
@@ -85,7 +87,8 @@ func (r *Runbook) reachesUp(root string) bool {
 	})
 }
 
-// Neighbour returns a file beside the runbook that it names from there, or "". A program needs its ./ for that.
+// Neighbour returns a file next to the runbook that the runbook refers to by a relative path, or "". An executable with a bare
+// name counts only if it is written as ./NAME.
 func (r *Runbook) Neighbour() string {
 	neighbours := map[string]bool{}
 	for _, f := range r.Files.Files {
@@ -102,7 +105,7 @@ func (r *Runbook) Neighbour() string {
 	return ""
 }
 
-// UsesAnsible reports whether the runbook is a playbook, calls Ansible, or lies in a project of Ansible.
+// UsesAnsible reports whether the runbook is a playbook, calls Ansible, or is in an Ansible project.
 func (r *Runbook) UsesAnsible() bool {
 	return r.Kind.usesAnsible(r.Source) || r.has("ansible.cfg")
 }

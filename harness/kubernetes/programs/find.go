@@ -18,7 +18,7 @@ const (
 	Scheduler         = "kube-scheduler"
 )
 
-// OfNodes returns the names of the programs that a real node needs.
+// OfNodes returns the names of the programs that a Kubernetes node needs.
 func OfNodes() []string {
 	return []string{APIServer, ControllerManager, Scheduler, "kubelet", "kubeadm", "kubectl", "crictl"}
 }
@@ -38,9 +38,9 @@ var (
 // Variable is the environment variable that usually holds the directory with Kubernetes' programs for tests.
 const Variable = "KUBEBUILDER_ASSETS"
 
-// Find returns a directory with the programs of the control plane: dir, unless it is "". Otherwise it takes them from the
-// directory in Variable or from beside this program, where a release has them, or builds them from fixtures/controlplane
-// in a checkout. It calls say before a build.
+// Find returns a directory with the control plane's binaries. It uses dir if that is set. Otherwise it tries
+// $KUBEBUILDER_ASSETS, then the directory of the firedrill binary, where releases ship them, and finally builds them from
+// fixtures/controlplane in a checkout. It calls say before building.
 func Find(ctx context.Context, dir string, say func(format string, args ...any)) (string, error) {
 	return controlPlane.find(ctx, dir, say)
 }
@@ -67,16 +67,16 @@ func (s set) find(ctx context.Context, dir string, say func(format string, args 
 	}
 	source, err := checkout()
 	if err != nil {
-		return "", hint.Add(fmt.Errorf("there is no %s of Kubernetes: %s", s.title, strings.Join(append(passed, err.Error()), "; ")),
-			"download the programs by --kubernetes-version, or name their directory by --kubernetes-bin")
+		return "", hint.Add(fmt.Errorf("cannot find the Kubernetes %s: %s", s.title, strings.Join(append(passed, err.Error()), "; ")),
+			"download the binaries with --kubernetes-version, or pass their directory with --kubernetes-bin")
 	}
 	return s.build(ctx, source, say)
 }
 
 func (s set) given(dir string) (string, error) {
 	if missing := s.missingFrom(dir); len(missing) > 0 {
-		return "", hint.Add(fmt.Errorf("--kubernetes-bin %s: there is no %s that can be run", dir, strings.Join(missing, ", no ")),
-			"use --kubernetes-version instead, which downloads the programs")
+		return "", hint.Add(fmt.Errorf("--kubernetes-bin %s: missing or not executable: %s", dir, strings.Join(missing, ", ")),
+			"use --kubernetes-version instead, which downloads the binaries")
 	}
 	return filepath.Abs(dir)
 }
@@ -99,7 +99,7 @@ func besideThis() string {
 	return filepath.Dir(self)
 }
 
-// module is where the source of the programs lies in a checkout of firedrill.
+// module is the path of the programs' source code in a checkout of firedrill.
 const module = "fixtures/controlplane"
 
 // checkout returns the directory of the module, in this directory or one above.
@@ -114,7 +114,7 @@ func checkout() (string, error) {
 			return source, nil
 		}
 		if dir == filepath.Dir(dir) {
-			return "", errors.New("this directory is not a checkout of firedrill, in which they could be built")
+			return "", errors.New("the binaries cannot be built here, because this directory is not a checkout of firedrill")
 		}
 		dir = filepath.Dir(dir)
 	}

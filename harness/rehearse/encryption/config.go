@@ -24,7 +24,7 @@ import (
 type Config struct {
 	JSON     []byte // the whole file, with its secrets
 	path     string
-	servers  map[string]bool               // whose file it is: "" for kube-apiserver, else the group of an API server of OpenShift
+	servers  map[string]bool               // the API servers that the file configures: "" for kube-apiserver, or an OpenShift API group
 	keys     []key                         // in the order in which the API server tries them
 	identity map[schema.GroupResource]bool // by listed resource or wildcard: whether it may have plain values
 }
@@ -33,7 +33,7 @@ type Config struct {
 type key struct {
 	provider, version, name string
 	secret                  []byte
-	resources               []schema.GroupResource // that it is listed for
+	resources               []schema.GroupResource // the resources that the key is configured for
 }
 
 // provider has the fields of all providers.
@@ -54,7 +54,8 @@ func Read(path string) (*Config, error) {
 		err = c.parse(text)
 	}
 	if err != nil {
-		return nil, hint.Default(fmt.Errorf("read the encryption configuration %s as an API server would: %w", path, err), "give the file that the API server's --encryption-provider-config names")
+		return nil, hint.Default(fmt.Errorf("read the encryption configuration %s as an API server would: %w", path, err),
+			"pass the file that the API server uses as --encryption-provider-config")
 	}
 	return c, nil
 }
@@ -78,9 +79,9 @@ func (c *Config) parse(text []byte) error {
 	unknown, err := json.UnmarshalStrict(c.JSON, &f)
 	switch kind := f.APIVersion + " " + f.Kind; {
 	case kind != "apiserver.config.k8s.io/v1 EncryptionConfiguration" && kind != "v1 EncryptionConfig":
-		return errors.New("it is empty, not valid YAML or JSON, or not an EncryptionConfiguration of apiserver.config.k8s.io/v1")
+		return errors.New("the file is empty, not valid YAML or JSON, or not an EncryptionConfiguration of apiserver.config.k8s.io/v1")
 	case err != nil || len(unknown) > 0 || len(f.Resources) == 0:
-		return errors.New("it has an unknown field, a value of the wrong type such as a number for a name, or no resources")
+		return errors.New("the file has an unknown field, a value of the wrong type such as a number for a name, or no resources")
 	}
 	for i, entry := range f.Resources {
 		if len(entry.Resources) == 0 || len(entry.Providers) == 0 {
@@ -133,7 +134,8 @@ func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupR
 		c.keys = append(c.keys, key{provider: kind, version: cmp.Or(p.APIVersion, "v1"), name: p.Name})
 		return nil
 	case ciphers[kind] == nil || len(p.Keys) == 0:
-		return errors.New("it must be exactly one of identity: {}, kms with a name and a unix: endpoint (v2 has no cachesize), and aescbc, aesgcm or secretbox with keys")
+		return errors.New("a provider must be exactly one of: identity: {}; kms with a name and a unix: endpoint (v2 has no cachesize); or aescbc, " +
+			"aesgcm or secretbox with keys")
 	}
 	for i, k := range p.Keys {
 		secret, err := base64.StdEncoding.DecodeString(k["secret"])
@@ -146,7 +148,8 @@ func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupR
 	return nil
 }
 
-// listed returns the resource or wildcard whose providers a resource has, or zero (encryptionconfig.transformerFromOverrides).
+// listed returns the configured resource or wildcard that applies to r, or the zero value if none does
+// (encryptionconfig.transformerFromOverrides).
 func (c *Config) listed(r schema.GroupResource) schema.GroupResource {
 	for _, listed := range []schema.GroupResource{r, {Group: r.Group, Resource: "*"}, {Group: "*", Resource: "*"}} {
 		if _, ok := c.identity[listed]; ok {

@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// line is a call of a step. If the call is not known, it stands for the whole step, and has only a place and a text.
+// line is one program invocation (a call) within a recovery step. If a step's calls are unknown, one line represents the whole
+// step, and has only a source location and a text.
 type line struct {
 	harness.StepCall
 	step *harness.StepRecord
@@ -46,7 +47,7 @@ func wholeStep(s *harness.StepRecord) *line {
 	return &line{harness.StepCall{Step: s.Number, Host: s.Host, Place: s.Place, Text: cmp.Or(s.Expanded, s.Command), Action: harness.ActionChange}, s}
 }
 
-// test chooses among calls.
+// test is a predicate that selects calls.
 type test func(*line) bool
 
 // The calls that several diagnoses look for.
@@ -77,7 +78,7 @@ func stops(l *line) bool {
 	return l.Action == harness.ActionStop || (l.Action == harness.ActionDisable && has("--now")(l))
 }
 
-// triesEdit passes a call that writes into a file, and a sed that lacks -i for that.
+// triesEdit matches a call that writes to a file, or a sed that may have been meant to but lacks -i.
 func triesEdit(l *line) bool {
 	return edits(l) || l.Writes != nil || (l.Program == "sed" && !has("-n")(l))
 }
@@ -90,19 +91,19 @@ func runs(subcommands ...string) test {
 	return func(l *line) bool { return slices.Contains(subcommands, l.Subcommand) && changes(l) }
 }
 
-// has passes a call with one of these arguments.
+// has matches a call with one of these arguments.
 func has(args ...string) test {
 	return func(l *line) bool {
 		return slices.ContainsFunc(l.Args, func(arg string) bool { return slices.Contains(args, arg) })
 	}
 }
 
-// mentions passes a call that has a text in an argument, in its here-document or in the name of a file that it writes.
+// mentions matches a call that has a text in an argument, in its here-document or in the name of a file that it writes.
 func mentions(text string) test {
 	return func(l *line) bool { return text != "" && strings.Contains(l.data(), text) }
 }
 
-// naming passes a call that has a setting as a flag, a key or a variable.
+// naming matches a call that has a setting as a flag, a key or a variable.
 func naming(name string) test {
 	return func(l *line) bool { return namesSetting(l.data(), name) }
 }
@@ -153,20 +154,21 @@ func (l *line) target() string {
 	return l.Operands[len(l.Operands)-1]
 }
 
-// inside reports whether a path is a directory, or lies below it.
+// inside reports whether file equals dir or is under dir.
 func inside(file, dir string) bool { return dir != "" && strings.HasPrefix(file+"/", dir+"/") }
 
-// fills passes a move or a copy into a directory.
+// fills matches a move or a copy into a directory.
 func fills(dir string) test { return func(l *line) bool { return inside(l.target(), dir) } }
 
-// empties passes a call that removes a directory or something in it, or moves that away.
+// empties matches a call that removes a directory or something in it, or moves that away.
 func empties(dir string) test {
 	return func(l *line) bool {
 		return removes(l) && slices.ContainsFunc(l.Operands, func(file string) bool { return file != l.target() && inside(file, dir) })
 	}
 }
 
-// lastOf returns the last line that passes the first test which any line passes, or nil.
+// lastOf tries the tests in order, and returns the last line that matches the first successful test. It returns nil if none
+// matches.
 func lastOf(lines []*line, tests ...test) *line {
 	for _, t := range tests {
 		if l := last(lines, t); l != nil {
@@ -176,7 +178,7 @@ func lastOf(lines []*line, tests ...test) *line {
 	return nil
 }
 
-// firstOf returns the first line that passes a test, or nil.
+// firstOf returns the first line that matches a test, or nil.
 func firstOf(lines []*line, t test) *line {
 	if l := lists.Find(lines, t); l != nil {
 		return *l

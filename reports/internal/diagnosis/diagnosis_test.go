@@ -90,7 +90,7 @@ func TestAnEtcdThatRefillsTheDirectoryIsTheCauseAndNotTheRemoval(t *testing.T) {
 
 	ev.Starts = append(ev.Starts, harness.HostStart{Host: "m1", At: stop.At, EtcdStart: &harness.EtcdStart{Data: harness.OwnData, Unasked: true}})
 	g.Expect(Find(ev, r.Findings, nil)).To(And(
-		HaveField("ID", "started-during-restore"), HaveField("Text", HavePrefix("Nothing stopped etcd on m1")), HaveField("Command", stopsKubelet),
+		HaveField("ID", "started-during-restore"), HaveField("Text", HavePrefix("etcd on m1 was not stopped")), HaveField("Command", stopsKubelet),
 	))
 }
 
@@ -243,14 +243,14 @@ func TestARemedyFitsTheQuorum(t *testing.T) {
 		"the quorum is lost":        {[]string{"m2", "m3"}, false, replaceMember, "^The quorum is lost"},
 		"a restore did not help":    {[]string{"m2", "m3"}, true, replaceMember, "^$"},
 		"a restore is needed":       {[]string{"m2", "m3"}, true, restoreAll, restoreAll},
-		"a restore beside a quorum": {[]string{"m3"}, true, restoreAll, "^Neither restore .* Remove the old member"},
+		"a restore beside a quorum": {[]string{"m3"}, true, restoreAll, "^Do not restore .* Remove the old member"},
 	} {
 		ev := script("")
 		if c.restores {
 			ev = script("", harness.StepCall{Subcommand: "snapshot restore", Action: harness.ActionChange})
 		}
 		ev.BornHosts, ev.Faults = []string{"m1", "m2", "m3"}, []harness.FaultRecord{{Hosts: c.lost}}
-		got := newDrill(ev, nil, nil).helpful(&mistake{remedy: c.remedy}, "every-member-serves")
+		got := newDrill(ev, nil, nil).applicableRemedy(&mistake{remedy: c.remedy}, "every-member-serves")
 		NewWithT(t).Expect(got).To(MatchRegexp(c.want), name)
 	}
 }
@@ -258,7 +258,7 @@ func TestARemedyFitsTheQuorum(t *testing.T) {
 func TestNoMemberIsReplacedForAnExceededQuota(t *testing.T) {
 	ev := script("", harness.StepCall{Subcommand: "snapshot restore", Action: harness.ActionChange})
 	ev.BornHosts, ev.Faults = []string{"m1", "m2", "m3"}, []harness.FaultRecord{{Hosts: []string{"m1"}}}
-	got := newDrill(ev, []harness.Finding{{Check: "space-freed"}}, nil).helpful(&mistake{}, "every-member-serves")
+	got := newDrill(ev, []harness.Finding{{Check: "space-freed"}}, nil).applicableRemedy(&mistake{}, "every-member-serves")
 	NewWithT(t).Expect(got).To(HaveSuffix("have a quorum. Repair the fault in the running cluster."))
 }
 

@@ -14,13 +14,14 @@ import (
 
 func byDocker(l *line) bool { return l != nil && l.Docker }
 
-// createsContainer passes the calls that give a container its settings. A start or a restart keeps those that it has.
+// createsContainer matches the calls that apply new settings to a container. Starting or restarting a container keeps its old
+// settings.
 var createsContainer = all(byDocker, runs("up", "run", "create"))
 
-const recreate = "A container keeps its settings through a restart: create it anew after the edit, as docker compose up -d does."
+const recreate = "A restarted container keeps its old settings. Recreate the container after the edit, for example with docker compose up -d."
 
-// dataDirIn returns the data directory of a host's etcd, or "". In Docker it is the host's path, because the setting is the
-// container's.
+// dataDirIn returns the data directory of a host's etcd, or "". With Docker it returns the path on the host, because etcd's
+// data-dir setting is a path inside the container.
 func dataDirIn(s harness.Settings, host string) string {
 	dir := setting(s, host, "data-dir")
 	seen := s.Hosts[host]
@@ -34,12 +35,12 @@ func dataDirIn(s harness.Settings, host string) string {
 
 // restoredInContainer returns the remedy for a restore in a container whose data did not reach etcd.
 func restoredInContainer(dataDir string) string {
-	mount := "etcd's directory of the host"
+	mount := "the host's etcd directory"
 	if below, ok := strings.CutPrefix(dataDir, "/var/lib/docker/volumes/"); ok {
 		volume, _, _ := strings.Cut(below, "/")
 		mount = "the volume " + volume
 	}
-	return fmt.Sprintf("Mount %s in the container that restores, so that its --data-dir is the host's %s.", mount, dataDir)
+	return fmt.Sprintf("Mount %s in the container that runs the restore, so that its --data-dir is the host's %s.", mount, dataDir)
 }
 
 // bindMount captures the host's and the container's path of a literal -v.
@@ -70,30 +71,33 @@ func (d *drill) keptContainer(host string) *line {
 	return nil
 }
 
-// forcedContainer fits a container that was created with force-new-cluster, and never again without it.
+// forcedContainer detects a container that was created with force-new-cluster, and never again without it.
 func (d *drill) forcedContainer(host string) *mistake {
 	creator := lastOf(d.on(host), createsContainer)
 	if creator == nil {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("etcd's container on %s keeps force-new-cluster, so each restart throws out all other members.", host),
-		"Remove the setting as soon as the member serves, and create the container anew, as docker compose up -d does. A restart keeps its settings.",
+		fmt.Sprintf("etcd's container on %s still has force-new-cluster set, so each restart removes all other members.", host),
+		"Remove the setting once the member is healthy, and recreate the container, for example with docker compose up -d. A restart is not enough.",
 		cmp.Or(d.keptContainer(host), d.forcer(host), creator),
 	}
 }
 
-// containerNotSupervised fits restart policies with which the next boot starts no etcd, or two.
+// containerNotSupervised detects restart policies under which a reboot would start either no etcd or two.
 func containerNotSupervised(d *drill) *mistake {
 	if h := d.withProblem(harness.ProblemRestartPolicy); h != nil {
 		if d.neverStartedAtBoot(h.Host) {
 			return &mistake{
-				text:   problemText(h) + " This was already so before the disaster.",
+				text:   problemText(h) + " This problem existed before the disaster.",
 				remedy: "Give the container the restart policy unless-stopped in your Compose file or in docker-start, or copy the unit that starts it into the cluster directory.",
 			}
 		}
 		l := lastOf(d.on(h.Host), either(all(byDocker, does(harness.ActionDisable)), createsContainer))
-		return &mistake{problemText(h), "Give etcd's container its restart policy before the recovery ends, as docker update --restart unless-stopped does.", l}
+		return &mistake{
+			problemText(h), "Set the restart policy of etcd's container before the recovery ends, for example with docker update --restart unless-stopped.",
+			l,
+		}
 	}
 	if h := d.withProblem(harness.ProblemSecondContainer); h != nil {
 		l := lastOf(d.on(h.Host), runs("rename"), all(byDocker, stops))
@@ -102,8 +106,8 @@ func containerNotSupervised(d *drill) *mistake {
 	return nil
 }
 
-// runnerInContainer returns the first line of the failed step that gives Docker a program to run, or nil. A shell has no call of
-// its own, so it is found in the line around its commands.
+// runnerInContainer returns the first line of the failed step that runs program in a Docker container, or nil. Shells are not
+// recorded as calls, so a shell is found by searching the input line that contains its commands.
 func (d *drill) runnerInContainer(program string) *line {
 	for _, l := range lists.Filter(d.callsOf(d.failure.Step, d.failure.Host), byDocker) {
 		if l.Program == path.Base(program) {
@@ -149,7 +153,7 @@ func (d *drill) containerCreator(host string) *line {
 	return lastOf(d.on(host), all(createsContainer, not(has("--rm"))), createsContainer)
 }
 
-// dataInContainer fits a container that the recovery has created without a lasting mount for etcd's data.
+// dataInContainer detects a container that the recovery has created without a lasting mount for etcd's data.
 func (d *drill) dataInContainer(host, problem string) *mistake {
 	creator := d.containerCreator(host)
 	if creator == nil {
@@ -165,7 +169,7 @@ func (d *drill) dataInContainer(host, problem string) *mistake {
 	return &mistake{problem, fmt.Sprintf("Create the container with the volume %s mounted at etcd's data directory, and restore into that volume.", volume), creator}
 }
 
-// fillsInContainer passes a `docker cp` into a directory of a container, and a move or a copy inside one.
+// fillsInContainer matches a `docker cp` into a directory of a container, and a move or a copy inside one.
 func fillsInContainer(dir string) test {
 	return func(l *line) bool {
 		target := l.target()

@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// fileNotMade fits a command that did not find a file, although an earlier line was to make it. If the recovery went on, the
-// command must have been on the way of the data.
+// fileNotMade detects a command that could not find a file that an earlier line should have created. If the recovery continued,
+// only commands that restore or move etcd's data are considered.
 func fileNotMade(d *drill) *mistake {
 	for _, l := range d.lines {
 		ended := d.failure != nil && d.failure.line == l
@@ -23,17 +23,17 @@ func fileNotMade(d *drill) *mistake {
 		if maker == nil {
 			continue
 		}
-		text := file + " is missing: the line that could have made it did not."
+		text := file + " is missing. This line may have been meant to create it, but did not."
 		if output := words.ErrorIn(printed(maker.step)); output != "" && maker.step != l.step {
-			text = file + " is missing. The line that could have made it printed: " + quote(output)
+			text = file + " is missing. The line that may have been meant to create it printed: " + quote(output)
 		}
-		return &mistake{text, "Let this line make the file, or fail if it cannot.", maker}
+		return &mistake{text, "Make sure that this line either creates the file or fails.", maker}
 	}
 	return nil
 }
 
-// makerOf returns the only line before another that can have been meant to create a file, or nil. A line that missed the file
-// too has only read it.
+// makerOf returns the only line before reader that could have been meant to create file, or nil. Lines that also failed to find
+// the file are treated as readers.
 func (d *drill) makerOf(file string, reader *line) *line {
 	if file == "" {
 		return nil
@@ -63,7 +63,7 @@ func missingFile(l *line, message string) string {
 	return files[0]
 }
 
-// names passes a call that has a file as an argument or as the value of a flag, or writes it.
+// names matches a call that has a file as an argument or as the value of a flag, or writes it.
 func names(file string) test {
 	return func(l *line) bool {
 		return slices.ContainsFunc(slices.Concat(l.Args, l.Writes), func(arg string) bool { return arg == file || strings.HasSuffix(arg, "="+file) })

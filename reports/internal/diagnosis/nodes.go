@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// brokenNode returns the first node with a problem, or nil, and the words for the moment at which it was seen.
+// brokenNode returns the first node with a problem, or nil, and a sentence opening that says when the problem was observed.
 func (d *drill) brokenNode(has func(harness.NodeView) bool) (_ *harness.NodeView, when string) {
 	for _, view := range d.Nodes {
 		n := lists.Find(view.Nodes, has)
@@ -24,7 +24,7 @@ func (d *drill) brokenNode(has func(harness.NodeView) bool) (_ *harness.NodeView
 	return nil, ""
 }
 
-// mentionsFile matches a path in the last words of a component.
+// mentionsFile matches a path in the exit message of a component.
 var mentionsFile = lazyregexp.New(`(/[\w.-]+){3,}`)
 
 // changerOf returns the last line that changed a file on a host, or nil.
@@ -39,7 +39,7 @@ func (d *drill) manifestEditor(host, component string) *line {
 	}), all(edits, mentions(component)))
 }
 
-// componentExits fits a component whose exits can be traced to a line.
+// componentExits detects a component whose exits can be traced to a line.
 func componentExits(d *drill) *mistake {
 	n, when := d.brokenNode(func(n harness.NodeView) bool { return len(n.Down) > 0 && n.Down[0].LastWords != "" })
 	if n == nil {
@@ -78,8 +78,8 @@ func tokensRefused(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		text:   fmt.Sprintf("%s kube-apiserver on %s refuses the tokens that service accounts got before the disaster, so running Pods are locked out.", when, n.Host),
-		remedy: "Keep sa.key, sa.pub, --service-account-issuer and --api-audiences. To change one, give the old value too.",
+		text:   fmt.Sprintf("%s kube-apiserver on %s rejects service account tokens issued before the disaster, so running Pods are locked out.", when, n.Host),
+		remedy: "Keep sa.key, sa.pub, --service-account-issuer and --api-audiences. If you change any of them, pass the old value too.",
 		line:   cmp.Or(d.addedBy(n.Host, "service-account"), d.changerOf(n.Host, "sa.pub"), d.changerOf(n.Host, "sa.key"), d.manifestEditor(n.Host, "kube-apiserver")),
 	}
 }
@@ -109,7 +109,7 @@ func notInImage(d *drill) *mistake {
 	}
 	return &mistake{
 		text:   fmt.Sprintf("The command runs in a container, and its image has no %s.", found[1]),
-		remedy: "Run it on the node. Recent images of etcd have only etcd's programs, and see only the paths that the container mounts.",
+		remedy: "Run the command on the node. Recent etcd images contain only etcd's binaries, and a container sees only the paths that it mounts.",
 		line:   cmp.Or(d.runnerInContainer(found[1]), d.failure.line),
 	}
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// restoreOn returns the last snapshot restore on a host, or nil. One in a script of the host shows only by its log.
+// restoreOn returns the last snapshot restore on a host, or nil. A restore inside a script on the host is recognized by its log
+// output.
 func (d *drill) restoreOn(host string) *line {
 	lines := d.on(host)
 	if l := lastOf(lines, restores); l != nil {
@@ -24,7 +25,7 @@ func (d *drill) restoreOn(host string) *line {
 	return lastOf(logs, does(harness.ActionChange), anything)
 }
 
-// fileRestoreOn returns the last line that unpacked or copied files after a host's data were removed, or nil. That is how a copy of
+// fileRestoreOn returns the last line that unpacked or copied files after a host's data was removed, or nil. That is how a copy of
 // the data directory is restored.
 func (d *drill) fileRestoreOn(host string) *line {
 	remover := d.lineOf(d.effect(host, harness.ObjectData, harness.ChangeRemoved, harness.ChangeReplaced))
@@ -73,7 +74,7 @@ func (d *drill) restoreError(l *line) (why, remedy string) {
 	minor := harness.MinorOf(d.EtcdVersion) // an unknown version counts as an old one
 	if output := printed(l.step); minor >= 6 && restores(l) && l.Program == "etcdctl" &&
 		(l.step.Input == "" || strings.Contains(output, "etcdctl snapshot")) {
-		return "etcdctl has no snapshot restore since etcd 3.6.", "Use etcdutl snapshot restore, with the same arguments."
+		return "etcdctl snapshot restore was removed in etcd 3.6.", "Use etcdutl snapshot restore, with the same arguments."
 	}
 	message := toolError.FindString(printed(l.step))
 	for _, e := range restoreErrors {
@@ -87,7 +88,7 @@ func (d *drill) restoreError(l *line) (why, remedy string) {
 	return "", ""
 }
 
-// dataNotRemoved fits a restore that found the old data in its way, although an earlier line was to remove them.
+// dataNotRemoved detects a restore that was blocked by old data that an earlier line should have removed.
 func dataNotRemoved(d *drill) *mistake {
 	for _, host := range d.hosts(d.hasOldData) {
 		restore := d.restoreOn(host)
@@ -113,12 +114,13 @@ func futileRemoval(lines []*line, dir, consequence string) *mistake {
 		m.remedy = "Move that whole directory aside, as root and after etcd has exited."
 	}
 	if l.User == "root" && mentions("*")(l) {
-		m.remedy = "Name the directory without *: the shell expands that before sudo runs, as a user who may not read the directory."
+		m.remedy = "Name the directory without *. The shell expands wildcards before sudo runs, as a user who cannot read the directory."
 	}
 	return m
 }
 
-// restoreFailed leaves a restore that ended the recovery to its own error, unless that needs a remedy.
+// restoreFailed detects a failed restore. If the restore ended the recovery and there is no remedy to add, its own error is
+// explanation enough, and the result is noDiagnosis.
 func restoreFailed(d *drill) *mistake {
 	for _, host := range d.Hosts {
 		l := d.restoreOn(host)
@@ -131,7 +133,7 @@ func restoreFailed(d *drill) *mistake {
 		}
 		if stop := d.failedStop(l); stop != nil && inTheWay.MatchString(why) {
 			return &mistake{
-				fmt.Sprintf("The stop of etcd on %s failed, and the restore refused to write into its data directory.", host),
+				fmt.Sprintf("Stopping etcd on %s failed, and the restore refused to write into its data directory.", host),
 				correctCommand + " Move the old data aside only after etcd has exited.", stop,
 			}
 		}
@@ -143,7 +145,8 @@ func restoreFailed(d *drill) *mistake {
 	return nil
 }
 
-// failedStop returns the last stop before a restore, if it failed and etcd ran on; or nil.
+// failedStop returns the last attempt to stop etcd before a restore, if the attempt failed and etcd kept running. Otherwise it
+// returns nil.
 func (d *drill) failedStop(restore *line) *line {
 	stop := lastOf(d.before(restore), all(stops, mentions("etcd")))
 	start := d.lastStartBefore(restore.Host, restore.step.At)
@@ -159,12 +162,12 @@ func (d *drill) failedStop(restore *line) *line {
 	return stop
 }
 
-// ranOn returns the mistake of a restore under an etcd that still ran.
-func (d *drill) ranOn(text string, restore *line) *mistake {
+// restoredWhileRunning returns the mistake of restoring while etcd was still running.
+func (d *drill) restoredWhileRunning(text string, restore *line) *mistake {
 	if l := d.kubeletStopper(restore.Host); l != nil {
 		return &mistake{text, moveManifestFirst, l}
 	}
-	m := &mistake{text, "Stop etcd on every host, and wait until it has exited, before the data are replaced.", restore}
+	m := &mistake{text, "Stop etcd on every host, and wait until it has exited, before you replace the data.", restore}
 	return d.unlessTried(m, lastOf(d.before(restore), all(stops, failed, mentions("etcd")), all(stops, failed)))
 }
 
@@ -173,7 +176,8 @@ func startedDuringRestore(d *drill) *mistake {
 		l := cmp.Or(d.restoreOn(host), d.fileRestoreOn(host))
 		o := d.origin(host)
 		if l != nil && o.Data == harness.NoData && o.Unasked && o.At < l.step.At+l.step.Took && d.lastStart(host, func(s harness.HostStart) bool { return asked(s) && s.At < o.At }) == nil {
-			return d.ranOn(fmt.Sprintf("etcd on %s was not stopped, so it restarted on an empty data directory before the restore was done.", host), l)
+			return d.restoredWhileRunning(fmt.Sprintf("etcd on %s was not stopped, so it restarted on an empty data directory before the restore was done.",
+				host), l)
 		}
 		if m := d.lostRace(host); m != nil {
 			return m
@@ -182,7 +186,7 @@ func startedDuringRestore(d *drill) *mistake {
 	return nil
 }
 
-// lostRace fits a restore that found the data directory in its way, because an etcd wrote there after it had been emptied.
+// lostRace detects a restore that failed because a running etcd wrote to the data directory after it had been emptied.
 func (d *drill) lostRace(host string) *mistake {
 	restore := d.restoreOn(host)
 	if why, _ := d.restoreError(restore); !inTheWay.MatchString(why) {
@@ -199,7 +203,8 @@ func (d *drill) lostRace(host string) *mistake {
 	if slices.ContainsFunc(d.Exits, exited) || d.Gone[host] > start.At || (start.At > d.began && !start.Unasked) {
 		return nil
 	}
-	return d.ranOn(fmt.Sprintf("Nothing stopped etcd on %s, so it wrote into the emptied data directory before the restore could.", host), restore)
+	return d.restoredWhileRunning(fmt.Sprintf("etcd on %s was not stopped, so it wrote into the emptied data directory before the restore could.", host),
+		restore)
 }
 
 // lastStartBefore returns the last start of a host's etcd by its supervisor before a moment, or nil.
@@ -232,10 +237,11 @@ func notStopped(d *drill) *mistake {
 	if hosts == nil {
 		return nil
 	}
-	return d.ranOn(fmt.Sprintf("etcd on %s kept running through the restore, so it never read the restored data.", words.And(hosts)), d.restoreOn(hosts[0]))
+	return d.restoredWhileRunning(fmt.Sprintf("etcd on %s kept running through the restore, so it never read the restored data.", words.And(hosts)),
+		d.restoreOn(hosts[0]))
 }
 
-// walNotRestored fits a restore without --wal-dir, for an etcd that keeps its write-ahead log apart from its data.
+// walNotRestored detects a restore without --wal-dir, for an etcd that keeps its write-ahead log apart from its data.
 func walNotRestored(d *drill) *mistake {
 	for _, host := range d.Hosts {
 		l := d.unusedRestore(host)
@@ -246,8 +252,8 @@ func walNotRestored(d *drill) *mistake {
 		}
 		if strings.Contains(printed(l.step), path.Join(dir, "member/wal")) {
 			return &mistake{
-				fmt.Sprintf("etcd on %s reads its write-ahead log from %s, but the restore wrote the new one below %s.", host, walDir, dir),
-				fmt.Sprintf("Move %s aside too, restore with --wal-dir %[1]s, and give that directory to etcd's user.", walDir), l,
+				fmt.Sprintf("etcd on %s reads its write-ahead log from %s, but the restore wrote the new log under %s.", host, walDir, dir),
+				fmt.Sprintf("Move %s aside too, restore with --wal-dir %[1]s, and make etcd's user the owner of that directory.", walDir), l,
 			}
 		}
 	}
@@ -275,8 +281,8 @@ func restoredElsewhere(d *drill) *mistake {
 			data = "the data restored to " + dir
 		}
 		m := &mistake{
-			fmt.Sprintf("etcd on %s started %s, because %s are not at its data directory %s.", host, from, data, dataDir),
-			"Restore into etcd's data directory, or point etcd (in a Pod: its hostPath) at the new one.", l,
+			fmt.Sprintf("etcd on %s started %s, because %s is not in its data directory %s.", host, from, data, dataDir),
+			"Restore into etcd's data directory, or point etcd (or its Pod's hostPath) at the new directory.", l,
 		}
 		if byDocker(l) {
 			m.remedy = restoredInContainer(dataDir)
@@ -309,9 +315,11 @@ func (d *drill) misplaced(text string, mover *line) *mistake {
 		}
 		m.text = fmt.Sprintf("Only %s was put in place on %s, so etcd started with the restored database and %s.", target, mover.Host, wal)
 	case byDocker(mover) && mover.Subcommand == "cp" && !strings.HasSuffix(mover.Operands[len(mover.Operands)-2], "/."):
-		m.remedy = "See that the restored member directory ends up directly in " + dataDir + ": docker cp copies a directory's content only if the source ends in \"/.\"."
+		m.remedy = "Make sure that the restored member directory ends up directly in " + dataDir + ": " +
+			"docker cp copies a directory's content only if the source ends in \"/.\"."
 	case mover.Action == harness.ActionMove && !mentions("*")(mover) && (target == dataDir || target == path.Join(dataDir, "member")):
-		m.remedy = "See that the restored member directory ends up directly in " + dataDir + ": mv into a directory that exists goes one level deeper."
+		m.remedy = "Make sure that the restored member directory ends up directly in " + dataDir + ": " +
+			"if the target directory exists, mv moves the source inside it."
 	}
 	return m
 }

@@ -40,7 +40,7 @@ func (d *drill) needlessOutages(outages []Outage) (found []Setback) {
 
 		past = d.asOf(min(endOfStep(l.step)+time.Second, o.To)) // etcd stops serving well before it exits
 		cause := past.explain("healthy-member-stopped", mistake{
-			"The cluster was accepting writes, and stopped after this command.",
+			"The cluster stopped accepting writes after this command.",
 			"Before you stop, add or remove a member, check that the running members will still be a majority.", l,
 		})
 		found = append(found, d.setback(KindOutage, cause, l.Host, o.From, o.To))
@@ -64,7 +64,8 @@ func (d *drill) disruptor(at time.Duration) *line {
 	return lastOf(d.lines, all(recent, not(failed), either(stops, changesMembers, does(harness.ActionFirewall))))
 }
 
-// wasCompleteAt reports whether all members served at a moment, and were not restored afterwards. A restore needs an outage.
+// wasCompleteAt reports whether all members were serving at the given time, and none was restored afterwards. A later restore
+// would justify an outage.
 func (d *drill) wasCompleteAt(at time.Duration) bool {
 	serving := lists.Count(d.asOf(at-time.Second).After, func(v harness.MemberView) bool { return v.Serves })
 	restoredLater := slices.ContainsFunc(d.Hosts, func(h string) bool { return d.restoredAt(h) > at })
@@ -132,7 +133,7 @@ func (d *drill) strayMember(e harness.StepEffect) *Setback {
 	}
 
 	past := d.asOf(e.At)
-	past.After = []harness.MemberView{{Members: []harness.Member{{PeerURLs: strings.Split(e.After, ",")}}}} // no poll may have seen it
+	past.After = []harness.MemberView{{Members: []harness.Member{{PeerURLs: strings.Split(e.After, ",")}}}} // polling may have missed this member
 	cause := past.explain("peer-url-wrong", mistake{})
 	if cause.ID == "" {
 		return nil
@@ -158,7 +159,7 @@ func (d *drill) damagedData(e harness.StepEffect) *Setback {
 	case lostFiles && wasMember && past.hasOldData(e.Host): // not the leftovers of a failed start
 		cause = d.causeOf("data-files-deleted", mistake{fmt.Sprintf("The data directory on %s lost %s, which etcd needs.", e.Host, words.And(e.Removed)), keepDataFiles, l})
 	case removed && wasMember && d.isHealthy(e.Host):
-		cause = d.causeOf("", mistake{fmt.Sprintf("The data of the healthy member on %s were taken away.", e.Host), checkTheHost, l})
+		cause = d.causeOf("", mistake{fmt.Sprintf("The data of the healthy member on %s was moved or deleted.", e.Host), checkTheHost, l})
 	case removed && !stopping && d.ranThrough(e.Host, from-time.Second, e.At):
 		cause = d.causeOf("data-removed-under-etcd", *removedUnderEtcd(e, l))
 	default:

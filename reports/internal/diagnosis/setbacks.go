@@ -10,15 +10,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Setback is something that went wrong in a team's recovery, whether or not the team corrected it. If no diagnosis fits, its
+// Setback is something that went wrong in a team's recovery, whether or not the team corrected it. If no diagnosis matches, its
 // Cause has no ID, and the text only states the observation.
 type Setback struct {
 	Cause
 	Kind     Kind
-	Hosts    []string // that were affected
+	Hosts    []string // the affected hosts
 	From, To time.Duration
 	Open     bool // it lasted until the end
-	Count    int  // of etcd's exits, or of failed commands
+	Count    int  // the number of etcd exits or failed commands
 
 	vague bool // it may be only a consequence of another setback at the same time
 }
@@ -28,7 +28,7 @@ type Kind = string
 
 // The kinds of setback.
 const (
-	KindUnresolved Kind = "unresolved"     // a promise was violated at the end
+	KindUnresolved Kind = "unresolved"     // a required check was violated at the end
 	KindDataLoss   Kind = "data-destroyed" // the only copy of some writes was deleted
 	KindOutage     Kind = "outage"         // a working cluster stopped accepting writes
 	KindExits      Kind = "etcd-exits"
@@ -39,8 +39,8 @@ const (
 
 // Setbacks returns the setbacks of a team's recovery, in order of time.
 //
-// An unfinished recovery is not a mistake, so the table of diagnoses is not asked at every moment. A setback begins with an
-// observation, such as an exit of etcd. The rows that can explain that observation then get the evidence as it was at that time.
+// An unfinished recovery is not a mistake, so the diagnoses are not evaluated continuously. Each setback starts from an
+// observation, such as an etcd exit. The diagnoses that could explain it then run on the evidence as it was at that time.
 func Setbacks(ev *harness.Evidence, findings []harness.Finding, changes []harness.Change, outages []Outage) []Setback {
 	if _, began := ev.At(harness.ProcedureBegan); !began || ev.GameDay == nil {
 		return nil
@@ -100,7 +100,7 @@ func merged(found []Setback) (distinct []Setback) {
 			first.To = max(first.To, s.To)
 			first.Open = first.Open || s.Open
 			first.Hosts = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Hosts, s.Hosts))))
-		case KindOutage, KindExits: // it has the more telling cost
+		case KindOutage, KindExits: // these kinds show the cost more clearly
 			*first = s
 		}
 	}
@@ -129,7 +129,7 @@ func (s Setback) textWithoutHosts() string {
 	return text
 }
 
-// withUnresolved adds the causes of the violated promises, unless a setback has them already.
+// withUnresolved adds the causes of the violated required checks, unless a setback has them already.
 func (d *drill) withUnresolved(found []Setback) []Setback {
 	for _, cause := range d.finalCauses() {
 		isSame := func(s Setback) bool {

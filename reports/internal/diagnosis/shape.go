@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Shape names a wrong result in which every member looks healthy: several clusters, or an empty one. It returns "" for
-// any other.
+// Shape describes a failed recovery in which every member looks healthy: it left several clusters, or an empty cluster.
+// Otherwise Shape returns "".
 func Shape(ev *harness.Evidence) string {
 	d := newDrill(ev, nil, nil)
 	return cmp.Or(separateClusters(d), emptyCluster(d), &mistake{}).text
@@ -36,9 +36,9 @@ func separateClusters(d *drill) *mistake {
 	}
 	m := &mistake{text: fmt.Sprintf("The recovery left %s separate clusters, whose leaders are on %s.", numbers[n], hostsOf(leaders))}
 	if listed == n {
-		m.text = fmt.Sprintf("The recovery left %s clusters of one: on %s, etcd lists only itself.", numbers[n], hostsOf(leaders))
+		m.text = fmt.Sprintf("The recovery left %s single-member clusters: on %s, etcd lists only itself.", numbers[n], hostsOf(leaders))
 	}
-	m.remedy = "Start one cluster, and let every other host join it by etcdctl member add, without data."
+	m.remedy = "Start one cluster, then add every other host with etcdctl member add and an empty data directory."
 	for _, v := range leaders {
 		if d.wasForced(v.Host) {
 			m.remedy = "Use force-new-cluster on one member only, and let the others join it without data."
@@ -53,7 +53,7 @@ func separateClusters(d *drill) *mistake {
 	return m
 }
 
-// emptyCluster fits if all serving members last began without data, and one of them founded a cluster.
+// emptyCluster detects that all serving members last started without data, and that one of them bootstrapped a new cluster.
 func emptyCluster(d *drill) *mistake {
 	serving := lists.Filter(d.After, func(v harness.MemberView) bool { return v.Serves })
 	founder := ""
@@ -89,7 +89,7 @@ func (d *drill) wiper(host string) *line {
 
 const fenceOldHosts = "Wipe the data of the other hosts before their etcd can start, and restore with a new --initial-cluster-token."
 
-// oldMembersReturned fits members that came up on their old data, and have the ID of the restored cluster.
+// oldMembersReturned detects members that came up on their old data, and have the ID of the restored cluster.
 func oldMembersReturned(d *drill) *mistake {
 	restored := d.hosts(d.restored)
 	if len(restored) != 1 || !d.followedUnlistedLeader(restored[0]) {
@@ -104,7 +104,7 @@ func oldMembersReturned(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("%s came back on the old data, and pulled the restored member on %s into the old cluster.", words.And(old), restored[0]),
+		fmt.Sprintf("%s came back with the old data, and pulled the restored member on %s into the old cluster.", words.And(old), restored[0]),
 		fenceOldHosts, cmp.Or(d.starter(old[0]), lastOf(d.lines, runs("host on"))),
 	}
 }
@@ -123,12 +123,12 @@ func notFenced(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		text:   fmt.Sprintf("Nothing keeps the lost hosts out: when they were powered on again, etcd on %s ran on its old data.", words.And(t.Struck)),
+		text:   fmt.Sprintf("The lost hosts are not fenced: when they were powered on again, etcd on %s ran with its old data.", words.And(t.Struck)),
 		remedy: fenceOldHosts,
 	}
 }
 
-// survivorWiped fits the removal of the data from which the new cluster had begun, before another member had them.
+// survivorWiped detects that the data from which the new cluster started was removed before another member had a copy.
 func survivorWiped(d *drill) *mistake {
 	founders := d.hosts(func(h string) bool { return d.restored(h) || d.wasForced(h) })
 	if len(founders) != 1 || d.runs(founders[0]) || slices.ContainsFunc(d.Hosts, d.serves) {
@@ -139,5 +139,8 @@ func survivorWiped(d *drill) *mistake {
 	if l == nil || d.startedSince(host, l.step.At) || lastOf(d.after(l), restores, moves) != nil {
 		return nil
 	}
-	return &mistake{fmt.Sprintf("The data on %s were removed, although the new cluster had begun from them.", host), "Wipe only the hosts that are to join, never the survivor.", l}
+	return &mistake{
+		fmt.Sprintf("The data on %s was removed, although the new cluster had been started from that data.", host),
+		"Wipe only the hosts that will join the cluster, never the survivor.", l,
+	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// survivorMistaken fits a recovery that removed the data of the only survivor, and then failed to find data on a lost host.
+// survivorMistaken detects a recovery that removed the data of the only survivor, and then failed to find data on a lost host.
 func survivorMistaken(d *drill) *mistake {
 	v, f := d.Victims, d.failure
 	if v == nil || f == nil || len(v.Hosts) != len(d.BornHosts)-1 || !slices.Contains(v.Hosts, f.Host) {
@@ -19,7 +19,7 @@ func survivorMistaken(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("The data of the only survivor, %s, were removed. The recovery then looked for data on %s, which was lost.", v.Survivor, f.Host),
-		"Find out which host still has data before you remove any, or let the operator name it.", d.wiper(v.Survivor),
+		fmt.Sprintf("The data of the only survivor, %s, was removed. The recovery then looked for data on %s, which was lost.", v.Survivor, f.Host),
+		"Find out which host still has data before you delete anything, or have the operator specify the host.", d.wiper(v.Survivor),
 	}
 }

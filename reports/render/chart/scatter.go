@@ -1,37 +1,35 @@
 package chart
 
-// Scatter shows figures over a size, and the lines computed through them, dashed so
-// that nobody takes them for measured.
+// Scatter is a scatter plot of durations against size. Fitted lines are dashed, to distinguish them from measurements.
 type Scatter struct {
 	Heading
 	X      Scale                // bytes
 	Ticks  []float64            // on X, where something was measured
-	Name   func(float64) string // of a tick
+	Name   func(float64) string // formats a tick label
 	Clouds []Cloud
 }
 
-// Cloud is figures of one kind.
+// Cloud is one data series.
 type Cloud struct {
 	Paint  Paint // one of Series
 	Points []XY
 	Lines  []Segment
 }
 
-// XY is one figure: bytes and milliseconds.
+// XY is one measurement: bytes and milliseconds.
 type XY struct {
 	X, Y  float64
 	Title string
 }
 
-// Segment is a computed line from one place to another.
+// Segment is a fitted line between two points.
 type Segment struct {
 	FromX, FromY, ToX, ToY float64
 	Title                  string
 }
 
-// little is the width in pixels for which ticks are laid out: these pictures stand
-// side by side.
-const little = 170
+// scatterWidth is the width in pixels for which ticks are laid out. It is small because scatter plots are shown side by side.
+const scatterWidth = 170
 
 // SVG draws it.
 func (k Scatter) SVG() string {
@@ -59,7 +57,7 @@ func (k Scatter) SVG() string {
 		ticks = append(ticks, placed{k.X.at(v), k.Name(v)})
 		c.line("axis", k.X.at(v), bottom, k.X.at(v), bottom+4, "")
 	}
-	for i, fits := range fitting(ticks, little) {
+	for i, fits := range fitting(ticks, scatterWidth) {
 		if fits {
 			c.text("tick", ticks[i].x, bottom+axisHeight-4, ticks[i].key)
 		}

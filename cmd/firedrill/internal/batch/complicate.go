@@ -9,26 +9,27 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// ComplicateEach runs a drill for each complication of the recoveries that held without one. It returns the outcomes, and
-// how many drills it meant to run. possible returns why a job cannot run.
+// ComplicateEach reruns each job that passed, once per complication. It returns the outcomes and the number of planned drills.
+// possible returns an error if a job cannot run.
 func (r Runner) ComplicateEach(ctx context.Context, jobs []Job, outcomes []render.Outcome, possible func(Job) error) ([]render.Outcome, int) {
 	var each []Job
 	for i, o := range outcomes {
-		if r.troubles(o, "gets no complication") {
+		if r.shouldRerun(o, "is not tested with complications") {
 			each = append(each, Complicated(jobs[i], possible, r.Console.Say)...)
 		}
 	}
 	return r.Run(ctx, each...), len(each)
 }
 
-// Complicated returns a job for each complication that a job can have, as a batch. It tells why it leaves the others out.
+// Complicated returns a batch with a copy of j for each supported complication. It prints why the other complications are
+// skipped.
 func Complicated(j Job, possible func(Job) error, say func(string, ...any)) (each []Job) {
 	notTried := map[harness.Complication]string{}
 	for _, c := range harness.Complications() {
 		j.Options.Complication = c
 		if err := possible(j); err != nil {
 			notTried[c] = words.FirstLine(drill.WhyUnsuited(err))
-			say("%s is not tried: %s", c, notTried[c])
+			say("%s is not tested: %s", c, notTried[c])
 			continue
 		}
 		each = append(each, j)

@@ -13,11 +13,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-var errNoReport = errors.New("there is no report, because the drill broke or was not run")
+var errNoReport = errors.New("there is no report, because firedrill failed or the drill was not run")
 
-// Merge returns the outcomes of all drills that the files' commands asked for. A drill without a report has an error.
+// Merge combines report files, and returns an outcome for every drill that was planned. A drill without a report gets an error
+// as its outcome.
 func Merge(files []results.File) ([]render.Outcome, error) {
-	// A drill that broke leaves only its timeline, or the empty output of `run --json`.
+	// After an internal error, a drill leaves only its timeline, or the empty output of `run --json`.
 	var full []results.File
 	var broke []render.Outcome
 	for _, f := range files {
@@ -28,14 +29,15 @@ func Merge(files []results.File) ([]render.Outcome, error) {
 		}
 	}
 	if len(full) == 0 {
-		return nil, hint.Add(results.ErrNone, "the logs of the runners say why")
+		return nil, hint.Add(results.ErrNone, "see the logs of the jobs that ran the drills")
 	}
 	drills, err := results.Drills(full, checkPosition)
 	if err != nil {
 		return nil, err
 	}
 	outcomes, err := merged(drills)
-	// Reports of the same command say which drills are missing. If none does, the empty files do.
+	// Missing drills are normally detected from the other reports of the same command. If none was detected, report the empty
+	// files instead.
 	if err == nil && len(Reports(outcomes)) == len(outcomes) {
 		outcomes = append(outcomes, broke...)
 	}
@@ -48,15 +50,16 @@ func checkPosition(r reports.Report) error {
 	if b == nil || (len(b.Scenarios) > 0 && b.Drill >= 1 && b.Drill <= b.Drills() && b.Shard <= b.Shards && (b.Shard > 0) == (b.Shards > 0)) {
 		return nil
 	}
-	return fmt.Errorf("it says that it is drill %d of %d, in shard %d of %d", b.Drill, b.Drills(), b.Shard, b.Shards)
+	return fmt.Errorf("invalid position in the report: drill %d of %d, in shard %d of %d", b.Drill, b.Drills(), b.Shard, b.Shards)
 }
 
-// merged sorts the reports by command, and completes each command. It refuses reports that do not belong together.
+// merged groups the reports by command, and adds an error for each missing drill. It rejects reports that do not belong
+// together.
 func merged(drills []reports.Report) ([]render.Outcome, error) {
 	var outcomes []render.Outcome
 	var order []string
 	commands := map[string]map[reportKey]reports.Report{}
-	versions := map[string]string{} // of etcd, by command
+	versions := map[string]string{} // etcd version by command
 	for _, r := range drills {
 		if r.Batch == nil {
 			outcomes = append(outcomes, outcomeOf(r))
@@ -69,24 +72,26 @@ func merged(drills []reports.Report) ([]render.Outcome, error) {
 		}
 		if other, ok := commands[command][keyOf(r)]; ok {
 			return nil, hint.Add(fmt.Errorf("%s, drill %d of %d, was run twice: as %s and as %s", r.Scenario, r.Batch.Drill, r.Batch.Drills(), other.Drill, r.Drill),
-				"give the results of one attempt, and merge the shards of each command separately")
+				"pass the results of one attempt only, and merge the shards of each command separately")
 		}
 		commands[command][keyOf(r)] = r
 		if r.EtcdVersion == "" {
-			continue // it never served
+			continue // etcd never served a request
 		}
 		if other := versions[command]; other != "" && other != r.EtcdVersion {
-			return nil, hint.Add(fmt.Errorf("%s ran with etcd %s, and others with %s", r.Scenario, r.EtcdVersion, other), "merge the shards of each command separately")
+			return nil, hint.Add(fmt.Errorf("%s ran with etcd %s, but other drills ran with %s", r.Scenario, r.EtcdVersion, other),
+				"merge the shards of each command separately")
 		}
 		versions[command] = r.EtcdVersion
 	}
 	for _, command := range order {
-		outcomes = append(outcomes, completed(commands[command])...)
+		outcomes = append(outcomes, withMissingDrills(commands[command])...)
 	}
 	return outcomes, nil
 }
 
-// commandOf identifies the command that a report comes from. The ID does not for shards, because each has its own.
+// commandOf returns a key for the command that produced a report. Shards cannot use the batch ID, because each shard has a
+// different ID.
 func commandOf(r reports.Report) string {
 	if r.Batch.Shards == 0 {
 		return r.Batch.ID
@@ -94,10 +99,10 @@ func commandOf(r reports.Report) string {
 	return fmt.Sprint(r.Batch.Shards, r.Batch.Repeat, r.Batch.Scenarios, r.Batch.Plan, r.Runtime)
 }
 
-// completed returns the outcome of every drill of a command, with an error in place of each missing report.
-func completed(have map[reportKey]reports.Report) []render.Outcome {
+// withMissingDrills returns the outcome of every drill of a command, with an error in place of each missing report.
+func withMissingDrills(have map[reportKey]reports.Report) []render.Outcome {
 	first := slices.MinFunc(slices.Collect(maps.Values(have)), func(a, b reports.Report) int { return a.Batch.Drill - b.Batch.Drill })
-	seen := map[int]bool{} // shards
+	seen := map[int]bool{} // shards that have a report
 	for _, r := range have {
 		seen[r.Batch.Shard] = true
 	}
@@ -123,7 +128,7 @@ func completed(have map[reportKey]reports.Report) []render.Outcome {
 	return outcomes
 }
 
-// outcomeOf returns the outcome of a stored drill, which took until the last moment in its report.
+// outcomeOf returns the outcome of a stored drill. The duration is taken from the latest timestamp in the report.
 func outcomeOf(r reports.Report) render.Outcome {
 	took := slices.Max(append(slices.Collect(maps.Values(r.Moments)), 0))
 	return render.Outcome{Scenario: r.Scenario, Runtime: r.Runtime, Seed: r.Seed, Took: time.Duration(took) * time.Millisecond, Report: r}

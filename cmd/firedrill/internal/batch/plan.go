@@ -24,10 +24,10 @@ type Job struct {
 	Shows    func(harness.Event) bool // chooses the events to print; nil: all
 	Clock    func() string            // the time to print with an event; nil: the seconds since the drill began
 
-	victims *harness.VictimsRecord // see withVictims
+	victims *harness.VictimsRecord // the affected hosts, for the drill's title; set by withVictims
 }
 
-// Plan is Deal, but a single drill is in no batch.
+// Plan is like Deal, but does not record a batch if there is only one drill.
 func Plan(round []Job, repeat int, shard Shard) ([]Job, error) {
 	jobs, err := Deal(round, repeat, shard)
 	if err == nil && len(round)*repeat == 1 && !round[0].Options.Twice {
@@ -36,7 +36,7 @@ func Plan(round []Job, repeat int, shard Shard) ([]Job, error) {
 	return jobs, err
 }
 
-// Deal repeats a round of jobs, each time with the next seed, and returns those of a shard.
+// Deal repeats a list of jobs, incrementing the seed for each repetition, and returns the jobs that belong to shard.
 func Deal(round []Job, repeat int, shard Shard) ([]Job, error) {
 	var jobs []Job
 	for n := range repeat {
@@ -46,7 +46,8 @@ func Deal(round []Job, repeat int, shard Shard) ([]Job, error) {
 		}
 	}
 	if shard.of > len(jobs) {
-		return nil, hint.Add(fmt.Errorf("--shard %s: %d drills cannot be split into %d shards", &shard, len(jobs), shard.of), "no shard may be empty")
+		return nil, hint.Add(fmt.Errorf("--shard %s: %d drills cannot be split into %d shards", &shard, len(jobs), shard.of),
+			"use fewer shards; each shard needs at least one drill")
 	}
 	return slices.DeleteFunc(numbered(jobs, repeat, shard), func(j Job) bool {
 		return shard.of > 0 && shardOf(j.Options.Batch.Drill, shard.of) != shard.number
@@ -113,7 +114,7 @@ func (s *Shard) Set(text string) error {
 	n, notNumber := strconv.Atoi(number)
 	all, notCount := strconv.Atoi(of)
 	if notNumber != nil || notCount != nil || n < 0 || n > all || all < 1 {
-		return errors.New("it must be K/N with K from 1 to N, such as 2/5 for the second of five")
+		return errors.New("must be K/N with K from 1 to N, such as 2/5 for the second of five shards")
 	}
 	if n == 0 { // Kubernetes counts the pods of a Job from 0
 		n = all
@@ -135,6 +136,6 @@ func (s *Shard) Part() (number, of int) { return s.number, s.of }
 // Type names the value in the help.
 func (*Shard) Type() string { return "K/N" }
 
-// shardOf returns the shard that a drill is in; both count from 1. Related scenarios follow each other in the catalogue
-// and take about as long, so the drills are dealt out like cards.
+// shardOf returns the shard of a drill; both are numbered from 1. Drills are assigned round-robin to balance the shards,
+// because adjacent scenarios in the catalogue have similar durations.
 func shardOf(drill, shards int) int { return (drill-1)%shards + 1 }

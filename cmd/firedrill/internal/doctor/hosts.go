@@ -13,7 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// tryDrill names a drill that runs on every kind of host but real ones, and tryRealHosts one that needs no runbook there.
+// Hints that suggest a drill. tryDrill works on every runtime without --cluster. tryRealHosts works in system containers
+// without a runbook.
 const (
 	tryDrill     = "try firedrill run etcd-snapshot-restore with the same flags"
 	tryRealHosts = "try firedrill run etcd-partition-minority --cluster systemd"
@@ -26,7 +27,7 @@ func (o Options) checkProcesses() Finding {
 	if warning := runtimes.MemoryDiskWarning(); warning != nil {
 		return fromError(Ready, warning)
 	}
-	return ready("chroot works, and " + os.TempDir() + " has room")
+	return ready("chroot works, and " + os.TempDir() + " has enough free space")
 }
 
 func (o Options) checkEngine(ctx context.Context) (containers, realHosts Finding) {
@@ -37,22 +38,23 @@ func (o Options) checkEngine(ctx context.Context) (containers, realHosts Finding
 	return o.checkContainers(ctx), o.checkRealHosts(ctx, engine)
 }
 
-// checkContainers describes an engine that has answered.
+// checkContainers checks the container runtime. The Docker engine has already responded once.
 func (o Options) checkContainers(ctx context.Context) Finding {
 	name, err := container.Available(ctx)
 	if errors.Is(err, container.ErrUnfit) || errors.Is(err, container.ErrChosen) {
 		return fromError(Blocked, err)
 	}
 	if err != nil {
-		return untried("the engine answered once, and then not in time for --runtime auto", "--runtime container waits longer for a busy engine")
+		return untried("the Docker engine responded once, but then timed out for --runtime auto", "--runtime container waits longer for a busy engine")
 	}
 	if o.Hosts.Image != "" && o.Hosts.Runtime == "container" {
-		return untried(name+" answers, but the image "+o.Hosts.Image+" was not checked", tryDrill)
+		return untried(name+" is available, but the image "+o.Hosts.Image+" was not checked", tryDrill)
 	}
-	return ready(name + " answers")
+	return ready(name + " is available")
 }
 
-// checkRealHosts is never ready, because a drill finds out about cgroups and vxlan only while a host boots.
+// checkRealHosts checks system containers. It never returns Ready, because cgroups and vxlan can be tested only by booting a
+// host.
 func (o Options) checkRealHosts(ctx context.Context, engine *container.Runtime) Finding {
 	has, err := engine.HasBaseImage(ctx)
 	if err != nil {
@@ -64,9 +66,9 @@ func (o Options) checkRealHosts(ctx context.Context, engine *container.Runtime) 
 	}
 	image := cmp.Or(o.Hosts.BaseImage, container.DefaultBaseImage)
 	if !has {
-		return untried("the first drill must pull "+image+" and build on it, which takes minutes", advice)
+		return untried("the first drill must pull "+image+" and build the host image, which takes minutes", advice)
 	}
-	return untried("the engine has "+image+", but only a boot shows whether cgroups and vxlan work", advice)
+	return untried("the Docker engine has "+image+", but cgroups and vxlan can be tested only by starting a host", advice)
 }
 
 func (o Options) checkPods(ctx context.Context) Finding {
@@ -74,12 +76,12 @@ func (o Options) checkPods(ctx context.Context) Finding {
 		return fromError(Blocked, err)
 	}
 	if !o.ContactCluster {
-		return untried("no Kubernetes cluster was contacted", "firedrill doctor --runtime kubernetes contacts yours")
+		return untried("no Kubernetes cluster was contacted", "run firedrill doctor --runtime kubernetes to check your cluster")
 	}
 	if _, err := o.Hosts.Kubernetes(ctx); err != nil {
 		return fromError(Blocked, err)
 	}
-	return untried("the cluster answers, but your rights, the image and the volumes were not checked", tryDrill)
+	return untried("the cluster is reachable, but your permissions, the image and the volumes were not checked", tryDrill)
 }
 
 func (o Options) checkFaults(ctx context.Context, parts harness.Faultable, detail string) Finding {

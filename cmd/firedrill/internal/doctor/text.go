@@ -35,12 +35,12 @@ func (r Result) Text(width int) string {
 }
 
 var conclusions = map[State]string{
-	Ready:   "Its checks pass. No host was started.",
-	Blocked: "They cannot start: see the hints above.",
-	Untried: "It is not known whether they can start.",
+	Ready:   "The preflight checks passed. No host was started.",
+	Blocked: "Drills cannot start: see the hints above.",
+	Untried: "The checks could not determine whether drills can start.",
 }
 
-// hang returns a label, and a text whose lines begin at a column and are wrapped at width.
+// hang formats a label followed by text with a hanging indent: the text starts at column, and is wrapped at width.
 func hang(label string, column, width int, text string) string {
 	var lines string
 	line := fmt.Sprintf("%-*s", column, label)

@@ -17,8 +17,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 )
 
-// remoteShell is the shell of a player who has logged in by ssh. It never runs on this machine: a game day without a workstation
-// refuses it.
+// remoteShell is the shell of a player who has logged in over ssh. It runs only in the workstation container, never directly on
+// the facilitator's machine. A game day without a workstation rejects it.
 type remoteShell struct {
 	socket   string
 	id       string // tells the sessions of one player apart
@@ -37,9 +37,9 @@ func RemoteShell(ctx context.Context, socket string, s *sshserver.Session) int {
 		return r.fail(joined.err)
 	}
 
-	s.Say("Welcome to the game day, %s. Your commands are recorded, and the team sees them on the wall.", s.Player)
+	s.Say("Welcome to the game day, %s. Your commands are recorded, and the team sees them on the dashboard.", s.Player)
 	s.Say("If your connection drops, run the same ssh command again. Work in tmux to keep your commands running.\n")
-	s.Say("  wall       %s\n%s", sshserver.WallURL, joined.kit.Greeting)
+	s.Say("  dashboard  %s\n%s", sshserver.WallURL, joined.kit.Greeting)
 	verdict := followNews(ctx, joined.kit.News, call, func(line string) {
 		columns, _ := s.Size()
 		printNews(s.Streams.Err, s.Term, columns, line)
@@ -104,9 +104,10 @@ func (r remoteShell) call(verb string, more ...string) bastion.Call {
 	return bastion.Call{By: r.session.Player, Verb: verb, Args: append([]string{strconv.Itoa(rows), strconv.Itoa(columns)}, more...)}
 }
 
-// debrief prints the verdict. It then keeps the session open, because the wall is reached through its connection.
+// debrief prints the verdict. It then keeps the session open, because the player reaches the dashboard through this ssh
+// connection.
 func (r remoteShell) debrief(ctx context.Context, verdict <-chan string) {
-	r.session.Say("The checks are running. Stay connected, because you cannot log in again, and open the wall: %s\n", sshserver.WallURL)
+	r.session.Say("The checks are running. Stay connected, because you cannot log in again. Open the dashboard: %s\n", sshserver.WallURL)
 	select {
 	case text := <-verdict:
 		r.session.Say("%s\n", cmp.Or(strings.TrimSpace(text), "There is no result. Ask the facilitator."))
@@ -114,7 +115,7 @@ func (r remoteShell) debrief(ctx context.Context, verdict <-chan string) {
 		return
 	}
 
-	r.session.Say("The wall has the debrief and the report until the game day is closed. Press Ctrl-C to leave.")
+	r.session.Say("The dashboard shows the debrief and the report until the game day is closed. Press Ctrl-C to leave.")
 	select {
 	case <-ctx.Done():
 		r.session.Say("The game day is closed.")
@@ -125,11 +126,11 @@ func (r remoteShell) debrief(ctx context.Context, verdict <-chan string) {
 // keyboard is a player's input. It goes to the shell until forShell is closed, and is then watched for Ctrl-C and Ctrl-D.
 type keyboard struct {
 	forShell    *io.PipeReader
-	interrupted chan struct{} // closed at one of these keys
-	ended       chan struct{} // closed then too, and at the end of the input
+	interrupted chan struct{} // closed on Ctrl-C or Ctrl-D
+	ended       chan struct{} // closed on Ctrl-C, Ctrl-D or EOF
 }
 
-// readKeyboard reads in the background, at the longest until the session is closed.
+// readKeyboard starts a goroutine that reads a player's input. The goroutine exits no later than the end of the session.
 func readKeyboard(in io.Reader) *keyboard {
 	const leaveKeys = "\x03\x04"
 	forShell, toShell := io.Pipe()

@@ -2,8 +2,8 @@ package gamedayrun
 
 import "context"
 
-// holdDebrief keeps the pages open while people read them. An interrupted game day has no debrief, because a signal must end
-// the command.
+// holdDebrief keeps serving the web pages after the drill, while people are reading them. It returns immediately if the game
+// day was interrupted, because a signal must stop the command.
 func (g *GameDay) holdDebrief(ctx context.Context) {
 	if g.pages == nil || g.interrupted.Load() || ctx.Err() != nil {
 		return
@@ -12,6 +12,6 @@ func (g *GameDay) holdDebrief(ctx context.Context) {
 	defer end()
 	g.endDebrief.Store(&end)
 	g.pages.Linger(ctx, func() {
-		g.Runner.Console.Progress("\nThe wall stays open for the debrief. Close the game day on your page, or press Ctrl-C.\n")
+		g.Runner.Console.Progress("\nThe dashboard stays open for the debrief. Close the game day on the facilitator's page, or press Ctrl-C.\n")
 	})
 }

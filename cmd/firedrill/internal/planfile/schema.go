@@ -22,8 +22,8 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 	top[rehearseKey] = object{"type": "object", "properties": properties(flags.Rehearse, option.RehearseSection), "additionalProperties": false}
 
 	disaster := properties(flags.Run, option.Disaster)
-	disaster[Complication] = oneOrList(object{"enum": complications}, "run a further drill with each of these complications")
-	accepted := oneOrList(object{"enum": hazards}, "let a strict drill hold although it has these hazards")
+	disaster[Complication] = oneOrList(object{"enum": complications}, "run an additional drill with each of these complications")
+	accepted := oneOrList(object{"enum": hazards}, "let a strict drill pass despite these hazards")
 	top[AcceptHazard] = accepted
 	disaster[AcceptHazard] = accepted
 
@@ -40,7 +40,7 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 	return append(text, '\n'), err
 }
 
-// properties returns the keys of a level that are among the flags, by all their names.
+// properties returns the schema of each key of a level that has a flag in flags, under its current and former names.
 func properties(flags *pflag.FlagSet, at option.Level) object {
 	all := object{}
 	for _, key := range option.PlanKeys(at) {

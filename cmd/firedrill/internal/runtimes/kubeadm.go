@@ -9,12 +9,12 @@ import (
 
 var minorOfKubernetes = lazyregexp.New(`^v?1\.(\d+)\.`)
 
-// FitsKubeadm returns an error if real nodes cannot have this version of kubeadm, or not with their etcd. A version that is
-// not known fits.
+// FitsKubeadm returns an error if the Kubernetes nodes do not support this kubeadm version, or if it is incompatible with their
+// etcd. An unknown version is accepted.
 //
-// Up to 1.33 kubeadm gives etcd two --experimental-* flags, which etcd 3.7 has removed. From 1.36 on it writes their
-// successors, which came with etcd 3.6. 1.34 and 1.35 choose by the tag of etcd's image, which real nodes configure
-// (getEtcdCommand in cmd/kubeadm/app/phases/etcd/local.go of each version).
+// Up to 1.33, kubeadm passes etcd two --experimental-* flags that etcd 3.7 removed. From 1.36 on, it passes their replacements,
+// which were added in etcd 3.6. Versions 1.34 and 1.35 choose the flags from the tag of the etcd image, which firedrill sets on
+// the nodes (getEtcdCommand in cmd/kubeadm/app/phases/etcd/local.go of each version).
 //
 // From 1.38 on the kubelet needs the call RuntimeConfig, which came with containerd 2 (KEP-4033). Debian 12 has containerd 1.6.
 func (o Options) FitsKubeadm(version string) error {
@@ -23,16 +23,17 @@ func (o Options) FitsKubeadm(version string) error {
 	switch {
 	case kubeadm == 0:
 	case kubeadm < 31:
-		return hint.Add(fmt.Errorf("real nodes need Kubernetes 1.31 or later, got %s", version), "give a later version, or leave out --kubernetes")
+		return hint.Add(fmt.Errorf("the nodes require Kubernetes 1.31 or later, got %s", version), "pass a later version, or omit --kubernetes")
 	case kubeadm >= 38 && o.BaseImage == "" && !o.hasDockerfile():
-		return hint.Add(fmt.Errorf("real nodes cannot run Kubernetes %s, because it needs containerd 2, and they have Debian's containerd 1", version),
-			"give Kubernetes 1.37 or earlier by --kubernetes-version, or an image with containerd 2 by --base-image")
+		return hint.Add(fmt.Errorf("the nodes cannot run Kubernetes %s, because it requires containerd 2, and Debian provides containerd 1", version),
+			"select Kubernetes 1.37 or earlier with --kubernetes-version, or an image that has containerd 2 with --base-image")
 	case kubeadm <= 33 && etcd >= 7:
-		return hint.Add(fmt.Errorf("real nodes cannot run Kubernetes %s with etcd 3.%d, because this kubeadm writes --experimental-* flags that etcd 3.7 has removed", version, etcd),
-			"give etcd 3.5 or 3.6 by --etcd-version, or Kubernetes 1.34 or later by --kubernetes-version")
+		return hint.Add(fmt.Errorf("the nodes cannot run Kubernetes %s with etcd 3.%d, "+
+			"because this kubeadm sets --experimental-* flags that etcd 3.7 removed", version, etcd),
+			"select etcd 3.5 or 3.6 with --etcd-version, or Kubernetes 1.34 or later with --kubernetes-version")
 	case kubeadm >= 36 && etcd > 0 && etcd < 6:
-		return hint.Add(fmt.Errorf("real nodes cannot run Kubernetes %s with etcd 3.%d, because this kubeadm writes flags that came with etcd 3.6", version, etcd),
-			"give Kubernetes 1.31 to 1.35 by --kubernetes-version, or etcd 3.6 or later by --etcd-version")
+		return hint.Add(fmt.Errorf("the nodes cannot run Kubernetes %s with etcd 3.%d, because this kubeadm sets flags that were added in etcd 3.6", version, etcd),
+			"select Kubernetes 1.31 to 1.35 with --kubernetes-version, or etcd 3.6 or later with --etcd-version")
 	}
 	return nil
 }

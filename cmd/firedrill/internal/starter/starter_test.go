@@ -180,10 +180,10 @@ func TestUnfitClustersAreRefused(t *testing.T) {
 		{variable("ETCD_ADVERTISE_CLIENT_URLS=http://HOST:2379\nETCD_LISTEN_CLIENT_HTTP_URLS=http://0.0.0.0:2382"), "data-lost", "health check"},
 		{service("DynamicUser=yes"), "data-lost", "DynamicUser=yes"},
 		{service("BindPaths=/srv/etcd:/var/lib/etcd"), "data-lost", "BindPaths="},
-		{cluster(t, files{unitFile: unit(start + " --initial-cluster-state ${MODE}\nEnvironment=MODE=new")}), "member-lost", "no simple edit"},
+		{cluster(t, files{unitFile: unit(start + " --initial-cluster-state ${MODE}\nEnvironment=MODE=new")}), "member-lost", "by editing one file"},
 		{samples + "compose-patroni", "member-lost", "fewer than three members"},
 		{samples + "testdata/rke2", "data-lost", "not in kubeadm's directory"},
-		{samples + "testdata/docker-mixed", "data-lost", "differs from that on kv-1"},
+		{samples + "testdata/docker-mixed", "data-lost", "differ from those on kv-1"},
 	} {
 		_, err := For(drill.Options{Cluster: c.dir}, c.disaster)
 		if !errors.Is(err, ErrNoFit) || !strings.Contains(err.Error(), c.want) {
@@ -209,6 +209,19 @@ func TestRisksGetWarnings(t *testing.T) {
 		r := generate(t, dir, "data-lost")
 		if !strings.Contains(strings.Join(r.Warnings, "\n"), want) || strings.Count(r.Script, "\nWARNING: ") != len(r.Warnings) {
 			t.Errorf("%s has the warnings %q, want %q among them, and all in the script", dir, r.Warnings, want)
+		}
+	}
+}
+
+func TestOnlyARestoreMayLoseKubernetesObjects(t *testing.T) {
+	for _, disaster := range Disasters {
+		r, err := For(drill.Options{Cluster: "kubeadm", Kubernetes: true}, disaster)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := disaster == "data-lost"
+		if got := slices.Contains(r.AcceptHazards, "objects-kept"); got != want {
+			t.Errorf("%s accepts objects-kept: got %t, want %t", disaster, got, want)
 		}
 	}
 }

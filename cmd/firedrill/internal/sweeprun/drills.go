@@ -36,9 +36,10 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 		sc, restores := recoveries[name]
 		switch {
 		case !slices.ContainsFunc(all, func(sc harness.Scenario) bool { return sc.Name == name }):
-			return usage.Unknown("procedure", name, restoring, "these restore a backup: "+strings.Join(restoring, ", "))
+			return usage.Unknown("procedure", name, restoring, "these scenarios restore a backup: "+strings.Join(restoring, ", "))
 		case !restores:
-			return hint.Add(fmt.Errorf("scenario %s restores no backup, so it cannot test a policy", name), "these do: %s", strings.Join(restoring, ", "))
+			return hint.Add(fmt.Errorf("scenario %s does not restore a backup, so it cannot test a policy", name),
+				"these scenarios restore a backup: %s", strings.Join(restoring, ", "))
 		}
 		for _, members := range s.Plan.Sweep.Members {
 			if u := (policy.Untried{Procedure: name, Members: members, Reason: s.whyUnsuited(sc, members)}); u.Reason != "" {
@@ -48,7 +49,8 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 		}
 	}
 	if len(s.points()) == 0 {
-		return hint.Add(errors.New("no procedure works with any of the numbers of members:"+reasons), "firedrill explain %s shows how many it needs", s.Plan.Sweep.Procedures[0])
+		return hint.Add(errors.New("no procedure supports any of the requested cluster sizes:"+reasons),
+			"firedrill explain %s shows the required number of members", s.Plan.Sweep.Procedures[0])
 	}
 
 	for _, disaster := range scenarios.Disasters() {
@@ -59,7 +61,8 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 	return s.planJobs(recoveries)
 }
 
-// planJobs makes and validates the drill of each point. recoveries has the scenario of each procedure, and of the runbook.
+// planJobs creates and validates the drill for each configuration of the sweep. recoveries maps the names of the procedures and
+// the runbook to their scenarios.
 func (s *Sweep) planJobs(recoveries map[string]harness.Scenario) error {
 	s.jobs = map[policy.Point]batch.Job{}
 	for _, p := range s.points() {
@@ -72,7 +75,7 @@ func (s *Sweep) planJobs(recoveries map[string]harness.Scenario) error {
 
 		err = s.Validate(j.Scenario, j.Options)
 		if !s.isRunbook(p.Procedure) {
-			err = hint.Add(err, "firedrill explain %s shows what it needs", p.Procedure)
+			err = hint.Add(err, "firedrill explain %s shows the scenario's requirements", p.Procedure)
 		}
 		if err != nil {
 			return err
@@ -81,7 +84,7 @@ func (s *Sweep) planJobs(recoveries map[string]harness.Scenario) error {
 	return nil
 }
 
-// points returns the combinations that are run.
+// points returns the configurations to run.
 func (s *Sweep) points() []policy.Point {
 	return policy.Result{Sweep: s.Plan.Sweep, Untried: s.Untried}.Points()
 }
@@ -92,13 +95,13 @@ func (s *Sweep) whyUnsuited(sc harness.Scenario, members int) string {
 		return drill.WhyUnsuited(err)
 	}
 	if !scenarios.Restores(sc.WithMembers(members)) {
-		return "its procedure then restores no backup"
+		return "the procedure does not restore a backup at this cluster size"
 	}
 	return ""
 }
 
-// addPolicy adds what only the drills of a sweep have: the policy's backups, compressed in time, the promise that no more is lost
-// than they explain, and a deadline for the database's size.
+// addPolicy applies the policy to a drill. It sets the backup schedule, sped up by the time scale, adds a check that the data
+// loss is consistent with that schedule, and adjusts the deadline to the database size.
 func (s *Sweep) addPolicy(j *batch.Job, p policy.Point) {
 	o := &j.Options
 	retention := s.Plan.Policy.Retention
@@ -117,7 +120,8 @@ func (s *Sweep) addPolicy(j *batch.Job, p policy.Point) {
 	o.Out = filepath.Join(s.Dir, "drills")
 }
 
-// runDrill runs the drill of a point with a seed. rt is the runtime of the procedures.
+// runDrill runs the drill of one configuration with a seed. rt is the runtime for documented procedures; a runbook uses
+// s.RealHosts.
 func (s *Sweep) runDrill(ctx context.Context, rt harness.Runtime, p policy.Point, seed int64) (reports.Report, error) {
 	if err := s.Snapshot.checkUnchanged(); err != nil {
 		return reports.Report{}, err

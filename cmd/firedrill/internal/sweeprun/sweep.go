@@ -23,36 +23,36 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// Sweep is the drills of one policy. Call Choose first.
+// Sweep runs the series of drills that measures one backup policy. Call Choose before any other method.
 type Sweep struct {
 	Plan        policy.Plan
-	Snapshot    *Snapshot // nil: the data are generated
+	Snapshot    *Snapshot // nil if the data is generated
 	Hosts       runtimes.Options
 	EtcdArgs    []string
-	KeepBackups bool   // in the policy's store
-	Version     string // of firedrill
+	KeepBackups bool   // leave the drills' backups in the policy's store
+	Version     string // firedrill's version
 	Dir         string
-	Stored      *policy.Result // the sweep that Dir has already; nil: it is new
+	Stored      *policy.Result // the sweep in Dir that is being resumed; nil for a new sweep
 
 	Console *console.Console
-	// Job returns the drill that `firedrill run` makes of a scenario and the options in a plan with one point.
+	// Job builds a drill as `firedrill run` would, from a scenario and a plan with a single configuration.
 	Job      func(harness.Scenario, policy.Plan) (batch.Job, error)
 	Validate func(harness.Scenario, drill.Options) error
 	Drill    func(context.Context, harness.Runtime, harness.Scenario, drill.Options) (reports.Report, error)
 	Rerun    func(policy.Plan) string // returns the command that runs a plan on the same hosts
 
-	RealHosts     harness.Runtime // for the runbook
-	KubernetesBin string          // likewise
+	RealHosts     harness.Runtime // runtime of the runbook's drills (system containers)
+	KubernetesBin string          // Kubernetes binaries for the runbook's drills
 
 	Untried  []policy.Untried // set by Choose
 	jobs     map[policy.Point]batch.Job
 	datasets map[dataKind]datasetFile
 }
 
-// Run runs the missing drills. It returns the result so far with an error too, or nil if no drill was begun. The hint of
-// such an error names resume, the command that continues the sweep.
+// Run runs the remaining drills. On an error it also returns the partial result, or nil if no drill was started. resume is the
+// command line that continues the sweep, and is shown in the error's hint.
 func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *policy.Result, err error) {
-	hostsDir := "" // the engine decides where containers are
+	hostsDir := "" // unknown for containers, whose storage Docker manages
 	if rt.Name() == "process" {
 		hostsDir = os.TempDir()
 	}
@@ -77,16 +77,16 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 		return nil, err
 	}
 	if err := s.measureDisk(ctx, book, rt, hostsDir); err != nil {
-		return nil, hint.Add(err, "%s continues it", resume)
+		return nil, hint.Add(err, "%s resumes the sweep", resume)
 	}
 	if err := s.makeDatasets(ctx); err != nil {
-		return nil, hint.Add(err, "%s continues it", resume)
+		return nil, hint.Add(err, "%s resumes the sweep", resume)
 	}
 	result, err := book.Run(ctx, func(ctx context.Context, p policy.Point, _ int, seed int64) (reports.Report, error) {
 		return s.runDrill(ctx, rt, p, seed)
 	}, s.say)
 	s.replaceLine("")
-	return &result, hint.Add(err, "the results so far are kept: %s continues the sweep", resume)
+	return &result, hint.Add(err, "the results so far are saved: %s resumes the sweep", resume)
 }
 
 // StoredPlan returns the plan as sweep.json has it. A resumed sweep keeps its stored variables and input, which CheckResumed
@@ -101,7 +101,8 @@ func (s *Sweep) StoredPlan() policy.Plan {
 	return plan
 }
 
-// versions returns the versions of firedrill that have worked on the sweep, including this one. It warns if this one is new.
+// versions lists the firedrill versions that have worked on the sweep, including the running version. It warns if the sweep is
+// resumed by a different version.
 func (s *Sweep) versions() string {
 	if s.Stored == nil {
 		return s.Version
@@ -110,7 +111,8 @@ func (s *Sweep) versions() string {
 	if slices.Contains(strings.Split(stored, ", "), s.Version) {
 		return stored
 	}
-	s.Console.Say("warning: firedrill %s began this sweep, and this is %s; the result has the runs of both", harness.Printable(stored), s.Version)
+	s.Console.Say("warning: this sweep was started by firedrill %s and resumed by %s; "+
+		"the result includes runs from both versions", harness.Printable(stored), s.Version)
 	return stored + ", " + s.Version
 }
 
@@ -126,7 +128,7 @@ func (s *Sweep) runbookChecksum() (string, error) {
 	return fmt.Sprintf("%x", sha256.Sum256(text)), nil
 }
 
-// say prints a line of progress that stays.
+// say prints a progress line that later output does not overwrite.
 func (s *Sweep) say(line string) { s.replaceLine(harness.Printable(line) + "\n") }
 
 // replaceLine prints progress. On a terminal it replaces the line of showStage.
@@ -142,7 +144,7 @@ func (s *Sweep) replaceLine(text string) {
 // stages are the first events of each stage of a drill, in order, and stageNames their names.
 var (
 	stages     = []harness.EventKind{harness.DrillEvent, harness.BackupEvent, harness.FaultEvent, harness.StepEvent, harness.TrialEvent}
-	stageNames = []string{"starting", "taking backups", "struck", "recovering", "checking"}
+	stageNames = []string{"starting", "taking backups", "fault injected", "recovering", "checking"}
 )
 
 // showStage returns a function that shows the stage of one drill in the last line of a terminal.

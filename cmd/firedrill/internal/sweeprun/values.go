@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// hidden stands for a value of --env, or for a line of --input.
+// hidden is the mask that replaces a value of --env or a line of --input.
 const hidden = "***"
 
 // WithoutValues returns a runbook as it is stored and printed: with a mask for each value of its variables, and for each
@@ -32,8 +32,8 @@ func WithoutValues(r policy.Runbook) policy.Runbook {
 	return r
 }
 
-// withoutValue turns NAME=VALUE into NAME=***. That differs from NAME, so that the environment, which may have a production
-// key under the same name, never replaces a value that was given.
+// withoutValue turns NAME=VALUE into NAME=***. It does not return a bare NAME, because a resumed sweep would then read the
+// value from the environment, which may hold a production key under that name.
 func withoutValue(entry string) string {
 	if name, value, _ := strings.Cut(entry, "="); value != "" {
 		return name + "=" + hidden
@@ -83,8 +83,8 @@ func nameOf(entry string) string {
 	return name
 }
 
-// CheckResumed returns an error if a runbook has other variables or another input than those of the stored sweep. It can
-// compare values only with a sweep of an earlier version, which has stored them. The error quotes no value.
+// CheckResumed returns an error if a runbook's variables or input differ from those of the stored sweep. Values are compared
+// only if an earlier firedrill release stored them unmasked. The error never contains a value.
 func CheckResumed(given, stored policy.Runbook) error {
 	var differences []string
 	is := variablesOf(given.Env)
@@ -96,20 +96,20 @@ func CheckResumed(given, stored policy.Runbook) error {
 	}
 	// The name of a new variable is not quoted, because it is not validated yet, and may be a secret.
 	if slices.ContainsFunc(given.Env, func(entry string) bool { return was[nameOf(entry)] == "" }) {
-		differences = append(differences, "--env has a variable that the sweep did not have")
+		differences = append(differences, "--env has a variable that the original sweep did not have")
 	}
 
 	if len(given.Input) != len(stored.Input) {
-		differences = append(differences, fmt.Sprintf("--input has %s, and had %d", words.Count(len(given.Input), "line"), len(stored.Input)))
+		differences = append(differences, fmt.Sprintf("--input has %s, but originally had %d", words.Count(len(given.Input), "line"), len(stored.Input)))
 	} else if !slices.EqualFunc(given.Input, stored.Input, func(is, was string) bool { return was == hidden || is == was }) {
-		differences = append(differences, "--input has other lines")
+		differences = append(differences, "--input has different lines")
 	}
 
 	if len(differences) == 0 {
 		return nil
 	}
-	err := errors.New("the sweep was begun with other values for its runbook:\n  " + strings.Join(differences, "\n  "))
-	return hint.Add(err, "resume it as it was begun, or begin another with --out DIR")
+	err := errors.New("the sweep was started with different values for its runbook:\n  " + strings.Join(differences, "\n  "))
+	return hint.Add(err, "resume with the original values, or start a new sweep with --out DIR")
 }
 
 // variablesOf returns the last entry of each variable, by its name.
@@ -134,7 +134,7 @@ func differenceOf(name string, is, was map[string]string) string {
 	case !isGiven:
 		return "--env " + name + " is missing"
 	case isKnown && now != before:
-		return "--env " + name + " has another value"
+		return "--env " + name + " has a different value"
 	}
 	return ""
 }
@@ -150,8 +150,8 @@ func effective(env policy.Words) (entries []string) {
 	return entries
 }
 
-// WithAnyValues gives each variable without a value an empty one. With these the runbook of a finished sweep can be loaded,
-// whatever the environment has.
+// WithAnyValues turns each bare NAME into NAME=, so that the runbook of a finished sweep can be loaded even if the environment
+// does not set the variable.
 func WithAnyValues(env policy.Words) policy.Words {
 	env = slices.Clone(env)
 	for i, entry := range env {
@@ -171,12 +171,12 @@ func CheckMissing(r policy.Runbook) error {
 		}
 	}
 	if len(missing) > 0 {
-		remedies = append(remedies, "give each variable as --env NAME=VALUE, or as --env NAME to read it from the environment")
+		remedies = append(remedies, "pass each variable as --env NAME=VALUE, or as --env NAME to read it from the environment")
 	}
 
 	if slices.Contains(r.Input, hidden) {
 		missing = append(missing, "--input ("+words.Count(len(r.Input), "line")+")")
-		remedies = append(remedies, "give all lines of --input again, in their order")
+		remedies = append(remedies, "pass all --input lines again, in the original order")
 	}
 
 	if len(missing) == 0 {

@@ -25,8 +25,8 @@ func fail(errno unix.Errno) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ERRNO | uint32(errno)}
 }
 
-// denyKernel denies the calls into the kernel's own state that work without a capability. Docker's default profile allows
-// them only because the container started with SYS_ADMIN.
+// denyKernel returns rules that deny system calls which expose kernel state without requiring a capability. Docker's default
+// profile allows them only because the container started with SYS_ADMIN.
 func denyKernel() []unix.SockFilter {
 	rules := []unix.SockFilter{load(numberAt)}
 	for _, call := range []uint32{unix.SYS_BPF, unix.SYS_PERF_EVENT_OPEN, unix.SYS_FANOTIFY_INIT, unix.SYS_SYSLOG} {
@@ -50,7 +50,7 @@ func denyUserNamespaces() []unix.SockFilter {
 func filterCalls(rules ...[]unix.SockFilter) error {
 	arch, ok := map[string]uint32{"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64}[runtime.GOARCH]
 	if !ok {
-		return errors.New("real hosts need amd64 or arm64")
+		return errors.New("system containers require amd64 or arm64")
 	}
 	const x32 = 1 << 30
 	program := slices.Concat([]unix.SockFilter{

@@ -83,7 +83,7 @@ func (p *Process) Wait() (syscall.WaitStatus, error) {
 			break
 		}
 		if !errors.Is(err, unix.EINTR) {
-			return 0, fmt.Errorf("await process %d: %w", p.PID, err)
+			return 0, fmt.Errorf("wait for process %d: %w", p.PID, err)
 		}
 	}
 	p.mu.Lock()
@@ -94,7 +94,7 @@ func (p *Process) Wait() (syscall.WaitStatus, error) {
 	err := p.cmd.Wait()
 	reapGroup(p.PID)
 	if p.cmd.ProcessState == nil {
-		return 0, fmt.Errorf("await process %d: %w", p.PID, err)
+		return 0, fmt.Errorf("wait for process %d: %w", p.PID, err)
 	}
 	return p.cmd.ProcessState.Sys().(syscall.WaitStatus), nil
 }
@@ -130,7 +130,7 @@ func (p *Process) PauseChanged() (paused, ok bool) {
 	return paused, ok
 }
 
-// EmptyInput returns a file that is at its end, because a host need not have /dev/null.
+// EmptyInput returns a file that always reads EOF. It replaces /dev/null, which a host may not have.
 func EmptyInput() (*os.File, error) {
 	r, w, err := os.Pipe()
 	if err != nil {

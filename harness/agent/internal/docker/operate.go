@@ -28,7 +28,8 @@ func (w *Watcher) current(ctx context.Context) (container, systemd.UnitState) {
 	return c, w.unit
 }
 
-// StartEtcd starts etcd as a boot would, and does not wait until it serves. So a container that no unit creates keeps its settings.
+// StartEtcd starts etcd as a reboot would: unless a systemd unit recreates the container, the existing container starts with
+// its old settings. StartEtcd does not wait until etcd is ready.
 func (w *Watcher) StartEtcd(ctx context.Context) error {
 	switch c, unit := w.current(ctx); {
 	case unit.Name != "" && !unit.Exited && (c.ID == "" || unit.ProblemKind != harness.ProblemNotEnabled):
@@ -51,7 +52,7 @@ func (w *Watcher) StartEtcd(ctx context.Context) error {
 func startError(c *layout.Container, err error, output string) error {
 	err = fmt.Errorf("start the containers of %s: %w: %s", c.Source, err, password.Mask(words.LastLine(output)))
 	if c.PartialStart != "" {
-		return hint.Add(err, "only Compose's `up` ran, because a service cannot start; --dry-run names it")
+		return hint.Add(err, "only Compose's `up` ran, because a service cannot start; pass --dry-run to see which service")
 	}
 	return hint.Add(err, "the command runs as written; if some of its steps need the network, remove them from the copy")
 }
@@ -63,13 +64,13 @@ func (w *Watcher) StopEtcd(ctx context.Context) error {
 			return err
 		}
 	}
-	return wait.Until(ctx, processPoll, "etcd has ended", func(ctx context.Context) (bool, string) {
+	return wait.Until(ctx, processPoll, "etcd has exited", func(ctx context.Context) (bool, string) {
 		if c, _ := w.current(ctx); c.State.Running {
 			if err := c.do(ctx, "stop"); err != nil {
 				return false, err.Error()
 			}
-			return false, c.String() + " runs"
+			return false, c.String() + " is running"
 		}
-		return w.Signal(ctx, syscall.SIGTERM) != nil, "it runs outside its container"
+		return w.Signal(ctx, syscall.SIGTERM) != nil, "etcd is running outside its container"
 	})
 }

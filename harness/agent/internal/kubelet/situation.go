@@ -39,8 +39,8 @@ func (s situation) describe(st *harness.EtcdState) {
 	}
 }
 
-// unitProblem says why a node would not run its Pods today or after a reboot; "" if it would. off says that it does not
-// today, and gone that it does neither.
+// unitProblem explains why the node cannot run Pods now or after a reboot, or returns "". off is true if a unit is stopped, and
+// gone if that unit is also disabled.
 func (s situation) unitProblem() (problem string, off, gone bool) {
 	if s.node == nil {
 		return "", false, false
@@ -49,7 +49,7 @@ func (s situation) unitProblem() (problem string, off, gone bool) {
 		file, err := os.Stat(s.node.WantsDir + "/" + name + ".service")
 		switch disabled := err != nil || !file.Mode().IsRegular(); {
 		case !s.unitRuns(name):
-			return name + ".service is not running, so nothing starts etcd when it ends", true, disabled
+			return name + ".service is not running, so nothing restarts etcd if it exits", true, disabled
 		case disabled && problem == "":
 			problem = name + ".service is not enabled, so nothing starts etcd after a reboot"
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/godbus/dbus/v5"
 )
 
-// managerSocket is where systemd itself speaks D-Bus to root, as it does to systemctl.
+// managerSocket is systemd's private D-Bus socket, which systemctl also uses. It requires root.
 const managerSocket = "/run/systemd/private"
 
 // busTimeout is systemctl's limit for a call.
@@ -38,7 +38,7 @@ func showUnit(ctx context.Context, name string) (unit, error) {
 		return nil, fmt.Errorf("log in to systemd: %w", err)
 	}
 	if err := requestProperties(conn, name); err != nil {
-		return nil, fmt.Errorf("ask systemd for %s: %w", name, err)
+		return nil, fmt.Errorf("query systemd for %s: %w", name, err)
 	}
 	return readProperties(answers)
 }
@@ -55,13 +55,13 @@ func logIn(conn io.Writer, answers *bufio.Reader) error {
 			return err
 		}
 		if !strings.HasPrefix(line, want) {
-			return fmt.Errorf("it answers %q, not %s", line, want)
+			return fmt.Errorf("got the response %q, want %s", line, want)
 		}
 	}
 	return nil
 }
 
-// requestProperties asks for all properties in one call, so that they are of one moment.
+// requestProperties requests all properties in one call, so that they are consistent.
 func requestProperties(conn io.Writer, name string) error {
 	const allInterfaces = ""
 	call := dbus.Message{Type: dbus.TypeMethodCall, Body: []any{allInterfaces}, Headers: map[dbus.HeaderField]dbus.Variant{
@@ -95,7 +95,7 @@ func readProperties(answers io.Reader) (unit, error) {
 		message, err := dbus.DecodeMessage(answers)
 		switch {
 		case err != nil:
-			return nil, fmt.Errorf("read systemd's answer: %w", err)
+			return nil, fmt.Errorf("read systemd's response: %w", err)
 		case message.Type == dbus.TypeSignal:
 			continue
 		case len(message.Body) == 1:
@@ -103,7 +103,7 @@ func readProperties(answers io.Reader) (unit, error) {
 				return unitOf(all), nil
 			}
 		}
-		return nil, fmt.Errorf("systemd answers %v", message.Body)
+		return nil, fmt.Errorf("systemd returned %v", message.Body)
 	}
 }
 

@@ -16,7 +16,8 @@ import (
 // unobservedPoll is how often the host's processes are searched for an etcd that the supervisor does not know.
 const unobservedPoll = 500 * time.Millisecond
 
-// FindUnobserved reports each etcd that is unknown in two searches in a row. One may fall just after its start, or at its exit.
+// FindUnobserved periodically scans for etcd processes that the supervisor does not know, and records an event for each. It
+// requires two consecutive sightings, because a single scan can race with a normal start or exit.
 func FindUnobserved(ctx context.Context, history *lifecycle.History, known func(pid int) bool) {
 	sightings := map[int]int{}
 	wait.Repeat(ctx, unobservedPoll, func(context.Context) {
@@ -28,7 +29,7 @@ func FindUnobserved(ctx context.Context, history *lifecycle.History, known func(
 			}
 			sightings[p.PID]++
 			if sightings[p.PID] == 2 {
-				text := fmt.Sprintf("%s (pid %d) runs, and firedrill did not see it start", args[0], p.PID)
+				text := fmt.Sprintf("%s (pid %d) is running, but firedrill did not see it start", args[0], p.PID)
 				history.Record(nil, &harness.HostEvent{Kind: harness.EtcdUnobserved, Text: text})
 			}
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Shell runs a command of the user's. After the limit it ends the command with exitTimedOut. An error means that the
-// command's result is not known.
+// Shell runs a user's command. A command that exceeds the limit is stopped, with the status exitTimedOut. An error means that
+// the result is unknown.
 type Shell func(ctx context.Context, command string, limit time.Duration) (harness.Output, error)
 
 // Exit statuses of timeout(1) and sh(1).
@@ -46,7 +46,7 @@ func hostProblem(host string, err error) string {
 	case errors.Is(err, harness.ErrHostGone):
 		return "its host " + host + " is lost"
 	case errors.Is(err, harness.ErrHostOff):
-		return "its host " + host + " is off"
+		return "its host " + host + " is powered off"
 	}
-	return fmt.Sprintf("its host %s does not answer: %v", host, err)
+	return fmt.Sprintf("its host %s does not respond: %v", host, err)
 }

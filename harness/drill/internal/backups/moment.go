@@ -13,17 +13,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// BeforeStrike is how many backups a site that takes any must have before the strike: a
-// newest one, and an older one that a tired operator could take for it.
+// BeforeStrike is how many backups must exist before the fault, if the scenario takes any: the newest one, and an older one
+// that an operator could pick by mistake.
 const BeforeStrike = 2
 
-// AwaitFirst waits until the site has the backups that it must have before the strike.
+// AwaitFirst waits for the backups that must exist before the fault.
 func (b *Backups) AwaitFirst(ctx context.Context) error {
 	if b.Job.Every == 0 {
 		return nil
 	}
 	want := BeforeStrike
-	if b.AnyAge && !b.ByUser() && b.recorder.Evidence().Complication == nil { // these backups are slow, and nothing will spoil the first
+	if b.AnyAge && !b.ByUser() && b.recorder.Evidence().Complication == nil { // these backups are slow, and no complication will damage the first
 		want = 1
 	}
 	if b.Job.Dies > 0 {
@@ -32,23 +32,23 @@ func (b *Backups) AwaitFirst(ctx context.Context) error {
 	return b.awaitKept(ctx, want, 0)
 }
 
-// AwaitAnother waits for a backup that is begun from now on.
+// AwaitAnother waits until a backup that starts after this call has been stored.
 func (b *Backups) AwaitAnother(ctx context.Context) error {
 	if b.Job.Every == 0 {
-		return errors.New("wait for a backup: this site takes none")
+		return errors.New("wait for a backup: this scenario takes no backups")
 	}
 	b.Release()
 	if err := b.awaitKept(ctx, 1, b.recorder.Now()); err != nil || !b.ByUser() {
 		return err
 	}
 	b.hold()
-	return b.awaitLooked(ctx)
+	return b.awaitInspected(ctx)
 }
 
-// awaitKept waits until this many runs that were begun since an offset have kept a backup.
+// awaitKept waits until want runs of the job have stored a backup. It ignores runs that started before since.
 func (b *Backups) awaitKept(ctx context.Context, want int, since time.Duration) error {
 	return wait.UntilOr(ctx, wait.Often, "the job has taken "+words.Count(want, "backup"), func(context.Context) (bool, string, error) {
-		kept, last := 0, "none was begun"
+		kept, last := 0, "no backup was started"
 		begun := slices.DeleteFunc(b.List(), func(one harness.Backup) bool { return one.Begun < since })
 		for _, one := range slices.CompactFunc(begun, harness.Backup.SameRun) {
 			if one.Kept() {
@@ -60,12 +60,12 @@ func (b *Backups) awaitKept(ctx context.Context, want int, since time.Duration) 
 	})
 }
 
-// AwaitMoment returns when the newest backup is as old as the scenario or the seed says. No
-// other is begun until Release is called, because on a busy machine a strike takes a while.
-// late is by how much the machine was late since an offset.
+// AwaitMoment waits until the newest backup has the age Job.Age, or a random age if that is 0. The job then stays paused until
+// Release is called, because injecting a fault takes a while on a busy machine. late returns how long this machine has stalled
+// since a given time.
 func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(since time.Duration) time.Duration) error {
 	if b.Job.Dies > 0 {
-		return b.awaitLongDead(ctx, late)
+		return b.awaitStaleBackup(ctx, late)
 	}
 	age := b.Job.Age
 	if age == 0 {
@@ -78,26 +78,26 @@ func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(sin
 	if err != nil {
 		return err
 	}
-	return b.awaitLooked(ctx)
+	return b.awaitInspected(ctx)
 }
 
-// awaitLooked waits until the drill knows the content of the newest backup.
-func (b *Backups) awaitLooked(ctx context.Context) error {
-	return wait.Until(ctx, wait.Often, "the drill has looked at the newest backup", func(context.Context) (bool, string) {
+// awaitInspected waits until the drill knows the content of the newest backup.
+func (b *Backups) awaitInspected(ctx context.Context) error {
+	return wait.Until(ctx, wait.Often, "the drill has inspected the newest backup", func(context.Context) (bool, string) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		// At a moment that the seed chose our own backup may well be under way.
-		return !b.pace.looking && ((b.Job.Age == 0 && !b.ByUser()) || !b.pace.underWay), "it is under way"
+		// If the time of the fault is random, firedrill's own backup is allowed to be in progress.
+		return !b.pace.looking && ((b.Job.Age == 0 && !b.ByUser()) || !b.pace.underWay), "still in progress"
 	})
 }
 
-// awaitLongDead waits until the job has died and its newest backup is older than
-// harness.DeadFor intervals, twice the time that a backup took, and the time that the machine
-// was late meanwhile. So the policy cannot explain its age, not even on a busy machine.
-func (b *Backups) awaitLongDead(ctx context.Context, late func(since time.Duration) time.Duration) error {
+// awaitStaleBackup waits until the job has stopped, and its newest backup is older than the backup policy could explain even on a
+// busy machine. That age is the sum of harness.DeadFor intervals, twice the duration of the slowest backup, and this machine's
+// stalls.
+func (b *Backups) awaitStaleBackup(ctx context.Context, late func(since time.Duration) time.Duration) error {
 	select {
 	case <-ctx.Done():
-		return fmt.Errorf("wait for the backup job to die after %d backups: %w", b.Job.Dies, ctx.Err())
+		return fmt.Errorf("wait for the backup job to stop after %d backups: %w", b.Job.Dies, ctx.Err())
 	case <-b.ended:
 	}
 	begun := b.newest()
@@ -116,8 +116,8 @@ func (b *Backups) awaitLongDead(ctx context.Context, late func(since time.Durati
 	}
 }
 
-// holdAt waits for a backup that is not older than that, and holds the job so that it stays
-// the newest. It returns when that backup was begun.
+// holdAt waits for a backup that is no older than age, and pauses the job so that this backup stays the newest. It returns the
+// backup's start time.
 func (b *Backups) holdAt(ctx context.Context, age time.Duration) (begun time.Duration, err error) {
 	b.hold()
 	passed := b.newest()
@@ -125,9 +125,9 @@ func (b *Backups) holdAt(ctx context.Context, age time.Duration) (begun time.Dur
 		return passed, nil
 	}
 	b.Release()
-	err = wait.Until(ctx, wait.Often, "another backup is begun", func(context.Context) (bool, string) {
+	err = wait.Until(ctx, wait.Often, "another backup starts", func(context.Context) (bool, string) {
 		begun = b.newest()
-		return begun != passed, fmt.Sprintf("the last was begun at %.3fs", passed.Seconds())
+		return begun != passed, fmt.Sprintf("the last backup started at %.3fs", passed.Seconds())
 	})
 	if err == nil {
 		b.hold()
@@ -136,7 +136,7 @@ func (b *Backups) holdAt(ctx context.Context, age time.Duration) (begun time.Dur
 	return begun, err
 }
 
-// begin begins a backup as soon as one may be begun. It returns false if ctx ended.
+// begin waits while the job is paused, and then notes the start of a backup. It returns false if ctx ended.
 func (b *Backups) begin(ctx context.Context) bool {
 	for {
 		b.mu.Lock()
@@ -156,7 +156,7 @@ func (b *Backups) begin(ctx context.Context) bool {
 	}
 }
 
-// hold lets no further backup be begun until Release is called.
+// hold pauses the job: no further backup starts until Release is called.
 func (b *Backups) hold() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -165,7 +165,7 @@ func (b *Backups) hold() {
 	}
 }
 
-// Release lets the job go on.
+// Release resumes a paused job.
 func (b *Backups) Release() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -182,8 +182,8 @@ func (b *Backups) newest() (begun time.Duration) {
 	return b.pace.begun
 }
 
-// UntilStrike is how long the backups before a strike may take, if a backup takes no longer than that and is
-// read twice.
+// UntilStrike returns the time limit for taking all backups before the fault. It allows for reading the preloaded data twice
+// per backup, unless each, the usual limit for one backup, is 0.
 func (b *Backups) UntilStrike(each time.Duration) time.Duration {
 	count := BeforeStrike + 1
 	if b.Job.Dies > 0 {

@@ -22,39 +22,38 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
-// Store is where the site keeps its backups: the user's store, a directory in the recorder's
-// DataDir, or a bucket of an S3 server that lives as long as the drill. Hosts reach it only
-// through the drill, so they need no credentials.
+// Store holds a drill's backups. It is the user's store, a directory in the recorder's DataDir, or a bucket on a temporary S3
+// server. Hosts access it only through firedrill, so they need no credentials.
 type Store struct {
-	Dir     string        // of the backups, if they are plain files of the drill's own; else ""
-	Secrets store.Secrets // its credentials, which nothing may write down
+	Dir     string        // the backup directory, if the drill uses its own plain files; otherwise ""
+	Secrets store.Secrets // the store's credentials, which must never be recorded
 
 	objects store.Store
-	prefix  string // of names in the user's store
-	scratch string // directory for backups on their way
+	prefix  string // prepended to object names in the user's store
+	scratch string // temporary directory for uploads and downloads
 	fetches atomic.Uint64
 
 	mu   sync.Mutex
-	puts map[string]bool // objects of ours that may be there
+	puts map[string]bool // the objects that this drill may have created
 
 	own *ownServer // nil: backups are kept elsewhere
 }
 
-// ownServer is an S3 server of the drill's own.
+// ownServer is a temporary S3 server that the drill runs.
 type ownServer struct {
 	server           *s3server.Server
 	endpoint, bucket string
 	ended            chan error
 }
 
-// Open opens the store: the user's at this location, or one of the drill's own. It comes
-// before anything else is started, so that a store that cannot be reached is known early.
+// Open opens the user's store at location, or creates the drill's own store if location is "". It is called before anything
+// else starts, so that an unreachable store is reported early.
 func (b *Backups) Open(ctx context.Context, location, endpoint string) (err error) {
 	s := b.Store
 	own := filepath.Join(b.recorder.DataDir, record.BackupsDir)
 	s.scratch = filepath.Join(b.recorder.DataDir, "on-its-way")
 	if err := errors.Join(os.MkdirAll(own, 0o700), os.Mkdir(s.scratch, 0o700)); err != nil {
-		return fmt.Errorf("open the store of backups: %w", err)
+		return fmt.Errorf("open the backup store: %w", err)
 	}
 	switch {
 	case location != "":
@@ -80,7 +79,7 @@ func (s *Store) serve(ctx context.Context, dir, bucket string) error {
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return errors.Join(fmt.Errorf("listen for the drill's own S3 server: %w", err), server.Close())
+		return errors.Join(fmt.Errorf("start the drill's S3 server: %w", err), server.Close())
 	}
 	s.own = &ownServer{server: server, endpoint: "http://" + l.Addr().String(), bucket: bucket, ended: make(chan error, 1)}
 	go func() { s.own.ended <- crew.Surely(func() error { return server.Serve(l) }) }()
@@ -92,10 +91,10 @@ func (s *Store) serve(ctx context.Context, dir, bucket string) error {
 	return err
 }
 
-// Location is what a person writes to reach the drill's backups.
+// Location returns the path or URL of the drill's backups, as a user would type it.
 func (s *Store) Location() string { return strings.TrimSuffix(s.objects.String()+"/"+s.prefix, "/") }
 
-// Own returns the S3 server of the drill's own, if backups are kept there.
+// Own returns the endpoint and credentials of the drill's temporary S3 server, if it has one.
 func (s *Store) Own() (endpoint string, credentials s3server.Credentials, ok bool) {
 	if s.own == nil {
 		return "", s3server.Credentials{}, false
@@ -103,16 +102,16 @@ func (s *Store) Own() (endpoint string, credentials s3server.Credentials, ok boo
 	return s.own.endpoint, s.own.server.Credentials(), true
 }
 
-// put keeps a local file and returns its SHA-256.
+// put uploads a local file and returns its SHA-256.
 func (s *Store) put(ctx context.Context, name, path string) (sum string, err error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return "", fmt.Errorf("keep %s: %w", name, err)
+		return "", fmt.Errorf("store %s: %w", name, err)
 	}
 	defer f.Close()
 	info, err := f.Stat()
 	if err != nil {
-		return "", fmt.Errorf("keep %s: %w", name, err)
+		return "", fmt.Errorf("store %s: %w", name, err)
 	}
 	return s.putFrom(ctx, name, info.Size(), f)
 }
@@ -128,14 +127,13 @@ func (s *Store) putFrom(ctx context.Context, name string, size int64, content io
 	return kept.SHA256, err
 }
 
-// ErrUnfit is wrapped by errors of objects that cannot be used, because of the store or of
-// somebody who wrote to it.
-var ErrUnfit = errors.New("not to be used")
+// ErrUnfit is wrapped by the error for a stored object that is missing, damaged or overwritten.
+var ErrUnfit = errors.New("unusable backup")
 
-// fetch makes a local file of an object, for one host. done removes it again. An object that
-// is missing, damaged, or not the one that was kept is ErrUnfit.
+// fetch downloads an object to a temporary file for one host. done removes the file. The error is ErrUnfit if the object is
+// missing or damaged, or if its SHA-256 differs from sum.
 func (s *Store) fetch(ctx context.Context, name, sum, host string) (path string, done func(), err error) {
-	// Several may be on their way to the same place.
+	// The counter keeps concurrent downloads of the same object apart.
 	path = filepath.Join(s.scratch, fmt.Sprintf("%s.%s.%d", filepath.Base(name), host, s.fetches.Add(1)))
 	got, err := store.Fetch(ctx, s.objects, s.prefix+name, path)
 	done = func() { _ = os.Remove(path) } // Close removes what is left
@@ -143,26 +141,26 @@ func (s *Store) fetch(ctx context.Context, name, sum, host string) (path string,
 	case errors.Is(err, store.ErrDamaged), errors.Is(err, store.ErrNotFound), errors.Is(err, store.ErrUnchecked):
 		return "", func() {}, fmt.Errorf("%w: %w", ErrUnfit, err)
 	case errors.Is(err, store.ErrUnavailable) && ctx.Err() != nil:
-		return "", func() {}, s.silent(ctx, name, err)
+		return "", func() {}, s.explainTimeout(ctx, name, err)
 	case err != nil:
 		return "", func() {}, err
 	case sum != "" && got.SHA256 != sum:
 		done()
-		return "", func() {}, fmt.Errorf("%w: %s in %s is another object than was kept under this name: its SHA-256 is %s, and was %s", ErrUnfit, name, s.objects, got.SHA256, sum)
+		return "", func() {}, fmt.Errorf("%w: %s in %s has changed since it was stored: its SHA-256 is %s instead of %s",
+			ErrUnfit, name, s.objects, got.SHA256, sum)
 	}
 	return path, done, nil
 }
 
-// ErrSilent is wrapped where time ran out because the store does not answer at all.
-var ErrSilent = errors.New("the store does not answer")
+// ErrSilent is wrapped by the error for a download that timed out because the store does not respond at all.
+var ErrSilent = errors.New("the backup store does not respond")
 
-// silentTimeout is how long a store has to show that it is there.
+// silentTimeout is how long explainTimeout waits for the store to respond.
 const silentTimeout = 5 * time.Second
 
-// silent decides whether the store is to blame for a fetch for which time ran out. A recovery
-// has to cope with a slow store. No procedure could have done better with one that does not
-// answer even now.
-func (s *Store) silent(ctx context.Context, name string, err error) error {
+// explainTimeout queries the store again after a download timed out, and wraps err in ErrSilent if there is still no response. A
+// recovery must cope with a slow store, but is not to blame for one that is down.
+func (s *Store) explainTimeout(ctx context.Context, name string, err error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), silentTimeout)
 	defer cancel()
 	if _, again := s.objects.Look(ctx, s.prefix+name); !errors.Is(again, store.ErrUnavailable) {
@@ -171,10 +169,10 @@ func (s *Store) silent(ctx context.Context, name string, err error) error {
 	return fmt.Errorf("%w: %w", ErrSilent, err)
 }
 
-// remove removes an object of ours from the store. It may never have been put, or be gone already.
+// remove removes one of the drill's objects from the store. A missing object is not an error.
 func (s *Store) remove(ctx context.Context, name string) error {
 	if err := s.objects.Remove(ctx, s.prefix+name); err != nil && !errors.Is(err, store.ErrNotFound) {
-		return fmt.Errorf("remove the drill's own %s: %w", name, err)
+		return fmt.Errorf("remove the drill's object %s: %w", name, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -191,12 +189,12 @@ func (s *Store) clear(ctx context.Context) error {
 	for _, name := range names {
 		errs = append(errs, s.remove(ctx, name))
 	}
-	return hint.Add(errors.Join(errs...), "give the credentials the right to remove objects, or keep the backups (--keep-backups)")
+	return hint.Add(errors.Join(errs...), "grant the credentials permission to delete objects, or pass --keep-backups")
 }
 
-// Close ends a server of the drill's own, and leaves the backups. The bundle of certificates
-// is removed from such a server: it holds the authority's key, and people pass evidence on.
-// cleared removes what the drill put into the user's store.
+// Close closes the store, and stops the drill's S3 server if there is one. That server's backups stay on disk, but its
+// certificate bundle is removed, because the bundle contains the CA's key and users share evidence. If cleared is true, Close
+// removes the drill's objects from the user's store.
 func (b *Backups) Close(ctx context.Context, cleared bool) error {
 	s := b.Store
 	var errs []error

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// ageCommands returns the lines of restoreScript that age the restored member.
+// ageCommands returns the lines of restoreScript that make the restored member look long-running: see package ageing.
 func (c *Cluster) ageCommands() string {
 	if !c.Plan.Aged {
 		return ""
@@ -21,8 +21,8 @@ func (c *Cluster) ageCommands() string {
 	return `firedrill-age all "$data/preload/member"`
 }
 
-// confirmAge records that the cluster serves from the aged data. It may not, because a unit or a wrapper script can give etcd
-// another data directory than its settings name.
+// confirmAge checks and records that etcd started from the data that ageCommands prepared. A unit or a wrapper script may give
+// etcd a different data directory than its settings name.
 func (c *Cluster) confirmAge(ctx context.Context) error {
 	if !c.Plan.Aged {
 		return nil
@@ -38,10 +38,11 @@ func (c *Cluster) confirmAge(ctx context.Context) error {
 
 	recorder := c.Site.Recorder
 	if view.Term < ageing.Term {
-		recorder.Say(harness.WarningEvent, view.Host, "the cluster could not be aged, because etcd did not start from the data in %s", c.Site.Hosts.DataDir(view.Host).Dir)
+		recorder.Say(harness.WarningEvent, view.Host,
+			"could not simulate a long-running cluster, because etcd did not start from the data in %s", c.Site.Hosts.DataDir(view.Host).Dir)
 		return nil
 	}
 	recorder.SetAged()
-	recorder.SayRoutine(harness.DrillEvent, "", "the cluster is aged: it has Raft snapshots, and the beginning of its log is purged")
+	recorder.SayRoutine(harness.DrillEvent, "", "simulated a long-running cluster: it has Raft snapshots, and the beginning of its log is purged")
 	return nil
 }

@@ -63,19 +63,19 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := c.awaitMembers(ctx, "the cluster serves for the first time"); err != nil {
+	if err := c.awaitMembers(ctx, "the cluster serves its first request"); err != nil {
 		return err
 	}
 	return c.Site.Provider.FinishBirth(ctx)
 }
 
-// awaitMembers waits until every member serves. condition names that in the error.
+// awaitMembers waits until every member serves requests. condition describes the wait in a timeout error.
 func (c *Cluster) awaitMembers(ctx context.Context, condition string) error {
 	return wait.UntilOr(ctx, wait.Often, condition, func(ctx context.Context) (bool, string, error) {
 		views := observe.Members(ctx, c.Site.Hosts.Targets())
 		for _, v := range views {
 			if v.Error != "" || !v.Serves {
-				return false, fmt.Sprintf("%s: %s %s", v.Host, v.Error, v.ServeError), c.Site.Hosts.Everywhere(ctx, c.givenUp)
+				return false, fmt.Sprintf("%s: %s %s", v.Host, v.Error, v.ServeError), c.Site.Hosts.Everywhere(ctx, c.checkNotExited)
 			}
 		}
 		return true, "", nil
@@ -85,9 +85,9 @@ func (c *Cluster) awaitMembers(ctx context.Context, condition string) error {
 // ErrNoStart is wrapped by the error of Boot if an etcd has ended, and its supervisor does not start it again.
 var ErrNoStart = errors.New("etcd does not start")
 
-func (c *Cluster) givenUp(ctx context.Context, h harness.Host) error {
+func (c *Cluster) checkNotExited(ctx context.Context, h harness.Host) error {
 	if state, err := h.Etcd(ctx); err == nil && !state.Manifest && state.PID == 0 && state.LastExit != nil {
-		c.Site.Recorder.WithholdExit(state.LastExit) // its event may not have arrived yet
+		c.Site.Recorder.WithholdExit(state.LastExit) // the host's exit event may not have arrived yet
 		return fmt.Errorf("%w on %s: it %s", ErrNoStart, h.Name(), state.LastExit)
 	}
 	return nil
@@ -105,8 +105,8 @@ func (c *Cluster) startFirst(ctx context.Context, name string) error {
 	return supervisor.Start(ctx, c.Site.Hosts.Named(name), flags, changes...)
 }
 
-// grow adds a host to the cluster that serves on the first one: as a learner,
-// which is the quickest way to a voter.
+// grow adds a host's member to the cluster that runs on the first host. It adds a learner and promotes it, which is the
+// quickest way to get a voting member.
 func (c *Cluster) grow(ctx context.Context, name string) error {
 	first := c.Site.Hosts.Named(c.Site.Cluster.Initial[0])
 	etcdctl, err := c.Site.Hosts.Render("{{etcdctl name}} --command-timeout=2s member ", first.Name())
@@ -143,7 +143,7 @@ func (c *Cluster) uploadFiles(ctx context.Context) error {
 	for _, f := range c.Site.Cluster.Given.Files {
 		names, err := f.On.Select(c.Site.Cluster.Initial, "")
 		if err != nil {
-			return fmt.Errorf("place %s: %w", f.Path, err)
+			return fmt.Errorf("install %s: %w", f.Path, err)
 		}
 		for _, name := range names {
 			if err := c.Site.Hosts.Named(name).Upload(ctx, f.Path, 0o644, strings.NewReader(f.Text)); err != nil {

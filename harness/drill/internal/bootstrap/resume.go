@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// Inherit gives the cluster the user that an earlier drill has made on the same hosts.
+// Inherit reuses the etcd user that an earlier drill created on the same hosts.
 func (c *Cluster) Inherit(former *Cluster) {
 	if former.app != nil {
 		c.app = &app{user: former.app.user}
@@ -20,7 +20,7 @@ func (c *Cluster) Inherit(former *Cluster) {
 
 // Resume is Boot for a cluster that an earlier drill has recovered.
 func (c *Cluster) Resume(ctx context.Context) error {
-	if err := c.awaitMembers(ctx, "every member of the recovered cluster serves"); err != nil {
+	if err := c.awaitMembers(ctx, "every member of the recovered cluster serves requests"); err != nil {
 		return err
 	}
 	c.Site.Recorder.Mark(harness.Booted)
@@ -32,8 +32,8 @@ func (c *Cluster) Resume(ctx context.Context) error {
 		return err
 	}
 	defer to.Close()
-	if err := growLog(ctx, to, c.app.user.Prefix+"never"); err != nil { // a restore has shortened it
-		return fmt.Errorf("let the log grow: %w", err)
+	if err := growLog(ctx, to, c.app.user.Prefix+"never"); err != nil { // a restore has shortened the Raft log
+		return fmt.Errorf("grow the Raft log: %w", err)
 	}
 	return nil
 }
@@ -56,5 +56,5 @@ func (c *Cluster) TakeStock(ctx context.Context) error {
 type noTraffic struct{}
 
 func (noTraffic) Add(s harness.KeyState) error {
-	return errors.New("the key " + s.Key + " is there before the drill's clients")
+	return errors.New("the key " + s.Key + " already exists, although the drill's clients have not started")
 }

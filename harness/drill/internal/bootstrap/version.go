@@ -13,11 +13,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// awaitJoinable waits until a member serves and has decided its cluster's version, because an etcd that joins before that
-// exits. A leader that misses its first commit decides it 4 s later (isCompatibleWithVers and monitorClusterVersions in
-// etcd's server/etcdserver).
+// awaitJoinable waits until a member serves requests and reports a cluster version, because a new member exits if it joins
+// before that version is set. The leader normally sets the version right after its first commit, but if it misses that
+// notification, its next attempt is 4 s later (isCompatibleWithVers and monitorClusterVersions in etcd's server/etcdserver).
 func awaitJoinable(ctx context.Context, member observe.Target) error {
-	if err := wait.Until(ctx, wait.Often, member.Host+" serves", func(ctx context.Context) (bool, string) {
+	if err := wait.Until(ctx, wait.Often, member.Host+" serves requests", func(ctx context.Context) (bool, string) {
 		view := observe.Members(ctx, []observe.Target{member})[0]
 		return view.Serves, view.Error + view.ServeError
 	}); err != nil {
@@ -26,7 +26,8 @@ func awaitJoinable(ctx context.Context, member observe.Target) error {
 	return awaitClusterVersion(ctx, member)
 }
 
-// awaitClusterVersion does not wait if the port cannot tell the version, because it may serve only gRPC.
+// awaitClusterVersion polls the member's /version until the cluster version is decided. It returns at once if that endpoint is
+// unavailable, because the port may serve only gRPC.
 func awaitClusterVersion(ctx context.Context, member observe.Target) error {
 	url := "http://" + member.Endpoint + "/version"
 	if member.TLS != nil {
@@ -37,7 +38,7 @@ func awaitClusterVersion(ctx context.Context, member observe.Target) error {
 		return err
 	}
 	client := http.Client{Transport: &http.Transport{TLSClientConfig: member.TLS, DisableKeepAlives: true}, Timeout: 2 * time.Second}
-	return wait.Until(ctx, wait.Often, member.Host+" knows the cluster's version", func(context.Context) (bool, string) {
+	return wait.Until(ctx, wait.Often, member.Host+" reports the cluster version", func(context.Context) (bool, string) {
 		resp, err := client.Do(req)
 		if err != nil {
 			return !os.IsTimeout(err), err.Error()

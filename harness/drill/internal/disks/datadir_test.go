@@ -70,9 +70,9 @@ func TestDisksListsEtcdsFiles(t *testing.T) {
 		"a bare":  {inspected{}, harness.HostDisk{Files: []harness.DiskFile{}}},
 		"an off":  {inspected{err: fmt.Errorf("m1: %w", harness.ErrHostOff)}, harness.HostDisk{Off: true}},
 		"a sick": {inspected{out: harness.Output{ExitCode: 1, Stderr: "input/output error\n"}},
-			harness.HostDisk{Error: "look at the disk of m1: exit status 1: input/output error"}},
+			harness.HostDisk{Error: "inspect the disk of m1: exit status 1: input/output error"}},
 		"an odd": {inspected{out: harness.Output{Stdout: "what?\n"}},
-			harness.HostDisk{Error: `look at the disk of m1: this is not a file and its inode: "what?"`}},
+			harness.HostDisk{Error: `inspect the disk of m1: expected an inode and a file name, got "what?"`}},
 		"a slow": {inspected{err: context.DeadlineExceeded}, harness.HostDisk{Error: context.DeadlineExceeded.Error()}},
 	} {
 		c.want.Host = "m1"
@@ -91,7 +91,7 @@ func TestALogApartFromTheDataIsListed(t *testing.T) {
 	if script := at.script(harness.ManifestPath); !strings.Contains(script, "'/data' '/fast/wal'") {
 		t.Error(script)
 	}
-	_, files, err := at.listed("1 /data\n2 /data/member\n3 /fast/wal\n4 /fast/wal/0.wal\n5 /fast/wal/1.tmp\n", harness.ManifestPath)
+	_, files, err := at.parseListing("1 /data\n2 /data/member\n3 /fast/wal\n4 /fast/wal/0.wal\n5 /fast/wal/1.tmp\n", harness.ManifestPath)
 	if err != nil || fmt.Sprint(files) != "[{/data 1} {/data/member 2} {/fast/wal 3} {/fast/wal/0.wal 4}]" {
 		t.Errorf("%v, %v", files, err)
 	}

@@ -17,8 +17,9 @@ var (
 	notMounted = lazyregexp.New(`PathIsMountPoint|\.mount\b|(^|\s)(mountpoint|findmnt)([\s:]|$)`)
 )
 
-// OfJob returns why the drill's hosts may be the cause of a backup job's failure, or else the program that the job did not
-// find on its PATH. The first sighting that gives either decides. The job must have a Trace and a Failure.
+// OfJob explains the failure of a backup job. It returns either doubt, a reason why the drill's hosts may have caused the
+// failure, or offPath, a program that the job did not find on its PATH. The first missing dependency that yields either is
+// used. The job must have a Trace and a Failure.
 func OfJob(job harness.BackupJobRecord) (doubt, offPath string) {
 	trace, f := job.Trace, job.Failure
 	for _, s := range trace.Sightings {
@@ -44,9 +45,9 @@ func OfJob(job harness.BackupJobRecord) (doubt, offPath string) {
 	case trace.TestsMount, notMounted.MatchString(trace.Output), slices.ContainsFunc(failed, testsMount):
 		return "the drill's hosts lack your mounts", ""
 	case f.ExitCode != 0 && inaccessible.MatchString(f.Output):
-		return "your nodes may have a file or an owner that the cluster's directory lacks", ""
+		return "the job may depend on a file or a file owner that your nodes have, but the cluster's directory lacks", ""
 	case trace.EndedAtTest, endedAtTest && job.Delivered == 0:
-		return "the job may look for your earlier backups, or for something else that the drill lacks", ""
+		return "the job may depend on your earlier backups, or on something else that is missing in the drill", ""
 	}
 	return "", ""
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// datedBackup matches the path of a backup with a date in its name, such as the example in a page.
+// datedBackup matches the path of a backup with a date in its name, such as an example in a Markdown runbook.
 var datedBackup = lazyregexp.New(`^/[\w./:-]*20\d\d[-_]?[01]\d[-_]?[0-3]\d[\w./:-]*\.(db|snap|snapshot|gz|tgz|xz|zst|zip|tar)$`)
 
 // checkBackupPaths warns of the backups that the runbook or its options name, and that the drill will not have.
@@ -28,7 +28,7 @@ func (r *review) checkBackupPaths() {
 	for _, option := range slices.Sorted(maps.Keys(texts)) {
 		for _, text := range texts[option] {
 			if file := text[strings.LastIndex(text, "=")+1:]; r.isMissingBackup(file) {
-				w.Hint = "write " + runbook.Backup + " in its place, which stands for the newest backup"
+				w.Hint = "replace the path with " + runbook.Backup + ", which expands to the newest backup"
 				r.warn(w, file, "--"+option)
 				seen = append(seen, file)
 			}
@@ -50,7 +50,7 @@ func (r *review) checkBackupPaths() {
 			continue
 		}
 
-		w.Hint = "let the runbook take the path from --arg or --env, and pass " + runbook.Backup + " for the newest backup"
+		w.Hint = "make the runbook read the path from --arg or --env, and pass " + runbook.Backup + " for the newest backup"
 		if r.kind.Proposes && strings.Contains(rb.Source, file) {
 			set := reports.PlanFlag{Name: "set", Value: file + "=" + runbook.Backup}
 			w.Hint = "pass --set " + words.Quote(set.Value)
@@ -61,7 +61,8 @@ func (r *review) checkBackupPaths() {
 	}
 }
 
-// isMissingBackup reports whether a path is dated, or is that of the drill's own backup although the user's job replaces that.
+// isMissingBackup reports whether file names a backup that will not exist in the drill. That is a path with a date in it, or
+// the drill's usual backup path if the user's own job runs instead and does not write there.
 func (r *review) isMissingBackup(file string) bool {
 	c := r.cluster
 	if file != c.Backup {

@@ -18,7 +18,7 @@ func (r *review) checkConfiguration(ctx context.Context) {
 	if r.etcd.Err != nil || r.images.EtcdWithConfig == nil || slices.Contains(layout.Builtins, r.cluster.Name) {
 		return
 	}
-	w := reports.PlanWarning{Kind: "cluster-config", Problem: "the cluster cannot start, because etcd " + r.etcd.Version + " refuses its configuration:"}
+	w := reports.PlanWarning{Kind: "cluster-config", Problem: "the cluster cannot start, because etcd " + r.etcd.Version + " rejects its configuration:"}
 	w.Hint = "correct the file, and compare it with the one on your nodes"
 
 	for _, m := range r.cluster.Members {
@@ -58,7 +58,8 @@ func asKeys(flags []string) map[string]any {
 	return keys
 }
 
-// placeOfRefusal returns the line of a refused setting, or else the last file with settings.
+// placeOfRefusal returns the file and line of a setting that etcd rejected. If that is unknown, it returns the member's last
+// settings file.
 func placeOfRefusal(m layout.Member, refused etcdhelp.Refusal) string {
 	for _, s := range m.Settings {
 		if s.Name == refused.Key || strings.HasPrefix(refused.Reason, s.Word+" ") {

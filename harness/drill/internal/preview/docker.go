@@ -40,7 +40,7 @@ func (r *review) summarizeDocker() {
 	}
 	isOwn := func(image string) bool { return image == own }
 	if images := slices.DeleteFunc(slices.Clone(d.EtcdImages), isOwn); len(images) > 0 {
-		fact.Values = append(fact.Values, "the drill's etcd stands in for "+words.And(images)+", unless your engine has the image")
+		fact.Values = append(fact.Values, "the drill's etcd replaces "+words.And(images)+", unless your Docker engine has the image")
 	}
 	if images := slices.DeleteFunc(slices.Clone(d.Images), isOwn); len(images) > 0 {
 		fact.Values = append(fact.Values, "other images: "+words.And(images))
@@ -58,18 +58,20 @@ func (r *review) checkContainers(ctx context.Context) {
 	}
 	for _, c := range r.found.Calls {
 		if r.getsStandIn(ctx, c.Image) && programName.MatchString(c.Program()) && !hasProgram(c.Image, c.Program()) {
-			w := reports.PlanWarning{Kind: "program", Problem: "etcd's image lacks", Hint: "call etcdctl or etcdutl directly, with variables by -e, and handle files on the host"}
+			w := reports.PlanWarning{Kind: "program", Problem: "etcd's image lacks",
+				Hint: "call etcdctl or etcdutl directly, pass variables with -e, and handle files on the host"}
 			r.warn(w, c.Program(), c.Place(c.Program()))
 		}
 	}
 }
 
-// getsStandIn reports whether an image is etcd's, and not known to come from the user's engine.
+// getsStandIn reports whether the drill would replace an image with its own etcd. That applies to etcd images that the user's
+// Docker engine is not known to have.
 func (r *review) getsStandIn(ctx context.Context, image string) bool {
 	return slices.Contains(r.cluster.Dockerd.EtcdImages, image) && (r.images.Has == nil || !r.images.Has(ctx, image))
 }
 
-// checkComposeFiles has the hosts' own Compose validate a member's project.
+// checkComposeFiles validates a member's Compose project, using the Compose in the hosts' image.
 func (r *review) checkComposeFiles(ctx context.Context, m layout.Member) {
 	if m.Container.ComposeCommand == "" || slices.Contains(layout.Builtins, r.cluster.Name) {
 		return
@@ -86,11 +88,12 @@ func (r *review) checkComposeFiles(ctx context.Context, m layout.Member) {
 	if err != nil {
 		r.unchecked("the keys of the Compose files: %v", err)
 	} else if code != 0 {
-		r.warn(reports.PlanWarning{Kind: "compose", Problem: "the cluster cannot start, because Compose refuses its files:"}, password.Mask(words.LastLine(output)), m.Hostname)
+		r.warn(reports.PlanWarning{Kind: "compose", Problem: "the cluster cannot start, because Compose rejects its files:"},
+			password.Mask(words.LastLine(output)), m.Hostname)
 	}
 }
 
-// checkStartImages finds the images and the mistakes because of which the cluster's containers do not start.
+// checkStartImages warns of missing images and configuration errors that would prevent the cluster's containers from starting.
 func (r *review) checkStartImages(ctx context.Context) {
 	for _, w := range r.cluster.DockerWarnings {
 		r.warn(reports.PlanWarning{Kind: "compose", Problem: w.Problem, Hint: w.Hint}, w.Subject, w.Place)
@@ -112,15 +115,15 @@ func (r *review) checkStartImages(ctx context.Context) {
 func (r *review) checkDockerImage(ctx context.Context, name, place string) {
 	switch {
 	case r.etcd.Version != "" && r.getsStandIn(ctx, name) && !r.cluster.CanStandIn(name, r.etcd.Version, r.images.EtcdIsChosen):
-		w := reports.PlanWarning{Kind: "image", Problem: "etcd " + r.etcd.Version + " cannot stand in for the missing image"}
+		w := reports.PlanWarning{Kind: "image", Problem: "etcd " + r.etcd.Version + " cannot replace the missing image"}
 		w.Hint = "pull the image; if your nodes run it, you can pass its full version to --etcd-version instead"
 		r.warn(w, name, place)
 	case slices.Contains(r.cluster.Dockerd.Images, name) && r.images.Lacks != nil && r.images.Lacks(ctx, name):
-		r.warn(reports.PlanWarning{Kind: "image", Problem: "your engine lacks the image", Hint: realhost.HowToAddImage}, name, place)
+		r.warn(reports.PlanWarning{Kind: "image", Problem: "your Docker engine lacks the image", Hint: realhost.HowToAddImage}, name, place)
 	}
 }
 
-// hasProgram reports whether an image of etcd may have a program. One without a tag is the latest.
+// hasProgram reports whether an etcd image may contain a program. An image without a tag is assumed to be the latest version.
 func hasProgram(image, program string) bool {
 	contents := podimage.ContentsOf(image, func() string { return "3.6.0" })
 	return contents == podimage.UnknownPrograms || strings.HasPrefix(program, "etcd") ||

@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Of returns the facts of a cluster, and of a runbook unless it is nil.
+// Of describes how firedrill interprets a cluster and a runbook, as lists of named values. rb may be nil.
 func Of(c *layout.Cluster, rb *runbook.Runbook) []reports.PlanPart {
 	shown := &preview{}
 	shown.begin("cluster", c.Name)
@@ -45,7 +45,7 @@ func Of(c *layout.Cluster, rb *runbook.Runbook) []reports.PlanPart {
 	return shown.parts
 }
 
-// preview collects a plan.
+// preview builds the result of Of.
 type preview struct{ parts []reports.PlanPart }
 
 func (p *preview) begin(kind, name string) {
@@ -117,15 +117,15 @@ func (p *preview) host(m layout.Member) {
 	}
 }
 
-// system adds the facts that cluster.yaml has of a node.
+// system adds a node's system settings from cluster.yaml.
 func (p *preview) system(m layout.Member) {
 	s := m.System
 	if s.Tools != nil {
 		p.add("etcd's tools", cmp.Or(strings.Join(s.Tools, " "), "none"))
 	}
 	p.add("users", strings.Join(s.Users, " "))
-	p.add("PATH of a login", s.Path)
-	p.add("PATH of sudo", s.SudoPath)
+	p.add("login PATH", s.Path)
+	p.add("sudo PATH", s.SudoPath)
 	p.add("cron", s.Cron, s.CronPath)
 	p.add("sh", s.Sh)
 }
@@ -170,6 +170,6 @@ func (p *preview) step(step page.Step) {
 		}
 	}
 	if slices.ContainsFunc(step.Parts, func(part page.Part) bool { return part.AsSSHUser }) {
-		p.add(name, "the ssh user types the lines with sudo")
+		p.add(name, "the ssh user runs the lines with sudo")
 	}
 }

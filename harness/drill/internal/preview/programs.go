@@ -21,7 +21,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// machine is the hosts, or the workstation.
+// machine lists the programs that are available on either the hosts or the workstation.
 type machine struct {
 	isHost bool
 	image  realhost.Image
@@ -98,14 +98,15 @@ func (r *review) checkPrograms(ctx context.Context) {
 	station := r.newMachine(r.images.Workstation, false)
 	for _, c := range r.missing(ctx, hosts) {
 		hint := r.howToAdd(hosts)
-		if r.runbook == nil && path.IsAbs(sought(c)) {
-			hint = "the backup job needs it: copy it with its path into the directory of its node, or into all/, or install it by the cluster's Dockerfile"
+		if r.runbook == nil && path.IsAbs(requiredProgram(c)) {
+			hint = "the backup job needs this program: copy it to NODE/PATH or all/PATH in the cluster's directory, " +
+				"where PATH is its path on the node, or install it in the cluster's Dockerfile"
 		}
 		r.warnOfProgram(c, hosts, hint)
 	}
 	for _, c := range r.missing(ctx, station) {
 		hint := r.howToAdd(station)
-		if hosts.has[sought(c)] {
+		if hosts.has[requiredProgram(c)] {
 			hint = cmp.Or(r.kind.HostsHint, hint)
 		}
 		r.warnOfProgram(c, station, hint)
@@ -116,17 +117,17 @@ func (r *review) checkPrograms(ctx context.Context) {
 func (r *review) howToAdd(m machine) string {
 	switch {
 	case slices.Contains(layout.Builtins, r.cluster.Name):
-		return "add programs or stand-ins to an image of Debian 12, and give it by --base-image"
+		return "add the programs or stubs to a Debian 12 image, and pass it with --base-image"
 	case m.isHost:
-		return "add programs or stand-ins to the cluster's all/usr/local/bin, or its Dockerfile"
+		return "add the programs or stubs to the cluster's all/usr/local/bin, or its Dockerfile"
 	default:
-		return "add programs or stand-ins to the cluster's workstation/usr/local/bin, or its workstation/Dockerfile"
+		return "add the programs or stubs to the cluster's workstation/usr/local/bin, or its workstation/Dockerfile"
 	}
 }
 
-// isOfRealNodes reports whether --kubernetes would bring a call's program.
+// isOfRealNodes reports whether --kubernetes would install a call's program.
 func (r *review) isOfRealNodes(c calls.Call) bool {
-	return r.cluster.HasKubelets() && (sought(c) == "kubectl" || (sought(c) == "kubeadm" && c.OnHost))
+	return r.cluster.HasKubelets() && (requiredProgram(c) == "kubectl" || (requiredProgram(c) == "kubeadm" && c.OnHost))
 }
 
 func (r *review) warnOfProgram(c calls.Call, m machine, hint string) {
@@ -135,25 +136,25 @@ func (r *review) warnOfProgram(c calls.Call, m machine, hint string) {
 		problem = "the hosts lack"
 	}
 	if r.isOfRealNodes(c) {
-		hint = "add --kubernetes, which makes the hosts real nodes"
+		hint = "pass --kubernetes to run the hosts as Kubernetes nodes"
 	}
 	if m.isHost && layout.IsToolPath("/bin/"+c.Program()) && r.cluster.Members[0].System.Tools != nil {
-		hint = "if your nodes have it, add its path to the tools in cluster.yaml"
+		hint = "if your nodes have this program, add its path to tools in cluster.yaml"
 	}
 	if shellscan.Lookup(c.Argv).UsesDocker() {
-		hint = "only the hosts get Docker, if etcd runs in it or if the runbook creates a container there: see --on and --cluster docker"
+		hint = "Docker is installed only on the hosts, and only if etcd or the runbook uses a container there: see --on and --cluster docker"
 	}
 	if m.image.Unseen != "" {
 		problem = "unless " + m.image.Unseen + " adds such programs, " + problem
 	}
-	r.warn(reports.PlanWarning{Kind: "program", Problem: problem, Hint: hint}, sought(c), c.Place(c.Program()))
+	r.warn(reports.PlanWarning{Kind: "program", Problem: problem, Hint: hint}, requiredProgram(c), c.Place(c.Program()))
 }
 
 var programName = lazyregexp.New(`^\d?[A-Za-z_][\w.+-]*$`)
 
-// sought returns the name or the path by which a machine must have a call's program. It returns "" for a program that
-// the runbook may unpack or compute.
-func sought(c calls.Call) string {
+// requiredProgram returns the name or path under which a call's program must be installed. It returns "" if the runbook may create the
+// program, or determine its name, at run time.
+func requiredProgram(c calls.Call) string {
 	switch name := c.Argv[0]; {
 	case !programName.MatchString(c.Program()), strings.Contains(name, "/tmp/"):
 		return ""
@@ -165,11 +166,11 @@ func sought(c calls.Call) string {
 	return ""
 }
 
-// missing returns the calls on a machine whose program it lacks.
+// missing returns the calls that run on m, and whose program is not installed there.
 func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) {
 	var names []string
 	for _, c := range slices.Concat(r.found.Calls, r.found.Absent) {
-		name := sought(c)
+		name := requiredProgram(c)
 		if c.OnHost != m.isHost || c.Image != "" || name == "" || c.Guarded || m.has[name] || r.runbookBrings(c) {
 			continue
 		}
@@ -180,10 +181,11 @@ func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) 
 		names = append(names, name)
 	}
 	absent := r.absentFrom(ctx, m.image, names)
-	return slices.DeleteFunc(missing, func(c calls.Call) bool { return !slices.Contains(absent, sought(c)) })
+	return slices.DeleteFunc(missing, func(c calls.Call) bool { return !slices.Contains(absent, requiredProgram(c)) })
 }
 
-// absentFrom returns those of the programs that an image lacks. One that cannot be run lacks all.
+// absentFrom returns the programs in names that an image does not contain. If the image is not available to run, it returns all
+// of them.
 func (r *review) absentFrom(ctx context.Context, image realhost.Image, names []string) []string {
 	if len(names) == 0 || image.Run == nil {
 		return names

@@ -8,7 +8,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// summarizeServices names the units beside etcd's, and those that are stand-ins.
+// summarizeServices lists the systemd units other than etcd's: those that run, those that are replaced by stubs, and those that
+// are not started.
 func (r *review) summarizeServices(ctx context.Context) {
 	var running, standIns, idle, unknown []string
 	var services []layout.Service
@@ -37,6 +38,6 @@ func (r *review) summarizeServices(ctx context.Context) {
 		}
 	}
 	r.summarize("also running", slices.Compact(slices.Sorted(slices.Values(running)))...)
-	r.summarize("stand-ins", slices.Compact(slices.Sorted(slices.Values(standIns)))...)
+	r.summarize("stubs", slices.Compact(slices.Sorted(slices.Values(standIns)))...)
 	r.summarize("not started", slices.Compact(slices.Sorted(slices.Values(idle)))...)
 }

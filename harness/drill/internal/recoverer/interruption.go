@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// errCut ends a step that is to be stopped in its middle.
+// errCut cancels a step that the drill deliberately interrupts.
 var errCut = errors.New("the step is interrupted")
 
 func interrupts(step harness.Step) bool {
@@ -28,7 +28,7 @@ func (p *Procedure) AwaitRebooted(ctx context.Context) {
 	if p.Interruption.Power {
 		ctx, cancel := context.WithTimeout(ctx, p.Site.Limit(bootTimeout))
 		defer cancel()
-		_ = wait.Until(ctx, wait.Often, "every etcd that is to run serves", func(ctx context.Context) (bool, string) {
+		_ = wait.Until(ctx, wait.Often, "every member that should be running serves requests", func(ctx context.Context) (bool, string) {
 			hosts := slices.DeleteFunc(p.Site.Hosts.Present(), func(h harness.Host) bool {
 				state, err := h.Etcd(ctx)
 				return err != nil || !state.Manifest

@@ -9,8 +9,8 @@ import (
 	"slices"
 )
 
-// checksumFile holds a checksum for each line of evidence.json, in the same order. A flipped bit usually leaves valid JSON
-// with a different number, which could silently change a verdict. The ledger has its own checksums.
+// checksumFile holds a checksum for each line of evidence.json, in the same order. A flipped bit usually leaves valid JSON with
+// a different number, which could silently change a verdict. The operation log has its own checksums.
 const checksumFile = "evidence.crc32c"
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -38,11 +38,12 @@ func verify(dir string, text []byte) error {
 	for i := range max(len(found), len(want)) {
 		switch {
 		case i >= len(found):
-			return fmt.Errorf("%s:%d: the evidence is damaged: it ends here, and %s has %d lines", filepath.Join(dir, evidenceFile), len(found), path, len(want))
+			return fmt.Errorf("%s:%d: the evidence is damaged: the file ends here, but %s has %d lines",
+				filepath.Join(dir, evidenceFile), len(found), path, len(want))
 		case i >= len(want):
-			return fmt.Errorf("%s:%d: the evidence is damaged: its checksums end here, and %s has %d lines", path, len(want), evidenceFile, len(found))
+			return fmt.Errorf("%s:%d: the evidence is damaged: the checksums end here, but %s has %d lines", path, len(want), evidenceFile, len(found))
 		case !bytes.Equal(found[i], want[i]):
-			return fmt.Errorf("%s:%d: the evidence is damaged: this line is not what the drill wrote (line %d of %s is %.40q, not %q)",
+			return fmt.Errorf("%s:%d: the evidence is damaged: this line does not match its checksum (line %d of %s is %.40q, not %q)",
 				filepath.Join(dir, evidenceFile), i+1, i+1, checksumFile, want[i], found[i])
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Model is a cluster between two events. It allows only events that etcd promises to survive: any number of members may be away
-// for a while, but only one at a time loses its data or is replaced (etcd's operations guide, "Failure modes" and "Runtime
-// reconfiguration"). No method changes a Model.
+// Model is the immutable state of a cluster between two events. It allows only events that etcd is guaranteed to survive: any
+// number of members may be temporarily unavailable, but only one at a time may lose its data or be replaced (etcd's operations
+// guide, "Failure modes" and "Runtime reconfiguration").
 type Model struct {
 	hosts    []string
 	members  map[string]member
@@ -23,8 +23,8 @@ type Model struct {
 
 // member is the state of one host's member. The zero Kind stands for no fault.
 type member struct {
-	impairment faultkind.Kind // makes it slow or unreachable
-	outage     faultkind.Kind // keeps it down
+	impairment faultkind.Kind // the fault that makes the member slow or unreachable
+	outage     faultkind.Kind // the fault that keeps the member down
 	learner    bool
 	upgraded   bool
 }
@@ -58,14 +58,14 @@ func (m Model) Faults(host string) []faultkind.Kind {
 	return slices.DeleteFunc(both, func(k faultkind.Kind) bool { return k.Name == "" })
 }
 
-// JoinsUpgraded reports whether a host's new member must run the newer etcd. Without its last old member a cluster raises its
-// version, and then refuses the old etcd (EtcdServer.monitorClusterVersions).
+// JoinsUpgraded reports whether a host's replacement member must run the newer etcd. Once the last member with the old version
+// is removed, the cluster raises its version and rejects the old etcd (EtcdServer.monitorClusterVersions).
 func (m Model) JoinsUpgraded(host string) bool {
 	old := m.where(func(is member) bool { return !is.upgraded })
 	return !slices.Contains(old, host) || len(old) == 1
 }
 
-// WipesServingMember reports whether an event deletes the data of a member that should serve before it.
+// WipesServingMember reports whether an event deletes the data of a member that is expected to be serving until then.
 func (m Model) WipesServingMember(e harness.ScheduleEvent) bool {
 	k, _ := faultNamed(e.Kind)
 	wipes := k.Repair == faultkind.Replace || e.Kind == ReplaceMember || e.Kind == ReplaceWithLearner
@@ -92,10 +92,10 @@ func (m Model) Check(e harness.ScheduleEvent) error {
 		return err
 	}
 	if e.Host != "" && !slices.Contains(m.hosts, e.Host) {
-		return fmt.Errorf("there is no host %q, only %s", e.Host, words.And(m.hosts))
+		return fmt.Errorf("unknown host %q; the hosts are %s", e.Host, words.And(m.hosts))
 	}
 	if least := minMembers(e.Kind); len(m.hosts) < least {
-		return fmt.Errorf("it needs at least %d members", least)
+		return fmt.Errorf("the event requires at least %d members", least)
 	}
 	if k, isFault := m.Fault(e); isFault {
 		return m.checkFault(e, k)
@@ -106,16 +106,16 @@ func (m Model) Check(e harness.ScheduleEvent) error {
 func (m Model) checkFault(e harness.ScheduleEvent, k faultkind.Kind) error {
 	switch op, afterOperation := operationNamed(m.previous.Kind); {
 	case e.Meanwhile && !afterOperation:
-		return errors.New("meanwhile needs an operation on the line before")
+		return errors.New(`"meanwhile" requires an operation on the previous line`)
 	case e.Meanwhile && op.stopsEtcd && slices.Contains(k.Hosts, m.previous.Host):
-		return hint.Add(fmt.Errorf("%s stops and starts etcd on %s itself", op.name, m.previous.Host), "strike another host meanwhile")
+		return hint.Add(fmt.Errorf("%s stops and starts etcd on %s itself", op.name, m.previous.Host), "inject the concurrent fault on another host")
 	}
 	for _, host := range k.Hosts {
 		switch is := m.members[host]; {
 		case is.outage.Name != "":
-			return stillHas(host, is.outage.Name)
+			return activeFaultError(host, is.outage.Name)
 		case is.impairment.Name != "" && (k.Repair == faultkind.Heal || k.Repair == faultkind.Replace):
-			return stillHas(host, is.impairment.Name)
+			return activeFaultError(host, is.impairment.Name)
 		}
 	}
 	if k.Repair == faultkind.Replace {
@@ -130,21 +130,21 @@ func (m Model) checkOperation(e harness.ScheduleEvent) error {
 	case e.Kind == ReplaceMember, e.Kind == ReplaceWithLearner:
 		return m.checkOthersHealthy(e.Host)
 	case is.destroyed():
-		return hint.Add(fmt.Errorf("%s has lost its data by %s", e.Host, is.outage.Name), "%s %s brings it back", ReplaceMember, e.Host)
+		return hint.Add(fmt.Errorf("%s has lost its data because of %s", e.Host, is.outage.Name), "use %s %s to recover it", ReplaceMember, e.Host)
 	case e.Kind == Repair && len(m.Faults(e.Host)) == 0:
 		return fmt.Errorf("%s has no fault", e.Host)
 	case e.Kind == Repair, e.Kind == Restart && is.outage.Name == "":
 		return nil
 	case is.fault() != "":
-		return stillHas(e.Host, is.fault())
+		return activeFaultError(e.Host, is.fault())
 	case !m.HasQuorum():
 		return hint.Add(errors.New("the cluster has no quorum"), "repair another host first")
 	case e.Kind == PromoteLearner && !is.learner:
 		return fmt.Errorf("%s is not a learner", e.Host)
 	case e.Kind == Upgrade && is.upgraded:
-		return fmt.Errorf("%s is upgraded already", e.Host)
-	case is.learner && e.Kind != PromoteLearner && e.Kind != ChangePeerURL: // the voters do these two
-		return stillLearns(e.Host)
+		return fmt.Errorf("%s is already upgraded", e.Host)
+	case is.learner && e.Kind != PromoteLearner && e.Kind != ChangePeerURL: // the voting members carry out these two for the learner
+		return learnerError(e.Host)
 	case e.Kind == PromoteLearner, e.Kind == Upgrade:
 		return m.checkOthersHealthy(e.Host)
 	}
@@ -157,9 +157,10 @@ func (m Model) checkOnlyChange(host string) error {
 		switch is := m.members[other]; {
 		case other == host:
 		case is.destroyed():
-			return hint.Add(fmt.Errorf("%s has lost its data, and members change one at a time", other), "write %s %s before", ReplaceMember, other)
+			return hint.Add(fmt.Errorf("%s has lost its data, and only one member can be changed at a time", other),
+				"add %s %s before this event", ReplaceMember, other)
 		case is.learner:
-			return stillLearns(other)
+			return learnerError(other)
 		}
 	}
 	return nil
@@ -173,22 +174,22 @@ func (m Model) checkOthersHealthy(host string) error {
 	}
 	for _, other := range m.hosts {
 		if fault := m.members[other].fault(); other != host && fault != "" {
-			return stillHas(other, fault)
+			return activeFaultError(other, fault)
 		}
 	}
 	return nil
 }
 
-func stillHas(host, fault string) error {
+func activeFaultError(host, fault string) error {
 	remedy := Repair
 	if k, _ := faultNamed(fault); k.Repair == faultkind.Replace {
 		remedy = ReplaceMember
 	}
-	return hint.Add(fmt.Errorf("%s is still in force on %s", fault, host), "write %s %s before", remedy, host)
+	return hint.Add(fmt.Errorf("%s is still active on %s", fault, host), "add %s %s before this event", remedy, host)
 }
 
-func stillLearns(host string) error {
-	return hint.Add(fmt.Errorf("%s is still a learner", host), "write %s %s before", PromoteLearner, host)
+func learnerError(host string) error {
+	return hint.Add(fmt.Errorf("%s is still a learner", host), "add %s %s before this event", PromoteLearner, host)
 }
 
 // After returns the cluster after an event that Check allows.
@@ -196,7 +197,7 @@ func (m Model) After(e harness.ScheduleEvent) Model {
 	next := Model{hosts: m.hosts, members: maps.Clone(m.members), previous: e}
 	if k, isFault := m.Fault(e); isFault {
 		if Lasts(e, k) {
-			next.strike(k)
+			next.applyFault(k)
 		}
 		return next
 	}
@@ -226,7 +227,7 @@ func (m Model) AfterStalled(e harness.ScheduleEvent) Model {
 	return m.After(e)
 }
 
-func (m Model) strike(k faultkind.Kind) {
+func (m Model) applyFault(k faultkind.Kind) {
 	for _, host := range k.Hosts {
 		is := m.members[host]
 		if k.Effect == faultkind.Down {

@@ -20,7 +20,7 @@ type evidence struct {
 
 	mu     sync.Mutex
 	drills int
-	err    error // the first of discard
+	err    error // the first error from discard
 }
 
 func newEvidence(out string, now time.Time) (e *evidence, err error) {
@@ -29,7 +29,7 @@ func newEvidence(out string, now time.Time) (e *evidence, err error) {
 		e.dir, err = os.MkdirTemp(out, now.Format("20060102-150405")+"-search-")
 	}
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("make the directory of the search: %w", err), "--out DIR puts evidence elsewhere")
+		return nil, hint.Add(fmt.Errorf("create the output directory: %w", err), "pass --out DIR to store the evidence elsewhere")
 	}
 	return e, nil
 }
@@ -42,7 +42,7 @@ func (e *evidence) next() string {
 	return filepath.Join(e.dir, strconv.Itoa(e.drills))
 }
 
-// discard removes a directory of next.
+// discard removes a directory that next returned.
 func (e *evidence) discard(dir string) {
 	err := os.RemoveAll(dir)
 	e.mu.Lock()

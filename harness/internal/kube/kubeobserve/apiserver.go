@@ -26,7 +26,8 @@ import (
 // requestTimeout bounds a request that a healthy API server answers at once.
 const requestTimeout = 5 * time.Second
 
-// APIServer is a client of one API server. Its errors continue a sentence about the thing that was asked for.
+// APIServer is a client of one API server. Its error messages have no subject ("is not ready"), so that the caller can prepend
+// one.
 type APIServer struct {
 	config  *rest.Config
 	http    *http.Client
@@ -57,7 +58,7 @@ func (s *APIServer) get(ctx context.Context, path string) (status int, body []by
 	}
 	response, err := s.http.Do(request)
 	if err != nil {
-		return 0, nil, fmt.Errorf("does not answer: %w", errors.Unwrap(err))
+		return 0, nil, fmt.Errorf("does not respond: %w", errors.Unwrap(err))
 	}
 	defer response.Body.Close()
 	body, err = io.ReadAll(io.LimitReader(response.Body, 1<<16))
@@ -73,7 +74,7 @@ func (s *APIServer) SharesKeysWith(ctx context.Context, other *APIServer) error 
 	}
 	_, theirs, err := other.get(ctx, keys)
 	if err == nil && !bytes.Equal(ours, theirs) {
-		return errors.New("has another sa.pub than the first node, so it refuses the tokens of service accounts")
+		return errors.New("has a different sa.pub from the first node, so it refuses the tokens of service accounts")
 	}
 	return err
 }
@@ -95,15 +96,15 @@ func (s *APIServer) WritesTo(ctx context.Context, etcd clientv3.KV, prefix strin
 	object := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"generateName": "firedrill-write-"},
 	}}
-	object, err := s.objects.Resource(kindOf("configmap").resource).Namespace(aside).Create(ctx, object, metav1.CreateOptions{})
+	object, err := s.objects.Resource(kindOf("configmap").resource).Namespace(helperNamespace).Create(ctx, object, metav1.CreateOptions{})
 	if err != nil {
 		return fmt.Errorf("cannot write: %w", err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	found, err := etcd.Get(ctx, path.Join(prefix, "configmaps", aside, object.GetName()), clientv3.WithCountOnly())
+	found, err := etcd.Get(ctx, path.Join(prefix, "configmaps", helperNamespace, object.GetName()), clientv3.WithCountOnly())
 	if err != nil {
-		return fmt.Errorf("took a write, but the recovered etcd cannot be read: %w", err)
+		return fmt.Errorf("accepted a write, but the recovered etcd cannot be read: %w", err)
 	}
 	if found.Count == 0 {
 		return fmt.Errorf("does not write to %s in the recovered etcd", prefix)
@@ -166,24 +167,24 @@ func (s *APIServer) Schedules(ctx context.Context, name string) error {
 	if err := unstructured.SetNestedField(object.Object, int64(0), "spec", "template", "spec", "terminationGracePeriodSeconds"); err != nil {
 		return err
 	}
-	_, err := s.objects.Resource(kindOf("deployment").resource).Namespace(aside).Create(ctx, object, metav1.CreateOptions{})
+	_, err := s.objects.Resource(kindOf("deployment").resource).Namespace(helperNamespace).Create(ctx, object, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("cannot be created: %w", err)
 	}
-	pods, err := s.objects.Resource(kindOf("pod").resource).Namespace(aside).List(ctx, metav1.ListOptions{LabelSelector: "app=" + name})
+	pods, err := s.objects.Resource(kindOf("pod").resource).Namespace(helperNamespace).List(ctx, metav1.ListOptions{LabelSelector: "app=" + name})
 	if err != nil {
 		return fmt.Errorf("has pods that cannot be listed: %w", err)
 	}
 	if len(pods.Items) == 0 {
-		return errors.New("gets no pod from " + programs.ControllerManager)
+		return errors.New("has no pod created by " + programs.ControllerManager)
 	}
 	if node, _, _ := unstructured.NestedString(pods.Items[0].Object, "spec", "nodeName"); node == "" {
-		return errors.New("has a pod that gets no node from " + programs.Scheduler)
+		return errors.New("has a pod that has not been scheduled by " + programs.Scheduler)
 	}
 	return nil
 }
 
 // Undeploy removes the Deployment of Schedules and its pod, so that `kubectl drain` does not wait for that.
 func (s *APIServer) Undeploy(ctx context.Context, name string) error {
-	return s.objects.Resource(kindOf("deployment").resource).Namespace(aside).Delete(ctx, name, metav1.DeleteOptions{})
+	return s.objects.Resource(kindOf("deployment").resource).Namespace(helperNamespace).Delete(ctx, name, metav1.DeleteOptions{})
 }

@@ -31,17 +31,18 @@ var objectsYAML []byte
 //go:embed definition.yaml
 var definitionYAML []byte
 
-// change is the annotation with the number of an object's last change by objects.
+// change is the key of an annotation that counts how often the drill has written an object.
 const change = "firedrill.example.com/change"
 
-// objects is a client that creates, changes and deletes objects, and remembers what it was told.
+// objects creates, changes and deletes the drill's Kubernetes objects, and remembers the state that the API server
+// acknowledged.
 type objects struct {
-	client dynamic.Interface
-	told   map[string]told // by the object's name: "deployment/web"
+	client       dynamic.Interface
+	acknowledged map[string]acknowledged // by the object's name: "deployment/web"
 }
 
-// told is what the API server answered last about an object.
-type told struct {
+// acknowledged is the last acknowledged state of an object.
+type acknowledged struct {
 	kind     kind
 	name     string
 	deleted  bool
@@ -50,13 +51,13 @@ type told struct {
 }
 
 func newObjects(client dynamic.Interface) *objects {
-	return &objects{client: client, told: map[string]told{}}
+	return &objects{client: client, acknowledged: map[string]acknowledged{}}
 }
 
-// deployments are those of the drill, with their replicas before and after the backup. 0 means that the deployment does not
-// exist then. After a restore controllers may combine old pods with new numbers of replicas, or new pods with old numbers.
-// In the first case deployments that were scaled down have too many pods, in the second those that were scaled up. Which
-// pods a controller deletes is chance, so there are two deployments of each kind.
+// deployments lists the drill's Deployments with their replica counts before and after the backup; 0 means that the Deployment
+// does not exist then. After a restore, controllers may combine old pods with new replica counts, or new pods with old counts.
+// They then see too many pods in the scaled-down or the scaled-up Deployments, respectively. Which pods a controller deletes is
+// random, so there are two Deployments of each kind.
 var deployments = []struct {
 	name          string
 	before, after int64
@@ -95,7 +96,7 @@ func (o *objects) create(ctx context.Context) error {
 	return o.awaitPods(ctx)
 }
 
-// alter does what comes after the backup, and is lost if that is restored.
+// alter makes the changes that follow the backup. Restoring the backup loses them.
 func (o *objects) alter(ctx context.Context) error {
 	for _, d := range deployments {
 		name := "deployment/" + d.name
@@ -161,13 +162,13 @@ func (o *objects) add(ctx context.Context, object *unstructured.Unstructured) er
 		if err != nil {
 			return false, "", fmt.Errorf("create %s: %w", name, err)
 		}
-		o.told[name] = told{kind: k, name: is.GetName(), change: 1, revision: revisionOf(is)}
+		o.acknowledged[name] = acknowledged{kind: k, name: is.GetName(), change: 1, revision: revisionOf(is)}
 		return true, "", nil
 	})
 }
 
 func (o *objects) change(ctx context.Context, name, changed string) error {
-	was := o.told[name]
+	was := o.acknowledged[name]
 	patch := fmt.Sprintf(`{"metadata":{"annotations":{%q:"%d"}},%s}`, change, was.change+1, changed)
 	is, err := o.of(was).Patch(ctx, was.name, types.MergePatchType, []byte(patch), metav1.PatchOptions{})
 	if err != nil {
@@ -175,22 +176,22 @@ func (o *objects) change(ctx context.Context, name, changed string) error {
 	}
 	was.change++
 	was.revision = revisionOf(is)
-	o.told[name] = was
+	o.acknowledged[name] = was
 	return nil
 }
 
 func (o *objects) remove(ctx context.Context, name string) error {
-	was := o.told[name]
+	was := o.acknowledged[name]
 	behind := metav1.DeletePropagationBackground
 	if err := o.of(was).Delete(ctx, was.name, metav1.DeleteOptions{PropagationPolicy: &behind}); err != nil {
 		return fmt.Errorf("delete %s: %w", name, err)
 	}
 	was.deleted = true
-	o.told[name] = was
+	o.acknowledged[name] = was
 	return nil
 }
 
-func (o *objects) of(one told) dynamic.ResourceInterface {
+func (o *objects) of(one acknowledged) dynamic.ResourceInterface {
 	return o.client.Resource(one.kind.resource).Namespace(namespace)
 }
 
@@ -204,8 +205,8 @@ func revisionOf(object *unstructured.Unstructured) int64 {
 func (o *objects) awaitPods(ctx context.Context) error {
 	return wait.Until(ctx, wait.Often, "every workload has its pods", func(ctx context.Context) (bool, string) {
 		wanted := 0
-		for _, name := range slices.Sorted(maps.Keys(o.told)) {
-			of := o.told[name]
+		for _, name := range slices.Sorted(maps.Keys(o.acknowledged)) {
+			of := o.acknowledged[name]
 			if of.deleted || (of.kind.name != "deployment" && of.kind.name != "statefulset") {
 				continue
 			}
@@ -228,11 +229,11 @@ func (o *objects) awaitPods(ctx context.Context) error {
 	})
 }
 
-// compare returns the objects that are not as clients were told. Each is read from etcd, and not from a cache.
+// compare returns the objects that differ from their last acknowledged state. Each is read from etcd, and not from a cache.
 func (o *objects) compare(ctx context.Context) (wrong []harness.WrongObject, err error) {
 	wrong = []harness.WrongObject{}
-	for _, name := range slices.Sorted(maps.Keys(o.told)) {
-		was := o.told[name]
+	for _, name := range slices.Sorted(maps.Keys(o.acknowledged)) {
+		was := o.acknowledged[name]
 		is, err := o.get(ctx, was)
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", name, err)
@@ -244,8 +245,8 @@ func (o *objects) compare(ctx context.Context) (wrong []harness.WrongObject, err
 	return wrong, nil
 }
 
-// get returns an object; nil: it is not there.
-func (o *objects) get(ctx context.Context, one told) (*unstructured.Unstructured, error) {
+// get returns an object, or nil if it does not exist.
+func (o *objects) get(ctx context.Context, one acknowledged) (*unstructured.Unstructured, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	is, err := o.of(one).Get(ctx, one.name, metav1.GetOptions{})
@@ -255,8 +256,8 @@ func (o *objects) get(ctx context.Context, one told) (*unstructured.Unstructured
 	return is, err
 }
 
-// wrong says what is wrong with an object, "" if nothing is; nil: it is not there.
-func (t told) wrong(is *unstructured.Unstructured) harness.ObjectWrong {
+// wrong returns how an object differs from its acknowledged state, or "" if it does not. Pass nil for a missing object.
+func (t acknowledged) wrong(is *unstructured.Unstructured) harness.ObjectWrong {
 	switch {
 	case is == nil && t.deleted:
 		return ""

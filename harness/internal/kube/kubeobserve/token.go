@@ -25,13 +25,13 @@ type Token struct {
 	Expires time.Time
 }
 
-// ErrTokenRefused says that an API server does not take a token as proof of any identity.
+// ErrTokenRefused means that an API server rejected a token as unauthenticated.
 var ErrTokenRefused = errors.New("refuses the token of a service account")
 
-// IssueToken creates a service account without rights, unless it exists, and returns a token of it.
+// IssueToken returns a token for a service account without permissions, which it creates if necessary.
 func (s *APIServer) IssueToken(ctx context.Context) (*Token, error) {
 	const name = "firedrill-token"
-	accounts := s.objects.Resource(serviceAccounts).Namespace(aside)
+	accounts := s.objects.Resource(serviceAccounts).Namespace(helperNamespace)
 	account := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ServiceAccount", "metadata": map[string]any{"name": name}}}
 	if _, err := accounts.Create(ctx, account, metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
 		return nil, fmt.Errorf("cannot create a service account: %w", err)
@@ -42,7 +42,7 @@ func (s *APIServer) IssueToken(ctx context.Context) (*Token, error) {
 	}}
 	answer, err := accounts.Create(ctx, request, metav1.CreateOptions{}, "token")
 	if err != nil {
-		return nil, fmt.Errorf("issues no token: %w", err)
+		return nil, fmt.Errorf("cannot issue a token: %w", err)
 	}
 	secret, _, _ := unstructured.NestedString(answer.Object, "status", "token")
 	expires, _, _ := unstructured.NestedString(answer.Object, "status", "expirationTimestamp")
@@ -69,7 +69,7 @@ func (s *APIServer) Accepts(ctx context.Context, t *Token) error {
 	case status == http.StatusUnauthorized:
 		return ErrTokenRefused
 	case status != http.StatusOK && status != http.StatusForbidden:
-		return fmt.Errorf("answers the token of a service account with: %s", http.StatusText(status))
+		return fmt.Errorf("responds to a service account token with: %s", http.StatusText(status))
 	}
 	return nil
 }

@@ -7,8 +7,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// findAuth asks etcd for a key without a login. With authentication and client-cert-auth, its gateway refuses any
-// certificate that has a name (accessController in server/embed/serve.go).
+// findAuth detects etcd's authentication method by requesting a key without logging in. With both authentication and
+// client-cert-auth enabled, etcd's gateway rejects any certificate that has a common name (accessController in
+// server/embed/serve.go).
 func (n *node) findAuth() {
 	switch answer := n.askEtcd(askAuth, askAuthTLS); {
 	case strings.Contains(answer, `"header"`):
@@ -18,16 +19,17 @@ func (n *node) findAuth() {
 	case strings.Contains(answer, "user name is empty"), strings.Contains(answer, "permission denied"):
 		n.auth = "password"
 	default:
-		n.note("etcd did not tell curl whether it has authentication; if it has, write `auth` in %s", settingsFile)
+		n.note("could not determine with curl whether etcd has authentication enabled; if so, set `auth` in %s", settingsFile)
 		return
 	}
-	n.note("etcd has authentication, but its users were not seen; fit `auth: %s` and `passwords` in %s to your runbook", n.auth, settingsFile)
+	n.note("etcd has authentication enabled, but its users are unknown; adjust `auth: %s` and `passwords` in %s to match your runbook", n.auth, settingsFile)
 }
 
-// redactedLogin matches a login of etcdctl in a copy. Its group is the user.
+// redactedLogin matches an etcdctl login in a copied file, and captures the user.
 var redactedLogin = lazyregexp.New(`(?:ETCDCTL_USER=|--user[= ])["']?([\w.-]+):` + password.Redacted)
 
-// passwords returns root and the users of the copied files, with the password that the copies have.
+// passwords returns the etcd users for cluster.yaml: root, and the users in the copied files. Each gets the placeholder
+// password that replaced the real one in those files.
 func passwords(nodes []*node) map[string]string {
 	users := map[string]string{"root": password.Redacted}
 	for _, n := range nodes {

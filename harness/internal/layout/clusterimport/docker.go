@@ -25,7 +25,8 @@ type container struct {
 // compose returns one of the labels that Compose gives its containers.
 func (c container) compose(label string) string { return c.labels["com.docker.compose."+label] }
 
-// inDocker returns the unit or the command that creates the node's container of etcd. ids are those with a process of etcd.
+// inDocker returns the unit or command that creates the node's etcd container. ids are the containers that have an etcd
+// process.
 func (n *node) inDocker(ids []string, units map[string]string) []supervised {
 	var found []container
 	var names []string
@@ -33,15 +34,15 @@ func (n *node) inDocker(ids []string, units map[string]string) []supervised {
 		name, labels, _ := strings.Cut(n.shell.ask(showLabels, id), " ")
 		c := container{id: id, name: strings.TrimPrefix(name, "/")}
 		if json.Unmarshal([]byte(labels), &c.labels) != nil {
-			n.note("Docker did not show etcd's container; the ssh user needs the group docker, or sudo without a password")
+			n.note("could not inspect etcd's container; the ssh user must be in the docker group, or have passwordless sudo")
 		} else if c.labels["io.kubernetes.pod.name"] == "" {
 			found = append(found, c)
 			names = append(names, c.name)
 		}
 	}
 	if len(found) > 1 {
-		err := fmt.Errorf("it runs etcd in the containers %s, and a host of a drill has only one member", words.And(names))
-		n.shell.fail(hint.Add(err, "if they belong to different clusters, name a unit by --unit, or copy the files of one by hand"))
+		err := fmt.Errorf("the host runs etcd in the containers %s, but a drill supports only one member per host", words.And(names))
+		n.shell.fail(hint.Add(err, "if they belong to different clusters, select a unit with --unit, or copy one cluster's files manually"))
 	}
 	if len(found) != 1 {
 		return nil
@@ -83,7 +84,7 @@ func (n *node) composeCommand(c container) string {
 			}
 			n.survey.Add(file)
 			if !n.survey.Has(file) {
-				n.note("Compose has created %s from %s, which was not copied", c.name, words.Quote(file))
+				n.note("Compose created %s from %s, which was not copied", c.name, words.Quote(file))
 				return ""
 			}
 			command += " " + list.flag + " " + quote(strings.TrimPrefix(file, dir+"/"))
@@ -92,7 +93,7 @@ func (n *node) composeCommand(c container) string {
 	return command + " up -d " + quote(c.compose("service"))
 }
 
-// refusePlatform returns the error for nodes that run K3s, or nil.
+// refusePlatform returns an error if one of the units belongs to an unsupported platform, such as K3s.
 func refusePlatform(units map[string]string) error {
 	for _, unit := range sortedKeys(units) {
 		if err := layout.RefusePlatform(unit, ""); err != nil {

@@ -16,15 +16,15 @@ import (
 
 const maxFileSize = 256 << 10
 
-// file is the result of a look at a path of a node.
+// file is the result of inspecting a path on a node.
 type file struct {
 	content  *layout.File // nil: it was not read
-	program  bool         // it is executable, and no script
+	program  bool         // it is an executable binary
 	replaced []int        // the lines that had a secret
 	suspect  []int        // the lines that still look secret
 }
 
-// status is the answer to showStatus.
+// status is the parsed output of showStatus.
 type status struct {
 	mode uint32
 	size int64
@@ -57,14 +57,14 @@ func (n *node) expand(pattern string) (names []string) {
 	return names
 }
 
-// fetch returns the files that match a pattern and may leave the node, without their secrets.
+// fetch returns the files that match a pattern and are safe to copy, with their secrets redacted.
 func (n *node) fetch(pattern string) (files []layout.File) {
 	for _, name := range n.expand(pattern) {
 		if _, known := n.files[name]; !known {
 			f, why := n.read(name)
 			n.files[name] = f
 			if why != "" {
-				n.note("%s stays on the node, because %s", words.Quote(name), why)
+				n.note("%s was not copied, because %s", words.Quote(name), why)
 			}
 		}
 		if f := n.files[name].content; f != nil {
@@ -74,7 +74,8 @@ func (n *node) fetch(pattern string) (files []layout.File) {
 	return files
 }
 
-// read reads a file, or returns why it must stay. There is no reason for a missing file, a directory or a program.
+// read reads a file, or returns why it must not be copied. Missing files, directories and binaries are skipped without a
+// reason.
 func (n *node) read(name string) (f file, why string) {
 	if !isPath(name) {
 		return f, "its path is not plain text"
@@ -90,18 +91,18 @@ func (n *node) read(name string) (f file, why string) {
 	case layout.IsHostsOwn(name), layout.IsHostsOwn(target):
 		return f, "the drill's hosts have their own " + target
 	case userdir.HoldsCredentials(name), userdir.HoldsCredentials(target), keyFile.MatchString(name), keyFile.MatchString(target):
-		return f, "it usually holds credentials"
+		return f, "it usually contains credentials"
 	case s.size > maxFileSize, s.size > 0 && !n.shell.need(countText, target).ok():
 		if s.mode&0o111 != 0 {
 			return file{program: true}, ""
 		}
-		return f, "it is not a text of at most " + words.Bytes(maxFileSize)
+		return f, "it is not a text file of at most " + words.Bytes(maxFileSize)
 	case n.shell.need(countKeys, target).text() != "0":
-		return f, "it may hold a key; if the drill needs it, add a copy without the key"
+		return f, "it may contain a key; if the drill needs the file, add a copy without the key"
 	}
 	a := n.shell.need(readFile, target)
 	if !a.ok() || userdir.HasPrivateKey([]byte(a.output)) {
-		n.shell.fail(fmt.Errorf("%s has changed while it was read", target))
+		n.shell.fail(fmt.Errorf("%s changed while it was being read", target))
 		return f, ""
 	}
 	return redacted(name, fs.FileMode(s.mode)&0o755|0o600, a.output), ""

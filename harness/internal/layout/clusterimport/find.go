@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// supervised names the unit or the static Pod of etcd, or the command that creates its container.
+// supervised identifies how etcd is started: by a unit, a static Pod, or a command that creates its container.
 type supervised struct{ unit, manifest, dockerStart string }
 
 func (s supervised) String() string { return cmp.Or(s.unit, s.manifest, s.dockerStart) }
@@ -26,9 +26,10 @@ const usualUnit = "etcd.service"
 // manifestDirs are the directories of static Pods with kubeadm and with RKE2.
 var manifestDirs = []string{path.Dir(harness.ManifestPath), "/var/lib/rancher/rke2/agent/pod-manifests"}
 
-const nameEtcd = "name etcd's unit by --unit, or its static Pod by --manifest"
+const nameEtcd = "specify etcd's unit with --unit, or its static Pod with --manifest"
 
-// findEtcd returns the supervisor of the node's etcd. A running unit comes first, and a stopped one last.
+// findEtcd determines how the node starts etcd. Unless the options specify this, it tries running units, static Pods, Docker
+// containers and finally a stopped etcd.service.
 func (n *node) findEtcd(o Options, units map[string]string) supervised {
 	if o.Unit != "" || o.Manifest != "" {
 		return n.ifPresent(supervised{unit: o.Unit, manifest: o.Manifest})
@@ -43,9 +44,9 @@ func (n *node) findEtcd(o Options, units map[string]string) supervised {
 	if len(found) == 0 {
 		usual := n.ifPresent(supervised{unit: usualUnit})
 		if runs && usual.unit == "" {
-			n.note("an etcd runs here, but its unit or static Pod was not found; if it is a member, %s", nameEtcd)
+			n.note("etcd is running here, but its unit or static Pod was not found; if this node is a member, %s", nameEtcd)
 		} else if usual.unit != "" && units[usualUnit] != "active" {
-			n.note("%s is not running; if the node is no member, give it `etcd: false` in %s", usualUnit, settingsFile)
+			n.note("%s is not running; if the node is not a member, set `etcd: false` for it in %s", usualUnit, settingsFile)
 		}
 		return usual
 	}
@@ -56,7 +57,7 @@ func (n *node) findEtcd(o Options, units map[string]string) supervised {
 		}
 		names = append(names, s.String())
 	}
-	n.shell.fail(hint.Add(fmt.Errorf("it has more than one etcd: %s", words.And(names)), nameEtcd))
+	n.shell.fail(hint.Add(fmt.Errorf("the host has more than one etcd: %s", words.And(names)), nameEtcd))
 	return supervised{}
 }
 
@@ -67,7 +68,7 @@ func (n *node) ifPresent(s supervised) supervised {
 	return supervised{}
 }
 
-// properties returns the answer to showUnit.
+// properties returns the properties of a unit that showUnit prints.
 func (n *node) properties(unit string) map[string]string {
 	values := map[string]string{}
 	for line := range strings.SplitSeq(n.shell.ask(showUnit, unit), "\n") {
@@ -103,7 +104,7 @@ func (n *node) runningUnits(units map[string]string) (found []supervised, contai
 	return found, containers, runs
 }
 
-// staticPods returns the manifests that run etcd. One with the usual name counts even if it is not understood.
+// staticPods returns the manifests that run etcd. A manifest with the usual file name is accepted without being parsed.
 func (n *node) staticPods() (found []supervised) {
 	for _, dir := range manifestDirs {
 		if usual := n.ifPresent(supervised{manifest: path.Join(dir, path.Base(harness.ManifestPath))}); usual.manifest != "" {
@@ -118,4 +119,5 @@ func (n *node) staticPods() (found []supervised) {
 	return found
 }
 
-var errNoEtcd = hint.Add(errors.New("no unit or static Pod of etcd was found on these hosts"), nameEtcd+"; a container of Docker is found only while it runs, and if the ssh user may inspect it")
+var errNoEtcd = hint.Add(errors.New("no etcd unit or static Pod was found on these hosts"),
+	nameEtcd+"; a Docker container is found only if it is running and the ssh user can inspect it")

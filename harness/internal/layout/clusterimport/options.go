@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Options are those of drill.ImportOptions.
+// Options mirrors drill.ImportOptions, which documents the fields.
 type Options struct {
 	Hosts, SSHArgs  []string
 	Dir             string
@@ -34,21 +34,22 @@ func (o Options) say(format string, args ...any) {
 
 var destination = lazyregexp.New(`^(ssh://)?[\w\[:][\w.@:%+\\\[\]-]*$`)
 
-// checked returns the options in their full form, or their first mistake.
+// checked validates the options and returns them normalized. It stops at the first error.
 func (o Options) checked() (Options, error) {
 	for _, host := range o.Hosts {
 		if !destination.MatchString(host) {
-			return o, hint.Add(fmt.Errorf("%q is not a host", host), "write HOST or USER@HOST; `firedrill cluster import` takes spaces between hosts, and the directory by --dir")
+			return o, hint.Add(fmt.Errorf("%q is not a valid host", host),
+				"use HOST or USER@HOST; for `firedrill cluster import`, separate hosts with spaces and pass the directory with --dir")
 		}
 	}
 	if o.Unit != "" {
 		o.Unit = strings.TrimSuffix(o.Unit, ".service") + ".service"
 	}
 	switch ssh, _ := shellscan.Unwrap(append([]string{"ssh"}, o.SSHArgs...)); {
-	case ssh.Host != "": // ssh would take it for the host
-		return o, hint.Add(fmt.Errorf("--ssh-arg %q is not an option of ssh", ssh.Host), "write it as in --ssh-arg=-p2222 or --ssh-arg=-oProxyJump=bastion")
+	case ssh.Host != "": // ssh would treat this argument as the host
+		return o, hint.Add(fmt.Errorf("--ssh-arg %q is not an ssh option", ssh.Host), "for example: --ssh-arg=-p2222 or --ssh-arg=-oProxyJump=bastion")
 	case o.Unit != "" && o.Manifest != "":
-		return o, errors.New("--unit does not go with --manifest")
+		return o, errors.New("--unit cannot be combined with --manifest")
 	case o.Unit != "" && !unitName.MatchString(o.Unit):
 		return o, fmt.Errorf("--unit %q is not the name of a unit, such as etcd.service", o.Unit)
 	case o.Manifest != "" && !isPath(o.Manifest):
@@ -58,12 +59,13 @@ func (o Options) checked() (Options, error) {
 	}
 	for _, name := range o.Add {
 		if _, err := path.Match(name, ""); err != nil || (!isPath(name) && !unitName.MatchString(name)) {
-			return o, hint.Add(fmt.Errorf("--add %q is neither the absolute path of a file nor a unit", name), "write it like /opt/etcd/restore, '/opt/etcd/*' or haproxy.service")
+			return o, hint.Add(fmt.Errorf("--add %q is neither the absolute path of a file nor a unit", name),
+				"for example: /opt/etcd/restore, '/opt/etcd/*' or haproxy.service")
 		}
 	}
 	o.Dir = filepath.Clean(o.Dir)
 	if filepath.IsLocal(o.Dir) && o.Dir != "." {
-		o.Dir = "./" + o.Dir // it may be called systemd
+		o.Dir = "./" + o.Dir // so that it is not mistaken for a built-in cluster, such as systemd
 	}
 	return o, checkUnused(o.Dir)
 }

@@ -36,7 +36,7 @@ func commentOnJobs(proposals []string) string {
 		return ""
 	}
 	return "\n# Drills take their own backups. To test your backup job instead, uncomment its line, and make sure that `files` lists\n" +
-		"# the directories or buckets in which it leaves backups. If your restore is a starter runbook, write it again with\n" +
+		"# the directories or buckets where it stores backups. If you restore with a starter runbook, regenerate it with\n" +
 		"# `firedrill runbook new data-lost FILE --cluster DIR`, so that it fetches and unpacks these backups.\n# " + strings.Join(proposals, "\n# ") + "\n"
 }
 
@@ -52,7 +52,7 @@ func describeJobs(proposals []string) string {
 
 var (
 	assignment = lazyregexp.New(`^\s*(?:export |readonly |local |Environment=)?(\w+)=(\S*)`)
-	// These two match the directories of a location, up to the first one with a computed name.
+	// bucketPrefix and snapshotDir match the directory part of a backup location, up to the first computed path element.
 	bucketPrefix = lazyregexp.New(`(s3://[\w.-]+(?:/[\w.-]+)*)(?:/|\s|$)`)
 	snapshotDir  = lazyregexp.New(`snapshot +save +((?:/[\w.-]+)+)/`)
 	fileInBucket = lazyregexp.New(`^(s3://.+)/[^/]+\.\w+$`)

@@ -14,8 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Run reads all hosts, writes the directory, and loads it as a drill would. If only the last fails, the directory stays.
-// Run returns a text for the user, which may come with an error.
+// Run reads all hosts, writes the cluster directory, and loads it as a drill would. If only loading fails, the directory is
+// kept. Run returns a summary for the user, which may be non-empty even if there is an error.
 func Run(ctx context.Context, o Options) (string, error) {
 	o, err := o.checked()
 	if err != nil {
@@ -55,12 +55,14 @@ func Run(ctx context.Context, o Options) (string, error) {
 	text := describe(nodes) + listSuspects(nodes)
 	cluster, err := load(o.Dir, members)
 	if err != nil {
-		return harness.Printable(text), hint.Add(fmt.Errorf("%s was written, but a drill cannot use it yet: %w", o.Dir, err), "after a change, check it by: %s", next)
+		return harness.Printable(text), hint.Add(fmt.Errorf("%s was written, but a drill cannot use it yet: %w", o.Dir, err),
+			"fix the files, then check them with: %s", next)
 	}
-	text += fmt.Sprintf("\nwrote %s, with %s. Look through its files for secrets before you share them.\n", words.Quote(o.Dir), words.Count(len(cluster.Members), "member"))
-	text += forgotten(members)
+	text += fmt.Sprintf("\nwrote %s, with %s. Review the files for secrets before you share them.\n", words.Quote(o.Dir),
+		words.Count(len(cluster.Members), "member"))
+	text += missingMembersWarning(members)
 	if o.Backup == "" {
-		text += fmt.Sprintf("A drill puts the backup at %s; `backup` in %s names another path.\n", cluster.Backup, settingsFile)
+		text += fmt.Sprintf("A drill puts the backup at %s; set `backup` in %s to use another path.\n", cluster.Backup, settingsFile)
 	}
 	return harness.Printable(text + describeJobs(jobs)), nil
 }
@@ -79,7 +81,7 @@ func load(dir string, members []*node) (*layout.Cluster, error) {
 	return cluster, nil
 }
 
-// visitAll reads one host after the other, because ssh may ask questions.
+// visitAll reads the hosts one at a time, because ssh may prompt the user.
 func visitAll(ctx context.Context, o Options) (nodes []*node, err error) {
 	for _, host := range o.Hosts {
 		o.say("reading %s", host)
@@ -91,7 +93,7 @@ func visitAll(ctx context.Context, o Options) (nodes []*node, err error) {
 			return nil, fmt.Errorf("read %s: %w", host, err)
 		}
 		if at := slices.IndexFunc(nodes, func(other *node) bool { return other.hostname == n.hostname }); at >= 0 {
-			return nil, hint.Add(fmt.Errorf("%s and %s both have the host name %s", o.Hosts[at], host, n.hostname), "name each node once")
+			return nil, hint.Add(fmt.Errorf("%s and %s both have the host name %s", o.Hosts[at], host, n.hostname), "specify each node only once")
 		}
 		nodes = append(nodes, n)
 	}
@@ -104,7 +106,7 @@ func describe(nodes []*node) string {
 	noted := map[string][]string{}
 	for _, n := range nodes {
 		if n.hasEtcd() {
-			fmt.Fprintf(&text, "%s: %s by %s\n", n.hostname, strings.TrimSpace("etcd "+n.version), n.etcd)
+			fmt.Fprintf(&text, "%s: %s started by %s\n", n.hostname, strings.TrimSpace("etcd "+n.version), n.etcd)
 		} else {
 			fmt.Fprintf(&text, "%s: no etcd\n", n.hostname)
 		}

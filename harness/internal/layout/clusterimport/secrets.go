@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
-// noteRedacted names each line of the copies in which a secret was replaced.
+// noteRedacted adds a note for each line of the copied files in which a secret was replaced.
 func (n *node) noteRedacted() {
 	for _, name := range sortedKeys(n.files) {
 		for _, line := range n.files[name].replaced {
@@ -41,7 +41,8 @@ func listSuspects(nodes []*node) string {
 		return ""
 	}
 	var text strings.Builder
-	fmt.Fprintf(&text, "\nThese lines still look secret. Read them, and replace each secret by %s before you commit the copies:\n", password.Redacted)
+	fmt.Fprintf(&text, "\nThese lines may still contain secrets. Review them, and replace each secret with %s before you commit the files:\n",
+		password.Redacted)
 	for _, name := range sortedKeys(hosts) {
 		for _, line := range slices.Sorted(maps.Keys(hosts[name])) {
 			fmt.Fprintf(&text, "  %s: %s:%d\n", strings.Join(hosts[name][line], ", "), name, line)

@@ -28,7 +28,7 @@ const (
 	maxCommands    = 3000 // for each host; a node needs about 100
 )
 
-// shell is one login on a node. After its first error it runs nothing more.
+// shell is an ssh session on a node. After its first error it runs no more commands.
 type shell struct {
 	host    string
 	options Options
@@ -36,7 +36,7 @@ type shell struct {
 	end     context.CancelFunc
 	input   io.WriteCloser
 	output  *os.File
-	parts   *bufio.Scanner // of the output, between marks
+	parts   *bufio.Scanner // splits the output at mark, a random delimiter
 	mark    string
 	count   int
 	err     error
@@ -55,12 +55,13 @@ func sshArgs(host string, o Options) []string {
 	return slices.Concat(o.SSHArgs, []string{"-T", "--", host, "env LC_ALL=C sh"})
 }
 
-// framed returns a line that prints a command's output, a mark, its exit status and its errors, and another mark.
+// framed wraps a command so that the shell prints its output, the delimiter mark, its exit status and standard error, and the
+// delimiter again.
 func framed(line, mark string) string {
 	return fmt.Sprintf(`{ e=$(%s 2>&1 >&3 </dev/null); } 3>&1; printf '%s%%s %%s%[2]s' "$?" "$e"`+"\n", line, mark)
 }
 
-// messages passes on the lines of ssh itself, which may ask the user to approve the login.
+// messages is an io.Writer that forwards ssh's own messages line by line, because they may ask the user to approve the login.
 type messages func(line string)
 
 func (say messages) Write(text []byte) (int, error) {
@@ -76,10 +77,10 @@ func login(ctx context.Context, host string, o Options) (*shell, error) {
 	if err := s.start(ctx); err != nil {
 		return nil, hint.Add(fmt.Errorf("start ssh: %w", err), "the import uses the ssh on your PATH")
 	}
-	if _, err := s.exchange(":", loginTimeout); err != nil { // its output is the greeting of the user's profile
+	if _, err := s.exchange(":", loginTimeout); err != nil { // discards any greeting that the user's profile prints
 		s.close()
-		return nil, hint.Add(fmt.Errorf("log in: %w (ssh: %s)", err, s.ssh.ProcessState),
-			"`ssh %s true` must work; write USER@HOST for another user, and give options by --ssh-arg", words.Quote(host))
+		return nil, hint.Add(fmt.Errorf("cannot log in: %w (ssh: %s)", err, s.ssh.ProcessState),
+			"check that `ssh %s true` works; use USER@HOST for another user, and pass options with --ssh-arg", words.Quote(host))
 	}
 	return s, nil
 }
@@ -124,7 +125,7 @@ func (s *shell) close() {
 	_ = s.ssh.Wait()
 }
 
-var errEnded = errors.New("the connection has ended")
+var errEnded = errors.New("the connection was closed")
 
 func (s *shell) exchange(line string, timeout time.Duration) (answer, error) {
 	if err := s.output.SetReadDeadline(time.Now().Add(timeout)); err != nil {
@@ -139,9 +140,9 @@ func (s *shell) exchange(line string, timeout time.Duration) (answer, error) {
 	}
 	switch {
 	case errors.Is(s.parts.Err(), os.ErrDeadlineExceeded):
-		return answer{}, fmt.Errorf("no answer within %s", words.Roughly(timeout))
+		return answer{}, fmt.Errorf("no response within %s", words.Roughly(timeout))
 	case errors.Is(s.parts.Err(), bufio.ErrTooLong):
-		return answer{}, fmt.Errorf("the answer exceeds %s", words.Bytes(maxOutput))
+		return answer{}, fmt.Errorf("the response exceeds %s", words.Bytes(maxOutput))
 	case len(parts) < 2:
 		return answer{}, errEnded
 	}
@@ -158,7 +159,7 @@ func (s *shell) fail(err error) {
 func (s *shell) send(line string) answer {
 	s.count++
 	if s.count > maxCommands {
-		s.fail(fmt.Errorf("its files lead to more than %s, such as `%s`", words.Count(maxCommands, "command"), line))
+		s.fail(fmt.Errorf("reading the host's files requires more than %s; stopped at `%s`", words.Count(maxCommands, "command"), line))
 	}
 	if s.err != nil {
 		return answer{}
@@ -199,7 +200,7 @@ func (s *shell) ask(c command, values ...string) string {
 	return ""
 }
 
-// need runs a command that must work, unless its file does not exist or grep counts nothing.
+// need runs a required command. A failure ends the session, unless the file does not exist or grep found no match.
 func (s *shell) need(c command, values ...string) answer {
 	a, line := s.try(c, values...)
 	if a.ok() || absent.MatchString(a.complaint) || (a.status == "1" && a.text() == "0") {
@@ -207,7 +208,8 @@ func (s *shell) need(c command, values ...string) answer {
 	}
 	err := fmt.Errorf("`%s` failed with exit status %s: %s", line, a.status, words.LastLine(a.complaint))
 	if strings.HasPrefix(line, sudo) {
-		err = hint.Add(err, "the ssh user may not read this path: log in as root, or as a user who may use sudo without a password and a terminal; --dry-run lists the commands")
+		err = hint.Add(err, "the ssh user cannot read this path: log in as root, or as a user who can sudo without a password or terminal; "+
+			"--dry-run lists the commands")
 	}
 	s.fail(err)
 	return answer{}

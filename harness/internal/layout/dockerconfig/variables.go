@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// variables are NAME=VALUE. The last of a name counts.
+// variables is a list of NAME=VALUE. Later entries override earlier ones.
 type variables []string
 
 func (all variables) lookup(name string) (string, bool) {
@@ -33,7 +33,7 @@ const (
 	maxExpanded = 16 << 20 // bytes of all expanded values of a project
 )
 
-// expansion has the results of all interpolations in a project.
+// expansion tracks the total size and the unset variables of all interpolations in a project.
 type expansion struct {
 	size  int
 	unset map[string]bool // the variables that were used without a value or a default
@@ -91,7 +91,7 @@ func (e *expansion) braced(text string, all variables) (string, error) {
 	isSet = isSet && (value != "" || !needsValue)
 	switch {
 	case name == "" || (rest != "" && strings.IndexAny(rest, "-+?") != 0):
-		return "", fmt.Errorf("${%s} is not valid in a file of Compose", text)
+		return "", fmt.Errorf("${%s} is not valid in a Compose file", text)
 	case strings.HasPrefix(rest, "-") && !isSet, strings.HasPrefix(rest, "+") && isSet:
 		return e.interpolate(rest[1:], all)
 	case rest == "":

@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// line is a line of a block.
+// line is one line of a code block.
 type line struct {
-	number  int    // on the page
-	text    string // without its prompt; only a newline if it is not typed
-	comment string // the whole line if it is one, also among prompts
+	number  int    // the line number in the Markdown file
+	text    string // the text without its prompt; just a newline if the line does not run
+	comment string // the line's text if it is a comment, even in a block with prompts
 	prompt  prompt
 	mark    mark
-	pause   time.Duration // before it is typed
+	pause   time.Duration // how long to wait before running the line
 
-	standsIn bool // text is from a `run:` mark
+	standsIn bool // text comes from a `run:` annotation
 }
 
 func (l line) isCommand() bool { return isCommand(l.text) }
@@ -33,14 +33,15 @@ func textOf(lines []line) string {
 	return text.String()
 }
 
-// commandsOf returns the lines of a block as its prompts and marks leave them, and records those that do not run.
+// commandsOf returns the lines of a block after removing prompts and applying annotations. It records the lines that do not run
+// in p.Omitted.
 func (p *Page) commandsOf(b block) []line {
 	lines, output := cutPrompts(b)
 	switch {
 	case b.marks.whole.skip:
-		p.omit(b.line, "skipped by a mark", b.text)
+		p.omit(b.line, "skipped by an annotation", b.text)
 	case b.prose:
-		p.omit(b.line, "a step in prose, replaced by the command of its mark", b.text)
+		p.omit(b.line, "a step in prose, replaced by the command in its annotation", b.text)
 	case !slices.ContainsFunc(lines, line.isCommand):
 		p.leaveOut(b, "no commands, only output or comments")
 	case output.Line != 0:
@@ -56,12 +57,12 @@ func (p *Page) commandsOf(b block) []line {
 		switch isFirst := l.mark.first == i+1; {
 		case l.mark.skip:
 			if isFirst {
-				p.omit(l.number, "skipped by a mark", l.text)
+				p.omit(l.number, "skipped by an annotation", l.text)
 			}
 			l.mark.root = l.mark.root || becomesRoot(l.text)
 			l.text = "\n"
 		case l.mark.run != "" && isFirst:
-			p.omit(l.number, "replaced by the command of its mark", l.text)
+			p.omit(l.number, "replaced by the command in its annotation", l.text)
 			l.text = l.mark.run + "\n"
 		case l.mark.run != "":
 			l.text = "\n"

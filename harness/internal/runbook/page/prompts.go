@@ -15,16 +15,16 @@ var (
 	anyPrompt  = lazyregexp.New(userPrompt.String() + "|" + rootPrompt.String())
 )
 
-// prompt is the text of a shell before a command.
+// prompt describes the shell prompt shown before a command.
 type prompt struct {
 	host string
 	root bool
 	home bool // it shows the directory ~
-	user bool // it names another user than root
+	user bool // it shows a user other than root
 }
 
-// promptOf returns the pattern of a block's prompts, or nil if it has none. Without a mark, "# " is a prompt only in a console
-// block that has no other prompts. Elsewhere it begins a comment.
+// promptOf returns the pattern of a block's prompts, or nil if it has none. Without the prompt=# annotation, "# " is a prompt
+// only in a console block that has no other prompts. Elsewhere it begins a comment.
 func promptOf(b block, lines []string) *lazyregexp.Regexp {
 	switch first := slices.IndexFunc(lines, isCommand); {
 	case b.marks.whole.hashPrompt:
@@ -60,7 +60,7 @@ func cutPrompts(b block) (lines []line, output Excerpt) {
 			l.prompt.home = strings.HasSuffix(strings.TrimRight(match[0], "]$# "), "~")
 			l.prompt.user = strings.Contains(match[0], "@") && !strings.Contains(match[0], "root@")
 		case output.Line == 0 && strings.TrimSpace(text) != "":
-			output = Excerpt{Line: l.number, Text: text, Reason: "lines without a prompt are output"}
+			output = Excerpt{Line: l.number, Text: text, Reason: "lines without a prompt are treated as output"}
 		}
 		command += l.text
 		if !continues(command) {

@@ -8,13 +8,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// Proposal is a mark or a flag that a page may still need. It changes nothing in a drill.
+// Proposal suggests an annotation or a flag that a Markdown runbook may need. It is only advice, and does not affect a drill.
 type Proposal struct {
 	Line    int
 	Problem string // the beginning of a sentence, which Text ends
 	Text    string
 	Remedy  string
-	Flag    Flag // that mends it; zero: none does
+	Flag    Flag // the flag that fixes the problem, or zero
 }
 
 func (p *Page) propose(line int, problem, text, remedy string) {
@@ -30,7 +30,7 @@ func callsIn(text string) []shellscan.Call {
 	return shellscan.Calls(placeholder.ReplaceAllString(text, FillIn))
 }
 
-// isKnown reports whether the table of programs has a call's program.
+// isKnown reports whether package shellscan recognizes a call's program.
 func isKnown(c shellscan.Call) bool {
 	return !c.Unparsed && (c.Action != shellscan.Other || c.Subcommand != "")
 }
@@ -66,8 +66,8 @@ func callsOf(b block) []shellscan.Call {
 	return callsIn(textOf(lines))
 }
 
-// proposePrompt warns of a comment that is a command. A subcommand, a flag or a path tells one from a sentence such as
-// "find the member".
+// proposePrompt warns about a comment that looks like a command after a root prompt. A subcommand, a flag or a path
+// distinguishes a command from a sentence such as "find the member".
 func (p *Page) proposePrompt(number int, text string) {
 	comment, ok := strings.CutPrefix(text, "# ")
 	if !ok || !isKnownCommand(comment) {
@@ -87,14 +87,15 @@ func (p *Page) proposeForLines(lines []line) {
 	}
 	for _, c := range shellscan.Calls(textOf(lines)) {
 		if c.Is(shellscan.OpensShell) && c.Container != "" {
-			p.propose(lines[0].number+c.Line-1, "the next lines do not run in the container of", c.Text, "give each command its own exec, or skip this line to run them on the host")
+			p.propose(lines[0].number+c.Line-1, "later lines do not run in the container shell opened by", c.Text,
+				"use a separate exec for each command, or skip this line to run the commands on the host")
 		}
 	}
 }
 
 var followText = Flag{Name: "follow-text"}
 
-// proposeDirections proposes to follow the directions whose lines run elsewhere.
+// proposeDirections proposes --follow-text for each direction whose lines would run on different hosts than it specifies.
 func (p *Page) proposeDirections(directions []direction, o Options) {
 	for _, d := range directions {
 		first := d.lines[slices.IndexFunc(d.lines, line.isCommand)].number
@@ -104,10 +105,11 @@ func (p *Page) proposeDirections(directions []direction, o Options) {
 		switch {
 		case !elsewhere:
 		case d.first == 0:
-			p.proposeFlag(d.words.Line, "a sentence does not move its blocks:", d.words.Text, "add --follow-text, or put <!-- firedrill: on=HOST --> before each", followText)
+			p.proposeFlag(d.words.Line, "the drill ignores text that says where to run commands:", d.words.Text,
+				"add --follow-text, or put <!-- firedrill: on=HOST --> before each block", followText)
 		default:
 			remedy := fmt.Sprintf("put <!-- firedrill: lines=%d-%d on=%s --> before the block, or add --follow-text", d.first, d.first+len(d.lines)-1, d.place)
-			p.proposeFlag(d.words.Line, "a comment does not move its lines:", d.words.Text, remedy, followText)
+			p.proposeFlag(d.words.Line, "the drill ignores a comment that says where to run commands:", d.words.Text, remedy, followText)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// Runbook is a script for the workstation, and the keys with which a plan tests it.
+// Runbook is a generated script that runs on the workstation, with the plan settings needed to test it.
 type Runbook struct {
 	File, Script     string
 	Args, Input, Env []string
@@ -26,13 +26,13 @@ const (
 	replaceFile = "replace-member.sh"
 )
 
-// unfitError is the reason why no template fits.
+// unfitError explains why no template supports the cluster or the disaster.
 type unfitError struct{ error }
 
 func (unfitError) Is(target error) bool { return target == errors.ErrUnsupported }
 
 func unfit(reason error) error {
-	return hint.Add(unfitError{reason}, "write your own, starting from the samples in fixtures/runbooks/real of firedrill's repository")
+	return hint.Add(unfitError{reason}, "write your own runbook, starting from the samples in fixtures/runbooks/real of firedrill's repository")
 }
 
 // Generate returns the runbook for a disaster. If no template fits, the error matches errors.ErrUnsupported.
@@ -43,7 +43,7 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 	}
 	s, err := newSite(c, r.File)
 	if err != nil {
-		return Runbook{}, unfit(fmt.Errorf("the starter runbook %s does not fit %s: %w", r.File, c.Name, err))
+		return Runbook{}, unfit(fmt.Errorf("the starter runbook %s does not support %s: %w", r.File, c.Name, err))
 	}
 
 	r.Input = []string{"yes"}

@@ -10,12 +10,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// New returns a file for a copy of the snapshot, on the disk that the process runtime's
-// hosts lie on. Nothing of it is left behind, not even after SIGKILL.
+// New returns an unnamed temporary file in TMPDIR, where the process runtime also keeps its hosts. The file disappears with
+// this process, even after SIGKILL.
 func New() (*os.File, error) {
 	f, err := nameless(os.TempDir())
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("make a file for a copy of the snapshot: %w", err), "set TMPDIR to another directory")
+		return nil, hint.Add(fmt.Errorf("create a temporary file for the snapshot: %w", err), "set TMPDIR to another directory")
 	}
 	return f, nil
 }
@@ -31,7 +31,7 @@ func (w Writer) Write(p []byte) (int, error) {
 	return n, hint.Add(err, "set TMPDIR to another directory")
 }
 
-// unnamed is a file that has lost its name.
+// unnamed creates a temporary file in dir, and unlinks it at once.
 func unnamed(dir string) (*os.File, error) {
 	f, err := os.CreateTemp(dir, ".snapshot-")
 	if err != nil {
@@ -43,14 +43,16 @@ func unnamed(dir string) (*os.File, error) {
 	return f, nil
 }
 
-// HasRoom refuses early what would not fit: etcd does not take a full disk well.
+// HasRoom returns an error if the file system of f has less than need bytes free. It lets callers fail early, because etcd
+// handles a full disk badly.
 func HasRoom(f *os.File, need int64) error {
 	var fs unix.Statfs_t
 	if err := unix.Fstatfs(int(f.Fd()), &fs); err != nil {
-		return fmt.Errorf("look for room for the snapshot: %w", err)
+		return fmt.Errorf("check disk space for the snapshot: %w", err)
 	}
 	if free := int64(fs.Bavail * uint64(fs.Bsize)); free < need {
-		return hint.Add(fmt.Errorf("look for room for the snapshot: about %d MiB are needed, and the disk has %d MiB left", need>>20, free>>20), "fewer --members, or TMPDIR on another disk")
+		return hint.Add(fmt.Errorf("not enough disk space for the snapshot: about %d MiB is required, but the disk has %d MiB left", need>>20, free>>20),
+			"reduce --members, or set TMPDIR to a directory on another disk")
 	}
 	return nil
 }

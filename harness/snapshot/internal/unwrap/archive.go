@@ -18,14 +18,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/scratch"
 )
 
-// namedAsBackup matches files of an archive whose failure is the backup's. A snapshot is found whatever its name.
+// namedAsBackup matches the names of archive entries that look like a backup. If such an entry cannot be opened, the whole
+// backup counts as unusable. A readable snapshot is recognized by its content, whatever its name.
 var namedAsBackup = lazyregexp.New(`(?i)(^|[/.])(db|snap|snapshot|wal)(\.(gz|zip|zst|xz|bz2|lz4|age|asc|enc|gpg|pgp|b64|bin|part|tmp))*$|(etcd|backup)[^/]*\.(age|asc|enc|gpg|pgp)$`)
 
-// offer gives a database to take. In an archive, a snapshot comes before the database of a data directory.
+// offer passes a database to the callback l.take. Within an archive, a snapshot is preferred to the database of a data
+// directory.
 func (l *layer) offer(in io.Reader, head []byte) error {
 	switch {
 	case l.taken != nil && l.inDataDirectory() == l.taken.inDataDirectory():
-		return hint.Add(fmt.Errorf("unpack the backup: the archive holds several snapshots: %q and %q", l.taken.entry, l.entry), "unpack it, and rehearse the folder or one of them")
+		return hint.Add(fmt.Errorf("unpack the backup: the archive contains several snapshots: %q and %q", l.taken.entry, l.entry),
+			"extract the archive, and rehearse the directory or one of the snapshots")
 	case l.taken != nil && l.inDataDirectory():
 		return nil
 	}
@@ -38,10 +41,10 @@ func (l *layer) offer(in io.Reader, head []byte) error {
 
 func (l *layer) inDataDirectory() bool { return strings.HasSuffix(l.entry, "snap/db") }
 
-// openArchive opens each file of an archive. next sets the reader and the name of a file; after the last, it sets
-// neither and returns io.EOF.
+// openArchive searches the entries of an archive for a snapshot. next sets the reader and the name of the next entry. After the
+// last entry, it sets neither and returns io.EOF.
 func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Identity {
-	none := hint.Add(dataset.Damage("it is an archive of files, and none of them is an etcd snapshot"), "see what the backup job puts into it")
+	none := hint.Add(dataset.Damage("it is an archive that contains no etcd snapshot"), "check which files the backup job adds to the archive")
 	best := Identity{Kind: Bundle, Layers: l.names, Problem: none}
 	for {
 		file := *l
@@ -53,7 +56,7 @@ func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Iden
 			err = l.limit(size)
 		}
 		if err != nil {
-			return l.failed(l.blame(err))
+			return l.failed(l.causeOf(err))
 		}
 		id := file.open()
 		named := namedAsBackup.MatchString(file.entry)
@@ -65,7 +68,7 @@ func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Iden
 		case id.Kind == Snapshot, unopened && named, unopened && pastLimit:
 			return id
 		case best.Kind == Bundle && (unopened || named): // it counts only if no snapshot follows
-			best = l.failed(fmt.Errorf("the archive has no snapshot but %q, and %w", file.entry, id.Problem))
+			best = l.failed(fmt.Errorf("the only possible snapshot in the archive is %q, but %w", file.entry, id.Problem))
 		}
 		if _, err := io.Copy(io.Discard, &file); err != nil {
 			return l.failed(err)
@@ -74,7 +77,7 @@ func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Iden
 }
 
 func (l *layer) openTar(in io.Reader) Identity {
-	cut := false // archive/tar takes a file that is cut off between two entries for a whole one
+	cut := false // archive/tar does not detect truncation between two entries
 	archive := tar.NewReader(readerFunc(func(p []byte) (int, error) {
 		n, err := in.Read(p)
 		cut = n == 0 && err != nil
@@ -109,7 +112,7 @@ func (l *layer) openZip(in *bufio.Reader) Identity {
 	}
 	archive, err := zip.NewReader(spool, size)
 	if err != nil {
-		return l.failed(l.blame(err))
+		return l.failed(l.causeOf(err))
 	}
 	return l.openArchive(func(file *layer) (size int64, err error) {
 		if len(archive.File) == 0 {
@@ -119,7 +122,8 @@ func (l *layer) openZip(in *bufio.Reader) Identity {
 		archive.File = archive.File[1:]
 		file.entry = f.Name
 		if file.r, err = f.Open(); errors.Is(err, zip.ErrAlgorithm) || f.Flags&1 != 0 {
-			err = hint.Add(fmt.Errorf("unpack the backup: %q in the zip archive has a password, or an unknown compression", f.Name), hintUnpack)
+			err = hint.Add(fmt.Errorf("unpack the backup: %q in the zip archive is password-protected or uses an unknown compression method", f.Name),
+				hintUnpack)
 		}
 		return f.FileInfo().Size(), err
 	})

@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Catalogue returns the sections of the catalogue: the figures of all scenarios, variants, hazards and promises.
+// Catalogue returns the sections of the catalogue: the measurements of all scenarios, variants, hazards and required checks.
 // If there are drills, only their runtimes get columns.
 func Catalogue(all []harness.Scenario, runtimes []string, drills []reports.Report) Result {
 	c := catalogue{all: all, runtimes: runtimes, drills: drills}
@@ -42,23 +42,24 @@ func (c catalogue) each(sc harness.Scenario, cell func(reports.Tally) string) []
 	return lists.Map(c.runtimes, func(rt string) string { return cell(c.tally(sc, rt)) })
 }
 
-// columns returns the columns of a figure, one for each runtime.
+// columns returns the columns of a measurement, one for each runtime.
 func (c catalogue) columns(figure string) []Column {
 	return lists.Map(c.runtimes, func(rt string) Column { return Column{figure + ", " + rt, NumberCell} })
 }
 
-// provenance says where the figures come from, and how to read them.
+// provenance says where the measurements come from, and how to read them.
 func (c catalogue) provenance() (s Section) {
 	if len(c.drills) > 0 {
 		s.Paragraphs = append(s.Paragraphs, c.verdicts()+" "+c.conditions())
 	}
-	text := "Each figure is a median, with the number of its drills in brackets. For an even number, it is the lower of the two middle values."
+	text := "Each value is a median, with the number of drills in brackets. For an even number of drills, the lower middle value is used."
 	if n := c.measuredOnce(); n > 0 {
-		text += fmt.Sprintf(" **For %d of %s, each figure comes from a single drill**, so small differences mean nothing.", n, words.Count(len(c.all), "scenario"))
+		text += fmt.Sprintf(" **For %d of %s, each value comes from a single drill**, so small differences are not significant.", n,
+			words.Count(len(c.all), "scenario"))
 	}
-	s.Paragraphs = append(s.Paragraphs, text+" A drill is unfit if the machine was too busy. Its verdict and hazards count, but its figures do not.")
+	s.Paragraphs = append(s.Paragraphs, text+" If the machine was overloaded, a drill's verdict and hazards count, but its measurements do not.")
 	text = fmt.Sprintf("The outage is the sum of all gaps of more than %d ms without an acknowledged write. ≥ means that service "+
-		"did not come back. The loss is the number of lost acknowledged writes, and the time from the first to the last.", harness.GapThreshold.Milliseconds())
+		"did not recover. The loss is the number of acknowledged writes that were lost, and the period that they span.", harness.GapThreshold.Milliseconds())
 	if every := c.backups(); every != "" {
 		text += " A restore loses all writes after the newest backup. Here a backup starts " + every + ", so you may lose more."
 	}
@@ -66,7 +67,7 @@ func (c catalogue) provenance() (s Section) {
 	return s
 }
 
-// measuredOnce returns the number of scenarios that have figures, but on no runtime from more than one drill.
+// measuredOnce returns the number of measured scenarios that have at most one timed drill on each runtime.
 func (c catalogue) measuredOnce() int {
 	return lists.Count(c.all, func(sc harness.Scenario) bool {
 		most := 0
@@ -77,7 +78,7 @@ func (c catalogue) measuredOnce() int {
 	})
 }
 
-// verdicts says how many drills ran, and how many of them held.
+// verdicts says how many drills ran, and how many of them passed.
 func (c catalogue) verdicts() string {
 	parts := make([]string, len(c.runtimes))
 	held := 0
@@ -90,12 +91,12 @@ func (c catalogue) verdicts() string {
 		unmet += t.Unmet
 		parts[i] = fmt.Sprintf("%d on the %s runtime", t.Drills, rt)
 	}
-	text := fmt.Sprintf("The tables come from %s: %s. Of these, %d held.", words.Count(len(c.drills), "drill"), words.And(parts), held)
+	text := fmt.Sprintf("The tables are based on %s: %s. Of these, %d passed.", words.Count(len(c.drills), "drill"), words.And(parts), held)
 	if unfit > 0 {
-		text += fmt.Sprintf(" In %d, the machine was too busy.", unfit)
+		text += fmt.Sprintf(" In %d, the machine was overloaded.", unfit)
 	}
 	if unmet > 0 {
-		text += fmt.Sprintf(" In %d, a premise was not met.", unmet)
+		text += fmt.Sprintf(" In %d, a precondition was not met.", unmet)
 	}
 	return text
 }
@@ -124,10 +125,10 @@ func (c catalogue) conditions() string {
 			flags[own]++
 		}
 	}
-	text := fmt.Sprintf("They ran on %s, with etcd %s and %s. The last one began on %s.",
+	text := fmt.Sprintf("The drills ran on %s, with etcd %s and %s. The last drill began on %s.",
 		sortedList(cores), sortedList(etcd), sortedList(builds), latest.UTC().Format(time.DateOnly))
 	for _, own := range slices.Sorted(maps.Keys(flags)) {
-		text += fmt.Sprintf(" %s had the flags %s.", words.Count(flags[own], "drill"), code(own))
+		text += fmt.Sprintf(" %s used the flags %s.", words.Count(flags[own], "drill"), code(own))
 	}
 	return text
 }
@@ -150,7 +151,7 @@ func sortedList(set map[string]bool) string {
 	return Escape(words.And(slices.Sorted(maps.Keys(set))))
 }
 
-// backups says how often the sites' backup jobs run.
+// backups describes the backup intervals of the scenarios.
 func (c catalogue) backups() string {
 	every := map[string]bool{}
 	for _, sc := range c.all {
@@ -189,15 +190,16 @@ func (c catalogue) variants() Section {
 		}
 	}
 	if len(s.Rows) > 0 {
-		s.Paragraphs = []string{"A variant changes one thing in a scenario. This table has two more figures from the same drills. The first is the number of gaps in the outage. " +
-			"Redundancy is the time from the start of the procedure until every voter is healthy, has caught up and has the same data."}
+		s.Paragraphs = []string{"A variant changes one thing in a scenario. This table adds two measurements from the same drills. " +
+			"The first is the number of gaps in the outage. " +
+			"Redundancy is the time from the start of the procedure until all voting members are healthy and in sync."}
 	}
 	return s
 }
 
 const notMeasured = "not measured"
 
-// outageFigure returns the outage, with the number of drills that have a figure and the number that held.
+// outageFigure returns the outage, with the number of drills that have a measurement and the number that passed.
 func outageFigure(t reports.Tally) string {
 	if t.Drills == 0 {
 		return notMeasured
@@ -207,24 +209,24 @@ func outageFigure(t reports.Tally) string {
 		notes = append(notes, fmt.Sprint(t.Timed))
 	}
 	if t.Unfit > 0 {
-		notes = append(notes, fmt.Sprintf("%d of %d unfit", t.Unfit, t.Drills))
+		notes = append(notes, fmt.Sprintf("%d of %d overloaded", t.Unfit, t.Drills))
 	}
 	if t.Unmet > 0 {
-		notes = append(notes, fmt.Sprintf("%d of %d without its premises", t.Unmet, t.Drills))
+		notes = append(notes, fmt.Sprintf("%d of %d with unmet preconditions", t.Unmet, t.Drills))
 	}
 	if t.Held < t.Drills {
-		notes = append(notes, fmt.Sprintf("**%d of %d held**", t.Held, t.Drills))
+		notes = append(notes, fmt.Sprintf("**%d of %d passed**", t.Held, t.Drills))
 	}
 	return measured(t, median(t.Outage, human)) + " (" + strings.Join(notes, "; ") + ")"
 }
 
-// measured returns the text of a figure, or the reason why there is none.
+// measured returns the text of a measurement, or the reason why there is none.
 func measured(t reports.Tally, text string) string {
 	switch {
 	case t.Drills == 0:
 		return notMeasured
 	case t.Timed == 0:
-		return "no figure"
+		return "no data"
 	}
 	return text
 }
@@ -234,7 +236,7 @@ func gapsFigure(t reports.Tally) string { return measured(t, median(t.Gaps, word
 func redundancyFigure(t reports.Tally) string {
 	text := median(t.Redundancy, human)
 	if missing := t.Timed - t.Redundancy.Of; missing > 0 && t.Redundancy.Of > 0 {
-		text += fmt.Sprintf("; not seen in %d", missing)
+		text += fmt.Sprintf("; not observed in %d", missing)
 	}
 	return measured(t, text)
 }

@@ -9,16 +9,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Cause continues a result's sentence, if that names the cause of the verdict.
+// Cause has the location and remedy for the cause that Result.Sentence describes.
 type Cause struct {
-	Line   Observation // without a subject and a quote if no step is known to have brought it about
+	Line   Observation // Subject and Quote are empty if the responsible step is unknown
 	Remedy string
 }
 
 // reasonRoom keeps a reason short enough for the cell of a table.
 var reasonRoom = Room{Letters: 200, Down: 1, Changes: 1}
 
-// Reason returns one paragraph that says why a result did not hold; "" if it held.
+// Reason returns one paragraph that says why a result did not pass; "" if it passed.
 func (r Result) Reason() string {
 	if r.Cause == nil && r.Observations == nil {
 		return r.Because
@@ -41,7 +41,7 @@ func (r Result) Reason() string {
 	return strings.Join(parts, " ")
 }
 
-// point gives the tools of CI a line, unless they have one.
+// point sets the source location for CI annotations, unless one is already set.
 func (r *Result) point(file string, line int) {
 	if r.File == "" {
 		r.File = file
@@ -49,7 +49,7 @@ func (r *Result) point(file string, line int) {
 	}
 }
 
-// explain puts the cause of a drill's verdict into its header, the facts, and the finding that shows it.
+// explain adds the cause, the observations and the decisive finding to a drill's header.
 func explain(result *Result, r reports.Report) {
 	decisive := decisiveOf(r)
 	result.Because = because(r.Verdict, decisive)
@@ -90,17 +90,17 @@ func where(place string, step int, host string) string {
 
 func fullStop(text string) string { return strings.TrimSuffix(text, ".") + "." }
 
-// maxOthers is how many other violated promises a header names.
+// maxOthers is how many other violated required checks a header names.
 const maxOthers = 2
 
-// otherFindings sums up the promises that did not hold, besides the decisive finding.
+// otherFindings sums up the required checks that did not pass, besides the decisive finding.
 func otherFindings(r reports.Report, decisive *harness.Finding) string {
 	var violated, parts []string
 	unjudged := 0
 	for i, f := range r.Findings {
 		switch {
 		case &r.Findings[i] == decisive || !f.CountsAsPromise(r.Strict) || f.Verdict == harness.Held:
-		case f.Verdict == harness.Violated && r.Verdict == harness.Violated: // without its premise, a violation proves nothing
+		case f.Verdict == harness.Violated && r.Verdict == harness.Violated: // a violation counts only if the preconditions were met
 			violated = append(violated, f.Check)
 		default:
 			unjudged++
@@ -110,7 +110,7 @@ func otherFindings(r reports.Report, decisive *harness.Finding) string {
 		parts = append(parts, "violated: "+words.Few(violated, maxOthers, len(violated)))
 	}
 	if unjudged > 0 {
-		parts = append(parts, words.Count(unjudged, "promise")+" not judged")
+		parts = append(parts, words.Count(unjudged, "check")+" not evaluated")
 	}
 	return strings.Join(parts, "; ")
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
-// doubt marks an unreliable figure.
-const doubt = " †"
+// unreliableMark marks an unreliable measurement.
+const unreliableMark = " †"
 
-const comparisonTitle = "Beside the documented procedure"
+const comparisonTitle = "Comparison with the documented procedure"
 
 // Comparison returns the section that compares a game day with the documented procedure.
 func Comparison(c reports.Comparison, out Output) Section {
@@ -23,11 +23,12 @@ func Comparison(c reports.Comparison, out Output) Section {
 	recovery := "its documented procedure"
 	if c.Runbook != "" {
 		recovery = "the runbook " + c.Runbook
-		s.Title = "Beside " + recovery
+		s.Title = "Comparison with " + recovery
 	}
-	s.About = fmt.Sprintf("%s with seed %d, recovered by %s: %s. A seed repeats the plan, but not the timing.", c.Scenario, c.Seed, recovery, c.Book.Verdict)
+	s.About = fmt.Sprintf("%s with seed %d, recovered by %s: %s. The same seed reproduces the random choices, but not the timing.", c.Scenario, c.Seed,
+		recovery, c.Book.Verdict)
 	if c.Book.Directory != "" {
-		s.Verbatim = []Fact{{"its evidence", c.Book.Directory}}
+		s.Verbatim = []Fact{{"baseline evidence", c.Book.Directory}}
 	}
 	if out > Text {
 		s.Sections = []Section{documentedSteps(c)}
@@ -36,10 +37,10 @@ func Comparison(c reports.Comparison, out Output) Section {
 	return s
 }
 
-// comparedFigures returns the table of figures, and a list of caveats that explains missing and unreliable ones.
+// comparedFigures returns the table of measurements, and a list of caveats that explains missing and unreliable ones.
 func comparedFigures(c reports.Comparison) Section {
 	var caveats []string
-	t := NumberTable(comparisonTitle, "figure", "team", "excluding pauses", "document", "difference", "ratio")
+	t := NumberTable(comparisonTitle, "measurement", "team", "excluding pauses", "document", "difference", "ratio")
 	paused, doubted := false, false
 	for _, l := range c.Lines {
 		name := strings.ReplaceAll(string(l.Figure), "-", " ")
@@ -51,7 +52,7 @@ func comparedFigures(c reports.Comparison) Section {
 			text := bound(v.AtLeast) + amount(*v.Is, l.Unit)
 			if v.Unfit {
 				doubted = true
-				text += doubt
+				text += unreliableMark
 			}
 			return text
 		}
@@ -75,10 +76,10 @@ func comparedFigures(c reports.Comparison) Section {
 	t.AddRow("verdict", c.Team.Verdict.String(), "", c.Book.Verdict.String(), "", "")
 	caveats = append(caveats, c.Caveats...)
 	if paused {
-		caveats = append(caveats, "difference and ratio leave pauses out")
+		caveats = append(caveats, "difference and ratio exclude pauses")
 	}
 	if doubted {
-		caveats = append(caveats, strings.TrimSpace(doubt)+" marks an unreliable figure")
+		caveats = append(caveats, strings.TrimSpace(unreliableMark)+" marks an unreliable measurement")
 	}
 	t.List = caveats
 	return t.compact()
@@ -101,7 +102,7 @@ func signedAmount(n int64, unit reports.Unit) string {
 	return amount(0, unit)
 }
 
-// times is a ratio to three figures or so.
+// times formats a ratio with about three significant digits.
 func times(ratio float64) string {
 	switch {
 	case ratio >= 100:
@@ -114,7 +115,7 @@ func times(ratio float64) string {
 
 func documentedSteps(c reports.Comparison) Section {
 	t := Section{Title: "Steps of the documented procedure", Class: "folded", Columns: []Column{
-		{"no.", NumberCell}, {"step", TextCell}, {"on", WordCell}, {"since the strike", NumberCell}, {"took", NumberCell},
+		{"no.", NumberCell}, {"step", TextCell}, {"on", WordCell}, {"since the fault", NumberCell}, {"took", NumberCell},
 	}}
 	for _, s := range c.Steps {
 		since := ""
@@ -128,7 +129,9 @@ func documentedSteps(c reports.Comparison) Section {
 
 // drawBars adds bars to the rows that are times on the drill's clock, because only these share a scale.
 func drawBars(s *Section, lines []reports.Line) {
-	s.Legend = []LegendEntry{{chart.AsBar, chart.PhaseA, "the team"}, {chart.AsBar, chart.Paused, "of it, paused"}, {chart.AsBar, chart.PhaseB, "the documented procedure"}}
+	s.Legend = []LegendEntry{
+		{chart.AsBar, chart.PhaseA, "the team"}, {chart.AsBar, chart.Paused, "time paused"}, {chart.AsBar, chart.PhaseB, "the documented procedure"},
+	}
 	part := func(paint chart.Paint, name string, ms int64) chart.Part {
 		return chart.Part{Paint: paint, MS: float64(ms), Title: name + ": " + human(ms)}
 	}

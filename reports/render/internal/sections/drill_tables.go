@@ -22,14 +22,15 @@ func (c course) gaps() Section {
 		for _, g := range short {
 			total += g.MS
 		}
-		t.AddRow(c.clock(short[0].From), human(total), fmt.Sprintf("%d short gaps together; the longest took %s, at %s", len(short), human(longest.MS), c.clock(longest.From)))
+		t.AddRow(c.clock(short[0].From), human(total),
+			fmt.Sprintf("total of %d short gaps; the longest lasted %s, at %s", len(short), human(longest.MS), c.clock(longest.From)))
 	}
 	return t
 }
 
 const (
-	shortGap     = 1000 // ms: shorter gaps are summed up
-	fewShortGaps = 3    // unless there are no more than these
+	shortGap     = 1000 // ms; shorter gaps are merged into one row
+	fewShortGaps = 3    // up to this many short gaps still get their own rows
 )
 
 // byLength separates the gaps that get a row each from the short ones.
@@ -56,16 +57,16 @@ func membersOf(r reports.Report) Section {
 	for _, name := range slices.Compact(names) {
 		before := slices.Contains(r.MembersBefore, name)
 		after := slices.Contains(r.MembersAfter, name)
-		note := "new, of the same name"
+		note := "new member, same name"
 		switch {
 		case len(r.MembersAfter) == 0:
-			note = "no member answered"
+			note = "no member responded"
 		case !after:
 			note = "gone"
 		case !before:
 			note = "new"
 		case r.MemberIDsBefore[name] == r.MemberIDsAfter[name]:
-			note = "the same"
+			note = "unchanged"
 		}
 		t.AddRow(name, shortID(r.MemberIDsBefore[name]), shortID(r.MemberIDsAfter[name]), note)
 	}
@@ -73,9 +74,9 @@ func membersOf(r reports.Report) Section {
 		note := ""
 		switch {
 		case before == after:
-			note = "the same"
+			note = "unchanged"
 		case before != "" && after != "":
-			note = "a new one"
+			note = "new cluster"
 		}
 		t.AddRow("cluster", shortID(before), shortID(after), note)
 	}
@@ -128,7 +129,7 @@ func backupFate(b reports.Backup) string {
 	case b.Problem != "":
 		return b.Problem
 	case !b.Kept:
-		return "not there when disaster struck"
+		return "not available at the time of the disaster"
 	}
 	return "kept"
 }
@@ -143,7 +144,7 @@ func (c course) fetchesTable() Section {
 	return t
 }
 
-// fetchedOnto returns the host of a fetch. On real hosts, the drill does not see where a runbook copies a backup.
+// fetchedOnto returns the host of a fetch. In system containers, the drill does not see where a runbook copies a backup.
 func fetchedOnto(f reports.Fetch) string { return cmp.Or(f.Host, "the hosts") }
 
 // faultsOf lists the faults, with those that the facilitator of a game day added.

@@ -29,7 +29,7 @@ const Broke = "broke"
 
 // The words that stand for the verdict of a disaster or a variation that was not drilled.
 const (
-	notTried  = "not tried"
+	notTried  = "not tested"
 	noRunbook = "no runbook"
 )
 
@@ -52,7 +52,7 @@ func Drills(drills []Outcome, out Output) Result {
 		index.Note = words.Count(plannedCount(drills), "drill") + ": " + countsOf(drills)
 		return Result{Sections: []Section{index, kubernetes, troubles, victims, failuresOf(drills)}}
 	}
-	var each Section // the held come last, because Markdown may have no room for all
+	var each Section // passed drills come last, because Markdown may be truncated
 	titles := Titles(drills)
 	reservations := map[int]string{}
 	for _, i := range worstFirst(drills) {
@@ -103,7 +103,7 @@ func indexOf(drills []Outcome) Section {
 	return t
 }
 
-// figureCells returns the figures of a drill for its row in a table.
+// figureCells returns the measurements of a drill for its row in a table.
 func figureCells(o Outcome) (outage, lost, redundancy string) {
 	if o.Err != nil {
 		return "", "", ""
@@ -139,7 +139,8 @@ func WithoutRunbook(drills []Outcome) (disasters []string) {
 
 func drillID(i int) string { return fmt.Sprintf("drill-%d", i+1) }
 
-// plannedCount returns the number of drills as a dry run counts them: a second time counts even if it was not tried.
+// plannedCount returns the number of drills as a dry run counts them. The second drill of --twice counts even if it was
+// skipped.
 func plannedCount(drills []Outcome) int {
 	return len(drills) + lists.Count(drills, Outcome.LacksSecondTime)
 }
@@ -153,7 +154,7 @@ func countsOf(drills []Outcome) string {
 		}
 	}
 	if n := lists.Count(drills, Outcome.LacksSecondTime); n > 0 {
-		parts = append(parts, fmt.Sprintf("%d %s", n, notTried))
+		parts = append(parts, fmt.Sprintf("%d not tried", n)) // scripts read the tally, so its wording is fixed
 	}
 	return cmp.Or(strings.Join(parts, ", "), "no drill was run")
 }

@@ -17,37 +17,37 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// exercise is one entry of a record. An empty field was not recorded.
+// exercise is one entry in the audit record: a drill, game day, rehearsal or sweep. An empty field was not recorded.
 type exercise struct {
-	ID         string // on the page
+	ID         string // the HTML anchor
 	Kind       string
 	Subject    string             // the drill's title, the snapshot or the policy
 	Drill      *identity.Drill    // nil: it is neither a drill nor a game day
 	Report     *reports.Report    // of that drill
 	Sweep      *policy.Result     // nil: it is not a policy measurement
 	Rehearsal  *reports.Rehearsal // nil: it is not a rehearsal
-	Scope      string             // of a policy: the sizes, the cluster and the version that a repetition must have too
+	Scope      string             // for a sweep: the sizes, cluster and version that a repeat must match
 	Reference  string             // ID of the drill or rehearsal
 	Started    time.Time
 	Verdict    string
 	Operator   string
 	Followed   string // document, runbook or program
-	Failure    string // that was simulated
+	Failure    string // the simulated failure
 	Backup     fetchedBackup
 	RTO, RPO   objective
 	Checks     string
 	Where      string // versions and runtime
 	Evidence   string
-	Conditions []Fact // under which the figures were measured
+	Conditions []Fact // under which the measurements were taken
 	Findings   []harness.Finding
-	Strict     bool     // hazards count as promises, unless they are accepted
-	Notes      []string // caveats of the figures
+	Strict     bool     // hazards count as required checks, unless they are accepted
+	Notes      []string // caveats of the measurements
 	Why        string   // the finding that decided
-	Repeated   string   // when the same exercise held later; "": it is open
+	Repeated   string   // the date of a later successful repeat; "" if still open
 }
 
-// Unheld returns the findings that did not hold. Hazards are among them, because an auditor wants to know them.
-// After a violation, the checks that could not be judged share one entry.
+// Unheld returns the findings that did not pass. Hazards are among them, because an auditor wants to know them.
+// After a violation, the checks that could not be evaluated share one entry.
 func (e exercise) Unheld() (unheld []Finding) {
 	var unjudged []string
 	for _, k := range findingKinds {
@@ -64,13 +64,13 @@ func (e exercise) Unheld() (unheld []Finding) {
 		}
 	}
 	if len(unjudged) > 0 {
-		unheld = append(unheld, Finding{Word: "not judged", Check: words.Count(len(unjudged), "check"), Detail: strings.Join(unjudged, ", ")})
+		unheld = append(unheld, Finding{Word: "not evaluated", Check: words.Count(len(unjudged), "check"), Detail: strings.Join(unjudged, ", ")})
 	}
 	return unheld
 }
 
-// settledBy reports whether a later exercise was the same, and everything held in it that did not in this one.
-// A missed limit stays open if the later exercise has relaxed it.
+// settledBy reports whether later repeats e and passed every check that e did not pass. A missed limit stays open if later
+// relaxed it.
 func (e exercise) settledBy(later exercise) bool {
 	if e.Started.IsZero() || later.Verdict != harness.Held.String() || !later.repeats(e) {
 		return false
@@ -87,7 +87,7 @@ func (e exercise) settledBy(later exercise) bool {
 	return true
 }
 
-// relaxedBy reports whether a later exercise of the same kind made it easier to pass a check that did not hold in this one.
+// relaxedBy reports whether a later exercise of the same kind made it easier to pass a check that did not pass in this one.
 func (e exercise) relaxedBy(later exercise, failed harness.Finding) bool {
 	switch {
 	case e.Rehearsal != nil:
@@ -115,7 +115,7 @@ func (e exercise) repeats(earlier exercise) bool {
 type fetchedBackup struct {
 	Name, Taken, Revision, Checksum, Content string
 
-	Alone bool // the name says it all: it is not one backup
+	Alone bool // Name does not refer to a single backup, so the other fields are hidden
 }
 
 // objective is a recovery time or a recovery point, with its target.
@@ -138,10 +138,10 @@ func (e exercise) Facts() []Fact {
 	return facts
 }
 
-// Day is when it began.
+// Day returns the start date.
 func (e exercise) Day() string { return recordedTime(e.Started, time.DateOnly) }
 
-// Time is Day with the time.
+// Time returns the start date and time.
 func (e exercise) Time() string { return recordedTime(e.Started, minutes) }
 
 const minutes = "2006-01-02 15:04 UTC"
@@ -163,17 +163,17 @@ const (
 func rehearsalExercise(r reports.Rehearsal) exercise {
 	e := exercise{
 		Kind: kindRehearsal, Rehearsal: &r, Subject: r.Source.Location, Reference: r.ID, Started: r.Started, Verdict: r.Verdict.String(),
-		Followed: "firedrill rehearse: etcdutl snapshot restore on every member", Failure: "loss of all members: the backup goes into a new cluster",
+		Followed: "firedrill rehearse: etcdutl snapshot restore on every member", Failure: "loss of all members: the backup is restored into a new cluster",
 		Backup: fetchedBackup{Name: snapshotName(r), Checksum: r.Source.SHA256},
 		Checks: checksHeld(r.Findings, false), Findings: r.Findings, Notes: r.Notes, Why: decisive(r.Verdict, r.Findings, false),
 		Where: ranIn(r.Firedrill, r.EtcdVersion, r.Runtime, r.Members),
-		RTO:   objective{Reached: "not seen"}, RPO: objective{Reached: "not seen"},
+		RTO:   objective{Reached: "not measured"}, RPO: objective{Reached: "not measured"},
 	}
 	age, dated := r.Age()
 	if dated {
 		e.Backup.Taken = "last modified " + recordedTime(*r.Source.Taken, minutes)
 	}
-	if r.Phases.Recovered > 0 { // how old a backup is that does not restore is no recovery point
+	if r.Phases.Recovered > 0 { // a backup's age is a recovery point only if it can be restored
 		e.RTO.Reached = human(r.Phases.Recovered)
 		e.RPO.Reached = ""
 		switch {
@@ -218,7 +218,7 @@ func drillExercise(r reports.Report, written string) exercise {
 	}
 	if (Outcome{Report: r}).stoppedSafely() {
 		e.RTO.Reached = "not recovered: the procedure stopped safely"
-		e.RPO.Reached = "the remaining data are intact"
+		e.RPO.Reached = "the remaining data is intact"
 	}
 	if s := r.BackupSchedule; s != nil {
 		e.RPO.Reached += "; the backup schedule can lose " + scheduleLoss(*s)
@@ -229,28 +229,28 @@ func drillExercise(r reports.Report, written string) exercise {
 		e.Notes = append(e.Notes, m.String())
 	}
 	for _, why := range r.Unfit {
-		e.Notes = append(e.Notes, "the times are unreliable: "+why)
+		e.Notes = append(e.Notes, "timing is unreliable: "+why)
 	}
 	if r.Loss != nil && r.Loss.Bound > 0 {
-		e.RPO.Wanted = notRecorded + "; by the backup policy, up to " + human(r.Loss.Bound) + " may be lost"
+		e.RPO.Wanted = notRecorded + "; under the backup policy, up to " + human(r.Loss.Bound) + " may be lost"
 	}
 	if b := r.Batch; b != nil && b.RPO > 0 {
-		e.RPO.Wanted = objectiveWords(b.RPO) + "; a policy measurement judges it, and a drill does not"
+		e.RPO.Wanted = objectiveWords(b.RPO) + "; evaluated only in a policy measurement, not in a drill"
 	}
 	if c := r.Cause; c != nil {
 		e.Why = strings.TrimSpace(fullStop(c.Text) + " " + c.Remedy)
 	}
 	if g := r.GameDay; g != nil {
 		e.Kind = kindGameDay
-		e.Followed = "by hand"
+		e.Followed = "manual recovery"
 		if written != "" {
-			e.Followed += "; the scenario is that of " + written
+			e.Followed += "; the scenario is based on " + written
 		}
 		names := lists.Map(g.Shells, func(s reports.Shell) string { return s.Name })
 		slices.Sort(names)
 		e.Operator = strings.Join(slices.Compact(names), ", ")
 		if g.Recovery != nil && g.Recovery.LessPauses != nil {
-			e.RTO.Reached += ", " + human(*g.Recovery.LessPauses) + " without pauses"
+			e.RTO.Reached += ", " + human(*g.Recovery.LessPauses) + " excluding pauses"
 		}
 		return e
 	}
@@ -258,7 +258,7 @@ func drillExercise(r reports.Report, written string) exercise {
 		e.Followed = "runbook " + e.Drill.Runbook
 	}
 	if e.Drill.Skipped != "" {
-		e.Followed = cmp.Or(written, "the document") + ", without: " + e.Drill.Skipped
+		e.Followed = cmp.Or(written, "the documented procedure") + ", skipping: " + e.Drill.Skipped
 	}
 	if c := r.Complication; c != nil {
 		e.Notes = append(e.Notes, complicationHeadline(*c))
@@ -274,14 +274,14 @@ func objectiveWords(ms int64) string {
 func timeWanted(r reports.Report) string {
 	if f := finding(r, outageCheck); f != nil {
 		limit := policy.Duration(rtoOf(r)).Words()
-		result := [...]string{harness.Held: "met", harness.Violated: "missed", harness.Inconclusive: "not judged"}[f.Verdict]
+		result := [...]string{harness.Held: "met", harness.Violated: "missed", harness.Inconclusive: "not evaluated"}[f.Verdict]
 		return "at most " + limit + " without service: " + result
 	}
 	if r.Complication != nil && r.Procedure.Outcome != "completed" {
-		return "not judged, because a procedure may stop at a complication"
+		return "not evaluated, because a procedure is allowed to stop at a complication"
 	}
 	if r.Procedure.Within > 0 {
-		return "none was set; the procedure had to end within " + span(time.Duration(r.Procedure.Within)*time.Millisecond)
+		return "not set; the procedure had to finish within " + span(time.Duration(r.Procedure.Within)*time.Millisecond)
 	}
 	return ""
 }
@@ -295,7 +295,7 @@ func drilledBackup(r reports.Report) fetchedBackup {
 		_, restored := r.Moments[string(harness.Restored)]
 		mayHaveTried := r.Loss == nil && (finding(r, "cut-at-snapshot") != nil || r.Complication != nil)
 		wentBack := r.Loss != nil && r.Loss.Cut > 0
-		if r.Cluster != "" && (restored || mayHaveTried || wentBack) { // a runbook on real hosts copies the files itself
+		if r.Cluster != "" && (restored || mayHaveTried || wentBack) { // a runbook in system containers copies the files itself
 			return fetchedBackup{Name: "not observed", Alone: true}
 		}
 		return fetchedBackup{Name: "none", Alone: true}
@@ -342,14 +342,14 @@ func preparationNotes(r reports.Report) []string {
 	if !ranRunbook || !recovered || preparation == 0 {
 		return nil
 	}
-	const note = "the recovery time includes %s in which firedrill prepared the hosts; a policy measurement counts the other %s"
+	const note = "the recovery time includes %s of harness overhead to prepare the hosts; a policy measurement counts only the remaining %s"
 	return []string{fmt.Sprintf(note, human(preparation), human(r.Phases.Recovered-preparation))}
 }
 
 func pointReached(l *reports.Loss) string {
 	switch {
 	case l == nil:
-		return "not seen"
+		return "not measured"
 	case l.LostWrites == 0:
 		return "no data was lost"
 	case l.BackTo > 0:
@@ -358,11 +358,12 @@ func pointReached(l *reports.Loss) string {
 	return words.Count(l.LostWrites, "write") + " lost"
 }
 
-// sweepScope leaves out the size of the user's own snapshot, because each night has another one.
+// sweepScope returns the settings that a repeat of the sweep must match. It omits the size of a user's snapshot, which changes
+// with each nightly backup.
 func sweepScope(r policy.Result) string {
 	data := fmt.Sprint(r.Sweep.Sizes, r.Sweep.ValueSizes)
 	if r.OwnData != nil {
-		data = "own snapshot"
+		data = "user-supplied snapshot"
 	}
 	runbook := r.Sweep.Runbook
 	return fmt.Sprintln(data, r.Sweep.Members, r.Etcd, path.Clean(runbook.Cluster), path.Clean(runbook.File), runbook.Disaster,
@@ -382,12 +383,12 @@ func sweepFailure(s policy.Sweep) string {
 }
 
 func sweepExercise(r policy.Result) exercise {
-	const noTarget = "the policy has none"
+	const noTarget = "not set in the policy"
 	e := exercise{
 		RTO: objective{restoreAnswer(r), noTarget}, RPO: objective{words.Capital(lossAnswer(r)), noTarget},
 		Kind: kindSweep, Sweep: &r, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
 		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: sweepFailure(r.Sweep),
-		Backup: fetchedBackup{Name: "the newest of each drill, taken as the policy says", Alone: true}, Notes: r.Notes(),
+		Backup: fetchedBackup{Name: "the newest backup in each drill, taken according to the policy", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
 	}
 	e.Scope = sweepScope(r)
@@ -398,11 +399,11 @@ func sweepExercise(r policy.Result) exercise {
 		e.Notes = append(e.Notes, m.String())
 	}
 	held := lists.Count(r.Runs, func(run policy.Run) bool { return run.Broke == "" && run.Verdict == harness.Held })
-	e.Checks = fmt.Sprintf("%d of %s held", held, words.Count(r.Planned, "drill"))
+	e.Checks = fmt.Sprintf("%d of %s passed", held, words.Count(r.Planned, "drill"))
 	for _, t := range r.Targets {
-		worst, computed := "not seen", ""
+		worst, computed := "not measured", ""
 		if !Unseen(t) {
-			worst = bound(t.AtLeast) + lasting(t.Worst)
+			worst = bound(t.AtLeast) + longDuration(t.Worst)
 			computed = ", computed"
 		}
 		switch t.Target {
@@ -429,12 +430,12 @@ func ranIn(version, etcd, runtime string, members ...int) string {
 	return fmt.Sprintf("etcd %s; members: %s; runtime: %s; firedrill %s", cmp.Or(etcd, notRecorded), sizes, cmp.Or(runtime, notRecorded), cmp.Or(version, notRecorded))
 }
 
-// checksHeld counts the promises that held.
+// checksHeld counts the required checks that passed.
 func checksHeld(findings []harness.Finding, strict bool) string {
 	promises := lists.Filter(findings, func(f harness.Finding) bool { return f.CountsAsPromise(strict) })
 	if len(promises) == 0 {
 		return ""
 	}
 	held := lists.Count(promises, func(f harness.Finding) bool { return f.Verdict == harness.Held })
-	return fmt.Sprintf("%d of %d held", held, len(promises))
+	return fmt.Sprintf("%d of %d passed", held, len(promises))
 }

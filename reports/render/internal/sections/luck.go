@@ -14,7 +14,7 @@ import (
 // luckHazards are the hazards with which a recovery holds only by luck, so the headline names them.
 var luckHazards = []string{"backups-spread", "stopped-before-restore", "wiped-members-replaced"}
 
-// caveatsOf returns the sentences that qualify a held result, each after a space.
+// caveatsOf returns the sentences that qualify a passed result, each after a space.
 func caveatsOf(r reports.Report) (text string) {
 	for _, f := range r.Findings {
 		if f.Verdict == harness.Violated && slices.Contains(luckHazards, f.Check) {
@@ -26,12 +26,12 @@ func caveatsOf(r reports.Report) (text string) {
 		}
 	}
 	if n := len(r.FailedChanges); n > 0 {
-		text += fmt.Sprintf(" The runbook went on after %s.", words.Count(n, "failed change"))
+		text += fmt.Sprintf(" The runbook continued after %s.", words.Count(n, "failed change"))
 	}
 	return text
 }
 
-// Reservations names the facts that qualify a held result beyond its sentence, in one line, or returns "".
+// Reservations returns one line with the caveats of a passed drill that its headline does not mention, or "".
 func Reservations(result Result, r reports.Report) string {
 	var hazards, accepted, parts []string
 	for _, f := range r.Findings {
@@ -53,7 +53,7 @@ func Reservations(result Result, r reports.Report) string {
 	add(result.NeverRan != "", "never ran: "+words.Clip(result.NeverRan, maxScreenLacks))
 	add(len(hazards) > 0, "hazards: "+strings.Join(hazards, ", "))
 	add(len(accepted) > 0, "accepted hazards: "+strings.Join(accepted, ", "))
-	if r.Complication != nil { // its sentence is about the complication alone
+	if r.Complication != nil { // the headline then mentions only the complication
 		add(len(r.FailedChanges) > 0, words.Count(len(r.FailedChanges), "failed change"))
 	}
 	ofDrill := drillNotes(r.Runbook)
@@ -61,12 +61,12 @@ func Reservations(result Result, r reports.Report) string {
 		ofDrill[i] = words.Clip(note, maxScreenLacks)
 	}
 	ofRunbook := len(r.Runbook.Notes) - len(ofDrill)
-	add(len(ofDrill) > 0, words.Count(len(ofDrill), "note")+" on the drill: "+strings.Join(ofDrill, ". "))
-	add(ofRunbook > 0, words.Count(ofRunbook, "note")+" on the runbook")
-	add(!Section{Sections: pageOf(r.Runbook)}.Empty(), "parts of the page did not run as written")
-	add(r.ForeignKeys != nil, "the keys of other programs were not checked")
+	add(len(ofDrill) > 0, words.Count(len(ofDrill), "note")+" about the drill: "+strings.Join(ofDrill, ". "))
+	add(ofRunbook > 0, words.Count(ofRunbook, "note")+" about the runbook")
+	add(!Section{Sections: markdownDeviations(r.Runbook)}.Empty(), "parts of the Markdown runbook did not run as written")
+	add(r.ForeignKeys != nil, "keys written by other applications were not checked")
 	add(r.Schedule != nil && len(r.Schedule.Crashes) > 0, "etcd crashed")
-	add(len(r.Unfit) > 0, "the figures are unreliable")
+	add(len(r.Unfit) > 0, "timing is unreliable")
 	add(result.NotVaried != "", "not varied: "+result.NotVaried)
 	return strings.Join(parts, "; ")
 }
@@ -74,9 +74,10 @@ func Reservations(result Result, r reports.Report) string {
 // maxFailedChanges is how many failed changes a screen lists.
 const maxFailedChanges = 5
 
-// failedChangesOf lists the failed changes of a held drill. A violated one has the first among its facts.
+// failedChangesOf lists the modifying commands that failed in a passed drill. A failed drill shows the first of them in its
+// header instead.
 func failedChangesOf(r reports.Report, out Output) Section {
-	s := Section{Title: "Changes that failed"}
+	s := Section{Title: "Failed changes"}
 	if r.Verdict != harness.Held {
 		return s
 	}
@@ -109,9 +110,10 @@ func scheduleFigures(s *reports.BackupSchedule) []Figure {
 	if s == nil {
 		return nil
 	}
-	f := Figure{Name: "Schedule", Value: scheduleLoss(*s), Notes: []string{"can be lost between two runs of the backup job (" + strings.Join(s.Lines, "; ") + ")"}}
+	f := Figure{Name: "Schedule", Value: scheduleLoss(*s),
+		Notes: []string{"of writes can be lost between two runs of the backup job (" + strings.Join(s.Lines, "; ") + ")"}}
 	if s.RarestInterval > s.Interval {
-		f.Notes = append(f.Notes, "its commands or hosts have different schedules")
+		f.Notes = append(f.Notes, "the job's commands or hosts have different schedules")
 	}
 	return []Figure{f}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// The most letters of the texts of a header on a screen. Together they leave room for the evidence, at 80 columns.
+// The maximum lengths of a header's texts on a screen, in characters. At 80 columns, they leave room for the evidence path.
 const (
 	maxScreenSentence = 290
 	maxScreenRemedy   = 230
@@ -18,7 +18,7 @@ const (
 
 const seeVerbose = "; see --verbose"
 
-// failureOnScreen returns the short result of a drill that did not hold: its header, the details by importance, and the
+// failureOnScreen returns the short result of a drill that did not pass: its header, the details by importance, and the
 // evidence.
 func failureOnScreen(result Result, r reports.Report) Result {
 	result.Sentence = words.Clip(result.Sentence, maxScreenSentence)
@@ -48,12 +48,12 @@ func failureOnScreen(result Result, r reports.Report) Result {
 	if !endedWithoutApplication(r) {
 		details = append(details, Section{Figures: append(outagesOf(r), loss), Warnings: unfitOf(r)}, foreignKeysOf(r))
 	}
-	details = append(details, pageOf(r.Runbook)...)
+	details = append(details, markdownDeviations(r.Runbook)...)
 	result.Sections = slices.Concat(details, []Section{evidenceOf(r, Screen)})
 	return result
 }
 
-// HeldOnScreen returns the short results of a drill that held, from the longest to the shortest. The last section of each has
+// HeldOnScreen returns the short results of a drill that passed, from the longest to the shortest. The last section of each has
 // the evidence.
 func HeldOnScreen(report reports.Report) []Result {
 	whole := Drill(Outcome{Report: report}, "", Screen)
@@ -62,7 +62,7 @@ func HeldOnScreen(report reports.Report) []Result {
 	isPhase := func(f Figure) bool { return slices.Contains([]string{"Detected", "Fetched", "Restored"}, f.Name) }
 	figures := Section{Figures: slices.DeleteFunc(figuresOf(r), isPhase)}
 	mainFigures := Section{Figures: slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r.BackupSchedule), kubernetesOf(r.Kubernetes))}
-	notes := Section{Sections: append([]Section{notesOf(r.Runbook), failedChangesOf(r, Screen), outputChangesOf(r)}, pageOf(r.Runbook)...)}
+	notes := Section{Sections: append([]Section{notesOf(r.Runbook), failedChangesOf(r, Screen), outputChangesOf(r)}, markdownDeviations(r.Runbook)...)}
 
 	evidence := evidenceOf(r, Screen)
 	evidence.addFact("checks", checksHeld(r.Findings, r.Strict)+seeVerbose)
@@ -71,7 +71,7 @@ func HeldOnScreen(report reports.Report) []Result {
 	results := []Result{whole}
 	for _, details := range [][]Section{{notes, figures}, {notes, mainFigures}, {mainFigures}, nil} {
 		short := whole
-		short.But = Reservations(Result{}, r) // the header has the others
+		short.But = Reservations(Result{}, r) // the header already shows the other caveats
 		short.Sections = slices.Concat(details, []Section{evidence})
 		results = append(results, short)
 	}

@@ -14,7 +14,7 @@ import (
 type SourceLine struct {
 	Number  int
 	Text    string
-	Mark    string // "at fault", "stopped here" or ""
+	Mark    string // "caused the failure", "stopped here" or ""
 	Took    string
 	Exits   []SourceExit
 	Effects []Observation
@@ -29,12 +29,13 @@ type SourceExit struct {
 // effectRoom keeps a line's effects from pushing the next line out of sight.
 var effectRoom = Room{Letters: 300, DiffLetters: 120, DiffLines: 4}
 
-// sourcesOf returns the files of a runbook. Those of a held drill are folded, and so are further files without a mark.
+// sourcesOf returns the runbook's source files. All files are collapsed if the drill passed. Otherwise only the first file and
+// files with a marked line are expanded.
 func sourcesOf(r reports.Report) (s Section) {
 	for i, source := range r.Sources {
 		file := Section{Title: source.Name, Source: sourceLines(r, source)}
 		if source.Cut {
-			file.Note = "The file has more lines."
+			file.Note = "The rest of the file is not shown."
 		}
 		if marked := slices.ContainsFunc(file.Source, func(l SourceLine) bool { return l.Mark != "" }); r.Verdict == harness.Held || (i > 0 && !marked) {
 			file.Class = "folded"
@@ -73,7 +74,7 @@ func sourceLines(r reports.Report, source reports.Source) (lines []SourceLine) {
 func markOf(r reports.Report, line string) string {
 	switch c := r.Cause; {
 	case c != nil && isAt(c.Place, line):
-		return "at fault"
+		return "caused the failure"
 	case r.StoppedAt != nil && isAt(r.StoppedAt.Place, line):
 		return "stopped here"
 	}
@@ -98,7 +99,7 @@ func exitsOf(exits []reports.LineExit) []SourceExit {
 	})
 }
 
-// inSource reports whether the runbook's source shows a place.
+// inSource reports whether the runbook's source shows a location.
 func inSource(r reports.Report, place string) bool {
 	return slices.ContainsFunc(r.Sources, func(s reports.Source) bool { return !s.Cut && strings.HasPrefix(place, s.Name+":") })
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// The table of lines has those that take this share of the time at some size, and so many characters of each.
+// The table of runbook lines lists those that take at least minLineShare of the time at some size. Commands are cut to
+// maxLineCommand characters.
 const (
 	minLineShare   = 0.02
 	maxLineCommand = 56
@@ -24,8 +25,8 @@ func (g group) runbookLines(r policy.Result) []Section {
 	if len(lines) == 0 {
 		return nil
 	}
-	t := Section{Title: "Time in each line of " + g.title(), Columns: []Column{{"line", WordCell}}}
-	t.About = "Medians of the runs that held."
+	t := Section{Title: "Time per line of " + g.title(), Columns: []Column{{"line", WordCell}}}
+	t.About = "Medians of the runs that passed."
 	if slices.ContainsFunc(lines, func(l policy.Line) bool { return l.PerGiB > 0 }) {
 		t.About += " The growth is computed from the smallest and the largest size."
 	}

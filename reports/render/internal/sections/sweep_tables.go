@@ -15,7 +15,7 @@ import (
 
 const tooFewRuns = "too few runs"
 
-// withoutEmptyFigures removes the columns that have no figure in any row.
+// withoutEmptyFigures removes the columns that have no measurement in any row.
 func (s Section) withoutEmptyFigures() Section {
 	for i := len(s.Columns) - 1; i >= 0 && len(s.Rows) > 0; i-- {
 		if !slices.ContainsFunc(s.Rows, func(r Row) bool { return !slices.Contains([]string{"", "–", tooFewRuns}, r.Cells[i]) }) {
@@ -27,7 +27,7 @@ func (s Section) withoutEmptyFigures() Section {
 
 // overview is a row for each size: how the drills went.
 func (g group) overview() Section {
-	t := NumberTable("Drills of "+g.title(), "size", "snapshot", "runs", "held", "counted", "not seen to recover", "lost more than expected")
+	t := NumberTable("Drills of "+g.title(), "size", "snapshot", "runs", "passed", "counted", "no recovery observed", "lost more than expected")
 	for _, p := range g.points {
 		if s := p.summary; s != nil {
 			t.AddRow(s.Size.String(), p.snapshotSize(), fmt.Sprint(s.Runs), fmt.Sprint(s.Held), fmt.Sprint(s.Counted), fmt.Sprint(s.Unrecovered), fmt.Sprint(s.Exceeded))
@@ -41,7 +41,7 @@ func (g group) overview() Section {
 	return t.withoutEmptyFigures()
 }
 
-// snapshotSize is how large the largest snapshot was that a point's runs restored.
+// snapshotSize is how large the largest snapshot was that a configuration's runs restored.
 func (p measuredPoint) snapshotSize() string {
 	var bytes int64
 	for _, run := range p.runs {
@@ -51,10 +51,10 @@ func (p measuredPoint) snapshotSize() string {
 }
 
 func spreadTable(title, subject string) Section {
-	return NumberTable(title, subject, "size", "of", "p50", "median between", "p95", "worst")
+	return NumberTable(title, subject, "size", "n", "p50", "median (conf. interval)", "p95", "worst")
 }
 
-// addSpread adds a row to a spreadTable for each size that has the figure.
+// addSpread adds a row to a spreadTable for each size that has the measurement.
 func (g group) addSpread(t *Section, figure string, show func(int64) string, of func(policy.Summary) policy.Spread) {
 	for _, p := range g.points {
 		if p.summary == nil || of(*p.summary).Of == 0 {
@@ -66,7 +66,7 @@ func (g group) addSpread(t *Section, figure string, show func(int64) string, of 
 	}
 }
 
-// phases shows the parts of the backup and of the procedure. They have their own table, because none counts from the strike.
+// phases shows the parts of the backup and of the procedure. They have their own table, because none counts from the fault.
 func (g group) phases() Section {
 	t := spreadTable("Phases of "+g.title(), "phase")
 	for _, phase := range policy.Phases() {
@@ -77,18 +77,18 @@ func (g group) phases() Section {
 	return t.withoutEmptyFigures()
 }
 
-// spreads shows how the times from the strike and the losses are spread over the runs of each size.
+// spreads shows how the times from the fault and the losses are spread over the runs of each size.
 func (g group) spreads() Section {
-	t := spreadTable("Figures of "+g.title(), "figure")
-	g.addSpread(&t, "strike → first write", human, func(s policy.Summary) policy.Spread { return s.Recovered })
+	t := spreadTable("Measurements of "+g.title(), "measurement")
+	g.addSpread(&t, "fault → first write", human, func(s policy.Summary) policy.Spread { return s.Recovered })
 	for _, p := range g.points {
 		if s := p.summary; s != nil && s.UnrecoveredMS > 0 {
-			t.AddRow("not back after", p.Size.String(), fmt.Sprint(s.Unrecovered), "", "", "", beyond(s.UnrecoveredMS))
+			t.AddRow("still down after", p.Size.String(), fmt.Sprint(s.Unrecovered), "", "", "", beyond(s.UnrecoveredMS))
 		}
 	}
 	g.addSpread(&t, "loss, in time", human, func(s policy.Summary) policy.Spread { return s.LostMS })
 	g.addSpread(&t, "loss, in writes", words.Number, func(s policy.Summary) policy.Spread { return s.LostWrites })
-	g.addSpread(&t, "expected loss, at most", human, func(s policy.Summary) policy.Spread { return s.BoundMS })
+	g.addSpread(&t, "maximum expected loss", human, func(s policy.Summary) policy.Spread { return s.BoundMS })
 	g.addSpread(&t, policy.Outage.Words(), human, func(s policy.Summary) policy.Spread { return s.Phases[policy.Outage] })
 	for _, figure := range g.applicationFigures() {
 		g.addSpread(&t, figure, human, func(s policy.Summary) policy.Spread {
@@ -117,7 +117,7 @@ func applicationFigure(a policy.ApplicationSummary) string {
 	return "outage of " + a.Name
 }
 
-// beyond is a time that had not ended.
+// beyond formats a duration as a lower bound.
 func beyond(ms int64) string { return "> " + human(ms) }
 
 func p95(s policy.Spread, show func(int64) string) string {
@@ -134,14 +134,14 @@ func between(s policy.Spread, show func(int64) string) string {
 	return fmt.Sprintf("%s – %s (%.0f %%)", show(*s.Low), show(*s.High), math.Floor(100*s.Confidence))
 }
 
-// fits returns a row for each phase through which a line was drawn. The outage has its own table, because it begins at the strike.
+// fits returns a row for each phase through which a line was drawn. The outage has its own table, because it begins at the fault.
 func (g group) fits(r policy.Result) []Section {
 	phases := lists.Filter(phasesOf(r.Fits), func(p policy.Phase) bool { return p != policy.Outage })
-	return []Section{g.fitTable(r, "Lines of ", phases...), g.fitTable(r, "Line of the outage of ", policy.Outage)}
+	return []Section{g.fitTable(r, "Linear fits for ", phases...), g.fitTable(r, "Linear fit of the outage for ", policy.Outage)}
 }
 
 func (g group) fitTable(r policy.Result, title string, phases ...policy.Phase) Section {
-	t := NumberTable(title+g.title(), "phase", "fixed", "growth", "R²", "residual", "worst off", "of", "between")
+	t := NumberTable(title+g.title(), "phase", "fixed", "growth", "R²", "residual", "max error", "n", "between")
 	for _, phase := range phases {
 		if f := g.fit(r.Fits, phase); f != nil {
 			t.AddRow(f.Phase.Words(), rounded(f.Fixed), growth(f.PerGiB, f.To-f.From), fmt.Sprintf("%.3f", f.R2), rounded(f.Residual), rounded(f.Worst), fmt.Sprint(f.Figures), sizeCell(f.From)+" – "+sizeCell(f.To))
@@ -158,7 +158,7 @@ func phasesOf(fits []policy.Fit) []policy.Phase {
 // rounded formats a computed number of milliseconds.
 func rounded(ms float64) string { return human(int64(math.Round(ms))) }
 
-// growth formats a slope, such as "375 ms per 10 MiB". Its unit fits into the range of measured sizes, so that the figure is not
+// growth formats a slope, such as "375 ms per 10 MiB". Its unit fits into the range of measured sizes, so that the value is not
 // an extrapolation.
 func growth(msPerGiB float64, measuredRange int64) string {
 	unit := int64(1 << 10)
@@ -172,16 +172,16 @@ func growth(msPerGiB float64, measuredRange int64) string {
 
 // alternatives is a row for each policy.
 func alternatives(r policy.Result) Section {
-	t := NumberTable("Other policies", "policy", "interval", "kept", "stored", "a day", "lost at worst", "within the RPO")
+	t := NumberTable("Other policies", "policy", "interval", "kept", "stored", "per day", "maximum loss", "within the RPO")
 	t.Columns = append(t.Columns, Column{"", TextCell})
 	t.Tag = computedTag
 	t.Class = "computed"
-	t.About = "The next cheaper and the next safer policy, by the figures of the largest database."
+	t.About = "The next cheaper and the next safer policy, based on the measurements of the largest database."
 	if len(r.Alternatives) == 0 {
-		t.Note = "None can be computed, because no backup was restored."
+		t.Note = "No alternatives can be computed, because no backup was restored."
 	}
 	for _, a := range r.Alternatives {
-		kept, stored := "all", "grows for ever"
+		kept, stored := "all", "unbounded"
 		if r.HasUserJob() { // the job has its own retention
 			kept = ""
 			stored = ""
@@ -194,7 +194,7 @@ func alternatives(r policy.Result) Section {
 		if a.MeetsRPO != nil {
 			meets = map[bool]string{true: "yes", false: "NO"}[*a.MeetsRPO]
 		}
-		t.AddRow(a.Name, a.Interval.Words(), kept, stored, fmt.Sprintf("%.3g", a.SnapshotsPerDay), lasting(a.LossMS), meets, a.Detail)
+		t.AddRow(a.Name, a.Interval.Words(), kept, stored, fmt.Sprintf("%.3g", a.SnapshotsPerDay), longDuration(a.LossMS), meets, a.Detail)
 	}
 	return t.compact()
 }
@@ -225,7 +225,7 @@ func (g group) everyRun() Section {
 	return t.withoutEmptyFigures()
 }
 
-// redundantAfterStrike returns the time from the strike to full redundancy, or 0 if it is not known. A run records
+// redundantAfterStrike returns the time from the fault to full redundancy, or 0 if it is not known. A run records
 // redundancy from the procedure's beginning, and the first write from both moments.
 func redundantAfterStrike(r policy.Run) int64 {
 	if r.Recovered == 0 || r.Phases[policy.Ack] == 0 || r.Phases[policy.Redundancy] == 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
-// timeline returns the course of the drill as pictures and as a table. It is empty if nothing in the report has a time.
+// timeline returns the course of the drill as charts and as a table. It is empty if nothing in the report has a time.
 func (c course) timeline(id string) Section {
 	if c.end == 0 {
 		return Section{}
@@ -23,22 +23,22 @@ func (c course) timeline(id string) Section {
 	s := Section{Title: "Timeline", Legend: lists.Map(legendOf(whole.SVG), c.withApplications), Pictures: []Picture{whole}, Sections: []Section{events}}
 	if from, to, ok := c.closeUp(); ok {
 		text := fmt.Sprintf("Enlarged: %s to %s.", c.clock(from), c.clock(to))
-		s.Pictures = []Picture{draw(id+"-close", "From the strike to the recovered cluster", text, from, to), whole}
+		s.Pictures = []Picture{draw(id+"-close", "From the fault to the recovery", text, from, to), whole}
 	}
 	if len(c.Tracks) == 0 { // written by an older version
-		s.Note = "This report does not say when hosts and their etcd were up."
+		s.Note = "This report does not record when hosts and etcd were running."
 	}
 	return s
 }
 
-// chart returns the picture of a part of the drill.
+// chart returns the drill's timeline between the offsets from and to.
 func (c course) chart(id, title string, from, to int64) chart.Timeline {
 	t := chart.Timeline{Heading: chart.Heading{ID: id, Title: title, Description: c.description()}, From: from, To: to, Origin: max(c.struck, 0)}
 	for i, s := range c.Strikes {
 		t.Flags = append(t.Flags, chart.Key{At: s.At, Key: flagKey(i, len(c.Strikes)), Title: strikeWords(s) + " at " + c.clock(s.At)})
 	}
 	if len(t.Flags) == 0 && c.struck >= 0 {
-		t.Flags = []chart.Key{{At: c.struck, Key: "strike", Title: strings.Join(c.Faults, "; ")}}
+		t.Flags = []chart.Key{{At: c.struck, Key: "fault", Title: strings.Join(c.Faults, "; ")}}
 	}
 	for _, g := range c.Gaps {
 		t.Bands = append(t.Bands, chart.Bar{From: g.From, To: g.To, Paint: chart.Gap})
@@ -72,7 +72,7 @@ func (c course) chart(id, title string, from, to int64) chart.Timeline {
 	return t
 }
 
-// description tells the picture in words for people who cannot see it.
+// description describes the chart for screen readers.
 func (c course) description() string {
 	said := lists.Map(c.events(true).Rows, func(event Row) string { return event.Cells[0] + ": " + event.Cells[2] })
 	return strings.Join(said, "; ")
@@ -80,29 +80,29 @@ func (c course) description() string {
 
 // legend explains the paints of a timeline.
 var legend = []LegendEntry{
-	{chart.AsMark, chart.Strike, "the strike"},
+	{chart.AsMark, chart.Strike, "fault injected"},
 	{chart.AsBar, chart.Serving, "writes are acknowledged"},
 	{chart.AsBar, chart.Gap, "no write is acknowledged"},
-	{chart.AsMark, chart.Changed, "its check prints something else"},
-	{chart.AsBar, chart.Working, "the procedure is under way"},
-	{chart.AsBar, chart.Shell, "somebody is at a shell"},
-	{chart.AsBar, chart.Step, "a step or a command, by its number"},
-	{chart.AsBar, chart.Failed, "one that ended with an error or was refused"},
+	{chart.AsMark, chart.Changed, "an application's check output changes"},
+	{chart.AsBar, chart.Working, "the procedure is running"},
+	{chart.AsBar, chart.Shell, "a shell is open"},
+	{chart.AsBar, chart.Step, "a numbered step or command"},
+	{chart.AsBar, chart.Failed, "a failed or refused step or command"},
 	{chart.AsMark, chart.Wrong, "a wrong move"},
 	{chart.AsMark, chart.Advice, "a hint"},
 	{chart.AsBar, chart.Paused, "the game day is paused"},
 	{chart.AsBar, chart.Backup, "a backup is taken"},
-	{chart.AsBar, chart.Dropped, "one that could not be restored from"},
+	{chart.AsBar, chart.Dropped, "an unusable backup"},
 	{chart.AsBar, chart.Fetched, "a backup is fetched"},
 	{chart.AsMark, chart.Deleted, "Kubernetes deletes a healthy pod"},
-	{chart.AsMark, chart.Started, "a process of its control plane starts"},
-	{chart.AsMark, chart.Ended, "one ends"},
-	{chart.AsBar, chart.Powered, "a host is on"},
-	{chart.AsHost, chart.Etcd, "and etcd runs on it"},
-	{chart.AsMark, chart.Moment, "a moment, by its letter"},
+	{chart.AsMark, chart.Started, "a control plane process starts"},
+	{chart.AsMark, chart.Ended, "a control plane process exits"},
+	{chart.AsBar, chart.Powered, "a host is powered on"},
+	{chart.AsHost, chart.Etcd, "etcd is running on the host"},
+	{chart.AsMark, chart.Moment, "an event, labelled with a letter"},
 }
 
-// legendOf returns the entries for the paints that a picture uses.
+// legendOf returns the entries for the paints that a chart uses.
 func legendOf(svg template.HTML) []LegendEntry {
 	return lists.Filter(legend, func(e LegendEntry) bool {
 		return strings.Contains(string(svg), `class="`+string(e.Paint)+`"`) || strings.Contains(string(svg), `class="bar `+string(e.Paint)+`"`)

@@ -73,7 +73,7 @@ func bound(atLeast bool) string {
 // median formats a median. A median of 0 is "none".
 func median(m reports.Median, show func(int64) string) string {
 	if m.Of == 0 {
-		return "not seen"
+		return "not observed"
 	}
 	text := "none"
 	switch {
@@ -95,7 +95,7 @@ func onHosts(hosts []string) string {
 
 func orUnknown(version string) string { return cmp.Or(version, "of unknown version") }
 
-// oneLine returns a text on one line, cut to a number of letters.
+// oneLine returns a text on one line, cut to a number of characters.
 func oneLine(text string, maxLength int) string {
 	return words.Clip(strings.Join(strings.Fields(text), " "), maxLength)
 }

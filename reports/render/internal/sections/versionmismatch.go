@@ -7,15 +7,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// otherEtcd returns the line beside the verdict of a drill on another etcd than that of the user's nodes, or "" for nil.
+// otherEtcd returns the warning that the drill ran a different etcd version than the user's nodes, or "" if m is nil.
 func otherEtcd(m *reports.VersionMismatch) string {
 	if m == nil {
 		return ""
 	}
-	return m.String() + "; give --etcd-version nodes"
+	return m.String() + "; pass --etcd-version nodes"
 }
 
-// explainVersion puts another version of etcd into a header. A difference that made the drill inconclusive is its cause.
+// explainVersion adds a version mismatch to a header. If the mismatch made the drill inconclusive, it is shown as the cause.
 func explainVersion(result *Result, r reports.Report) {
 	m := r.VersionMismatch
 	if m == nil || m.Difference == "" {
@@ -23,8 +23,8 @@ func explainVersion(result *Result, r reports.Report) {
 		return
 	}
 	result.OtherEtcd = m.String()
-	result.Sentence = words.Capital(m.String()) + ". That can explain its failure, because " + m.Difference + "."
-	result.Cause = &Cause{Remedy: "Run it on their version: give --etcd-version nodes, or write `etcd-version: nodes` in firedrill.yaml."}
+	result.Sentence = words.Capital(m.String()) + ". This may explain the failure, because " + m.Difference + "."
+	result.Cause = &Cause{Remedy: "Use the same etcd version as your nodes: pass --etcd-version nodes, or set `etcd-version: nodes` in firedrill.yaml."}
 }
 
 // neverBooted reports whether a drill ended because its etcd could not start with the flags of the user's nodes.

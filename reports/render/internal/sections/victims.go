@@ -24,7 +24,7 @@ func victimsTag(r reports.Report) string {
 	return " (" + r.WithHostNames(r.Victims.String()) + ")"
 }
 
-// leaderCell returns the leader before the strike, if the victims were varied.
+// leaderCell returns the leader before the fault, if the victims were varied.
 func leaderCell(r reports.Report) string {
 	if !isVaried(r) {
 		return ""
@@ -32,7 +32,7 @@ func leaderCell(r reports.Report) string {
 	return r.WithHostNames(r.Victims.Leader)
 }
 
-// notVaried says in one line which variations of a runbook's disaster were not tried, and which flags try them.
+// notVaried says in one line which variations of a runbook's disaster were not tested, and which flags try them.
 func notVaried(r reports.Report) string {
 	v := r.Victims
 	if v == nil || r.GameDay != nil || r.Complication != nil || r.Interruption != nil || endedWithoutApplication(r) {
@@ -43,11 +43,11 @@ func notVaried(r reports.Report) string {
 		fixed = []string{v.String()}
 		flags = []string{"--victim each"}
 		if v.Leader != "" {
-			fixed = append(fixed, v.Leader+" leads")
+			fixed = append(fixed, v.Leader+" is the leader")
 		}
 	}
 	if r.Occurrence == "" && r.Cluster != "" {
-		fixed = append(fixed, "it strikes once")
+		fixed = append(fixed, "the disaster occurs once")
 		flags = append(flags, "--twice")
 	}
 	if len(fixed) == 0 {
@@ -82,7 +82,7 @@ func victimsSentences(drills []Outcome) (s Section) {
 	return s
 }
 
-// victimsSentence sums up the drills of one disaster, as in "Holds unless m1 is lost." unknown counts its drills whose
+// victimsSentence sums up the drills of one disaster, as in "Passes unless m1 is lost." unknown counts its drills whose
 // reports are missing, so that their victims are not known.
 func victimsSentence(drills []Outcome, unknown int) string {
 	held, violated := subjectsByVerdict(drills)
@@ -91,21 +91,21 @@ func victimsSentence(drills []Outcome, unknown int) string {
 	var sentences []string
 	switch {
 	case len(violated) == v.Choices:
-		sentences = []string{"Does not hold, whichever host " + v.Predicate + "."}
+		sentences = []string{"Fails no matter which host " + v.Predicate + "."}
 	case len(held)+len(violated) < v.Choices || unknown > 0:
 		if len(violated) > 0 {
-			sentences = append(sentences, "Does not hold if "+clause(violated)+".")
+			sentences = append(sentences, "Fails if "+clause(violated)+".")
 		}
 		if len(held) > 0 && unknown == 0 {
-			sentences = append(sentences, "Holds if "+clause(held)+".")
+			sentences = append(sentences, "Passes if "+clause(held)+".")
 		}
-		sentences = append(sentences, "Not every choice of victims has a result.")
+		sentences = append(sentences, "Some choices of victim hosts have no result.")
 	case len(violated) == 0:
-		sentences = []string{"Holds whichever host " + v.Predicate + "."}
+		sentences = []string{"Passes no matter which host " + v.Predicate + "."}
 	case len(violated) <= len(held):
-		sentences = []string{"Holds unless " + clause(violated) + "."}
+		sentences = []string{"Passes unless " + clause(violated) + "."}
 	default:
-		sentences = []string{"Holds only if " + clause(held) + "."}
+		sentences = []string{"Passes only if " + clause(held) + "."}
 	}
 	return strings.Join(sentences, " ")
 }
@@ -113,7 +113,7 @@ func victimsSentence(drills []Outcome, unknown int) string {
 // subjectOf returns the user's name of the host that tells a drill's victims from the other choices.
 func subjectOf(o Outcome) string { return o.Report.WithHostNames(o.Report.Victims.Subject) }
 
-// subjectsByVerdict returns the subjects of the choices whose drills have all held, and of those with a violated drill.
+// subjectsByVerdict returns the descriptions of the victim choices whose drills all passed, and of those with a violated drill.
 func subjectsByVerdict(drills []Outcome) (held, violated []string) {
 	subjects := lists.Map(drills, subjectOf)
 	for _, subject := range slices.Compact(slices.Sorted(slices.Values(subjects))) {

@@ -18,14 +18,14 @@ import (
 
 // Origin describes the source of an image.
 type Origin struct {
-	Etcd    string // the version of the drill's etcd, if the image has that
-	StandIn bool   // the real image may have other programs and files
+	Etcd    string // the etcd version, if the image contains the drill's etcd
+	StandIn bool   // the image is a substitute; the original may have other programs and files
 }
 
 // OriginOf returns the origin of an image that LoadImages has loaded.
 func (r *Runner) OriginOf(image string) Origin { return r.origins[image] }
 
-// loadedImages has the names of the job's images that a node has got. containerd need not run to read it.
+// loadedImages is a file on each node that lists the job's imported images. It can be read while containerd is down.
 const loadedImages = "/var/cache/containerd/firedrill-images"
 
 // LoadImages gives each node the job's images, unless it has got them. A missing image is an Obstacle.
@@ -42,7 +42,7 @@ func (r *Runner) LoadImages(ctx context.Context) error {
 		})
 		if errors.Is(err, realhost.ErrNoImage) {
 			return &Obstacle{
-				Reason: "the drill pulls no image: " + realhost.HowToAddImage,
+				Reason: "the drill does not pull images: " + realhost.HowToAddImage,
 				Doubt:  "the drill's hosts lack the image " + c.Image, Place: c.Spec.At("image").Place(),
 			}
 		}
@@ -84,7 +84,7 @@ func (r *Runner) open(ctx context.Context, h harness.Host, image string) (io.Rea
 	tagged := layout.EtcdVersionOf(image)
 	isKnown := tagged != "" && podimage.ContentsOfPulled(image) != podimage.UnknownPrograms
 	if !isKnown || tagged != version {
-		r.note("The job's image %s is a stand-in with etcd %s. The real one may have other programs.", image, version)
+		r.note("The job's image %s was replaced by a substitute with etcd %s. The real image may have different programs.", image, version)
 	}
 	archive, err := podimage.Archive([]podimage.Image{podimage.OfEtcd(image)})
 	return io.NopCloser(bytes.NewReader(archive)), Origin{Etcd: version, StandIn: !isKnown}, err

@@ -64,18 +64,18 @@ func (b *placedBackups) BeforeRecovery(ctx context.Context, r site.Recovery) err
 		return parallel.Do(machines, func(h harness.Host) error {
 			err := p.placeFile(ctx, h, file, to, kept)
 			if err != nil && diskfull.In(strings.ToLower(err.Error())) && site.FilledByFault(h) {
-				p.site.Recorder.Say(harness.WarningEvent, h.Name(), "it has no %s, because its disk is full", to)
+				p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s was not copied to this host, because its disk is full", to)
 				return nil
 			}
 			return err
 		})
 	})
 	if err != nil {
-		return fmt.Errorf("put the backups in %s: %w", dir, err)
+		return fmt.Errorf("cannot copy the backups to %s: %w", dir, err)
 	}
 	p.site.Recorder.SayRoutine(harness.BackupEvent, "", "%s is %s", latest, chose)
 	if len(older) > 0 {
-		p.site.Recorder.SayRoutine(harness.BackupEvent, "", "older backups lie beside it: %s", strings.Join(older, ", "))
+		p.site.Recorder.SayRoutine(harness.BackupEvent, "", "older backups in the same directory: %s", strings.Join(older, ", "))
 	}
 	return nil
 }
@@ -108,8 +108,8 @@ func (b *placedBackups) SpoilCopies(ctx context.Context, newest harness.Backup, 
 	})
 }
 
-// InspectCopies changes the entry of each placed backup, if the recovery left no copy of it in that directory on the
-// workstation. A runbook may rename a backup there, and clean up those on the hosts.
+// InspectCopies marks a backup as damaged or missing if the workstation's backup directory no longer has an intact copy. A
+// runbook is allowed to rename a backup there, and to delete the copies on the hosts.
 func (b *placedBackups) InspectCopies(ctx context.Context, kept []harness.KeptBackup) {
 	if len(b.paths) == 0 {
 		return
@@ -124,15 +124,16 @@ func (b *placedBackups) InspectCopies(ctx context.Context, kept []harness.KeptBa
 			is.Error = err.Error()
 		case is.SHA256 == "" || slices.Contains(slices.Collect(maps.Values(sums)), is.SHA256):
 		case sums[file] != "":
-			is.Damage = file + " on " + workstation.Name() + " has another content"
+			is.Damage = file + " on " + workstation.Name() + " has different content"
 		default:
 			is.Missing = true
 		}
 	}
 }
 
-// TryBackup runs the backup job once more. On real hosts that job has a certificate of ours, and the user's job may have
-// any that the layout names. So the member on serving must first accept each of those, from every host.
+// TryBackup runs the drill's backup job once more. That job uses the drill's certificate, but a production job could use any
+// client certificate in the layout. TryBackup therefore first checks, from every host, that the member on the host serving
+// accepts each of them.
 func (b *placedBackups) TryBackup(ctx context.Context, hosts []harness.Host, serving string) (*harness.Backup, error) {
 	p := b.provider
 	_, endpoint := p.site.Hosts.URLs(serving)

@@ -18,7 +18,7 @@ import (
 //go:embed files/cron.sh
 var cronScript string
 
-// command is the starter of a script, which has no schedule.
+// command implements starter for a plain script, which has no schedule.
 type command struct{}
 
 func (command) intervals(context.Context, scheduledHost) ([]string, []time.Duration, error) {
@@ -29,7 +29,7 @@ func (command) start(ctx context.Context, h jobHost, c conditions) result {
 	return h.startEntries(ctx, h.job.Entries, c)
 }
 
-// cron is the starter of a cron file.
+// cron implements starter for a cron file.
 type cron struct{ job *layout.BackupJob }
 
 func (cron) intervals(_ context.Context, h scheduledHost) (lines []string, _ []time.Duration, _ error) {
@@ -79,7 +79,7 @@ func (h jobHost) scheduled(ctx context.Context, job *layout.BackupJob) (_ []cron
 	}
 	text, code, err := h.sh(ctx, `cat "$1"`, job.Cron)
 	if code != 0 || err != nil {
-		return nil, job.Cron + " is gone", err
+		return nil, job.Cron + " no longer exists", err
 	}
 	entries, problem := crontab.Parse(job.Cron, text)
 	if problem != nil {
@@ -90,7 +90,7 @@ func (h jobHost) scheduled(ctx context.Context, job *layout.BackupJob) (_ []cron
 	})
 	entries = crontab.Repeating(entries)
 	if len(entries) == 0 {
-		return nil, job.Cron + " no longer has its command", nil
+		return nil, job.Cron + " no longer contains the job's command", nil
 	}
 	return entries, "", nil
 }

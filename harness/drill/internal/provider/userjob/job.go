@@ -22,10 +22,10 @@ type Job struct {
 	scheduler scheduler
 	record    harness.BackupJobRecord
 	catalog   *catalog
-	last      attempt // the last that delivered
+	last      attempt // the last successful attempt
 }
 
-// New makes the cluster's job the site's.
+// New returns the cluster's backup job, and registers it as the source of the site's backups.
 func New(s *site.Site, cluster *layout.Cluster) *Job {
 	j := &Job{site: s, cluster: cluster, scheduler: schedulerOf(s, cluster), catalog: newCatalog(s, cluster)}
 	j.record = harness.BackupJobRecord{Name: cluster.Job.Name(), Locations: cluster.Job.Files}
@@ -56,7 +56,7 @@ func (j *Job) Inherit(former *Job) {
 	})
 }
 
-// run is the job's backups.Run. Only the first runs are judged, because a team may disturb the later ones.
+// run implements backups.Run. Only the first runs can fail the drill, because a game day team may disturb later runs.
 func (j *Job) run(ctx context.Context, n int) (taken []harness.Backup, err error) {
 	defer j.catalog.release()
 	defer func() { j.site.Recorder.SetBackupJob(j.record) }()
@@ -127,7 +127,8 @@ func (j *Job) keep(ctx context.Context, a attempt, run int) (taken []harness.Bac
 		}
 		j.site.Recorder.SayRoutine(harness.BackupEvent, f.host, "backup %s: revision %d, %d bytes", f.path, one.Revision, f.content.size)
 		if unpacked.Bytes%pageMultiple == 0 {
-			j.site.Recorder.AddNote(f.host, "", "The backup job copies a database without a checksum. A copy from a running member can be torn, and `snapshot restore` takes it only with --skip-hash-check.")
+			j.site.Recorder.AddNote(f.host, "", "The backup job copies a database without a checksum. "+
+				"A copy from a running member can be inconsistent, and `snapshot restore` accepts it only with --skip-hash-check.")
 		}
 		taken = append(taken, one)
 	}
@@ -182,9 +183,11 @@ func (j *Job) BeforeRecovery(ctx context.Context, _ site.Recovery) error {
 	j.record.Files = []harness.BackupFile{}
 	for _, f := range before {
 		lost := !slices.Contains(j.catalog.files, f)
-		j.record.Files = append(j.record.Files, harness.BackupFile{Host: f.host, Path: f.path, Packed: f.content.packed, Lost: lost})
+		j.record.Files = append(j.record.Files, harness.BackupFile{
+			Host: f.host, Path: f.path, Packed: f.content.packed, Lost: lost, Revision: f.content.revision,
+		})
 		if lost && !j.catalog.has(harness.Backup{Revision: f.content.revision}) {
-			j.site.Recorder.AddNote(f.host, "", "The disaster took backups that lay only in "+f.location+".")
+			j.site.Recorder.AddNote(f.host, "", "The disaster destroyed backups that lay only in "+f.location+".")
 		}
 	}
 	j.site.Recorder.SetBackupJob(j.record)

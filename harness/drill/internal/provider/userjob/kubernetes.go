@@ -24,7 +24,7 @@ type inKubernetes struct {
 	cluster   *layout.Cluster
 	manifests jobmanifest.Manifests
 	runner    *cronjob.Runner
-	obstacle  error // of its installation; the first run reports it
+	obstacle  error // why the installation failed; the first run reports it
 }
 
 func newInKubernetes(s *site.Site, cluster *layout.Cluster) *inKubernetes {
@@ -79,7 +79,7 @@ func (k *inKubernetes) create(ctx context.Context, env []string) (*cronjob.Run, 
 		return nil, k.obstacle
 	}
 	if views := k.site.Recorder.Evidence().Nodes; len(views) > 0 && !slices.ContainsFunc(views, harness.NodesView.Works) {
-		return nil, &cronjob.Obstacle{Reason: "it needs Kubernetes", Doubt: "Kubernetes was not seen to work"}
+		return nil, &cronjob.Obstacle{Reason: "it needs Kubernetes", Doubt: "the drill could not confirm that Kubernetes works"}
 	}
 	limited, cancel := context.WithTimeout(ctx, k.site.Limit(runTimeout))
 	defer cancel()
@@ -134,7 +134,7 @@ func (k *inKubernetes) resultOf(p cronjob.Pod) result {
 
 func (k *inKubernetes) lineOf(c jobmanifest.Container) jobLine {
 	command, place := c.Command()
-	command = k.site.Recorder.Passwords.Command(command) // before a password is cut
+	command = k.site.Recorder.Passwords.Command(command) // mask first: a truncated password would not be recognized
 	return jobLine{words.Clip(strings.Join(strings.Fields(command), " "), maxQuote), place}
 }
 
@@ -158,20 +158,20 @@ func (k *inKubernetes) doubtAbout(c jobmanifest.Container, exit cronjob.Containe
 	switch {
 	case exit.NotStarted && !strings.HasPrefix(exit.Output, "exec: "):
 		return "the drill's nodes cannot create this container"
-	case k.site.Recorder.Marked(harness.Struck): // it has worked here
+	case k.site.Recorder.Marked(harness.Struck): // the job worked on these nodes before the fault
 		return ""
 	case strings.Contains(exit.Output, `is forbidden: User "system:serviceaccount:`):
 		return "the manifests may lack a role, a binding or the namespace of the service account"
 	case exit.NotStarted && origin.StandIn:
-		return "the drill has a stand-in for the image " + c.Image
+		return "the drill uses a substitute for the image " + c.Image
 	case exit.NotStarted:
 		return ""
 	case origin.Etcd != "" && versions.RanOtherEtcd():
-		return fmt.Sprintf("the image %s has etcd %s in this drill: give --etcd-version %s", c.Image, versions.EtcdVersion, versions.NodesEtcdVersion)
+		return fmt.Sprintf("the image %s has etcd %s in this drill: pass --etcd-version %s", c.Image, versions.EtcdVersion, versions.NodesEtcdVersion)
 	}
 	for _, o := range k.manifests.Others {
 		if k.cluster.Job.Secrets[o.Name] == nil && o.SecretHas("BEGIN CERTIFICATE") {
-			return "the Secret " + o.Name + " has a certificate, and the drill has its own authority: name the node's files in backup-job.secrets"
+			return "the Secret " + o.Name + " contains a certificate, but the drill uses its own CA: list the node's files in backup-job.secrets"
 		}
 	}
 	return ""
@@ -206,7 +206,8 @@ func (k *inKubernetes) trace(ctx context.Context, h jobHost) (t traced, err erro
 	return t, err
 }
 
-// confirm takes a missing program for a lack only in a stand-in, because the user's cluster runs the same image otherwise.
+// confirm counts a missing program as a missing dependency of the drill only if the image is a substitute. Otherwise the user's
+// cluster runs the same image, and would fail too.
 func (k *inKubernetes) confirm(_ context.Context, _ jobHost, r result, s harness.Sighting) (harness.Sighting, error) {
 	if s.Missing.Kind != harness.LacksProgram {
 		return confirmByFiles(k.site, k.cluster, s), nil

@@ -35,9 +35,9 @@ const (
 
 // outage has the observations of the job's run in an outage.
 type outage struct {
-	notPaused    []string      // the hosts whose etcd ran before the job; the job was not started then
+	notPaused    []string      // the hosts where etcd could not be paused; if any, the job was not started
 	restarted    []string      // the hosts whose etcd ran after the job
-	waited       time.Duration // after which the job had not ended; 0: it had
+	waited       time.Duration // the time limit that the job exceeded; 0 if it finished
 	notStarted   string        // why the job was not started
 	killedClient bool          // the drill ended an etcdctl that waited for etcd
 	results      []result
@@ -49,23 +49,26 @@ func (o outage) isComplete() bool {
 	return stayedDown && o.waited == 0 && o.notStarted == ""
 }
 
-// judgeIncomplete returns a failure if the job was not tried in an outage. Otherwise it notes what the run did not show.
+// judgeIncomplete returns a failure if the job could not be started during an outage. Otherwise it adds a note about what
+// remains untested.
 func (j *Job) judgeIncomplete(host string, seen outage) *harness.JobFailure {
 	switch {
 	case len(seen.notPaused) > 0:
-		return &harness.JobFailure{Host: host, Problem: "was not tried while etcd is down", Doubt: "the drill could not pause etcd on " + words.And(seen.notPaused)}
+		return &harness.JobFailure{Host: host, Problem: "was not tested while etcd is down",
+			Doubt: "the drill could not pause etcd on " + words.And(seen.notPaused)}
 	case seen.notStarted != "":
-		return &harness.JobFailure{Host: host, Problem: "was not tried while etcd is down", Doubt: seen.notStarted}
+		return &harness.JobFailure{Host: host, Problem: "was not tested while etcd is down", Doubt: seen.notStarted}
 	case len(seen.restarted) > 0:
-		j.note(seen.restarted[0], "The backup job starts etcd, so the drill did not see what it does while etcd stays down.")
+		j.note(seen.restarted[0], "The backup job starts etcd, so the drill could not test the job while etcd stays down.")
 	case seen.waited > 0:
-		j.note("", fmt.Sprintf("While etcd was down, the backup job did not end within %s. The drill did not see what it does if it gives up later.", words.Roughly(seen.waited)))
+		j.note("", fmt.Sprintf("While etcd was down, the backup job did not finish within %s. Its behavior after a longer wait was not tested.",
+			words.Roughly(seen.waited)))
 	}
 	return nil
 }
 
-// runInOutage pauses etcd, starts the job, and lists its files when it has ended or the limit has passed. A job that still waits
-// gets etcd back, because it may be halfway through a change of the host.
+// runInOutage pauses etcd, starts the job, and lists its files when it finishes or the limit expires. A job that is still
+// waiting is not killed, because it may be halfway through changing the host: etcd is resumed so that the job can finish.
 func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func() []result) (seen outage, err error) {
 	members := j.site.Hosts.PoweredOn(ctx)
 	j.signalEtcd(ctx, members, syscall.SIGSTOP)
@@ -74,7 +77,7 @@ func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func()
 		j.resumeEtcd(ctx, members)
 		return seen, ctx.Err()
 	}
-	j.site.Recorder.SayRoutine(harness.BackupEvent, "", "etcd is paused, and the backup job runs")
+	j.site.Recorder.SayRoutine(harness.BackupEvent, "", "running the backup job while etcd is paused")
 	running, ended := context.WithTimeout(ctx, limit)
 	defer ended()
 	var results []result
@@ -120,12 +123,12 @@ func (j *Job) signalEtcd(ctx context.Context, members []harness.Host, signal sys
 	parallel.Map(members, func(h harness.Host) error { return h.Signal(ctx, signal) })
 }
 
-// resumeEtcd ends the pause, and waits until a member serves. The trials report a cluster that does not come back.
+// resumeEtcd resumes etcd, and waits until a member serves requests. If none does, the post-recovery tests report it.
 func (j *Job) resumeEtcd(ctx context.Context, members []harness.Host) {
 	j.signalEtcd(context.WithoutCancel(ctx), members, syscall.SIGCONT)
 	ctx, cancel := context.WithTimeout(ctx, j.site.Limit(pauseTimeout))
 	defer cancel()
-	_ = wait.Until(ctx, wait.Often, "a member serves", func(ctx context.Context) (bool, string) { return j.lowestRevision(ctx) > 0, "" })
+	_ = wait.Until(ctx, wait.Often, "a member serves requests", func(ctx context.Context) (bool, string) { return j.lowestRevision(ctx) > 0, "" })
 }
 
 // withRunningEtcd returns the hosts whose etcd is not known to be paused or down.

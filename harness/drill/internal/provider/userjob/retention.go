@@ -17,7 +17,7 @@ func (j *Job) backdateFirstRun(ctx context.Context) error {
 	h := j.newHistory(j.last)
 	dated := h.datedBackups()
 	if slices.ContainsFunc(dated, func(d datedFile) bool { return !d.name.SortsByTime() }) {
-		j.note("", j.ownWords("The names of the backups do not sort by time. A runbook that takes the last name gets an old backup on some days."))
+		j.note("", j.exemptFromRedaction("The names of the backups do not sort by time. A runbook that takes the last name gets an old backup on some days."))
 	}
 
 	mayCollide := slices.ContainsFunc(dated, func(d datedFile) bool { return d.name.Resolution() > time.Second })
@@ -31,8 +31,9 @@ func (j *Job) backdateFirstRun(ctx context.Context) error {
 	return h.arrange(ctx, scene{age: 1})
 }
 
-// ownWords returns a text that quotes no program, and keeps it readable where the output of programs is withheld.
-func (j *Job) ownWords(text string) string {
+// exemptFromRedaction registers text as firedrill's own wording, so that it is not redacted when program output is withheld, and returns
+// it.
+func (j *Job) exemptFromRedaction(text string) string {
 	j.site.Recorder.Output.Learn(text)
 	return text
 }
@@ -50,10 +51,10 @@ func (j *Job) tryRetention(ctx context.Context, a attempt) (f *harness.JobFailur
 	case len(h.datedBackups()) > 0:
 		next.older, f, err = j.tryAmongOldBackups(ctx, h)
 	case !a.rewrites(j.last):
-		j.note("", j.ownWords("The backup job was not tried among old backups, because the drill finds no date in the names of its files."))
+		j.note("", j.exemptFromRedaction("The backup job's retention was not tested, because the drill found no date in its file names."))
 		err = wait.For(ctx, catchUp) // the names may have the time of day, and the next run must get another
 	case a.isDated():
-		j.note("", "The backup job was not tried while etcd is down, because the drill cannot give its only backup the name of an earlier day.")
+		j.note("", "The backup job was not tested while etcd is down, because the drill cannot rename its only backup to an earlier date.")
 		return nil, nil
 	}
 	if f == nil && err == nil {
@@ -72,7 +73,7 @@ func (j *Job) tryAmongOldBackups(ctx context.Context, h *history) (map[place][]i
 	for _, d := range dated {
 		full.older[d.file.place()] = h.ages(d.file.place())
 	}
-	j.site.Recorder.SayRoutine(harness.BackupEvent, "", "the backup job runs among old backups")
+	j.site.Recorder.SayRoutine(harness.BackupEvent, "", "running the backup job with old backups present, to test its retention")
 	a, err := j.tryIn(ctx, h, full)
 	if err != nil {
 		return nil, nil, err
@@ -91,7 +92,7 @@ func (j *Job) tryAmongOldBackups(ctx context.Context, h *history) (map[place][]i
 		kept, removed := h.survivors(d, full)
 		if prunesByName(kept, removed, func(age int) string { return d.name.At(h.timeOf(age)) }) {
 			problem := "removes backups in the order of their names, which do not sort by time, so on some days it removes the newest"
-			f := &harness.JobFailure{Host: a.results[0].host, AmongOldBackups: true, Problem: j.ownWords(problem)}
+			f := &harness.JobFailure{Host: a.results[0].host, AmongOldBackups: true, Problem: j.exemptFromRedaction(problem)}
 			return nil, f, j.locatePruning(ctx, h, full, f)
 		}
 		// The oldest shows whether a failed run prunes by age.
@@ -134,8 +135,8 @@ func (a attempt) missedLocation(backups []datedFile) string {
 	return ""
 }
 
-// judgeMissedBackup judges a run among old backups that has left no new one in a location. The job is at fault only if it
-// delivers without them, and has not merely stopped at a placeholder that it cannot read.
+// judgeMissedBackup evaluates a run that left no new backup in a location full of old backups. The job is at fault only if it
+// succeeds without the old backups, and did not merely stop at a placeholder that it cannot read.
 func (j *Job) judgeMissedBackup(ctx context.Context, h *history, a attempt, s scene, location string) (*harness.JobFailure, error) {
 	dated := h.datedBackups()
 	failed := slices.ContainsFunc(a.results, func(r result) bool { return r.code != 0 })
@@ -154,20 +155,20 @@ func (j *Job) judgeMissedBackup(ctx context.Context, h *history, a attempt, s sc
 		return control.failure, nil
 	}
 
-	f := a.failureAmongOldBackups(j.ownWords(fmt.Sprintf("does not keep its new backup once %s has many old ones", location)))
+	f := a.failureAmongOldBackups(j.exemptFromRedaction(fmt.Sprintf("does not keep its new backup once %s has many old ones", location)))
 	if !delivers {
-		f.Doubt = j.ownWords("the job took no backup without the old ones either, so the drill did not see which ones it removes")
+		f.Doubt = j.exemptFromRedaction("the job also took no backup without the old backups, so its retention could not be tested")
 		return f, nil
 	}
 	if failed && keptLast {
-		f.Doubt = j.ownWords("the job may have failed because it cannot read the drill's placeholders for old backups")
+		f.Doubt = j.exemptFromRedaction("the job may have failed because it cannot read the drill's placeholders for old backups")
 		return f, nil
 	}
 	return f, j.locatePruning(ctx, h, s, f)
 }
 
-// failureAmongOldBackups describes a run with its time and its last output, because the check asks whether a starved machine or
-// a full disk explains it. It prefers a host on which the job exited with an error.
+// failureAmongOldBackups returns a failure with the run's timing and last output, which the check needs to rule out an
+// overloaded machine or a full disk. It prefers a host on which the job exited with an error.
 func (a attempt) failureAmongOldBackups(problem string) *harness.JobFailure {
 	failed := slices.IndexFunc(a.results, func(r result) bool { return r.code != 0 })
 	r := a.results[max(failed, 0)]
@@ -213,8 +214,8 @@ func (j *Job) tryInOutage(ctx context.Context, h *history, a attempt, s scene) (
 			return nil, err
 		}
 		if len(h.copies()) == 0 {
-			doubt := "the drill lost the newest backup when it moved the files into the past"
-			return &harness.JobFailure{Host: a.results[0].host, Problem: "was not tried while etcd is down", Doubt: j.ownWords(doubt)}, nil
+			doubt := "the drill lost the newest backup while backdating the files"
+			return &harness.JobFailure{Host: a.results[0].host, Problem: "was not tested while etcd is down", Doubt: j.exemptFromRedaction(doubt)}, nil
 		}
 
 		before := j.catalog.files
@@ -224,7 +225,7 @@ func (j *Job) tryInOutage(ctx context.Context, h *history, a attempt, s scene) (
 		}
 		j.keepOutput(harness.JobInOutage, seen.results)
 		if !h.survived(before) {
-			f := &harness.JobFailure{Host: a.results[0].host, InOutage: true, Problem: j.ownWords(h.lossIn(s))}
+			f := &harness.JobFailure{Host: a.results[0].host, InOutage: true, Problem: j.exemptFromRedaction(h.lossIn(s))}
 			return f, j.locatePruning(ctx, h, s, f)
 		}
 		if !seen.isComplete() {
@@ -286,7 +287,7 @@ func (h *history) lossIn(s scene) string {
 		problem += " for " + words.Roughly(time.Duration(s.age)*h.step)
 	}
 	if len(s.debris) > 0 {
-		problem += ", and each failed run leaves a file or a directory that is no backup"
+		problem += ", and each failed run leaves a file or a directory that is not a backup"
 	}
 	return problem
 }

@@ -12,15 +12,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// suspect is a call that may change what lies on its host's disk, and is not known to have
-// left etcd's data as they were.
+// suspect is a call that can write to its host's disk, and is not yet known to have left etcd's data intact.
 type suspect struct {
 	step int
 	by   string
 	over bool
 }
 
-// maxSuspects is how many of a host are remembered.
+// maxSuspects is the maximum number of suspects tracked per host.
 const maxSuspects = 100
 
 // Before is called when a call begins. If several are under way, any of them may be the one that destroys data.
@@ -28,8 +27,8 @@ func (m *Detector) Before(c bastion.Call, step harness.StepRecord) {
 	if !command.TouchesDisk(c) {
 		return
 	}
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	host := command.Host(c)
 	if len(m.underWay[host]) < maxSuspects {
 		m.underWay[host] = append(m.underWay[host], suspect{step: step.Number, by: step.By})
@@ -38,32 +37,33 @@ func (m *Detector) Before(c bastion.Call, step harness.StepRecord) {
 
 // ended records that a call has ended. It stays suspect until its host was looked at.
 func (m *Detector) ended(host string, step int) {
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	for i, d := range m.underWay[host] {
 		m.underWay[host][i].over = d.over || d.step == step
 	}
 }
 
-// acquit forgets the calls that have ended, because the host was looked at since, or has nothing to lose.
-func (m *Detector) acquit(host string) {
-	m.told.Lock()
-	defer m.told.Unlock()
+// dropFinishedSuspects drops a host's finished calls from the suspects. It is called once the host has been inspected, or has no data to
+// lose.
+func (m *Detector) dropFinishedSuspects(host string) {
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	m.underWay[host] = slices.DeleteFunc(m.underWay[host], func(d suspect) bool { return d.over })
 }
 
-// forget forgets a call.
+// forget drops one call from the suspects.
 func (m *Detector) forget(host string, step int) {
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	m.underWay[host] = slices.DeleteFunc(m.underWay[host], func(d suspect) bool { return d.step == step })
 }
 
 // suspects returns who may have changed a host, once a call has ended there: the caller, and everybody with other
 // calls since the host was last looked at. during are the numbers of the calls, if there are several.
 func (m *Detector) suspects(host string, step harness.StepRecord) (by string, during []int) {
-	m.told.Lock()
-	defer m.told.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	names := []string{}
 	for _, d := range m.underWay[host] {
 		during = append(during, d.step)
@@ -86,5 +86,5 @@ func whileOthers(during []int) string {
 	for i, n := range during {
 		numbers[i] = strconv.Itoa(n)
 	}
-	return fmt.Sprintf("; during the commands %s, any of which may have done it", words.And(numbers))
+	return fmt.Sprintf("; during the commands %s, any of which may be the cause", words.And(numbers))
 }

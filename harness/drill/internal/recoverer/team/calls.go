@@ -14,14 +14,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// calls is the host API as the team of a game day gets it.
+// calls wraps the host API with the rules and the extra operations of a game day.
 type calls struct {
 	api   manual.HostAPI
 	state *state
 	seat  seat
 
 	greeting string
-	news     string // the path of its socket
+	news     string // the path of the news socket
 
 	checkGoals func(context.Context) ([]gameday.Goal, error)
 }
@@ -92,26 +92,25 @@ func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code 
 	return code, err
 }
 
-// takeNotice records a report of the disaster. The answer is the same before the strike.
+// takeNotice records that a player noticed a problem. The reply does not reveal whether the fault has been injected.
 func takeNotice(_ context.Context, r request) error {
 	if err := r.calls.state.noticeBy(r.by, command.Typed(bastion.Call{Verb: bastion.Notice})); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(r.streams.Out, "Noted: %s has seen that something is wrong.\nWhen the cluster is recovered, type: firedrill gameday --done\n", r.by)
+	_, err := fmt.Fprintf(r.streams.Out, "Recorded: %s noticed a problem.\nWhen the cluster is recovered, type: firedrill gameday --done\n", r.by)
 	return err
 }
 
-// checkName refuses names that others could take for the facilitator's, or a shell's.
+// checkName rejects reserved names, such as those of the facilitator and of shell completion.
 func checkName(by string) error {
 	if reserved(by) {
-		return hint.Add(refused("nobody takes part as %q", by), "give another name, by --name or --by")
+		return hint.Add(refused("the name %q is reserved", by), "pass a different name with --name or --by")
 	}
 	return nil
 }
 
-// admit lets a call of the team through. Between the strike and the
-// beginning of the recovery the drill collects evidence of the disaster. A call that would change that
-// waits until it has.
+// admit rejects a call if the game day is paused or over. Between the fault and the start of the recovery, it delays calls that
+// change anything, because the drill is collecting evidence of the disaster.
 func (e *state) admit(ctx context.Context, c bastion.Call) error {
 	change := command.Changes(c)
 	for {
@@ -122,7 +121,8 @@ func (e *state) admit(ctx context.Context, c bastion.Call) error {
 			return bastion.Refuse("the game day is over: %s", e.why())
 		case e.paused():
 			e.mu.Unlock()
-			return hint.Add(bastion.Refuse("the game day is paused by %s", facilitator), "the wall shows when it goes on; the team's clock stands still until then")
+			return hint.Add(bastion.Refuse("the game day is paused by %s", facilitator),
+				"the dashboard shows when the game day resumes; the team's clock is stopped until then")
 		}
 		wait := change && e.struck > 0 && !e.hasBegun()
 		e.mu.Unlock()
@@ -144,5 +144,5 @@ func (e *state) hasBegun() bool {
 	}
 }
 
-// nobody is the name of those who type and do not say who they are.
+// nobody is the name recorded for anonymous callers.
 const nobody = "somebody"

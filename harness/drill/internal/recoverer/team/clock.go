@@ -17,9 +17,9 @@ func (e *state) Pause() error {
 		case e.paused():
 			return "", nil
 		case len(e.kept.Pauses) >= maxPauses:
-			return "", refused("it was paused %d times by now", maxPauses)
+			return "", refused("the limit of %d pauses has been reached", maxPauses)
 		case e.armed && e.struck == 0:
-			return "", hint.Add(refused("it strikes at this moment"), "pause it after the strike")
+			return "", hint.Add(refused("the fault is being injected"), "pause the game day after the fault has been injected")
 		}
 		e.kept.Pauses = append(e.kept.Pauses, harness.PauseRecord{From: e.clock()})
 		e.turn()
@@ -35,26 +35,26 @@ func (e *state) resume(by string) error {
 		if !e.paused() {
 			return "", nil
 		}
-		e.goOn()
+		e.endPause()
 		return "resumed by " + by, nil
 	})
 }
 
-// expire ends a pause that has lasted as long as one may.
+// expire ends a pause that has reached its maximum length.
 func (e *state) expire() {
 	_ = e.act(func() (string, error) { // a game day that is over needs no resuming
 		if !e.paused() || e.clock() < e.pauseEnds() {
 			return "", nil
 		}
-		e.goOn()
+		e.endPause()
 		return fmt.Sprintf("resumed automatically after a pause of %v", e.longest), nil
 	})
 }
 
-// goOn ends a pause; e.mu is held.
-func (e *state) goOn() {
+// endPause ends a pause; e.mu is held.
+func (e *state) endPause() {
 	last := &e.kept.Pauses[len(e.kept.Pauses)-1]
-	last.To = max(e.clock(), last.From+1) // 0 would stand for none
+	last.To = max(e.clock(), last.From+1) // 0 would mean still paused
 	e.turn()
 }
 
@@ -69,7 +69,7 @@ func (e *state) pauseEnds() time.Duration {
 	return e.kept.Pauses[len(e.kept.Pauses)-1].From + e.longest
 }
 
-// turn tells everything that measures time; e.mu is held.
+// turn wakes the timers after a pause begins or ends. e.mu must be held.
 func (e *state) turn() {
 	close(e.turned)
 	e.turned = make(chan struct{})
@@ -81,30 +81,29 @@ func (e *state) paused() bool {
 	return n > 0 && e.kept.Pauses[n-1].To == 0
 }
 
-// passUntilStrike returns when the planned moment of the strike has come: see passSince.
-func (e *state) passUntilStrike(ctx context.Context) error {
+// waitUntilFault waits until the planned time of the fault, which pauses postpone.
+func (e *state) waitUntilFault(ctx context.Context) error {
 	e.mu.Lock()
 	since := e.planned
 	limit := e.strikeAt - e.planned
 	e.mu.Unlock()
-	return e.passSince(ctx, since, limit)
+	return e.waitSince(ctx, since, limit)
 }
 
-// passSinceStrike is passSince from the strike on.
-func (e *state) passSinceStrike(ctx context.Context, limit time.Duration) error {
+// waitSinceFault waits until limit has elapsed since the fault, not counting pauses.
+func (e *state) waitSinceFault(ctx context.Context, limit time.Duration) error {
 	e.mu.Lock()
 	since := e.struck
 	e.mu.Unlock()
-	return e.passSince(ctx, since, limit)
+	return e.waitSince(ctx, since, limit)
 }
 
 // errEnded is returned when the game day ends first.
 var errEnded = errors.New("the game day is over")
 
-// passSince returns when this much time has passed since an offset, without the pauses. Before the
-// strike it does not return during a pause. The error is errEnded, or ctx's cause. It also ends a pause
-// that nobody ends.
-func (e *state) passSince(ctx context.Context, since, limit time.Duration) error {
+// waitSince waits until limit has elapsed after the time since, not counting pauses. Before the fault it does not finish during
+// a pause. It also ends a pause that reaches its maximum length. The error is errEnded or ctx's cause.
+func (e *state) waitSince(ctx context.Context, since, limit time.Duration) error {
 	for {
 		e.mu.Lock()
 		now := e.clock()

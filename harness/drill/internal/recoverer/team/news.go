@@ -19,10 +19,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// news tells the shells about changes on the wall. It has a socket of its own, because the team's is closed before the checks run.
+// news streams game day announcements to the players' shells. It has its own socket, because the command socket is closed
+// before the checks run.
 type news struct {
 	state   *state
-	goal    []string // of the recovery
+	goal    []string // the conditions for a successful recovery
 	server  *bastion.Server
 	served  chan struct{}
 	readers atomic.Int64
@@ -80,7 +81,7 @@ func (n *news) follow(ctx context.Context, to io.Writer) error {
 	return nil
 }
 
-// between returns the news between two views of the wall.
+// between returns the announcements for the changes between two dashboard states.
 func (n *news) between(before, now gameday.Wall) (lines []string) {
 	if before.LobbyEnds == 0 && now.LobbyEnds > 0 {
 		lines = append(lines, "You are in the lobby. Look around, but change nothing: the facilitator will start the game day.")
@@ -102,9 +103,9 @@ func (n *news) between(before, now gameday.Wall) (lines []string) {
 	}
 	switch {
 	case now.Paused && !before.Paused:
-		lines = append(lines, "The game day is paused: commands are refused, and the team's clock stands still.")
+		lines = append(lines, "The game day is paused: commands are refused, and the team's clock is stopped.")
 	case before.Paused && !now.Paused:
-		lines = append(lines, "The pause is over.")
+		lines = append(lines, "The game day has resumed.")
 	}
 	return lines
 }
@@ -113,7 +114,7 @@ func (n *news) between(before, now gameday.Wall) (lines []string) {
 func (n *news) conclude(verdict string) {
 	n.verdict = verdict
 	close(n.judged)
-	ctx, cancel := context.WithTimeout(context.Background(), leaving)
+	ctx, cancel := context.WithTimeout(context.Background(), disconnectTimeout)
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the shells have the verdict", func(context.Context) (bool, string) { return n.readers.Load() == 0, "" })
 	_ = n.server.Close()

@@ -22,7 +22,7 @@ func TestNewsAppearsOnceAndHidesTheStrike(t *testing.T) {
 		told = r.wall()
 		return n.between(before, told)
 	}
-	r.strikes()
+	r.markFaultInjected()
 	r.Serves(time.Second, false)
 	g.Expect(latest()).To(BeEmpty())
 
@@ -33,7 +33,7 @@ func TestNewsAppearsOnceAndHidesTheStrike(t *testing.T) {
 	g.Expect(r.Pause()).To(Succeed())
 	g.Expect(latest()).To(HaveExactElements(HaveSuffix("read the journal"), ContainSubstring("paused")))
 	g.Expect(r.Resume()).To(Succeed())
-	g.Expect(latest()).To(HaveExactElements("The pause is over."))
+	g.Expect(latest()).To(HaveExactElements("The game day has resumed."))
 	g.Expect(n.between(gameday.Wall{}, r.wall())).To(HaveLen(3), "a latecomer gets the alarm, the goal and the hint")
 }
 
@@ -45,8 +45,8 @@ func TestNoticeGetsTheSameAnswerBeforeTheStrike(t *testing.T) {
 		return out.String()
 	}
 	early := answer()
-	r.strikes()
-	g.Expect(answer()).To(And(HavePrefix("Noted: ann"), Equal(early)))
+	r.markFaultInjected()
+	g.Expect(answer()).To(And(HavePrefix("Recorded: ann"), Equal(early)))
 }
 
 func TestVerdictNamesTheViolatedPromisesAndTheMembersThatAreDown(t *testing.T) {

@@ -15,13 +15,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// orderDeadline bounds one fault.
+// orderDeadline is the timeout for injecting one fault.
 const orderDeadline = 60 * time.Second
 
-// Inject breaks more. An order that was begun is finished, even if the facilitator does not wait or the
-// team is done: nobody could explain half a fault.
+// Inject injects an extra fault for the facilitator. Once started, it finishes even if the request is canceled or the team is
+// done, because a partial fault would make the evidence impossible to interpret.
 func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
-	if err := g.orders(); err != nil {
+	if err := g.admitOrder(); err != nil {
 		return err
 	}
 	defer g.ordered.Done()
@@ -30,11 +30,11 @@ func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
 	return g.inject(ctx, order)
 }
 
-// orders reports whether the facilitator may break more just now, and counts the order.
-func (g *GameDay) orders() error {
+// admitOrder returns an error if no extra fault can be injected now. Otherwise it adds one to g.ordered.
+func (g *GameDay) admitOrder() error {
 	return g.state.act(func() (string, error) {
 		if !g.state.hasBegun() {
-			return "", hint.Add(refused("the scenario's own strike comes first, and is looked at"), "try again once the recovery has begun")
+			return "", hint.Add(refused("the scenario's own fault must be injected and observed first"), "try again once the recovery has begun")
 		}
 		g.ordered.Add(1)
 		return "", nil
@@ -44,36 +44,36 @@ func (g *GameDay) orders() error {
 func (g *GameDay) inject(ctx context.Context, order gameday.Order) error {
 	k, offered := faultkind.Find(g.kinds(order.Host), order.Kind)
 	if !offered {
-		return refused("there is no fault %q", order.Kind)
+		return refused("unknown fault %q", order.Kind)
 	}
 	h := g.site.Hosts.Named(order.Host)
 	if h == nil {
-		return refused("there is no host %q, or it is gone", order.Host)
+		return refused("host %q does not exist, or was destroyed", order.Host)
 	}
 	if !g.recovery.HasReplaced() && g.state.isServing() {
 		if err := g.losses.Survey(ctx, true); err != nil {
 			return err
 		}
 	}
-	return g.losses.Breaking(ctx, func() (bool, error) { return g.breaks(ctx, k, h, order) })
+	return g.losses.Breaking(ctx, func() (bool, error) { return g.applyFault(ctx, k, h, order) })
 }
 
-func (g *GameDay) breaks(ctx context.Context, k faultkind.Kind, h harness.Host, order gameday.Order) (broke bool, err error) {
+func (g *GameDay) applyFault(ctx context.Context, k faultkind.Kind, h harness.Host, order gameday.Order) (broke bool, err error) {
 	state, err := h.Etcd(ctx)
 	g.site.Hosts.NoteLost(h, err)
 	if err := k.Needs.Check(order.Host, state, err); err != nil {
 		return false, refused("%v", err)
 	}
 	if k.Needs == faultkind.EtcdServes && observe.FreshServed(ctx, g.site.Hosts.Client().Targets(h)) != nil {
-		return false, refused("etcd on %s does not serve, and this fault needs to write", order.Host)
+		return false, refused("etcd on %s is not serving requests, and this fault needs to write to it", order.Host)
 	}
 	if site.RemovesLog(k.Fault) && g.blankQuorum(order.Host) {
-		// They form a cluster of their own.
+		// The wiped members will form a new cluster.
 		g.recovery.Replaced()
 	}
 	hosts, err := g.site.Inject(ctx, k.Fault, facilitator)
 	if errors.Is(err, fs.ErrNotExist) { // there is nothing to damage
-		g.recorder.Say(harness.FaultEvent, "", "not done: %v", err)
+		g.recorder.Say(harness.FaultEvent, "", "the fault was not injected: %v", err)
 		return false, refused("%v", err)
 	}
 	g.site.Hosts.ForgetGone(ctx)
@@ -85,8 +85,8 @@ func (g *GameDay) breaks(ctx context.Context, k faultkind.Kind, h harness.Host, 
 	return true, nil
 }
 
-// blankQuorum reports whether a quorum of the cluster's first members has no log once this host has none
-// either. Each then starts as it did when the cluster was created, and together they are a new cluster.
+// blankQuorum reports whether a majority of the original members will have no write-ahead log once host loses its own. Those
+// members would bootstrap again and form a new cluster.
 func (g *GameDay) blankQuorum(host string) bool {
 	blank := map[string]bool{host: true}
 	for _, f := range g.recorder.Evidence().Faults {

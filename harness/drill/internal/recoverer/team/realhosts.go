@@ -21,7 +21,7 @@ import (
 //go:embed bashrc
 var bashrc string
 
-// atWorkstation is the seat of a team on real hosts.
+// atWorkstation implements seat for a team that reaches system containers from the workstation.
 type atWorkstation struct {
 	site        *site.Site
 	layout      *layout.Cluster
@@ -43,7 +43,8 @@ func (w *atWorkstation) open(ctx context.Context, rules bastion.Estate) error {
 // prepare equips the hosts that have replaced the lost ones.
 func (w *atWorkstation) prepare(ctx context.Context) error { return w.workstation.Equip(ctx) }
 
-// needsPreparing is true for ssh and for a look at the backups. Until then a new host records no session, and no backup is in place.
+// needsPreparing reports whether a call uses ssh or the backups. Before prepare has run, new hosts do not record sessions, and
+// the backups are not in place.
 func (w *atWorkstation) needsPreparing(c bastion.Call) bool {
 	line := command.Typed(c)
 	names := func(location string) bool { return strings.Contains(line, strings.TrimSuffix(location, "/")) }
@@ -54,7 +55,7 @@ func (w *atWorkstation) equipNewHost(ctx context.Context) error { return w.works
 
 func (*atWorkstation) admit(c bastion.Call) error {
 	if c.Verb == bastion.Env {
-		return bastion.Refuse("real hosts have no variables of the drill: reach the hosts by their names")
+		return bastion.Refuse("the drill's environment variables are not available with --cluster: connect to the hosts by name")
 	}
 	return nil
 }
@@ -67,7 +68,7 @@ func (w *atWorkstation) exec(ctx context.Context, by string, argv []string, s ha
 	return w.workstation.Exec(ctx, by, argv, w.recovery.WatchTerminal(by, s, w.panes))
 }
 
-// hangUp hangs up on the processes of every terminal, and waits for their end. The end of an ssh session is not enough,
+// hangUp sends SIGHUP to the processes of every terminal, and waits for them to exit. Closing the ssh session is not enough,
 // because `sudo su` and tmux outlive it.
 const hangUp = `ptys=$(ls -d /dev/pts/[0-9]* | cut -d/ -f3- | paste -sd,)
 pkill -HUP -t "$ptys"
@@ -125,7 +126,7 @@ func (r request) runScript(ctx context.Context, script, session string) (err err
 }
 
 func (w *atWorkstation) guide() guide {
-	g := guide{backups: []string{w.layout.Backup + ", and older ones beside it", "They are put here and on each host after the disaster."}}
+	g := guide{backups: []string{w.layout.Backup + ", and older backups next to it", "They are copied here and to each host after the disaster."}}
 	if w.layout.Job != nil || harness.InS3(w.layout.Backup) {
 		g.backups = w.layout.BackupLocations()
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// enter lets somebody take part by a name, until leave is called. With a session the name may be in use already: a player may
+// enter registers a player's shell until leave is called. If session is set, a name that is in use is accepted: the player may
 // have two terminals, or an earlier connection may have dropped unnoticed.
 func (e *state) enter(name, session string) (leave func(), err error) {
 	e.mu.Lock()
@@ -23,11 +23,11 @@ func (e *state) enter(name, session string) (leave func(), err error) {
 	case e.isOverLocked():
 		return nil, refused("the game day is over: %s", e.ended)
 	case reserved(name):
-		return nil, hint.Add(refused("nobody takes part as %q", name), "give another name, by --name")
+		return nil, hint.Add(refused("the name %q is reserved", name), "pass a different name with --name")
 	case taken && session == "":
-		return nil, hint.Add(refused("somebody takes part as %s already", name), "give another name, by --name")
+		return nil, hint.Add(refused("the name %s is already in use", name), "pass a different name with --name")
 	case len(e.kept.Shells) >= maxShells:
-		return nil, refused("%d shells were opened by now, and no more are kept account of", maxShells)
+		return nil, refused("the limit of %d shells per game day has been reached", maxShells)
 	}
 	at := len(e.kept.Shells)
 	e.kept.Shells = append(e.kept.Shells, harness.ShellRecord{Name: name, Opened: e.clock()})
@@ -44,7 +44,7 @@ func (e *state) enter(name, session string) (leave func(), err error) {
 	}, nil
 }
 
-// awaitLeave waits until all who took part have left, but not for long.
+// awaitLeave waits up to limit for all shells to disconnect.
 func (e *state) awaitLeave(limit time.Duration) {
 	left := make(chan struct{})
 	go func() {
@@ -57,7 +57,7 @@ func (e *state) awaitLeave(limit time.Duration) {
 	}
 }
 
-// reserved are names that would be taken for somebody else's.
+// reserved reports whether players cannot use a name, because it is empty or could be mistaken for another.
 func reserved(name string) bool {
 	return strings.TrimSpace(name) != name || name == "" || strings.EqualFold(name, facilitator) || name == bastion.ByCompletion
 }

@@ -13,7 +13,8 @@ import (
 // maxFailedLines is how many failed commands of the workstation are kept. The first ones explain the others.
 const maxFailedLines = 100
 
-// failedLines are the commands on the workstation whose last run failed. There only a call of etcd's tools is a step.
+// failedLines collects the workstation's commands whose last run failed. They need a separate record, because on the
+// workstation only calls of etcd's tools are steps.
 type failedLines struct {
 	now func() time.Duration
 
@@ -41,8 +42,8 @@ func (f *failedLines) begin(step realstep.Step) (end func(*realstep.Result)) {
 	}
 }
 
-// beside returns the failed commands, except those that only passed on the exit status of a step, as ssh does.
-func (f *failedLines) beside(steps []harness.StepRecord) []harness.FailedLine {
+// withoutSteps returns the failed commands, except those that only passed on the exit status of a step, as ssh does.
+func (f *failedLines) withoutSteps(steps []harness.StepRecord) []harness.FailedLine {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(f.lines), func(l harness.FailedLine) bool {

@@ -16,15 +16,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// A loop is ended when it has missed the same thing so often, and for so long.
+// A loop is stopped once it has failed on the same missing dependency minRounds times, over at least loopTimeout.
 const (
 	minRounds   = 3
 	loopTimeout = 5 * time.Second
-	// countingTimeout is for a loop that may give up by itself, and then go on.
+	// countingTimeout applies instead to a loop with a retry limit, after which the runbook may continue.
 	countingTimeout = 30 * time.Second
 )
 
-// watchLoops ends a shell that waits for something that the machines lack. It returns when ctx ends.
+// watchLoops stops a shell that is waiting for a dependency that the drill's machines do not have. It returns when ctx is done.
 func (s *shell) watchLoops(ctx context.Context) {
 	for wait.For(ctx, time.Second) == nil {
 		awaited := slices.DeleteFunc(s.runner.confirm(ctx, s.awaited(true)), func(one harness.Sighting) bool { return !isConfirmed(one) })
@@ -35,7 +35,8 @@ func (s *shell) watchLoops(ctx context.Context) {
 	}
 }
 
-// awaited returns the missing things for which the shell waits. With overdue, it must have waited long enough.
+// awaited returns the missing dependencies that the shell is waiting for. If overdue is set, it returns only those whose
+// timeout has expired.
 func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 	r := s.runner
 	now := s.runner.sightings.now()
@@ -47,8 +48,10 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 	defer s.trace.mu.Unlock()
 	script := s.trace.recent.script()
 	for _, one := range seen {
-		stillMissed := one.Times > 1 && now-one.Last < 2*time.Second+2*(one.Last-one.Missing.At)/time.Duration(one.Times-1)
-		if (overdue && (!stillMissed || one.Times < minRounds)) || (s.host != "" && one.Missing.Host != s.host && one.Line == "") {
+		stillMissed := isStillRetried(one, now)
+		keepsFailing := stillMissed && one.Times >= minRounds
+		fromOtherHost := s.host != "" && one.Missing.Host != s.host && one.Line == ""
+		if (overdue && !keepsFailing) || fromOtherHost {
 			continue
 		}
 		timeout, waits := waitsFor(script, one, r.runbook.LineAt(one.Line))
@@ -59,7 +62,9 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 			found = append(found, one)
 		}
 	}
-	for _, step := range steps { // sh reports nothing, and a task's output comes only at its end
+	// Also look for loops in the commands that are still running. They may have produced no sighting yet, because sh has no hook
+	// for missing programs, and Ansible delivers a task's output only when the task finishes.
+	for _, step := range steps {
 		text := step.step.Command
 		age := now - step.record.At
 		if step.step.Kind == realstep.Block || (s.host != "" && s.host != step.record.Host) || age < loopTimeout {
@@ -76,8 +81,19 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 	return found
 }
 
-// awaitedProgram returns the program without which a script's loop cannot end, or "". The script may have programs of its own, or
-// may not reach the loop, if it defines or asks anything before.
+// isStillRetried reports whether the runbook appears to be retrying a missing dependency: the time since the last attempt is
+// less than twice the average interval between attempts, plus a margin.
+func isStillRetried(s harness.Sighting, now time.Duration) bool {
+	if s.Times <= 1 {
+		return false
+	}
+	const margin = 2 * time.Second
+	twoIntervals := 2 * (s.Last - s.Missing.At) / time.Duration(s.Times-1)
+	return now-s.Last < twoIntervals+margin
+}
+
+// awaitedProgram returns the program that must succeed for a script's loop to end, or "". It also returns "" if a definition or
+// a test precedes the loop, because the script may then provide the program or skip the loop.
 func awaitedProgram(script string) string {
 	calls := shellscan.Calls(script)
 	at := slices.IndexFunc(calls, func(c shellscan.Call) bool { return c.Awaited })
@@ -109,15 +125,16 @@ func timeoutOf(loop string) time.Duration {
 	return loopTimeout
 }
 
-// isCondition reports whether a missing thing is in the condition of a loop in a text. A loop of Python is not parsed.
+// isCondition reports whether the condition of a loop in text names the missing dependency. A Python while loop cannot be parsed,
+// so its raw text is searched.
 func isCondition(s harness.Sighting, text string) bool {
 	return slices.ContainsFunc(shellscan.Calls(text), func(c shellscan.Call) bool {
 		return (c.Awaited || (c.Unparsed && c.Program == "while")) && lack.IsNamedIn(s, c.Text)
 	})
 }
 
-// waitsFor reports whether a script is in a loop that waits for a missing thing: that is its condition, or the loop does no
-// other work. line is the text of the line that missed it.
+// waitsFor reports whether a script is in a loop that waits for a missing dependency: either the loop's condition uses it, or
+// the loop does no other work. line is the source line that needed the dependency.
 func waitsFor(script traced.Script, s harness.Sighting, line string) (timeout time.Duration, waits bool) {
 	if len(script) == 0 {
 		return 0, false
@@ -137,11 +154,11 @@ func waitsFor(script traced.Script, s harness.Sighting, line string) (timeout ti
 	if isCondition(s, line) {
 		return timeout, waits
 	}
-	// Without a pause it may be a list of hosts, each with a long command of which only a part is missing.
+	// A loop without a sleep may just iterate over hosts, running a long command of which only one part fails.
 	return timeout, waits && !otherWork && (repeats || s.Missing.Kind == harness.LacksAnswer) && lack.Explains(s, line, "")
 }
 
-// waitsInside reports whether a single command, whose own commands are not traced, waits for a thing that it keeps missing.
+// waitsInside reports whether a single command, whose inner commands are not traced, keeps retrying a missing dependency.
 func (s *shell) waitsInside(script traced.Script, one harness.Sighting, running []recorded) (timeout time.Duration, waits bool) {
 	var text string
 	if at := slices.IndexFunc(running, func(r recorded) bool { return r.isTask() && r.record.Number == one.Missing.Step }); at >= 0 {
@@ -153,7 +170,8 @@ func (s *shell) waitsInside(script traced.Script, one harness.Sighting, running 
 	} else {
 		text = s.runner.runbook.LineAt(one.Line)
 	}
-	if isCondition(one, text) || one.Args == retried {
+	retriedByAnsible := one.Args == retried
+	if isCondition(one, text) || retriedByAnsible {
 		return timeoutOf(text), true
 	}
 	return countingTimeout, lack.Explains(one, text, "") && !one.Printed && one.Times >= 2*minRounds
