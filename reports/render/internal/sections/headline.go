@@ -97,7 +97,7 @@ func violationSentence(decisive *harness.Finding) string {
 	if isInherent(*decisive) {
 		return inherentHazards[decisive.Check] + ", which fails the drill in strict mode."
 	}
-	return "A hazard failed this strict drill."
+	return "Strict mode found an unaccepted hazard."
 }
 
 // endedWithoutBackup reports whether the drill ended before the fault because the user's backup job produced no backup.

@@ -70,7 +70,8 @@ func newestFile(job harness.BackupJobRecord, taken []harness.Backup, hosts []str
 		location := slices.IndexFunc(job.Locations, func(dir string) bool { return strings.HasPrefix(f.Path, strings.TrimSuffix(dir, "/")+"/") })
 		run, isKnown := runByRevision[f.Revision]
 		if !isKnown { // an earlier drill on these hosts left the file, and job.Files lists the newest first
-			return []int{0, slices.Index(job.Files, f)}
+			age := slices.IndexFunc(job.Files, func(other harness.BackupFile) bool { return other.Revision == f.Revision })
+			return []int{age, location, slices.Index(hosts, f.Host)}
 		}
 		return []int{-run, location, slices.Index(hosts, f.Host)}
 	}
