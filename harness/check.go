@@ -113,8 +113,9 @@ type StoredCheck struct {
 }
 
 // Judge returns the verdict of a drill. If a precondition is not met, the verdict is Inconclusive, because failures then say
-// nothing about the procedure. Otherwise it is Violated if a required check failed, Inconclusive if a required check could not
-// be evaluated or there is none, and else Held. If strict is true, hazards that are not accepted count as required checks.
+// nothing about the procedure. Otherwise it is Violated if a required check failed. It is Held only if the drill has required
+// checks and all of them passed, and Inconclusive in the remaining cases.
+// If strict is true, hazards that are not accepted count as required checks.
 func Judge(findings []Finding, strict bool) Verdict {
 	verdict, promises := Held, 0
 	for _, f := range findings {

@@ -107,7 +107,7 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	return writes
 }
 
-// keysProblem returns the problem with the keys under the prefix, "" if there is none.
+// keysProblem describes what is wrong with the keys under the prefix. It returns "" if it finds no problem.
 func keysProblem(ev *harness.Evidence) string {
 	is, deleted := ev.DatasetAfter.App, ev.Deletion.Keys
 	switch {

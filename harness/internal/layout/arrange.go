@@ -128,8 +128,8 @@ func initialCluster(nodes []*node) (founder *node, initial string, err error) {
 }
 
 // checkFormerMembers adds a note about members that appear in initial-cluster but have no directory, assuming that they have
-// left the cluster. It returns an error if the user more likely forgot the directory: when all nodes list the same members, so
-// there is no sign of a membership change, or when the number of nodes is even.
+// left the cluster. It returns an error if the user more likely forgot the directory. That is the case if all nodes list
+// the same members, or if the number of nodes is even.
 func checkFormerMembers(nodes []*node) error {
 	var names, former []string
 	changed := false

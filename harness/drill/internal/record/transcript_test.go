@@ -83,7 +83,8 @@ func TestRecordedOutputIsBounded(t *testing.T) {
 		t.Errorf("%v: the transcript has %d bytes", err, len(text))
 	}
 	tail := string(text[len(text)-1000:])
-	for _, want := range []string{"transcript limit of ", "  $ host ls\n  < (2 bytes of input omitted)\n    (3 bytes of output omitted)\n  exit status 7,", "    (1 bytes of output omitted)\n", "    done\n"} {
+	for _, want := range []string{"transcript limit of ", "bytes reached: from here on, only the first ",
+		"  $ host ls\n  < (2 bytes of input omitted)\n    (3 bytes of output omitted)\n  exit status 7,", "    (1 bytes of output omitted)\n", "    done\n"} {
 		if strings.Count(tail, want) != 1 {
 			t.Errorf("it does not say %q once:\n%s", want, tail)
 		}

@@ -35,7 +35,7 @@ func (n *node) readEtcd(units map[string]string) {
 }
 
 // askEtcd queries etcd with plain or withTLS, depending on the scheme of its client URL. It returns the response, or "" if
-// there is none.
+// etcd does not respond.
 func (n *node) askEtcd(plain, withTLS command) string {
 	u, err := url.Parse(n.member.ClientURL)
 	if err != nil || u.Host == "" {
