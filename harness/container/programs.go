@@ -52,7 +52,10 @@ func (o Options) replacesEtcd(of *layout.Cluster) bool {
 
 // etcdImage returns the image with the hosts' etcd: that of the options, or else the one that the members run. It may be "".
 func (o Options) etcdImage(of *layout.Cluster) string {
-	if c := of.Members[0].Container; !o.replacesEtcd(of) && c != nil && c.Image != nil {
+	if o.replacesEtcd(of) || len(of.Members) == 0 {
+		return o.Image
+	}
+	if c := of.Members[0].Container; c != nil && c.Image != nil {
 		return c.Image.Ref
 	}
 	return o.Image
