@@ -377,14 +377,14 @@ func TestWallHidesFaultsAndSpareHosts(t *testing.T) {
 		fault.RaiseAlarm{Who: harness.Hosts("m1")}, fault.PowerOff{Who: harness.Hosts("m4")}, fault.LoseHost{Who: harness.Hosts("m5")},
 		fault.StopEtcd{Who: harness.Hosts("m3")}, fault.PauseEtcd{Who: harness.Hosts("m2")},
 	}
-	words := []string{"paused", "no manifest, not running", "off", "gone", "NOSPACE", "is not running", "destroyed"}
+	words := []string{"paused", "no manifest, not running", "off", "gone", "NOSPACE", "is not running"}
 	plays(t, s, drill.Options{Patience: time.Second}, func(ctx context.Context, m mate) {
 		m.await(ctx, "m1 alone answers", func(w gameday.Wall) bool {
 			shown, err := json.Marshal(w.Hosts)
 			if err != nil {
 				t.Error(err)
 			}
-			for _, word := range append(words, "m6", "m7") {
+			for _, word := range append(words, "destroyed", "m6", "m7") {
 				if strings.Contains(string(shown), word) {
 					t.Errorf("in the phase %s the wall tells %q: %s", w.Phase, word, shown)
 				}
