@@ -7,43 +7,51 @@ CORES := $(shell nproc)
 GOTEST := $(GO) test -count=1 -vet=off
 
 # Packages whose tests start hosts, and the longest of the others, in the order in which they start. The tests of
-# harness/process run one at a time and mostly wait, so they come early, beside a package that needs the CPU.
-HOSTS := ./cmd/firedrill ./harness/process ./harness/drill ./harness/container ./harness/rehearse
+# harness/process and harness/rehearse run one at a time and mostly wait, so they share a core. harness/drill runs six drills
+# at a time, so it starts last.
+HOSTS := ./cmd/firedrill ./harness/process ./harness/rehearse ./harness/container ./harness/drill
 LONG  := ./reports/render ./harness/observe ./harness/workload ./harness/check ./harness/gameday ./harness/snapshot \
-	./harness/agent ./harness/operator ./harness/store
+	./harness/drill/internal/preview ./harness/agent ./harness/operator ./harness/store
 REST   = $$($(GO) list ./... | grep -v -e /scenarios$$ $(patsubst .%,-e %$$,$(HOSTS) $(LONG)))
 
 # Go tests that need Kubernetes' programs, most of them a node too.
 NEED_NODE := TestPod TestPods TestManifestsOnKubernetes TestRehearsalAsksKubernetes.* TestUserDataStaysPrivateOnPods TestAPIServerOfAKilledRunStops
+# Go tests that start clusters in containers. Those in HOSTS run after the other tests, because they can time out
+# beside the six drills of harness/drill.
+HEAVY := TestContainer TestRealHosts.* TestUserDataStaysPrivateOnAllHosts \
+	TestHostsOfASuspendedRunStopWithoutAVerdict TestHostsOfAKilledRunServeOnWithKeep
 # Go tests that only test-all runs, because they are slow or compile etcd 3.5 or versitygw. The name with a wildcard
 # and a slash stays last, because `go test` stops at the first name that matches in part.
 SLOW := TestABackupOfALargeDatabaseIsVerified TestAUserThatCanNoLongerWriteIsFound TestAScriptThatCannotBeFollowedIsInconclusive \
 	TestCarelessRecoveryFailsEveryTry TestAGzipAbove4GiBIsWhole TestRcloneFindsFilesFoldersAndPrefixes \
 	TestBrokenClusterIsJudgedAtAStandstill TestExplainPrintsTheCommandsThatRun TestTeamMeetsAnUnreachableHost \
 	TestWallHidesFaultsAndSpareHosts TestRecoveryBeginsAfterASlowElection TestWithholdingChangesNoVerdictOrCause TestGoodBackupHolds/container \
-	TestUserDataStaysPrivateOnAllHosts TestHostsOfASuspendedRunStopWithoutAVerdict TestHostsOfAKilledRunServeOnWithKeep \
-	TestContainer TestRealHosts.* TestWithAnotherEtcdThanOurs TestOlderEtcdLacksOtherCommands TestRestoreFromThirdPartyS3Server TestScripts/store-s3 Test.*/versitygw
+	$(HEAVY) TestWithAnotherEtcdThanOurs TestOlderEtcdLacksOtherCommands TestRestoreFromThirdPartyS3Server TestScripts/store-s3 Test.*/versitygw
 
 # $(call any,A B/c) is the pattern of `go test` for exactly these tests: ^A$|^B$/^c$.
 space := $() $()
 any = '$(subst /,$$/^,$(subst $(space),|,$(patsubst %,^%$$,$(strip $(1)))))'
 
-# $(call packages,NAMES) runs all Go tests but these. Tests without hosts mostly wait, so three packages share a core.
+# Tests that share a core end sooner under SCHED_BATCH, which disfavours a thread that wakes (sched(7)).
+BATCH := chrt --batch 0
+
+# $(call packages,NAMES) runs all Go tests but these and the heavy tests of HOSTS.
+# Tests without hosts mostly wait, so three packages share a core.
 define packages
-$(GOTEST) -p $$((3 * $(CORES))) -timeout 15m -skip $(call any,$(1)) $(LONG) $(REST); first=$$?; \
-$(GOTEST) -p $(CORES) -timeout 45m -skip $(call any,$(1)) $(HOSTS) && exit $$first
+$(BATCH) $(GOTEST) -p $$((3 * $(CORES))) -timeout 15m -skip $(call any,$(1)) $(LONG) $(REST); first=$$?; \
+$(BATCH) $(GOTEST) -p $$(($(CORES) + 1)) -timeout 45m -skip $(call any,$(HEAVY) $(1)) $(HOSTS) && exit $$first
 endef
 
 # $(call specs,NAME,FILTER) runs the drills without a control plane whose labels match. scenarios/tiers_test.go has the labels.
-# A drill waits for much of its time, so two on processes share a core. They end sooner under SCHED_BATCH, which disfavours a thread
-# that wakes (sched(7)). A drill on containers or a game day needs a core, because its clients send at a fixed rate however slow it gets.
+# A drill waits for much of its time, so two on processes share a core. A drill on containers or a game day needs a core,
+# because its clients send at a fixed rate however slow it gets.
 SUITE  := scenarios/scenarios.test
 GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --silence-skips --timeout 3h --output-dir=bin
 LIGHT  := process && !gameday
 ginkgo  = $(GINKGO) --junit-report=$(1).junit.xml --procs=$(2) --label-filter='$(3)' $(SUITE) -- -test.run=^TestScenarios$$ $(SUITE_FLAGS)
 define specs
 $(call ginkgo,$(1)-containers,$(CORES),drill && ($(2)) && !control-plane && !($(LIGHT))); first=$$?; \
-chrt --batch 0 $(call ginkgo,$(1)-processes,$$((2 * $(CORES))),drill && ($(2)) && !control-plane && $(LIGHT)) && exit $$first
+$(BATCH) $(call ginkgo,$(1)-processes,$$((2 * $(CORES))),drill && ($(2)) && !control-plane && $(LIGHT)) && exit $$first
 endef
 
 # $(call control-plane-specs,NAME,FILTER) runs the others. Two run at a time on any machine, because the usual limit on inotify
@@ -83,7 +91,8 @@ test-recordings: compile-tests
 test-packages: compile-tests
 	$(COMPILE) build -C fixtures/versitygw -o /dev/null github.com/versity/versitygw/cmd/versitygw
 	$(COMPILE) build -C fixtures/etcd35 go.etcd.io/etcd/server/v3 go.etcd.io/etcd/etcdctl/v3 go.etcd.io/etcd/etcdutl/v3
-	$(call packages,$(NEED_NODE))
+	($(call packages,$(NEED_NODE))); first=$$?; \
+	$(GOTEST) -p $(CORES) -timeout 45m -run $(call any,$(HEAVY)) $(HOSTS) && exit $$first
 
 test-kubernetes: kubernetes compile-tests
 	$(WITH_KUBERNETES) $(GOTEST) -p 1 -timeout 30m -run $(call any,$(NEED_NODE)) ./fixtures/onenode ./harness/pods ./harness/rehearse ./cmd/firedrill
