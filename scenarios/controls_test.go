@@ -33,9 +33,21 @@ func controlCases() (cases []drillCase) {
 					expectCause(c.Name, report)
 				}
 			},
+			decorators: serialIfTimed(group),
 		})
 	}
 	return cases
+}
+
+// serialIfTimed runs a drill alone if it must exceed an outage limit. The load of other drills can explain the whole outage,
+// and the check is then inconclusive.
+func serialIfTimed(group []scenarios.Control) []any {
+	for _, c := range group {
+		if c.Catches == "outage-within-limit" {
+			return []any{Serial}
+		}
+	}
+	return nil
 }
 
 // doctoredCases have the drills that only doctored controls need. The others doctor the drill of their scenario's case.
