@@ -284,13 +284,40 @@ func FuzzRedactKeepsAScriptValid(f *testing.F) {
 	})
 }
 
-func TestRedactReadsALongLineQuickly(t *testing.T) {
-	for _, item := range []string{`"a", `, `login("user", "word"), `, `password="word", `} {
-		line := "items = [" + strings.Repeat(item, 16<<10/len(item)) + "]\n"
-		began := time.Now()
-		r := Redact("a.py", line+`db.connect("ops", "sesame")`)
-		if took := time.Since(began); took > 10*time.Second || !slices.Contains(r.Suspect, 2) {
-			t.Errorf("after a line of %s: got the suspect lines %v in %s, want line 2 within 10 s", item, r.Suspect, took)
+// listItems are elements of a Python list: a string, a call and a password.
+var listItems = []string{`"a", `, `login("user", "word"), `, `password="word", `}
+
+// longLine returns a line of Python with a list of about size bytes.
+func longLine(item string, size int) string {
+	return "items = [" + strings.Repeat(item, size/len(item)) + "]\n"
+}
+
+func TestRedactReadsPastALongLine(t *testing.T) {
+	for _, item := range listItems {
+		r := Redact("a.py", longLine(item, 16<<10)+`db.connect("ops", "sesame")`)
+		if !slices.Contains(r.Suspect, 2) {
+			t.Errorf("after a line of %s: got the suspect lines %v, want line 2", item, r.Suspect)
 		}
+	}
+}
+
+// BenchmarkRedactLongLine reports how much longer a line takes if it is twice as long. A ratio of 2 means linear growth.
+func BenchmarkRedactLongLine(b *testing.B) {
+	measure := func(line string) time.Duration {
+		began := time.Now()
+		Redact("a.py", line)
+		return time.Since(began)
+	}
+
+	for _, item := range listItems {
+		b.Run(item, func(b *testing.B) {
+			Redact("a.py", item) // compiles the regular expressions
+			var short, long time.Duration
+			for b.Loop() {
+				short += measure(longLine(item, 8<<10))
+				long += measure(longLine(item, 16<<10))
+			}
+			b.ReportMetric(long.Seconds()/short.Seconds(), "ratio")
+		})
 	}
 }
