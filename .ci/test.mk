@@ -1,6 +1,6 @@
 # The tiers of tests. harness/README.md says what each one runs, and how long it takes.
 
-.PHONY: short test test-all test-slice test-packages test-recordings test-live test-kubernetes test-race test-starters soak recordings mutants compile-tests base-image
+.PHONY: short test test-all test-browser test-slice test-packages test-recordings test-live test-kubernetes test-race test-starters soak recordings mutants compile-tests base-image
 
 CORES := $(shell nproc)
 # `make lint` vets.
@@ -16,6 +16,8 @@ REST   = $$($(GO) list ./... | grep -v -e /scenarios$$ $(patsubst .%,-e %$$,$(HO
 
 # Go tests that need Kubernetes' programs, most of them a node too.
 NEED_NODE := TestPod TestPods TestManifestsOnKubernetes TestRehearsalAsksKubernetes.* TestUserDataStaysPrivateOnPods TestAPIServerOfAKilledRunStops
+# Go tests that open pages in Chromium, without hosts.
+IN_BROWSER := Test.*InABrowser
 # Go tests that start clusters in containers. Those in HOSTS run after the other tests, because they can time out
 # beside the six drills of harness/drill.
 HEAVY := TestContainer TestRealHosts.* TestUserDataStaysPrivateOnAllHosts \
@@ -60,20 +62,23 @@ KUBEBUILDER_ASSETS ?= $(CURDIR)/bin/kubernetes
 WITH_KUBERNETES    := KUBEBUILDER_ASSETS='$(KUBEBUILDER_ASSETS)'
 control-plane-specs = $(WITH_KUBERNETES) $(call ginkgo,$(1)-kubernetes,2,($(2)) && control-plane)
 
-# Tests in a browser take a third of the time, so they wait for make test.
 WITHOUT_HOSTS = -short $(LONG) $(HOSTS) ./scenarios $(REST)
 short:
-	$(GOTEST) -p $$((3 * $(CORES))) -timeout 5m -skip InABrowser $(WITHOUT_HOSTS)
+	$(GOTEST) -p $$((3 * $(CORES))) -timeout 5m -skip $(call any,$(IN_BROWSER)) $(WITHOUT_HOSTS)
 
 # The race detector needs cgo, and a program that is linked with the C library cannot run on a host.
 NEED_STATIC := ./harness/process ./harness/container
 test-race: export CGO_ENABLED = 1
 test-race:
-	$(GOTEST) -race -p $(CORES) -timeout 30m -skip $(call any,.*InABrowser.*) $(filter-out $(NEED_STATIC),$(WITHOUT_HOSTS))
+	$(GOTEST) -race -p $(CORES) -timeout 30m -skip $(call any,$(IN_BROWSER)) $(filter-out $(NEED_STATIC),$(WITHOUT_HOSTS))
 
 test: test-recordings
-	$(call packages,$(NEED_NODE) $(SLOW))
+	$(call packages,$(NEED_NODE) $(IN_BROWSER) $(SLOW))
 	$(call specs,core,core)
+
+# Only the packages with such tests are named, because linking the tests of all packages takes minutes.
+test-browser:
+	$(GOTEST) -run $(call any,$(IN_BROWSER)) $$(grep -rl --include='*_test.go' '^func $(IN_BROWSER)' ./* | xargs dirname | sort -u)
 
 # PART selects drills of ./scenarios by their labels, as in PART=talos or PART='control && container'.
 test-all: compile-tests

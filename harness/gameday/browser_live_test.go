@@ -13,7 +13,7 @@ import (
 )
 
 // The clocks count on between two events, and do not jump back with the next.
-func TestClocksCountOn(t *testing.T) {
+func TestClocksCountOnInABrowser(t *testing.T) {
 	e := newFake()
 	e.stage = stageAt(Alarm)
 	e.started = time.Now()
@@ -34,7 +34,7 @@ func TestClocksCountOn(t *testing.T) {
 }
 
 // Lines that do not change are kept, so that a marked text stays marked.
-func TestLinesStay(t *testing.T) {
+func TestLinesStayInABrowser(t *testing.T) {
 	e := newFake()
 	e.stage = stageAt(Alarm)
 	s := open(t, e, "")
@@ -84,7 +84,7 @@ func quoteJS(text string) string {
 
 // The connection is lost and seen to be; it comes back, with another game day at the
 // same address, and the page is that one's.
-func TestALostConnection(t *testing.T) {
+func TestALostConnectionInABrowser(t *testing.T) {
 	e := newFake()
 	e.stage = stageAt(Alarm)
 	w := browser.Open(t)
@@ -119,7 +119,7 @@ func TestALostConnection(t *testing.T) {
 
 // Without scripts a page shows the same, and says that it does not update itself. The clocks
 // stand still, to be compared.
-func TestWithoutScripts(t *testing.T) {
+func TestWithoutScriptsInABrowser(t *testing.T) {
 	w := browser.Open(t)
 	w.Do(browser.Wide(1280, 800), browser.OnLoad(`performance.now = () => 1000`))
 	const words = `[...document.querySelectorAll('main [data-slot], main [data-table]')].filter(e => e.checkVisibility()).map(e => (e.dataset.slot ?? e.dataset.table) + ' ' + (e.dataset.tone ?? '') + ': ' + e.innerText).join('\n')`

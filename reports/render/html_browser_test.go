@@ -107,7 +107,7 @@ func TestPagesInABrowser(t *testing.T) {
 	}
 }
 
-func TestTheAnswerNeedsNoScrolling(t *testing.T) {
+func TestTheAnswerNeedsNoScrollingInABrowser(t *testing.T) {
 	w, all := browser.Open(t), pages(t)
 	const inView = `(e => {
 	  const r = e.getBoundingClientRect();
