@@ -70,7 +70,7 @@ short:
 NEED_STATIC := ./harness/process ./harness/container
 test-race: export CGO_ENABLED = 1
 test-race:
-	$(GOTEST) -race -p $(CORES) -timeout 30m -skip $(call any,$(IN_BROWSER)) $(filter-out $(NEED_STATIC),$(WITHOUT_HOSTS))
+	$(GOTEST) -race -p $(CORES) -timeout 30m $(filter-out $(NEED_STATIC),$(WITHOUT_HOSTS))
 
 test: test-recordings
 	$(call packages,$(NEED_NODE) $(IN_BROWSER) $(SLOW))
