@@ -35,7 +35,7 @@ var jobDrills = []jobDrill{
 	{name: "uploads a tar.gz", sample: true, disaster: "quorum-lost", verdict: harness.Held},
 	{name: "has its newest object damaged", sample: true, flags: "--complication backup-damaged", verdict: harness.Held, says: ".tar.gz, is cut off"},
 	{name: "runs on every host", files: "every-host", sample: true, verdict: harness.Held},
-	{name: "loses some files with their hosts", files: "every-host", sample: true, disaster: "quorum-lost", verdict: harness.Held, says: "lay only in /srv/backups"},
+	{name: "loses some files with their hosts", files: "every-host", sample: true, disaster: "quorum-lost", verdict: harness.Held, says: "were stored only in /srv/backups"},
 	{name: "names its file by the day", files: "daily-name", verdict: harness.Held},
 	{name: "sends encrypted files by ssh", files: "vault", disaster: "quorum-lost", verdict: harness.Held},
 	{name: "has its newest file removed", files: "local", flags: "--complication backup-missing", verdict: harness.Held, says: "writes are lost"},
@@ -69,7 +69,7 @@ var jobDrills = []jobDrill{
 	{name: "is left stopped", files: "timer-stopped", verdict: harness.Violated, cause: "backup-job-broken", place: "recover.sh:4", says: "backup.timer is inactive"},
 
 	{name: "needs a program that the hosts lack", files: "lacks-program", verdict: harness.Inconclusive, says: "lack gsutil"},
-	{name: "uploads to a server outside", files: "uploads-outside", verdict: harness.Inconclusive, says: "lack a way to archive.invalid"},
+	{name: "uploads to a server outside", files: "uploads-outside", verdict: harness.Inconclusive, says: "lack access to archive.invalid"},
 	{name: "needs an earlier backup", files: "needs-earlier", verdict: harness.Inconclusive, says: "at backup.sh:3"},
 	{name: "reads its old backups", files: "checks-old", verdict: harness.Inconclusive, says: "placeholders for old backups"},
 	{name: "encrypts", files: "encrypted", verdict: harness.Inconclusive, says: "a command to decrypt"},

@@ -30,7 +30,7 @@ var cronJobDrills = []jobDrill{
 
 	{name: "lacks its image", files: "no-image", verdict: harness.Inconclusive, says: "lack the image example.invalid/saver:1; at job.yaml:16"},
 	{name: "lacks a directory", files: "no-directory", verdict: harness.Inconclusive, says: "/opt/keys is not a directory"},
-	{name: "needs a server outside", files: "uploads-outside", verdict: harness.Inconclusive, says: "lack a way to archive.invalid; at job.yaml:26"},
+	{name: "needs a server outside", files: "uploads-outside", verdict: harness.Inconclusive, says: "lack access to archive.invalid; at job.yaml:26"},
 }
 
 func cronJobCases() (cases []drillCase) {

@@ -177,7 +177,7 @@ func stepsTable(s Stage) table {
 func exitOf(step Step) cell {
 	switch {
 	case step.Running:
-		return cell{Text: "runs", Tone: "open", Count: countFor, At: step.At}
+		return cell{Text: "running", Tone: "open", Count: countFor, At: step.At}
 	case step.Error != "":
 		return cell{Text: words.Clip(step.Error, longText), Tone: "violated"}
 	case step.ExitCode != 0:

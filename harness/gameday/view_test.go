@@ -110,7 +110,7 @@ func TestWordsOfTheStage(t *testing.T) {
 		return strings.Join(lines, "\n")
 	}
 	for table, wants := range map[string][]string{
-		"steps":   {"|:8:01|:bo|:m1|:etcdutl snapshot restore", "open:runs\n|:2:50|:ana|:m2|:cat /var/log/etcd.log|violated:m2 is off\nviolated|:2:12|:bo|:m1|:rm -rf /var/lib/etcd|violated:0 · wrong move\n", "|:0:41|:bo|:m1|:etcdctl endpoint status --cluster -w table|violated:1\n"},
+		"steps":   {"|:8:01|:bo|:m1|:etcdutl snapshot restore", "open:running\n|:2:50|:ana|:m2|:cat /var/log/etcd.log|violated:m2 is off\nviolated|:2:12|:bo|:m1|:rm -rf /var/lib/etcd|violated:0 · wrong move\n", "|:0:41|:bo|:m1|:etcdctl endpoint status --cluster -w table|violated:1\n"},
 		"struck":  {"|:PowerOff{Who: m2}|:m2|muted:by the scenario, at 0:00, took 41 ms\n", "by the facilitator, at 3:50"},
 		"wrong":   {"violated|:wiped m1's data", "muted:bo on m1, at 2:12"},
 		"book":    {"|:stop etcd on m1\n"},

@@ -32,8 +32,8 @@ func TestAJobsFailureIsDoubtedByItsEvidence(t *testing.T) {
 		{line: "save", output: "cat: /srv/spool/old: Is a directory"},
 		{line: "save", output: "/var/log/save.log: Read-only file system"},
 
-		{line: "save", seen: unreached("upload", "--quiet"), want: "a way to vault"},
-		{line: `curl -sT snap.db "$URL"`, seen: unreached("curl", "-sT snap.db https://vault/"), want: "a way to vault"},
+		{line: "save", seen: unreached("upload", "--quiet"), want: "access to vault"},
+		{line: `curl -sT snap.db "$URL"`, seen: unreached("curl", "-sT snap.db https://vault/"), want: "access to vault"},
 		{line: "save", seen: unreached("curl", "-s https://vault/started")},
 	} {
 		trace := &harness.JobTrace{

@@ -133,7 +133,7 @@ func In(line string) (l harness.Lack, ok bool) {
 func Describe(l harness.Lack) string {
 	switch l.Kind {
 	case harness.LacksNetwork:
-		return "a way to " + l.Name
+		return "access to " + l.Name
 	case harness.LacksAnswer:
 		return "an answer for " + l.Name
 	case harness.LacksVariable, harness.LacksImage, harness.LacksContainer:

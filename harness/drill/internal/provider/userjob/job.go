@@ -187,7 +187,7 @@ func (j *Job) BeforeRecovery(ctx context.Context, _ site.Recovery) error {
 			Host: f.host, Path: f.path, Packed: f.content.packed, Lost: lost, Revision: f.content.revision,
 		})
 		if lost && !j.catalog.has(harness.Backup{Revision: f.content.revision}) {
-			j.site.Recorder.AddNote(f.host, "", "The disaster destroyed backups that lay only in "+f.location+".")
+			j.site.Recorder.AddNote(f.host, "", "The disaster destroyed backups that were stored only in "+f.location+".")
 		}
 	}
 	j.site.Recorder.SetBackupJob(j.record)
