@@ -38,7 +38,7 @@ endef
 # What users download, in bin/release.
 include .ci/release.mk
 
-# make short, make test, make test-all and their parts.
+# make test, make test-all and the other targets that run tests.
 include .ci/test.mk
 
 # make test-engines.
@@ -46,7 +46,7 @@ include .ci/engines.mk
 
 # The promises on speed and memory, as a table of ratios measured in this run.
 bench:
-	FIREDRILL_BENCH=full $(GO) test -count=1 -p 1 -timeout 120m -run '^$$' -bench . -benchtime 1x ./...
+	FIREDRILL_BENCH=full FIREDRILL_TEST_NEEDS=all $(GO) test -count=1 -p 1 -timeout 120m -run '^$$' -bench . -benchtime 1x ./...
 
 # The measured tables of the manual.
 include .ci/tables.mk

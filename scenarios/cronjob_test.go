@@ -12,6 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/recovery"
@@ -37,7 +38,7 @@ func cronJobCases() (cases []drillCase) {
 	for _, c := range cronJobDrills {
 		c.disaster = cmp.Or(c.disaster, "data-lost")
 		cases = append(cases, drillCase{
-			kind: "cronjob", name: c.name, scenario: named(c.disaster), on: []place{onRealHosts}, decorators: []any{Label("control-plane")},
+			kind: "cronjob", name: c.name, scenario: named(c.disaster), on: []place{onRealHosts}, decorators: []any{declares(needs.Kubernetes)},
 			run: c.runCronJob, expect: c.expectOfCronJob,
 		})
 	}

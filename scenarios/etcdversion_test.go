@@ -104,7 +104,7 @@ func useEmptyCache() {
 }
 
 var _ = Describe("a release of etcd", func() {
-	It("is downloaded, and runs on each kind of host", Label("etcd-version", onRealHosts.name), nextShard(), liveLabels(false, true), SpecTimeout(2*specTimeout), func(ctx SpecContext) {
+	It("is downloaded, and runs on each kind of host", Label("etcd-version"), alwaysLive(onRealHosts), SpecTimeout(2*specTimeout), func(ctx SpecContext) {
 		onRealHosts.mustSupport(named("data-lost"))
 		publish := exec.CommandContext(ctx, "sh", "-c", publishEtcd35, "sh", filepath.Join(fixtures, "etcd35"))
 		publish.Dir, publish.Stderr = GinkgoT().TempDir(), GinkgoWriter

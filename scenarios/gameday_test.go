@@ -17,6 +17,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/browser"
 	"github.com/etcd-firedrill/firedrill/fixtures/runbooks"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -67,7 +68,7 @@ func gameDayCases() []drillCase {
 		Expect(day.Hints).To(HaveLen(1))
 		Expect(day.Hints[0].Text).To(Equal("Who has data?"))
 	})
-	pages.decorators = []any{Label("browser")}
+	pages.decorators = []any{declares(needs.Browser)}
 	return []drillCase{byTheBook, leftAlone, openShell, pages}
 }
 

@@ -8,6 +8,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -49,7 +50,7 @@ func kubernetesCases() (cases []drillCase) {
 
 // withKubernetes returns a case with a control plane. With untilDisturbed, a held drill that disturbs no pod is repeated.
 func withKubernetes(name, scenario string, untilDisturbed bool) drillCase {
-	c := drillCase{kind: "kubernetes", name: name, scenario: named(scenario), on: []place{onProcesses}, decorators: []any{Label("control-plane")}}
+	c := drillCase{kind: "kubernetes", name: name, scenario: named(scenario), on: []place{onProcesses}, decorators: []any{declares(needs.Kubernetes)}}
 	c.run = func(ctx SpecContext, rt place) (report reports.Report) {
 		needKubernetes()
 		for range chances {

@@ -12,7 +12,8 @@ import (
 
 // liveCase says that `make test-all` runs a case, and why. The spec fails unless its drill has these traits and violates these checks.
 type liveCase struct {
-	core       bool   // `make test` runs it too; with a control plane, `make test-kubernetes` does
+	smoke      bool   // `make test` runs it too, and so does CI
+	core       bool   // CI runs it too
 	containers bool   // it runs on containers instead of processes
 	holds      bool   // a sound runbook recovers its disaster on real hosts
 	violates   string // names of checks, with spaces between them
@@ -22,7 +23,7 @@ type liveCase struct {
 
 // liveCases test the collection of evidence and the procedures. Every case of a scenario is live, listed or not.
 var liveCases = map[string]liveCase{
-	"scenario.kubeadm-force-new-cluster":  {core: true, shows: "process kill-one-member restart-every-host"},
+	"scenario.kubeadm-force-new-cluster":  {smoke: true, shows: "process kill-one-member restart-every-host"},
 	"scenario.etcd-snapshot-restore":      {core: true, containers: true, shows: "container"},
 	"scenario.etcd-snapshot-restore-auth": {core: true, violates: "lease-terms-kept old-tokens-work"},
 	"scenario.etcd-member-replace":        {core: true},
@@ -40,7 +41,7 @@ var liveCases = map[string]liveCase{
 	"upgrade.etcd-downgrade":                      {},
 
 	"control.different-snapshot-on-one-member": {core: true, violates: "replicas-agree"},
-	"control.restored-without-bump":            {core: true, violates: "revisions-unique watcher-informed"},
+	"control.restored-without-bump":            {smoke: true, violates: "revisions-unique watcher-informed"},
 	"control.flag-left-behind":                 {core: true, violates: "restart-keeps-members"},
 	"control.member-left-unstarted":            {core: true, violates: "members-are survives-one-member-loss"},
 	"control.the-dead-return":                  {core: true, violates: "dead-stay-out", shows: "power-on-the-dead"},
@@ -69,7 +70,7 @@ var liveCases = map[string]liveCase{
 	"gameday.by-the-book":            {core: true, shows: "team"},
 	"gameday.pages":                  {},
 
-	"real.ssh":                 {core: true, holds: true, shows: "systemd script"},
+	"real.ssh":                 {smoke: true, holds: true, shows: "systemd script"},
 	"real.ansible":             {shows: "playbook"},
 	"real.ansible-project":     {shows: "project"},
 	"real.page":                {holds: true, shows: "page"},

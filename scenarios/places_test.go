@@ -14,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/container"
@@ -31,7 +32,7 @@ func TestMain(m *testing.M) {
 
 // forgetDefaults removes the caller's FIREDRILL_ variables, because they set the defaults of flags. Those of the tests stay.
 func forgetDefaults() {
-	ofTests := []string{"FIREDRILL_REQUIRE", "FIREDRILL_PAGES", "FIREDRILL_TEST_RUNS", "FIREDRILL_BENCH"}
+	ofTests := []string{"FIREDRILL_REQUIRE", "FIREDRILL_PAGES", "FIREDRILL_TEST_RUNS", "FIREDRILL_BENCH", needs.Variable}
 	for _, entry := range os.Environ() {
 		name, _, _ := strings.Cut(entry, "=")
 		if strings.HasPrefix(name, "FIREDRILL_") && !slices.Contains(ofTests, name) {

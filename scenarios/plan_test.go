@@ -12,7 +12,7 @@ import (
 )
 
 var _ = Describe("the example of firedrill init", func() {
-	It("holds, and shows the disasters without a runbook", Label("plan"), alwaysLive(onRealHosts), func(ctx SpecContext) {
+	It("holds, and shows the disasters without a runbook", Label("plan"), alwaysLive(onRealHosts), SpecTimeout(specTimeout), func(ctx SpecContext) {
 		onRealHosts.mustSupport(named("quorum-lost"))
 		dir := GinkgoT().TempDir()
 		firedrill := func(args ...string) string {
@@ -30,7 +30,7 @@ var _ = Describe("the example of firedrill init", func() {
 })
 
 var _ = Describe("a policy with a runbook", func() {
-	It("times its lines beside a documented procedure", Label("plan"), alwaysLive(onRealHosts), func(ctx SpecContext) {
+	It("times its lines beside a documented procedure", Label("plan"), alwaysLive(onRealHosts), SpecTimeout(specTimeout), func(ctx SpecContext) {
 		onRealHosts.mustSupport(named("data-lost"))
 		dir := copyWith(filepath.Join(fixtures, "clusters/testdata/lacks"), `-- slow.sh --
 #!/bin/bash

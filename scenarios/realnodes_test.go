@@ -5,6 +5,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -39,7 +40,7 @@ var nodeDrills = []realDrill{
 
 func nodeCases() (cases []drillCase) {
 	for _, d := range nodeDrills {
-		decorators := []any{Label("control-plane")}
+		decorators := []any{declares(needs.Kubernetes)}
 		if d.flags != oneNode && d.cluster != singleNode {
 			decorators = append(decorators, Serial) // because each node needs a core
 		}

@@ -11,15 +11,13 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 func TestScenarios(t *testing.T) {
-	if testing.Short() {
-		t.Skip("drills are not short")
-	}
 	RegisterFailHandler(Fail)
 	RunSpecs(t, "scenarios and controls")
 }
@@ -40,7 +38,7 @@ const specTimeout = 20 * time.Minute
 func seen(drill func() reports.Report) reports.Report {
 	report := drill()
 	if mayOweItsVerdictToTheMachine(report) {
-		AddReportEntry("drilled once more, because this machine was too busy", explain(report))
+		AddReportEntry(needs.Repeated, explain(report))
 		report = drill()
 	}
 	reportCause(report)

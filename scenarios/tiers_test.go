@@ -1,24 +1,20 @@
 package scenarios_test
 
 import (
-	"fmt"
 	"os"
 	"slices"
 
 	. "github.com/onsi/ginkgo/v2"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
-// SLICES and SHARDS in .ci/test.mk agree with these.
-const (
-	sliceCount = 8
-	shardCount = 16
-)
-
-// Every case has a drill on each of its hosts. .ci/test.mk selects the specs by these labels:
+// Every case has a drill on each of its hosts. fixtures/internal/shards selects the specs by their needs, and by these labels:
 //
-//	replay      judges a recording
-//	drill       runs a drill, and has a label shard-N for `make soak`
-//	live        a drill of `make test-all`, with a label core or slice-N unless it needs other programs
+//	replay      judges a recording, in every run of `go test`
+//	drill       runs a drill, in `make soak`
+//	live        a drill of `make test-all`, and of CI unless it is slow
+//	smoke       a drill of `make test`
 //	recorded    a drill of `make recordings`
 //	unrecorded  such a drill, whose recording is missing
 var _ = Describe("case", func() {
@@ -29,14 +25,17 @@ var _ = Describe("case", func() {
 			It(c.id()+" from its recording", about, Label("replay"), c.replay)
 		}
 		for i, rt := range c.on {
-			tier := nextShard()
+			tier := declares(needs.Slow)
 			switch {
 			case isLive && rt.name == live.hosts(c).name:
-				tier = append(tier, liveLabels(live.core, needsOtherPrograms(c))...)
+				tier = live.labels()
 			case !isLive && i == 0:
 				tier = append(tier, recordedLabels(c)...)
 			}
-			It(c.id()+" on "+rt.name, about, tier, Label(rt.name), func(ctx SpecContext) {
+			if c.kind == "gameday" {
+				tier = append(tier, declares(needs.CPU)...)
+			}
+			It(c.id()+" on "+rt.name, about, tier, drillOn(rt), func(ctx SpecContext) {
 				rt.mustSupport(c.scenario)
 				report := c.run(ctx, rt)
 				c.verify(report)
@@ -46,33 +45,35 @@ var _ = Describe("case", func() {
 				if *record && slices.Contains(tier, "recorded") {
 					c.saveRecording(report)
 				}
-			}, SpecTimeout(specTimeout), begins(c, rt), c.decorators)
+			}, SpecTimeout(specTimeout), c.decorators)
 		}
 	}
 })
 
-// sharded and sliced count the specs that have got a shard or a slice.
-var sharded, sliced int
+// declares returns the labels by which a spec declares its needs.
+func declares(needed ...needs.Need) Labels { return needs.Labels(needed...) }
 
-func nextShard() Labels {
-	sharded++
-	return Labels{"drill", fmt.Sprint("shard-", sharded%shardCount)}
+var _ = BeforeEach(func() {
+	needs.Declare(GinkgoT(), needs.OfLabels(CurrentSpecReport().Labels())...)
+})
+
+// drillOn returns the labels of every drill on a kind of host.
+func drillOn(rt place) Labels {
+	hosts := needs.Docker
+	if rt.name == onProcesses.name {
+		hosts = needs.Hosts
+	}
+	return append(declares(hosts), "drill", rt.name)
 }
 
-func liveLabels(core, otherPrograms bool) Labels {
+func (l liveCase) labels() Labels {
 	switch {
-	case core:
-		return Labels{"live", "core"}
-	case otherPrograms:
+	case l.smoke:
+		return Labels{"live", "smoke"}
+	case l.core:
 		return Labels{"live"}
 	}
-	sliced++
-	return Labels{"live", fmt.Sprint("slice-", sliced%sliceCount)}
-}
-
-// needsOtherPrograms reports whether Kubernetes or another etcd must be compiled for a case.
-func needsOtherPrograms(c drillCase) bool {
-	return slices.Contains([]string{"kubernetes", "nodes", "upgrade"}, c.kind)
+	return append(declares(needs.Slow), "live")
 }
 
 func recordedLabels(c drillCase) Labels {
@@ -82,15 +83,5 @@ func recordedLabels(c drillCase) Labels {
 	return Labels{"recorded"}
 }
 
-// alwaysLive returns the decorators of a spec that runs several drills by one command, and so cannot be a case.
-func alwaysLive(rt place) []any {
-	return []any{nextShard(), liveLabels(false, false), Label(rt.name), SpecTimeout(specTimeout), SpecPriority(2)}
-}
-
-// begins lets the long drills begin first, so that none runs on alone after all others have ended.
-func begins(c drillCase, rt place) SpecPriority {
-	if rt.name == onRealHosts.name || c.kind == "gameday" {
-		return 1
-	}
-	return 0
-}
+// alwaysLive returns the labels of a spec that runs several drills by one command, and so cannot be a case.
+func alwaysLive(rt place) Labels { return append(drillOn(rt), liveCase{}.labels()...) }

@@ -13,13 +13,12 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // A kept drill is imported, and its runbook holds on the new directory.
 func TestRealHostsAreImported(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts hosts")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	t.Setenv("FIREDRILL_BASE_IMAGE", debian.BaseImage(t))
 	const samples = "../../fixtures/clusters/"
 	for _, c := range []struct{ name, cluster, hosts, found string }{
@@ -40,9 +39,7 @@ func TestRealHostsAreImported(t *testing.T) {
 
 // The hosts of a kept drill stand in for production, and the plan that init writes for them holds without an edit.
 func TestRealHostsGetAPlanThatHolds(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts hosts")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	t.Setenv("FIREDRILL_BASE_IMAGE", debian.BaseImage(t))
 	t.Setenv("FIREDRILL_RATE", "40")
 	dir := t.TempDir()

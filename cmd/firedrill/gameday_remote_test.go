@@ -20,6 +20,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/browser"
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // remoteStepTimeout bounds each wait of a remote game day, on a busy machine too.
@@ -27,9 +28,7 @@ const remoteStepTimeout = 3 * time.Minute
 
 // Two players join by OpenSSH with only their invitations, and replace a lost member. The facilitator works in Chromium.
 func TestRealHostsGameDayWithRemotePlayers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts hosts")
-	}
+	needs.Declare(t, needs.Docker, needs.Browser, needs.Slow)
 	facilitator := browser.Open(t)
 	wall := facilitator.Tab()
 	day := openRemoteGameDay(t)

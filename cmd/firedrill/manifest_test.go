@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/fixtures/onenode"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
@@ -22,9 +23,7 @@ import (
 // FIREDRILL_JOB has other arguments for `firedrill manifest run`, such as "--pods 50 -- --all --repeat 2". FIREDRILL_SEARCH adds a
 // job of `firedrill manifest chaos` with its arguments, such as "--pods 2 -- --for 1s --runtime kubernetes".
 func TestManifestsOnKubernetes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a Kubernetes node")
-	}
+	needs.Declare(t, needs.Kubernetes)
 	node := onenode.Open(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Minute)
 	defer cancel()

@@ -30,9 +30,6 @@ type privacyLab struct {
 }
 
 func newPrivacyLab(t *testing.T) *privacyLab {
-	if testing.Short() {
-		t.Skip("it starts hosts")
-	}
 	if os.Geteuid() != 0 {
 		t.Skip("only root can act as another user")
 	}

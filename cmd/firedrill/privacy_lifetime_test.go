@@ -8,10 +8,13 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // A suspended firedrill keeps its connections open, like a client that has vanished from a remote engine.
 func TestHostsOfASuspendedRunStopWithoutAVerdict(t *testing.T) {
+	needs.Declare(t, needs.Docker, needs.Slow)
 	lab := newPrivacyLab(t)
 
 	for _, c := range []privacyCase{
@@ -37,6 +40,7 @@ func TestHostsOfASuspendedRunStopWithoutAVerdict(t *testing.T) {
 }
 
 func TestHostsOfAKilledRunServeOnWithKeep(t *testing.T) {
+	needs.Declare(t, needs.Docker, needs.Slow)
 	lab := newPrivacyLab(t)
 	c := privacyCase{command: "run", hosts: realHosts, script: "restore-by-ssh.sh"}
 	kept := lab.newRun(t, c)
@@ -68,6 +72,7 @@ func TestHostsOfAKilledRunServeOnWithKeep(t *testing.T) {
 
 // Each supervisor of etcd would restart it, if the host went on.
 func TestRealHostsOfAKilledRunStop(t *testing.T) {
+	needs.Declare(t, needs.Docker, needs.Slow)
 	lab := newPrivacyLab(t)
 
 	for _, cluster := range []string{"kubeadm", "docker"} {
@@ -83,6 +88,7 @@ func TestRealHostsOfAKilledRunStop(t *testing.T) {
 }
 
 func TestAPIServerOfAKilledRunStops(t *testing.T) {
+	needs.Declare(t, needs.Kubernetes)
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
 		t.Skip("KUBEBUILDER_ASSETS names no directory with Kubernetes' programs")
 	}

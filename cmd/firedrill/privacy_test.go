@@ -7,6 +7,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // These tests follow a snapshot with a marked value through the commands that take one. They check this rule: a user's data
@@ -35,18 +37,22 @@ type privacyCase struct {
 	pausesAtBackup bool
 	// exposed says that firedrill cannot protect the ports. It must warn instead.
 	exposed bool
-	// quick are the endings that `make test` runs.
+	// quick are the endings that CI runs.
 	quick []runEnding
 }
 
 var privacyCases = []privacyCase{
 	{command: "rehearse", hosts: processHosts, script: "verify.sh", quick: []runEnding{endsViolated, endsKilled}},
 	{command: "rehearse", hosts: containerHosts, script: "verify.sh"},
-	{command: "rehearse", hosts: podHosts, script: "verify.sh"},
 	{command: "run", hosts: processHosts, script: "restore.sh", exposed: true, quick: []runEnding{endsInterrupted}},
 	{command: "run", hosts: containerHosts, pausesAtBackup: true},
 	{command: "run", hosts: realHosts, script: "restore-by-ssh.sh"},
 	{command: "policy", hosts: realHosts, script: "restore-by-ssh.sh"},
+}
+
+// privacyCasesOnPods share one Kubernetes node.
+var privacyCasesOnPods = []privacyCase{
+	{command: "rehearse", hosts: podHosts, script: "verify.sh"},
 	{command: "run", hosts: podHosts, script: "restore.sh", exposed: true},
 }
 
@@ -60,46 +66,41 @@ const (
 	endsKilled      runEnding = "SIGKILL"
 )
 
-// testTier is the target of .ci/test.mk that runs a case. Each has a test of its own, because the targets choose by name.
-type testTier int
+var runEndings = []runEnding{endsHeld, endsViolated, endsInterrupted, endsKilled}
 
-const (
-	quickTier testTier = iota
-	slowTier
-	nodeTier
-)
-
-func (c privacyCase) tier(ending runEnding) testTier {
-	switch {
-	case c.hosts == podHosts:
-		return nodeTier
-	case slices.Contains(c.quick, ending):
-		return quickTier
-	}
-	return slowTier
+func (c privacyCase) name(ending runEnding) string {
+	return c.command + " on " + string(c.hosts) + ", " + string(ending)
 }
 
-func TestUserDataStaysPrivate(t *testing.T)           { runPrivacyCases(t, quickTier) }
-func TestUserDataStaysPrivateOnAllHosts(t *testing.T) { runPrivacyCases(t, slowTier) }
-func TestUserDataStaysPrivateOnPods(t *testing.T)     { runPrivacyCases(t, nodeTier) }
-
-func runPrivacyCases(t *testing.T, tier testTier) {
-	lab := newPrivacyLab(t)
-	if tier == nodeTier {
-		lab.startNode(t)
+func (c privacyCase) needs(ending runEnding) []needs.Need {
+	switch {
+	case slices.Contains(c.quick, ending):
+		return []needs.Need{needs.Hosts}
+	case c.hosts == processHosts:
+		return []needs.Need{needs.Hosts, needs.Slow}
 	}
+	return []needs.Need{needs.Docker, needs.Slow}
+}
 
+func TestUserDataStaysPrivate(t *testing.T) {
 	for _, c := range privacyCases {
-		for _, ending := range []runEnding{endsHeld, endsViolated, endsInterrupted, endsKilled} {
-			if c.tier(ending) != tier {
-				continue
-			}
-			t.Run(c.command+" on "+string(c.hosts)+", "+string(ending), func(t *testing.T) {
-				if tier == quickTier {
-					t.Parallel() // these runs mostly wait
-				}
-				followMarkedSnapshot(lab.newRun(t, c), ending)
+		for _, ending := range runEndings {
+			t.Run(c.name(ending), func(t *testing.T) {
+				needs.Declare(t, c.needs(ending)...)
+				followMarkedSnapshot(newPrivacyLab(t).newRun(t, c), ending)
 			})
+		}
+	}
+}
+
+func TestUserDataStaysPrivateOnPods(t *testing.T) {
+	needs.Declare(t, needs.Kubernetes)
+	lab := newPrivacyLab(t)
+	lab.startNode(t)
+
+	for _, c := range privacyCasesOnPods {
+		for _, ending := range runEndings {
+			t.Run(c.name(ending), func(t *testing.T) { followMarkedSnapshot(lab.newRun(t, c), ending) })
 		}
 	}
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/onenode"
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3gateway"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 )
@@ -51,7 +52,7 @@ func TestMain(m *testing.M) {
 
 // forgetDefaults removes the caller's FIREDRILL_ variables, because they set the defaults of flags. Those of the tests stay.
 func forgetDefaults() {
-	ofTests := []string{"FIREDRILL_REQUIRE", "FIREDRILL_PAGES", "FIREDRILL_JOB", "FIREDRILL_SEARCH", onenode.Running}
+	ofTests := []string{"FIREDRILL_REQUIRE", "FIREDRILL_PAGES", "FIREDRILL_JOB", "FIREDRILL_SEARCH", onenode.Running, needs.Variable}
 	for _, entry := range os.Environ() {
 		name, _, _ := strings.Cut(entry, "=")
 		if strings.HasPrefix(name, "FIREDRILL_") && !slices.Contains(ofTests, name) {
@@ -65,9 +66,7 @@ func TestScripts(t *testing.T) { runScripts(t, "testdata/script") }
 
 // A game day, a schedule and a CI job on real hosts: see testdata/realhosts.
 func TestRealHostsScripts(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts hosts")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	runScripts(t, "testdata/realhosts", "FIREDRILL_BASE_IMAGE="+debian.BaseImage(t), "DOCKER_HOST="+os.Getenv("DOCKER_HOST"))
 }
 
@@ -77,6 +76,7 @@ func runScripts(t *testing.T, dir string, env ...string) {
 		RequireExplicitExec: true,
 		Condition:           condition,
 		Setup: func(e *testscript.Env) error {
+			e.Values[testKey{}] = e.T()
 			e.Values[fakeDrillKey], e.Vars = &fakeDrill{}, append(e.Vars, env...)
 			// Beneath $WORK the path of a desk's socket may be longer than a socket's can be.
 			tmp, err := os.MkdirTemp("", "")
@@ -85,6 +85,7 @@ func runScripts(t *testing.T, dir string, env ...string) {
 			return err
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"needs":     declareNeeds,
 			"bucket":    bucket,
 			"estate":    estate,
 			"heard":     heard,
@@ -99,6 +100,21 @@ func runScripts(t *testing.T, dir string, env ...string) {
 			"kubebin":   fakeControlPlane,
 		},
 	})
+}
+
+// testKey is the key of a script's *testing.T among its values.
+type testKey struct{}
+
+// needs NEED… skips the rest of the script unless these needs are requested.
+func declareNeeds(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) == 0 {
+		ts.Fatalf("usage: needs NEED…")
+	}
+	var needed []needs.Need
+	for _, word := range args {
+		needed = append(needed, needs.Need(word))
+	}
+	needs.Declare(ts.Value(testKey{}).(needs.T), needed...)
 }
 
 // condition knows [engine]: a container engine answers, or has to; [static]: this program can run on hosts; and
@@ -149,6 +165,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(err)
 	err = ts.Exec(args[1], args[2:]...)
 	if err != nil && want < exitInconclusive && blamesDelay.MatchString(ts.ReadFile("stdout")) {
+		ts.Logf("%s", needs.Repeated)
 		err = ts.Exec(args[1], args[2:]...)
 	}
 	var exit *exec.ExitError

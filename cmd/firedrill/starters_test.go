@@ -13,15 +13,14 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
 var allStarters = flag.Bool("all-starters", false, "drill every row of testdata/starters/matrix.txt")
 
 func TestRealHostsAreRecoveredByStarterRunbooks(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts hosts")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	t.Setenv("FIREDRILL_BASE_IMAGE", debian.BaseImage(t))
 	matrix, err := os.ReadFile("testdata/starters/matrix.txt")
 	if err != nil {

@@ -17,15 +17,14 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 	"github.com/etcd-firedrill/firedrill/harness/runtimetest"
 )
 
 func TestContainer(t *testing.T) {
-	if testing.Short() {
-		t.Skip("hosts are not short")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	SetDefaultEventuallyTimeout(20 * time.Second)
 	SetDefaultEventuallyPollingInterval(20 * time.Millisecond)
 	RegisterFailHandler(Fail)

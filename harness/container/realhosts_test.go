@@ -24,6 +24,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
@@ -42,9 +43,7 @@ func newRealTest(t *testing.T, members int, change func(*layout.Cluster)) realTe
 }
 
 func newRealTestWith(t *testing.T, opt Options, members int, change func(*layout.Cluster)) realTest {
-	if testing.Short() {
-		t.Skip("hosts are not short")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	g := NewWithT(t)
 	g.SetDefaultEventuallyTimeout(2 * time.Minute)
 	g.SetDefaultEventuallyPollingInterval(100 * time.Millisecond)
@@ -267,9 +266,7 @@ func TestRealHostsOfAKilledDrillAreSwept(t *testing.T) {
 
 // runUntilKilled runs the test in another process, which must kill itself, and returns the ID of its drill.
 func runUntilKilled(t *testing.T) string {
-	if testing.Short() {
-		t.Skip("hosts are not short")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	RegisterTestingT(t) // for leftovers
 	drill := newDrill()
 	child := exec.Command(ownExecutable, "-test.run=^"+t.Name()+"$")

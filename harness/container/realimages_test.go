@@ -17,6 +17,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/container/internal/firstboot"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
@@ -31,9 +32,7 @@ type imageTest struct {
 }
 
 func newImageTest(t *testing.T, opt Options) *imageTest {
-	if testing.Short() {
-		t.Skip("images are not short")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	it := &imageTest{WithT: NewWithT(t), t: t}
 	opt.BaseImage, opt.Progress = debian.BaseImage(t), &it.progress
 	var err error

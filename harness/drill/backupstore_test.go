@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3gateway"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -91,6 +92,7 @@ func TestStoreOutageDuringRecoveryIsAnError(t *testing.T) {
 // The whole of a restore with backups and a bundle works against a server that others
 // wrote; what was kept in it stays, where it was asked for.
 func TestRestoreFromThirdPartyS3Server(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	if !alone(t) {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -16,6 +17,7 @@ import (
 
 // Only the facilitator's page names the complication. The team cannot power the host on, and may give up safely.
 func TestTeamMeetsAnUnreachableHost(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	t.Parallel()
 	s := stoppedByHand()
 	s.Given.Members, s.Break = 3, []harness.Fault{fault.StopEtcd{Who: harness.Hosts("m2")}}

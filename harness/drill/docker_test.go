@@ -8,6 +8,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -15,9 +16,7 @@ import (
 
 // The project's image has a digest, so this also shows that the hosts' Docker finds such an image.
 func TestRealHostsStopIfDockerDisagreesWithTheFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("drills are not short")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	t.Parallel()
 	g := NewWithT(t)
 	rt, err := container.New(t.Context(), container.Options{BaseImage: debian.BaseImage(t)})

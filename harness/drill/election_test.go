@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -12,6 +13,7 @@ import (
 
 // A runbook for one lost member may rely on the others, and need not try again.
 func TestRecoveryBeginsAfterASlowElection(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	t.Parallel()
 	s := byHand(t, "etcdctl put key value\n")
 	s.Given.Members = 3

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -24,6 +25,7 @@ import (
 // transcript are those that it renders, once what only a running drill can know
 // is put back to its placeholder.
 func TestExplainPrintsTheCommandsThatRun(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	t.Parallel()
 	for _, c := range []struct {
 		name    string

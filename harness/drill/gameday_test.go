@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -370,6 +371,7 @@ func TestLeavingTheClusterCountsAsARefusal(t *testing.T) {
 // who answers, and neither what was done to the others nor that clean hosts were made
 // ready in place of the lost. The facilitator sees it all.
 func TestWallHidesFaultsAndSpareHosts(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	t.Parallel()
 	s := stoppedByHand()
 	s.Name, s.Given.Members, s.Promises = "all-kinds", 5, []harness.Check{check.ProcedureRefused{}}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3gateway"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -72,9 +73,7 @@ func alone(t *testing.T) bool {
 	if os.Getenv(aloneMark) == t.Name() {
 		return true
 	}
-	if testing.Short() {
-		t.Skip("drills are not short")
-	}
+	needs.Declare(t, needs.Hosts)
 	t.Parallel()
 	self, err := os.Executable()
 	if err != nil {
@@ -107,9 +106,7 @@ type rig struct {
 
 func newRig(t *testing.T) rig {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("drills are not short")
-	}
+	needs.Declare(t, needs.Hosts)
 	dir := t.TempDir()
 	r := rig{base: filepath.Join(dir, "base"), out: filepath.Join(dir, "runs")}
 	var err error

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -39,9 +40,7 @@ func (l lend) Do(ctx context.Context, s harness.Site, _ harness.Host, _ string) 
 // chooses the workstation's image, and never runs.
 func bootSharedHosts(t *testing.T, clusterDir, path string) sharedHosts {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("drills are not short")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	rt, err := container.New(t.Context(), container.Options{BaseImage: debian.BaseImage(t)})
 	if err != nil {
 		t.Fatal(err)

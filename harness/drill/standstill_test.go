@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -16,6 +17,7 @@ import (
 
 // A recovery that completes and leaves the cluster broken is judged at a standstill, and not at a deadline.
 func TestBrokenClusterIsJudgedAtAStandstill(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	t.Parallel()
 	start := func(flags string, hosts ...string) harness.Step {
 		return harness.Step{Name: "start etcd on " + strings.Join(hosts, ", "), On: harness.Hosts(hosts...), Do: harness.Script(

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -97,6 +98,7 @@ func TestEveryKindOfPortIsTried(t *testing.T) {
 }
 
 func TestABackupOfALargeDatabaseIsVerified(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	t.Parallel()
 	s := secured("")
 	s.Backups.Every = 2 * time.Second
@@ -106,6 +108,7 @@ func TestABackupOfALargeDatabaseIsVerified(t *testing.T) {
 
 // One drill has all these mistakes, because each is found by a check of its own.
 func TestCarelessRecoveryFailsEveryTry(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	t.Parallel()
 	reserved, err := port.Reserve()
 	if err != nil {
@@ -126,6 +129,7 @@ func TestCarelessRecoveryFailsEveryTry(t *testing.T) {
 }
 
 func TestAUserThatCanNoLongerWriteIsFound(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	t.Parallel()
 	s := secured("", harness.Step{Name: "let the app only read", On: harness.Everyone, Do: harness.Script(
 		`{{etcdctl name}} role add reader && {{etcdctl name}} role grant-permission reader read "" --prefix &&
@@ -140,6 +144,7 @@ func TestAUserThatCanNoLongerWriteIsFound(t *testing.T) {
 }
 
 func TestAScriptThatCannotBeFollowedIsInconclusive(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	t.Parallel()
 	const manifest = `{apiVersion: v1, kind: Pod, metadata: {name: etcd}, spec: {containers: [{name: etcd, image: etcd, command: [sh, -c, ". /etc/default/etcd; exec etcd"]}]}}`
 	path := filepath.Join(t.TempDir(), "runbook.sh")

@@ -8,6 +8,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/browser"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // visit opens a page and waits until it is live.
@@ -26,6 +27,7 @@ func heardOf(w *browser.Window, e *fake, what string) {
 
 // A game day from its two pages: the facilitator's and the wall.
 func TestAGameDayInABrowser(t *testing.T) {
+	needs.Declare(t, needs.Browser)
 	e := newFake()
 	s := open(t, e, "")
 	facilitator := browser.Open(t)

@@ -9,11 +9,13 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/browser"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 // The clocks count on between two events, and do not jump back with the next.
 func TestClocksCountOnInABrowser(t *testing.T) {
+	needs.Declare(t, needs.Browser)
 	e := newFake()
 	e.stage = stageAt(Alarm)
 	e.started = time.Now()
@@ -35,6 +37,7 @@ func TestClocksCountOnInABrowser(t *testing.T) {
 
 // Lines that do not change are kept, so that a marked text stays marked.
 func TestLinesStayInABrowser(t *testing.T) {
+	needs.Declare(t, needs.Browser)
 	e := newFake()
 	e.stage = stageAt(Alarm)
 	s := open(t, e, "")
@@ -54,6 +57,7 @@ func TestLinesStayInABrowser(t *testing.T) {
 
 // What people type is shown as text by page.js as well.
 func TestHostileTextInABrowser(t *testing.T) {
+	needs.Declare(t, needs.Browser)
 	e := newFake()
 	s := open(t, e, "")
 	w := browser.Open(t)
@@ -85,6 +89,7 @@ func quoteJS(text string) string {
 // The connection is lost and seen to be; it comes back, with another game day at the
 // same address, and the page is that one's.
 func TestALostConnectionInABrowser(t *testing.T) {
+	needs.Declare(t, needs.Browser)
 	e := newFake()
 	e.stage = stageAt(Alarm)
 	w := browser.Open(t)
@@ -120,6 +125,7 @@ func TestALostConnectionInABrowser(t *testing.T) {
 // Without scripts a page shows the same, and says that it does not update itself. The clocks
 // stand still, to be compared.
 func TestWithoutScriptsInABrowser(t *testing.T) {
+	needs.Declare(t, needs.Browser)
 	w := browser.Open(t)
 	w.Do(browser.Wide(1280, 800), browser.OnLoad(`performance.now = () => 1000`))
 	const words = `[...document.querySelectorAll('main [data-slot], main [data-table]')].filter(e => e.checkVisibility()).map(e => (e.dataset.slot ?? e.dataset.table) + ' ' + (e.dataset.tone ?? '') + ': ' + e.innerText).join('\n')`

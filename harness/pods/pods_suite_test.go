@@ -13,13 +13,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/onenode"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/runtimetest"
 )
 
 func TestPods(t *testing.T) {
-	if testing.Short() {
-		t.Skip("hosts are not short")
-	}
+	needs.Declare(t, needs.Kubernetes)
 	node := onenode.Open(t)
 	if err := node.LoadProgram(t.Context(), testOptions.Image, "/proc/self/exe"); err != nil {
 		t.Fatal(err)

@@ -13,15 +13,14 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
 	"github.com/etcd-firedrill/firedrill/harness/runtimetest"
 )
 
 func TestProcess(t *testing.T) {
-	if testing.Short() {
-		t.Skip("hosts are not short")
-	}
+	needs.Declare(t, needs.Hosts)
 	SetDefaultEventuallyTimeout(20 * time.Second)
 	SetDefaultEventuallyPollingInterval(20 * time.Millisecond)
 	RegisterFailHandler(Fail)

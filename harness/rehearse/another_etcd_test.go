@@ -14,6 +14,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/process"
@@ -72,6 +73,7 @@ func takenBy(t *testing.T, bin string, keys int) string {
 // from ours in how they restore, hash and count, and on ours too; one of a newer etcd is
 // refused by them.
 func TestWithAnotherEtcdThanOurs(t *testing.T) {
+	needs.Declare(t, needs.Hosts, needs.Slow)
 	ours := onProcess(t)
 	bin := etcd35(t)
 	theirs, err := process.New(process.Options{EtcdBin: bin})

@@ -18,6 +18,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/apiserverconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
@@ -36,9 +37,10 @@ type controlPlane struct {
 // startControlPlane skips the test unless Kubernetes' programs are there.
 func startControlPlane(t *testing.T, encryptionConfig string, flags ...string) *controlPlane {
 	t.Helper()
+	needs.Declare(t, needs.Kubernetes)
 	p := &controlPlane{t: t, bin: os.Getenv(programs.Variable)}
-	if p.bin == "" || testing.Short() {
-		t.Skipf("it takes Kubernetes' programs in %s: make test-kubernetes", programs.Variable)
+	if p.bin == "" {
+		t.Skipf("no programs of Kubernetes: make kubernetes builds them, and %s names their directory", programs.Variable)
 	}
 	must := func(err error) {
 		t.Helper()

@@ -16,6 +16,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
@@ -173,6 +174,7 @@ func TestRehearsalAsksKubernetesForEveryObject(t *testing.T) {
 
 // Each case is a custom resource in a group of its own, which a real API server writes and another one reads.
 func TestRehearsalAsksKubernetesAndOurCheckAgrees(t *testing.T) {
+	needs.Declare(t, needs.Kubernetes)
 	cbc, gcm, box := keyOf("aescbc", "key1", "a"), keyOf("aesgcm", "key1", "b"), keyOf("secretbox", "key1", "c")
 	k3s := keyOf("aescbc", "aescbckey-2021-12-10T22:54:38Z", "d")
 	cases := []struct {

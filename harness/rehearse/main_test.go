@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
@@ -41,9 +42,7 @@ func TestMain(m *testing.M) {
 // nothing must be left.
 func onProcess(t testing.TB) harness.Runtime {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("it takes a cluster")
-	}
+	needs.Declare(t, needs.Hosts)
 	tmp := t.TempDir()
 	t.Setenv("TMPDIR", tmp)
 	rt, err := process.New(process.Options{})
@@ -80,9 +79,7 @@ func nothingIn(t testing.TB, dir string) {
 // skipped, unless one is required.
 func onContainers(t testing.TB) harness.Runtime {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("it takes a cluster")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	if !required.Is(required.Container) {
 		if _, err := container.Available(t.Context()); err != nil {
 			t.Skipf("no Docker engine answers: %v", err)

@@ -15,6 +15,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
@@ -23,9 +24,7 @@ import (
 // taken is a snapshot of an etcd in which do was done, as etcdctl saves it.
 func taken(t *testing.T, do func(ctx context.Context, c *clientv3.Client) error, login []string, args ...string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("it takes a cluster")
-	}
+	needs.Declare(t, needs.Hosts)
 	cluster := localetcd.New(t.TempDir(), 1, args...)
 	defer func() {
 		if err := cluster.Stop(); err != nil {

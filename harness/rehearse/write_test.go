@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 )
@@ -21,9 +22,7 @@ func (at) Name() string            { return "m1" }
 func (h at) ClientAddress() string { return h.endpoint }
 
 func TestMissingWriteAndSurvivingKeyAreFound(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it takes a cluster")
-	}
+	needs.Declare(t, needs.Hosts)
 	cluster := localetcd.New(t.TempDir(), 1)
 	defer func() {
 		if err := cluster.Stop(); err != nil {

@@ -31,6 +31,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/unwrap"
 )
@@ -389,9 +390,7 @@ func TestADeltaIsComparedWithItsChecksum(t *testing.T) {
 
 // gzip records the size modulo 4 GiB. The test needs as much disk.
 func TestAGzipAbove4GiBIsWhole(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it unpacks 4 GiB")
-	}
+	needs.Declare(t, needs.CPU, needs.Slow)
 	db := aSnapshot(t, 10)
 	var file bytes.Buffer
 	packed, sum := must(gzip.NewWriterLevel(&file, gzip.BestSpeed)), sha256.New()

@@ -20,6 +20,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/s3gateway"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 func TestMain(m *testing.M) {
@@ -181,9 +182,7 @@ var (
 
 // onGateway is a bucket of its own on the one versitygw of all tests.
 func onGateway(t *testing.T) place {
-	if testing.Short() {
-		t.Skip("versitygw is built from source, which takes minutes the first time")
-	}
+	needs.Declare(t, needs.Slow)
 	gatewayOnce.Do(func() {
 		// A build that outlived the tests would be nobody's.
 		ctx := context.Background()

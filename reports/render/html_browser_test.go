@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/browser"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // seen is what look found on a page.
@@ -80,6 +81,7 @@ func pagesDir(t *testing.T) string { return cmp.Or(os.Getenv("FIREDRILL_PAGES"),
 // Every page, as a telephone, a tablet and a desk show it, light and dark: nothing is
 // asked of the network, nothing complains, nothing sticks out, all text is legible.
 func TestPagesInABrowser(t *testing.T) {
+	needs.Declare(t, needs.Browser)
 	w := browser.Open(t)
 	dir := pagesDir(t)
 	for name, text := range pages(t) {
@@ -108,6 +110,7 @@ func TestPagesInABrowser(t *testing.T) {
 }
 
 func TestTheAnswerNeedsNoScrollingInABrowser(t *testing.T) {
+	needs.Declare(t, needs.Browser)
 	w, all := browser.Open(t), pages(t)
 	const inView = `(e => {
 	  const r = e.getBoundingClientRect();

@@ -14,6 +14,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/browser"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -129,6 +130,7 @@ func TestSummaryOfALargeSweepKeepsTheWorstResults(t *testing.T) {
 }
 
 func TestSweepPrintsOnTwoPagesInABrowser(t *testing.T) {
+	needs.Declare(t, needs.Browser)
 	crowded := sweptRunbook(12, 1, 3, 5)
 	crowded.VersionMismatch = &reports.VersionMismatch{Drill: "3.7.3", Nodes: "3.5.21"}
 	for i := range 30 {

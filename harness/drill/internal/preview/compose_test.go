@@ -6,15 +6,14 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 )
 
 func TestRealHostsComposeNamesAMisspeltKey(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it builds an image")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	images := container.Options{BaseImage: debian.BaseImage(t)}
 	enter(t, "-- book/run.sh --\ntrue\n")
 	must(t, layout.Write("stack", "docker"))

@@ -13,6 +13,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
@@ -152,9 +153,7 @@ func TestSoundSamplesGetNoWarning(t *testing.T) {
 }
 
 func TestOlderEtcdLacksOtherCommands(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it downloads etcd")
-	}
+	needs.Declare(t, needs.Slow)
 	older := container.Options{EtcdBin: debian.Etcd34(t)}
 	withoutEngine(t)
 	enter(t, `-- book/run.sh --
@@ -174,9 +173,7 @@ ETCDCTL_API=2 etcdctl cluster-health
 }
 
 func TestRealHostsImagesAnswerADryRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it builds images")
-	}
+	needs.Declare(t, needs.Docker, needs.Slow)
 	images := container.Options{BaseImage: debian.BaseImage(t)}
 	enter(t, `-- cluster/Dockerfile --
 ARG BASE

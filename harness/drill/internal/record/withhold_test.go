@@ -15,6 +15,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
@@ -118,9 +119,7 @@ func TestOwnFieldsExist(t *testing.T) {
 
 // A failure here usually means that a check or a diagnosis reads a message whose words are missing in withhold's words.txt.
 func TestWithholdingChangesNoVerdictOrCause(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it judges every recording twice")
-	}
+	needs.Declare(t, needs.CPU, needs.Slow)
 	recordings, err := filepath.Glob("../../../../scenarios/testdata/recordings/*.tar.zst")
 	if err != nil || len(recordings) == 0 {
 		t.Fatalf("got no recordings and the error %v, want those of the scenarios", err)
