@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -151,16 +150,19 @@ func TestExecEscaped(t *testing.T) {
 	for name, does := range map[string]string{"silent": "--stubborn", "printing": "--lines=1000000000"} {
 		t.Run(name, func(t *testing.T) {
 			w := boot(t, newMachine(t))
-			began := time.Now()
+			// Either process outlasts the timeout of exec, which fails the test if the command waits for it.
 			code, out, _ := w.exec(t, nil, "sh", "-c", "/fake/etcd --print=begun --escaped="+does+" --print=ended --exit=4 2>&1")
-			if took := time.Since(began); code != 4 || took > 5*child.OutputLinger {
-				t.Errorf("after %v it ends with %d", took, code)
+			if code != 4 {
+				t.Errorf("got the exit status %d, want 4", code)
 			}
 			var pid int
 			if _, err := fmt.Sscanf(out, "begun\nchild %d\n", &pid); err != nil || !strings.Contains(out, "ended\n") {
 				t.Fatalf("it prints %.200q", out)
 			}
 			if does == "--stubborn" {
+				if !alive(pid) {
+					t.Fatalf("process %d has ended, want it to outlive the command", pid)
+				}
 				if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 					t.Error(err)
 				}

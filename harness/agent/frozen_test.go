@@ -7,12 +7,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/hashicorp/yamux"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 )
@@ -80,6 +84,29 @@ func ended(t *testing.T, what <-chan error) error {
 	}
 }
 
+func TestABlockedRequestClosesTheSessionAtTheCutLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ours, theirs := net.Pipe()
+		defer theirs.Close()
+		mux, err := yamux.Client(ours, muxConfig())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer mux.Close()
+		l := &link{mux: mux}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		defer l.limit(ctx)()
+
+		<-ctx.Done()
+		cancelled := time.Now()
+		<-mux.CloseChan()
+		if took := time.Since(cancelled); took != cutLimit {
+			t.Errorf("the session was closed %v after the request was cancelled, want %v", took, cutLimit)
+		}
+	})
+}
+
 // An agent that is frozen while something large is sent to it holds nobody up
 // for longer than cutLimit: neither who sends, nor who merely asks meanwhile.
 func TestFrozenAgent(t *testing.T) {
@@ -91,13 +118,14 @@ func TestFrozenAgent(t *testing.T) {
 		freeze(t, w)
 		go func() { sending <- w.Upload(ctx, "/x", 0o600, sent) }()
 		sent.stuck(t)
-		begun, enough := time.Now(), errors.New("somebody had enough")
+		enough := errors.New("somebody had enough")
 		cancel(enough)
-		if err := ended(t, sending); !errors.Is(err, enough) || !errors.Is(err, harness.ErrAgentLost) || !strings.Contains(err.Error(), "m1") {
-			t.Errorf("sending ends with %v", err)
+		err := ended(t, sending)
+		if !errors.Is(err, enough) || !errors.Is(err, harness.ErrAgentLost) || !strings.Contains(err.Error(), "m1") {
+			t.Fatalf("got %v, want the cause, ErrAgentLost and the host m1", err)
 		}
-		if took := time.Since(begun); took > cutLimit+3*time.Second {
-			t.Errorf("it took %v", took)
+		if want := "accepted no data for another " + cutLimit.String(); !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q in it", err, want)
 		}
 		w.events.await(t, harness.AgentLost, 1)
 		if err := w.Destroy(within(t, 10*time.Second)); err != nil {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
@@ -150,12 +151,43 @@ func TestEtcdThatIgnoresSIGTERMIsKilledAfterTheGrace(t *testing.T) {
 	cancel()
 	began := time.Now()
 	k.Run(ctx, context.Background())
-	if took := time.Since(began); took < 100*time.Millisecond || took > 5*time.Second {
-		t.Errorf("it took %v", took)
+	if took := time.Since(began); took < k.config.Grace {
+		t.Errorf("etcd ended after %v, want at least the grace period of %v", took, k.config.Grace)
 	}
 	n, _ := k.History.Latest()
 	if n.State.LastExit == nil || n.State.LastExit.Signal != "killed" || !n.State.LastExit.Asked {
 		t.Errorf("it ended as %+v", n.State.LastExit)
+	}
+}
+
+func TestTheKillIsDueAtTheEndOfTheGrace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const grace = 100 * time.Millisecond
+		k := newKubelet(t, Config{})
+		k.running = &etcdProcess{}
+		k.stopping = true // so that no signal is sent
+		began := time.Now()
+		k.stop(grace)
+		if got := (<-k.grace.C).Sub(began); got != grace {
+			t.Errorf("the kill is due after %v, want %v", got, grace)
+		}
+	})
+}
+
+// With any grace period but the configured 0, SIGTERM would end this etcd.
+func TestShutdownUsesTheConfiguredGrace(t *testing.T) {
+	k := newKubelet(t, Config{})
+	k.config.Grace = 0
+	run, err := k.startEtcd(staticpod.Pod{Argv: []string{"/bin/sh", "-c", "exec sleep 3600"}, Dir: "/"}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	k.running = run
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	k.Run(ctx, t.Context())
+	if n, _ := k.History.Latest(); n.State.LastExit == nil || n.State.LastExit.Signal != "killed" {
+		t.Errorf("got the exit %+v, want the signal killed", n.State.LastExit)
 	}
 }
 
