@@ -13,7 +13,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/process"
 )
+
+// expectNoTimeout fails the test if a stage of the drill, or its teardown, ran into a time limit.
+func expectNoTimeout(t *testing.T, err error) {
+	t.Helper()
+	if errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("got %v, want the drill to end before any time limit", err)
+	}
+}
 
 // An etcd that does not start before the steady state is not waited for.
 func TestEtcdThatNeverStartsIsAnError(t *testing.T) {
@@ -27,13 +36,13 @@ func TestEtcdThatNeverStartsIsAnError(t *testing.T) {
 		t.Run(arg, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t)
-			begun := time.Now()
 			_, err := r.run(t.Context(), t, crash(), drill.Options{EtcdArgs: []string{arg}})
 			if err == nil {
 				t.Fatal("no error")
 			}
-			if took := time.Since(begun); took > 20*time.Second {
-				t.Errorf("it took %v, want at most 20s", took)
+			expectNoTimeout(t, err)
+			if text := err.Error(); !strings.Contains(text, "etcd on m1 does not start: it exited 3 times") && !strings.Contains(text, "the manifest on m1 cannot be run") {
+				t.Errorf("got %v, want a crash loop or a bad manifest as the cause", err)
 			}
 			says(t, err.Error(), "boot the cluster: ", "m1", word, "\nhint: ", r.latest(t)+")")
 			says(t, read(t, r.latest(t), "timeline.jsonl"), "1 host up")
@@ -89,25 +98,59 @@ func TestCancelledDrillLeavesOnlyItsDirectory(t *testing.T) {
 			s.Promises = append(s.Promises, check.RestartKeepsMembers{Host: "m1"})
 			ctx, cancel := context.WithCancelCause(t.Context())
 			defer cancel(nil)
-			var told time.Time
 			_, err := r.run(ctx, t, s, drill.Options{PreloadKeys: 10, Progress: func(e harness.Event) {
-				if told.IsZero() && strings.HasPrefix(e.Text, c.at) {
-					told = time.Now()
+				if strings.HasPrefix(e.Text, c.at) {
 					cancel(errEnough)
 				}
 			}})
 			if !errors.Is(err, errEnough) {
 				t.Fatalf("got %v, want %v", err, errEnough)
 			}
-			if took := time.Since(told); took > 10*time.Second {
-				t.Errorf("it took %v to end, want at most 10s", took)
-			}
+			expectNoTimeout(t, err)
 			says(t, err.Error(), "): "+c.phase+": ", errEnough.Error())
 			dir := r.latest(t)
 			says(t, read(t, dir, "timeline.jsonl"), c.at)
 			if _, err := os.Stat(filepath.Join(dir, "born.db")); err == nil {
 				t.Error("the preloaded file is still there")
 			}
+		})
+	}
+}
+
+// BenchmarkCancelledDrill compares the time from a cancellation to the drill's end with the time of a whole drill. The
+// ratio should be below 1.
+func BenchmarkCancelledDrill(b *testing.B) {
+	rt, err := process.New(process.Options{Dir: filepath.Join(b.TempDir(), "base")})
+	if err != nil {
+		b.Fatal(err)
+	}
+	s := stopped()
+	s.Promises = append(s.Promises, check.RestartKeepsMembers{Host: "m1"})
+	began := time.Now()
+	if _, err := drill.Run(b.Context(), rt, s, drill.Options{Out: b.TempDir()}); err != nil {
+		b.Fatal(err)
+	}
+	whole := time.Since(began)
+
+	for _, at := range []string{"host powered on", "etcd started", "fault:", "step 2 on", "post-recovery test:"} {
+		b.Run(at, func(b *testing.B) {
+			var longest time.Duration
+			for b.Loop() {
+				ctx, cancel := context.WithCancelCause(b.Context())
+				var cancelled time.Time
+				_, err := drill.Run(ctx, rt, s, drill.Options{Out: b.TempDir(), Progress: func(e harness.Event) {
+					if cancelled.IsZero() && strings.HasPrefix(e.Text, at) {
+						cancelled = time.Now()
+						cancel(errEnough)
+					}
+				}})
+				cancel(nil)
+				if !errors.Is(err, errEnough) {
+					b.Fatalf("got %v, want %v", err, errEnough)
+				}
+				longest = max(longest, time.Since(cancelled))
+			}
+			b.ReportMetric(longest.Seconds()/whole.Seconds(), "ratio")
 		})
 	}
 }
@@ -230,15 +273,21 @@ func full(t *testing.T, size string) (dir string, fill func()) {
 func TestFullEvidenceDiskIsAnError(t *testing.T) {
 	r := newRig(t)
 	dir, fill := full(t, "8m")
-	s := stopped()
+	// The procedure never ends by itself, so either the full disk or a time limit ends it.
+	endless := func(ctx context.Context, _ harness.Host) (harness.Output, error) {
+		<-ctx.Done()
+		if cause := context.Cause(ctx); !strings.Contains(cause.Error(), "no space left on device") {
+			t.Errorf("the procedure ended with %q, want the full disk as the cause", cause)
+		}
+		return harness.Output{}, ctx.Err()
+	}
+	s := stopped(harness.Step{Name: "wait", Do: act(endless)})
+	s.Within = time.Minute
 	s.Break = []harness.Fault{blow(func(context.Context, harness.Strike) error { fill(); return nil }), blow(stop)}
-	begun := time.Now()
 	_, err := r.run(t.Context(), t, s, drill.Options{Out: dir})
 	if err == nil {
 		t.Fatal("no error")
 	}
 	says(t, err.Error(), "no space left on device", "\nhint: free some disk space")
-	if time.Since(begun) > 20*time.Second {
-		t.Errorf("the drill ended after %v with %v, want at most 20s", time.Since(begun), err)
-	}
+	expectNoTimeout(t, err)
 }

@@ -57,8 +57,10 @@ ask status m2
 		"restore.sh: firedrill: m3: "+harness.ErrHostGone.Error(), "restore.sh: hint: run firedrill host new m3 to create an empty host with that name",
 		harness.ErrHostOff.Error(), "there is no host m9")
 	for _, step := range r.evidence(t).Steps {
-		if step.Host == "m3" && (!strings.Contains(step.Error, harness.ErrHostGone.Error()) || step.Took > 5*time.Second) {
-			t.Errorf("%s: got %q after %v, want ErrHostGone within 5s", step.Command, step.Error, step.Took)
+		// A wait for the host would add its own timeout to the error.
+		got, _, _ := strings.Cut(step.Error, "\nhint: ")
+		if want := "m3: " + harness.ErrHostGone.Error(); step.Host == "m3" && got != want {
+			t.Errorf("%s: got %q, want %q", step.Command, got, want)
 		}
 	}
 }
