@@ -108,7 +108,7 @@ func TestForgottenPauseExpires(t *testing.T) {
 			return func(ctx context.Context) error { return r.waitSinceFault(ctx, time.Second) }
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
+		simulated := func(t *testing.T) {
 			begun := time.Now()
 			r := newRules()
 			r.clock, r.longest = func() time.Duration { return time.Second + time.Since(begun) }, 300*time.Millisecond
@@ -129,7 +129,8 @@ func TestForgottenPauseExpires(t *testing.T) {
 			if took := is[0].To - is[0].From; len(is) != 1 || took < r.longest || time.Since(begun) < time.Second+r.longest {
 				t.Errorf("after %v: %+v", time.Since(begun), is)
 			}
-		})
+		}
+		t.Run(name, func(t *testing.T) { synctest.Test(t, simulated) })
 	}
 }
 
