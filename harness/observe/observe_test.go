@@ -2,12 +2,14 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"net"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -119,10 +121,11 @@ func TestMembersWithAndWithoutQuorum(t *testing.T) {
 		}
 		return ""
 	})
-	begun := time.Now()
 	views := Members(t.Context(), targets)
-	if took := time.Since(begun); took > 5*time.Second {
-		t.Errorf("asking took %s", took)
+	for _, v := range views {
+		if v.TimedOut {
+			t.Errorf("%s was asked again until a time limit, want one attempt: %+v", v.Host, v)
+		}
 	}
 	for _, v := range views[:2] {
 		if v.Error == "" || !strings.Contains(v.Error, v.Host) {
@@ -144,6 +147,39 @@ func TestMembersWithAndWithoutQuorum(t *testing.T) {
 	hashes := Hashes(t.Context(), targets, 2)
 	if hashes[0].Error == "" || hashes[2].Error != "" || hashes[2].Hash == 0 {
 		t.Errorf("%+v", hashes)
+	}
+}
+
+// Each member answers only when all have been asked, so the first would time out if they were asked in turn.
+func TestMembersAreAskedAtOnce(t *testing.T) {
+	const members, answer = 3, "all were asked"
+	var asked atomic.Int32
+	all := make(chan struct{})
+	server := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, s grpc.ServerStream) error {
+		if asked.Add(1) == members {
+			close(all)
+		}
+		select {
+		case <-all:
+			return errors.New(answer)
+		case <-s.Context().Done():
+			return s.Context().Err()
+		}
+	}))
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var serving sync.WaitGroup
+	serving.Go(func() { _ = server.Serve(listener) }) // it ends by Stop
+	defer serving.Wait()
+	defer server.Stop()
+
+	targets := slices.Repeat([]Target{{Host: "m1", Endpoint: listener.Addr().String()}}, members)
+	for i, v := range Members(t.Context(), targets) {
+		if !strings.Contains(v.Error, answer) {
+			t.Errorf("member %d: got the error %q, want %q in it", i+1, v.Error, answer)
+		}
 	}
 }
 

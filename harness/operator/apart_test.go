@@ -182,13 +182,22 @@ func TestStuck(t *testing.T) {
 	if err := errors.Join(guest.Process.Signal(unix.SIGSTOP), os.WriteFile(filepath.Join(dir, "go"), nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
+	ctx := within(t)
 	begun := time.Now()
-	code, _, err := w.await(within(t))
+	code, _, err := w.await(ctx)
 	if code != 6 || err == nil || !strings.Contains(err.Error(), "these processes could not be killed") || !strings.Contains(err.Error(), "\nhint: ") || string(out.Contents()) != "over\n" {
 		t.Errorf("%d, %v, it said %q", code, err, out.Contents())
 	}
-	if took := time.Since(begun); took < outputLinger || took > 2*outputLinger {
-		t.Errorf("it took %v", took)
+	if took := time.Since(begun); took < outputLinger {
+		t.Errorf("it gave up after %v, want at least %v", took, outputLinger)
+	}
+	// The guard stays as long as the guest is stopped, so only the limit of the wait for it can have ended await.
+	want := fmt.Sprintf("wait for killed process %d to exit: %v", w.guard.Process.Pid, context.DeadlineExceeded)
+	if !strings.Contains(fmt.Sprint(err), want) || ctx.Err() != nil {
+		t.Errorf("got %v and the context's error %v, want %q and a live context", err, ctx.Err(), want)
+	}
+	if err := unix.Kill(w.guard.Process.Pid, 0); err != nil {
+		t.Errorf("signal the guard: got %v, want it to be still there", err)
 	}
 	_ = guest.Process.Kill() // whose child is reaped now by whoever inherits it
 	_ = guest.Wait()

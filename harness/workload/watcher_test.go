@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -75,11 +76,23 @@ func TestDrain(t *testing.T) {
 	before := traffic.watcher.record()
 	begun := time.Now()
 	traffic.watcher.drain(within(t, drainReconnectInterval+500*time.Millisecond), resp.Header.Revision+1)
-	if took := time.Since(begun); took < drainReconnectInterval || took > catchUp {
-		t.Errorf("it took %s", took)
+	if took := time.Since(begun); took < drainReconnectInterval {
+		t.Errorf("it gave up after %v, want at least %v", took, drainReconnectInterval)
 	}
 	if after := traffic.watcher.record(); after.Events != before.Events || after.Last != before.Last {
 		t.Errorf("%+v, before %+v", after, before)
+	}
+}
+
+func TestDrainEndsWithItsContextOrAtItsLimit(t *testing.T) {
+	for timeout, want := range map[time.Duration]time.Duration{catchUp / 2: catchUp / 2, time.Hour: catchUp} {
+		synctest.Test(t, func(t *testing.T) {
+			begun := time.Now()
+			newWatcher(&Traffic{}).drain(within(t, timeout), 1)
+			if took := time.Since(begun); took != want {
+				t.Errorf("with a timeout of %v: it gave up after %v, want %v", timeout, took, want)
+			}
+		})
 	}
 }
 
