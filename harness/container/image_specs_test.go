@@ -134,11 +134,11 @@ var _ = Describe("hosts on an image of the user's", func() {
 	})
 
 	it("need an image that is there, or can be had, and say so soon", func(ctx SpecContext) {
-		begun := time.Now()
 		// Nobody listens at that registry.
 		_, err := New(ctx, Options{Image: "127.0.0.1:1/absent/etcd:v0"})
 		Expect(err).To(MatchError(And(ContainSubstring("127.0.0.1:1/absent/etcd:v0"), ContainSubstring("pull"), ContainSubstring("hint:"))))
-		Expect(time.Since(begun)).To(BeNumerically("<", 20*time.Second))
+		Expect(err).NotTo(MatchError(ContainSubstring("the registry did not respond")), "the refusal ends the pull, not pullSilence")
+		Expect(ctx.Err()).NotTo(HaveOccurred(), "the refusal ends the pull, not the spec's timeout")
 		_, err = New(ctx, Options{Image: "No/Such Name"})
 		Expect(err).To(MatchError(ContainSubstring("No/Such Name")))
 	})

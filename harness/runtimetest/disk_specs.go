@@ -89,7 +89,7 @@ func (b *bench) slowDisk(ctx SpecContext) {
 		_ = put(ctx, hosts[0], "slow", "write") // it may time out
 		Expect(time.Since(began)).To(BeNumerically(">=", slow), "%s", f)
 		hosts.heal(ctx)
-		Eventually(ctx, write).Should(BeNumerically("<", silence))
+		Eventually(ctx, write).Should(BeNumerically("<", slow), "no write is this fast while %s lasts", f)
 	}
 }
 

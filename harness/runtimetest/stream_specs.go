@@ -10,7 +10,6 @@ import (
 	"os"
 	"strings"
 	"syscall"
-	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -188,15 +187,14 @@ func (b *bench) unwanted(ctx SpecContext) {
 	}
 	Eventually(ctx, answers).Should(BeTrue(), "the grandchild answers")
 	Expect(ended).NotTo(Receive())
-	begun := time.Now()
 	stop()
 	for range commands {
 		var err error
 		Eventually(ctx, ended).Should(Receive(&err))
 		Expect(err).To(MatchError(context.Canceled))
 		Expect(err).To(MatchError(ContainSubstring("m1")))
+		Expect(err).NotTo(MatchError(harness.ErrAgentLost), "a request that stays blocked ends with the loss of its session")
 	}
-	Expect(time.Since(begun)).To(BeNumerically("<", 10*time.Second), "they are not waited for in vain")
 	Eventually(ctx, answers).Should(BeFalse(), "the grandchild is gone")
 	awaitServing(ctx, host)
 }
