@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -209,6 +210,7 @@ func TestBreachesAreSeen(t *testing.T) {
 func TestInternalPackagesLieInFewFolders(t *testing.T) {
 	const maxEntries = 15
 	entries, err := os.ReadDir("internal")
+	entries = slices.DeleteFunc(entries, func(e os.DirEntry) bool { return isHidden(e.Name()) })
 	if err != nil || len(entries) > maxEntries {
 		t.Errorf("harness/internal has %d entries (%v), want at most %d: put the package into the folder of its subject", len(entries), err, maxEntries)
 	}
@@ -231,22 +233,48 @@ func TestNoTwoInternalPackagesDifferOnlyByAnEnding(t *testing.T) {
 	}
 }
 
-// The top level holds the house and its papers, nothing else. What .gitignore
-// names is nobody's.
+func isHidden(name string) bool { return strings.HasPrefix(name, ".") }
+
+// projectEntries returns the names in dir that git tracks. Git cannot tell in a module zip, or in a checkout of another
+// user. All names count then, except for hidden ones and those of .gitignore.
+func projectEntries(t *testing.T, dir string) []string {
+	t.Helper()
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	out, err := exec.CommandContext(t.Context(), "git", "-C", dir, "ls-files", "-z").Output()
+	tracked := map[string]bool{}
+	for file := range strings.SplitSeq(string(out), "\x00") {
+		name, _, _ := strings.Cut(file, "/")
+		tracked[name] = true
+	}
+	counts := func(name string) bool { return tracked[name] }
+	if err != nil || !tracked["go.mod"] { // an unpacked module may lie in an unrelated repository
+		t.Logf("git does not list the module's files (error: %v), so untracked files count too", err)
+		ignored := regexp.MustCompile(`^(firedrill|bin|firedrill-runs|.*\.test|.*\.out)$`)
+		counts = func(name string) bool { return !isHidden(name) && !ignored.MatchString(name) }
+	}
+
+	var names []string
+	for _, e := range entries {
+		if counts(e.Name()) {
+			names = append(names, e.Name())
+		}
+	}
+	return names
+}
+
+// The top level holds the house and its papers, nothing else. Untracked files do not count.
 func TestTopLevel(t *testing.T) {
 	house := []string{
 		"cmd", "scenarios", "recovery", "harness", "fixtures", "reports",
 		"README.md", "LICENSE", "Makefile", "go.mod", "go.sum",
-		".ci", ".git", ".github", ".gitignore", ".golangci.yml", ".editorconfig",
+		".ci", ".github", ".gitignore", ".golangci.yml", ".editorconfig",
 	}
-	ignored := []string{"firedrill", "bin", "firedrill-runs"}
-	entries, err := os.ReadDir("..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, e := range entries {
-		name := e.Name()
-		if !slices.Contains(house, name) && !slices.Contains(ignored, name) && !strings.HasSuffix(name, ".test") && !strings.HasSuffix(name, ".out") {
+	for _, name := range projectEntries(t, "..") {
+		if !slices.Contains(house, name) {
 			t.Errorf("%s lies at the top level, where only %s belong", name, strings.Join(house, ", "))
 		}
 	}

@@ -113,11 +113,20 @@ type documentation struct {
 	pages map[string]parsedPage
 }
 
+// holdsDocumentation reports whether a directory with this name is searched for pages. Hidden directories belong to tools
+// such as editors, except for the repository's own.
+func holdsDocumentation(name string) bool {
+	if strings.HasPrefix(name, ".") {
+		return slices.Contains([]string{".", ".ci", ".github"}, name)
+	}
+	return !slices.Contains([]string{"bin", "firedrill-runs", "runbooks", "testdata"}, name)
+}
+
 func readDocumentation(t *testing.T, files fs.FS) documentation {
 	t.Helper()
 	docs := documentation{files: files, pages: map[string]parsedPage{}}
 	err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && slices.Contains([]string{".git", "bin", "firedrill-runs", "runbooks", "testdata"}, d.Name()) {
+		if err == nil && d.IsDir() && !holdsDocumentation(d.Name()) {
 			return fs.SkipDir
 		}
 		if err != nil || path.Ext(name) != ".md" {
