@@ -56,7 +56,7 @@ EXAMPLE := cmd/firedrill/internal/planfile/example
 
 lint: api shellcheck
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml fixtures/ci/github-actions.yml $(EXAMPLE)/github.yml
-	$(GOLANGCI) run
+	$(GOLANGCI) run ./... ./fixtures/testdata/needs
 
 # The scripts that go to real hosts, the workstation and the VM. sh runs those that set a machine up, so they have no "#!".
 RECOVERER := harness/drill/internal/recoverer
@@ -92,4 +92,4 @@ format:
 clean: build
 	bin/firedrill clean
 	docker image rm firedrill-test-base:bookworm >/dev/null 2>&1 || true
-	rm -rf bin $(SUITE)
+	rm -rf bin
