@@ -132,7 +132,7 @@ func (c drillCase) needsLedger(with, without reports.Report) bool {
 
 func TestRecordingsAreUsedAndSmall(t *testing.T) {
 	g := NewWithT(t)
-	used := map[string]bool{}
+	used := map[string]bool{"go.mod": true} // it keeps the recordings out of the module's zip
 	for _, c := range allCases() {
 		_, live := liveCaseOf(c)
 		used[filepath.Base(c.recordingFile())] = !live
