@@ -21,13 +21,13 @@ import (
 )
 
 // releasedResults unpacks the results that the releases since 17e04ad stored, a directory each, and returns their parent.
-// The drills are those that harness/drill judges again. testdata/released has rehearsals, a sweep, searches, the output of
+// The drills are those that harness/drill judges again. testdata/released has rehearsals, sweeps, searches, the output of
 // the releases' commands for them, and their samples of clusters, pages, plans and schedules.
 func releasedResults(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	var files []string
-	for _, commit := range []string{"17e04ad", "df77d88", "b4bb7dd", "39e6cf1"} {
+	for _, commit := range []string{"17e04ad", "df77d88", "b4bb7dd", "39e6cf1", "8eb1ec5"} {
 		drills, err := filepath.Glob("../../harness/drill/testdata/released/" + commit + "-*.zip")
 		if err != nil || len(drills) == 0 {
 			t.Fatalf("no stored drills of %s: %v", commit, err)
@@ -76,11 +76,11 @@ func TestReleasedDrillsAreReadWhole(t *testing.T) {
 	}
 }
 
-// A stored rehearsal and a stored sweep are read without loss, and give the metrics and the CSV that they gave then.
+// Stored rehearsals and sweeps are read without loss, and give the metrics and the CSV that they gave then.
 func TestReleasedRehearsalsAndSweepsAreReadWhole(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(releasedResults(t), "results")
-	for _, name := range []string{"rehearsal-held", "rehearsal-violated", "rehearsal-packed"} {
+	for _, name := range []string{"rehearsal-held", "rehearsal-violated", "rehearsal-packed", "rehearsal-plan"} {
 		file := filepath.Join(dir, name+".json")
 		rehearsal := readDocument(t, file).Rehearsal
 		expectKept(t, file, rehearsal, everyText)
@@ -91,9 +91,17 @@ func TestReleasedRehearsalsAndSweepsAreReadWhole(t *testing.T) {
 		expectLines(t, filepath.Join(dir, name+".prom"), metrics.String())
 	}
 
-	file := filepath.Join(dir, "sweep", sweeps.ResultFile)
+	for _, name := range []string{"sweep", "sweep-plan"} {
+		expectSweepKept(t, filepath.Join(dir, name))
+	}
+}
+
+// expectSweepKept reads the sweep in a directory, and compares it with the metrics and the CSV next to that directory.
+func expectSweepKept(t *testing.T, dir string) {
+	t.Helper()
+	file := filepath.Join(dir, sweeps.ResultFile)
 	expectKept(t, file, readDocument(t, file).Sweep, everyText)
-	assembled, err := sweeps.Read(filepath.Dir(file))
+	assembled, err := sweeps.Read(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,11 +110,11 @@ func TestReleasedRehearsalsAndSweepsAreReadWhole(t *testing.T) {
 	if err := render.SweepPrometheus(&metrics, assembled); err != nil {
 		t.Fatal(err)
 	}
-	expectLines(t, filepath.Join(dir, "sweep.prom"), metrics.String())
+	expectLines(t, dir+".prom", metrics.String())
 	if err := render.SweepCSV(&table, assembled); err != nil {
 		t.Fatal(err)
 	}
-	expectLines(t, filepath.Join(dir, "sweep.csv"), table.String())
+	expectLines(t, dir+".csv", table.String())
 }
 
 // The commands that sum up stored results give the figures and the exit codes that they gave then.
@@ -196,11 +204,17 @@ func TestReleasedPlanWithVictimsGivesItsDrills(t *testing.T) {
 	}
 }
 
-// Stored reports of searches, and of a plan with victims and second drills, are merged without loss and keep their exit codes.
+// Stored reports of searches and plans are merged without loss, and keep their exit codes.
 func TestReleasedSearchesAndPlansAreMergedWhole(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(releasedResults(t), "results")
-	for name, want := range map[string]int{"search-held.json": exitHeld, "search-violated.json": exitViolated, "plan-victims.json": exitHeld} {
+	for name, want := range map[string]int{
+		"search-held.json":     exitHeld,
+		"search-violated.json": exitViolated,
+		"search-aged.json":     exitHeld,
+		"plan-victims.json":    exitHeld,
+		"plan-starters.json":   exitHeld,
+	} {
 		file := filepath.Join(dir, name)
 		out, said, code := command(t.Context(), "report", "merge", "--json", file)
 		stored := slices.Collect(bytes.Lines(readStored(t, file)))
