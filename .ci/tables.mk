@@ -8,6 +8,7 @@ TABLES := bin/tables/$(shell git rev-parse --short HEAD 2>/dev/null)
 REFERENCE := cmd/firedrill/manual/reference
 
 # Drills at a time. One on processes gets a core, and one on containers gets two. Interrupted drills have light traffic.
+CORES = $(shell nproc)
 PARALLEL = $(CORES)
 $(TABLES)/catalogue/container/%.json: PARALLEL = $$((($(CORES) + 1) / 2))
 $(TABLES)/interruptions/%.json: PARALLEL = $$((2 * $(CORES)))

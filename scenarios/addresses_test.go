@@ -38,6 +38,6 @@ func addressCases() (cases []drillCase) {
 func runbookOf(ctx SpecContext, scenario string) string {
 	GinkgoHelper()
 	runbook := filepath.Join(GinkgoT().TempDir(), "runbook.sh")
-	Expect(exec.CommandContext(ctx, command, "runbook", "new", scenario, runbook).Run()).To(Succeed())
+	Expect(exec.CommandContext(ctx, command(), "runbook", "new", scenario, runbook).Run()).To(Succeed())
 	return runbook
 }

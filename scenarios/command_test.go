@@ -3,7 +3,9 @@ package scenarios_test
 import (
 	"bytes"
 	"encoding/json"
+	"os"
 	"os/exec"
+	"sync"
 	"syscall"
 	"time"
 
@@ -16,21 +18,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// command is the binary itself: a runbook finds it on its PATH, and a drill that a
-// user starts is a process of its own. It is linked once for all processes of the suite,
-// and beside no drill.
-var command string
+// binaryVariable names the program to test. fixtures/internal/shards sets it, so that no program is linked beside a drill.
+const binaryVariable = "FIREDRILL_TEST_BINARY"
 
-var _ = SynchronizedBeforeSuite(func() []byte {
-	if GinkgoLabelFilter() == "replay" {
-		return nil
+// command returns the path of firedrill itself: a runbook finds it on its PATH, and a drill that a user starts is a process of
+// its own.
+var command = sync.OnceValue(func() string {
+	if path := os.Getenv(binaryVariable); path != "" {
+		return path
 	}
 	path, err := gexec.BuildWithEnvironment("github.com/etcd-firedrill/firedrill/cmd/firedrill", []string{"CGO_ENABLED=0"}, "-ldflags=-s -w")
 	Expect(err).NotTo(HaveOccurred())
-	return []byte(path)
-}, func(path []byte) { command = string(path) })
+	return path
+})
 
-var _ = SynchronizedAfterSuite(func() {}, gexec.CleanupBuildArtifacts)
+var _ = AfterSuite(gexec.CleanupBuildArtifacts)
 
 // tearDown is how long a drill that is told to end may take before it is killed.
 const tearDown = 90 * time.Second
@@ -69,7 +71,7 @@ func reportOfCommand(ctx SpecContext, subcommand string, args ...string) reports
 
 // commandOf returns a call of firedrill, which may tear its hosts down when the spec ends.
 func commandOf(ctx SpecContext, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, command, args...)
+	cmd := exec.CommandContext(ctx, command(), args...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = tearDown
 	return cmd

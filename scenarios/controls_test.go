@@ -12,6 +12,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/runbooks"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -33,18 +34,18 @@ func controlCases() (cases []drillCase) {
 					expectCause(c.Name, report)
 				}
 			},
-			decorators: serialIfTimed(group),
+			decorators: aloneIfTimed(group),
 		})
 	}
 	return cases
 }
 
-// serialIfTimed runs a drill alone if it must exceed an outage limit. The load of other drills can explain the whole outage,
+// aloneIfTimed runs a drill alone if it must exceed an outage limit. The load of other drills can explain the whole outage,
 // and the check is then inconclusive.
-func serialIfTimed(group []scenarios.Control) []any {
+func aloneIfTimed(group []scenarios.Control) []any {
 	for _, c := range group {
 		if c.Catches == "outage-within-limit" {
-			return []any{Serial}
+			return []any{declares(needs.Alone)}
 		}
 	}
 	return nil

@@ -122,7 +122,7 @@ func (d typedDay) play(ctx SpecContext, _ place) (report reports.Report) {
 // typeAfterAlarm opens a shell in a terminal, and types each line when bash asks for it.
 func (d *gameDay) typeAfterAlarm(ctx SpecContext, lines string) {
 	cmd := exec.CommandContext(ctx, "script", "-qec", `stty rows 50 columns 300; "$PROGRAM" shell --name ann --socket "$SOCKET"`, os.DevNull)
-	cmd.Env = append(os.Environ(), "SHELL=/bin/sh", "TERM=xterm", "PROGRAM="+command, "SOCKET="+d.address("add --socket "))
+	cmd.Env = append(os.Environ(), "SHELL=/bin/sh", "TERM=xterm", "PROGRAM="+command(), "SOCKET="+d.address("add --socket "))
 	keyboard, err := cmd.StdinPipe()
 	Expect(err).NotTo(HaveOccurred())
 	shell, err := gexec.Start(cmd, GinkgoWriter, GinkgoWriter)

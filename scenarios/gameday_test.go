@@ -236,7 +236,7 @@ func (d *gameDay) address(words string) string {
 // shell opens a shell of this name and types a script into it.
 func (d *gameDay) shell(ctx SpecContext, name, script string) (*gexec.Session, *gbytes.Buffer) {
 	GinkgoHelper()
-	cmd := exec.CommandContext(ctx, command, "shell", "--name", name, "--socket", d.address("add --socket "))
+	cmd := exec.CommandContext(ctx, command(), "shell", "--name", name, "--socket", d.address("add --socket "))
 	cmd.Dir = GinkgoT().TempDir()
 	cmd.Env = append(os.Environ(), "SHELL=/bin/sh")
 	cmd.Stdin = strings.NewReader(script)

@@ -42,7 +42,7 @@ func nodeCases() (cases []drillCase) {
 	for _, d := range nodeDrills {
 		decorators := []any{declares(needs.Kubernetes)}
 		if d.flags != oneNode && d.cluster != singleNode {
-			decorators = append(decorators, Serial) // because each node needs a core
+			decorators = append(decorators, declares(needs.Alone)) // because each node needs a core
 		}
 		d.cluster = cmp.Or(d.cluster, "kubeadm")
 		d.flags += " --kubernetes"

@@ -10,6 +10,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 	"github.com/etcd-firedrill/firedrill/scenarios"
@@ -20,7 +21,7 @@ func upgradeCases() []drillCase {
 	all := scenarios.Upgrades()
 	downgrade := all[slices.IndexFunc(all, func(s harness.Scenario) bool { return s.Name == "etcd-downgrade" })]
 	c := holds("upgrade", downgrade, place{onProcesses.name, process.Supports, openTwoVersions})
-	c.decorators = []any{Serial} // because it compiles etcd 3.6
+	c.decorators = []any{declares(needs.Alone)} // because it compiles etcd 3.6
 	return []drillCase{c}
 }
 
