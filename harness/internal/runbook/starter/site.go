@@ -15,6 +15,7 @@ type site struct {
 	setup
 
 	Joins          bool   // the script adds a member to a running cluster, instead of starting a new cluster
+	Rebuilds       bool   // the script restores a survivor's database, instead of a snapshot
 	Tool           string // the etcd tool that the script calls: etcdctl or etcdutl
 	SearchesImages bool   // a Kubernetes node lacks Tool, so the script takes it from etcd's image
 	HasPeers       bool
@@ -52,6 +53,7 @@ func newSite(c *layout.Cluster, file string) (*site, error) {
 	for _, m := range c.Members {
 		s.members = append(s.members, member{Member: m, sshHost: cmp.Or(m.SSHHost, m.Hostname)})
 	}
+	s.Rebuilds = file == rebuildFile
 	s.setup = s.members[0].setup()
 	s.HasWALDir = s.anyMember(func(m member) bool { return m.walDir() != "" })
 	s.HasDependents = s.anyMember(func(m member) bool { return len(m.dependents()) > 0 })
