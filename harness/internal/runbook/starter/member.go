@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -30,6 +31,12 @@ func (m member) setup() setup {
 }
 
 func (m member) setting(name string) string { return settingsOf(m.Flags)[name] }
+
+// servesV2 reports whether clients can write to the v2 store, whose keys are not in etcd's database.
+func (m member) servesV2() bool {
+	enabled, _ := strconv.ParseBool(m.setting("enable-v2")) // the default is false
+	return enabled
+}
 
 func settingsOf(flags []string) map[string]string {
 	settings := map[string]string{}

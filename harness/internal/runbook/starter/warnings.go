@@ -25,6 +25,11 @@ func (s *site) findWarnings() {
 		s.warn("The script does not stop Patroni. Older data can name a former primary as the leader, and a failover can then lose " +
 			"transactions. Stop Patroni on the replicas first, and start it again when the primary holds the leader key.")
 	}
+	if !s.Joins && s.anyMember(member.servesV2) {
+		s.warn("etcd has enable-v2 set, but restore.sh and rebuild.sh lose all v2 keys, because they restore only v3 data. " +
+			"A drill does not check v2 keys. Move their clients to the v3 API, or export the keys regularly from /v2/keys, " +
+			"and write them again after the recovery.")
+	}
 	for _, w := range s.cluster.DockerWarnings {
 		s.warn("%s %s.", words.Capital(w.Problem), w.Subject)
 	}

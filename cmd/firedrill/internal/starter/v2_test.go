@@ -1,0 +1,55 @@
+package starter
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestLossOfV2KeysGetsAWarning(t *testing.T) {
+	const config = "name: HOST\ninitial-advertise-peer-urls: http://HOST:2380\ninitial-cluster: " + peers + "\n"
+	configFile := func(line string) files {
+		return files{unitFile: unit("ExecStart=/usr/bin/etcd --config-file /etc/etcd.yaml"), "HOST/etc/etcd.yaml": config + line}
+	}
+	disasters := []string{"data-lost", "quorum-lost", "member-lost"}
+	// The setting may be newer than the script, so the script reads the host's files too.
+	older := map[string]Runbook{}
+	for _, disaster := range disasters {
+		older[disaster] = generate(t, cluster(t, nil), disaster)
+	}
+	for _, c := range []struct {
+		name    string
+		files   files
+		enabled bool
+	}{
+		{"flag", files{unitFile: unit(start + " --enable-v2")}, true},
+		{"flag among others", files{unitFile: unit(start + " --enable-v2 --debug")}, true},
+		{"flag with a value", files{unitFile: unit(start + " --enable-v2=1")}, true},
+		{"variable", files{envFile: env + `ETCD_ENABLE_V2="true"`}, true},
+		{"variable on one host", files{"b/etc/etcd.env": strings.ReplaceAll(env, "HOST", "b") + "ETCD_ENABLE_V2=True"}, true},
+		{"configuration file", configFile("enable-v2: true\n"), true},
+		{"configuration file with yes", configFile("enable-v2: yes\n"), true},
+		{"default", nil, false},
+		{"false flag", files{unitFile: unit(start + " --enable-v2=false")}, false},
+		{"comment", files{envFile: env + "#ETCD_ENABLE_V2=true"}, false},
+		{"false in the configuration file", configFile("enable-v2: false\n"), false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			dir := cluster(t, c.files)
+			for _, disaster := range disasters {
+				want := c.enabled && disaster != "member-lost" // a new member gets the v2 keys from the others
+				warnings := generate(t, dir, disaster).Warnings
+				if got := strings.Contains(strings.Join(warnings, "\n"), "v2 keys"); got != want {
+					t.Errorf("%s has the warnings %q, want one about v2 keys: %t", disaster, warnings, want)
+				}
+
+				h := fakeHosts{t: t, dir: filepath.Join(dir, "b"), functions: functionsOf(t, older[disaster])}
+				output := h.expect(`on() { "${@:2}"; }; hostname() { :; }; systemctl() { :; }; curl() { :; }; export -f hostname systemctl curl
+					data_dir=$PWD etcdutl=true etcdctl=true config_files=(etc); check_host b`, 0, "")
+				if got := strings.Contains(output, "v2 keys"); got != want {
+					t.Errorf("%s printed this for a host, want a warning about v2 keys: %t\n%s", older[disaster].File, want, output)
+				}
+			}
+		})
+	}
+}
