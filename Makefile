@@ -35,6 +35,9 @@ $(COMPILE) build -C fixtures/controlplane -ldflags "$$(cat fixtures/controlplane
 cd $(1) && for name in kube-apiserver kube-controller-manager kube-scheduler kubectl; do ln -sf controlplane $$name; done
 endef
 
+# make image.
+include .ci/image.mk
+
 # What users download, in bin/release.
 include .ci/release.mk
 

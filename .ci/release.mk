@@ -33,11 +33,10 @@ publish: release
 	$(REGCTL) image copy ocidir://bin/image:$(VERSION) $(IMAGE):latest
 	gh release create $(VERSION) --verify-tag --generate-notes bin/release/*
 
-# The disk of a machine that has only the program, with the licences of Go and of its modules.
+# The program in its directory tree, with the licences of Go and of its modules. .ci/image.mk defines build-root.
 .SECONDARY:
 bin/root/%:
-	mkdir -p -m 1777 $@/tmp
-	GOOS=$(word 1,$(subst -, ,$*)) GOARCH=$(word 2,$(subst -, ,$*)) $(GO) build -ldflags='-s -w' -o $@/usr/bin/ ./cmd/firedrill
+	$(call build-root,$@,$(word 1,$(subst -, ,$*)),$(word 2,$(subst -, ,$*)))
 	mkdir -p $@/$(DOC)
 	GO='$(GO)' .ci/licences.sh . $@/usr/bin/firedrill >$@/$(DOC)/firedrill-third-party.txt
 
