@@ -116,7 +116,7 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 	if err := dir.CheckAbsent(planfile.ClusterDir); err != nil {
 		return hint.Add(err, "or write the plan for that cluster: %s", resume)
 	}
-	if err := checkRunbooksAbsent(dir); err != nil {
+	if err := cmp.Or(dir.CheckWorkflow(), checkRunbooksAbsent(dir)); err != nil {
 		return err
 	}
 
@@ -171,7 +171,7 @@ func (a *app) listWritten(dir *planfile.Directory, names []string) {
 		"  push a copy of the source to GitHub, and set the variable FIREDRILL_REPOSITORY, as described at the top of the workflow")
 	if !dir.InRepository {
 		a.console.Say("GitHub reads .github only at the root of a repository:\n" +
-			"  if this directory ends up inside another repository, move the workflow to the root, and set its working-directory")
+			"  if this directory ends up inside another repository, move the workflow to the root, and set its paths and working-directory")
 	}
 }
 

@@ -22,29 +22,42 @@ const schemaFile = "firedrill.schema.json"
 type Directory struct {
 	InRepository bool // whether it is in a Git repository
 
-	path  string            // absolute, without symbolic links
-	files map[string][]byte // the schema and the workflow, by their paths from the directory
+	path   string // absolute, without symbolic links
+	root   string // of the repository; path if there is none
+	schema []byte
 }
 
-// NewDirectory checks that a directory has no plan, schema or workflow yet. It writes nothing.
+// NewDirectory checks that a directory has no plan or schema yet. It writes nothing.
 func NewDirectory(dir string, schema []byte) (*Directory, error) {
 	realDir, err := realPath(dir)
 	if err != nil {
 		return nil, err
 	}
 	root, inRepository := repositoryRoot(realDir)
-	d := &Directory{InRepository: inRepository, path: realDir, files: map[string][]byte{schemaFile: schema}}
+	d := &Directory{InRepository: inRepository, path: realDir, root: root, schema: schema}
+	return d, d.CheckAbsent(Name, schemaFile)
+}
 
-	workflow, content, err := workflowFor(root, realDir)
+// CheckWorkflow returns an error if another workflow is in the way of a plan whose cluster is in ClusterDir.
+func (d *Directory) CheckWorkflow() error {
+	files, err := d.missingWorkflow("./" + ClusterDir)
+	if err != nil {
+		return err
+	}
+	return d.CheckAbsent(slices.Collect(maps.Keys(files))...)
+}
+
+// missingWorkflow returns the workflow of a plan by its path from the directory, or nothing if an identical one exists.
+// A workflow remains at the repository's root if the user deleted the plan's directory to start over.
+func (d *Directory) missingWorkflow(cluster string) (map[string][]byte, error) {
+	name, content, err := workflowFor(d.root, d.path, cluster)
 	if err != nil {
 		return nil, err
 	}
-	// Accept an identical workflow. It remains at the repository's root if the user deleted the plan's directory to start over.
-	existing, _ := os.ReadFile(filepath.Join(realDir, workflow))
-	if !bytes.Equal(existing, content) {
-		d.files[workflow] = content
+	if existing, _ := os.ReadFile(filepath.Join(d.path, name)); bytes.Equal(existing, content) {
+		return map[string][]byte{}, nil
 	}
-	return d, d.CheckAbsent(append([]string{Name}, slices.Sorted(maps.Keys(d.files))...)...)
+	return map[string][]byte{name: content}, nil
 }
 
 // CheckAbsent returns an error if the directory has a file with one of the names.
@@ -87,7 +100,12 @@ func (d *Directory) Write(draft Draft) (names []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	maps.Copy(files, d.files)
+	workflow, err := d.missingWorkflow(draft.Cluster)
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(files, workflow)
+	files[schemaFile] = d.schema
 
 	names = slices.Sorted(maps.Keys(files))
 	if err := d.CheckAbsent(names...); err != nil {

@@ -19,6 +19,9 @@ var example embed.FS
 // leaseHazard is accepted at the top of each new plan, because no runbook can avoid it.
 const leaseHazard = "lease-terms-kept"
 
+// runbookDir is the directory next to a new plan into which its runbooks are written.
+const runbookDir = "runbooks"
+
 // Draft is the content of a new plan.
 type Draft struct {
 	Cluster        string // a built-in cluster, or a path from the plan's directory
@@ -42,7 +45,7 @@ type Runbook struct {
 }
 
 // Path returns the path of the script from the plan's directory.
-func (r Runbook) Path() string { return path.Join("runbooks", r.File) }
+func (r Runbook) Path() string { return path.Join(runbookDir, r.File) }
 
 // files returns the plan and its runbooks, by their paths from the plan's directory.
 func (d Draft) files() (map[string][]byte, error) {

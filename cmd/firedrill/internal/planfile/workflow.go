@@ -3,16 +3,26 @@ package planfile
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 )
 
-// workflowFor returns the workflow that runs the plan in dir, and its path relative to dir. GitHub reads workflows only at the
-// root of a repository. The workflow of a subdirectory is named after it, so that a repository can have several plans.
-func workflowFor(root, dir string) (name string, content []byte, err error) {
+// examplePaths matches the entries of the example's path filter.
+var examplePaths = regexp.MustCompile(`(?m)(^      - ".*"\n)+`)
+
+// escapePattern escapes the characters that are special in GitHub's filter patterns.
+var escapePattern = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `+`, `\+`, `[`, `\[`, `!`, `\!`).Replace
+
+// workflowFor returns the workflow that runs the plan in dir, and its path relative to dir. cluster is as in Draft.
+//
+// GitHub reads workflows only at the root of a repository. The workflow of a subdirectory is named after it, so that a
+// repository can have several plans.
+func workflowFor(root, dir, cluster string) (name string, content []byte, err error) {
 	content, err = example.ReadFile("example/github.yml")
 	if err != nil {
 		return "", nil, err
@@ -29,8 +39,29 @@ func workflowFor(root, dir string) (name string, content []byte, err error) {
 		content = setValue(content, "working-directory: ", ".", subdirectory)
 	}
 
-	name, err = filepath.Rel(dir, filepath.Join(root, ".github", "workflows", title+".yml"))
+	workflow := filepath.Join(".github", "workflows", title+".yml")
+	var paths []byte
+	for _, pattern := range triggerPaths(subdirectory, cluster, workflow) {
+		paths = fmt.Appendf(paths, "      - %q\n", pattern)
+	}
+	content = examplePaths.ReplaceAllLiteral(content, paths)
+
+	name, err = filepath.Rel(dir, filepath.Join(root, workflow))
 	return name, content, err
+}
+
+// triggerPaths returns the filter patterns for the files that decide the result of `firedrill test`. It reads neither the
+// schema nor the sample backup. dir, workflow and the patterns are relative to the root of the repository.
+func triggerPaths(dir, cluster, workflow string) []string {
+	patterns := []string{
+		escapePattern(filepath.Join(dir, Name)),
+		escapePattern(filepath.Join(dir, runbookDir)) + "/**",
+	}
+	// A pull request cannot change a built-in cluster, whose name has no slash, or a directory outside the repository.
+	if clusterDir := filepath.Join(dir, cluster); strings.Contains(cluster, "/") && filepath.IsLocal(clusterDir) {
+		patterns = append(patterns, escapePattern(clusterDir)+"/**")
+	}
+	return append(patterns, escapePattern(workflow))
 }
 
 // setValue replaces the value of a key in YAML, and keeps the comments.

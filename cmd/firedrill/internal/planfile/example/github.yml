@@ -5,14 +5,26 @@
 #   the secret FIREDRILL_TOKEN          if the copy is private: a token that can read it
 # The runner needs Docker, and downloads Go, Go modules, Debian's image and Debian's packages.
 #
-# The workflow builds firedrill, and runs the drills of firedrill.yaml for each pull request, and once a week.
+# The workflow builds firedrill, and runs the drills of firedrill.yaml: for a pull request that changes the plan's files,
+# once a week, and by hand. Do not make it a required check, because other pull requests would wait for it forever.
 name: firedrill
 
 on:
   pull_request:
+    # Add any other runbook or file that your drills use. Paths start at the root of the repository.
+    paths:
+      - "firedrill.yaml"
+      - "runbooks/**"
+      - "cluster/**"
+      - ".github/workflows/firedrill.yml"
   schedule:
     - cron: "23 4 * * 1"
   workflow_dispatch:
+
+# A new push cancels the run that it supersedes.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
 
 permissions:
   contents: read
