@@ -116,7 +116,10 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 	if err := dir.CheckAbsent(planfile.ClusterDir); err != nil {
 		return hint.Add(err, "or write the plan for that cluster: %s", resume)
 	}
-	if err := cmp.Or(dir.CheckWorkflow(), checkRunbooksAbsent(dir)); err != nil {
+	if err := dir.CheckWorkflow(); err != nil {
+		return err
+	}
+	if err := checkRunbooksAbsent(dir); err != nil {
 		return err
 	}
 

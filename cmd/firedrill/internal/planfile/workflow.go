@@ -7,13 +7,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // examplePaths matches the entries of the example's path filter.
-var examplePaths = regexp.MustCompile(`(?m)(^      - ".*"\n)+`)
+var examplePaths = lazyregexp.New(`(?m)(^      - ".*"\n)+`)
 
 // escapePattern escapes the characters that are special in GitHub's filter patterns.
 var escapePattern = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `+`, `\+`, `[`, `\[`, `!`, `\!`).Replace
@@ -44,7 +45,7 @@ func workflowFor(root, dir, cluster string) (name string, content []byte, err er
 	for _, pattern := range triggerPaths(subdirectory, cluster, workflow) {
 		paths = fmt.Appendf(paths, "      - %q\n", pattern)
 	}
-	content = examplePaths.ReplaceAllLiteral(content, paths)
+	content = bytes.Replace(content, examplePaths.Find(content), paths, 1)
 
 	name, err = filepath.Rel(dir, filepath.Join(root, workflow))
 	return name, content, err
