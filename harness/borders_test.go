@@ -262,8 +262,9 @@ var borders = []border{
 		why: "a recovery sees its site, and never what clients were told",
 	},
 	{
-		from: []string{"ours/..."}, but: []string{"ours/harness/runtimetest", "ours/harness/drill/internal/site/sitetest"}, never: []string{"testing", "testing/...", "github.com/onsi/ginkgo/v2/...", "github.com/onsi/gomega/...", "ours/harness/runtimetest"},
-		why: "a drill runs from the command line, where there is no *testing.T",
+		from: []string{"ours/..."}, but: []string{"ours/harness/runtimetest", "ours/harness/drill/internal/site/sitetest", "ours/fixtures/internal/shards"},
+		never: []string{"testing", "testing/...", "github.com/onsi/ginkgo/v2/...", "github.com/onsi/gomega/...", "ours/harness/runtimetest"},
+		why:   "a drill runs from the command line, where there is no *testing.T",
 	},
 }
 

@@ -11,8 +11,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/required"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/process"
 	sweeps "github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/recovery"
 	"github.com/etcd-firedrill/firedrill/reports/document"
@@ -235,13 +237,18 @@ func TestReleasedSchedulesAreReadWhole(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no stored schedules: %v", err)
 	}
+	noFaults := process.Supports(harness.Faultable{Network: true, Disk: true})
 	for _, file := range files {
-		s, code := withDisasters(t, "chaos --runtime process --dry-run --json --replay "+file)
-		if code != exitHeld {
-			t.Errorf("%s: got exit code %d, want 0: %s", filepath.Base(file), code, &s.stderr)
-			continue
-		}
-		expectKept(t, strings.TrimSuffix(file, ".yaml")+".json", json.RawMessage(s.stdout.String()), everyText)
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			s, code := withDisasters(t, "chaos --runtime process --dry-run --json --replay "+file)
+			if noFaults != nil && !required.Is(required.Faults) && strings.Contains(s.stderr.String(), "the event cannot run here") {
+				t.Skip(noFaults)
+			}
+			if code != exitHeld {
+				t.Fatalf("got exit code %d, want 0: %s", code, &s.stderr)
+			}
+			expectKept(t, strings.TrimSuffix(file, ".yaml")+".json", json.RawMessage(s.stdout.String()), everyText)
+		})
 	}
 }
 
