@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 func TestDockerfileMustExtendTheHostImage(t *testing.T) {
@@ -41,6 +43,7 @@ func TestBuildLogKeepsItsLastLinesAsPlainText(t *testing.T) {
 }
 
 func TestEtcdBinNeedsEtcdAndEtcdctl(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // New requires a static binary
 	g := NewWithT(t)
 	dir := t.TempDir()
 	g.Expect(os.WriteFile(filepath.Join(dir, "etcd-3.4"), []byte("server"), 0o600)).To(Succeed())

@@ -17,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 func expectError(t *testing.T, err error, parts ...string) {
@@ -29,6 +31,7 @@ func expectError(t *testing.T, err error, parts ...string) {
 }
 
 func TestNoEngine(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // New requires a static binary
 	t.Setenv("DOCKER_HOST", "unix://"+filepath.Join(t.TempDir(), "none.sock"))
 	_, err := Available(t.Context())
 	expectError(t, err, "none.sock", "hint:", "--runtime process", "DOCKER_HOST")
@@ -40,6 +43,7 @@ func TestNoEngine(t *testing.T) {
 
 // An engine that never answers is given up, at a limit of ours or at the caller's.
 func TestSilentEngine(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // New requires a static binary
 	socket := filepath.Join(t.TempDir(), "silent.sock")
 	l, err := net.Listen("unix", socket) // and nobody ever accepts
 	if err != nil {
@@ -68,6 +72,7 @@ func TestSilentEngine(t *testing.T) {
 // An engine that is busy is waited for where there has to be one, longer than where
 // something else will do.
 func TestBusyEngine(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // New requires a static binary
 	asked, idle := make(chan struct{}, 3), make(chan struct{})
 	fakeEngine(t, "pdp11", func() { asked <- struct{}{}; <-idle })
 	made, swept := make(chan error, 1), make(chan error, 1)
@@ -85,6 +90,7 @@ func TestBusyEngine(t *testing.T) {
 }
 
 func TestRemoteEngine(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // New requires a static binary
 	t.Setenv("CI", "true")
 	for _, host := range []string{"tcp://192.0.2.1:2375", "ssh://user@localhost", "ssh://user@192.0.2.1", "tcp://docker:2375", "https://192.0.2.1"} {
 		t.Setenv("DOCKER_HOST", host)
@@ -135,6 +141,7 @@ func fakeEngine(t *testing.T, arch string, before func()) {
 }
 
 func TestEngineOfAnotherArchitecture(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // New requires a static binary
 	fakeEngine(t, "pdp11", func() {})
 	_, err := New(t.Context(), Options{})
 	expectError(t, err, "linux/pdp11", runtime.GOARCH, "hint:")
@@ -143,6 +150,7 @@ func TestEngineOfAnotherArchitecture(t *testing.T) {
 // TestForwardedEngine is one whose port somebody forwards to us, and those of
 // hosts not.
 func TestForwardedEngine(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // New requires a static binary
 	fakeEngine(t, runtime.GOARCH, func() {})
 	if said, err := Available(t.Context()); !errors.Is(err, ErrUnfit) {
 		t.Errorf("it says %q, %v", said, err)

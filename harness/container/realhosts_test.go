@@ -267,7 +267,7 @@ func TestRealHostsOfAKilledDrillAreSwept(t *testing.T) {
 // runUntilKilled runs the test in another process, which must kill itself, and returns the ID of its drill.
 func runUntilKilled(t *testing.T) string {
 	needs.Declare(t, needs.Docker, needs.Slow, needs.Alone) // the drill of another test would remove the leftovers
-	RegisterTestingT(t) // for leftovers
+	RegisterTestingT(t)                                     // for leftovers
 	drill := newDrill()
 	child := exec.Command(ownExecutable, "-test.run=^"+t.Name()+"$")
 	child.Env = append(os.Environ(), killedDrill+"="+drill, killedBase+"="+debian.BaseImage(t))

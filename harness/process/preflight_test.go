@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
@@ -49,6 +50,7 @@ func TestAnothersBase(t *testing.T) {
 }
 
 func TestEtcdBin(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // New requires a static binary
 	dynamic, err := exec.LookPath("true")
 	if err != nil || checkStatic(dynamic) == nil {
 		t.Skip("no dynamically linked program is at hand")
