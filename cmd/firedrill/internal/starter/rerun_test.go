@@ -1,9 +1,11 @@
 package starter
 
 import (
+	"crypto/sha256"
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -24,8 +26,16 @@ func newFakeHosts(t *testing.T, disaster, settings string) fakeHosts {
 		t.Fatal(err)
 	}
 	h := fakeHosts{t: t, dir: dir, functions: functionsOf(t, r) + string(fakes)}
-	h.prepare(`for h in a b c; do start_etcd $h; echo 40 >$h/member/snap/db; done; stop_etcd b; stop_etcd c; echo 30 >snapshot`)
+	h.prepare(`for h in a b c; do start_etcd $h; echo 40 >$h/member/snap/db; done; stop_etcd b; stop_etcd c`)
+	h.writeSnapshot("30")
 	return h
+}
+
+func (h fakeHosts) writeSnapshot(revision string) {
+	h.t.Helper()
+	database := revision + "\n"
+	sum := sha256.Sum256([]byte(database))
+	write(h.t, filepath.Join(h.dir, "snapshot"), database+string(sum[:]))
 }
 
 // functionsOf returns a script without its call of main.
@@ -88,8 +98,10 @@ func TestRerunRefusesDataThatItDidNotRestore(t *testing.T) {
 		{"separate log deleted", "data-lost", separateLog, beforeStart, `rm b-log/*.wal`},
 		{"started empty by its supervisor", "data-lost", "", beforeStart, `rm b/member/{snap/db,wal/0.wal}; start_etcd b`},
 		{"old data moved back", "quorum-lost", "", beforeStart, `rm -r a/member; mv a/before-*/member a/`},
+		{"old data and separate log moved back", "data-lost", separateLog, beforeStart,
+			`rm -r a/member a-log/*.wal; mv a/before-*/member a/; mv a/member/wal/*.wal a-log/`},
 		{"staged database deleted", "data-lost", "", beforeSwap, `rm c/.staging/new/member/snap/db`},
-		{"staged data deleted", "data-lost", "", beforeSwap, `rm -r c/.staging/{clock,new}`},
+		{"staged data deleted", "data-lost", "", beforeSwap, `rm -r c/.staging/new`},
 	} {
 		t.Run(c.disaster+"/"+c.name, func(t *testing.T) {
 			h := newFakeHosts(t, c.disaster, c.settings)
@@ -104,11 +116,55 @@ func TestRerunRefusesDataThatItDidNotRestore(t *testing.T) {
 	}
 }
 
-func TestRerunNoticesAnOverwrittenDatabase(t *testing.T) {
+func TestRerunNamesTheHostAtFault(t *testing.T) {
 	h := newFakeHosts(t, "data-lost", "")
 	h.expect(beforeStart+"main snapshot", 130, "")
-	h.prepare(`cp b/before-*/member/snap/db b/member/snap/db`)
-	h.expect("main snapshot", 1, "etcd on b has revision 40")
+	for _, command := range []string{"cat", "find"} {
+		drop := `on() { [[ $2 != ` + command + ` ]] || die "$1 is unreachable"; "${@:2}"; }; `
+		if output := h.expect(drop+"main snapshot", 1, "c is unreachable"); strings.Count(output, "error:") != 1 {
+			t.Errorf("got a second error, want only the lost connection:\n%s", output)
+		}
+	}
+	h.expect("rm c/.staging/clock; main snapshot", 1, "c no longer has "+h.dir+"/c/.staging/clock")
+}
+
+func TestWrongDataStopsTheCluster(t *testing.T) {
+	const pastTheClock = "90000000000000"
+	h := newFakeHosts(t, "data-lost", "")
+	h.writeSnapshot(pastTheClock)
+	h.expect(beforeStart+"main snapshot", 130, "")
+	output := h.expect("echo "+pastTheClock+" >b/member/snap/db; main snapshot", 1, "etcd on b has revision "+pastTheClock)
+	if !strings.Contains(output, "now stopped on every host") || strings.Contains(output, "may be stopped") {
+		t.Errorf("want the script to say only that it stopped etcd:\n%s", output)
+	}
+	h.expectRunning(0)
+	h.expect(beforeStart+"main snapshot", 1, "b no longer has the restored data")
+
+	const unreachable = `stop_etcd() { [[ $1 != a ]] || die "a is unreachable"; rm "$1.runs"; }; `
+	h.expect(unreachable+"touch {a,b,c}.runs; marker=m; stop_wrong_cluster b", 1, "may still run on a:")
+	h.expectRunning(1)
+}
+
+func (h fakeHosts) expectRunning(want int) {
+	h.t.Helper()
+	if got, err := filepath.Glob(filepath.Join(h.dir, "*.runs")); err != nil || len(got) != want {
+		h.t.Errorf("got %q and the error %v, want etcd to run on %d hosts", got, err, want)
+	}
+}
+
+func TestUnreadRevisionLeavesEtcdRunning(t *testing.T) {
+	const (
+		noMetrics   = `sleep() { SECONDS=$((SECONDS + 60)); }; curl() { [[ $host != b || $* != */metrics ]] && fake_curl "$@"; }; `
+		lateMetrics = `curl() { [[ $* != */metrics || -e asked ]] || { touch asked; return 28; }; fake_curl "$@"; }; `
+		// Outside the C locale, this awk reads a number only up to its decimal point.
+		commaAwk = `unset LC_ALL; awk() { if [[ ${LC_ALL:-} == C ]]; then command awk "$@"; else cut -d . -f 1 | command awk "$@"; fi; }; `
+	)
+	h := newFakeHosts(t, "data-lost", "")
+	if output := h.expect(noMetrics+"main snapshot", 1, "on b, so nothing is verified"); strings.Contains(output, "may be stopped") {
+		t.Errorf("want the script to say only that etcd runs:\n%s", output)
+	}
+	h.expectRunning(3)
+	h.expect(lateMetrics+commaAwk+"main snapshot", 0, "etcd is healthy")
 }
 
 func TestRerunFinishesAnIntactRecovery(t *testing.T) {
@@ -136,6 +192,20 @@ func TestRestoreStartsOverAsAdvised(t *testing.T) {
 	h.expect("main snapshot", 1, "delete "+h.dir+"/a/.staging/from-")
 	h.prepare(`rm a/.staging/from-*`)
 	h.expect("main snapshot", 0, "etcd is healthy")
+}
+
+func TestRebuildStartsOverFromItsLastCopy(t *testing.T) {
+	h := newFakeHosts(t, "quorum-lost", "")
+	h.expect(beforeStart+"main a", 130, "")
+	output := h.expect("rm -r [abc]/*; main a", 1, "To start over:\n1. Copy .staging/snapshot.db")
+	if !strings.Contains(output, "Afterwards, delete .staging") {
+		t.Errorf("want the advice to name what replace-member.sh leaves behind:\n%s", output)
+	}
+
+	restore := newFakeHosts(t, "data-lost", "")
+	restore.functions, restore.dir = strings.ReplaceAll(restore.functions, restore.dir, h.dir), h.dir
+	restore.expect("cp b/.staging/snapshot.db saved; rm a/.staging/from-a; main saved", 0, "etcd is healthy")
+	h.prepare("for h in a b c; do cmp saved $h/before-*/snapshot.db; done")
 }
 
 func TestReplacementMustJoinTheOthers(t *testing.T) {
