@@ -69,7 +69,7 @@ func TestWorkflowOfInitRunsOnlyForTheFilesOfItsPlan(t *testing.T) {
 
 			workflow := ".github/workflows/" + c.workflow
 			triggers := triggersOf(t, workflow)
-			if got, want := triggers.paths("pull_request"), append(c.want, workflow); !slices.Equal(got, want) {
+			if got, want := triggers.paths("pull_request"), slices.Concat(c.want, []string{workflow}); !slices.Equal(got, want) {
 				t.Errorf("got the paths %q, want %q", got, want)
 			}
 			if got, want := slices.Sorted(maps.Keys(triggers.On)), []string{"pull_request", "schedule", "workflow_dispatch"}; !slices.Equal(got, want) {

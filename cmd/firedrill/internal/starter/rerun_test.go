@@ -223,3 +223,10 @@ func TestReplacementMustJoinTheOthers(t *testing.T) {
 	newFakeHosts(t, "member-lost", "").expect(others+"state=started; main c", 0, "c has rejoined")
 	newFakeHosts(t, "member-lost", "").expect(others+"state=unstarted; main c", 1, "has not joined a b")
 }
+
+// etcd does not remove the sum from a snapshot that was copied to member/snap/db.
+func TestRebuildReplacesAnOldChecksum(t *testing.T) {
+	h := newFakeHosts(t, "quorum-lost", "")
+	h.expect("head -c 4096 /dev/zero >a/member/snap/db; snapshot_of a >first; cp first a/member/snap/db; snapshot_of a >second", 0, "")
+	h.prepare("cmp first second; [[ $(wc -c <second) == 4128 ]]")
+}
