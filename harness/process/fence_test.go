@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
@@ -128,6 +129,7 @@ func newTestParent(t *testing.T) *agent.Parent {
 
 // TestSweepEndsProcesses gives up a drill in which processes still run.
 func TestSweepEndsProcesses(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // it requires a static binary
 	needRoot(t)
 	base := t.TempDir()
 	own, err := owner.Claim(base, "d1")
@@ -190,6 +192,7 @@ func TestWithin(t *testing.T) {
 // TestFenceForbidden runs New where user namespaces are used up, as an ordinary
 // user: in a user namespace that allows none within.
 func TestFenceForbidden(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // it requires a static binary
 	needRoot(t)
 	dir := openDir(t)
 	outer := exec.Command(publicCopy(t, dir))

@@ -40,6 +40,7 @@ func TestFileSystems(t *testing.T) {
 }
 
 func TestAnothersBase(t *testing.T) {
+	needs.Declare(t, needs.Hosts) // it requires a static binary
 	needRoot(t)
 	base := t.TempDir()
 	if err := os.Chown(base, nobody, nobody); err != nil {
