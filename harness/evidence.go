@@ -148,6 +148,8 @@ type Evidence struct {
 	Interruption *InterruptionRecord `json:"interruption,omitempty"`
 	// Victims is nil unless the scenario is a disaster, and in evidence of older versions.
 	Victims *VictimsRecord `json:"victims,omitempty"`
+	// Replacement is nil unless a disaster destroyed system containers, and in evidence of older versions.
+	Replacement *ReplacementRecord `json:"replacement,omitempty"`
 	// Complication is nil if the drill had none.
 	Complication *ComplicationRecord `json:"complication,omitempty"`
 	// Schedule is nil unless the drill ran a fault schedule.

@@ -8,4 +8,6 @@ type Inputs struct {
 	Kubernetes  bool     `json:"kubernetes,omitempty"`
 	PreloadKeys int      `json:"preload_keys,omitempty"`
 	OwnSnapshot bool     `json:"own_snapshot,omitempty"` // the cluster started from a snapshot of the user's
+
+	Replacement Replacement `json:"replacement,omitempty"`
 }

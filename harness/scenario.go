@@ -40,6 +40,8 @@ type Scenario struct {
 	// see WithVictims. They are used only if NeedsRecovery is set.
 	Choices []Victims
 	Victims Victims
+	// OtherChoices are further sets of hosts that the disaster can affect. One of them is used only if the user names exactly its hosts.
+	OtherChoices []Victims
 	// Sized adapts the faults, checks and procedure of a copy of the scenario to a number of members. It is nil if they do not
 	// depend on that number.
 	Sized   func(of *Scenario, members int)

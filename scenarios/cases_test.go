@@ -33,7 +33,7 @@ var allCases = sync.OnceValue(func() []drillCase {
 		scenarioCases(), refusalCases(), oneMemberCases(), upgradeCases(), controlCases(), doctoredCases(),
 		runbookCases(), slipCases(), disasterCases(), gameDayCases(), complicationCases(), interruptionCases(),
 		teamRunbookCases(), debriefCases(),
-		ageCases(), applicationCases(), twiceCases(), luckCases(), victimCases(), scheduleCases(),
+		ageCases(), applicationCases(), twiceCases(), luckCases(), victimCases(), lostHostCases(), scheduleCases(),
 		addressCases(), certificateCases(), strangerCases(), deletionCases(), diskFullCases(), dockerCases(),
 		casesOf(realDrills...), clusterCases(), oneNodeCases(), installerCases(), kubeletCases(), pageCases(), projectCases(),
 		safetyCases(), lackCases(), starvationCases(), backupJobCases(), cronJobCases(), otherEtcdCases(), mistakeCases(), lineAtFaultCases(), kubernetesCases(), nodeCases(),

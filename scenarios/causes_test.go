@@ -47,6 +47,12 @@ var causes = map[string]string{
 	"unwiped-m2":                       "old-data-kept",
 	"wrong-member-removed":             "member-change-refused",
 
+	"booted and taken for unused":     "restore-failed",
+	"empty and taken for configured":  "replacement-not-configured",
+	"new and added with the old URL":  "absent-host-listed",
+	"none and three members restored": "absent-host-listed",
+	"prepared and rebooted":           "empty-majority",
+
 	"database deleted":              "data-files-deleted",
 	"only the newest log file kept": "wal-deleted",
 	"revision not bumped":           "application-awaits-revision",

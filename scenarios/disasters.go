@@ -2,11 +2,13 @@ package scenarios
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Disasters lists the scenarios that follow no document. Any correct recovery passes their checks. They have no procedure: set
@@ -42,17 +44,22 @@ func sound(s *harness.Scenario, data harness.Check, lost ...string) {
 	}
 }
 
-// quorumLost leaves one host. A recovery may restore the newest backup or rebuild from the survivor's data.
+// quorumLost leaves one host, or a larger minority if the user names the victims. A recovery may restore the newest backup or
+// rebuild from a survivor's data.
 func quorumLost() harness.Scenario {
 	return disaster("quorum-lost", []string{"snapshot", "survivor", "quorum-loss"}, func(s *harness.Scenario, _ int) {
 		v := spareOne(s)
-		s.Summary = "every host except " + v.Survivor + " is destroyed, including its disk"
-		if v.Survivor == "" {
-			s.Summary = "the only host is destroyed, including its disk"
+		s.OtherChoices = lossesOf(s.Given.Hosts(), func(lost, left int) bool { return lost >= left && left > 1 })
+		survivors := hostsWithout(s.Given.Hosts(), v.Hosts)
+		data := check.CutAtSnapshot{}
+		s.Summary = "the only host is destroyed, including its disk"
+		if len(survivors) > 0 {
+			data = check.CutAtSnapshot{OrSurvivor: survivors[0], OtherSurvivors: strings.Join(survivors[1:], " ")}
+			s.Summary = "every host except " + words.And(survivors) + " is destroyed, including its disk"
 		}
 		s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts(v.Hosts...)}}
 		s.Premises = []harness.Check{check.QuorumWasLost{}, check.HostsWereLost{Who: harness.Hosts(v.Hosts...)}, check.WritesWereAcknowledged{}}
-		sound(s, check.CutAtSnapshot{OrSurvivor: v.Survivor}, v.Hosts...)
+		sound(s, data, v.Hosts...)
 	})
 }
 
@@ -67,14 +74,19 @@ func dataLost() harness.Scenario {
 	})
 }
 
-// memberLost destroys one host. Quorum is intact, so a recovery must not lose writes.
+// memberLost destroys one host, or a larger minority if the user names the victims. Quorum is intact, so a recovery must not lose
+// writes.
 func memberLost() harness.Scenario {
 	return disaster("member-lost", []string{"member"}, func(s *harness.Scenario, _ int) {
-		victim := strikeOne(s, "is lost")
-		s.Summary = victim + " and its disk are destroyed; the other members keep serving"
-		s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts(victim)}}
-		s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Hosts(victim)}, check.WritesWereAcknowledged{}}
-		sound(s, check.NothingLost{}, victim)
+		s.Summary = strikeOne(s, "is lost") + " and its disk are destroyed; the other members keep serving"
+		s.OtherChoices = lossesOf(s.Given.Hosts(), func(lost, left int) bool { return lost > 1 && lost < left })
+		victims := s.Victims.Hosts
+		if len(victims) > 1 {
+			s.Summary = words.And(victims) + " are destroyed, including their disks; the other members keep serving"
+		}
+		s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts(victims...)}}
+		s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Hosts(victims...)}, check.WritesWereAcknowledged{}}
+		sound(s, check.NothingLost{}, victims...)
 	})
 }
 

@@ -108,6 +108,12 @@ var liveCases = map[string]liveCase{
 	"docker.hosts-restore":    {holds: true},
 	"docker.own-image":        {holds: true},
 
+	"replacement.booted-and-stopped-first":       {holds: true},
+	"replacement.empty-and-configured":           {holds: true},
+	"replacement.new-with-tls-and-addresses":     {holds: true},
+	"replacement.none-and-the-survivor-restored": {holds: true, violates: "no-split-brain", shows: "power-on-the-dead"},
+	"replacement.another-peer-port":              {holds: true},
+
 	"twice.works-once": {violates: "procedure-completed"},
 
 	"luck.backups-on-one-member": {violates: "backups-spread"},
@@ -126,6 +132,7 @@ var liveCases = map[string]liveCase{
 	"nodes.key-of-the-api-server-removed":        {core: true, violates: "kubernetes-survives-reboot", shows: "real-nodes"},
 	"kubernetes.all-objects-kept":                {},
 	"nodes.restore-of-one-node":                  {holds: true},
+	"nodes.empty-node-joins":                     {holds: true},
 	"nodes.empty-etcd":                           {},
 	"cronjob.prunes-first":                       {},
 	"nodes.wrong-port-for-etcd":                  {violates: "api-servers-ready"},

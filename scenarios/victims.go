@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // offer sets the possible victims of a disaster, and returns the selected victims. usual is the index of the default.
@@ -63,4 +64,33 @@ func stopInTurn(s *harness.Scenario) harness.Victims {
 
 func allBut(hosts []string, left string) []string {
 	return slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return host == left })
+}
+
+func hostsWithout(hosts, these []string) []string {
+	return slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return slices.Contains(these, host) })
+}
+
+// The sizes of the clusters in which the user may choose how many hosts are lost. No drill has more members.
+const (
+	fewestForSeveralLosses = 5
+	mostMembers            = 9
+)
+
+// lossesOf returns each set of lost hosts for which fits is true. It gets the numbers of hosts that are lost and left.
+func lossesOf(hosts []string, fits func(lost, left int) bool) (choices []harness.Victims) {
+	if len(hosts) < fewestForSeveralLosses || len(hosts) > mostMembers {
+		return nil
+	}
+	for set := range 1 << len(hosts) { // one bit for each host
+		var lost []string
+		for i, host := range hosts {
+			if set&(1<<i) != 0 {
+				lost = append(lost, host)
+			}
+		}
+		if left := hostsWithout(hosts, lost); fits(len(lost), len(left)) {
+			choices = append(choices, harness.Victims{Hosts: lost, Survivor: left[0], Subject: words.And(lost), Predicate: "are lost"})
+		}
+	}
+	return choices
 }

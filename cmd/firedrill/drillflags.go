@@ -34,6 +34,8 @@ type drillFlags struct {
 	rto     time.Duration
 	files   drillFiles
 	release download.Release // the Kubernetes release to download
+
+	replacements []string // the unparsed values of --replacement
 }
 
 // maxSeed keeps seeds short enough to be read out over the telephone.

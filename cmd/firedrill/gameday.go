@@ -109,6 +109,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	f.BoolVar(&o.surprise, "surprise", false, "choose the scenario at random, and show its name only at the end")
 	addPlanFlag(c, &o.planFile, "read the cluster, runbooks and limits from the plan in this `file` (default without SCENARIO or --surprise: firedrill.yaml)")
 	o.victimFlag(c, "; --surprise picks them at random, unless you use a plan without \"victim: each\"")
+	o.replacementFlag(c, "the seed picks one of several")
 	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the game day that had seed `n`, with the same disaster at the same moment (default: random)")
 	durationVar(f, &o.game.QuietLeast, "quiet-least", drill.QuietLeast, "minimum `time` to wait before breaking the cluster")
 	durationVar(f, &o.game.QuietMost, "quiet-most", drill.QuietMost, "maximum `time` to wait before breaking the cluster")
@@ -343,14 +344,16 @@ func (o *gameDayOptions) jobs(sc harness.Scenario) (team, documented batch.Job, 
 	if err != nil {
 		return team, documented, err
 	}
-	team = batch.Job{Options: aims[0].drill}
+	aim := aims[rand.New(rand.NewPCG(uint64(o.drill.Seed), 0x7265706c)).IntN(len(aims))] // they differ only in the replacement
+	team = batch.Job{Options: aim.drill}
 	documented = batch.Job{Scenario: sc, Options: o.drill}
+	documented.Options.Replacement = aim.drill.Replacement
 	team.Options.Flags = config.Words(o.flags, option.With(option.NotRerun)...)
 	documented.Options.Flags = config.Words(o.flags, option.With(option.NotRerun|option.OfTeam)...)
 	documented.Options.Within = 0 // these limits apply only to the team
 	documented.Options.Strict = false
 	documented.Options.AcceptedHazards = nil
-	if team.Scenario, err = aims[0].runbook.expected(sc); err != nil {
+	if team.Scenario, err = aim.runbook.expected(sc); err != nil {
 		return team, documented, err
 	}
 	team.Scenario = o.withRTO(team.Scenario).Changed(func(sc *harness.Scenario) {

@@ -19,7 +19,8 @@ import (
 // production. The returned function deletes the runbook's file.
 func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func()) {
 	hasStarter := documented.Options.Cluster != "" && slices.Contains(starter.Disasters, documented.Scenario.Name)
-	if !hasStarter || !lacksRecovery(*documented) {
+	expectsOtherHosts := slices.Contains([]harness.Replacement{harness.ReplacementEmpty, harness.ReplacementNew, harness.ReplacementNone}, team.Options.Replacement)
+	if !hasStarter || expectsOtherHosts || !lacksRecovery(*documented) {
 		return func() {}
 	}
 

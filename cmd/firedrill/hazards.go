@@ -14,7 +14,7 @@ import (
 func hazardNames() []string {
 	hazards := append([]harness.Check{
 		check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{}, check.LeaseTermsKept{}, check.OldTokensWork{},
-		check.RestartKeepsMembers{}, check.DeadStayOut{}, check.PeerURLKept{}, check.EndpointsComplete{},
+		check.RestartKeepsMembers{}, check.DeadStayOut{}, check.NoSplitBrain{}, check.PeerURLKept{}, check.EndpointsComplete{},
 		check.BackupsSpread{}, check.StoppedBeforeRestore{}, check.WipedMembersReplaced{},
 	}, check.OfKubernetes()...)
 

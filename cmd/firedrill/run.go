@@ -87,6 +87,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	usage.Complete(c, "label", labels(a.scenarios())...)
 	o.victimFlag(c, "; \""+eachVictim+"\" runs one drill per choice. With this flag, "+
 		victimPlaceholder+" and "+survivorPlaceholder+" in the runbook's flags expand to host names", eachVictim)
+	o.replacementFlag(c, "may be repeated, for one drill each")
 	f.Int64Var(&o.drill.Seed, "seed", 0, "use seed `n`, to repeat an earlier drill; the timing may differ (default: random)")
 	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times, each time with the next seed")
 	f.BoolVar(&o.drill.Twice, "twice", false, "if a drill passes, run it a second time on the recovered hosts; requires --cluster")
@@ -243,7 +244,7 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 	}
 	jobs, err := a.expand(ctx, requests, expansion{repeat: o.repeat, shard: o.shard, keep: o.drill.Keep})
 	if errors.Is(err, errKeepsSeveral) {
-		return nil, hint.Add(err, "specify one scenario, without --repeat or --victim each")
+		return nil, hint.Add(err, "specify one scenario, without --repeat, --victim each or a second --replacement")
 	}
 	return jobs, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
 // requestOf converts a disaster of a plan into the equivalent options of `firedrill run`.
@@ -40,5 +41,8 @@ func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, er
 		return r, withPlanLocation(&d, err)
 	}
 	r.scenario, err = a.named(d.Name)
+	if test.Flags().Changed("replacement") && !drill.LosesHosts(r.scenario) { // the flag is for all disasters
+		o.replacements = nil
+	}
 	return r, err
 }

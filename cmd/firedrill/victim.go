@@ -30,7 +30,7 @@ var asHosts = strings.NewReplacer("{victim-address}", victimPlaceholder, "{victi
 
 // victimFlag adds --victim. more continues its description.
 func (o *drillFlags) victimFlag(c *cobra.Command, more string, values ...string) {
-	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m1"+more+" (default: set by the disaster)")
+	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m1 or m4,m5"+more+" (default: set by the disaster)")
 	usage.Complete(c, "victim", append(values, "m1", "m2", "m3")...)
 }
 
@@ -44,14 +44,30 @@ func hostList(text string) []string {
 	return strings.FieldsFunc(text, func(c rune) bool { return c == ' ' || c == ',' })
 }
 
-// aim holds the drill options and the runbook for one choice of victims.
+// aim holds the drill options and the runbook for one choice of victims and replacement.
 type aim struct {
 	drill   drill.Options
 	runbook ownRunbook
 }
 
-// aims returns one aim for each choice of victims that --victim asks for. Without that flag it returns the flags as they are.
+// aims returns one aim for each kind of --replacement and each choice of victims.
 func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
+	kinds, err := o.replacementKinds()
+	if err != nil {
+		return nil, err
+	}
+	byVictims, err := o.aimsByVictims(sc)
+	for _, kind := range kinds {
+		for _, aim := range byVictims {
+			aim.drill.Replacement = kind
+			aims = append(aims, aim)
+		}
+	}
+	return aims, err
+}
+
+// aimsByVictims returns one aim for each choice of victims that --victim asks for. Without that flag it returns the flags as they are.
+func (o *drillFlags) aimsByVictims(sc harness.Scenario) (aims []aim, err error) {
 	names := o.victimNames()
 	options := o.drill
 	switch {

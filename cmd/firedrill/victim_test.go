@@ -65,7 +65,8 @@ func TestPlaceholdersStayTextWithoutVictim(t *testing.T) {
 func TestWrongVictimsStartNothing(t *testing.T) {
 	for line, want := range map[string]string{
 		"member-lost --victim db-9":                      "pass --victim each, or choose from db-1,db-2,db-3",
-		"member-lost --victim db-1,db-2":                 "the disaster affects 1 host, for example --victim db-3",
+		"member-lost --victim db-1,db-2":                 "the cluster has no quorum without them: choose quorum-lost",
+		"member-corrupt --victim db-1,db-2":              "the disaster affects 1 host, for example --victim db-3",
 		"quorum-lost --victim db-1,db-2,db-3":            "cannot affect db-1, db-2 and db-3 together",
 		"member-lost --victim each,db-1":                 "cannot be combined with host names",
 		"member-lost --victim ,":                         "contains no host name",

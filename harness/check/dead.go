@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // DeadStayOut holds when the cluster rejects lost hosts that are powered on again with their old disks: none of them serves
@@ -13,7 +14,10 @@ import (
 //
 // It applies where hosts with new names replace the lost ones, which keep their disks. If a new host gets the old name
 // and address, the two cannot be on at once, and nothing can come back.
-type DeadStayOut struct{}
+type DeadStayOut struct {
+	// OnlyHarm allows the lost hosts to serve, as long as the recovered cluster is unaffected. NoSplitBrain checks the rest.
+	OnlyHarm bool `json:",omitempty"`
+}
 
 // The outcomes that DeadStayOut distinguishes.
 const (
@@ -30,7 +34,10 @@ var powerOnTheDead = harness.TrialSpec{Name: "power-on-the-dead"}
 func (DeadStayOut) Name() string { return "dead-stay-out" }
 
 // Claim returns the statement that is true if the check passes.
-func (DeadStayOut) Claim() string {
+func (c DeadStayOut) Claim() string {
+	if c.OnlyHarm {
+		return "lost hosts that are powered on again with their old disks do not harm the recovered cluster"
+	}
 	return "lost hosts that are powered on again with their old disks neither serve clients nor harm the recovered cluster"
 }
 
@@ -38,7 +45,7 @@ func (DeadStayOut) Claim() string {
 func (DeadStayOut) Needs() []harness.TrialSpec { return []harness.TrialSpec{powerOnTheDead} }
 
 // Judge looks for the worst outcome first. It returns Held only if each lost host was seen to be refused.
-func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
+func (c DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	t, ok := ev.Trial(powerOnTheDead)
 	if replaced := replacedHosts(ev); !ok && len(replaced) > 0 {
 		return held("%s: a new machine has taken over the name and address, and the old member is no longer listed", strings.Join(replaced, ", "))
@@ -64,6 +71,8 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 		return withOutcome(OutcomeCaptured, violated(slices.Concat(harm, apart), "%s", harm[0]))
 	case len(harm) > 0:
 		return withOutcome(OutcomeHarmed, violated(slices.Concat(harm, apart), "%s", harm[0]))
+	case c.OnlyHarm:
+		return judgeUnharmed(ev, t, silent)
 	case haveRejoined(back):
 		return withOutcome(OutcomeRejoined, violated(apart, "a lost host that came back is still a member of the recovered cluster: %s", strings.Join(apart, "; ")))
 	case len(apart) > 0:
@@ -91,6 +100,25 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	}
 	return withOutcome(OutcomeRefused, held("observed for %.1f s: %s; all %d writes during that time were acknowledged and read back",
 		back.Watched.Seconds(), strings.Join(refused, ", "), t.Sent))
+}
+
+// judgeUnharmed concludes DeadStayOut with OnlyHarm, once no harm was found. silent are the members that did not respond on a busy
+// machine.
+func judgeUnharmed(ev *harness.Evidence, t harness.TrialRecord, silent []string) harness.Result {
+	missing := append(missingObservations(ev, t, *t.Return), silent...)
+	for _, host := range t.Struck {
+		if d, seen := find(t.Return.Dead, func(d harness.DeadHost) bool { return d.Host == host }); !seen || d.Starts == 0 {
+			missing = append(missing, "etcd on "+host+" was not observed starting")
+		}
+	}
+	if len(missing) > 0 {
+		return notSeen("%s", strings.Join(missing, "; "))
+	}
+	if failed := writesFailed(ev, t, "with the lost hosts back"); failed != nil {
+		return *failed
+	}
+	return held("observed for %.1f s after %s came back: the members stayed the same, and all %d writes were acknowledged and read back",
+		t.Return.Watched.Seconds(), words.And(t.Struck), t.Sent)
 }
 
 // replacedHosts returns the affected hosts if none of them can come back, because a manual recovery gave their names to new

@@ -281,7 +281,9 @@ func honestChecks() []harness.Check {
 		case check.DataStillThere:
 			checks[i] = check.DataStillThere{OnDisks: true, Promised: promised(check.NothingLost{}).Promised}
 		case check.CutAtSnapshot:
-			checks[i] = check.CutAtSnapshot{OrSurvivor: "m1"}
+			checks[i] = check.CutAtSnapshot{OrSurvivor: "m1", OtherSurvivors: "m2"}
+		case check.DeadStayOut:
+			checks[i] = check.DeadStayOut{OnlyHarm: true}
 		case check.AsSafeAsBefore:
 			checks[i] = safe
 		case check.ClusterID:

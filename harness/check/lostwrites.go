@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -257,6 +258,8 @@ type CutAtSnapshot struct {
 	none
 	// OrSurvivor is a host that survived, so that a fresh snapshot of it is as good as the backup. It is empty if none did.
 	OrSurvivor string `json:",omitempty"`
+	// OtherSurvivors are further hosts whose data is accepted too, with spaces between them.
+	OtherSurvivors string `json:",omitempty"`
 }
 
 // Name returns "cut-at-snapshot".
@@ -266,15 +269,19 @@ func (CutAtSnapshot) Name() string { return "cut-at-snapshot" }
 func (c CutAtSnapshot) Claim() string {
 	or := ""
 	if c.OrSurvivor != "" {
-		or = ", or the data that " + c.OrSurvivor + " had when quorum was lost"
+		or = ", or the data that " + strings.Join(c.survivors(), " or ") + " had when quorum was lost"
 	}
 	return "the data is exactly the newest verified backup" + or + ", plus every write since the recovery"
 }
 
+func (c CutAtSnapshot) survivors() []string {
+	return strings.Fields(c.OrSurvivor + " " + c.OtherSurvivors)
+}
+
 // Judge looks for a recovery point at the backup's revision.
 func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
-	if c.OrSurvivor != "" {
-		if fresh := (CutAtSurvivor{Host: c.OrSurvivor}).Judge(ev); fresh.Verdict == harness.Held {
+	for _, survivor := range c.survivors() {
+		if fresh := (CutAtSurvivor{Host: survivor}).Judge(ev); fresh.Verdict == harness.Held {
 			return fresh
 		}
 	}

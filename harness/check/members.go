@@ -173,12 +173,11 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 	}
 
 	for _, m := range v.Members {
-		at := slices.IndexFunc(ev.Site, func(h harness.SiteHost) bool { return memberOn(ev, h.Host) == m.Name })
-		if at < 0 {
+		own, ok := hostOfMember(ev, m.Name)
+		if !ok {
 			return fmt.Sprintf("lists %s, but no host has that name", m.Name)
 		}
 
-		own := ev.Site[at]
 		_, excused := lostPeerURL(ev, v) // a member without peers does not use its peer URL: see PeerURLKept
 		peerAliases := equivalentURLs(ev, own, own.PeerURL, func(m harness.Member) []string { return m.PeerURLs })
 		if text := describeForeignURL(ev, m.PeerURLs, own.PeerURL, peerAliases); text != "" && !excused {
@@ -200,6 +199,16 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 		}
 	}
 	return ""
+}
+
+// hostOfMember returns the host whose member has a name. The member on a new machine may have taken the name of a lost one, so the
+// hosts of the recovered cluster come first.
+func hostOfMember(ev *harness.Evidence, name string) (host harness.SiteHost, ok bool) {
+	hasName := func(h harness.SiteHost) bool { return memberOn(ev, h.Host) == name }
+	if host, ok = find(ev.Site, func(h harness.SiteHost) bool { return hasName(h) && slices.Contains(ev.Hosts, h.Host) }); ok {
+		return host, true
+	}
+	return find(ev.Site, hasName)
 }
 
 // newUnpublishedURL returns a client URL that a member has got in the recovery, and that does not lead into its container, or "".

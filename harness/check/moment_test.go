@@ -100,10 +100,12 @@ var momentCases = []judged{
 	{atSurvivor, "honest", nothing, harness.Held},
 	{atSnapshot, "honest", nothing, harness.Held},
 	{lossless, "nothing acknowledged", keep(func(o *harness.Operation) bool { return false }), harness.Inconclusive},
+	{check.CutAtSnapshot{OrSurvivor: "m2", OtherSurvivors: "m3 m1"}, "the data of the last survivor", olderBackup, harness.Held},
+	{check.CutAtSnapshot{OrSurvivor: "m2", OtherSurvivors: "m3"}, "the data of a host that is no survivor", olderBackup, harness.Violated},
 	{atSurvivor, "survivor not read", func(ev *harness.Evidence, _ *book) { ev.Survivors[0].HasLeader = true }, harness.Inconclusive},
 	{atSurvivor, "never replaced", inPlace, harness.Inconclusive},
 	{atSnapshot, "no backup verified", func(ev *harness.Evidence, _ *book) { ev.Backups[0].Verified = false }, harness.Inconclusive},
-	{atSnapshot, "older backup", func(ev *harness.Evidence, _ *book) { ev.Backups[0].Revision-- }, harness.Violated},
+	{atSnapshot, "older backup", olderBackup, harness.Violated},
 
 	{atSurvivor, "by term new, and there", all(later(1), span(true, term(3))), harness.Held},
 	{atSurvivor, "by term new, and gone", all(later(1), span(false, term(3))), harness.Violated},
@@ -185,3 +187,5 @@ func TestEachWrongKeyIsNamedOnce(t *testing.T) {
 		t.Errorf("got %q, want the strange value and the lost write", got)
 	}
 }
+
+func olderBackup(ev *harness.Evidence, _ *book) { ev.Backups[0].Revision-- }

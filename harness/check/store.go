@@ -18,7 +18,7 @@ func All() []harness.Check {
 		NothingLost{}, NewWritesKept{}, Linearizable{}, CutAtSurvivor{}, CutAtSnapshot{}, BackupsKept{}, DataStillThere{}, LossWithinPolicy{}, DatasetIntact{},
 		ReplicasAgree{}, MembersAre{}, MemberReplaced{}, ClusterID{}, NoAlarms{}, AsSafeAsBefore{}, EveryMemberServes{}, ServiceRestored{}, NoOutageBeyondElection{},
 		RevisionsUnique{}, WatcherInformed{}, WatchersAgree{}, CachesFresh{}, LeasesAgree{}, LeaseTermsKept{}, UsersBind{}, OldTokensWork{},
-		SurvivesOneMemberLoss{}, RestartKeepsMembers{}, DeadStayOut{}, ManifestsSound{}, NothingLeftRunning{}, EndpointsComplete{}, FaultsHealed{}, SpaceFreed{},
+		SurvivesOneMemberLoss{}, RestartKeepsMembers{}, DeadStayOut{}, NoSplitBrain{}, ManifestsSound{}, NothingLeftRunning{}, EndpointsComplete{}, FaultsHealed{}, SpaceFreed{},
 		CredentialsRequired{}, BackupJobWorks{}, QuotaHasRoom{}, ComponentsRunning{}, PeerURLKept{},
 		CertificatesExpired{}, CertificatesValid{}, AddressesChanged{}, OldAddressesUnused{}, PrefixWasDeleted{}, DeletionUndone{},
 		DisksWereFull{}, WALKept{}, ComplicationStruck{}, OutageWithinLimit{}, BackupJobDelivers{}, BackupSurvives{},

@@ -33,7 +33,8 @@ func (k *realRack) fillDocker(ctx context.Context, h realhost.Host, m layout.Mem
 	}
 
 	script := volumeScript(m)
-	_, isReplacement := k.provisioned.LoadOrStore(m.Host, true)
+	_, wasProvisioned := k.provisioned.LoadOrStore(m.Host, true)
+	isReplacement := wasProvisioned || slices.ContainsFunc(k.cluster.NewMachines, func(other layout.Member) bool { return other.Host == m.Host })
 	if isReplacement && m.Container.EmptyReplacement {
 		script = "rmdir " + words.Quote(m.DataDir) + " || true" // it may be missing, or have files of the user
 	} else if isReplacement {

@@ -90,7 +90,9 @@ func (r realRuntime) buildRack(ctx context.Context, drill string) (_ *realRack, 
 	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation, Files: r.cluster.Workstation.Files}
 	if r.cluster.Kubernetes != nil {
 		workstation.Aliases = []string{realhost.ControlPlaneEndpoint}
-		k.nodes = harness.HostNames(1, len(r.cluster.Members))
+		for _, m := range slices.Concat(r.cluster.Members, r.cluster.NewMachines) {
+			k.nodes = append(k.nodes, m.Host)
+		}
 	}
 	if r.cluster.S3 != nil {
 		workstation.Aliases = append(workstation.Aliases, r.cluster.S3.Names()...)

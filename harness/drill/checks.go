@@ -69,7 +69,10 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 		c.premises = append(c.premises, check.EtcdWasObserved{})
 	}
 	if p.layout != nil {
-		c.adaptToRealHosts(p.layout)
+		c.adaptToRealHosts(p.layout, p.expectedHosts())
+	}
+	if p.replaces(harness.ReplacementNone) {
+		c.adaptToAbsentHosts(p)
 	}
 	if p.layout != nil && p.layout.Job != nil && p.scenario.Backups.Every > 0 {
 		c.promises = append([]harness.Check{check.BackupJobDelivers{}, check.BackupSurvives{}}, c.promises...)
@@ -208,8 +211,8 @@ func (c *checks) addForTeam() {
 }
 
 // adaptToRealHosts adjusts the checks' parameters for system containers, and adds checks of authentication if the cluster uses
-// it.
-func (c *checks) adaptToRealHosts(cluster *layout.Cluster) {
+// it. members are the hosts that must be members, unless the user expects others.
+func (c *checks) adaptToRealHosts(cluster *layout.Cluster, members harness.Selector) {
 	if cluster.Auth != nil && !hasCheck(c.promises, check.ProcedureRefused{}) {
 		c.promises = append(c.promises, check.UsersBind{})
 		c.hazards = append(c.hazards, check.OldTokensWork{})
@@ -221,9 +224,44 @@ func (c *checks) adaptToRealHosts(cluster *layout.Cluster) {
 			c.promises[i] = check.ManifestsSound{Units: cluster.Supervisor == layout.Systemd, Containers: cluster.Supervisor == layout.Docker}
 		case check.MembersAre:
 			if acceptsEveryone(promise) { // there are no spare hosts
-				c.promises[i] = check.MembersAre{Who: harness.Everyone}
+				c.promises[i] = check.MembersAre{Who: members}
 			}
 		}
+	}
+}
+
+// expectedHosts selects the hosts that exist after the disaster.
+func (p *plan) expectedHosts() harness.Selector {
+	if hosts := p.hostsAfterLoss(); !slices.Equal(hosts, p.hosts) {
+		return harness.Hosts(hosts...)
+	}
+	return harness.Everyone
+}
+
+// adaptToAbsentHosts sets the checks of a recovery that must do without the lost hosts, which return afterwards.
+func (c *checks) adaptToAbsentHosts(p plan) {
+	left := p.layout.MembersAfterLoss()
+	remove := func(reason string, promise harness.Check) {
+		if hasCheck(c.promises, promise) {
+			c.promises = without(c.promises, promise)
+			c.leaveOut(reason, promise)
+		}
+	}
+	if len(left) < 3 {
+		remove("fewer than three hosts are left", check.SurvivesOneMemberLoss{})
+	}
+	if len(left) == 1 {
+		remove("only one host is left", check.ReplicasAgree{})
+	}
+
+	runsJob := func(m layout.Member) bool { return m.Job != nil }
+	if slices.ContainsFunc(p.layout.Members, runsJob) && !slices.ContainsFunc(slices.Concat(left, p.layout.Others), runsJob) {
+		remove("the backup job runs only on hosts that stay away", check.BackupJobWorks{})
+	}
+
+	c.promises = append(c.promises, check.DeadStayOut{OnlyHarm: true})
+	if isMajority := len(p.replacement.Lost) > len(left); isMajority {
+		c.hazards = append(c.hazards, check.NoSplitBrain{})
 	}
 }
 

@@ -89,7 +89,7 @@ func (d *drill) collect(ctx context.Context) error {
 	views := d.finalViews(ctx, living)
 	ports := d.probeMembers(ctx, living, views)
 	d.collectCertificates(ctx, living)
-	d.recorder.SetRecovered(livecluster.Names(living), views, d.site.HostEvidence(ctx))
+	d.recorder.SetRecovered(livecluster.Names(living), views, d.site.WithListedMembers(ctx, d.site.HostEvidence(ctx), views))
 	if err := d.site.Provider.RecordComponents(ctx, living); err != nil {
 		return err
 	}

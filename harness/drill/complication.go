@@ -42,7 +42,7 @@ func (p *plan) cannotHave(c harness.Complication) string {
 		return "the newest backup already lacks the deleted keys"
 	case c == harness.HostDiskFull && hasCheck(s.Premises, check.DisksWereFull{}):
 		return "the disks are already full"
-	case c == harness.HostUnreachable && len(p.hosts) == 1:
+	case c == harness.HostUnreachable && len(p.hostsAfterLoss()) == 1:
 		return "the cluster has only one host"
 	case !ofBackup && slices.ContainsFunc(s.Premises, p.leavesNoHost):
 		return "no host is running when the recovery begins"

@@ -65,7 +65,8 @@ func (d *drill) steady(ctx context.Context) error {
 		return err
 	}
 
-	d.recorder.SetSettingsBefore(d.readSettings(ctx, d.site.Hosts.Present(), members, d.readAuth(ctx, d.site.Hosts.Targets()[0])))
+	settings := d.readSettings(ctx, d.site.Hosts.Present(), members, d.readAuth(ctx, d.site.Hosts.Targets()[0]))
+	d.recorder.SetSettingsBefore(withNewMachines(settings, d.site.Cluster.Renamed))
 	d.recorder.Mark(harness.SteadyStateSeen)
 	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer has completed a write, %s", words.Count(len(members), "member"))
 	return nil
@@ -384,10 +385,11 @@ func (d *drill) recover(ctx context.Context) error {
 // promisedMembers returns the hosts that must be members after the recovery, or none if the recovery must create some of them
 // first.
 func (p *plan) promisedMembers() []string {
-	members := p.hosts
+	hosts := p.hostsAfterLoss()
+	members := hosts
 	for _, c := range p.scenario.Promises {
 		if expected, is := c.(check.MembersAre); is {
-			members, _ = expected.Who.Select(p.hosts, p.hosts[0])
+			members, _ = expected.Who.Select(hosts, hosts[0])
 		}
 	}
 	return members
@@ -408,7 +410,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 		d.machine.MeasureHosts(ctx, func() []harness.Host { return d.site.Disks.Machines(ctx) })
 	})()
 
-	err := d.recoverer.Recover(ctx)
+	err := errors.Join(d.recoverer.Recover(ctx), d.site.RevealAll())
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
 	if d.plan.mayLack && (stored.HasFatalLack(&ev) || stored.WasStarved(&ev)) {
 		d.reviseChecks(machinesLacked)

@@ -25,6 +25,8 @@ func OptionRules() []OptionRule {
 		{Option: "twice", Excludes: []string{"complication", "interrupt"}, Reason: "such a recovery may leave the cluster incomplete"},
 		{Option: "twice", Needs: "cluster", Reason: "the disaster can be repeated only in system containers",
 			hint: "add --cluster systemd, --cluster kubeadm or --cluster DIR"},
+		{Option: "replacement", Needs: "cluster", Reason: "only system containers are replaced before the recovery begins",
+			hint: "add --cluster systemd, --cluster kubeadm or --cluster DIR"},
 	}
 }
 
@@ -36,6 +38,7 @@ func (o Options) checkRules() error {
 		"interrupt":    o.Interrupt.Step > 0,
 		"preload-from": o.PreloadFrom != "",
 		"preload-keys": o.PreloadKeys > 0,
+		"replacement":  o.Replacement != "",
 		"twice":        o.Twice,
 	}
 	for _, rule := range OptionRules() {

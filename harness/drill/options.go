@@ -84,6 +84,8 @@ type Options struct {
 	Interrupt harness.Interruption
 	// Complication is a second failure, which occurs before the recovery begins.
 	Complication harness.Complication
+	// Replacement says what becomes of the hosts that a disaster destroys; "": as cluster.yaml says. It requires Cluster.
+	Replacement harness.Replacement
 
 	// Twice repeats the drill on the same system containers, if the first one passes. FirstHeld is called with the first report
 	// before the repetition.
@@ -160,6 +162,7 @@ type plan struct {
 	faultable    harness.Faultable
 	interruption *harness.InterruptionRecord // as far as it is known before the drill; nil: none
 	complication *harness.ComplicationRecord // likewise
+	replacement  *harness.ReplacementRecord  // likewise
 }
 
 // sampleID is a placeholder with the length of a drill's ID.
@@ -229,6 +232,10 @@ func (p *plan) load(o Options) (err error) {
 	}
 	p.kind = kindOf(p.steps)
 	p.within = cmp.Or(o.Within, max(s.Within, p.kind.within))
+
+	if err := p.chooseReplacement(o); err != nil {
+		return refusal.Of(err, "replacement")
+	}
 
 	o.NotCopied = withMatches(o.NotCopied)
 	if err := p.loadRunbooks(o); err != nil {

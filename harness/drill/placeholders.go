@@ -13,9 +13,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
-// checkPlaceholders returns an error for a placeholder that has no value in a scenario.
-func checkPlaceholders(s harness.Scenario, o runbook.Options) error {
+// checkPlaceholders returns an error for a placeholder that has no value in the plan's scenario.
+func (p *plan) checkPlaceholders(o runbook.Options) error {
+	s := p.scenario
 	reasons := map[string]string{}
+	if p.replacement == nil || len(p.replacement.Hosts) == 0 {
+		reasons[runbook.Replacement] = "no machine replaces a host in this drill"
+		reasons[runbook.ReplacementAddress] = reasons[runbook.Replacement]
+	}
 	if s.Backups.Every == 0 {
 		reasons[runbook.Backup] = "the scenario takes no backups"
 		reasons[runbook.BackupName] = reasons[runbook.Backup]
@@ -43,14 +48,20 @@ func checkPlaceholders(s harness.Scenario, o runbook.Options) error {
 // This lets a Markdown runbook use the placeholder as an ssh destination.
 func withAddressPlaceholders(cluster layout.Cluster, v harness.Victims) *layout.Cluster {
 	cluster.Members = slices.Clone(cluster.Members)
-	for i, m := range cluster.Members {
-		if slices.Equal(v.Hosts, []string{m.Host}) {
-			cluster.Members[i].Aliases = append(slices.Clip(m.Aliases), runbook.VictimAddress)
-		}
-		if v.Survivor == m.Host {
-			cluster.Members[i].Aliases = append(slices.Clip(cluster.Members[i].Aliases), runbook.SurvivorAddress)
+	cluster.NewMachines = slices.Clone(cluster.NewMachines)
+	addAliases := func(host string, aliases ...string) {
+		for _, hosts := range [][]layout.Member{cluster.Members, cluster.NewMachines} {
+			if at := slices.IndexFunc(hosts, func(m layout.Member) bool { return m.Host == host }); at >= 0 {
+				hosts[at].Aliases = slices.Concat(hosts[at].Aliases, aliases)
+			}
 		}
 	}
+
+	if len(v.Hosts) == 1 {
+		addAliases(v.Hosts[0], runbook.VictimAddress)
+		addAliases(cluster.Successor(v.Hosts[0]), runbook.Replacement, runbook.ReplacementAddress)
+	}
+	addAliases(v.Survivor, runbook.SurvivorAddress)
 	return &cluster
 }
 

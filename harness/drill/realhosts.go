@@ -139,7 +139,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		why = "it requires two versions of etcd"
 	case s.Given.TLS != (harness.TLSFiles{}) || s.Given.Room > 0:
 		why = "it requires its own certificates or storage quota"
-	case hasCheck(s.Premises, check.HostsWereOff{}) && !s.OldHostsReturn:
+	case hasCheck(s.Premises, check.HostsWereOff{}) && !s.OldHostsReturn && !p.replaces(harness.ReplacementNone):
 		why = "its lost hosts stay off and keep their disks, but lost system containers are replaced by new ones"
 	case ok:
 		p.steps, err = procedure.StepsOnRealHosts(p.hosts)
@@ -166,8 +166,9 @@ func (p *plan) onRealHosts(o Options) (err error) {
 
 	for _, c := range s.Promises {
 		if c, is := c.(check.MembersAre); is && !acceptsEveryone(c) {
-			if _, unknown := c.Who.Select(p.hosts, p.hosts[0]); unknown != nil {
-				return refusal.Of(hint.Add(fmt.Errorf("the scenario expects the members %s, but the cluster's hosts are %s", c.Who, harness.Hosts(p.hosts...)),
+			hosts := p.hostsAfterLoss()
+			if _, unknown := c.Who.Select(hosts, hosts[0]); unknown != nil {
+				return refusal.Of(hint.Add(fmt.Errorf("the scenario expects the members %s, but the cluster's hosts are %s", c.Who, harness.Hosts(hosts...)),
 					"pass --expect-members with only these hosts"), "expect-members")
 			}
 		}

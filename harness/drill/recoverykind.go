@@ -2,6 +2,7 @@ package drill
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -55,7 +56,10 @@ func (p *plan) loadRunbooks(o Options) (err error) {
 
 	for _, s := range p.steps {
 		if program, ok := s.Do.(harness.Executable); ok {
-			if err := checkPlaceholders(p.scenario, runbook.Options(o.Runbook)); err != nil {
+			if err := p.checkPlaceholders(runbook.Options(o.Runbook)); err != nil {
+				return err
+			}
+			if o.Runbook.On, err = p.hostsOfRunbook(o.Runbook.On); err != nil {
 				return err
 			}
 			p.runbook, err = p.loadRunbook(program.Path, o.Runbook, o)
@@ -67,6 +71,9 @@ func (p *plan) loadRunbooks(o Options) (err error) {
 		return nil
 	}
 	for _, given := range o.GameDay.Runbooks {
+		if strings.Contains(given.Options.On, "{replacement") { // the runbook is only copied, and may be for another disaster
+			given.Options.On = p.hosts[0]
+		}
 		loaded, err := p.loadRunbook(given.Path, given.Options, o)
 		if err != nil {
 			return err

@@ -231,6 +231,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: traffic.Writers, Rate: traffic.Rate, ValueSize: traffic.ValueSize,
 		Keeping: harness.KeepingOf(d.opts.Store), Procedure: harness.ProcedureRecord{Within: d.plan.within}, Interruption: d.plan.interruption,
 		Complication: d.plan.complication, Victims: victimsOf(d.scenario, d.opts), Occurrence: d.occurrence, Inputs: d.opts.inputs(),
+		Replacement: d.plan.replacement,
 	})
 	return nil
 }
@@ -239,7 +240,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 func (o *Options) inputs() *harness.Inputs {
 	inputs := &harness.Inputs{
 		Runbook: o.RunbookName, EtcdArgs: slices.Clone(o.EtcdArgs), Kubernetes: o.Kubernetes,
-		PreloadKeys: o.PreloadKeys, OwnSnapshot: o.hasUserData(),
+		PreloadKeys: o.PreloadKeys, OwnSnapshot: o.hasUserData(), Replacement: o.Replacement,
 	}
 	if o.Runbook.Section != "" {
 		inputs.Sections = append([]string{o.Runbook.Section}, o.Runbook.MoreSections...)

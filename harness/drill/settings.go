@@ -26,6 +26,17 @@ func (d *drill) readSettings(ctx context.Context, hosts []harness.Host, views []
 	return harness.Settings{Members: memberSettings(ctx, &ev, hosts, views), Auth: auth, Hosts: d.site.Provider.HostSettings(ctx, hosts)}
 }
 
+// withNewMachines gives each machine with a new name the host settings of the host that it replaces, because it must protect etcd
+// as well. renamed has the new names by the old ones.
+func withNewMachines(s harness.Settings, renamed map[string]string) harness.Settings {
+	for lost, machine := range renamed {
+		if protection, known := s.Hosts[lost]; known {
+			s.Hosts[machine] = protection
+		}
+	}
+	return s
+}
+
 // memberSettings returns, by host, the settings of the etcd that was started last. It omits hosts whose settings are unknown.
 // If no member reports its version, the version from before the disaster is used.
 func memberSettings(ctx context.Context, ev *harness.Evidence, hosts []harness.Host, views []harness.MemberView) map[string][]string {

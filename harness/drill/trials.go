@@ -86,10 +86,13 @@ func (d *drill) runTrials(ctx context.Context) error {
 // recovered returns the recovered cluster for a post-recovery test.
 func (d *drill) recovered() livecluster.Recovered {
 	hosts := d.site.Hosts
+	away := hosts.Away()
 	return livecluster.Recovered{
-		Client: hosts.Client(), Hosts: hosts.Present(), Evidence: d.recorder.Evidence(), Stuck: d.stuck,
-		Slack:  d.site.Limit(trialDeadline) - trialDeadline,
-		IsDead: func(ctx context.Context, h harness.Host) bool { return hosts.LeftBehind(ctx, h, false) },
+		Client: hosts.Client(), Hosts: append(hosts.Present(), away...), Evidence: d.recorder.Evidence(), Stuck: d.stuck,
+		Slack: d.site.Limit(trialDeadline) - trialDeadline,
+		IsDead: func(ctx context.Context, h harness.Host) bool {
+			return slices.Contains(away, h) || hosts.LeftBehind(ctx, h, false)
+		},
 	}
 }
 

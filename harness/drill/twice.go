@@ -25,6 +25,8 @@ func (p *plan) checkTwice(o Options) error {
 		why = "a team performs the recovery"
 	case hasCheck(p.scenario.Promises, check.ProcedureRefused{}):
 		why = "the recovery is expected to refuse to run, which leaves the cluster broken"
+	case p.replaces(harness.ReplacementNew), p.replaces(harness.ReplacementNone):
+		why = "its victims do not come back under their names"
 	case hasCheck(slices.Concat(p.scenario.Promises, p.scenario.Hazards), check.DeadStayOut{}):
 		why = "the return of the lost hosts may break the recovered cluster"
 	case len(members) != len(p.hosts):

@@ -53,7 +53,8 @@ func hostnamesOf(s harness.Scenario, cluster *layout.Cluster) map[string]string 
 	return names
 }
 
-// withNamedVictims returns the scenario with the first of its victim sets that includes all the named hosts.
+// withNamedVictims returns the scenario with the victim set that has exactly the named hosts, or else with the first that includes
+// them.
 func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluster) (harness.Scenario, error) {
 	if len(names) == 0 {
 		return s, nil
@@ -62,6 +63,7 @@ func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluste
 		return s, notADisaster()
 	}
 
+	var named []string
 	choices := slices.Clone(s.Choices)
 	for _, name := range names {
 		host := name
@@ -72,11 +74,19 @@ func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluste
 			err := fmt.Errorf("the victim %s is not a host with an etcd member", words.Quote(name))
 			return s, hint.Add(err, "pass --victim each, or choose from %s", victimFlagValue(s.Given.Hosts(), hostnamesOf(s, cluster)))
 		}
+		named = append(named, host)
 		choices = slices.DeleteFunc(choices, func(v harness.Victims) bool { return !slices.Contains(v.Hosts, host) })
 	}
 
+	named = slices.Compact(slices.Sorted(slices.Values(named)))
+	if at := slices.IndexFunc(s.OtherChoices, func(v harness.Victims) bool { return slices.Equal(v.Hosts, named) }); at >= 0 {
+		return s.WithVictims(s.OtherChoices[at]), nil
+	}
 	if len(choices) == 0 {
 		err := fmt.Errorf("the disaster cannot affect %s together", words.And(names))
+		if LosesHosts(s) && 2*len(named) >= s.Given.Members && len(named) < s.Given.Members {
+			return s, hint.Add(err, "the cluster has no quorum without them: choose quorum-lost")
+		}
 		return s, hint.Add(err, "the disaster affects %s, for example --victim %s",
 			words.Count(len(s.Victims.Hosts), "host"), victimFlagValue(s.Victims.Hosts, hostnamesOf(s, cluster)))
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
 const (
@@ -69,10 +68,6 @@ func (t PowerOnTheDead) Try(ctx context.Context, r harness.Recovered) (harness.T
 	err = w.recordLostHosts(ctx)
 	record.Ran = err == nil
 	return record, err
-}
-
-func powerOn(ctx context.Context, hosts []harness.Host) error {
-	return parallel.Do(hosts, func(h harness.Host) error { return h.PowerOn(ctx) })
 }
 
 func states(ctx context.Context, hosts []harness.Host) ([]harness.EtcdState, error) {

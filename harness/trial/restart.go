@@ -109,14 +109,18 @@ func powerCycle(ctx context.Context, hosts []harness.Host) error {
 	if err := parallel.Do(hosts, func(h harness.Host) error { return h.PowerOff(ctx) }); err != nil {
 		return err
 	}
-	if err := powerOn(ctx, hosts); err != nil {
+	return powerOn(ctx, hosts)
+}
+
+// powerOn powers hosts on. It waits for system containers to boot, so that the boot does not count against etcd's time limit. The
+// callers report an etcd that never starts.
+func powerOn(ctx context.Context, hosts []harness.Host) error {
+	if err := parallel.Do(hosts, func(h harness.Host) error { return h.PowerOn(ctx) }); err != nil {
 		return err
 	}
 	booting, cancel := context.WithTimeout(ctx, restartTimeout)
 	defer cancel()
 	for _, h := range hosts {
-		// Wait for a system container to boot, so that the boot does not count against etcd's time limit. awaitReturn reports
-		// an etcd that never starts.
 		if _, isReal := h.(realhost.Host); isReal {
 			_, _ = h.AwaitEtcd(booting, "the host has booted", func(now harness.EtcdState) bool { return now.Starts+now.Exits > 0 || !now.Manifest })
 		}

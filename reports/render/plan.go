@@ -93,6 +93,8 @@ type PlannedDrill struct {
 	Within   int64  `json:"within_ms"` // the procedure's deadline; 0 if there is no procedure
 	// Victims are the hosts of --victim, with commas between them; absent: the scenario's own.
 	Victims string `json:"victims,omitempty"`
+	// Replacement is the value of --replacement, if any.
+	Replacement string `json:"replacement,omitempty"`
 	// Interrupt is where the recovery is interrupted; absent: nowhere.
 	Interrupt string `json:"interrupt,omitempty"`
 	// Complication is the additional fault, if any.

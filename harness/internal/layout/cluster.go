@@ -35,6 +35,11 @@ type Cluster struct {
 	Operator harness.TLSFiles
 	Members  []Member // in the order of the initial cluster
 	Others   []Member // the hosts without etcd
+	// Replacement says what becomes of the hosts in Lost. Until Lose is called, it is the default from cluster.yaml.
+	Replacement harness.Replacement
+	Lost        []string
+	// NewMachines take the places of the hosts in Lost, in the same order, if Replacement is "new".
+	NewMachines []Member
 	// Applications are those that cluster.yaml declares.
 	Applications []Application
 	// Kubernetes is nil unless the hosts are Kubernetes nodes.
@@ -52,11 +57,13 @@ type Cluster struct {
 	Notes   []string
 	LeftOut []userdir.Omitted // the user's files that no host gets
 
-	Engine Engine // copied from the Variant; used only during Load
+	Engine Engine // copied from the Variant; used only during Load and Lose
+
+	given settings // the content of cluster.yaml
 }
 
-// Hosts returns the members, and then the hosts without etcd.
-func (c *Cluster) Hosts() []Member { return slices.Concat(c.Members, c.Others) }
+// Hosts returns the members, the hosts without etcd, and then the new machines.
+func (c *Cluster) Hosts() []Member { return slices.Concat(c.Members, c.Others, c.NewMachines) }
 
 // HostNamed returns the drill's name of the host that has one of these names or addresses, or "". The user's names come first.
 func (c *Cluster) HostNamed(names ...string) string {

@@ -99,19 +99,6 @@ func (n *node) getsWithDocker(name string) bool {
 	return n.Container != nil && enginePath.MatchString(name)
 }
 
-func isReplacement(text string) bool { return slices.Contains([]string{"", "prepared", "empty"}, text) }
-
-// chooseReplacement applies the "replacement" setting of cluster.yaml.
-func (c *Cluster) chooseReplacement(given settings) {
-	for _, m := range c.Members {
-		if m.Container != nil {
-			m.Container.EmptyReplacement = given.Replacement == "empty"
-		} else if given.Replacement != "" {
-			c.Notes = append(c.Notes, c.placeIn(given, "replacement")+": replacement has no effect, because etcd does not run in Docker")
-		}
-	}
-}
-
 func (c *Cluster) warn(w Warning) {
 	if !slices.Contains(c.DockerWarnings, w) {
 		c.DockerWarnings = append(c.DockerWarnings, w)

@@ -123,6 +123,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	files, err = c.takeImageDirs(given, files)
 	obstacles.Add(err)
 	obstacles.ofSettings = len(obstacles.List)
+	c.given = given
 	c.SettingsFile = given.file.From
 	c.SSHUser = given.SSHUser
 	c.SSHPort = given.port()

@@ -224,7 +224,7 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 	check("ssh-port", func(string) bool { return s.port() != 0 }, "a port", s.SSHPort)
 	check("etcd-version", version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
 	check("auth", isAuth, "an authentication method: use "+byPassword+" or "+byCertificate, s.Auth)
-	check("replacement", isReplacement, "a type of replacement machine: use prepared or empty", s.Replacement)
+	check("replacement", isReplacement, "a kind of replacement: use prepared, booted, empty, new or none", s.Replacement)
 	check("units", isService, "the name of a service", s.Units...)
 	for user := range s.Passwords {
 		check("passwords", func(string) bool { return user != "" && s.Passwords[user] != "" }, "a user with a password", user)

@@ -22,13 +22,16 @@ const (
 	VictimAddress   = "{victim-address}"
 	VictimID        = "{victim-id}"
 	SurvivorAddress = "{survivor-address}"
+
+	Replacement        = "{replacement}"
+	ReplacementAddress = "{replacement-address}"
 )
 
 var (
-	placeholders = []string{Backup, BackupName, BackupDir, VictimAddress, VictimID, SurvivorAddress}
+	placeholders = []string{Backup, BackupName, BackupDir, VictimAddress, VictimID, SurvivorAddress, Replacement, ReplacementAddress}
 	// placeholder matches placeholders, including misspelt ones. It also matches a shell's ${backup} and Ansible's {{backup}},
 	// so that they can be recognised and left alone.
-	placeholder = lazyregexp.New(`[${]?\{(?:backup|backup[_.](?:name|dir)|(?:backup-|victim[-_.]|survivor[-_.])[\w-]+)\}`)
+	placeholder = lazyregexp.New(`[${]?\{(?:backup|replacement|backup[_.](?:name|dir)|(?:backup-|(?:victim|survivor|replacement)[-_.])[\w-]+)\}`)
 )
 
 // Values has the value of each placeholder.

@@ -84,6 +84,15 @@
 
 - title: The cluster
   causes:
+    - cause: empty-majority
+      mistake: The replacements started without data while the survivors were stopped, and formed a majority.
+      remedy: Stop etcd on the new machines first, and keep it from starting until it has data or joins as an added member.
+    - cause: replacement-not-configured
+      mistake: The recovery did not install etcd's configuration or certificates on an empty machine.
+      remedy: Install them, and enable etcd, before you start it.
+    - cause: absent-host-listed
+      mistake: The cluster has a member at the address of a host that stays away, or whose replacement has another address.
+      remedy: Remove that member, or restore with an `--initial-cluster` of only the hosts that exist.
     - cause: empty-cluster
       mistake: etcd started without data, and bootstrapped an empty cluster.
       remedy: Start etcd only on restored or surviving data, or as an added member with `initial-cluster-state=existing`.

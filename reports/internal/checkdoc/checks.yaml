@@ -152,8 +152,11 @@
       holds-if: No client port or peer port serves a client without credentials, unless it did before the fault.
       remedy: Close temporary `http://` listeners, and re-enable client certificates and authentication.
     - check: dead-stay-out
-      holds-if: Lost hosts that come back with their old disks serve no clients, and do not disturb the recovered cluster.
+      holds-if: Lost hosts that come back with their old disks serve no clients, and do not disturb the recovered cluster. With `--replacement none`, they only must not disturb it.
       remedy: Before a lost host is powered on again, take it off the network, and remove its etcd manifest and data.
+    - check: no-split-brain
+      holds-if: With `--replacement none`, a lost majority that comes back with its old disks does not serve clients as a second cluster.
+      remedy: Remove the lost hosts from every client's endpoints, and keep them off the network until their data is removed.
     - check: every-member-serves
       holds-if: Every member serves a linearizable read at the end.
       remedy: Read the `etcd.log` of the host that the finding names. Make the runbook wait until every member is healthy.

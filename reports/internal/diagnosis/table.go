@@ -69,6 +69,9 @@ var table = []row{
 	{"backup-format-differs", anyStage, "procedure-completed", backupFormatDiffers},
 	{"backup-not-found", anyStage, "procedure-completed", backupNotFound},
 
+	{"replacement-not-configured", anyStage, broken + "procedure-completed", replacementNotConfigured},
+	{"empty-majority", anyStage, broken + "procedure-completed linearizable", emptyMajority},
+	{"absent-host-listed", waited, notServing + wrongMembers, absentHostListed},
 	{"survivor-mistaken", anyStage, "procedure-completed", survivorMistaken},
 	{"started-during-restore", anyStage, broken + "procedure-completed", startedDuringRestore},
 	{"data-not-removed", anyStage, broken + "procedure-completed", dataNotRemoved},
@@ -148,7 +151,7 @@ var table = []row{
 	{"healthy-member-stopped", completed, "no-outage-beyond-election", healthyMemberStopped},
 	{"endpoints-missing", completed, "service-restored survives-one-member-loss", endpointsMissing},
 	{"backups-stopped", completed, "loss-within-policy", backupsStopped},
-	{"not-fenced", completed, "dead-stay-out", notFenced},
+	{"not-fenced", completed, "dead-stay-out no-split-brain", notFenced},
 	{"revisions-not-bumped", completed, "revisions-unique watcher-informed caches-fresh", revisionsNotBumped},
 	{"outage-too-long", completed, "outage-within-limit", outageTooLong},
 }

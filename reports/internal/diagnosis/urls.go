@@ -11,9 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// strayPeerURL returns a member's peer URL that leads to no host, or "".
-func (d *drill) strayPeerURL() string {
-	var urls []string
+// peerURLs returns the peer URLs in the member list. If no member responds, it returns those that a running etcd tries to reach.
+func (d *drill) peerURLs() (urls []string) {
 	for _, m := range d.members() {
 		urls = append(urls, m.PeerURLs...)
 	}
@@ -22,7 +21,12 @@ func (d *drill) strayPeerURL() string {
 			urls = append(urls, p.URLs...)
 		}
 	}
-	for _, at := range urls {
+	return urls
+}
+
+// strayPeerURL returns a member's peer URL that leads to no host, or "".
+func (d *drill) strayPeerURL() string {
+	for _, at := range d.peerURLs() {
 		if d.Site != nil && d.hostAt(at) == "" && (d.formerHost(at) != "" || !d.listedBefore(at)) {
 			return at
 		}

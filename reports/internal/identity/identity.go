@@ -17,7 +17,8 @@ type Drill struct {
 	Scenario     string
 	Victims      string // such as "db-1 is lost"; empty if the disaster has only one choice
 	Complication harness.Complication
-	Interruption string // appended to the title
+	Replacement  harness.Replacement // empty for prepared machines
+	Interruption string              // appended to the title
 	SecondTime   bool
 	Schedule     string // the events that a schedule played
 
@@ -48,6 +49,9 @@ func Of(r reports.Report) Drill {
 	}
 	if v := r.Victims; v != nil && v.Choices > 1 {
 		d.Victims = r.WithHostNames(v.String())
+	}
+	if inputs.Replacement != harness.ReplacementPrepared {
+		d.Replacement = inputs.Replacement
 	}
 	if c := r.Complication; c != nil {
 		d.Complication = c.Name

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -21,6 +22,11 @@ func (d Drill) titleWith(details string) string {
 	}
 	if d.Victims != "" {
 		title += " (" + d.Victims + ")"
+	}
+	if d.Replacement == harness.ReplacementNone {
+		title += ", no replacement"
+	} else if d.Replacement != "" {
+		title += ", " + string(d.Replacement) + " replacement"
 	}
 	title += d.Interruption + details
 	if d.SecondTime {

@@ -96,6 +96,7 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 		}
 		planned.Complication = string(j.Options.Complication)
 		planned.Victims = strings.Join(j.Options.Victims, ",")
+		planned.Replacement = string(j.Options.Replacement)
 		planned.Title = j.title(harness.FirstTime)
 		planned.Twice = j.Options.Twice
 		plan.Drills = append(plan.Drills, planned)

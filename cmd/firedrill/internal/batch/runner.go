@@ -147,6 +147,9 @@ func (j Job) Rerun(runtime string) []string {
 	if victims := j.Options.Victims; len(victims) > 0 {
 		flags = append(flags, "--victim", words.Quote(strings.Join(victims, ",")))
 	}
+	if kind := j.Options.Replacement; kind != "" {
+		flags = append(flags, "--replacement", string(kind))
+	}
 	if j.Options.Twice {
 		flags = append(flags, "--twice")
 	}

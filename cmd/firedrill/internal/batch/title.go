@@ -5,6 +5,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -19,6 +20,9 @@ func (j Job) title(occurrence harness.Occurrence) string {
 func (j Job) identified(r reports.Report) reports.Report {
 	r.Batch = j.Options.Batch
 	r.Victims = j.victims
+	if kind := j.Options.Replacement; kind != "" {
+		r.Inputs = &harness.Inputs{Replacement: kind}
+	}
 	if c := j.Options.Complication; c != "" {
 		r.Complication = &reports.Complication{Name: c, Outcome: reports.ComplicationNotSeen}
 	}
@@ -50,6 +54,14 @@ func victimsOf(j Job) *harness.VictimsRecord {
 	if len(j.Options.Victims) > 0 {
 		victims = named[0]
 	}
-	victims.Subject = hostnames[victims.Subject]
+	if name, isHost := hostnames[victims.Subject]; isHost {
+		victims.Subject = name
+	} else if victims.Subject != "" { // it lists the victims
+		var names []string
+		for _, host := range victims.Hosts {
+			names = append(names, hostnames[host])
+		}
+		victims.Subject = words.And(names)
+	}
 	return &harness.VictimsRecord{Victims: victims, Choices: len(sized.Choices), Varied: j.Options.EachVictim}
 }

@@ -36,6 +36,9 @@ func Rules() []Rule {
 		if r.Option == "twice" {
 			rule.Only = Run // a plan always has a cluster, and ignores twice for complications
 		}
+		if r.Option == "replacement" {
+			rule.Only = Run | GameDay // a plan always has a cluster
+		}
 		rules = append(rules, rule)
 	}
 	return rules

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 type object = map[string]any
@@ -23,6 +24,7 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 
 	disaster := properties(flags.Run, option.Disaster)
 	disaster[Complication] = oneOrList(object{"enum": complications}, "run an additional drill with each of these complications")
+	disaster["replacement"] = oneOrList(object{"enum": harness.Replacements()}, "what becomes of a lost host; each kind gets its own drills")
 	accepted := oneOrList(object{"enum": hazards}, "let a strict drill pass despite these hazards")
 	top[AcceptHazard] = accepted
 	disaster[AcceptHazard] = accepted

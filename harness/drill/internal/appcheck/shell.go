@@ -32,7 +32,7 @@ func ShellOn(hosts *site.Hosts, name string) Shell {
 		ctx, cancel := context.WithTimeout(ctx, limit+answerTimeout)
 		defer cancel()
 		all := hosts.WithOthers()
-		at := slices.IndexFunc(all, func(h harness.Host) bool { return h.Name() == name })
+		at := slices.IndexFunc(all, func(h harness.Host) bool { return h.Name() == hosts.InPlaceOf(name) })
 		if at < 0 || hosts.IsCutOff(all[at]) {
 			return harness.Output{}, harness.ErrHostGone
 		}

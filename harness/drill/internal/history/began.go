@@ -29,7 +29,7 @@ func Began(ev *harness.Evidence) (at time.Duration, replaced bool) {
 				continue
 			}
 			last = *s.EtcdStart
-			if s.BeginsAnew() && (first < 0 || s.At < first) {
+			if s.BeginsAnew() && !isBootWithoutEffect(ev, s) && (first < 0 || s.At < first) {
 				first = s.At
 			}
 		}
@@ -40,16 +40,24 @@ func Began(ev *harness.Evidence) (at time.Duration, replaced bool) {
 			kept++
 		}
 	}
-	if others > 0 && others >= kept {
-		return first, true
-	}
-	if !otherHistory(ev.Before, ev.After) {
+	if mostBeganAnew := others > 0 && others >= kept; !mostBeganAnew && !otherHistory(ev.Before, ev.After) {
 		return 0, false
 	}
 	if first < 0 { // no recorded start explains the new history
 		first, _ = ev.At(harness.ProcedureBegan)
 	}
 	return first, true
+}
+
+// isBootWithoutEffect reports whether etcd started without data on a booted replacement, and no client could use it: the drill
+// started it before the recovery, or it exited by itself.
+func isBootWithoutEffect(ev *harness.Evidence, s harness.HostStart) bool {
+	r := ev.Replacement
+	if r == nil || r.Kind != harness.ReplacementBooted || !slices.Contains(r.Hosts, s.Host) || s.Data != harness.NoData {
+		return false
+	}
+	exit := slices.IndexFunc(ev.Exits, func(e harness.HostExit) bool { return e.Host == s.Host && e.At >= s.At })
+	return s.At < ev.Marks[harness.ProcedureBegan] || (exit >= 0 && ev.Exits[exit].Code > 0)
 }
 
 // otherHistory reports whether any member has a new cluster ID or a lower Raft term, which proves that its history was

@@ -279,6 +279,15 @@ func (r *Recorder) SetComplication(c harness.ComplicationRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Complication = &c })
 }
 
+// SetMissingFiles records, by host, the files of etcd that empty replacements still lack.
+func (r *Recorder) SetMissingFiles(files map[string][]string) {
+	r.update(func(ev *harness.Evidence) {
+		replacement := *ev.Replacement
+		replacement.MissingFiles = files
+		ev.Replacement = &replacement
+	})
+}
+
 // SetSchedule records how the drill's schedule was played.
 func (r *Recorder) SetSchedule(s harness.ScheduleRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Schedule = &s })

@@ -20,8 +20,8 @@ type exception struct {
 var unmasked = []exception{
 	{
 		names: `ApplicationStage ApplicationStatus CallAction CertificateFlaw CertificateUse Complication DataOrigin EffectChange
-			EffectObject FindingKind JobOccasion Keeping LackKind ListReason Mark ObjectWrong Occurrence Phase ProblemKind StepKind
-			StepOutcome SupervisorCallKind`,
+			EffectObject FindingKind JobOccasion Keeping LackKind ListReason Mark ObjectWrong Occurrence Phase ProblemKind Replacement
+			StepKind StepOutcome SupervisorCallKind`,
 		reason: "their values are constants of firedrill",
 	},
 	{

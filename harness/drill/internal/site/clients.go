@@ -41,13 +41,10 @@ func (s *Site) Announce(ctx context.Context, hosts []string) error {
 		}
 		endpoints = append(endpoints, h.ClientAddress())
 	}
-	clients, k := s.users()
-	if clients != nil {
-		if err := clients.Announce(endpoints); err != nil {
-			return err
-		}
+	if err := s.changeEndpoints(func(e *clientEndpoints) { e.announced = endpoints }); err != nil {
+		return err
 	}
-	if k != nil {
+	if _, k := s.users(); k != nil {
 		if err := k.Announce(ctx, endpoints); err != nil {
 			return err
 		}
@@ -93,6 +90,8 @@ func (s *Site) followProcess(e harness.HostEvent) {
 		return
 	}
 	switch {
+	case s.isHidden(e.Host):
+		s.followHidden(e)
 	case e.Kind == harness.EtcdStarted, e.Kind == harness.EtcdExited && s.Provider.Member(e.Host).SharesHost:
 		clients.WatchMember(e.Host, s.Hosts.Reached(e.Host))
 	case e.Kind == harness.EtcdExited, e.Kind == harness.HostUnpowered, e.Kind == harness.HostDestroyed:

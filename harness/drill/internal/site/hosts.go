@@ -46,6 +46,8 @@ type Hosts struct {
 	templates   harness.Desk             // URLs and flags, and the facts that steps have printed
 	forGood     map[harness.Host]bool    // permanently lost hosts, which cannot be powered on
 	unreachable map[harness.Host]bool    // see Site.CutOff
+	away        []harness.Host           // see SetAside
+	lastAddress map[string]string        // by host, also of those that are gone
 }
 
 func newHosts(recorder *record.Recorder, of *Cluster, certificates *Certificates) *Hosts {
@@ -53,6 +55,7 @@ func newHosts(recorder *record.Recorder, of *Cluster, certificates *Certificates
 		recorder: recorder, cluster: of, certificates: certificates, keyring: &keyring.Keyring{},
 		byName: map[string]harness.Host{}, reached: map[string]string{}, forGood: map[harness.Host]bool{},
 		moves: map[string]AddressChange{}, unreachable: map[harness.Host]bool{}, others: map[string]harness.Host{},
+		lastAddress: map[string]string{},
 		templates: harness.Desk{
 			Token: cmp.Or(of.Given.Token, "etcd-cluster"), TLS: of.Given.TLS,
 			Peers: map[string]string{}, Clients: map[string]string{}, Flags: map[string][]string{}, Known: map[string]string{},
@@ -157,6 +160,7 @@ func (hs *Hosts) noteAddresses(h harness.Host) {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	hs.addresses = append(hs.addresses, address)
+	hs.lastAddress[name] = address
 	hs.byName[name] = h
 	hs.reached[name] = h.ClientAddress()
 	hs.templates.Peers[name] = peer
@@ -220,9 +224,12 @@ func (hs *Hosts) EverKnown() []string {
 	return append(slices.Clone(hs.cluster.Initial), slices.DeleteFunc(later, func(name string) bool { return slices.Contains(hs.cluster.Initial, name) })...)
 }
 
-// PoweredOn returns the cluster's initial hosts that are powered on. It excludes spare hosts.
+// PoweredOn returns the cluster's initial hosts and their replacements, if they are powered on. It excludes spare hosts.
 func (hs *Hosts) PoweredOn(ctx context.Context) []harness.Host {
-	return slices.DeleteFunc(hs.Present(), func(h harness.Host) bool { return !slices.Contains(hs.cluster.Initial, h.Name()) || IsOff(ctx, h) })
+	return slices.DeleteFunc(hs.Present(), func(h harness.Host) bool {
+		isSpare := !slices.Contains(hs.cluster.Initial, h.Name()) && !hs.cluster.isNewMachine(h.Name())
+		return isSpare || IsOff(ctx, h)
+	})
 }
 
 // Running returns the hosts whose etcd runs.
@@ -268,6 +275,13 @@ func (hs *Hosts) Reached(host string) string {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	return hs.reached[host]
+}
+
+// LastAddress returns the address that a host has, or had before it was lost.
+func (hs *Hosts) LastAddress(host string) string {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	return hs.lastAddress[host]
 }
 
 // Rack returns the harness.Rack that provisions the hosts.

@@ -23,6 +23,7 @@ func (s *Site) Inherit(former *Site) {
 	hs.byName = old.byName
 	hs.others = old.others
 	hs.reached = old.reached
+	hs.lastAddress = old.lastAddress
 	hs.templates = old.templates
 }
 

@@ -40,6 +40,31 @@ func (hs *Hosts) Forget(name string) {
 	hs.byName[name] = nil
 }
 
+// SetAside takes a host that is off from the list, so that it counts as gone although it still has its disk.
+func (hs *Hosts) SetAside(name string) {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	if h := hs.byName[name]; h != nil {
+		hs.away = append(hs.away, h)
+		hs.byName[name] = nil
+	}
+}
+
+// Away returns the hosts that were set aside.
+func (hs *Hosts) Away() []harness.Host {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	return slices.Clone(hs.away)
+}
+
+// InPlaceOf returns the name of the machine that has taken a host's place, or else the host's own name.
+func (hs *Hosts) InPlaceOf(name string) string {
+	if successor := hs.cluster.Renamed[name]; successor != "" && hs.Named(name) == nil {
+		return successor
+	}
+	return name
+}
+
 // IsOff reports whether a host is off.
 func IsOff(ctx context.Context, h harness.Host) bool {
 	_, err := h.Etcd(ctx)

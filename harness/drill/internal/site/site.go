@@ -6,7 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -40,6 +42,8 @@ type Site struct {
 	kubernetes Kubernetes // nil: none runs on the cluster
 
 	recoveredPace pace.Pace // see ReadPace
+
+	endpoints clientEndpoints
 }
 
 // Cluster is the initial configuration of the etcd cluster.
@@ -47,6 +51,7 @@ type Cluster struct {
 	Given     harness.ClusterSpec
 	Initial   []string          // names of its hosts
 	Others    []string          // names of the hosts without etcd
+	Renamed   map[string]string // the machines with new names, by the lost hosts whose places they take
 	Admins    map[string]string // with Given.Auth: further users with the role root, and their passwords, if they have any
 	Args      []string          // additional flags for etcd, without dashes
 	Faultable harness.Faultable // the parts of each host that support fault injection
@@ -54,6 +59,11 @@ type Cluster struct {
 	Keep      bool              // the hosts run on if the harness dies
 
 	KeyOwners observe.KeyOwners
+}
+
+// isNewMachine reports whether a host takes the place of a lost one, under another name.
+func (c *Cluster) isNewMachine(host string) bool {
+	return slices.Contains(slices.Collect(maps.Values(c.Renamed)), host)
 }
 
 // ErrMistake is wrapped by errors for impossible requests. They count as a failure of the recovery, not of firedrill.

@@ -28,8 +28,8 @@ backup: /var/backups/etcd/latest.db
 # The command that creates etcd's container in Docker, if neither a unit nor a plain `docker-compose up` does.
 # docker-start: /opt/etcd/run.sh
 
-# A machine that replaces a lost Docker host has stopped containers and empty volumes. With this line it has neither.
-# replacement: empty
+# What becomes of a lost host: prepared, booted, empty, new or none. `firedrill help replace-lost-hosts` explains them.
+# replacement: booted
 
 # Where your nodes differ from the drill's Debian. `firedrill cluster import` detects these settings.
 {{- if eq .Name "kubeadm"}}

@@ -21,7 +21,7 @@
       meaning: the command that creates [etcd's container](../17-drill-etcd-in-docker.md)
       default: a unit or a Compose file creates it
     - key: replacement
-      meaning: "the state of [a machine that replaces a lost Docker host](../17-drill-etcd-in-docker.md#replacement-machines): `prepared` or `empty`"
+      meaning: "[what becomes of a lost host](../29-replace-lost-hosts.md), unless the drill chooses: `prepared`, `booted`, `empty`, `new` or `none`"
       default: "`prepared`"
     - key: units
       meaning: additional services that run on every node, even without a file. `[]` starts no service from the files.

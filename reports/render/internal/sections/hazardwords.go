@@ -14,6 +14,7 @@ var hazardSubjects = map[string]string{
 	"caches-fresh":          "clients keep stale data",
 	"lease-terms-kept":      "etcd itself resets the TTL of leases",
 	"dead-stay-out":         "lost hosts cause problems if they return",
+	"no-split-brain":        "the lost majority serves as a second cluster if it returns",
 	"old-tokens-work":       "logged-in clients get no response",
 	"pods-undisturbed":      "Kubernetes deletes healthy pods",
 	"informers-current":     "Kubernetes clients keep stale data",

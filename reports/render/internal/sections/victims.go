@@ -46,7 +46,7 @@ func notVaried(r reports.Report) string {
 			fixed = append(fixed, v.Leader+" is the leader")
 		}
 	}
-	if r.Occurrence == "" && r.Cluster != "" {
+	if r.Occurrence == "" && r.Cluster != "" && hasSameHostsAfterwards(r) {
 		fixed = append(fixed, "the disaster occurs once")
 		flags = append(flags, "--twice")
 	}
@@ -54,6 +54,11 @@ func notVaried(r reports.Report) string {
 		return ""
 	}
 	return r.WithHostNames(strings.Join(fixed, ", ")) + "; try " + words.And(flags)
+}
+
+// hasSameHostsAfterwards reports whether lost hosts come back under their names, which --twice requires.
+func hasSameHostsAfterwards(r reports.Report) bool {
+	return r.Inputs == nil || (r.Inputs.Replacement != harness.ReplacementNew && r.Inputs.Replacement != harness.ReplacementNone)
 }
 
 // victimsSentences returns a sentence for each disaster whose victims were varied.

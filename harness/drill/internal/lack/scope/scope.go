@@ -187,6 +187,8 @@ func (s Scope) isLeftOut(l harness.Lack) bool {
 		return err == nil && l.Name != "." && !slices.ContainsFunc(s.Files.Files, func(f userdir.File) bool { return f.Name == l.Name })
 	}
 	switch {
+	case s.Cluster.IsWithheld(l.Host, l.Name):
+		return false
 	case lack.NamesCredentials(l.Name), s.Cluster.HasKubelets() && s.Cluster.Kubernetes == nil && lack.IsKubeadmFile(l.Name):
 		return true
 	case s.Cluster.Job.IsOnVolume(l.Name) && len(s.Cluster.Members) > 1: // another node may have written it during the recovery

@@ -14,6 +14,8 @@ type Nodes interface {
 	site.ControlPlane
 	// SetUp completes the setup of a host after etcd's certificates are installed.
 	SetUp(context.Context, harness.Host) error
+	// SetUpEmpty completes the setup of a host that has no configuration, and that the recovery must join to the cluster.
+	SetUpEmpty(context.Context, harness.Host) error
 	// Journal returns the last lines that a host's kubelet has logged for etcd.
 	Journal(ctx context.Context, h harness.Host, lines int) string
 }
@@ -25,6 +27,7 @@ func (p *Provider) ControlPlane() site.ControlPlane { return p.nodes }
 type imitated struct{}
 
 func (imitated) SetUp(context.Context, harness.Host) error                     { return nil }
+func (imitated) SetUpEmpty(context.Context, harness.Host) error                { return nil }
 func (imitated) Journal(context.Context, harness.Host, int) string             { return "" }
 func (imitated) AwaitKubelets(context.Context, []harness.Host)                 {}
 func (imitated) AwaitNodes(context.Context, []harness.Host) *harness.NodesView { return nil }

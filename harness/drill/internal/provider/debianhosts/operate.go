@@ -15,18 +15,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// AfterStrike starts replacements for the lost hosts in the background, under the same names. It stops the backup job, so that
+// AfterStrike starts replacements for the lost hosts in the background. It stops the backup job, so that
 // the newest backup predates the fault.
 func (p *Provider) AfterStrike(ctx context.Context) {
 	p.site.Backups.Stop()
+	if p.layout.Replacement == harness.ReplacementNone {
+		for _, name := range p.layout.Lost {
+			p.site.Hosts.SetAside(name)
+		}
+	}
 	lost := slices.DeleteFunc(slices.Clone(p.site.Cluster.Initial), func(name string) bool { return p.site.Hosts.Named(name) != nil })
 	p.replaced = p.inBackground(ctx, func(ctx context.Context) error {
 		return parallel.Do(lost, func(name string) error {
-			if err := p.site.OrderNew(ctx, name); err != nil {
+			if err := p.replace(ctx, name); err != nil {
 				return fmt.Errorf("replace the lost host %s: %w", name, err)
 			}
-			p.site.Recorder.Say(harness.DrillEvent, name, "a new machine is up: %s", p.layoutOf(name).Supervision().OnNewHost())
-			p.notePreparedMachine(name)
 			return nil
 		})
 	})
@@ -45,7 +48,10 @@ func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 			return err
 		}
 	}
-	return p.backups.BeforeRecovery(ctx, r)
+	if err := p.backups.BeforeRecovery(ctx, r); err != nil {
+		return err
+	}
+	return p.bootReplacements(ctx)
 }
 
 // prepareManual leaves the hosts and the clients as an engineer on call would find them.
@@ -70,9 +76,17 @@ const quickRestart = 2 * time.Second
 // ageCrashLoop leaves a unit whose etcd keeps failing as it would be some minutes later: one that restarts quickly has
 // given up, and its start limit has expired. Otherwise systemd would refuse to start it for a recovery that begins at once.
 func (p *Provider) ageCrashLoop(ctx context.Context, h harness.Host) error {
-	m := p.layoutOf(h.Name())
-	if state, err := h.Etcd(ctx); m.Unit == "" || err != nil || state.Exits < 2 {
+	if state, err := h.Etcd(ctx); err != nil || state.Exits < 2 {
 		return nil // a host that is off has no start limit
+	}
+	return p.expireStartLimit(ctx, h)
+}
+
+// expireStartLimit is ageCrashLoop for a host whose etcd is known to keep failing.
+func (p *Provider) expireStartLimit(ctx context.Context, h harness.Host) error {
+	m := p.layoutOf(h.Name())
+	if m.Unit == "" {
+		return nil
 	}
 	out, err := h.Run(ctx, "systemctl show --property=RestartUSec --value "+words.Quote(m.Unit))
 	if pause, unknown := time.ParseDuration(strings.TrimSpace(out.Stdout)); err == nil && unknown == nil && pause <= quickRestart {
@@ -87,7 +101,11 @@ func (p *Provider) ageCrashLoop(ctx context.Context, h harness.Host) error {
 
 // CheckNewHost accepts only the names of the cluster's hosts, because no other host has files.
 func (p *Provider) CheckNewHost(name string) error {
-	if hosts := p.site.Cluster.Initial; !slices.Contains(hosts, name) {
+	var hosts []string
+	for _, m := range p.layout.MembersAfterLoss() {
+		hosts = append(hosts, m.Host)
+	}
+	if !slices.Contains(hosts, name) {
 		return fmt.Errorf("the hosts of this cluster are %s", words.And(hosts))
 	}
 	return nil

@@ -32,7 +32,8 @@ func (b *placedBackups) machines(ctx context.Context) []harness.Host {
 	if harness.InS3(p.layout.Backup) {
 		return []harness.Host{p.workstation}
 	}
-	return append(p.site.Hosts.PoweredOn(ctx), p.workstation)
+	hosts := slices.DeleteFunc(p.site.Hosts.PoweredOn(ctx), func(h harness.Host) bool { return p.layout.ComesBackEmpty(h.Name()) })
+	return append(hosts, p.workstation)
 }
 
 // BeforeRecovery puts the newest backup at the layout's path, and a few older ones beside it under dated names.

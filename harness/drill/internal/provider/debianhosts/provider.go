@@ -46,6 +46,10 @@ func New(s *site.Site, cluster *layout.Cluster) *Provider {
 	for _, m := range cluster.Others {
 		s.Cluster.Others = append(s.Cluster.Others, m.Host)
 	}
+	s.Cluster.Renamed = map[string]string{}
+	for i, m := range cluster.NewMachines {
+		s.Cluster.Renamed[cluster.Lost[i]] = m.Host
+	}
 	if cluster.Auth != nil {
 		p.chooseAdmins()
 	}

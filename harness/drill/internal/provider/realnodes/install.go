@@ -50,6 +50,20 @@ func (p *Provider) SetUp(ctx context.Context, h harness.Host) error {
 	return runPhases(ctx, h, "kubelet-start")
 }
 
+// SetUpEmpty leaves a node as it is before kubeadm join: it has the programs and the images, but no manifests, keys or kubeconfigs.
+func (p *Provider) SetUpEmpty(ctx context.Context, h harness.Host) error {
+	s, err := p.makeShared(ctx, h)
+	if err != nil {
+		return err
+	}
+	if err := importImages(ctx, h, s.images); err != nil {
+		return err
+	}
+	manifests := words.Quote(p.layoutOf(h).Supervision().ManifestDir())
+	_, err = run(ctx, h, "rm -f "+manifests+"/* "+realhost.DormantPath+" && systemctl enable --no-reload kubelet")
+	return err
+}
+
 // share gives a node kubeadm's configuration, the shared keys and the images.
 func (p *Provider) share(ctx context.Context, h harness.Host) error {
 	s, err := p.makeShared(ctx, h)

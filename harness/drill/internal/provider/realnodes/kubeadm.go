@@ -7,6 +7,7 @@ import (
 	_ "embed" // for kubeadm's configuration
 	"encoding/json"
 	"net"
+	"slices"
 	"strings"
 	"text/template"
 
@@ -50,7 +51,7 @@ func (p *Provider) writeConfig(ctx context.Context, h harness.Host, s *shared) e
 		apiServerArgs = []argument{{"etcd-prefix", prefix}}
 	}
 	var aliases []string
-	for _, m := range p.layout.Members {
+	for _, m := range slices.Concat(p.layout.Members, p.layout.NewMachines) {
 		aliases = append(aliases, m.Aliases...)
 	}
 	asJSON := func(value any) (string, error) {

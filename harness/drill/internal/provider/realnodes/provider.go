@@ -36,7 +36,8 @@ func New(s *site.Site, cluster *layout.Cluster) *Provider {
 func (p *Provider) Inherit(former *Provider) { p.shared = former.shared }
 
 func (p *Provider) layoutOf(h harness.Host) layout.Member {
-	return p.layout.Members[slices.Index(p.site.Cluster.Initial, h.Name())]
+	hosts := p.layout.Hosts()
+	return hosts[slices.IndexFunc(hosts, func(m layout.Member) bool { return m.Host == h.Name() })]
 }
 
 // nodeName returns the name under which a host's kubelet registers.

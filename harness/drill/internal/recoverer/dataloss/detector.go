@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -281,7 +282,7 @@ func (m *Detector) restoresBackup() bool {
 func (m *Detector) isNewerSurvivor(host string) bool {
 	accepted := slices.ContainsFunc(m.promises, func(c harness.Check) bool {
 		cut, ok := c.(check.CutAtSnapshot)
-		return ok && cut.OrSurvivor == host
+		return ok && (cut.OrSurvivor == host || slices.Contains(strings.Fields(cut.OtherSurvivors), host))
 	})
 	m.stateMu.Lock()
 	defer m.stateMu.Unlock()

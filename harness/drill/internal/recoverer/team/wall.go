@@ -43,6 +43,9 @@ func (g *GameDay) Wall() gameday.Wall {
 // recovered describes the conditions for a successful recovery, based on the scenario's required checks.
 func (g *GameDay) recovered() []string {
 	goal := check.Recovered(g.plan.Scenario.Promises, g.site.Cluster.Initial)
+	if r := g.site.Recorder.Evidence().Replacement; r != nil && !slices.Equal(r.Lost, r.Hosts) {
+		goal[0] = "Each etcd host that is up has a voting member, and no other member is listed." // the names would reveal the fault
+	}
 	for i := range goal {
 		g.useHostNames(&goal[i])
 	}

@@ -108,7 +108,7 @@ func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 	f.Said = said
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopLimit)
 	defer cancel()
-	f.Details = note + strings.Join(parallel.Map(r.workstation.layout.Members, func(m layout.Member) string {
+	f.Details = note + strings.Join(parallel.Map(r.workstation.layout.MembersAfterLoss(), func(m layout.Member) string {
 		return r.lastWords(ctx, m, m.Host == cmp.Or(host, at.record.Host))
 	}), "")
 	return f

@@ -30,9 +30,7 @@ func placeholderValues(s *site.Site, cluster *layout.Cluster, rb *runbook.Runboo
 
 	var addresses, ids []string
 	for _, host := range ev.Victims.Hosts {
-		if h := s.Hosts.Named(host); h != nil {
-			addresses = append(addresses, h.PeerAddress())
-		}
+		addresses = append(addresses, s.Hosts.LastAddress(host))
 		if at := slices.IndexFunc(ev.Before, func(v harness.MemberView) bool { return v.Host == host }); at >= 0 {
 			ids = append(ids, strconv.FormatUint(ev.Before[at].MemberID, 16)) // hexadecimal, as etcdctl expects
 		}
@@ -42,6 +40,18 @@ func placeholderValues(s *site.Site, cluster *layout.Cluster, rb *runbook.Runboo
 	if h := s.Hosts.Named(ev.Victims.Survivor); h != nil {
 		values[runbook.SurvivorAddress] = h.PeerAddress()
 	}
+
+	var newNames, newAddresses []string
+	for _, lost := range cluster.Lost {
+		for _, m := range cluster.MembersAfterLoss() {
+			if m.Host == cluster.Successor(lost) {
+				newNames = append(newNames, m.Hostname)
+				newAddresses = append(newAddresses, s.Hosts.LastAddress(m.Host))
+			}
+		}
+	}
+	values[runbook.Replacement] = strings.Join(newNames, " ")
+	values[runbook.ReplacementAddress] = strings.Join(newAddresses, " ")
 	return values
 }
 
@@ -55,7 +65,7 @@ func backupFor(s *site.Site, cluster *layout.Cluster, rb *runbook.Runbook) harne
 	if ev.Victims != nil {
 		hosts = append(hosts, ev.Victims.Survivor)
 	}
-	return newestFile(*ev.BackupJob, s.Backups.List(), slices.Concat(hosts, s.Cluster.Initial, s.Cluster.Others))
+	return newestFile(*ev.BackupJob, s.Backups.List(), slices.Concat(hosts, s.Hosts.EverKnown(), s.Cluster.Others))
 }
 
 // newestFile returns a file of the job's last run that the disaster has left. It prefers the job's first location, and then

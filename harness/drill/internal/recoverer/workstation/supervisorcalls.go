@@ -15,7 +15,7 @@ import (
 
 // called records a call that the script "observe" has reported.
 func (r *runner) called(report realstep.Step) {
-	for _, m := range r.workstation.layout.Members {
+	for _, m := range r.workstation.layout.MembersAfterLoss() {
 		if kind := kindOfCall(report.Key, strings.Fields(report.Command), m); m.Host == report.Host && kind != "" {
 			r.procedure.Recorder.AddSupervisorCall(m.Host, kind)
 		}

@@ -1,0 +1,155 @@
+package debianhosts
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// replace starts the machine that takes the place of a lost host, if there is one.
+func (p *Provider) replace(ctx context.Context, lost string) error {
+	name := p.layout.Successor(lost)
+	switch {
+	case name == "":
+		p.site.Recorder.Say(harness.DrillEvent, lost, "the host stays away, and no machine replaces it")
+		return nil
+	case p.layout.ComesBackEmpty(name):
+		return p.provisionEmpty(ctx, name)
+	}
+
+	if err := p.site.OrderNew(ctx, name); err != nil {
+		return err
+	}
+	state := p.layoutOf(name).Supervision().OnNewHost()
+	if name == lost {
+		p.site.Recorder.Say(harness.DrillEvent, name, "a new machine is up: %s", state)
+	} else {
+		p.site.Recorder.Say(harness.DrillEvent, name, "a new machine is up at %s, in the place of %s: %s", p.site.Hosts.LastAddress(name), lost, state)
+	}
+	p.notePreparedMachine(name)
+	return nil
+}
+
+// provisionEmpty starts a machine that has the software and the user's other files, but neither etcd's configuration nor its
+// certificates. etcd's unit is not enabled.
+func (p *Provider) provisionEmpty(ctx context.Context, name string) error {
+	if err := p.site.Provision(ctx, name); err != nil {
+		return err
+	}
+
+	h, m := p.site.Hosts.Named(name), p.layoutOf(name)
+	script := "rm -f --"
+	for _, file := range m.ConfigurationFiles() {
+		script += " " + words.Quote(file)
+	}
+	if m.Unit != "" {
+		script = fmt.Sprintf("systemctl --no-reload disable -- %s && %s && systemctl daemon-reload", words.Quote(m.Unit), script)
+	}
+	if err := supervisor.Run(ctx, h, script); err != nil {
+		return err
+	}
+
+	if p.site.Certificates.TLS != nil { // for the drill's own etcdctl
+		if _, err := p.placePair(ctx, h, m, namesOf(m, h), []harness.TLSFiles{ownTLS}, func(string) bool { return true }); err != nil {
+			return err
+		}
+	}
+	if err := p.nodes.SetUpEmpty(ctx, h); err != nil {
+		return err
+	}
+	p.site.Recorder.Say(harness.DrillEvent, name, "a new machine is up: it has the software, but no etcd configuration, certificates or backups")
+	return p.installServices(ctx, h)
+}
+
+// recordMissingFiles records the configuration files and certificates that the recovery has not put on the empty machines.
+func (p *Provider) recordMissingFiles(ctx context.Context, hosts []harness.Host) {
+	if ev := p.site.Recorder.Evidence(); ev.Replacement == nil || ev.Replacement.Kind != harness.ReplacementEmpty {
+		return
+	}
+
+	const listMissing = `for file; do [ -e "$file" ] || echo "$file"; done`
+	missing := map[string][]string{}
+	for _, h := range hosts {
+		if !p.layout.ComesBackEmpty(h.Name()) {
+			continue
+		}
+		m := p.layoutOf(h.Name())
+		var listed strings.Builder
+		argv := slices.Concat([]string{"/bin/sh", "-c", listMissing, "sh"}, m.ConfigurationFiles(), m.CertificateFiles())
+		if _, err := h.Exec(ctx, argv, harness.Streams{Out: &listed}); err == nil && listed.Len() > 0 { // the host may be off
+			missing[h.Name()] = strings.Split(strings.TrimSpace(listed.String()), "\n")
+		}
+	}
+	p.site.Recorder.SetMissingFiles(missing)
+}
+
+// bootReplacements starts etcd on the replacements, if they are to be booted. This comes last before the recovery, because an empty
+// cluster would hide the disaster from its detection.
+func (p *Provider) bootReplacements(ctx context.Context) error {
+	if p.layout.Replacement != harness.ReplacementBooted {
+		return nil
+	}
+	hosts := slices.DeleteFunc(p.site.Hosts.PoweredOn(ctx), func(h harness.Host) bool { return !slices.Contains(p.layout.Lost, h.Name()) })
+	return onEach(ctx, hosts, func(ctx context.Context, h harness.Host) error {
+		if err := p.startWithoutData(ctx, h); err != nil {
+			return fmt.Errorf("start etcd on the machine that replaces %s: %w", h.Name(), err)
+		}
+		return nil
+	})
+}
+
+// firstStartTimeout is how long the etcd of a booted machine may take to exit or to serve, once it was started.
+const firstStartTimeout = 10 * time.Second
+
+// startWithoutData starts a replacement's etcd, and waits for the result. etcd exits if a survivor tells it that the member was
+// bootstrapped before (isMemberBootstrapped in server/etcdserver/cluster_util.go). Otherwise it may found an empty cluster.
+func (p *Provider) startWithoutData(ctx context.Context, h harness.Host) error {
+	if err := p.site.Hide(h); err != nil {
+		return err
+	}
+	err := wait.Within(ctx, backgroundLimit, func(ctx context.Context) error { return supervisor.Resume(ctx, h) })
+	if err != nil {
+		return err
+	}
+
+	result := "waits for other members"
+	hasExited := false
+	limited, cancel := context.WithTimeout(ctx, p.site.Limit(firstStartTimeout))
+	defer cancel()
+	_ = wait.Until(limited, wait.Often, "etcd has exited, or serves requests", func(ctx context.Context) (bool, string) {
+		if state, err := h.Etcd(ctx); err == nil && state.Exits > 0 {
+			result, hasExited = "has exited", true
+			return true, ""
+		}
+		if servesRequests(ctx, p.site, h) {
+			result = "serves an empty cluster, from which the drill keeps its own clients away"
+			return true, ""
+		}
+		return false, ""
+	})
+	p.site.Recorder.Say(harness.DrillEvent, h.Name(), "etcd has started without data, and %s", result)
+	if !hasExited {
+		return ctx.Err()
+	}
+
+	if err := p.expireStartLimit(ctx, h); err != nil {
+		return err
+	}
+	return p.StartServices(ctx, h)
+}
+
+// servesRequests reports whether a host's etcd answers a new client within half a second.
+func servesRequests(ctx context.Context, s *site.Site, h harness.Host) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Second/2)
+	defer cancel()
+	return observe.FreshServed(ctx, s.Hosts.Client().Targets(h)) == nil
+}

@@ -1,0 +1,79 @@
+package site
+
+import (
+	"context"
+	"net"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
+)
+
+// WithListedMembers updates the hosts with the choices that a recovery is free to make: the port of a member's peer URL, provided
+// that peers reach etcd there, and the name of the member on a machine with a new name.
+func (s *Site) WithListedMembers(ctx context.Context, hosts []harness.SiteHost, views []harness.MemberView) []harness.SiteHost {
+	for _, view := range views {
+		at := slices.IndexFunc(hosts, func(h harness.SiteHost) bool { return h.Host == view.Host })
+		own := slices.IndexFunc(view.Members, func(m harness.Member) bool { return m.ID == view.MemberID })
+		if at < 0 || own < 0 {
+			continue
+		}
+
+		host, member := &hosts[at], view.Members[own]
+		if s.Cluster.isNewMachine(host.Host) && member.Name != "" {
+			host.Member = member.Name
+		}
+		if len(member.PeerURLs) == 1 {
+			host.PeerURL = s.withListedPort(ctx, *host, member.PeerURLs[0])
+		}
+	}
+	return hosts
+}
+
+// withListedPort returns a host's peer URL, with the port of the listed URL if that leads to its etcd.
+func (s *Site) withListedPort(ctx context.Context, host harness.SiteHost, listedURL string) string {
+	own, ownErr := url.Parse(host.PeerURL)
+	listed, listedErr := url.Parse(listedURL)
+	if ownErr != nil || listedErr != nil || listed.Port() == own.Port() || !s.acceptsPeers(ctx, host, listed) {
+		return host.PeerURL
+	}
+	own.Host = net.JoinHostPort(own.Hostname(), listed.Port())
+	return own.String()
+}
+
+// acceptsPeers reports whether a host's etcd accepts peers from other hosts at the port of a URL.
+func (s *Site) acceptsPeers(ctx context.Context, host harness.SiteHost, at *url.URL) bool {
+	h := s.Hosts.Named(host.Host)
+	if s.Provider.Member(host.Host).Container != nil { // Docker may publish etcd's port under another number, or not at all
+		client, err := url.Parse(host.ClientURL)
+		return err == nil && client.Port() != at.Port() && listensAt(ctx, h, at.Port())
+	}
+
+	config, known := ConfigOn(ctx, h)
+	return known && slices.ContainsFunc(config.List("listen-peer-urls"), func(text string) bool {
+		listener, err := url.Parse(text)
+		return err == nil && listener.Scheme == at.Scheme && listener.Port() == at.Port() && !settings.Loopback(text)
+	})
+}
+
+// dialTimeout limits a connection from a host to its own address.
+const dialTimeout = 5 * time.Second
+
+// listensAt reports whether a host accepts connections to a port at its own address.
+func listensAt(ctx context.Context, h harness.Host, port string) bool {
+	dialer, ok := h.(optional.Dialer)
+	if !ok {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	conn, err := dialer.Dial(ctx, net.JoinHostPort(h.PeerAddress(), port))
+	if err != nil {
+		return false
+	}
+	_ = conn.Close() // it has answered
+	return true
+}

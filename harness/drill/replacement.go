@@ -1,0 +1,116 @@
+package drill
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// LosesHosts reports whether a scenario is a disaster that destroys hosts, so that Options.Replacement applies to it.
+func LosesHosts(s harness.Scenario) bool {
+	return hasVictims(s) && slices.ContainsFunc(s.Break, isLossOfHosts)
+}
+
+func isLossOfHosts(f harness.Fault) bool {
+	_, is := f.(fault.LoseHost)
+	return is
+}
+
+// chooseReplacement decides what becomes of the hosts that the disaster destroys.
+func (p *plan) chooseReplacement(o Options) error {
+	if err := o.Replacement.Validate(); err != nil {
+		return err
+	}
+	if p.layout == nil { // checkRules refuses the option
+		return nil
+	}
+	if !LosesHosts(p.scenario) || !p.kind.manual {
+		if o.Replacement != "" {
+			return hint.Add(errors.New("a replacement cannot be chosen, because the scenario is not a disaster that destroys hosts"),
+				"use it with member-lost or quorum-lost")
+		}
+		return nil
+	}
+
+	if err := p.layout.Lose(p.scenario.Victims.Hosts, o.Replacement); err != nil {
+		return err
+	}
+	p.replacement = &harness.ReplacementRecord{Kind: p.layout.Replacement, Lost: p.layout.Lost}
+	for _, lost := range p.layout.Lost {
+		if successor := p.layout.Successor(lost); successor != "" {
+			p.replacement.Hosts = append(p.replacement.Hosts, successor)
+		}
+	}
+	if p.replaces(harness.ReplacementNone) {
+		return p.keepLostHostsAway()
+	}
+	return nil
+}
+
+// replaces reports whether the disaster destroys hosts, and they get this kind of replacement.
+func (p *plan) replaces(kind harness.Replacement) bool {
+	return p.replacement != nil && p.replacement.Kind == kind
+}
+
+// hostsAfterLoss returns the hosts on which the recovery can run etcd.
+func (p *plan) hostsAfterLoss() []string {
+	if p.replacement == nil {
+		return p.hosts
+	}
+	var hosts []string
+	for _, m := range p.layout.MembersAfterLoss() {
+		hosts = append(hosts, m.Host)
+	}
+	return hosts
+}
+
+// keepLostHostsAway makes the disaster power its victims off instead of destroying them, so that they can return with their disks.
+func (p *plan) keepLostHostsAway() error {
+	if len(p.hostsAfterLoss()) == 0 {
+		return hint.Add(errors.New("the only host cannot stay away, because no host would be left for the recovery"), "choose another replacement, such as new")
+	}
+	for _, app := range p.applications() {
+		if p.layout.Successor(p.layout.HostNamed(app.Host)) == "" && app.Host != "" {
+			return hint.Add(fmt.Errorf("%s cannot stay away, because the check of the application %s runs there", app.Host, app.Name),
+				"choose another victim, or check the application on another host")
+		}
+	}
+
+	s := &p.scenario
+	lost := harness.Hosts(p.replacement.Lost...)
+	s.Summary = "the power of " + words.And(p.replacement.Lost) + " fails, and stays off until the recovery has ended"
+	s.Break = slices.Clone(s.Break)
+	s.Break[slices.IndexFunc(s.Break, isLossOfHosts)] = fault.PowerOff{Who: lost}
+	s.Premises = append(without(s.Premises, check.HostsWereLost{}), check.HostsWereOff{Who: lost})
+	return nil
+}
+
+// hostsOfRunbook returns the value of --on with the replacements in the place of their placeholders. It refuses a host that does not
+// exist when the runbook starts.
+func (p *plan) hostsOfRunbook(on string) (string, error) {
+	if p.replacement == nil {
+		return on, nil
+	}
+	for name := range strings.SplitSeq(on, ",") {
+		host := p.layout.HostNamed(strings.TrimSpace(name))
+		if host != "" && p.layout.Successor(host) != host {
+			err := fmt.Errorf("the runbook cannot start on %s, because that host is lost, and its replacement is %q", name, p.replacement.Kind)
+			return "", refusal.Of(hint.Add(err, "pass another host to --on; %s stands for a machine with a new name", runbook.Replacement), "on", "replacement")
+		}
+	}
+
+	hosts := strings.Join(p.replacement.Hosts, ",")
+	if hosts == "" && strings.Contains(on, "{replacement") {
+		return "", refusal.Of(hint.Add(fmt.Errorf("%s in --on has no value, because the lost hosts stay away", on), "pass a host that is left"), "on", "replacement")
+	}
+	return strings.NewReplacer(runbook.Replacement, hosts, runbook.ReplacementAddress, hosts).Replace(on), nil
+}
