@@ -46,4 +46,6 @@ type ComplicationRecord struct {
 	Served bool `json:"served,omitempty"`
 	// Absent is true if the host was not a serving member when the cluster was evaluated, so no required check applies to it.
 	Absent bool `json:"absent,omitempty"`
+	// RecoveryRequired is true if the user did not accept a safe stop.
+	RecoveryRequired bool `json:"recovery_required,omitempty"`
 }

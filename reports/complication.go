@@ -27,6 +27,9 @@ const (
 	ComplicationHung      ComplicationOutcome = "hung"      // it had not ended at its deadline
 	ComplicationBroken    ComplicationOutcome = "broken"    // it stopped unsafely, or another required check was violated
 	ComplicationNotSeen   ComplicationOutcome = "not-seen"
+
+	// ComplicationNotRecovered means that the recovery stopped safely, but was required to succeed.
+	ComplicationNotRecovered ComplicationOutcome = "not-recovered"
 )
 
 // complicationOf evaluates a complication by the findings of the report.
@@ -39,6 +42,9 @@ func complicationOf(ev *harness.Evidence, r Report) *Complication {
 	lost := lists.Find(r.Findings, func(f harness.Finding) bool { // an outcome means that the data is intact, and the stop was unsafe
 		return f.Check == "data-still-there" && f.Verdict == harness.Violated && f.Outcome == ""
 	})
+	unsafe := lists.Find(r.Findings, func(f harness.Finding) bool {
+		return f.Kind == harness.Promise && f.Verdict != harness.Held && f.Check != "procedure-completed"
+	})
 	switch {
 	case r.Verdict == harness.Inconclusive, ev.BackupJob != nil && ev.BackupJob.Failure != nil:
 		c.Outcome = ComplicationNotSeen
@@ -50,6 +56,8 @@ func complicationOf(ev *harness.Evidence, r Report) *Complication {
 		c.Outcome = ComplicationLost
 	case ev.Procedure.TimedOut:
 		c.Outcome = ComplicationHung
+	case was.RecoveryRequired && !ev.Procedure.Completed && unsafe == nil:
+		c.Outcome = ComplicationNotRecovered
 	default:
 		c.Outcome = ComplicationBroken
 	}

@@ -3,6 +3,7 @@ package scenarios_test
 import (
 	"cmp"
 	"path/filepath"
+	"slices"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -57,7 +58,7 @@ func complicationCases() (cases []drillCase) {
 	for _, n := range ownNights {
 		cases = append(cases, n.on(onProcesses))
 	}
-	return append(cases, unsafeStopCases()...)
+	return slices.Concat(cases, unsafeStopCases(), refusedStopCases())
 }
 
 // unsafeStopCases have runbooks that stop with the data intact, and leave the cluster in a worse state.
@@ -79,6 +80,46 @@ func unsafeStopCases() []drillCase {
 		unsafe(stopsFirst.asCase(), "has been down since the recovery stopped"),
 	}
 }
+
+// refusedStopCases have runbooks that stop with the data intact and the members up, and must not pass for it.
+func refusedStopCases() (cases []drillCase) {
+	const stops = "../../../scenarios/testdata/stops/"
+	for _, d := range []struct {
+		realDrill
+		outcome reports.ComplicationOutcome
+	}{
+		{realDrill{
+			name: "leaves-authentication-off.sh", scenario: "prefix-deleted", cluster: "testdata/lacks", runbook: "run.sh",
+			added: withPassword + "-- run.sh --\n" + leavesAuthenticationOff, flags: "--complication backup-damaged",
+			catches: "as-safe-as-before", detail: "authentication",
+		}, reports.ComplicationBroken},
+		{realDrill{
+			name: "leaves-the-flag.sh", scenario: "quorum-lost", cluster: "systemd", runbook: stops + "leaves-the-flag.sh",
+			flags: "--complication host-unreachable", catches: "as-safe-as-before", detail: "force-new-cluster is still set on m1",
+		}, reports.ComplicationBroken},
+		{realDrill{
+			name: "does-not-parse.sh", scenario: "member-lost", cluster: "systemd", runbook: stops + "does-not-parse.sh",
+			flags: "--complication host-unreachable --require-recovery host-unreachable", catches: "procedure-completed",
+		}, reports.ComplicationNotRecovered},
+	} {
+		d.flags += " --rate 40"
+		c := d.asCase().expecting(func(report reports.Report) {
+			d.expect(report)
+			expectFinding(report, stillThere, harness.Held, "")
+			Expect(report.Complication.Outcome).To(Equal(d.outcome))
+		})
+		c.kind = "complication"
+		cases = append(cases, c)
+	}
+	return cases
+}
+
+// leavesAuthenticationOff disables authentication for its own commands, and then stops at the damaged backup.
+const leavesAuthenticationOff = `set -e
+ssh db-1 etcdctl --user root:made-up-7 auth disable
+etcdutl snapshot restore /var/backups/etcd/latest.db --data-dir /var/tmp/restored
+ssh db-1 etcdctl auth enable
+`
 
 func (n night) on(rt place) drillCase {
 	name := cmp.Or(n.runbook, n.scenario) + " " + string(n.complication)

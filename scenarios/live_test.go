@@ -121,6 +121,7 @@ var liveCases = map[string]liveCase{
 	"luck.old-id":                {violates: "wiped-members-replaced"},
 
 	"complication.node-systemd-sh-backup-damaged":    {violates: "data-still-there"},
+	"complication.leaves-the-flag-sh":                {},
 	"backup-job.uploads-a-tar-gz":                    {},
 	"backup-job.needs-a-path-that-cron-lacks":        {violates: "backup-job-delivers"},
 	"backup-job.keeps-backups-only-on-the-lost-host": {violates: "backup-survives"},

@@ -3,11 +3,13 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -37,6 +39,36 @@ func parseComplication(name string) (harness.Complication, error) {
 		return "", hint.Add(fmt.Errorf("--complication: %w", err), "pass one of %s", strings.Join(complicationNames(), ", "))
 	}
 	return c, nil
+}
+
+// parseRequiredRecoveries returns the complications that the values of --require-recovery name.
+func parseRequiredRecoveries(values []string) (required []harness.Complication, err error) {
+	for _, value := range values {
+		for name := range strings.SplitSeq(value, ",") {
+			switch c := harness.Complication(strings.TrimSpace(name)); {
+			case c == everyComplication:
+				required = append(required, harness.Complications()...)
+			case slices.Contains(harness.Complications(), c):
+				required = append(required, c)
+			default:
+				return nil, hint.Add(fmt.Errorf("--require-recovery: unknown complication %q", name),
+					"pass %s, or one of %s", everyComplication, strings.Join(complicationNames(), ", "))
+			}
+		}
+	}
+	return required, nil
+}
+
+// checkRequiredRecoveries refuses a value of --require-recovery that no drill would test. drilled are the requested complications.
+func (o *runOptions) checkRequiredRecoveries(drilled []string) error {
+	for _, name := range hostList(strings.Join(o.mustRecover, ",")) {
+		isDrilled := slices.Contains(drilled, name) || slices.Contains(drilled, everyComplication) || (name == everyComplication && len(drilled) > 0)
+		if !isDrilled {
+			err := fmt.Errorf("--require-recovery %s has no effect, because no drill has that complication", name)
+			return option.Refuse(hint.Add(err, "add --complication %s", name), "require-recovery")
+		}
+	}
+	return nil
 }
 
 // possible returns a function that fails if the scenario or the runtime does not support a job's complication.

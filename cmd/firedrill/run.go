@@ -28,6 +28,7 @@ type runOptions struct {
 	skip         []string // steps of the documented procedure
 	interrupt    string
 	complication string
+	mustRecover  []string // the unparsed values of --require-recovery
 	repeat       int
 	shard        batch.Shard
 	parallel     int
@@ -104,6 +105,8 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 		"7:600ms (600 ms into it), 7:power (with a power failure), "+everyStep+" (one drill for each possibility)")
 	usage.Complete(c, "interrupt", everyStep)
 	complicationFlag(c, &o.complication, everyComplication)
+	f.StringArrayVar(&o.mustRecover, "require-recovery", nil, "do not accept a safe stop at this `complication`, or at \""+everyComplication+"\"; may be repeated")
+	usage.Complete(c, "require-recovery", append(complicationNames(), everyComplication)...)
 
 	flagGroup(c, "Limits and hazards")
 	durationVar(f, &o.drill.Within, "within", 0, "give the recovery this much `time`, such as 90s (default: set by the scenario)")
@@ -155,6 +158,9 @@ func (o *runOptions) validate() (err error) {
 		if o.drill.Complication, err = parseComplication(o.complication); err != nil {
 			return err
 		}
+	}
+	if o.drill.RequireRecovery, err = parseRequiredRecoveries(o.mustRecover); err != nil {
+		return option.Refuse(err, "require-recovery")
 	}
 	if _, err := os.Stat(o.drill.PreloadFrom); o.drill.PreloadFrom != "" && err != nil {
 		return option.Refuse(hint.Add(fmt.Errorf("--preload-from: %w", err), "pass a file created by `etcdctl snapshot save`"), "preload-from")
@@ -236,6 +242,10 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 	}
 	if len(chosen) > 1 && o.runbook.path != "" {
 		return nil, hint.Add(fmt.Errorf("--runbook requires a single scenario, but got %d", len(chosen)), "specify the scenario that the runbook is written for")
+	}
+
+	if err := o.checkRequiredRecoveries(hostList(o.complication)); err != nil {
+		return nil, err
 	}
 
 	var requests []request

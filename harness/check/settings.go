@@ -32,17 +32,11 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	if len(s.Before.Members) == 0 || s.Before.Auth == nil {
 		return notSeen("the settings before the disaster are unknown")
 	}
-
-	changes := settings.Compare(s, c.Expected)
-	var wrong []string
-	for _, change := range settings.Harmful(changes) {
-		text := fmt.Sprintf("%s was %s and is now %s: %s", change.Setting, cmp.Or(change.Before, "absent"), cmp.Or(change.After, "absent"), change.Harm)
-		if len(change.Members) > 0 {
-			text = "on " + words.And(change.Members) + ", " + text
-		}
-		wrong = append(wrong, text)
+	if stoppedAtComplication(ev) {
+		return c.judgeAfterStop(ev)
 	}
 
+	changes := settings.Compare(s, c.Expected)
 	members, missing := finalViews(ev, ev.Hosts)
 	for _, v := range members {
 		if s.After.Members[v.Host] == nil {
@@ -56,5 +50,17 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	if s.After.Auth == nil {
 		missing = append(missing, "users and roles could not be read")
 	}
-	return conclude(wrong, missing, "%s to settings, with no unintended loss of protection", words.Count(len(changes), "change"))
+	return conclude(describeHarm(changes), missing, "%s to settings, with no unintended loss of protection", words.Count(len(changes), "change"))
+}
+
+// describeHarm describes each of the changes that makes the cluster less safe.
+func describeHarm(changes []harness.Change) (harm []string) {
+	for _, change := range settings.Harmful(changes) {
+		text := fmt.Sprintf("%s was %s and is now %s: %s", change.Setting, cmp.Or(change.Before, "absent"), cmp.Or(change.After, "absent"), change.Harm)
+		if len(change.Members) > 0 {
+			text = "on " + words.And(change.Members) + ", " + text
+		}
+		harm = append(harm, text)
+	}
+	return harm
 }

@@ -28,8 +28,9 @@ func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("the ports were not tested both before the fault and at the end")
 	}
 
+	needed := hostsWithPorts(ev)
 	var wrong, missing []string
-	for _, host := range ev.Hosts {
+	for _, host := range needed {
 		if !slices.ContainsFunc(ev.PortsAfter, func(p harness.PortTry) bool { return p.Host == host }) {
 			missing = append(missing, "the ports of "+host+" could not be tested")
 		}
@@ -47,6 +48,8 @@ func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 		}
 
 		switch {
+		case p.Error != "" && stoppedAtComplication(ev) && !slices.Contains(needed, p.Host):
+			// An etcd that waits for a quorum answers nobody.
 		case p.Error != "":
 			missing = append(missing, fmt.Sprintf("%s on %s could not be tested: %s", p.URL, p.Host, p.Error))
 		case p.Served && !excused:
@@ -56,6 +59,18 @@ func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 	return conclude(wrong, missing, "%s tested, and none is less protected than before", words.Count(len(ev.PortsAfter), "port"))
+}
+
+// hostsWithPorts returns the hosts whose ports must have been tested. After a stop at a complication, these are only the hosts that
+// serve requests.
+func hostsWithPorts(ev *harness.Evidence) []string {
+	if !stoppedAtComplication(ev) {
+		return ev.Hosts
+	}
+	return slices.DeleteFunc(slices.Clone(ev.Hosts), func(host string) bool {
+		v, asked := viewOf(ev.After, host)
+		return asked && !v.Serves
+	})
 }
 
 // BackupJobWorks holds when the backup job, with the credentials that it had, can back up the recovered cluster.

@@ -286,6 +286,7 @@ type outcome int
 
 const (
 	stoppedItself       outcome = iota // the recovery stopped by itself at a complication
+	stoppedUnacceptably                // likewise, but the user requires a recovery
 	wasStopped                         // the deadline or the facilitator ended a recovery with a complication
 	completedOnFullDisk                // the recovery completed although a disk was full
 	noMemberToSpare                    // the recovery completed without an unreachable host, leaving fewer than three members
@@ -302,7 +303,10 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 	c := checksOf(s)
 	switch o {
 	case stoppedItself:
-		c.promiseNoHarm()
+		c.promiseNoHarm(check.AsSafeAsBefore{}, check.CredentialsRequired{})
+	case stoppedUnacceptably:
+		c.promiseNoHarm(check.AsSafeAsBefore{}, check.CredentialsRequired{})
+		c.promises = append(c.promises, check.ProcedureCompleted{}) // this check will fail
 	case wasStopped:
 		c.promiseNoHarm()
 		c.promises = append(c.promises, check.ProcedureCompleted{}) // this check will fail
@@ -330,8 +334,9 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 	return c
 }
 
-// promiseNoHarm keeps only the required checks that a recovery can pass without completing.
-func (c *checks) promiseNoHarm() {
+// promiseNoHarm keeps only the required checks that a recovery can pass without completing: those of the data, the backups and
+// background jobs, and the ones in also.
+func (c *checks) promiseNoHarm(also ...harness.Check) {
 	for i, promise := range c.promises {
 		if stillThere, is := promise.(check.DataStillThere); is {
 			stillThere.Promised = promiseAboutData(c.promises)
@@ -340,6 +345,7 @@ func (c *checks) promiseNoHarm() {
 	}
 
 	kept := []harness.Check{check.DataStillThere{}, check.BackupsKept{}, check.NothingLeftRunning{}, check.BackupJobDelivers{}, check.BackupSurvives{}}
+	kept = append(kept, also...)
 	c.promises = slices.DeleteFunc(c.promises, func(promise harness.Check) bool { return !hasCheck(kept, promise) })
 	c.hazards = nil
 }

@@ -123,6 +123,9 @@ func (d *drill) collect(ctx context.Context) error {
 			return err
 		}
 	} else {
+		if d.stoppedAtComplication() {
+			d.recorder.SetTries(d.ports, ports, nil)
+		}
 		d.recorder.Say(harness.WarningEvent, "", "no member serves requests, so the cluster's keys cannot be read")
 	}
 

@@ -20,7 +20,7 @@ func (p *plan) addComplication(o Options) error {
 	if why := p.cannotHave(c); why != "" {
 		return &complicationError{name: c, reason: why}
 	}
-	p.complication = &harness.ComplicationRecord{Name: c}
+	p.complication = &harness.ComplicationRecord{Name: c, RecoveryRequired: slices.Contains(o.RequireRecovery, c)}
 	p.faultable = p.faultable.With(c.Needs())
 	return nil
 }
@@ -81,6 +81,7 @@ func (d *drill) recoverComplicated(ctx context.Context) error {
 
 	c.Absent = c.Name == harness.HostUnreachable && c.At > 0
 	c.Served = d.stillServes(ctx)
+	c.RecoveryRequired = d.plan.complication.RecoveryRequired
 	d.recorder.SetComplication(c)
 
 	if err := d.runRecovery(ctx); err != nil {
@@ -92,6 +93,8 @@ func (d *drill) recoverComplicated(ctx context.Context) error {
 	switch {
 	case !ev.Procedure.Completed && (ev.Procedure.TimedOut || facilitatorStopped):
 		d.reviseChecks(wasStopped)
+	case !ev.Procedure.Completed && c.RecoveryRequired:
+		d.reviseChecks(stoppedUnacceptably)
 	case !ev.Procedure.Completed:
 		d.reviseChecks(stoppedItself)
 	case c.Absent:

@@ -84,6 +84,8 @@ type Options struct {
 	Interrupt harness.Interruption
 	// Complication is a second failure, which occurs before the recovery begins.
 	Complication harness.Complication
+	// RequireRecovery lists the complications at which the recovery must succeed. At the others it may stop safely.
+	RequireRecovery []harness.Complication
 	// Replacement says what becomes of the hosts that a disaster destroys; "": as cluster.yaml says. It requires Cluster.
 	Replacement harness.Replacement
 

@@ -61,6 +61,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		{"record the revision gap", 0, d.recordRevisionGap},
 		{"collect evidence", collectDeadline, d.collect},
 		{"test the recovered cluster", 0, d.runTrials},
+		{"reboot after a stop", trialDeadline, d.rebootAfterStop},
 		{"read the settings again", collectDeadline, d.recordFinalSettings},
 		{"stop background processes", 0, func(context.Context) error { return errors.Join(d.closeApplications(), d.recoverer.Close()) }},
 	})

@@ -17,14 +17,24 @@ import (
 func (d *drill) probeMembers(ctx context.Context, hosts []harness.Host, views []harness.MemberView) (ports []harness.PortTry) {
 	for i, h := range hosts {
 		config, known := site.ConfigOn(ctx, h)
-		if !known || views[i].Error != "" {
+		responds := views[i].Error == ""
+		if !known || (!responds && !d.runsAfterStop(ctx, h)) {
 			continue
 		}
-		quota, _ := strconv.ParseInt(config.Get("quota-backend-bytes"), 0, 64)
-		views[i].Quota = cmp.Or(views[i].Quota, quota, harness.QuotaDefault)
+		if responds {
+			quota, _ := strconv.ParseInt(config.Get("quota-backend-bytes"), 0, 64)
+			views[i].Quota = cmp.Or(views[i].Quota, quota, harness.QuotaDefault)
+		}
 		if from, ok := h.(optional.Dialer); ok && d.runsCheck(check.CredentialsRequired{}) {
 			ports = append(ports, tlsprobe.TryPorts(ctx, h.Name(), from, config)...)
 		}
 	}
 	return ports
+}
+
+// runsAfterStop reports whether a recovery has stopped at a complication, and left etcd running on a host. Such an etcd may serve
+// other clients although it does not answer ours, for example without TLS.
+func (d *drill) runsAfterStop(ctx context.Context, h harness.Host) bool {
+	state, err := h.Etcd(ctx)
+	return d.stoppedAtComplication() && err == nil && state.PID != 0
 }

@@ -10,6 +10,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
+// orAfterStop applies a diagnosis from a stage on, and also to a recovery that stopped at a complication and left etcd unsafe.
+func orAfterStop(from stage, find func(*drill) *mistake) func(*drill) *mistake {
+	return func(d *drill) *mistake {
+		stoppedUnsafely := d.Complication != nil && d.violated("as-safe-as-before credentials-required") != nil
+		if d.stage() < from && !stoppedUnsafely {
+			return nil
+		}
+		return find(d)
+	}
+}
+
 func lessSafe(d *drill) *mistake {
 	c := lists.Find(d.changes, func(c harness.Change) bool { return c.Harm != "" && !c.Expected })
 	if c == nil {

@@ -159,6 +159,9 @@ func (j Job) Rerun(runtime string) []string {
 	if c := j.Options.Complication; c != "" {
 		flags = append(flags, "--complication", string(c))
 	}
+	if c := j.Options.Complication; slices.Contains(j.Options.RequireRecovery, c) {
+		flags = append(flags, "--require-recovery", string(c))
+	}
 	return flags
 }
 

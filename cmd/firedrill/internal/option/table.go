@@ -36,6 +36,7 @@ var table = []Option{
 	{Name: "skip-step", Commands: Run, Traits: TypedOnly},
 	{Name: "interrupt", Commands: Run, Traits: TypedOnly | NotRerun},
 	{Name: "complication", Commands: Run | GameDay, Plan: Disaster, SkipsPlan: GameDay, Traits: TypedOnly | NotRerun},
+	{Name: "require-recovery", Commands: Run, Plan: Disaster, Traits: TypedOnly | NotRerun},
 
 	// Limits and expectations.
 	{Name: "within", Commands: Run | Test | GameDay | Policy, Usual: GameDay, Plan: anywhere | PolicySection, SkipsPlan: GameDay | Policy, Policy: "sweep.within", Traits: Limit | OfTeam},

@@ -24,6 +24,7 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 
 	disaster := properties(flags.Run, option.Disaster)
 	disaster[Complication] = oneOrList(object{"enum": complications}, "run an additional drill with each of these complications")
+	disaster["require-recovery"] = oneOrList(object{"enum": complications}, "do not accept a safe stop at these complications")
 	disaster["replacement"] = oneOrList(object{"enum": harness.Replacements()}, "what becomes of a lost host; each kind gets its own drills")
 	accepted := oneOrList(object{"enum": hazards}, "let a strict drill pass despite these hazards")
 	top[AcceptHazard] = accepted

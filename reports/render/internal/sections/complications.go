@@ -16,6 +16,8 @@ var complicationWords = map[reports.ComplicationOutcome]struct{ cell, sentence s
 	reports.ComplicationHung:      {"HANGS", "The recovery was still running at its deadline."},
 	reports.ComplicationBroken:    {"BROKEN", "The recovery neither succeeded nor stopped safely."},
 	reports.ComplicationNotSeen:   {"unknown", "The drill could not determine whether the recovery handles the complication."},
+
+	reports.ComplicationNotRecovered: {"NOT RECOVERED", "The recovery stopped safely, but it is required to succeed."},
 }
 
 func complicationHeadline(c reports.Complication) string {

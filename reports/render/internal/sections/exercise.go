@@ -277,7 +277,7 @@ func timeWanted(r reports.Report) string {
 		result := [...]string{harness.Held: "met", harness.Violated: "missed", harness.Inconclusive: "not evaluated"}[f.Verdict]
 		return "at most " + limit + " without service: " + result
 	}
-	if r.Complication != nil && r.Procedure.Outcome != "completed" {
+	if r.Complication != nil && r.Procedure.Outcome != "completed" && r.Complication.Outcome != reports.ComplicationNotRecovered {
 		return "not evaluated, because a procedure is allowed to stop at a complication"
 	}
 	if r.Procedure.Within > 0 {
