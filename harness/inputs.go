@@ -9,5 +9,6 @@ type Inputs struct {
 	PreloadKeys int      `json:"preload_keys,omitempty"`
 	OwnSnapshot bool     `json:"own_snapshot,omitempty"` // the cluster started from a snapshot of the user's
 
+	// Replacement is what became of the lost hosts. It is empty for prepared machines.
 	Replacement Replacement `json:"replacement,omitempty"`
 }

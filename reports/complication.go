@@ -43,7 +43,7 @@ func complicationOf(ev *harness.Evidence, r Report) *Complication {
 		return f.Check == "data-still-there" && f.Verdict == harness.Violated && f.Outcome == ""
 	})
 	unsafe := lists.Find(r.Findings, func(f harness.Finding) bool {
-		return f.Kind == harness.Promise && f.Verdict != harness.Held && f.Check != "procedure-completed"
+		return f.Kind == harness.Promise && f.Verdict == harness.Violated && f.Check != "procedure-completed"
 	})
 	switch {
 	case r.Verdict == harness.Inconclusive, ev.BackupJob != nil && ev.BackupJob.Failure != nil:

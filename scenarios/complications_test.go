@@ -89,9 +89,9 @@ func refusedStopCases() (cases []drillCase) {
 		outcome reports.ComplicationOutcome
 	}{
 		{realDrill{
-			name: "leaves-authentication-off.sh", scenario: "prefix-deleted", cluster: "testdata/lacks", runbook: "run.sh",
+			name: "leaves-authentication-off.sh", scenario: "data-lost", cluster: "testdata/lacks", runbook: "run.sh",
 			added: withPassword + "-- run.sh --\n" + leavesAuthenticationOff, flags: "--complication backup-damaged",
-			catches: "as-safe-as-before", detail: "authentication",
+			catches: "as-safe-as-before", detail: "auth was true and is now false", cause: "changed auth from true to false",
 		}, reports.ComplicationBroken},
 		{realDrill{
 			name: "leaves-the-flag.sh", scenario: "quorum-lost", cluster: "systemd", runbook: stops + "leaves-the-flag.sh",
@@ -114,11 +114,16 @@ func refusedStopCases() (cases []drillCase) {
 	return cases
 }
 
-// leavesAuthenticationOff disables authentication for its own commands, and then stops at the damaged backup.
+// leavesAuthenticationOff restores an older backup, disables authentication for its own commands, and then stops at the damaged backup.
 const leavesAuthenticationOff = `set -e
-ssh db-1 etcdctl --user root:made-up-7 auth disable
-etcdutl snapshot restore /var/backups/etcd/latest.db --data-dir /var/tmp/restored
-ssh db-1 etcdctl auth enable
+ssh db-1 sudo bash -e <<'END'
+cd /var/backups/etcd
+older=$(ls snapshot-*.db | tail -n 1)
+sed "s/latest.db/$older/" /usr/local/sbin/restore-etcd | sh
+etcdctl --user root:made-up-7 --command-timeout 30s auth disable
+etcdutl snapshot restore latest.db --data-dir /var/tmp/restored
+etcdctl auth enable
+END
 `
 
 func (n night) on(rt place) drillCase {

@@ -20,7 +20,7 @@ var nodeDrills = []realDrill{
 	{name: "restore of one node", scenario: "quorum-lost", runbook: "nodes-restore.sh", flags: oneNode},
 	{name: "two nodes join again", scenario: "quorum-lost", runbook: "nodes-rejoin.md", flags: "--victim m1 --set LOST={victim} --set SURVIVOR={survivor}"},
 	{name: "empty node joins", scenario: "member-lost", runbook: "nodes-join-empty.sh",
-		flags: "--replacement empty --arg {survivor} --arg {victim} --arg {victim-id}"},
+		flags: "--replacement empty --victim m3 --arg {survivor} --arg {victim} --arg {victim-id}"},
 	{name: "new address of a node", scenario: "addresses-changed", runbook: "nodes-new-addresses.sh", flags: oneNode},
 	{name: "full disk of a node", scenario: "disk-full", runbook: "nodes-free-disk-space.sh", flags: oneNode},
 	{name: "page that restores", scenario: "quorum-lost", cluster: threeNodes, runbook: "kubeadm-restore.md"},

@@ -41,7 +41,7 @@ var replacementDrills = []replacementDrill{
 
 	{kind: harness.ReplacementNew, members: []string{"m1", "m2", "m4"}, realDrill: realDrill{
 		name: "new with Docker", scenario: "member-lost", cluster: "docker", runbook: "docker-new-machine.sh",
-		flags: "--arg {survivor} --arg {victim-id} --arg {replacement}",
+		flags: "--victim m3 --arg {survivor} --arg {victim-id} --arg {replacement}",
 	}},
 	{kind: harness.ReplacementNew, members: []string{"m1", "m2", "m4"}, realDrill: realDrill{
 		name: "new with TLS and addresses", scenario: "member-lost", cluster: "tls", runbook: replacementRunbooks + "join-with-tls.sh",
@@ -49,7 +49,7 @@ var replacementDrills = []replacementDrill{
 	}},
 	{kind: harness.ReplacementNew, realDrill: realDrill{
 		name: "new and added with the old URL", scenario: "member-lost", cluster: "systemd", runbook: replacementRunbooks + "join.sh",
-		flags: "--arg m1 --arg {victim-id} --arg {replacement} --arg http://m3:2380", catches: "procedure-completed", cause: "{replacement-address}",
+		flags: "--arg m1 --arg {victim-id} --arg {replacement} --arg http://m3:2380", catches: "procedure-completed", cause: "member at http://m3:2380",
 	}},
 
 	{kind: harness.ReplacementNone, members: []string{"m1"}, also: expectSplitBrain(harness.Violated), realDrill: realDrill{

@@ -71,6 +71,21 @@ func (o *runOptions) checkRequiredRecoveries(drilled []string) error {
 	return nil
 }
 
+// checkRequiredArePossible refuses a complication that --require-recovery names, but that --complication all would skip.
+func (a *app) checkRequiredArePossible(ctx context.Context, o *runOptions, j batch.Job) error {
+	j.Options.Twice = false
+	for _, name := range hostList(strings.Join(o.mustRecover, ",")) {
+		if name == everyComplication {
+			continue
+		}
+		j.Options.Complication = harness.Complication(name)
+		if err := a.possible(ctx, o)(j); err != nil {
+			return option.Refuse(err, "require-recovery")
+		}
+	}
+	return nil
+}
+
 // possible returns a function that fails if the scenario or the runtime does not support a job's complication.
 func (a *app) possible(ctx context.Context, o *runOptions) func(batch.Job) error {
 	return func(j batch.Job) error {

@@ -48,7 +48,10 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 		}
 		proposeEtcd(plan.PlanReview, o.hosts.flags)
 		hosts := slices.DeleteFunc(slices.Clone(plan.RealHosts), func(p reports.PlanPart) bool {
-			return !slices.ContainsFunc(p.Facts, func(f reports.PlanFact) bool { return f.Name == "member" })
+			has := func(name string) bool {
+				return slices.ContainsFunc(p.Facts, func(f reports.PlanFact) bool { return f.Name == name })
+			}
+			return !has("member") || has("replaces")
 		})
 		for i := range plan.Drills {
 			plan.Drills[i].Members = len(hosts) // a cluster directory determines the number of members

@@ -49,6 +49,9 @@ func (a *app) expand(ctx context.Context, requests []request, e expansion) ([]ba
 		if err == nil && e.complicationsAddDrills {
 			jobs, err = a.addComplicationJobs(ctx, r, jobs)
 		}
+		if err == nil {
+			err = a.checkRequiredArePossible(ctx, r.options, jobs[0])
+		}
 		if err != nil {
 			return nil, withPlanLocation(r.disaster, err)
 		}

@@ -19,8 +19,9 @@ import (
 // production. The returned function deletes the runbook's file.
 func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func()) {
 	hasStarter := documented.Options.Cluster != "" && slices.Contains(starter.Disasters, documented.Scenario.Name)
-	expectsOtherHosts := slices.Contains([]harness.Replacement{harness.ReplacementEmpty, harness.ReplacementNew, harness.ReplacementNone}, team.Options.Replacement)
-	if !hasStarter || expectsOtherHosts || !lacksRecovery(*documented) {
+	replacement := drill.ReplacementOf(documented.Scenario, documented.Options)
+	suitsStarter := replacement == "" || replacement == harness.ReplacementPrepared
+	if !hasStarter || !suitsStarter || !lacksRecovery(*documented) {
 		return func() {}
 	}
 

@@ -39,12 +39,14 @@ func TestImpossibleReplacementsAndRequirementsStartNothing(t *testing.T) {
 		"data-lost --replacement booted":                        "use it with member-lost or quorum-lost",
 		"quorum-lost --members 1 --replacement none":            "no host would be left",
 		"member-lost --replacement none --twice":                "do not come back under their names",
-		"member-lost --replacement new --on m3":                 "cannot start on m3",
+		"member-lost --replacement new --on m3":                 "cannot run on m3",
 		"member-lost --replacement none --on {replacement}":     "has no value",
 		"member-lost --replacement none --arg {replacement}":    "{replacement}",
 		"member-lost --replacement none --expect-members m1,m3": "the cluster's hosts are m1",
 		"data-lost --arg {replacement-address}":                 "{replacement-address}",
 		"member-lost --members 5 --victim m1,m2,m3":             "choose quorum-lost",
+
+		"quorum-lost --replacement none --complication all --require-recovery host-unreachable": "only one host is left",
 
 		"member-lost --require-recovery host-unreachable":               "add --complication host-unreachable",
 		"member-lost --complication disk-full --require-recovery flood": "unknown complication",

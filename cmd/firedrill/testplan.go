@@ -44,6 +44,10 @@ func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, er
 		return r, withPlanLocation(&d, err)
 	}
 
+	if _, err := o.replacementKinds(); err != nil {
+		return r, withPlanLocation(&d, err)
+	}
+
 	r.scenario, err = a.named(d.Name)
 	if test.Flags().Changed("replacement") && !drill.LosesHosts(r.scenario) { // the flag is for all disasters
 		o.replacements = nil

@@ -57,13 +57,16 @@ func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
 		return nil, err
 	}
 	byVictims, err := o.aimsByVictims(sc)
+	if err != nil {
+		return nil, err
+	}
 	for _, kind := range kinds {
 		for _, aim := range byVictims {
 			aim.drill.Replacement = kind
 			aims = append(aims, aim)
 		}
 	}
-	return aims, err
+	return aims, nil
 }
 
 // aimsByVictims returns one aim for each choice of victims that --victim asks for. Without that flag it returns the flags as they are.

@@ -36,7 +36,9 @@ func (BackupsSpread) Judge(ev *harness.Evidence) harness.Result {
 
 	lost := 0
 	for _, host := range ev.BornHosts {
-		if at, gone := ev.Gone[host]; gone && at <= ev.Marks[harness.ProcedureBegan] {
+		at, gone := ev.Gone[host]
+		staysAway := ev.Replacement != nil && slices.Contains(ev.Replacement.Lost, host)
+		if staysAway || (gone && at <= ev.Marks[harness.ProcedureBegan]) {
 			lost++
 		}
 	}

@@ -29,6 +29,7 @@ func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	needed := hostsWithPorts(ev)
+	tested := len(ev.PortsAfter)
 	var wrong, missing []string
 	for _, host := range needed {
 		if !slices.ContainsFunc(ev.PortsAfter, func(p harness.PortTry) bool { return p.Host == host }) {
@@ -49,7 +50,7 @@ func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 
 		switch {
 		case p.Error != "" && stoppedAtComplication(ev) && !slices.Contains(needed, p.Host):
-			// An etcd that waits for a quorum answers nobody.
+			tested-- // an etcd that waits for a quorum answers nobody
 		case p.Error != "":
 			missing = append(missing, fmt.Sprintf("%s on %s could not be tested: %s", p.URL, p.Host, p.Error))
 		case p.Served && !excused:
@@ -58,7 +59,10 @@ func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 			missing = append(missing, fmt.Sprintf("%s on %s could not be tested before the fault: %s", was.URL, was.Host, was.Error))
 		}
 	}
-	return conclude(wrong, missing, "%s tested, and none is less protected than before", words.Count(len(ev.PortsAfter), "port"))
+	if tested == 0 {
+		return conclude(wrong, missing, "no port answers since the recovery stopped")
+	}
+	return conclude(wrong, missing, "%s tested, and none is less protected than before", words.Count(tested, "port"))
 }
 
 // hostsWithPorts returns the hosts whose ports must have been tested. After a stop at a complication, these are only the hosts that

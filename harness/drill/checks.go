@@ -150,7 +150,8 @@ func inapplicable(promise harness.Check, p plan) string {
 		}
 	case check.CredentialsRequired:
 		secured := func(m layout.Member) bool { return strings.Contains(m.ClientURL+m.PeerURL, "https:") }
-		if s.Given.TLS == (harness.TLSFiles{}) && (p.layout == nil || !slices.ContainsFunc(p.layout.Members, secured)) {
+		mayStopWithoutAuth := p.complication != nil && p.layout != nil && p.layout.Auth != nil // users cannot be read without a quorum
+		if !mayStopWithoutAuth && s.Given.TLS == (harness.TLSFiles{}) && (p.layout == nil || !slices.ContainsFunc(p.layout.Members, secured)) {
 			return "the cluster does not use TLS"
 		}
 		if s.AtBirth {
@@ -193,7 +194,8 @@ func (c *checks) addForManualRecovery(s harness.Scenario) {
 // addHazardsOfLuck adds the hazards that detect a recovery which passes this drill by luck, and may fail in the next disaster.
 func (c *checks) addHazardsOfLuck(p plan) {
 	several := len(p.hosts) > 1
-	if several && hasCheck(c.promises, check.BackupSurvives{}) && hasCheck(c.premises, check.HostsWereLost{}) {
+	losesHosts := hasCheck(c.premises, check.HostsWereLost{}) || p.replacement != nil
+	if several && losesHosts && hasCheck(c.promises, check.BackupSurvives{}) {
 		c.hazards = append(c.hazards, check.BackupsSpread{})
 	}
 	if p.kind == byRunbook && p.layout != nil {
@@ -286,7 +288,7 @@ type outcome int
 
 const (
 	stoppedItself       outcome = iota // the recovery stopped by itself at a complication
-	stoppedUnacceptably                // likewise, but the user requires a recovery
+	requiredButStopped                 // likewise, but the user requires a recovery
 	wasStopped                         // the deadline or the facilitator ended a recovery with a complication
 	completedOnFullDisk                // the recovery completed although a disk was full
 	noMemberToSpare                    // the recovery completed without an unreachable host, leaving fewer than three members
@@ -304,7 +306,7 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 	switch o {
 	case stoppedItself:
 		c.promiseNoHarm(check.AsSafeAsBefore{}, check.CredentialsRequired{})
-	case stoppedUnacceptably:
+	case requiredButStopped:
 		c.promiseNoHarm(check.AsSafeAsBefore{}, check.CredentialsRequired{})
 		c.promises = append(c.promises, check.ProcedureCompleted{}) // this check will fail
 	case wasStopped:

@@ -42,8 +42,10 @@ func (p *plan) cannotHave(c harness.Complication) string {
 		return "the newest backup already lacks the deleted keys"
 	case c == harness.HostDiskFull && hasCheck(s.Premises, check.DisksWereFull{}):
 		return "the disks are already full"
-	case c == harness.HostUnreachable && len(p.hostsAfterLoss()) == 1:
+	case c == harness.HostUnreachable && len(p.hosts) == 1:
 		return "the cluster has only one host"
+	case c == harness.HostUnreachable && len(p.hostsAfterLoss()) == 1:
+		return "only one host is left"
 	case !ofBackup && slices.ContainsFunc(s.Premises, p.leavesNoHost):
 		return "no host is running when the recovery begins"
 	}
@@ -94,7 +96,7 @@ func (d *drill) recoverComplicated(ctx context.Context) error {
 	case !ev.Procedure.Completed && (ev.Procedure.TimedOut || facilitatorStopped):
 		d.reviseChecks(wasStopped)
 	case !ev.Procedure.Completed && c.RecoveryRequired:
-		d.reviseChecks(stoppedUnacceptably)
+		d.reviseChecks(requiredButStopped)
 	case !ev.Procedure.Completed:
 		d.reviseChecks(stoppedItself)
 	case c.Absent:

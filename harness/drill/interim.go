@@ -27,7 +27,7 @@ func (d *drill) interimEvidence(ctx context.Context, unused []string) harness.Ev
 	client := d.site.Hosts.Client()
 	ev.Hosts = livecluster.Names(hosts)
 	ev.After = client.Look(ctx, hosts)
-	ev.Site = d.site.HostEvidence(ctx)
+	ev.Site = d.site.WithListedMembers(ctx, d.site.HostEvidence(ctx), ev.After)
 	if d.runsCheck(check.CertificatesValid{}) {
 		limited, cancel := context.WithTimeout(ctx, handshakeTimeout)
 		defer cancel()

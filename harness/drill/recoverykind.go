@@ -2,7 +2,6 @@ package drill
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -59,11 +58,13 @@ func (p *plan) loadRunbooks(o Options) (err error) {
 			if err := p.checkPlaceholders(runbook.Options(o.Runbook)); err != nil {
 				return err
 			}
-			if o.Runbook.On, err = p.hostsOfRunbook(o.Runbook.On); err != nil {
+			if o.Runbook.On, err = p.withReplacements(o.Runbook.On); err != nil {
 				return err
 			}
-			p.runbook, err = p.loadRunbook(program.Path, o.Runbook, o)
-			return err
+			if p.runbook, err = p.loadRunbook(program.Path, o.Runbook, o); err != nil {
+				return err
+			}
+			return p.checkHostsOfRunbook()
 		}
 	}
 
@@ -71,7 +72,7 @@ func (p *plan) loadRunbooks(o Options) (err error) {
 		return nil
 	}
 	for _, given := range o.GameDay.Runbooks {
-		if strings.Contains(given.Options.On, "{replacement") { // the runbook is only copied, and may be for another disaster
+		if namesReplacement(given.Options.On) { // the runbook is only copied, and may be for another disaster
 			given.Options.On = p.hosts[0]
 		}
 		loaded, err := p.loadRunbook(given.Path, given.Options, o)

@@ -20,6 +20,22 @@ func LosesHosts(s harness.Scenario) bool {
 	return hasVictims(s) && slices.ContainsFunc(s.Break, isLossOfHosts)
 }
 
+// ReplacementOf returns what becomes of the hosts that a disaster destroys, by the options or else by the cluster's files. It returns
+// "" if no system container is destroyed, or if the cluster is invalid. It starts nothing.
+func ReplacementOf(s harness.Scenario, o Options) harness.Replacement {
+	if !LosesHosts(s) {
+		return ""
+	}
+	if o.Replacement != "" {
+		return o.Replacement
+	}
+	cluster, err := loadLayout(s, o)
+	if err != nil || cluster == nil {
+		return ""
+	}
+	return cluster.Replacement
+}
+
 func isLossOfHosts(f harness.Fault) bool {
 	_, is := f.(fault.LoseHost)
 	return is
@@ -66,11 +82,7 @@ func (p *plan) hostsAfterLoss() []string {
 	if p.replacement == nil {
 		return p.hosts
 	}
-	var hosts []string
-	for _, m := range p.layout.MembersAfterLoss() {
-		hosts = append(hosts, m.Host)
-	}
-	return hosts
+	return p.layout.HostsAfterLoss()
 }
 
 // keepLostHostsAway makes the disaster power its victims off instead of destroying them, so that they can return with their disks.
@@ -94,23 +106,33 @@ func (p *plan) keepLostHostsAway() error {
 	return nil
 }
 
-// hostsOfRunbook returns the value of --on with the replacements in the place of their placeholders. It refuses a host that does not
-// exist when the runbook starts.
-func (p *plan) hostsOfRunbook(on string) (string, error) {
-	if p.replacement == nil {
+// withReplacements returns the value of --on with the replacements in the place of their placeholders.
+func (p *plan) withReplacements(on string) (string, error) {
+	if !namesReplacement(on) || p.replacement == nil {
 		return on, nil
 	}
-	for name := range strings.SplitSeq(on, ",") {
-		host := p.layout.HostNamed(strings.TrimSpace(name))
-		if host != "" && p.layout.Successor(host) != host {
-			err := fmt.Errorf("the runbook cannot start on %s, because that host is lost, and its replacement is %q", name, p.replacement.Kind)
-			return "", refusal.Of(hint.Add(err, "pass another host to --on; %s stands for a machine with a new name", runbook.Replacement), "on", "replacement")
-		}
-	}
-
 	hosts := strings.Join(p.replacement.Hosts, ",")
-	if hosts == "" && strings.Contains(on, "{replacement") {
+	if hosts == "" {
 		return "", refusal.Of(hint.Add(fmt.Errorf("%s in --on has no value, because the lost hosts stay away", on), "pass a host that is left"), "on", "replacement")
 	}
 	return strings.NewReplacer(runbook.Replacement, hosts, runbook.ReplacementAddress, hosts).Replace(on), nil
+}
+
+// namesReplacement reports whether a text has a placeholder for a replacement.
+func namesReplacement(text string) bool {
+	return strings.Contains(text, runbook.Replacement) || strings.Contains(text, runbook.ReplacementAddress)
+}
+
+// checkHostsOfRunbook refuses a runbook that runs on a host that does not exist after the disaster.
+func (p *plan) checkHostsOfRunbook() error {
+	if p.replacement == nil || p.runbook == nil {
+		return nil
+	}
+	for _, m := range p.layout.Members {
+		if slices.Contains(p.runbook.Hosts, m.Host) && p.layout.Successor(m.Host) != m.Host {
+			err := fmt.Errorf("the runbook cannot run on %s, because that host is lost, and its replacement is %q", m.Hostname, p.replacement.Kind)
+			return refusal.Of(hint.Add(err, "choose another host; in --on, %s stands for a machine with a new name", runbook.Replacement), "on", "replacement")
+		}
+	}
+	return nil
 }

@@ -230,17 +230,26 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		BornHosts: cluster.Initial, EtcdArgs: cluster.Args, ElectionTimeout: cluster.Pace.ElectionTimeout, Cluster: d.opts.Cluster,
 		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: traffic.Writers, Rate: traffic.Rate, ValueSize: traffic.ValueSize,
 		Keeping: harness.KeepingOf(d.opts.Store), Procedure: harness.ProcedureRecord{Within: d.plan.within}, Interruption: d.plan.interruption,
-		Complication: d.plan.complication, Victims: victimsOf(d.scenario, d.opts), Occurrence: d.occurrence, Inputs: d.opts.inputs(),
+		Complication: d.plan.complication, Victims: victimsOf(d.scenario, d.opts), Occurrence: d.occurrence, Inputs: d.inputs(),
 		Replacement: d.plan.replacement,
 	})
 	return nil
+}
+
+// inputs returns the inputs of the options, with the replacement that the options or the cluster's files have chosen.
+func (d *drill) inputs() *harness.Inputs {
+	inputs := d.opts.inputs()
+	if r := d.plan.replacement; r != nil && r.Kind != harness.ReplacementPrepared {
+		inputs.Replacement = r.Kind
+	}
+	return inputs
 }
 
 // inputs returns the options that are part of the drill's identity.
 func (o *Options) inputs() *harness.Inputs {
 	inputs := &harness.Inputs{
 		Runbook: o.RunbookName, EtcdArgs: slices.Clone(o.EtcdArgs), Kubernetes: o.Kubernetes,
-		PreloadKeys: o.PreloadKeys, OwnSnapshot: o.hasUserData(), Replacement: o.Replacement,
+		PreloadKeys: o.PreloadKeys, OwnSnapshot: o.hasUserData(),
 	}
 	if o.Runbook.Section != "" {
 		inputs.Sections = append([]string{o.Runbook.Section}, o.Runbook.MoreSections...)

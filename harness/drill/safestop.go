@@ -9,17 +9,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
-// stoppedAtComplication reports whether the recovery met a complication, and did not complete.
+// stoppedAtComplication reports whether the recovery met a complication, and stopped by itself.
 func (d *drill) stoppedAtComplication() bool {
 	ev := d.recorder.Evidence()
-	return ev.Complication != nil && !ev.Procedure.Completed
+	return ev.Complication != nil && !ev.Procedure.Completed && !ev.Procedure.TimedOut
 }
 
 // rebootAfterStop reboots the hosts on which a stopped recovery may have left force-new-cluster, and records the settings with
 // which their etcd starts then. A running etcd does not show what its files say now. The other hosts are not rebooted, because a
 // cluster that is half recovered need not survive that.
 func (d *drill) rebootAfterStop(ctx context.Context) error {
-	if !d.stoppedAtComplication() || d.recorder.Evidence().Procedure.TimedOut {
+	if !d.stoppedAtComplication() {
 		return nil
 	}
 

@@ -47,7 +47,7 @@ func (c *Cluster) newMachineFor(lost Member) (Member, error) {
 	m.StandIns = lost.StandIns
 	m.Services = lost.Services
 	m.Idle = lost.Idle
-	m.Job = lost.Job
+	m.Job = renamed.applyToJob(lost.Job)
 	m.Components = lost.Components
 	if m.Container != nil {
 		m.Container.EmptyReplacement = lost.Container.EmptyReplacement
@@ -121,6 +121,19 @@ func (r renaming) applyTo(text string) string {
 		result.WriteString(line[copied:])
 	}
 	return result.String()
+}
+
+// applyToJob returns a copy of a host's backup job, with the new names in its cron entries.
+func (r renaming) applyToJob(job *HostJob) *HostJob {
+	if job == nil {
+		return nil
+	}
+	renamed := *job
+	renamed.Entries = slices.Clone(job.Entries)
+	for i, entry := range job.Entries {
+		renamed.Entries[i].Command = r.applyTo(entry.Command)
+	}
+	return &renamed
 }
 
 // namesHost reports whether a word that is one of a host's names stands for the host. A name without a digit, such as "etcd", may

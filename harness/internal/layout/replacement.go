@@ -64,6 +64,22 @@ func (c *Cluster) Successor(host string) string {
 	return host
 }
 
+// Predecessor returns the host whose place a new machine takes. For any other host, it returns that host.
+func (c *Cluster) Predecessor(host string) string {
+	if at := slices.IndexFunc(c.NewMachines, func(m Member) bool { return m.Host == host }); at >= 0 {
+		return c.Lost[at]
+	}
+	return host
+}
+
+// HostsAfterLoss returns the drill's names of MembersAfterLoss.
+func (c *Cluster) HostsAfterLoss() (hosts []string) {
+	for _, m := range c.MembersAfterLoss() {
+		hosts = append(hosts, m.Host)
+	}
+	return hosts
+}
+
 // MembersAfterLoss returns the hosts on which a recovery can run etcd: the members that are left, and their replacements.
 func (c *Cluster) MembersAfterLoss() []Member {
 	left := slices.DeleteFunc(slices.Clone(c.Members), func(m Member) bool { return c.Successor(m.Host) != m.Host })

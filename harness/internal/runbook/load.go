@@ -153,10 +153,7 @@ func (r *Runbook) LineAt(place string) string {
 
 // hostsOf returns the drill's names of the hosts that --on or an annotation selects. The workstation is "".
 func hostsOf(c *layout.Cluster, on string) (hosts []string, err error) {
-	var all []string
-	for _, m := range c.MembersAfterLoss() {
-		all = append(all, m.Host)
-	}
+	all := c.HostsAfterLoss()
 	switch on {
 	case "", page.Workstation:
 		return []string{""}, nil

@@ -59,8 +59,13 @@ func emptyMajority(d *drill) *mistake {
 			own := d.lastStartBefore(host, start.At+1)
 			return own != nil && foundsEmpty(*own) && d.ranThrough(host, start.At+1, elected)
 		})
+		isStillEmpty := func(host string) bool {
+			latest := d.lastStart(host, func(harness.HostStart) bool { return true })
+			return latest != nil && latest.Data == harness.NoData
+		}
+		mattered := d.violated(wrongData) != nil || slices.ContainsFunc(empty, isStillEmpty)
 		survivorRan := slices.ContainsFunc(survivors, func(host string) bool { return d.ranThrough(host, start.At, start.At) })
-		if 2*len(empty) <= len(d.BornHosts) || survivorRan {
+		if 2*len(empty) <= len(d.BornHosts) || survivorRan || !mattered {
 			continue
 		}
 		return &mistake{
@@ -101,10 +106,10 @@ func absentHostListed(d *drill) *mistake {
 			m.remedy = "Restore with an --initial-cluster of only the hosts that exist, and add the others later."
 			m.line = d.restoreFor(restored[0])
 		} else if added != nil {
-			m.remedy = "Add the member with the peer URL of the machine that it will run on: see the placeholder {replacement-address}."
+			m.remedy = "Add a member only for a machine that exists, and with that machine's peer URL."
 			m.line = d.lineOf(added)
 		} else if !d.hasQuorum() {
-			m.remedy = "Restore or force a cluster of only the hosts that exist, and add the others later."
+			return nil // the old member list is left because something else went wrong
 		}
 		return m
 	}

@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -21,8 +22,17 @@ func orAfterStop(from stage, find func(*drill) *mistake) func(*drill) *mistake {
 	}
 }
 
+// isOfHost reports whether a change is to a host's supervision, files or firewall. A recovery that stops may leave such a change.
+func isOfHost(c harness.Change) bool {
+	kind, _, _ := strings.Cut(c.Setting, ":")
+	return slices.Contains([]string{"unit", "kubelet", "pod", "container", "mode", "owner", "firewall"}, kind)
+}
+
 func lessSafe(d *drill) *mistake {
-	c := lists.Find(d.changes, func(c harness.Change) bool { return c.Harm != "" && !c.Expected })
+	c := lists.Find(d.changes, func(c harness.Change) bool {
+		isAllowed := d.stage() < completed && isOfHost(c)
+		return c.Harm != "" && !c.Expected && !isAllowed
+	})
 	if c == nil {
 		return nil
 	}

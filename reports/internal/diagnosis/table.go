@@ -71,7 +71,6 @@ var table = []row{
 
 	{"replacement-not-configured", anyStage, broken + "procedure-completed", replacementNotConfigured},
 	{"empty-majority", anyStage, broken + "procedure-completed linearizable", emptyMajority},
-	{"absent-host-listed", waited, notServing + wrongMembers, absentHostListed},
 	{"survivor-mistaken", anyStage, "procedure-completed", survivorMistaken},
 	{"started-during-restore", anyStage, broken + "procedure-completed", startedDuringRestore},
 	{"data-not-removed", anyStage, broken + "procedure-completed", dataNotRemoved},
@@ -96,6 +95,7 @@ var table = []row{
 	{"force-new-cluster-left", anyStage, "restart-keeps-members as-safe-as-before" + notServing, orAfterStop(waited, forceLeft)},
 	{"wrong-member-removed", anyStage, broken, wrongMemberRemoved},
 	{"old-data-kept", anyStage, broken, oldDataKept},
+	{"absent-host-listed", waited, notServing + wrongMembers, absentHostListed},
 	{"peer-url-wrong", waited, notServing + wrongMembers, peerURLWrong},
 	{"start-waits-for-quorum", waited, "procedure-completed", startWaitsForQuorum},
 	{"restored-on-some", waited, broken, restoredOnSome},

@@ -42,16 +42,13 @@ func Of(r reports.Report) Drill {
 		Scenario: r.Scenario, SecondTime: r.Occurrence == harness.SecondTime, GameDay: r.GameDay != nil,
 		Kubernetes: r.Kubernetes != nil || inputs.Kubernetes, Runbook: runbookOf(r, inputs), Skipped: strings.Join(r.Skipped, "; "),
 		Members: strings.Join(r.MembersBefore, ", "), Etcd: r.EtcdVersion,
-		Data: dataOf(inputs), EtcdFlags: strings.Join(inputs.EtcdArgs, " "),
+		Data: dataOf(inputs), EtcdFlags: strings.Join(inputs.EtcdArgs, " "), Replacement: inputs.Replacement,
 	}
 	if r.Cluster != "" {
 		d.Cluster = path.Clean(r.Cluster)
 	}
 	if v := r.Victims; v != nil && v.Choices > 1 {
 		d.Victims = r.WithHostNames(v.String())
-	}
-	if inputs.Replacement != harness.ReplacementPrepared {
-		d.Replacement = inputs.Replacement
 	}
 	if c := r.Complication; c != nil {
 		d.Complication = c.Name

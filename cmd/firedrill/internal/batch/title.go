@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -20,8 +21,10 @@ func (j Job) title(occurrence harness.Occurrence) string {
 func (j Job) identified(r reports.Report) reports.Report {
 	r.Batch = j.Options.Batch
 	r.Victims = j.victims
-	if kind := j.Options.Replacement; kind != "" {
-		r.Inputs = &harness.Inputs{Replacement: kind}
+	if kind := drill.ReplacementOf(j.Scenario, j.Options); kind != "" && kind != harness.ReplacementPrepared {
+		inputs := *cmp.Or(r.Inputs, &harness.Inputs{})
+		inputs.Replacement = kind
+		r.Inputs = &inputs
 	}
 	if c := j.Options.Complication; c != "" {
 		r.Complication = &reports.Complication{Name: c, Outcome: reports.ComplicationNotSeen}

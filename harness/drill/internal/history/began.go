@@ -57,7 +57,7 @@ func isBootWithoutEffect(ev *harness.Evidence, s harness.HostStart) bool {
 		return false
 	}
 	exit := slices.IndexFunc(ev.Exits, func(e harness.HostExit) bool { return e.Host == s.Host && e.At >= s.At })
-	return s.At < ev.Marks[harness.ProcedureBegan] || (exit >= 0 && ev.Exits[exit].Code > 0)
+	return s.At < ev.Marks[harness.ProcedureBegan] || (exit >= 0 && ev.Exits[exit].Code > 0 && !ev.Exits[exit].Asked)
 }
 
 // otherHistory reports whether any member has a new cluster ID or a lower Raft term, which proves that its history was

@@ -38,6 +38,9 @@ func Of(c *layout.Cluster, rb *runbook.Runbook) []reports.PlanPart {
 	shown.add("note", c.Notes...)
 	for _, m := range c.Hosts() {
 		shown.host(m)
+		if lost := c.Predecessor(m.Host); lost != m.Host {
+			shown.add("replaces", lost)
+		}
 	}
 	if rb != nil {
 		shown.runbook(rb)

@@ -134,6 +134,17 @@ func (r *Recorder) SetSettingsBefore(s harness.Settings) {
 	r.update(func(ev *harness.Evidence) { ev.Settings.Before = s })
 }
 
+// SetFirewallBefore replaces the firewall rules that a host is expected to keep.
+func (r *Recorder) SetFirewallBefore(host string, rules []string) {
+	r.update(func(ev *harness.Evidence) {
+		if before, known := ev.Settings.Before.Hosts[host]; known {
+			before.Firewall = rules
+			ev.Settings.Before.Hosts = maps.Clone(ev.Settings.Before.Hosts)
+			ev.Settings.Before.Hosts[host] = before
+		}
+	})
+}
+
 // SetSettingsAfter records the cluster's settings after the recovery.
 func (r *Recorder) SetSettingsAfter(s harness.Settings) {
 	r.update(func(ev *harness.Evidence) { ev.Settings.After = s })

@@ -67,6 +67,7 @@ func (s *Site) followHidden(event harness.HostEvent) {
 	if event.Kind != harness.EtcdExited && event.Kind != harness.HostUnpowered {
 		return
 	}
+	s.NextGeneration() // the next etcd there may be empty again
 	revealed := s.Hosts.Reached(event.Host)
 	err := s.changeEndpoints(func(e *clientEndpoints) {
 		e.hidden = slices.DeleteFunc(e.hidden, func(endpoint string) bool { return endpoint == revealed })

@@ -226,10 +226,7 @@ func (hs *Hosts) EverKnown() []string {
 
 // PoweredOn returns the cluster's initial hosts and their replacements, if they are powered on. It excludes spare hosts.
 func (hs *Hosts) PoweredOn(ctx context.Context) []harness.Host {
-	return slices.DeleteFunc(hs.Present(), func(h harness.Host) bool {
-		isSpare := !slices.Contains(hs.cluster.Initial, h.Name()) && !hs.cluster.isNewMachine(h.Name())
-		return isSpare || IsOff(ctx, h)
-	})
+	return slices.DeleteFunc(hs.Present(), func(h harness.Host) bool { return hs.cluster.IsSpare(h.Name()) || IsOff(ctx, h) })
 }
 
 // Running returns the hosts whose etcd runs.

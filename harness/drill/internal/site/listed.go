@@ -5,11 +5,9 @@ import (
 	"net"
 	"net/url"
 	"slices"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
 // WithListedMembers updates the hosts with the choices that a recovery is free to make: the port of a member's peer URL, provided
@@ -47,33 +45,10 @@ func (s *Site) withListedPort(ctx context.Context, host harness.SiteHost, listed
 // acceptsPeers reports whether a host's etcd accepts peers from other hosts at the port of a URL.
 func (s *Site) acceptsPeers(ctx context.Context, host harness.SiteHost, at *url.URL) bool {
 	h := s.Hosts.Named(host.Host)
-	if s.Provider.Member(host.Host).Container != nil { // Docker may publish etcd's port under another number, or not at all
-		client, err := url.Parse(host.ClientURL)
-		return err == nil && client.Port() != at.Port() && listensAt(ctx, h, at.Port())
-	}
-
+	port := settings.PortInside(s.Provider.HostSettings(ctx, []harness.Host{h})[host.Host].Supervision, at.Port())
 	config, known := ConfigOn(ctx, h)
 	return known && slices.ContainsFunc(config.List("listen-peer-urls"), func(text string) bool {
 		listener, err := url.Parse(text)
-		return err == nil && listener.Scheme == at.Scheme && listener.Port() == at.Port() && !settings.Loopback(text)
+		return err == nil && listener.Scheme == at.Scheme && listener.Port() == port && !settings.Loopback(text)
 	})
-}
-
-// dialTimeout limits a connection from a host to its own address.
-const dialTimeout = 5 * time.Second
-
-// listensAt reports whether a host accepts connections to a port at its own address.
-func listensAt(ctx context.Context, h harness.Host, port string) bool {
-	dialer, ok := h.(optional.Dialer)
-	if !ok {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
-	defer cancel()
-	conn, err := dialer.Dial(ctx, net.JoinHostPort(h.PeerAddress(), port))
-	if err != nil {
-		return false
-	}
-	_ = conn.Close() // it has answered
-	return true
 }

@@ -61,6 +61,11 @@ type Cluster struct {
 	KeyOwners observe.KeyOwners
 }
 
+// IsSpare reports whether a host is neither one of the initial hosts nor the replacement of one.
+func (c *Cluster) IsSpare(host string) bool {
+	return !slices.Contains(c.Initial, host) && !c.isNewMachine(host)
+}
+
 // isNewMachine reports whether a host takes the place of a lost one, under another name.
 func (c *Cluster) isNewMachine(host string) bool {
 	return slices.Contains(slices.Collect(maps.Values(c.Renamed)), host)

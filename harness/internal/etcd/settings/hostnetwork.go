@@ -54,17 +54,22 @@ func portOfURL(url string) string {
 	return strings.TrimSuffix(url[strings.LastIndex(url, ":")+1:], "/")
 }
 
-// IsUnpublished reports whether a host's etcd runs in a container that other hosts cannot reach at the port of a URL.
-func IsUnpublished(supervision []string, clientURL string) bool {
+// PortInside returns the port of etcd to which a host's port leads other hosts. These differ only if etcd runs in a container with its
+// own network. It returns "" if that port is not published.
+func PortInside(supervision []string, port string) string {
 	s := parse(supervision)
-	network := s.value(containerNetwork)
-	if network == "" || network == "host" {
-		return false
+	if network := s.value(containerNetwork); network == "" || network == "host" {
+		return port
 	}
 	for mapping, r := range reachOf(strings.Fields(s.value(containerPorts))) {
-		if r > fromHost && strings.HasPrefix(mapping, portOfURL(clientURL)+":") {
-			return false
+		if onHost, inside, _ := strings.Cut(mapping, ":"); r > fromHost && onHost == port {
+			return inside
 		}
 	}
-	return true
+	return ""
+}
+
+// IsUnpublished reports whether a host's etcd runs in a container that other hosts cannot reach at the port of a URL.
+func IsUnpublished(supervision []string, clientURL string) bool {
+	return PortInside(supervision, portOfURL(clientURL)) == ""
 }

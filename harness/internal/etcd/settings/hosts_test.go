@@ -136,3 +136,17 @@ func TestValidateKnowsTheSettingsOfHosts(t *testing.T) {
 		}
 	}
 }
+
+func TestSystemdGivesUpOnlyWithinItsStartLimit(t *testing.T) {
+	for properties, want := range map[string]bool{
+		"RestartUSec=100ms,StartLimitBurst=5,StartLimitIntervalUSec=10s":   true,
+		"RestartUSec=5s,StartLimitBurst=5,StartLimitIntervalUSec=1min 30s": true,
+		"RestartUSec=2s,StartLimitBurst=5,StartLimitIntervalUSec=10s":      false,
+		"RestartUSec=1s,StartLimitBurst=5,StartLimitIntervalUSec=0":        false,
+		"RestartUSec=1s,StartLimitBurst=0,StartLimitIntervalUSec=10s":      false,
+	} {
+		if got := ReachesStartLimit(strings.Split("LoadState=loaded,"+properties, ",")); got != want {
+			t.Errorf("%s: got %t, want %t", properties, got, want)
+		}
+	}
+}

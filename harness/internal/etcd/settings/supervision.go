@@ -124,6 +124,11 @@ func hasCrash(statuses string) bool {
 
 func isRoot(user string) bool { return user == "root" || user == "0" }
 
+// ReachesStartLimit reports whether systemd gives up on a unit that keeps failing. lines are as for OfUnit.
+func ReachesStartLimit(lines []string) bool {
+	return parse(OfUnit("unit:", lines)).startsAllowed("unit") < math.MaxInt64
+}
+
 // startsAllowed returns how often systemd starts a unit that fails at once: see StartLimitIntervalSec= in systemd.unit(5).
 func (s set) startsAllowed(of string) int64 {
 	burst, _ := number(s.value(of + ":StartLimitBurst"))

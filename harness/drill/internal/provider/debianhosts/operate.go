@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -43,6 +43,7 @@ func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 	if err := p.replaced(ctx); err != nil {
 		return err
 	}
+	p.recordFirewallsOfNewMachines(ctx)
 	if r.Manual {
 		if err := p.prepareManual(ctx, r); err != nil {
 			return err
@@ -69,10 +70,6 @@ func (p *Provider) prepareManual(ctx context.Context, r site.Recovery) error {
 	return p.site.Announce(ctx, r.Members)
 }
 
-// quickRestart is the longest RestartSec= with which a unit that keeps failing reaches systemd's default start limit of 5
-// starts in 10 s (systemd-system.conf(5)).
-const quickRestart = 2 * time.Second
-
 // ageCrashLoop leaves a unit whose etcd keeps failing as it would be some minutes later: one that restarts quickly has
 // given up, and its start limit has expired. Otherwise systemd would refuse to start it for a recovery that begins at once.
 func (p *Provider) ageCrashLoop(ctx context.Context, h harness.Host) error {
@@ -82,14 +79,14 @@ func (p *Provider) ageCrashLoop(ctx context.Context, h harness.Host) error {
 	return p.expireStartLimit(ctx, h)
 }
 
-// expireStartLimit is ageCrashLoop for a host whose etcd is known to keep failing.
+// expireStartLimit stops a failing unit if it would reach its start limit, and then resets that limit.
 func (p *Provider) expireStartLimit(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
 	if m.Unit == "" {
 		return nil
 	}
-	out, err := h.Run(ctx, "systemctl show --property=RestartUSec --value "+words.Quote(m.Unit))
-	if pause, unknown := time.ParseDuration(strings.TrimSpace(out.Stdout)); err == nil && unknown == nil && pause <= quickRestart {
+	out, err := h.Run(ctx, "systemctl show --all --property="+settings.UnitProperties+" -- "+words.Quote(m.Unit))
+	if err == nil && settings.ReachesStartLimit(strings.Split(strings.TrimSpace(out.Stdout), "\n")) {
 		err = supervisor.Stop(ctx, h)
 	}
 	if err != nil {
@@ -101,11 +98,7 @@ func (p *Provider) expireStartLimit(ctx context.Context, h harness.Host) error {
 
 // CheckNewHost accepts only the names of the cluster's hosts, because no other host has files.
 func (p *Provider) CheckNewHost(name string) error {
-	var hosts []string
-	for _, m := range p.layout.MembersAfterLoss() {
-		hosts = append(hosts, m.Host)
-	}
-	if !slices.Contains(hosts, name) {
+	if hosts := p.layout.HostsAfterLoss(); !slices.Contains(hosts, name) {
 		return fmt.Errorf("the hosts of this cluster are %s", words.And(hosts))
 	}
 	return nil

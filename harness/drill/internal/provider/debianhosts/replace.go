@@ -39,6 +39,16 @@ func (p *Provider) replace(ctx context.Context, lost string) error {
 	return nil
 }
 
+// recordFirewallsOfNewMachines records the rules with which the machines with new names have booted. These differ from the lost hosts'
+// rules if they name the host's own address.
+func (p *Provider) recordFirewallsOfNewMachines(ctx context.Context) {
+	for _, m := range p.layout.NewMachines {
+		if rules, known := p.firewallOf(ctx, p.site.Hosts.Named(m.Host)); known {
+			p.site.Recorder.SetFirewallBefore(m.Host, rules)
+		}
+	}
+}
+
 // provisionEmpty starts a machine that has the software and the user's other files, but neither etcd's configuration nor its
 // certificates. etcd's unit is not enabled.
 func (p *Provider) provisionEmpty(ctx context.Context, name string) error {

@@ -68,7 +68,7 @@ func (p *Provider) BeforeStrike(ctx context.Context) error {
 // installServices starts a host's services, with stubs for those that did not keep running.
 func (p *Provider) installServices(ctx context.Context, h harness.Host) error {
 	for _, s := range p.layoutOf(h.Name()).Services {
-		if _, failed := p.failedUnits.Load(hostUnit{h.Name(), s.Unit}); !failed {
+		if _, failed := p.failedUnits.Load(hostUnit{p.layout.Predecessor(h.Name()), s.Unit}); !failed {
 			continue
 		}
 		if err := supervisor.Run(ctx, h, fmt.Sprintf(standIn, s.Unit)); err != nil {

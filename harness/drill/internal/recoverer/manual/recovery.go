@@ -224,9 +224,9 @@ func (r *Recovery) watch(e harness.HostEvent) {
 }
 
 // isSideTest reports whether an etcd started with new data on host is only a test, not a replacement for the cluster: the
-// quorum was never lost, and host is not an original member.
+// quorum was never lost, and host is a spare one.
 func (r *Recovery) isSideTest(host string) bool {
-	return !r.recorder.Marked(harness.QuorumLost) && !slices.Contains(r.site.Cluster.Initial, host)
+	return !r.recorder.Marked(harness.QuorumLost) && r.site.Cluster.IsSpare(host)
 }
 
 // starts records that the operator started etcd on a host, and points the clients at all such hosts, unless endpoints were

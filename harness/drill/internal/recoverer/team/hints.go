@@ -18,7 +18,7 @@ const (
 var disasterHints = map[string][3]string{
 	"quorum-lost": {
 		"How many members respond, and how many does a quorum need? Find out which hosts still have data before you change anything.",
-		"Only {survivor} still has data, and it cannot elect a leader or change the membership alone. Compare its revision with the newest backup's.",
+		"{survivor} still has data, but too few members do to elect a leader or change the membership. Compare its revision with the newest backup's.",
 		"Copy the data of {survivor} to a safe place. Start it once with force-new-cluster, remove that setting, and add the other members " +
 			"one at a time, without data. Restoring a backup on all hosts also works, but loses the writes since that backup.",
 	},

@@ -135,7 +135,7 @@ func (w *atWorkstation) guide() guide {
 		g.hosts = append(g.hosts, m.Hostname)
 		g.endpoints = append(g.endpoints, endpoint)
 	}
-	for _, m := range slices.Concat(w.layout.Others, w.layout.NewMachines) {
+	for _, m := range w.layout.Others {
 		g.hosts = append(g.hosts, m.Hostname)
 	}
 	g.runbooks = w.runbooks.Paths()
