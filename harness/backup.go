@@ -37,6 +37,8 @@ type Backup struct {
 	// File is the name of its copy in system containers, without the directory. It is empty if the drill placed no copy there,
 	// and in evidence of older versions.
 	File string `json:"file,omitempty"`
+	// InDisaster is true if the backup is from the run in BackupJobRecord.InDisaster.
+	InDisaster bool `json:"in_disaster,omitempty"`
 }
 
 // SameRun reports whether one run of the job took both backups. A job that runs on several hosts takes several at once, and

@@ -1,6 +1,9 @@
 package harness
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // BackupJobRecord describes the user's own backup job in system containers.
 type BackupJobRecord struct {
@@ -21,6 +24,32 @@ type BackupJobRecord struct {
 	Runs []JobRun `json:"runs,omitempty"`
 	// Schedule is nil for a script, for a timer that could not be read, and in evidence of older versions.
 	Schedule *BackupSchedule `json:"schedule,omitempty"`
+	// InDisaster is nil for a documented procedure, in the drills of a policy, and in evidence of older versions.
+	InDisaster *DisasterRun `json:"in_disaster,omitempty"`
+}
+
+// Remaining returns the usable backup files that the recovery finds, newest first.
+func (r BackupJobRecord) Remaining() []BackupFile {
+	if r.InDisaster != nil {
+		return r.InDisaster.Files
+	}
+	return slices.DeleteFunc(slices.Clone(r.Files), func(f BackupFile) bool { return f.Lost })
+}
+
+// DisasterRun is the run of the user's backup job between the fault and the recovery.
+type DisasterRun struct {
+	Serves bool `json:"serves,omitempty"` // a surviving member answered a linearizable read before the run
+	Alarm  bool `json:"alarm,omitempty"`  // that member reported an alarm
+	// NotRun says why the job did not run, or is "".
+	NotRun string `json:"not_run,omitempty"`
+	// Failure is set if the job ran, and left no new, usable backup.
+	Failure *JobFailure `json:"failure,omitempty"`
+	// EndedClient is true if the drill ended an etcdctl that waited for an unreachable member.
+	EndedClient bool `json:"ended_client,omitempty"`
+	// Files lists the usable backup files afterwards, newest first.
+	Files []BackupFile `json:"files,omitempty"`
+	// Left has the paths of the files, links and empty directories that the job wrote where it saved no backup.
+	Left []string `json:"left,omitempty"`
 }
 
 // BackupSchedule says when cron or a timer starts the user's backup job.
@@ -48,6 +77,7 @@ type JobOccasion string
 // The occasions of a backup job's runs.
 const (
 	JobBeforeRecovery JobOccasion = "before-recovery"
+	JobInDisaster     JobOccasion = "in-disaster" // between the fault and the recovery
 	JobAfterRecovery  JobOccasion = "after-recovery"
 	JobInOutage       JobOccasion = "in-outage" // after the recovery, while every etcd was paused
 )

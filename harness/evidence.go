@@ -186,6 +186,12 @@ type Evidence struct {
 	BackupAfter *Backup   `json:"backup_after,omitempty"`
 	// BackupJob is nil unless the user's own job took the backups.
 	BackupJob *BackupJobRecord `json:"backup_job,omitempty"`
+	// BackupHosts are the system containers whose disks got copies of the drill's own backups. Absent in evidence of older
+	// versions.
+	BackupHosts []string `json:"backup_hosts,omitempty"`
+	// Assumptions say how the drill differed from the user's setup, where no other field shows it. Absent in evidence of older
+	// versions, which has some of them in Runbook.Notes.
+	Assumptions []string `json:"assumptions,omitempty"`
 	// CertificatesStruck holds a certificate that each member presented after the fault. CertificatesAfter holds all
 	// certificates that the cluster needs, at collection. Both are absent if no check needs them.
 	CertificatesStruck []Certificate `json:"certificates_struck,omitempty"`

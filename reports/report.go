@@ -43,6 +43,9 @@ type Report struct {
 	// VersionMismatch is nil unless the drill ran a different minor version of etcd than the user's nodes.
 	VersionMismatch *VersionMismatch `json:"version_mismatch,omitempty"`
 
+	// Assumed lists the conditions that the drill provided, and that a real disaster may not. Absent in reports from older versions.
+	Assumed []string `json:"assumed,omitempty"`
+
 	Cluster   string     `json:"cluster,omitempty"` // the value of --cluster: systemd, kubeadm or a directory
 	RealHosts []RealHost `json:"real_hosts,omitempty"`
 
@@ -303,6 +306,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	}
 	r.Diagnosis = shapeOf(ev, r.Verdict)
 	r.VersionMismatch = versionMismatchOf(ev)
+	r.Assumed = assumedOf(ev)
 	r.Cluster = ev.Cluster
 	r.RealHosts = realHostsOf(ev)
 	r.StoppedAt = stopOf(ev, r)

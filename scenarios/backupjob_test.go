@@ -31,6 +31,8 @@ type jobDrill struct {
 	prints       string // a part of the job's output in the evidence
 }
 
+const strictOnDB3 = "--rate 40 --on db-3 --strict --accept-hazard lease-terms-kept"
+
 var jobDrills = []jobDrill{
 	{name: "uploads a tar.gz", sample: true, disaster: "quorum-lost", verdict: harness.Held},
 	{name: "has its newest object damaged", sample: true, flags: "--complication backup-damaged", verdict: harness.Held, says: ".tar.gz, is cut off"},
@@ -43,7 +45,15 @@ var jobDrills = []jobDrill{
 	{name: "lists its bucket first", files: "lists-bucket-first", verdict: harness.Held, says: "an earlier file"},
 	{name: "prunes all but its latest backup", files: "spares-latest", verdict: harness.Held},
 	{name: "has further paths in its sandbox", files: "sandbox-path", verdict: harness.Held, prints: "saving in /srv/work"},
+	{name: "tries each member", files: "each-endpoint", sample: true, disaster: "member-lost", flags: strictOnDB3, verdict: harness.Held,
+		says: "saved a backup between the fault and the recovery"},
+	{name: "has its backup of the survivor damaged", files: "survivor", sample: true, disaster: "quorum-lost", flags: "--rate 40 --complication backup-damaged",
+		verdict: harness.Held, says: "writes are lost"},
 
+	{name: "asks only the lost member", files: "one-endpoint", sample: true, disaster: "member-lost", flags: strictOnDB3, verdict: harness.Violated,
+		says: "the cluster kept its quorum, but the job on m1 saved no backup"},
+	{name: "moves its link first", files: "link-first", flags: "--rate 40", verdict: harness.Violated, cause: "backup-job-leftover", place: "recover.sh:4",
+		says: "left /srv/backups/newest without a good backup"},
 	{name: "writes another format", files: "other-format", verdict: harness.Violated, cause: "backup-format-differs", place: "recover.sh:5", says: "gzip, tar"},
 	{name: "uses another name", files: "other-name", verdict: harness.Violated, cause: "backup-not-found", place: "recover.sh:4"},
 	{name: "hides its failure in a pipe", files: "pipe", verdict: harness.Violated, cause: "backup-job-hides-failure", place: "backup.sh:4"},
@@ -95,7 +105,7 @@ func (c jobDrill) expect(report reports.Report) {
 	expectVerdict(report, c.verdict)
 	cause := cmp.Or(report.Cause, &reports.Cause{})
 	Expect(cause).To(And(HaveField("ID", c.cause), HaveField("Place", c.place)), "%s", explain(report))
-	Expect(fmt.Sprint(cause.Text, report.Findings, report.Runbook.Notes)).To(ContainSubstring(c.says))
+	Expect(fmt.Sprint(cause.Text, report.Findings, report.Runbook.Notes, report.Assumed)).To(ContainSubstring(c.says))
 	Expect(cause.Check).To(HavePrefix(c.catches))
 	if c.prints != "" {
 		Expect(evidenceOf(GinkgoT(), report).BackupJob.Runs).To(ContainElement(HaveField("Output", ContainSubstring(c.prints))))

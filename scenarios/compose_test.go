@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"fmt"
 	"slices"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -65,7 +66,7 @@ func replacementCases() []drillCase {
 	join := realDrill{name: "prepared-machine", scenario: "member-lost", cluster: "docker", runbook: dockerRunbooks + "../teams/join-if-new.sh", flags: "--rate 40 --on m3"}
 	prepared := join.asCase().expecting(func(report reports.Report) {
 		expectVerdict(report, harness.Violated)
-		Expect(report.Runbook.Notes).To(ContainElement(HaveField("Text", ContainSubstring("replacement: empty"))))
+		expectAssumed(report, "prepared replacement")
 	})
 
 	empty := join.asCase()
@@ -85,20 +86,21 @@ func departureCases() []drillCase {
 	return []drillCase{
 		serverOnly.asCase().expecting(func(report reports.Report) {
 			expectHeld(report)
-			expectRunbookNote(report, "it has no etcdctl")
+			expectAssumed(report, "it has no etcdctl")
 			ev := evidenceOf(GinkgoT(), report)
 			Expect(ev.RanOtherEtcd()).To(BeTrue())
 			Expect(ev.Site[0].ClientURL).To(Equal("http://etcd:2379"))
 		}),
 		losesMetrics.asCase().expecting(func(report reports.Report) {
 			expectFinding(report, "as-safe-as-before", harness.Violated, "port 2381")
-			expectRunbookNote(report, "does not start the service dashboard")
-			expectRunbookNote(report, "skips the remaining steps of docker-start")
+			expectAssumed(report, "does not start the service dashboard")
+			expectAssumed(report, "skips the remaining steps of docker-start")
 		}),
 	}
 }
 
-func expectRunbookNote(report reports.Report, part string) {
+// expectAssumed also looks at the notes, because older recordings have their assumptions there.
+func expectAssumed(report reports.Report, part string) {
 	GinkgoHelper()
-	Expect(report.Runbook.Notes).To(ContainElement(HaveField("Text", ContainSubstring(part))))
+	Expect(fmt.Sprint(report.Assumed, report.Runbook.Notes)).To(ContainSubstring(part))
 }

@@ -118,6 +118,7 @@ var liveCases = map[string]liveCase{
 
 	"luck.backups-on-one-member": {violates: "backups-spread"},
 	"luck.never-stops":           {violates: "stopped-before-restore"},
+	"luck.small-bump":            {violates: "bump-covers-interval"},
 	"luck.old-id":                {violates: "wiped-members-replaced"},
 
 	"complication.node-systemd-sh-backup-damaged":    {violates: "data-still-there"},
@@ -125,7 +126,9 @@ var liveCases = map[string]liveCase{
 	"backup-job.uploads-a-tar-gz":                    {},
 	"backup-job.needs-a-path-that-cron-lacks":        {violates: "backup-job-delivers"},
 	"backup-job.keeps-backups-only-on-the-lost-host": {violates: "backup-survives"},
-	"backup-job.prunes-after-a-failure":              {violates: "backup-job-works"},
+	"backup-job.prunes-after-a-failure":              {violates: "backup-survives"},
+	"backup-job.prunes-by-age-first":                 {violates: "backup-job-works"},
+	"backup-job.asks-only-the-lost-member":           {violates: "backups-continue"},
 	"backup-job.is-left-stopped":                     {violates: "backup-job-works"},
 
 	"kubernetes.running-controllers-delete-pods": {violates: "pods-undisturbed"},

@@ -39,6 +39,7 @@ func heldWith(texts ...string) func(reports.Report) {
 // luckCases are drills that hold by luck or by the drill's short waits, and sound ones that resemble them.
 func luckCases() []drillCase {
 	const dir, unstopped = "../../../scenarios/testdata/luck/", "Hazard: nothing stopped etcd on m1"
+	const strictAlone = "--rate 40 --members 1 --on m1 --strict --accept-hazard lease-terms-kept"
 	onReal := func(d realDrill) drillCase {
 		d.scenario = cmp.Or(d.scenario, "data-lost")
 		return d.asCase()
@@ -65,6 +66,18 @@ func luckCases() []drillCase {
 		onReal(realDrill{name: "only restarts", cluster: "systemd", runbook: dir + "only-restarts.sh", flags: "--members 1"}).expecting(heldWith(unstopped)),
 		onReal(realDrill{name: "parks in one step", cluster: "kubeadm", runbook: dir + "parks-in-one-step.sh", flags: "--members 1"}).expecting(stopped),
 		onReal(realDrill{name: "stops by crictl", cluster: "kubeadm", runbook: "kubeadm-crictl.sh"}).expecting(stopped),
+
+		onReal(realDrill{name: "small bump", cluster: "systemd", runbook: dir + "local-restore.sh", flags: strictAlone + " --arg 10000"}).expecting(func(report reports.Report) {
+			expectVerdict(report, harness.Violated)
+			expectFinding(report, "bump-covers-interval", harness.Violated, "an assumed backup interval (24 h)")
+			expectFinding(report, "revisions-unique", harness.Held, "")
+			Expect(report.Assumed).To(ContainElement(ContainSubstring("too small to test timeouts")))
+		}),
+		onReal(realDrill{name: "backup on the lost disk", scenario: "quorum-lost", cluster: "systemd", runbook: dir + "local-restore.sh",
+			flags: strictAlone + " --arg 1000000000"}).expecting(func(report reports.Report) {
+			expectHeld(report)
+			Expect(report.Assumed).To(ContainElements(ContainSubstring("prepared replacement"), ContainSubstring("put on the new disk of m1")))
+		}),
 
 		onReal(realDrill{name: "old ID", scenario: "member-lost", cluster: "systemd", runbook: dir + "noted-id.sh", flags: "--on m3"}).expecting(func(report reports.Report) {
 			heldWith("Hazard: the member on m3 lost its data, and votes under its old ID", "after 2 failed changes")(report)

@@ -42,7 +42,7 @@ func teamRunbookCases() []drillCase {
 			expectVerdict(report, harness.Violated)
 			Expect(report.StoppedAt).To(And(HaveField("File", HaveSuffix("plain/db-1/opt/db/start.sh")), HaveField("Line", 3)))
 			Expect(evidenceOf(GinkgoT(), report).Steps).To(ContainElement(HaveField("Place", HavePrefix("db-1/opt/db/restore.sh:6"))))
-			Expect(report.Runbook.Notes).To(ContainElement(HaveField("Text", ContainSubstring("to the workstation"))))
+			expectAssumed(report, "to the workstation")
 		}),
 		onPlainNode("job saves nothing", "by-ssh.sh", "", "-- db-1/opt/db/paused --\n").asCase().expecting(func(report reports.Report) {
 			expectFinding(report, "backup-job-delivers", harness.Violated, "backups are paused")
@@ -73,7 +73,7 @@ mkdir -p /srv/saved && etcdctl snapshot save "/srv/saved/$(date +%s%N).db"
 	}
 	c := d.asCase().expecting(func(report reports.Report) {
 		expectFinding(report, "procedure-completed", harness.Violated, "")
-		expectRunbookNote(report, "did not copy {backup} to m1 and m3")
+		Expect(report.Runbook.Notes).To(ContainElement(HaveField("Text", ContainSubstring("did not copy {backup} to m1 and m3"))))
 	})
 	c.run = func(ctx SpecContext, _ place) reports.Report { return d.runOnCopyOfBuiltin(ctx, job) }
 	return c

@@ -86,7 +86,7 @@ func isDiskFull(problem string) bool {
 	return strings.Contains(strings.ToLower(problem), "no space left")
 }
 
-// BackupSurvives holds when the disaster leaves a usable file of the user's own backup job.
+// BackupSurvives holds when the disaster, and the job's own run in it, leave a usable file of the user's backup job.
 type BackupSurvives struct{ none }
 
 // Name returns "backup-survives".
@@ -110,11 +110,13 @@ func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
 
 	all := len(ev.BackupJob.Files)
 	hosts := words.And(slices.Compact(slices.Sorted(slices.Values(lostOn))))
-	switch len(lostOn) {
-	case 0:
-		return held("%s survived the disaster, and no backup was lost", words.Count(all, "file"))
-	case all:
+	switch {
+	case len(lostOn) == all:
 		return violated(nil, "all backups were lost, because they were stored only on %s", hosts)
+	case len(ev.BackupJob.Remaining()) == 0:
+		return violated(nil, "the backup job ran in the disaster, and destroyed its last good backup")
+	case len(lostOn) == 0:
+		return held("%s survived the disaster, and no backup was lost", words.Count(all, "file"))
 	}
 	return held("%d of %d backup files were lost, because they were stored on %s", len(lostOn), all, hosts)
 }

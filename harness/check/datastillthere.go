@@ -186,6 +186,14 @@ func copyStillThere(ev *harness.Evidence) harness.Result {
 			return held("%s has everything up to revision %d, like the data that the recovery started from", where, revision)
 		}
 	}
+
+	// Without a quorum the members got no further writes, so a backup from the disaster can be as good as their data.
+	_, quorumLost := ev.At(harness.QuorumLost)
+	if b := newestIntact(ev); quorumLost && b.InDisaster && b.Revision >= revision {
+		if kept := backupStillThere(ev, b); kept.Verdict != harness.Violated {
+			return kept
+		}
+	}
 	return judgeMissingData(ev, origins, revision)
 }
 
@@ -231,7 +239,7 @@ func judgeMissingData(ev *harness.Evidence, origins []harness.DataCopy, revision
 			if !slices.Contains(ev.CopiesBegan, is) {
 				unsure = append(unsure, where+" is an archive, which was not extracted")
 			}
-		case is.Revision > revision && !isRestoredBackup(ev, is):
+		case is.Revision > revision && !isRestoredBackup(ev, is) && !isBackupFromDisaster(ev, is):
 			unsure = append(unsure, fmt.Sprintf("%s has revision %d, but it is unknown whether it contains the data", where, is.Revision))
 		}
 	}
@@ -279,6 +287,12 @@ func originsOf(ev *harness.Evidence, revision int64) []harness.DataCopy {
 		return unharmed
 	}
 	return fullest
+}
+
+// isBackupFromDisaster reports whether a database is only a backup that the user's job took in the disaster, and so lacks the
+// writes after it.
+func isBackupFromDisaster(ev *harness.Evidence, is harness.DataCopy) bool {
+	return slices.ContainsFunc(ev.Backups, func(b harness.Backup) bool { return b.InDisaster && b.Revision == is.Revision })
 }
 
 // roundBump is a divisor of most values that people pass to --bump-revision.

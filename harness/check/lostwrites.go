@@ -253,7 +253,8 @@ func (c CutAtSurvivor) Judge(ev *harness.Evidence) harness.Result {
 
 // CutAtSnapshot holds when the recovered data exactly matches the newest backup that was there and verified when the procedure
 // began. A backup that was damaged when it was fetched does not count, unless the recovery damaged it. One that the site kept
-// unverified must have been checked in the recovery. A backup from after a deleted prefix does not count.
+// unverified must have been checked in the recovery. A backup from after a deleted prefix does not count. If the user's job
+// took a backup in the disaster, both that one and the newest before it are right, because a damaged cluster is a doubtful source.
 type CutAtSnapshot struct {
 	none
 	// OrSurvivor is a host that survived, so that a fresh snapshot of it is as good as the backup. It is empty if none did.
@@ -291,10 +292,21 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("the procedure never started")
 	}
 
+	found := cutAtNewest(ev, began, true)
+	if found.Outcome == harness.OlderBackup {
+		if before := cutAtNewest(ev, began, false); before.Verdict == harness.Held {
+			return before
+		}
+	}
+	return found
+}
+
+// cutAtNewest looks for a recovery point at the newest backup, with or without those that were taken in the disaster.
+func cutAtNewest(ev *harness.Evidence, began time.Duration, inDisaster bool) harness.Result {
 	var newest *harness.Backup
 	passed := ""
 	for i, b := range ev.Backups {
-		if !b.KeptAt(began) || followsDeletion(ev, b) || isHitByComplication(ev, b) {
+		if !b.KeptAt(began) || followsDeletion(ev, b) || isHitByComplication(ev, b) || (b.InDisaster && !inDisaster) {
 			continue
 		}
 		if why, _ := ev.PassedOver(b.Name); why != "" && ev.Harmed(b) == "" {

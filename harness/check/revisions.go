@@ -83,6 +83,8 @@ func whyNoneCouldRepeat(ev *harness.Evidence) string {
 		switch {
 		case !b.Kept() || b.Revision < h.greatest:
 			continue // a restore of this backup would have lost writes
+		case b.InDisaster && !mayHaveRestored(ev):
+			continue // the data came from a member, which had the same
 		case h.firstNew != math.MaxInt64 && h.firstNew-b.Revision > h.acked:
 			continue // a bump has skipped more revisions than could have been lost
 		}
@@ -95,6 +97,13 @@ func whyNoneCouldRepeat(ev *harness.Evidence) string {
 		}
 	}
 	return ""
+}
+
+// mayHaveRestored reports whether the scenario expects a restore from a backup, and no member was forced to go on with its own
+// data instead.
+func mayHaveRestored(ev *harness.Evidence) bool {
+	_, expected := promisedData(ev).(CutAtSnapshot)
+	return expected && !slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool { return s.EtcdStart != nil && s.Forced })
 }
 
 // usedNoBackup reports whether the recovery certainly restored none of the job's backups. A procedure must fetch one

@@ -23,6 +23,7 @@ func All() []harness.Check {
 		CertificatesExpired{}, CertificatesValid{}, AddressesChanged{}, OldAddressesUnused{}, PrefixWasDeleted{}, DeletionUndone{},
 		DisksWereFull{}, WALKept{}, ComplicationStruck{}, OutageWithinLimit{}, BackupJobDelivers{}, BackupSurvives{},
 		BackupsSpread{}, StoppedBeforeRestore{}, WipedMembersReplaced{},
+		BackupsContinue{}, BumpCoversInterval{},
 		ApplicationsWorked{}, ApplicationsWork{}, ApplicationsSurviveReboot{}, SchedulePlayed{},
 	}, OfKubernetes(), OfNodes())
 }

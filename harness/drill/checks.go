@@ -6,6 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -78,6 +79,7 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 		c.promises = append([]harness.Check{check.BackupJobDelivers{}, check.BackupSurvives{}}, c.promises...)
 	}
 	c.addHazardsOfLuck(p)
+	c.addHazardsOfBackups(p)
 
 	if p.complication != nil {
 		c.premises = append(c.premises, check.ComplicationStruck{})
@@ -206,6 +208,20 @@ func (c *checks) addHazardsOfLuck(p plan) {
 	}
 }
 
+// addHazardsOfBackups adds the hazards of a manual recovery that depend on the schedule of the backups.
+func (c *checks) addHazardsOfBackups(p plan) {
+	if !p.kind.manual {
+		return
+	}
+	hasUsersJob := hasCheck(c.promises, check.BackupSurvives{})
+	if hasUsersJob && backups.RunsInDisaster(p.scenario.Backups) && !hasCheck(c.premises, check.QuorumWasLost{}) {
+		c.hazards = append(c.hazards, check.BackupsContinue{})
+	}
+	if hasCheck(c.promises, check.CutAtSnapshot{}) || hasCheck(c.promises, check.DeletionUndone{}) {
+		c.hazards = append(c.hazards, check.BumpCoversInterval{})
+	}
+}
+
 // addForTeam adds faults-healed, because the facilitator can inject faults in any scenario. The check always comes last, so
 // that its position on the dashboard does not reveal a surprise scenario.
 func (c *checks) addForTeam() {
@@ -298,6 +314,7 @@ const (
 	applicationFailed                  // the drill ended before the fault, because an application did not work
 	neverBooted                        // the drill's etcd does not support a flag of the user's nodes
 	repairRefused                      // after a chaos schedule, etcd rejected the membership change that would repair the cluster
+	backupJobNotRun                    // the user's job could not be started between the fault and the recovery
 )
 
 // checksAfter returns the checks of a scenario after an outcome.
@@ -330,6 +347,8 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 		c = checks{promises: []harness.Check{check.ProcedureCompleted{}}}
 	case repairRefused:
 		c.promises = []harness.Check{check.SchedulePlayed{}, check.Linearizable{}, check.NothingLost{}, check.RevisionsUnique{}}
+	case backupJobNotRun:
+		c.hazards = without(c.hazards, check.BackupsContinue{})
 	case machineTooBusy:
 		c.premises = slices.Insert(c.premises, 0, harness.Check(check.MachineKeptUp{}))
 	}
@@ -378,7 +397,9 @@ func without(list []harness.Check, these ...harness.Check) []harness.Check {
 func RunbookChecks(s harness.Scenario) (promises, hazards []harness.Check) {
 	c := checksOf(&s)
 	c.addForManualRecovery(s)
-	c.addHazardsOfLuck(plan{scenario: s, hosts: s.Given.Hosts(), kind: byRunbook, layout: new(layout.Cluster)})
+	p := plan{scenario: s, hosts: s.Given.Hosts(), kind: byRunbook, layout: new(layout.Cluster)}
+	c.addHazardsOfLuck(p)
+	c.addHazardsOfBackups(p)
 	return without(c.promises, s.Promises...), without(c.hazards, s.Hazards...)
 }
 

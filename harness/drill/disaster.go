@@ -372,6 +372,9 @@ func (d *drill) recover(ctx context.Context) error {
 	if err := d.site.Provider.BeforeRecovery(ctx, site.Recovery{Manual: d.plan.kind.manual, Members: d.plan.promisedMembers()}); err != nil {
 		return err
 	}
+	if job := d.recorder.Evidence().BackupJob; job != nil && job.InDisaster != nil && job.InDisaster.NotRun != "" {
+		d.reviseChecks(backupJobNotRun)
+	}
 	if err := d.recoverer.Prepare(ctx); err != nil {
 		return err
 	}

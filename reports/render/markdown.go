@@ -86,6 +86,7 @@ func (m markdownWriter) reasons(r sections.Result) (list string) {
 	item("because", m.text(r.Because, longestSentence))
 	item("also", m.text(r.Others, longestSentence))
 	item("never ran", m.text(r.NeverRan, longestSentence))
+	item("assumed", m.text(r.Assumed, longestSentence))
 	item("not varied", m.text(r.NotVaried, longestSentence))
 	return list
 }

@@ -51,13 +51,16 @@ func (s Style) Summary(r reports.Report) string {
 	return s.fitted(sections.Drill(drill, "", sections.Screen))
 }
 
-// Short returns the result of a drill that passed in at most four lines, which are not wrapped.
+// Short returns the result of a drill that passed in at most five lines, which are not wrapped.
 func (s Style) Short(r reports.Report) string {
 	r = legible(r)
 	result := sections.Drill(sections.Outcome{Report: r}, "", sections.Screen)
 	oneLine := strings.NewReplacer("\n", " ").Replace
 	text := oneLine(result.Sentence) + "\n" + s.verdictWord(result) + "  " + result.Title + " " + result.Setting + "\n"
-	for _, f := range []sections.Fact{{Name: "but", Value: sections.Reservations(result, r)}, {Name: "evidence", Value: r.Directory}} {
+	facts := []sections.Fact{
+		{Name: "assumed", Value: result.Assumed}, {Name: "but", Value: sections.Reservations(result, r)}, {Name: "evidence", Value: r.Directory},
+	}
+	for _, f := range facts {
 		if f.Value != "" {
 			text += padded("  "+f.Name, 2+factWidth) + oneLine(f.Value) + "\n"
 		}

@@ -59,7 +59,7 @@ func (s Style) header(r sections.Result) string {
 		}
 	}
 	return text + s.headerFact("other etcd", r.OtherEtcd) + s.headerFact("because", r.Because) + s.headerFact("also", r.Others) + s.headerFact("never ran", r.NeverRan) +
-		s.headerFact("not varied", r.NotVaried) + s.headerFact("but", r.But)
+		s.headerFact("assumed", r.Assumed) + s.headerFact("not varied", r.NotVaried) + s.headerFact("but", r.But)
 }
 
 func (s Style) verdictWord(r sections.Result) string {

@@ -132,6 +132,9 @@ type Member struct {
 	Idle     []string // the rest of its services, which the drill does not start
 	Job      *HostJob // nil: the user's backup job does not run here
 
+	// OtherEtcds names the units and the static Pods of a second etcd, which the drill ignores.
+	OtherEtcds []string
+
 	// Components maps each control plane program to the image of its static Pod in Files. Kubernetes nodes only
 	Components map[string]string
 

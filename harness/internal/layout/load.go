@@ -153,6 +153,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 		}
 		n.chooseFiles()
 		n.chooseServices(given)
+		n.findOtherEtcds()
 		obstacles.Add(n.readControlPlane())
 		c.Members = append(c.Members, n.Member)
 		c.EtcdVersion = cmp.Or(c.EtcdVersion, n.imageVersion())

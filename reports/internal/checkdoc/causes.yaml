@@ -69,6 +69,9 @@
     - cause: backup-not-found
       mistake: The runbook uses the wrong name or location for the backup.
       remedy: Use the name that the job gives the backup, and a location that survives the disaster.
+    - cause: backup-job-leftover
+      mistake: The backup job ran in the disaster, and left a file, a directory or a link that the runbook takes for the newest backup.
+      remedy: Make the job publish a backup only after it is verified. Make the runbook choose the newest backup that passes verification.
     - cause: backup-job-broken
       mistake: Your backup job fails after the recovery, was left stopped, or destroys its newest backup when it prunes or during an outage.
       remedy: Start and enable the job at the end of the runbook, and run it once. Make the job remove old backups only after it has verified the new one.

@@ -137,8 +137,8 @@
       holds-if: The first two runs of your own backup job each store an intact snapshot of the current data in every location listed in cluster.yaml.
       remedy: Correct the line that the result names. If the result is inconclusive, provide the missing program, file or decryption command.
     - check: backup-survives
-      holds-if: A usable backup from your own backup job survives the disaster.
-      remedy: Make the job copy each backup to a bucket, or to a machine outside the cluster.
+      holds-if: A usable backup from your own backup job survives the disaster, and the job's own run in it.
+      remedy: Make the job copy each backup to a bucket, or to a machine outside the cluster. Remove or overwrite a backup only after the new one is verified.
     - check: backup-job-works
       holds-if: The backup job still works on each host, with its old credentials. Your own job is still scheduled, and does not destroy its newest good backup when pruning old backups or while etcd is down.
       remedy: Keep the job's endpoint, user and client certificate working. Renew that certificate with those of the members.
@@ -233,6 +233,12 @@
     - check: backups-spread
       holds-if: Your own job's backups are stored in a bucket, on a machine outside the cluster, or on more members than the disaster destroys.
       remedy: Make the job copy each backup to a bucket, or to a machine outside the cluster.
+    - check: backups-continue
+      holds-if: Your own job saves a backup between the disaster and the recovery, if the cluster still serves requests and has neither an alarm nor corrupt data.
+      remedy: Make the job try each member in turn, with `--command-timeout`, or run it on every member.
+    - check: bump-covers-interval
+      holds-if: A revision bump exceeds the drill's write rate times the backup interval. That is your job's schedule, or else the plan's `rpo`, or else one day. A restore without a bump is left to `revisions-unique`.
+      remedy: Raise `--bump-revision` above your write rate times the age of your oldest backup, for example to 1000000000.
     - check: stopped-before-restore
       holds-if: With `--cluster`, the runbook stopped etcd, or confirmed that it was stopped, before replacing the data in etcd's directory.
       remedy: Stop etcd's unit or move its manifest away, and wait until etcd has exited. Stopping the kubelet leaves etcd running.

@@ -10,7 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
-	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // lineOfJob returns the line of the user's backup job that failed.
@@ -26,9 +25,11 @@ func (d *drill) locateInJob(c *Cause) {
 	if d.BackupJob == nil {
 		return
 	}
-	if f := cmp.Or(d.BackupJob.Failure, d.BackupJob.FailureAfter); f != nil && f.File != "" && c.Place == lineOfJob(f).Place {
-		c.File = f.File
-		c.Line = f.Line
+	for _, f := range []*harness.JobFailure{d.BackupJob.Failure, d.runInDisaster().Failure, d.BackupJob.FailureAfter} {
+		if f != nil && f.File != "" && c.Place == lineOfJob(f).Place {
+			c.File = f.File
+			c.Line = f.Line
+		}
 	}
 }
 
@@ -162,10 +163,10 @@ var (
 // failedOnBackup returns the newest backup file that survived the disaster, and the output of the failed command. It returns
 // nil if the drill had a complication, which already explains the failure.
 func (d *drill) failedOnBackup() (newest *harness.BackupFile, output string) {
-	if d.BackupJob == nil || d.failure == nil || d.Complication != nil {
+	if d.BackupJob == nil || len(d.BackupJob.Remaining()) == 0 || d.failure == nil || d.Complication != nil {
 		return nil, ""
 	}
-	return lists.Find(d.BackupJob.Files, func(f harness.BackupFile) bool { return !f.Lost }), d.failure.output + "\n" + d.outputOf(d.failure.line)
+	return &d.BackupJob.Remaining()[0], d.failure.output + "\n" + d.outputOf(d.failure.line)
 }
 
 func backupFormatDiffers(d *drill) *mistake {

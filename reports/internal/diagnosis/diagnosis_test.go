@@ -288,7 +288,7 @@ func TestEveryCauseHasItsOwnDescription(t *testing.T) {
 		byMistake[c.Mistake] = c.ID
 		described = append(described, c.ID)
 	}
-	want := lists.Map(table, func(r row) string { return r.id })
+	want := slices.Compact(slices.Sorted(slices.Values(lists.Map(table, func(r row) string { return r.id }))))
 	NewWithT(t).Expect(described).To(ConsistOf(want), "the causes in ../checkdoc/causes.yaml")
 }
 

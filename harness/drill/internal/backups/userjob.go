@@ -46,3 +46,7 @@ func (b *Backups) failed() error {
 	defer b.mu.Unlock()
 	return b.failure
 }
+
+// RunsInDisaster reports whether the user's job runs once more between the fault and a manual recovery. It does not if the
+// fault comes at a random time of the interval, because such a drill measures the loss since the last backup.
+func RunsInDisaster(job harness.BackupJob) bool { return job.Every > 0 && job.Age > 0 && job.Dies == 0 }

@@ -19,11 +19,12 @@ var ownFields = map[string]string{
 		Survivors Listed Before After DisksBegan DisksAfter KeptBegan KeptAfter CopiesBegan CopiesAfter RunbookFile Victims
 		Replacement Complication Schedule Site Unimitated FilledDisks FullDisks Hashes LeasesBefore LeasesAfter Watcher Caches Login Trials
 		MemberWatches PortsBefore PortsAfter BackupAfter CertificatesStruck CertificatesAfter FlawedCertificates Peerings Components
-		ComponentHosts Disabled Machine`,
+		ComponentHosts Disabled Machine BackupHosts Assumptions`,
 
 	"ApplicationRecord": "Name Prefix Host",
 	"BackupJobRecord":   "Name Locations Files Schedule",
 	"Dataset":           "Digest Damaged",
+	"DisasterRun":       "NotRun Files Left",
 	"DisturbedPod":      "By",
 	"DownComponent":     "Name",
 	"DownMember":        "Host State",

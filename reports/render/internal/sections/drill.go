@@ -28,6 +28,7 @@ func Drill(o Outcome, id string, out Output) Result {
 	if out == Screen && r.Verdict != harness.Held {
 		return failureOnScreen(result, r)
 	}
+	addAssumed(&result, r)
 	result.NotVaried = notVaried(r)
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 

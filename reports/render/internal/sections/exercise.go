@@ -225,7 +225,9 @@ func drillExercise(r reports.Report, written string) exercise {
 	}
 
 	e.Notes = append(preparationNotes(r), drillNotes(r.Runbook)...)
-	if m := r.VersionMismatch; m != nil {
+	if assumed := assumedOf(r); assumed != "" {
+		e.Notes = append(e.Notes, "assumed: "+assumed)
+	} else if m := r.VersionMismatch; m != nil { // in a report of an older version
 		e.Notes = append(e.Notes, m.String())
 	}
 	for _, why := range r.Unfit {
@@ -311,6 +313,9 @@ func drilledBackup(r reports.Report) fetchedBackup {
 	}
 	if struck, ok := r.Moments[string(harness.Struck)]; ok {
 		b.Taken = human(max(struck-taken.At, 0)) + " before the failure"
+		if taken.At > struck {
+			b.Taken = human(taken.At-struck) + " after the failure"
+		}
 	}
 	return b
 }

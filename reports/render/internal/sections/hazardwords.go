@@ -23,6 +23,8 @@ var hazardSubjects = map[string]string{
 	"endpoints-complete":    "client endpoint lists are incomplete",
 
 	"backups-spread":         "losing different hosts would destroy all backups",
+	"backups-continue":       "backups stop while the cluster is damaged",
+	"bump-covers-interval":   "the revision bump is too small for a real backup",
 	"stopped-before-restore": "the restore does not stop etcd",
 	"wiped-members-replaced": "a wiped member has lost its Raft voting state",
 }

@@ -45,9 +45,10 @@ func headline(r reports.Report) string {
 			parts = append(parts, "no data was lost")
 		} else if l.BackTo > 0 {
 			parts = append(parts, "data was rolled back to "+roughly(l.BackTo)+" before the failure")
-			if s := r.BackupSchedule; s != nil {
-				parts[0] += ", but the backup schedule can lose " + scheduleLoss(*s)
-			}
+		}
+		isAtBackup := slices.ContainsFunc(r.Backups, func(b reports.Backup) bool { return l.Cut > 0 && b.Revision == l.Cut })
+		if s := r.BackupSchedule; s != nil && len(parts) > 0 && (l.BackTo > 0 || isAtBackup) {
+			parts[0] += ", but the backup schedule can lose " + scheduleLoss(*s)
 		}
 	}
 	switch {

@@ -12,7 +12,7 @@ import (
 )
 
 // luckHazards are the hazards with which a recovery holds only by luck, so the headline names them.
-var luckHazards = []string{"backups-spread", "stopped-before-restore", "wiped-members-replaced"}
+var luckHazards = []string{"backups-spread", "stopped-before-restore", "wiped-members-replaced", "backups-continue", "bump-covers-interval"}
 
 // caveatsOf returns the sentences that qualify a passed result, each after a space.
 func caveatsOf(r reports.Report) (text string) {

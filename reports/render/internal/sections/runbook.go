@@ -22,7 +22,7 @@ func notesOf(r harness.RunbookRecord) (s Section) {
 	return s
 }
 
-// drillNotes returns the notes that belong to no line and no host. They say how the drill differed from the user's setup.
+// drillNotes returns the notes that belong to no line and no host. They say what the drill did not do or test.
 func drillNotes(r harness.RunbookRecord) (texts []string) {
 	for _, n := range r.Notes {
 		if n.Place == "" && len(n.Hosts) == 0 {

@@ -49,6 +49,11 @@ func failureOnScreen(result Result, r reports.Report) Result {
 		details = append(details, Section{Figures: append(outagesOf(r), loss), Warnings: unfitOf(r)}, foreignKeysOf(r))
 	}
 	details = append(details, markdownDeviations(r.Runbook)...)
+	if r.Cluster != "" { // a runbook may fail because of an assumption
+		var assumed Section
+		assumed.addFact("assumed", assumedOf(r))
+		details = append(details, assumed)
+	}
 	result.Sections = slices.Concat(details, []Section{evidenceOf(r, Screen)})
 	return result
 }

@@ -34,6 +34,7 @@ type Result struct {
 	Others        string   // the other required checks that did not pass, in one line
 	OtherEtcd     string   // the versions of the drill and of the user's nodes, if they differ
 	NeverRan      string   // the commands of a runbook that the drill's machines could not run
+	Assumed       string   // the conditions that the drill provided
 	NotVaried     string   // the variations of a disaster that were not tested
 	Remarks       []string // shown only in HTML and Markdown
 	Sections      []Section

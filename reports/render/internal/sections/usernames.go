@@ -28,6 +28,7 @@ func withUserNames(r reports.Report) reports.Report {
 
 	rename(&r.Diagnosis, &r.Procedure.Detail)
 	renameAll(&r.Faults)
+	renameAll(&r.Assumed)
 	edit(&r.Cause, func(c *reports.Cause) { rename(&c.Text, &c.Remedy) })
 	edit(&r.Complication, func(c *reports.Complication) { rename(&c.Text, &c.Host, &c.Backup) })
 	edit(&r.Schedule, func(s *harness.ScheduleRecord) { renameAll(&s.Crashes) })

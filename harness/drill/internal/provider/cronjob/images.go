@@ -84,7 +84,7 @@ func (r *Runner) open(ctx context.Context, h harness.Host, image string) (io.Rea
 	tagged := layout.EtcdVersionOf(image)
 	isKnown := tagged != "" && podimage.ContentsOfPulled(image) != podimage.UnknownPrograms
 	if !isKnown || tagged != version {
-		r.note("The job's image %s was replaced by a substitute with etcd %s. The real image may have different programs.", image, version)
+		r.site.Recorder.AddAssumption("a substitute with etcd %s for the job's image %s", version, image)
 	}
 	archive, err := podimage.Archive([]podimage.Image{podimage.OfEtcd(image)})
 	return io.NopCloser(bytes.NewReader(archive)), Origin{Etcd: version, StandIn: !isKnown}, err

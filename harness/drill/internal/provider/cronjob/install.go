@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -109,7 +108,7 @@ func (r *Runner) replaces(o jobmanifest.Object) bool {
 	return (o.Kind == jobmanifest.Secret && r.cluster.Job.Secrets[o.Name] != nil) || (o.Kind == jobmanifest.Claim && r.claims()[o.Name] != "")
 }
 
-// noteAssumptions adds a note to the result for each way in which the drill helps the Pod and a production cluster might not.
+// noteAssumptions records each way in which the drill helps the Pod and a production cluster might not.
 func (r *Runner) noteAssumptions(pod *corev1.PodSpec) {
 	var changed []string
 	for _, change := range r.manifests.Changes() {
@@ -117,20 +116,16 @@ func (r *Runner) noteAssumptions(pod *corev1.PodSpec) {
 			changed = append(changed, change.Field)
 		}
 	}
-	r.note("The drill overrides these fields of the CronJob, so it does not test them: %s.", words.And(changed))
+	assume := r.site.Recorder.AddAssumption
+	assume("other values for the CronJob's %s", words.And(changed))
 	if r.cluster.SuppliesCredentials() {
-		r.note("The CronJob sets no AWS_ACCESS_KEY_ID, and the drill supplies one. Check that the Pod has credentials in your cluster.")
+		assume("credentials for S3, which the CronJob does not set")
 	}
 
 	if !selectsNodes(pod) {
-		r.note("The CronJob selects no node. The drill runs it on the control plane, but your scheduler may choose a worker.")
+		assume("a control plane node for the CronJob, which selects none")
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.cluster.Job.Volumes)) {
-		r.note("In the drill, every host has the volume %s at %s. Check that your servers can mount it while Kubernetes is down.",
-			name, r.cluster.Job.Volumes[name])
+		assume("the volume %s at %s on every host, even while Kubernetes is down", name, r.cluster.Job.Volumes[name])
 	}
-}
-
-func (r *Runner) note(format string, args ...any) {
-	r.site.Recorder.AddNote("", "", fmt.Sprintf(format, args...))
 }

@@ -109,12 +109,3 @@ func (p *Provider) containerSettings(ctx context.Context, h harness.Host) ([]str
 	}
 	return settings.OfContainer(out.Stdout, p.layoutOf(h.Name()).Container.Siblings...)
 }
-
-// notePreparedMachine says in the result that the drill has created containers on a replacement machine, because a runbook may
-// depend on them, or take them for those of a running member.
-func (p *Provider) notePreparedMachine(host string) {
-	if c := p.layoutOf(host).Container; c != nil && c.Create != "" && !c.EmptyReplacement {
-		p.site.Recorder.AddNote(host, "", "The drill created the containers and volumes on the replacement machine, and left them stopped. "+
-			"For a machine without them, write `replacement: empty` in cluster.yaml.")
-	}
-}

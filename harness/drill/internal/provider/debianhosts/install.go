@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
@@ -53,10 +52,8 @@ func (p *Provider) introduce(whyConfined string) {
 	}
 	for _, w := range p.layout.DockerWarnings {
 		p.site.Recorder.Say(harness.WarningEvent, "", "%s: %s %s", w.Place, w.Problem, w.Subject)
-		if w.Departs {
-			p.site.Recorder.AddNote("", "", strings.ToUpper(w.Problem[:1])+w.Problem[1:]+" "+w.Subject+".")
-		}
 	}
+	p.recordDepartures()
 	var unenforced []string
 	for _, m := range p.layout.Members {
 		unenforced = append(unenforced, m.Unenforced...)

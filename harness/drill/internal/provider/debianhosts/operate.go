@@ -44,12 +44,11 @@ func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 		return err
 	}
 	p.recordFirewallsOfNewMachines(ctx)
-	if r.Manual {
-		if err := p.prepareManual(ctx, r); err != nil {
-			return err
-		}
+	// The user's backup job comes first, because it may start etcd's unit, whose start limit prepareManual resets.
+	if err := p.backups.BeforeRecovery(ctx, r); err != nil || !r.Manual {
+		return err
 	}
-	if err := p.backups.BeforeRecovery(ctx, r); err != nil {
+	if err := p.prepareManual(ctx, r); err != nil {
 		return err
 	}
 	return p.bootReplacements(ctx)

@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
@@ -74,6 +75,7 @@ func (b *placedBackups) BeforeRecovery(ctx context.Context, r site.Recovery) err
 	if err != nil {
 		return fmt.Errorf("cannot copy the backups to %s: %w", dir, err)
 	}
+	p.site.Recorder.SetBackupHosts(livecluster.Names(machines))
 	p.site.Recorder.SayRoutine(harness.BackupEvent, "", "%s is %s", latest, chose)
 	if len(older) > 0 {
 		p.site.Recorder.SayRoutine(harness.BackupEvent, "", "older backups in the same directory: %s", strings.Join(older, ", "))

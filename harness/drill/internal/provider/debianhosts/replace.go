@@ -35,7 +35,6 @@ func (p *Provider) replace(ctx context.Context, lost string) error {
 	} else {
 		p.site.Recorder.Say(harness.DrillEvent, name, "a new machine is up at %s, in the place of %s: %s", p.site.Hosts.LastAddress(name), lost, state)
 	}
-	p.notePreparedMachine(name)
 	return nil
 }
 

@@ -44,13 +44,14 @@ func (p *Provider) StartServices(ctx context.Context, h harness.Host) error {
 // BeforeStrike replaces the services that did not keep running with stubs, so that all services are running before the fault.
 func (p *Provider) BeforeStrike(ctx context.Context) error {
 	if p.site.Recorder.Evidence().Occurrence == harness.SecondTime {
-		return nil // the services stay as the first recovery left them
+		p.recordDepartures()
+		return p.recordStubs(ctx) // the services stay as the first recovery left them
 	}
 	test := staysUp
 	if len(p.layout.Applications) > 0 {
 		test += " || { " + staysUpNow + "; }"
 	}
-	return onEach(ctx, p.site.Hosts.WithOthers(), func(ctx context.Context, h harness.Host) error {
+	err := onEach(ctx, p.site.Hosts.WithOthers(), func(ctx context.Context, h harness.Host) error {
 		for _, s := range p.layoutOf(h.Name()).Services {
 			out, err := h.Run(ctx, fmt.Sprintf(test, s.Unit))
 			if err != nil {
@@ -63,6 +64,10 @@ func (p *Provider) BeforeStrike(ctx context.Context) error {
 		}
 		return p.installServices(ctx, h)
 	})
+	if err != nil {
+		return err
+	}
+	return p.recordStubs(ctx)
 }
 
 // installServices starts a host's services, with stubs for those that did not keep running.

@@ -35,6 +35,10 @@ func (f file) holds(b harness.Backup) bool {
 	return f.content.problem == "" && f.content.revision == b.Revision
 }
 
+func (f file) evidence() harness.BackupFile {
+	return harness.BackupFile{Host: f.host, Path: f.path, Packed: f.content.packed, Revision: f.content.revision}
+}
+
 // catalog has the files of the job, as the last scan found them.
 type catalog struct {
 	site     *site.Site
@@ -65,7 +69,8 @@ func (c *catalog) release() {
 	clear(c.unpacked)
 }
 
-// scan lists every location, and reads each file whose checksum is new. For a host that is off, it keeps the previous listing.
+// scan lists every location, and reads each file whose checksum is new. For a host that is off, it keeps the previous listing,
+// unless the host is lost.
 func (c *catalog) scan(ctx context.Context) error {
 	if err := c.shareVolumes(ctx); err != nil {
 		return err
@@ -79,6 +84,8 @@ func (c *catalog) scan(ctx context.Context) error {
 		for _, h := range machines {
 			files, err := c.list(ctx, h, location)
 			switch {
+			case errors.Is(err, harness.ErrHostOff) && c.site.Hosts.IsLost(h):
+				files = nil
 			case errors.Is(err, harness.ErrHostOff):
 				files = slices.DeleteFunc(slices.Clone(c.files), func(f file) bool { return f.location != location || f.machine != h })
 			case err != nil && !errors.Is(err, harness.ErrHostGone):

@@ -35,7 +35,7 @@ func (j *Job) tryWithPlaceholders(ctx context.Context, first attempt) (attempt, 
 	if again.failure != nil {
 		return first, j.catalog.remove(ctx, slices.Concat(left, again.written))
 	}
-	j.note("", "The first run of the backup job failed. It succeeded after the drill added an earlier file to each backup location.")
+	j.site.Recorder.AddAssumption("an earlier file in each backup location, without which the job fails")
 	return again, j.catalog.remove(ctx, left)
 }
 

@@ -111,6 +111,12 @@ func (h *history) datedBackups() []datedFile {
 	return slices.DeleteFunc(slices.Clone(h.newest), func(d datedFile) bool { return !d.isDatedBackup() })
 }
 
+// mayCollide reports whether a run within the next seconds may write to the name of the last good run's backup, although the
+// next scheduled run would not.
+func (h *history) mayCollide() bool {
+	return slices.ContainsFunc(h.datedBackups(), func(d datedFile) bool { return d.name.Resolution() > time.Second })
+}
+
 // copies returns the files that hold the newest backup now, under any name.
 func (h *history) copies() []file {
 	return slices.DeleteFunc(h.catalog.usable(), func(f file) bool { return !slices.Contains(h.revisions, f.content.revision) })

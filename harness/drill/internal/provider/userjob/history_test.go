@@ -1,6 +1,7 @@
 package userjob
 
 import (
+	"slices"
 	"testing"
 	"time"
 )
@@ -37,5 +38,20 @@ func TestAPackedOrMovedOldBackupIsNotNew(t *testing.T) {
 		if got := h.isFromScene(fileWith(name, backup.content), s); got != want {
 			t.Errorf("%s: got %v, want %v", name, got, want)
 		}
+	}
+}
+
+func TestBackdatingMovesEveryRunAndTheOldestFirst(t *testing.T) {
+	newest := fileWith("20270301-1200.db", &content{revision: 9})
+	h := historyOf(newest)
+	h.catalog.files = append(h.catalog.files, fileWith("20270301-1159.db", &content{revision: 8}), fileWith("20270301-1059.db", &content{revision: 7}))
+
+	var got []string
+	for _, m := range h.movesBack(h.now.Add(-90*time.Second), h.now.Add(5*time.Second))[newest.place()] {
+		got = append(got, m.From+" "+m.To)
+	}
+	want := []string{"20270301-1059.db 20270301-0959.db", "20270301-1159.db 20270301-1059.db", "20270301-1200.db 20270301-1100.db"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got the moves %q, want %q", got, want)
 	}
 }

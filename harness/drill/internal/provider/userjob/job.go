@@ -23,6 +23,9 @@ type Job struct {
 	record    harness.BackupJobRecord
 	catalog   *catalog
 	last      attempt // the last successful attempt
+
+	emptyDirs []entry // the dated directories that the run in the disaster has left
+	wasCutOff bool    // the drill ended that run
 }
 
 // New returns the cluster's backup job, and registers it as the source of the site's backups.
@@ -170,37 +173,6 @@ func (j *Job) forgetRemoved(ctx context.Context) error {
 	return err
 }
 
-// BeforeRecovery records which files the disaster has left.
-func (j *Job) BeforeRecovery(ctx context.Context, _ site.Recovery) error {
-	defer j.catalog.release()
-	if err := j.scheduler.equip(ctx); err != nil {
-		return err
-	}
-	before := j.catalog.usable()
-	if err := j.catalog.scan(ctx); err != nil {
-		return fmt.Errorf("list the files of the backup job: %w", err)
-	}
-	j.record.Files = []harness.BackupFile{}
-	for _, f := range before {
-		lost := !slices.Contains(j.catalog.files, f)
-		j.record.Files = append(j.record.Files, harness.BackupFile{
-			Host: f.host, Path: f.path, Packed: f.content.packed, Lost: lost, Revision: f.content.revision,
-		})
-		if lost && !j.catalog.has(harness.Backup{Revision: f.content.revision}) {
-			j.site.Recorder.AddNote(f.host, "", "The disaster destroyed backups that were stored only in "+f.location+".")
-		}
-	}
-	j.site.Recorder.SetBackupJob(j.record)
-	if err := j.forgetRemoved(ctx); err != nil {
-		return err
-	}
-	kept, err := j.site.Backups.NewestFirst()
-	if len(kept) > 0 {
-		j.site.Recorder.AddFetch(harness.FetchRecord{Backup: kept[0].Name, At: j.site.Recorder.Now(), Bytes: kept[0].Bytes, Brought: true})
-	}
-	return err
-}
-
 // SpoilCopies spoils every file of the newest run.
 func (j *Job) SpoilCopies(ctx context.Context, newest harness.Backup, how harness.Complication) (name string, size int64, err error) {
 	ofRun := slices.DeleteFunc(j.site.Backups.List(), func(one harness.Backup) bool { return !one.SameRun(newest) })
@@ -233,10 +205,14 @@ func (j *Job) InspectCopies(ctx context.Context, kept []harness.KeptBackup) {
 func (j *Job) TryBackup(ctx context.Context, _ []harness.Host, _ string) (*harness.Backup, error) {
 	defer j.catalog.release()
 	defer func() { j.site.Recorder.SetBackupJob(j.record) }()
+	j.removeEmptyDirs(ctx)
 	a, err := j.deliver(ctx)
 	j.keepOutput(harness.JobAfterRecovery, a.results)
 	if err == nil && a.failure != nil {
 		err = j.explain(ctx, a)
+		if j.wasCutOff && !a.failure.Unscheduled {
+			a.failure.Doubt = j.exemptFromRedaction("the drill had to end the job's run in the disaster, which may have left a lock")
+		}
 	} else if err == nil {
 		a.failure, err = j.tryRetention(ctx, a)
 	}

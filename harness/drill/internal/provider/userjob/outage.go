@@ -86,7 +86,7 @@ func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func()
 		defer ended()
 		results = start()
 	})
-	seen.killedClient = j.endWaitingClients(ctx, running)
+	seen.killedClient = j.endWaitingClients(ctx, running, giveUpScript)
 	if errors.Is(running.Err(), context.DeadlineExceeded) {
 		seen.waited = limit
 	}
@@ -102,13 +102,13 @@ func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func()
 	return seen, err
 }
 
-// endWaitingClients ends each etcdctl that the job has started and that waits for etcd, until running ends. It reports
-// whether there was one.
-func (j *Job) endWaitingClients(ctx, running context.Context) (killed bool) {
+// endWaitingClients runs a script that ends each etcdctl that the job has started and that waits for etcd, until running ends.
+// It reports whether there was one.
+func (j *Job) endWaitingClients(ctx, running context.Context, script string) (killed bool) {
 	began := time.Now()
 	for wait.For(running, time.Second) == nil {
 		byHost := parallel.Map(j.site.Hosts.WithOthers(), func(h harness.Host) bool { // a host that is off has no etcdctl
-			printed, _, err := jobHost{machine: h}.sh(ctx, giveUpScript, fmt.Sprint(int(time.Since(began).Seconds())+1))
+			printed, _, err := jobHost{machine: h}.sh(ctx, script, fmt.Sprint(int(time.Since(began).Seconds())+1))
 			return err == nil && strings.Contains(printed, "killed")
 		})
 		killed = killed || slices.Contains(byHost, true)

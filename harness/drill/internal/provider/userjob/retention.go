@@ -20,9 +20,8 @@ func (j *Job) backdateFirstRun(ctx context.Context) error {
 		j.note("", j.exemptFromRedaction("The names of the backups do not sort by time. A runbook that takes the last name gets an old backup on some days."))
 	}
 
-	mayCollide := slices.ContainsFunc(dated, func(d datedFile) bool { return d.name.Resolution() > time.Second })
 	isMeasured := j.site.Backups.Job.Age == 0 // the time between the runs is given, as by a policy
-	if !mayCollide || isMeasured {
+	if !h.mayCollide() || isMeasured {
 		return nil
 	}
 	for _, f := range j.catalog.files {

@@ -264,6 +264,12 @@ func (m *Detector) loss(host string, was *dataCopy) string {
 	if len(kept) == 0 {
 		return fmt.Sprintf("wiped %s's data (revision %d), which was the last copy; there is no backup", host, mine.revision)
 	}
+	switch newest := kept[0].Backup; {
+	case newest.InDisaster && newest.Revision >= mine.revision:
+		return ""
+	case newest.InDisaster:
+		return fmt.Sprintf("wiped %s's data, the last copy of the writes since the newest backup", host)
+	}
 	age := m.gameDay.StruckAt() - kept[0].Backup.Begun
 	return fmt.Sprintf("wiped %s's data, the last copy of the writes since the newest backup, which was %.1f s old at the time of the fault",
 		host, age.Seconds())

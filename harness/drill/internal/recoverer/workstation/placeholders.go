@@ -76,19 +76,21 @@ func newestFile(job harness.BackupJobRecord, taken []harness.Backup, hosts []str
 	for _, backup := range taken {
 		runByRevision[backup.Revision] = backup.Run
 	}
+	left := job.Remaining()
 	rank := func(f harness.BackupFile) []int {
 		location := slices.IndexFunc(job.Locations, func(dir string) bool { return strings.HasPrefix(f.Path, strings.TrimSuffix(dir, "/")+"/") })
 		run, isKnown := runByRevision[f.Revision]
-		if !isKnown { // an earlier drill on these hosts left the file, and job.Files lists the newest first
-			age := slices.IndexFunc(job.Files, func(other harness.BackupFile) bool { return other.Revision == f.Revision })
+		if !isKnown { // an earlier drill on these hosts left the file, and left lists the newest first
+			age := slices.IndexFunc(left, func(other harness.BackupFile) bool { return other.Revision == f.Revision })
 			return []int{age, location, slices.Index(hosts, f.Host)}
 		}
 		return []int{-run, location, slices.Index(hosts, f.Host)}
 	}
 
-	left := slices.DeleteFunc(slices.Clone(job.Files), func(f harness.BackupFile) bool { return f.Lost })
 	if len(left) == 0 {
-		return job.Files[0]
+		lost := job.Files[0]
+		lost.Lost = true // perhaps the job has removed it
+		return lost
 	}
 	return slices.MinFunc(left, func(a, b harness.BackupFile) int { return slices.Compare(rank(a), rank(b)) })
 }
@@ -150,7 +152,7 @@ func (r *runner) handOverBackup(ctx context.Context) {
 	case err != nil:
 		recorder.Say(harness.WarningEvent, "", "%s was not copied to %s: %v", file.Path, machine, err)
 	case copied:
-		recorder.AddNote("", "", fmt.Sprintf("The drill copied %s from %s to %s. If the runbook reads it there, someone must copy it in a real recovery.", file.Path, file.Host, machine))
+		recorder.AddAssumption("someone copies %s from %s to %s", file.Path, file.Host, machine)
 	}
 
 	lacking := slices.DeleteFunc(slices.Clone(r.runbook.StartHosts), func(other string) bool {

@@ -1,0 +1,53 @@
+package debianhosts
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// recordDepartures records where the hosts run something different from what the cluster's files say.
+func (p *Provider) recordDepartures() {
+	recorder := p.site.Recorder
+	for _, w := range p.layout.DockerWarnings {
+		if w.Departs {
+			recorder.AddAssumption("%s %s", w.Problem, w.Subject)
+		}
+	}
+	if p.layout.Members[0].Manifest != "" && p.layout.Kubernetes == nil {
+		recorder.AddAssumption("a simulated kubelet")
+	}
+	for _, m := range p.layout.Members {
+		for _, name := range m.OtherEtcds {
+			recorder.AddAssumption("no second etcd (%s was ignored)", name)
+		}
+	}
+}
+
+// recordStubs records the user's units that do nothing in the drill.
+func (p *Provider) recordStubs(ctx context.Context) error {
+	var stubs []string
+	for _, h := range p.site.Hosts.WithOthers() {
+		m := p.layoutOf(h.Name())
+		stubs = append(stubs, m.StandIns...)
+		if len(m.Services) == 0 {
+			continue
+		}
+		out, err := h.Run(ctx, "ls /etc/systemd/system.control") // see standIn
+		if err != nil {
+			return err
+		}
+		for _, name := range strings.Fields(out.Stdout) {
+			if slices.ContainsFunc(m.Services, func(s layout.Service) bool { return s.Unit == name }) {
+				stubs = append(stubs, name)
+			}
+		}
+	}
+	if len(stubs) > 0 {
+		p.site.Recorder.AddAssumption("stubs for %s", words.And(slices.Compact(slices.Sorted(slices.Values(stubs)))))
+	}
+	return nil
+}
