@@ -10,7 +10,8 @@ import (
 
 // RevisionsUnique holds when no revision number was used twice. Two changes with the same revision mislead every client that
 // resumes by revision. If nothing was written after the restored backup, no revision could have been reused, so the result is
-// Inconclusive, unless the restore bumped the revision far ahead.
+// Inconclusive, unless the restore bumped the revision far ahead. If that backup is from the disaster itself, the result is
+// Violated, because the backup before it would have repeated revisions.
 type RevisionsUnique struct{ none }
 
 // Name returns "revisions-unique".
@@ -46,10 +47,7 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("only %d writes were acknowledged", count)
 	}
 	if again == 0 {
-		if why := whyNoneCouldRepeat(ev); why != "" {
-			return notSeen("%s", why)
-		}
-		return held("%d changes, each with a unique revision", count)
+		return judgeUnrepeated(ev, held("%d changes, each with a unique revision", count))
 	}
 
 	for o, err := range ev.Ledger.Operations() {
@@ -69,14 +67,14 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 	return violated(offending, "%d revision numbers were used twice", again)
 }
 
-// whyNoneCouldRepeat returns why no revision could have been used twice, or "" if one could.
-func whyNoneCouldRepeat(ev *harness.Evidence) string {
+// judgeUnrepeated evaluates a drill in which no revision was used twice. It returns unique, unless none could have been.
+func judgeUnrepeated(ev *harness.Evidence, unique harness.Result) harness.Result {
 	h, err := readHistories(ev)
 	if err != nil {
-		return fmt.Sprintf("the operation log cannot be read: %v", err)
+		return notSeen("the operation log cannot be read: %v", err)
 	}
 	if !h.replaced || usedNoBackup(ev) {
-		return ""
+		return unique
 	}
 
 	for _, b := range ev.Backups {
@@ -90,13 +88,17 @@ func whyNoneCouldRepeat(ev *harness.Evidence) string {
 		}
 		c, err := findCut(ev, h, interval{b.Revision, b.Revision})
 		if err != nil {
-			return fmt.Sprintf("the recovered data cannot be read: %v", err)
+			return notSeen("the recovered data cannot be read: %v", err)
 		}
-		if len(c.revisions) > 0 && len(c.wrong) == 0 {
-			return fmt.Sprintf("no acknowledged write was newer than %s, so no revision number could have been used twice", b.Name)
+		switch {
+		case len(c.revisions) == 0 || len(c.wrong) > 0:
+			continue
+		case b.InDisaster && !mayHaveCopiedMember(ev):
+			return violated(nil, "without a large revision bump, revision numbers are used twice after any backup but %s, which is from the disaster", b.Name)
 		}
+		return notSeen("no acknowledged write was newer than %s, so no revision number could have been used twice", b.Name)
 	}
-	return ""
+	return unique
 }
 
 // mayHaveRestored reports whether the scenario expects a restore from a backup, and no member was forced to go on with its own
@@ -104,6 +106,14 @@ func whyNoneCouldRepeat(ev *harness.Evidence) string {
 func mayHaveRestored(ev *harness.Evidence) bool {
 	_, expected := promisedData(ev).(CutAtSnapshot)
 	return expected && !slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool { return s.EtcdStart != nil && s.Forced })
+}
+
+// mayHaveCopiedMember reports whether the recovery took a snapshot of its own, or restored a copy of a member's database. The
+// data does not tell these from a backup that was taken in the disaster.
+func mayHaveCopiedMember(ev *harness.Evidence) bool {
+	return slices.ContainsFunc(ev.Calls, func(c harness.StepCall) bool {
+		return c.Subcommand == "snapshot save" || slices.Contains(c.Args, "--skip-hash-check")
+	})
 }
 
 // usedNoBackup reports whether the recovery certainly restored none of the job's backups. A procedure must fetch one
