@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-var luckHazards = []string{"backups-spread", "stopped-before-restore", "wiped-members-replaced"}
+var luckHazards = []string{"backups-spread", "stopped-before-restore", "wiped-members-replaced", "backups-continue", "bump-covers-interval"}
 
 // expectNoLuck fails unless each hazard of luck that the drill has is absent.
 func expectNoLuck(report reports.Report) {
