@@ -69,7 +69,8 @@ func (j *Job) runInDisaster(ctx context.Context) (run harness.DisasterRun, err e
 
 	run.Serves, run.Alarm = j.clusterState(ctx)
 	h := j.newHistory(j.last)
-	if run.NotRun = j.whyNotRun(ctx, run, h); run.NotRun != "" {
+	run.NotRun = j.whyNotRun(ctx, run, h)
+	if run.NotRun != "" {
 		j.site.Recorder.SayRoutine(harness.BackupEvent, "", "the backup job does not run in the disaster, because %s", run.NotRun)
 		return run, nil
 	}
@@ -91,6 +92,9 @@ func (j *Job) runInDisaster(ctx context.Context) (run harness.DisasterRun, err e
 	j.wasCutOff = seen.waited > 0
 	run.EndedClient = seen.killedClient
 	run.NotRun = seen.notStarted
+	if err := j.removePartialFiles(ctx, before); err != nil {
+		return run, err
+	}
 
 	run.Files = j.sortOut(&a, before)
 	if run.Left, err = j.findLeftovers(ctx, a, before, entries); err != nil {

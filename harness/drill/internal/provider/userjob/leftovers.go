@@ -85,3 +85,13 @@ func (j *Job) removeEmptyDirs(ctx context.Context) {
 		_ = backupfiles.RemoveEmptyDir(ctx, e.machine, e.path) // the recovery may have destroyed the host
 	}
 }
+
+// removePartialFiles removes the new files that etcdctl would have renamed or removed, if the drill has ended the job.
+func (j *Job) removePartialFiles(ctx context.Context, before []file) error {
+	if !j.wasCutOff {
+		return nil
+	}
+	return j.catalog.remove(ctx, slices.DeleteFunc(slices.Clone(j.catalog.files), func(f file) bool {
+		return path.Ext(f.path) != ".part" || slices.Contains(before, f)
+	}))
+}

@@ -217,6 +217,12 @@ func (r *runner) copyBackup(ctx context.Context, file harness.BackupFile, host s
 	if host == "" {
 		owner = r.user(host)
 	}
+	if host == "" && r.procedure.Recorder.Evidence().Occurrence == harness.SecondTime {
+		// The first drill's copy may have the same name.
+		if _, err := output(ctx, to, "rm", "-f", "--", file.Path); err != nil {
+			return false, err
+		}
+	}
 	return copyIfMissing(ctx, from, to, file.Path, owner)
 }
 
