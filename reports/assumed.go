@@ -74,12 +74,13 @@ func assumedRunInDisaster(ev *harness.Evidence) string {
 	}
 	run := ev.BackupJob.InDisaster
 	saved := slices.ContainsFunc(ev.Backups, func(b harness.Backup) bool { return b.InDisaster })
+	isSpoiled := ev.Complication != nil && ev.Complication.Backup != ""
 	switch {
 	case run.NotRun != "" && run.Serves:
 		return "no backup is due before the recovery (" + run.NotRun + ")"
 	case saved && run.EndedClient:
 		return "a timeout for the backup job's etcdctl, which waited for an unreachable member"
-	case saved && mayHaveUsedBackup(ev):
+	case saved && !isSpoiled && mayHaveUsedBackup(ev):
 		return "a backup that the job took after the disaster"
 	}
 	return ""
