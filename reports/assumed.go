@@ -31,8 +31,11 @@ func assumedEtcdVersion(ev *harness.Evidence) string {
 	return fmt.Sprintf("etcd %s, but your nodes run %s (pass --etcd-version nodes)", ev.EtcdVersion, ev.NodesEtcdVersion)
 }
 
-// replacedHosts returns the system containers that the fault destroyed, and that the drill replaced before the recovery.
+// replacedHosts returns the system containers that the drill started before the recovery, in the place of destroyed ones.
 func replacedHosts(ev *harness.Evidence) []string {
+	if ev.Replacement != nil {
+		return ev.Replacement.Hosts
+	}
 	return lists.Filter(ev.BornHosts, func(host string) bool {
 		at, gone := ev.Gone[host]
 		return ev.Cluster != "" && gone && at <= ev.Marks[harness.ProcedureBegan]
@@ -41,13 +44,25 @@ func replacedHosts(ev *harness.Evidence) []string {
 
 func assumedReplacements(ev *harness.Evidence) string {
 	hosts := replacedHosts(ev)
-	switch len(hosts) {
-	case 0:
+	if len(hosts) == 0 {
 		return ""
-	case 1:
-		return "a prepared replacement for " + hosts[0]
 	}
-	return "prepared replacements for " + words.And(hosts)
+
+	one, several := "a prepared replacement", "prepared replacements"
+	if r := ev.Replacement; r != nil {
+		hosts = r.Lost
+		switch r.Kind {
+		case harness.ReplacementBooted:
+			one, several = "a prepared and booted replacement", "prepared and booted replacements"
+		case harness.ReplacementEmpty:
+			one, several = "an empty replacement with the old address", "empty replacements with the old addresses"
+		case harness.ReplacementPrepared, harness.ReplacementNew, harness.ReplacementNone:
+		}
+	}
+	if len(hosts) == 1 {
+		return one + " for " + hosts[0]
+	}
+	return several + " for " + words.And(hosts)
 }
 
 // mayHaveUsedBackup reports whether the recovery restored a snapshot, or had to read one.

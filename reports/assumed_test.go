@@ -24,6 +24,26 @@ func TestAssumptionsFollowFromTheEvidence(t *testing.T) {
 			[]string{"a prepared replacement for m1", "a backup that the drill supplied, and put on the new disk of m1"},
 		},
 		"a backup in a bucket": {restoreOnNewHost, []string{"a prepared replacement for m1", "a backup that the drill supplied"}},
+		"a new machine with a backup": {
+			func(ev *harness.Evidence) {
+				restoreOnNewHost(ev)
+				ev.Replacement = &harness.ReplacementRecord{Kind: harness.ReplacementNew, Lost: []string{"m1"}, Hosts: []string{"m3"}}
+				ev.BackupHosts = []string{"m2", "m3"}
+			},
+			[]string{"a prepared replacement for m1", "a backup that the drill supplied, and put on the new disk of m3"},
+		},
+		"empty machines": {
+			func(ev *harness.Evidence) {
+				ev.Replacement = &harness.ReplacementRecord{Kind: harness.ReplacementEmpty, Lost: ev.BornHosts, Hosts: ev.BornHosts}
+			},
+			[]string{"empty replacements with the old addresses for m1 and m2"},
+		},
+		"no replacement": {
+			func(ev *harness.Evidence) {
+				ev.Replacement = &harness.ReplacementRecord{Kind: harness.ReplacementNone, Lost: []string{"m1"}}
+			},
+			nil,
+		},
 		"a small database, and a stub": {
 			func(ev *harness.Evidence) {
 				ev.Before = []harness.MemberView{{DBSize: 450 << 10}, {DBSize: 1}}

@@ -147,6 +147,7 @@ func (p *Provider) startWithoutData(ctx context.Context, h harness.Host) error {
 	})
 	p.site.Recorder.Say(harness.DrillEvent, h.Name(), "etcd has started without data, and %s", result)
 	if !hasExited {
+		p.site.Recorder.AddAssumption("no client uses an empty cluster that the booted machines form")
 		return ctx.Err()
 	}
 

@@ -117,7 +117,7 @@ func (j *Job) runInDisaster(ctx context.Context) (run harness.DisasterRun, err e
 // begins before the job's next turn there.
 func (j *Job) survived(host string) bool {
 	_, gone := j.site.Recorder.Evidence().Gone[host]
-	return !gone
+	return !gone && j.cluster.Predecessor(host) == host
 }
 
 // survivors returns the job's hosts that have survived, and are on.
