@@ -26,6 +26,8 @@ type HostSettings struct {
 	// Firewall has the rules in effect, as nft prints them, each after its table and chain:
 	// "ip filter INPUT: tcp dport 2379 drop".
 	Firewall []string `json:"firewall,omitempty"`
+	// MountPoints are those with etcd's data or its write-ahead log. Absent in evidence of older versions.
+	MountPoints []string `json:"mount_points,omitempty"`
 }
 
 // FileAccess describes the access to a private key or a data directory.

@@ -37,6 +37,7 @@ var allCases = sync.OnceValue(func() []drillCase {
 		addressCases(), certificateCases(), strangerCases(), deletionCases(), diskFullCases(), dockerCases(),
 		casesOf(realDrills...), clusterCases(), oneNodeCases(), installerCases(), kubeletCases(), pageCases(), projectCases(),
 		safetyCases(), lackCases(), starvationCases(), backupJobCases(), cronJobCases(), otherEtcdCases(), mistakeCases(), lineAtFaultCases(), kubernetesCases(), nodeCases(),
+		mountCases(),
 	)
 })
 

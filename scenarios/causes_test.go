@@ -58,6 +58,9 @@ var causes = map[string]string{
 	"revision not bumped":           "application-awaits-revision",
 	"revision bumped too little":    "application-awaits-revision",
 
+	"removes-mount":         "mount-point",
+	"lost+found in the way": "mount-point",
+
 	"Patroni left paused": "application-down",
 	"down after a reboot": "application-down-after-reboot",
 

@@ -114,6 +114,8 @@ var liveCases = map[string]liveCase{
 	"replacement.none-and-the-survivor-restored": {holds: true, violates: "no-split-brain", shows: "power-on-the-dead"},
 	"replacement.another-peer-port":              {holds: true},
 
+	"real.restore-inside-mount-points": {holds: true, shows: "restart-every-host"},
+
 	"twice.works-once": {violates: "procedure-completed"},
 
 	"luck.backups-on-one-member": {violates: "backups-spread"},

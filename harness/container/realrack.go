@@ -212,6 +212,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	b.UserNamespace = k.hasUserNamespace(i)
 	b.Clients = nth(clientAddresses, 1+i)
 	b.IPv6 = m.IPv6
+	b.MountPoints = m.MountPaths()
 	b.SSHPort = k.cluster.SSHPort
 	if m.Host == realhost.Workstation || slices.Contains(k.nodes, m.Host) {
 		b.Nodes = k.nodes
@@ -259,10 +260,12 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	return r, errors.Join(Supports(spec.Faultable), diskErr, bootErr, filesErr, setupErr)
 }
 
-// diskOf returns the mount point of a host's fault-injection file system. It must be a parent of the data directory, because
-// runbooks rename the data directory.
+// diskOf returns the mount point of a host's fault-injection file system. Unless the data has its own disk, it must be a parent
+// of the data directory, because runbooks rename the data directory.
 func diskOf(m layout.Member) (string, error) {
 	switch above := path.Dir(m.DataDir); {
+	case m.DataDisk() != "":
+		return m.DataDisk(), nil
 	case strings.HasPrefix(m.DataDir, harness.DiskMount+"/"):
 		return harness.DiskMount, nil
 	case above != "/":

@@ -142,6 +142,7 @@ type Member struct {
 	Flags              []string // etcd's settings from all sources, as "name=value"
 	Sources            []string // the files that Flags were read from, relative to the cluster directory
 	DataDir            string
+	MountPoints        []MountPoint     // those with the data or the write-ahead log, each after its parents
 	PeerURL, ClientURL string           // the first advertised URL of each kind
 	TLS                harness.TLSFiles // zero: none
 	// Clients has the paths at which the host gets clients' certificates: CA, ClientCert and ClientKey.

@@ -231,12 +231,13 @@ ExecStartPost=/opt/register now
 Requires=network-online.target kv.target vault.service
 BindsTo=data.mount
 RequiresMountsFor=/data
+-- n1/etc/systemd/system/data.mount --
 -- n1/opt/ours --
 -- n1/etc/systemd/system/kv.target --
 [Unit]
 Wants=etcd.service`))
 	notes := load(t, "c", 0).Notes
-	want := []string{":6: /opt/register is not", ":8: vault.service is not", ":9: a drill's hosts cannot mount", ":10: a drill's hosts do not mount", "kv.target:2: only this line"}
+	want := []string{":6: /opt/register is not", ":8: vault.service is not", ":9: a drill's hosts cannot mount", ":10: a drill's hosts cannot start the mount unit", "kv.target:2: only this line"}
 	for _, text := range want {
 		if len(notes) != len(want) || !strings.Contains(strings.Join(notes, "\n"), text) {
 			t.Errorf("want %q among %d notes, got %q", text, len(want), notes)

@@ -29,7 +29,9 @@ func (n *node) read(given settings) error {
 
 	n.isRead = true
 	n.noteIgnoredSettings()
-	return errors.Join(n.readFlags(), n.readNetwork(), n.readCertificates(given), n.runner.finish())
+	ofFlags := n.readFlags()
+	n.findMountPoints(given)
+	return errors.Join(ofFlags, n.readNetwork(), n.readCertificates(given), n.runner.finish())
 }
 
 // noteIgnoredSettings notes the settings that have no effect because etcd reads a configuration file.

@@ -2,6 +2,7 @@ package layout
 
 import (
 	"cmp"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -20,6 +21,8 @@ type System struct {
 	Cron     string // Cronie or DebianCron
 	CronPath string `yaml:"cron-path"`
 	Sh       string // bash or dash
+	// Mounts has the type of the file system at each mount point with etcd's data or its write-ahead log.
+	Mounts map[string]string
 }
 
 // The kinds of cron.
@@ -67,6 +70,10 @@ func (s System) validate(check func(key string, valid func(string) bool, noun st
 	check("cron-path", isSearchPath, searchPath, s.CronPath)
 	check("cron", oneOf(Cronie, DebianCron), "a supported cron implementation: use "+Cronie+" or "+DebianCron, s.Cron)
 	check("sh", oneOf("bash", "dash"), "a supported shell: use bash or dash", s.Sh)
+	for _, dir := range slices.Sorted(maps.Keys(s.Mounts)) {
+		check("mounts", func(dir string) bool { return IsMountPath(path.Clean(dir)) }, "the absolute path of a mount point, such as /var/lib/etcd", dir)
+		check("mounts", IsFileSystemType, "a type of file system, such as ext4 or xfs", s.Mounts[dir])
+	}
 }
 
 // or returns one node's settings, with unset fields taken from the cluster-wide settings in all.
@@ -76,6 +83,9 @@ func (s System) or(all System) System {
 	}
 	if s.Users == nil {
 		s.Users = all.Users
+	}
+	if s.Mounts == nil {
+		s.Mounts = all.Mounts
 	}
 	s.Path = cmp.Or(s.Path, all.Path)
 	s.SudoPath = cmp.Or(s.SudoPath, all.SudoPath)

@@ -50,14 +50,16 @@ func (n *node) checkNeeds() error {
 	for _, a := range slices.Concat(s["[Unit]Requires"], s["[Unit]BindsTo"]) {
 		for unit := range strings.FieldsSeq(a.value) {
 			if strings.HasSuffix(unit, ".mount") {
-				note(a, "a drill's hosts cannot mount %s, so etcd does not start", unit)
+				if !slices.Contains(n.MountPaths(), pathOfMountUnit(unit)) {
+					note(a, "a drill's hosts cannot mount %s, so etcd does not start", unit)
+				}
 			} else if _, err := other.readService(unit); err != nil && !debianUnit.MatchString(unit) && !n.getsWithDocker(inUnitDirs(unit)[0]) {
 				note(a, missing, unit)
 			}
 		}
 	}
 	for _, a := range s["[Unit]RequiresMountsFor"] {
-		note(a, "a drill's hosts do not mount %s, so etcd does not start if the copied files include a mount unit for it", a.value)
+		n.noteRequiredMounts(a)
 	}
 	for _, a := range slices.Concat(s["ExecStartPre"], s["ExecStartPost"]) {
 		program := a.program()

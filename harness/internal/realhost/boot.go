@@ -45,6 +45,7 @@ type Boot struct {
 	Unit, Manifest, Program string            // as in layout.Member
 	Container               *layout.Container // likewise
 	Disk                    string            // the directory in which disk faults can be injected, or ""
+	MountPoints             []string          // the directories to make mount points, each after its parents
 	UserNamespace           bool              // the machine has its own user namespace, in which root has all capabilities
 	// Nodes lists the names of the cluster's hosts if they are Kubernetes nodes.
 	Nodes []string

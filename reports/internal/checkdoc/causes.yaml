@@ -9,6 +9,9 @@
     - cause: data-not-removed
       mistake: A command failed to empty the data directory, so the restore refused to write there.
       remedy: Correct that line, and check that the directory is gone or empty before the restore.
+    - cause: mount-point
+      mistake: The runbook treats a mount point as a plain directory. It cannot be removed or renamed, and is not empty if it has `lost+found`.
+      remedy: Move only `member` aside. Restore into a new directory on the same disk, and move its `member` up.
     - cause: not-stopped
       mistake: etcd kept running through the restore, so it never read the restored data.
       remedy: Stop etcd on every host, and wait until it has exited, before you replace its data.

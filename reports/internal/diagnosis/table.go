@@ -75,6 +75,7 @@ var table = []row{
 	{"empty-majority", anyStage, broken + "procedure-completed linearizable", emptyMajority},
 	{"survivor-mistaken", anyStage, "procedure-completed", survivorMistaken},
 	{"started-during-restore", anyStage, broken + "procedure-completed", startedDuringRestore},
+	{"mount-point", anyStage, broken + "procedure-completed", mountPointMistake},
 	{"data-not-removed", anyStage, broken + "procedure-completed", dataNotRemoved},
 	{"command-failed", anyStage, broken + "procedure-completed", fileNotMade},
 	{"restore-failed", anyStage, broken + "procedure-completed", restoreFailed},

@@ -60,12 +60,17 @@ func applyNewAddress(b *realhost.Boot) error {
 	return nil
 }
 
-// start mounts the fault-injection file system, calls restrict, applies the setup, starts the agent, and executes systemd.
+// start makes the mount points, mounts the fault-injection file system, calls restrict, applies the setup, starts the agent,
+// and executes systemd.
 func start(b realhost.Boot, setup *realhost.Setup, restrict func() error) (err error) {
 	if b.Supervisor == layout.Systemd {
 		if err := shim.InstallHook(b.Unit); err != nil {
 			return err
 		}
+	}
+	before, inside := splitMountPoints(b)
+	if err := makeMountPoints(before); err != nil {
+		return err
 	}
 	var failing *disk.Mounted
 	if b.Disk != "" {
@@ -83,7 +88,12 @@ func start(b realhost.Boot, setup *realhost.Setup, restrict func() error) (err e
 	if failing == nil {
 		err = apply(setup)
 	} else {
-		agent.ExtraFiles, err = failing.Start(exec.Command(realhost.Program, "agent", "disk", "."), func() error { return apply(setup) })
+		agent.ExtraFiles, err = failing.Start(exec.Command(realhost.Program, "agent", "disk", "."), func() error {
+			if err := makeMountPoints(inside); err != nil {
+				return err
+			}
+			return apply(setup)
+		})
 	}
 	if err != nil {
 		return err

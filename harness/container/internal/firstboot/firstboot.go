@@ -124,7 +124,7 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 		add("/usr/lib/systemd/system/"+m.Unit+".d/zz-unenforced.conf", 0o644, overrides+writableBinds(m.BindTargets))
 	}
 	args := []string{login.User, m.Unit, cmp.Or(m.User, "root"), m.Group}
-	script := firstBootScript + system(m, machines, login.User)
+	script := firstBootScript + mountPoints(m) + system(m, machines, login.User)
 	if m.Components != nil {
 		number := slices.IndexFunc(machines, func(other layout.Member) bool { return other.Host == m.Host })
 		script += fmt.Sprintf("pods=100.127.%d.0/24\n", 254-number)

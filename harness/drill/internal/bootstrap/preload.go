@@ -30,7 +30,8 @@ type Preload struct {
 	Aged      bool          // simulate a long-running cluster: see package ageing
 }
 
-// Preload restores the same snapshot on every founding host, if the user asked for initial data or Plan.Aged is set.
+// Preload restores the same snapshot on every founding host, if the user asked for initial data, Plan.Aged is set, or etcd
+// cannot create its write-ahead log.
 func (c *Cluster) Preload(ctx context.Context) (err error) {
 	path, info, err := c.file(ctx)
 	if err != nil || path == "" {
@@ -62,12 +63,14 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 }
 
 // restoreScript restores the snapshot inside the data directory and moves it up, because etcd 3.4 refuses a directory that
-// exists.
+// exists. It moves only the log's files, because the directories above them may be mount points.
 const restoreScript = `set -e; data=%s wal=%s
 %s snapshot restore ` + snapshotOnHost + ` --data-dir "$data/preload"%s
 %s
-mv "$data/preload/member" "$data/member"
-if [ "$wal" != "$data/member/wal" ]; then mkdir -p "$wal"; chmod 700 "$wal"; mv "$data"/member/wal/* "$wal"; fi
+mkdir -p "$data/member" "$wal"
+chmod 700 "$data/member" "$wal"
+mv "$data/preload/member/snap" "$data/member/snap"
+mv "$data"/preload/member/wal/* "$wal"
 rm -r "$data/preload" ` + snapshotOnHost
 
 // restore creates a host's data directory from the uploaded snapshot.
@@ -138,7 +141,8 @@ func (c *Cluster) file(ctx context.Context) (string, dataset.Info, error) {
 		info, err := dataset.Read(ctx, c.Plan.From, c.Site.Recorder.Evidence().TrafficPrefix)
 		return c.Plan.From, info, err
 	}
-	if c.Plan.Generated.Keys == 0 && !c.Plan.Aged {
+	needsLog := slices.ContainsFunc(c.founders(), func(host string) bool { return c.Site.Provider.Member(host).LogIsMountPoint })
+	if c.Plan.Generated.Keys == 0 && !c.Plan.Aged && !needsLog {
 		return "", dataset.Info{}, nil
 	}
 	path := c.snapshotFile()

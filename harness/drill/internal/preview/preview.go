@@ -103,6 +103,9 @@ func (p *preview) host(m layout.Member) {
 	p.add("user", m.User)
 	p.add("settings from", m.Sources...)
 	p.add("data", m.DataDir)
+	for _, mount := range m.MountPoints {
+		p.add("mount point", describeMountPoint(mount)+", from "+mount.Source)
+	}
 	p.add("peer URL", m.PeerURL)
 	p.add("client URL", m.ClientURL)
 	var issued []string

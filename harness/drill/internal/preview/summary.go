@@ -50,6 +50,7 @@ func (r *review) summarizeCluster() {
 	if c.S3 != nil {
 		r.summarize("buckets", words.And(c.S3.Buckets)+", inside the drill")
 	}
+	r.summarizeMountPoints()
 	if len(c.Others) > 0 {
 		r.summarize("without etcd", hostnames(c.Others))
 	}

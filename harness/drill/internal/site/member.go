@@ -2,6 +2,7 @@ package site
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -32,6 +33,9 @@ type Member struct {
 	TLS      harness.TLSFiles
 	Clients  []harness.TLSFiles // the certificates of the clients on the host
 	Operator harness.TLSFiles   // the operator's certificates, unless Clients already has them
+
+	DataDisk        string // the mount point of the data directory's own disk; "": it has none
+	LogIsMountPoint bool   // etcd cannot create its write-ahead log
 
 	// UnpublishedURL is the advertised client URL, if only other containers can reach it. Hosts.URLs then returns the URL that
 	// the drill uses instead.
@@ -88,6 +92,9 @@ func (s *Site) GiveToEtcd(ctx context.Context, h harness.Host, paths ...string) 
 	script := "chown -RH " + words.Quote(owner)
 	for _, path := range paths {
 		script += " " + words.Quote(path)
+	}
+	for _, path := range paths { // that of a mount point stays with root
+		script += fmt.Sprintf(" && { test ! -d %[1]s || chown 0:0 %[1]s; }", words.Quote(path+"/lost+found"))
 	}
 	return supervisor.Run(ctx, h, script)
 }

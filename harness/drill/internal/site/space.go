@@ -18,7 +18,7 @@ const minFree = 10
 // describeActiveFault describes an injected fault, or returns "" if it does not affect the host's etcd. A limit on disk capacity counts
 // only while the disk is nearly full. An error means that the disk could not be measured.
 func (s *Site) describeActiveFault(ctx context.Context, host string, etcd harness.EtcdState, i harness.Impairment) (string, error) {
-	if i.Disk != nil && !usesFaultyDisk(s.Hosts.DataDir(host).Dir, etcd) {
+	if i.Disk != nil && !s.usesFaultyDisk(host, etcd) {
 		return "", nil
 	}
 	meter, ok := s.Hosts.Named(host).(diskspace.Meter)
@@ -33,11 +33,14 @@ func (s *Site) describeActiveFault(ctx context.Context, host string, etcd harnes
 	return "", err
 }
 
-// usesFaultyDisk reports whether etcd may have data on the disk that faults apply to. That disk is harness.DiskMount or, if a
-// system container's initial data directory is elsewhere, the parent of that directory.
-func usesFaultyDisk(installedDir string, etcd harness.EtcdState) bool {
+// usesFaultyDisk reports whether etcd may have data on the disk that faults apply to. That is the own disk of the initial
+// data directory, if it has one. Otherwise it is harness.DiskMount or, if that directory is elsewhere, its parent.
+func (s *Site) usesFaultyDisk(host string, etcd harness.EtcdState) bool {
+	installedDir := s.Hosts.DataDir(host).Dir
 	disk := harness.DiskMount + "/"
-	if !strings.HasPrefix(installedDir, disk) {
+	if own := s.Provider.Member(host).DataDisk; own != "" {
+		disk = own + "/"
+	} else if !strings.HasPrefix(installedDir, disk) {
 		disk = path.Dir(installedDir) + "/"
 	}
 	return etcd.DataDir == "" || strings.HasPrefix(etcd.DataDir+"/", disk) || strings.HasPrefix(etcd.WALDir+"/", disk)

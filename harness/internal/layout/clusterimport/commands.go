@@ -44,7 +44,8 @@ var (
 	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods, scripts, cron files and etcd's tools", true}
 	resolvePath = command{"realpath -e -- <PATH>", "whether a file exists, and its path with symlinks resolved", true}
 	showStatus  = command{"stat -L -c '%f %s' -- <PATH>", "a file's mode and size", true}
-	showOwner   = command{"stat -c '%U %m' -- <DIR>", "the owner and the mount point of the data directory", true}
+	showOwner   = command{"stat -c %U -- <DIR>", "the owner of the data directory", true}
+	showMount   = command{"findmnt -n -r -o TARGET,FSTYPE,FSROOT -T <DIR>", "the mount points of the data and of the write-ahead log", true}
 	countText   = command{"grep -c -I '' -- <PATH>", "whether a file is text", true}
 	countKeys   = command{"grep -c -a -E " + words.Quote(keyCues) + " -- <PATH>", "whether a file may contain a key", true}
 	countEtcd   = command{"grep -c -I -i etcd -- <PATH>", "whether a cron file mentions etcd", true}
@@ -65,7 +66,8 @@ var (
 	commands = []command{
 		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, askMembers, showVersion,
 		listUsers, showPath, showSudoPath, showCron, showServicePath, listAfterDocker,
-		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS, showLabels, showContainer,
+		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, showMount,
+		askVersionTLS, askAuthTLS, askMembersTLS, showLabels, showContainer,
 	}
 
 	// keyCues is a grep pattern for files that may contain a key, including the keys with which an API server encrypts Secrets.

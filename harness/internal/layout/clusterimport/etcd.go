@@ -27,6 +27,7 @@ func (n *node) readEtcd(units map[string]string) {
 	}
 	if isPath(n.member.DataDir) {
 		n.compareDataDir()
+		n.findMounts()
 	}
 	if isPath(n.member.TLS.Cert) {
 		a, _ := n.shell.try(listReadable, path.Dir(n.member.TLS.Cert)) // ignore the status: find fails if even one directory is inaccessible
@@ -91,9 +92,9 @@ func (n *node) compareUnit(properties map[string]string) {
 func (n *node) compareDataDir() {
 	dir := n.member.DataDir
 	target := n.shell.ask(resolvePath, dir)
-	owner, mount, seen := strings.Cut(n.shell.ask(showOwner, cmp.Or(target, dir)), " ")
-	if !seen {
-		n.note("could not determine the owner and mount point of %s", dir)
+	owner := n.shell.ask(showOwner, cmp.Or(target, dir))
+	if owner == "" {
+		n.note("could not determine the owner of %s", dir)
 		return
 	}
 	if _, err := strconv.Atoi(n.member.User); err != nil && owner != n.member.User { // a container's user may be a number
@@ -101,7 +102,5 @@ func (n *node) compareDataDir() {
 	}
 	if target != dir {
 		n.note("%s resolves to %s through a symlink, which a drill does not reproduce", dir, target)
-	} else if mount == dir {
-		n.note("%s is a mount point, so a runbook cannot move or remove it; in a drill it can", dir)
 	}
 }

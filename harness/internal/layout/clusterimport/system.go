@@ -18,6 +18,8 @@ type system struct {
 	Cron     string    `yaml:"cron,omitempty"`
 	CronPath string    `yaml:"cron-path,omitempty"`
 	Sh       string    `yaml:"sh,omitempty"`
+
+	Mounts map[string]string `yaml:"mounts,omitempty,flow"`
 }
 
 // readSystem detects the settings of the node's operating system. It must run after the files are collected, because they may
@@ -146,6 +148,7 @@ func commonSystem(nodes []*node) (all system) {
 	share(nodes, &all, func(s *system) *string { return &s.Cron })
 	share(nodes, &all, func(s *system) *string { return &s.CronPath })
 	share(nodes, &all, func(s *system) *string { return &s.Sh })
+	share(nodes, &all, func(s *system) *map[string]string { return &s.Mounts })
 	return all
 }
 

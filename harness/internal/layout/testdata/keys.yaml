@@ -89,6 +89,9 @@
     - key: system.sh
       meaning: "`dash` or `bash`"
       default: "`dash`"
+    - key: system.mounts
+      meaning: "the [mount points](cluster-directory.md#mount-points) of etcd's data and write-ahead log, each with its type of file system: `{/var/lib/etcd: ext4}`"
+      default: those that the node's files name
 
 - title: The backup job
   text: Name [your backup job](../15-test-your-backup-job.md) by one of `cron`, `timer`, `script` and `cronjob`, and set its `files`.

@@ -27,6 +27,7 @@ func (s *site) facts() []fact {
 		{"key_file", func(m member) string { return m.client(auth).ClientKey }},
 		{"data_dir", func(m member) string { return m.DataDir }},
 		{"wal_dir", member.walDir},
+		{"mount_points", func(m member) string { return strings.Join(m.mountPoints(), " ") }},
 		{"user", func(m member) string { return m.User }},
 		{"owner", member.owner},
 		{"unit", func(m member) string { return m.Unit }},

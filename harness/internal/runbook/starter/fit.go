@@ -42,6 +42,10 @@ func (s *site) checkMember(m member) error {
 		return fmt.Errorf("the image %s may change etcd's settings or data when it starts", m.Image)
 	case m.setup() != s.setup:
 		return fmt.Errorf("etcd's start method, volume type or client connection settings differ from those on %s", s.members[0].Hostname)
+	case slices.ContainsFunc(m.MountPaths(), func(dir string) bool { return isWithin(dir, m.DataDir+"/member") }):
+		return fmt.Errorf("%s/member is or contains a mount point, so it cannot be moved aside", m.DataDir)
+	case s.Joins && m.LogIsMountPoint():
+		return fmt.Errorf("a new member cannot create its write-ahead log in the mount point %s: set wal-dir to a directory inside it", m.LogDir())
 	case strings.Contains(m.setting("initial-advertise-peer-urls"), ","):
 		return errors.New("the member has several peer URLs")
 	case m.setting("listen-client-http-urls") != "":

@@ -66,6 +66,11 @@ func (m member) walDir() string {
 	return ""
 }
 
+// mountPoints returns the mount points whose paths a shell neither splits nor expands.
+func (m member) mountPoints() []string {
+	return slices.DeleteFunc(m.MountPaths(), func(dir string) bool { return !layout.IsSearchDir(dir) })
+}
+
 // volume returns the named volume with the data, or "".
 func (m member) volume() string {
 	below, ok := strings.CutPrefix(m.DataDir, layout.DockerVolumes+"/")

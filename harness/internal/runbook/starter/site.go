@@ -20,6 +20,7 @@ type site struct {
 	SearchesImages bool   // a Kubernetes node lacks Tool, so the script takes it from etcd's image
 	HasPeers       bool
 	HasWALDir      bool
+	HasMountPoints bool
 	HasDependents  bool
 	KnowsOwner     bool // etcd's user is known; otherwise new data gets the owner of the data directory
 	NeedsSudo      bool
@@ -56,6 +57,7 @@ func newSite(c *layout.Cluster, file string) (*site, error) {
 	s.Rebuilds = file == rebuildFile
 	s.setup = s.members[0].setup()
 	s.HasWALDir = s.anyMember(func(m member) bool { return m.walDir() != "" })
+	s.HasMountPoints = s.anyMember(func(m member) bool { return len(m.mountPoints()) > 0 })
 	s.HasDependents = s.anyMember(func(m member) bool { return len(m.dependents()) > 0 })
 	s.KnowsOwner = !s.anyMember(func(m member) bool { return !m.knowsOwner() })
 	s.NeedsPath = (s.InPod || s.InDocker) && s.anyMember(member.hasShortPath)

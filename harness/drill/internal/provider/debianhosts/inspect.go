@@ -50,6 +50,9 @@ func (p *Provider) settingsOfHost(ctx context.Context, h harness.Host) *harness.
 	if !ok {
 		return nil
 	}
+	if s.MountPoints, err = p.mountPointsOf(ctx, h); err != nil {
+		return nil
+	}
 	ofContainer, err := p.containerSettings(ctx, h)
 	if err != nil {
 		return nil

@@ -33,6 +33,9 @@ func (p *Provider) Install(ctx context.Context, rack harness.Rack) (site.Install
 	if out.ExitCode != 0 {
 		installed.Etcdutl = "etcdctl" // before etcd 3.5
 	}
+	if err := onEach(ctx, p.site.Hosts.Present(), p.confirmMountPoints); err != nil {
+		return installed, err
+	}
 	p.startWorkstation(ctx, machines)
 	return installed, onEach(ctx, p.site.Hosts.Others(), p.issueToOther)
 }

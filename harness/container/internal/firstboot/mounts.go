@@ -1,0 +1,28 @@
+package firstboot
+
+import (
+	_ "embed" // for the script
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+)
+
+//go:embed mounts.sh
+var mountsScript string
+
+// mountPoints returns the commands that make a host's mount points look like new file systems.
+func mountPoints(m layout.Member) string {
+	if len(m.MountPoints) == 0 {
+		return ""
+	}
+	script := mountsScript
+	for _, p := range m.MountPoints {
+		if slices.Contains(ownedBy(m), p.Path+"/") || p.Path == m.LogDir() || p.Path == m.DataDir+"/member" {
+			script += call("own_if_empty", p.Path)
+		}
+		if p.HasLostAndFound() {
+			script += call("add_lost_and_found", p.Path)
+		}
+	}
+	return script + call("keep_mounted", m.MountPaths()...)
+}

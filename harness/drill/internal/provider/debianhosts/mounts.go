@@ -1,0 +1,41 @@
+package debianhosts
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// mountPointsOf returns those mount points of the user's node that a host has.
+func (p *Provider) mountPointsOf(ctx context.Context, h harness.Host) ([]string, error) {
+	wanted := p.layoutOf(h.Name()).MountPaths()
+	if wanted == nil {
+		return nil, nil
+	}
+	script := ""
+	for _, dir := range wanted {
+		script += fmt.Sprintf("if /usr/bin/mountpoint -q %[1]s; then echo %[1]s; fi\n", words.Quote(dir))
+	}
+	out, err := h.Run(ctx, script)
+	return strings.FieldsFunc(out.Stdout, func(c rune) bool { return c == '\n' }), err
+}
+
+// confirmMountPoints says which mount points of the user's node a host lacks.
+func (p *Provider) confirmMountPoints(ctx context.Context, h harness.Host) error {
+	mounted, err := p.mountPointsOf(ctx, h)
+	if err != nil {
+		return fmt.Errorf("list the mount points of %s: %w", h.Name(), err)
+	}
+	for _, dir := range p.layoutOf(h.Name()).MountPaths() {
+		if !slices.Contains(mounted, dir) {
+			text := dir + " is a mount point on your nodes, but not in this drill"
+			p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s", text)
+			p.site.Recorder.AddNote(h.Name(), "", text+".")
+		}
+	}
+	return nil
+}
