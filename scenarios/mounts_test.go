@@ -42,7 +42,7 @@ func mountCases() (cases []drillCase) {
 	} {
 		c.scenario = cmp.Or(c.scenario, "data-lost")
 		c.cluster = cmp.Or(c.cluster, "testdata/own-disk")
-		c.flags = cmp.Or(c.flags, "--on db-1")
+		c.flags = cmp.Or(c.flags, "--on db-1") + " --rate 40"
 		cases = append(cases, c.asCase())
 	}
 	return cases
