@@ -121,7 +121,7 @@ func (n *node) whyLeftOut(f File) string {
 		return "the drill replaces this unit with a stub"
 	case isProgram:
 		return "the drill's hosts run no containers"
-	case n.mountsForUnit(f):
+	case n.isUnitOfMountPoint(f):
 		return "the drill makes this mount point itself"
 	case enablement.MatchString(f.Path):
 		return "the drill enables the units itself"

@@ -27,12 +27,15 @@ func (p MountPoint) HasLostAndFound() bool {
 }
 
 // Contains reports whether a path is the mount point or is below it.
-func (p MountPoint) Contains(name string) bool { return isAtOrBelow(name, p.Path) }
-
-func isAtOrBelow(name, dir string) bool { return strings.HasPrefix(name+"/", dir+"/") }
+func (p MountPoint) Contains(name string) bool { return strings.HasPrefix(name+"/", p.Path+"/") }
 
 // LogDir returns the directory of etcd's write-ahead log.
 func (m Member) LogDir() string { return etcdconfig.Of(m.Flags).WALDir() }
+
+// KeepsDataIn reports whether etcd's data directory or its write-ahead log is at a mount point or below it.
+func (m Member) KeepsDataIn(p MountPoint) bool {
+	return p.Contains(m.DataDir) || p.Contains(m.LogDir())
+}
 
 // MountPaths returns the paths of the MountPoints.
 func (m Member) MountPaths() (dirs []string) {
@@ -72,7 +75,7 @@ func (n *node) findMountPoints(given settings) {
 	declared := n.declaredMounts(given)
 	for _, p := range slices.Concat(declared, n.unitMounts(), n.fstabMounts(), n.requiredMounts()) {
 		switch {
-		case !IsMountPath(p.Path), !n.keepsDataIn(p), slices.Contains(n.MountPaths(), p.Path):
+		case !IsMountPath(p.Path), !n.KeepsDataIn(p), slices.Contains(n.MountPaths(), p.Path):
 		case strings.HasPrefix(p.Path, DockerVolumes+"/"):
 			n.noteMount(p, "a drill does not reproduce the mount point %s, because it is inside a Docker volume")
 		default:
@@ -82,7 +85,7 @@ func (n *node) findMountPoints(given settings) {
 	slices.SortFunc(n.MountPoints, func(a, b MountPoint) int { return strings.Compare(a.Path, b.Path) })
 
 	for _, p := range declared {
-		if !n.keepsDataIn(p) {
+		if !n.KeepsDataIn(p) {
 			n.noteMount(p, "the mount point %s has no effect, because it holds neither etcd's data nor its write-ahead log")
 		}
 	}
@@ -95,8 +98,6 @@ func (n *node) findMountPoints(given settings) {
 		}
 	}
 }
-
-func (n *node) keepsDataIn(p MountPoint) bool { return p.Contains(n.DataDir) || p.Contains(n.LogDir()) }
 
 // noteMount adds a note, whose format takes the path.
 func (n *node) noteMount(p MountPoint, format string) {
@@ -197,9 +198,9 @@ func unescape(text string) string {
 // mountUnitFile matches a mount unit and its drop-ins. It captures the unit's name.
 var mountUnitFile = lazyregexp.New(`/systemd/system/([^/]+\.mount)(?:\.d/|$)`)
 
-// mountsForUnit reports whether a file belongs to the unit of one of the MountPoints. Without the file, systemd makes a unit
+// isUnitOfMountPoint reports whether a file belongs to the unit of one of the MountPoints. Without the file, systemd makes a unit
 // from the mount that it finds, and does not wait for a device that the host lacks (systemd.mount(5)).
-func (n *node) mountsForUnit(f File) bool {
+func (n *node) isUnitOfMountPoint(f File) bool {
 	unit := mountUnitFile.FindStringSubmatch(f.Path)
 	return unit != nil && slices.Contains(n.MountPaths(), pathOfMountUnit(unit[1]))
 }
@@ -214,7 +215,7 @@ func (n *node) noteRequiredMounts(a assignment) {
 		switch {
 		case slices.ContainsFunc(n.unitMounts(), isLacking):
 			n.notes = append(n.notes, fmt.Sprintf("%s: a drill's hosts cannot start the mount unit for %s, so etcd does not start", a.place, dir))
-		case !isMounted && n.keepsDataIn(MountPoint{Path: dir}):
+		case !isMounted && n.KeepsDataIn(MountPoint{Path: dir}):
 			n.notes = append(n.notes, fmt.Sprintf("%s: this line does not say that %s is a mount point; if it is one, copy /etc/fstab, or set system.mounts in %s",
 				a.place, dir, settingsFile))
 		}

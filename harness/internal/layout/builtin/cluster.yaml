@@ -41,8 +41,7 @@ system:
 # system: {tools: [/usr/bin/etcdctl], users: [etcd], sudo-path: "/usr/sbin:/usr/bin", cron: cronie, sh: bash}
 {{- end}}
 
-# If etcd's data or write-ahead log has its own disk, copy the nodes' /etc/fstab, or add this key to system:
-#   mounts: {/var/lib/etcd: ext4}
+# If etcd has its own disk, copy the nodes' /etc/fstab, or add `mounts: {/var/lib/etcd: ext4}` to system.
 
 # The paths at which your runbook expects a client's certificate. %H is the node's host name.
 # client-certificates:

@@ -36,6 +36,7 @@ var (
 	showVersion  = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if the server does not respond"}
 
 	listUsers       = command{line: "cut -d: -f1 /etc/passwd", purpose: "the names of the local users"}
+	listMounts      = command{line: "findmnt -n -r -o TARGET,FSTYPE,FSROOT", purpose: "the mount points of etcd's data and write-ahead log"}
 	showPath        = command{line: "printenv PATH", purpose: "the PATH of the ssh user"}
 	showSudoPath    = command{line: sudo + "printenv PATH", purpose: "the PATH of sudo"}
 	showCron        = command{line: "pgrep -a -P 1 -x 'crond?'", purpose: "the cron implementation, and whether it sets a PATH"}
@@ -45,7 +46,6 @@ var (
 	resolvePath = command{"realpath -e -- <PATH>", "whether a file exists, and its path with symlinks resolved", true}
 	showStatus  = command{"stat -L -c '%f %s' -- <PATH>", "a file's mode and size", true}
 	showOwner   = command{"stat -c %U -- <DIR>", "the owner of the data directory", true}
-	showMount   = command{"findmnt -n -r -o TARGET,FSTYPE,FSROOT -T <DIR>", "the mount points of the data and of the write-ahead log", true}
 	countText   = command{"grep -c -I '' -- <PATH>", "whether a file is text", true}
 	countKeys   = command{"grep -c -a -E " + words.Quote(keyCues) + " -- <PATH>", "whether a file may contain a key", true}
 	countEtcd   = command{"grep -c -I -i etcd -- <PATH>", "whether a cron file mentions etcd", true}
@@ -65,9 +65,8 @@ var (
 
 	commands = []command{
 		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, askMembers, showVersion,
-		listUsers, showPath, showSudoPath, showCron, showServicePath, listAfterDocker,
-		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, showMount,
-		askVersionTLS, askAuthTLS, askMembersTLS, showLabels, showContainer,
+		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker,
+		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS, showLabels, showContainer,
 	}
 
 	// keyCues is a grep pattern for files that may contain a key, including the keys with which an API server encrypts Secrets.

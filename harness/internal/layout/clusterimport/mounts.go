@@ -1,26 +1,22 @@
 package clusterimport
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// findMounts detects the mount points of etcd's data and of its write-ahead log.
+// findMounts detects the mount points of etcd's data and of its write-ahead log. It reads the whole list, because that needs no
+// access to these directories. Of several mounts at one directory, the last is the visible one.
 func (n *node) findMounts() {
-	dirs := []string{n.member.DataDir}
-	if log := n.member.LogDir(); isPath(log) {
-		dirs = append(dirs, log)
+	list := n.shell.ask(listMounts)
+	if list == "" {
+		n.note("could not determine whether %s is on a disk of its own; if it is, set system.mounts in %s", n.member.DataDir, settingsFile)
 	}
-	for _, dir := range dirs {
-		p, ok := parseMount(n.shell.ask(showMount, dir))
-		if !ok && dir == n.member.DataDir {
-			n.note("could not determine whether %s is on a disk of its own; if it is, set system.mounts in %s", dir, settingsFile)
-		}
-		// Behind a symlink, which a drill does not reproduce, the mount point is not on the way to the directory.
-		if !ok || !layout.IsMountPath(p.Path) || !p.Contains(dir) {
+	for line := range strings.Lines(list) {
+		p := parseMount(line)
+		if !layout.IsMountPath(p.Path) || !n.member.KeepsDataIn(p) {
 			continue
 		}
 		if n.system.Mounts == nil {
@@ -30,18 +26,16 @@ func (n *node) findMounts() {
 	}
 }
 
-// parseMount parses the output of showMount. Of several mounts at one directory, the last is the visible one.
-func parseMount(output string) (p layout.MountPoint, ok bool) {
-	for _, line := range slices.Backward(strings.Split(output, "\n")) {
-		columns := strings.Fields(line)
-		if len(columns) != 3 || !layout.IsFileSystemType(columns[1]) {
-			continue
-		}
-		dir, err := strconv.Unquote(`"` + columns[0] + `"`) // findmnt writes a blank as \x20
-		if columns[2] != "/" {
-			return layout.MountPoint{Path: dir, Type: "bind"}, err == nil
-		}
-		return layout.MountPoint{Path: dir, Type: columns[1]}, err == nil
+// parseMount parses a line of listMounts. The result has no path if the line is invalid.
+func parseMount(line string) (p layout.MountPoint) {
+	columns := strings.Fields(line)
+	if len(columns) != 3 || !layout.IsFileSystemType(columns[1]) {
+		return p
 	}
-	return p, false
+	p.Path, _ = strconv.Unquote(`"` + columns[0] + `"`) // findmnt writes a blank as \x20
+	p.Type = columns[1]
+	if columns[2] != "/" {
+		p.Type = "bind"
+	}
+	return p
 }

@@ -14,17 +14,16 @@ import (
 func TestImportWritesTheMountPointsOfTheDataAndTheLog(t *testing.T) {
 	node := strings.Replace(podNode, "--data-dir=/srv/data", "--data-dir=/srv/data, --wal-dir=/srv/fast/log", 1)
 	for name, c := range map[string]struct {
-		data, log string // what findmnt says
-		want      map[string]string
+		mounts string // what findmnt says after the root
+		want   map[string]string
 	}{
-		"the root":     {"/ ext4 /", "/ ext4 /", nil},
-		"two disks":    {"/srv/data ext4 /", "/srv/fast xfs /", map[string]string{"/srv/data": "ext4", "/srv/fast": "xfs"}},
-		"an automount": {"/srv autofs /\n/srv xfs /", "/srv xfs /", map[string]string{"/srv": "xfs"}},
-		"a bind mount": {"/srv/data ext4 /etcd", "/ ext4 /", map[string]string{"/srv/data": "bind"}},
-		"a symlink":    {"/mnt/ssd ext4 /", "/ ext4 /", nil},
+		"other disks":  {"/srv/data2 ext4 /\n/proc proc /", nil},
+		"two disks":    {"/srv/data ext4 /\n/srv/fast xfs /", map[string]string{"/srv/data": "ext4", "/srv/fast": "xfs"}},
+		"an automount": {"/srv autofs /\n/srv xfs /", map[string]string{"/srv": "xfs"}},
+		"a bind mount": {"/srv/data ext4 /etcd", map[string]string{"/srv/data": "bind"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			fakeNodes(t, node+"-- a/says/mount-of-data --\n"+c.data+"\n-- a/says/mount-of-log --\n"+c.log)
+			fakeNodes(t, node+"-- a/says/mounts --\n/ ext4 /\n"+c.mounts)
 			_, err := run(t, Options{}, "a")
 			must(t, err)
 			cluster, err := layout.Load("out", 0, nil)

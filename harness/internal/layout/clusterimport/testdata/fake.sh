@@ -29,10 +29,7 @@ docker)
     [ -n "${is_root-}" ] || { echo 'permission denied while trying to connect to the Docker daemon socket' >&2; exit 1; }
     if [ "$2" = -f ]; then says labels; else says inspect; fi
     ;;
-findmnt)
-    shift $(($# - 1))
-    says "mount-of-${1##*/}"
-    ;;
+findmnt) says mounts ;;
 curl)
     shift $(($# - 1))
     says "${1##*/}"
