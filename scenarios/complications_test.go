@@ -91,7 +91,7 @@ func refusedStopCases() (cases []drillCase) {
 		{realDrill{
 			name: "leaves-authentication-off.sh", scenario: "data-lost", cluster: "testdata/lacks", runbook: "run.sh",
 			added: withPassword + "-- run.sh --\n" + leavesAuthenticationOff, flags: "--complication backup-damaged",
-			catches: "as-safe-as-before", detail: "auth was true and is now false", cause: "changed auth from true to false",
+			catches: "as-safe-as-before", detail: "anyone who can connect has full access", place: "run.sh:6",
 		}, reports.ComplicationBroken},
 		{realDrill{
 			name: "leaves-the-flag.sh", scenario: "quorum-lost", cluster: "systemd", runbook: stops + "leaves-the-flag.sh",

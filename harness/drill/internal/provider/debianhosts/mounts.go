@@ -32,9 +32,8 @@ func (p *Provider) confirmMountPoints(ctx context.Context, h harness.Host) error
 	}
 	for _, dir := range p.layoutOf(h.Name()).MountPaths() {
 		if !slices.Contains(mounted, dir) {
-			text := dir + " is a mount point on your nodes, but not in this drill"
-			p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s", text)
-			p.site.Recorder.AddNote(h.Name(), "", text+".")
+			p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s is a mount point on your nodes, but not in this drill", dir)
+			p.site.Recorder.AddAssumption("an ordinary directory at %s, which is a mount point on your nodes", dir)
 		}
 	}
 	return nil
