@@ -161,6 +161,10 @@ type Evidence struct {
 	// Unimitated holds the manifest parts that the imitated kubelet ignored, until collection. Missing dependencies are derived
 	// from them when the evidence is evaluated.
 	Unimitated []ManifestPart `json:"unimitated,omitempty"`
+	// ReducedQuotas lists the members that ran with a smaller storage quota than their settings give.
+	ReducedQuotas []ReducedQuota `json:"reduced_quotas,omitempty"`
+	// QuotaStruck is each member's status between the fault and the recovery. Absent unless the disaster fills the quota.
+	QuotaStruck []MemberView `json:"quota_struck,omitempty"`
 	// FilledDisks are the hosts on which etcd found no space left because of a fault, in order.
 	FilledDisks []string `json:"filled_disks,omitempty"`
 	// FullDisks are the hosts on which etcd found no space left during a manual recovery, in order, until collection.

@@ -14,7 +14,10 @@ import (
 // Disasters lists the scenarios that follow no document. Any correct recovery passes their checks. They have no procedure: set
 // Recover to a runbook or a team.
 func Disasters() []harness.Scenario {
-	return []harness.Scenario{quorumLost(), dataLost(), memberLost(), memberCorrupt(), certificatesExpired(), addressesChanged(), prefixDeleted(), diskFull()}
+	return []harness.Scenario{
+		quorumLost(), dataLost(), memberLost(), memberCorrupt(), certificatesExpired(), addressesChanged(), prefixDeleted(), diskFull(),
+		quotaExceeded(), memberUnstartable(),
+	}
 }
 
 // disaster returns a three-member disaster. sized sets the fields that depend on the cluster size and the victims.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 
@@ -66,6 +67,12 @@ func TestUnsupportedDrillsAreRefusedWithAReason(t *testing.T) {
 		{"etcd-snapshot-restore", false, drill.Options{Cluster: "systemd"}, "documented procedure"},
 		{"etcd-snapshot-restore", true, drill.Options{Cluster: "systemd"}, ""},
 		{"etcd-snapshot-restore-auth", true, drill.Options{Cluster: "systemd"}, "certificates"},
+		{"etcd-space-quota", true, drill.Options{Cluster: "systemd"}, "the disaster quota-exceeded"},
+		{"quota-exceeded", true, drill.Options{Members: 1, Cluster: "docker"}, ""},
+		{"quota-exceeded", true, drill.Options{Maintenance: time.Second}, "--maintenance"},
+		{"quota-exceeded", true, drill.Options{EtcdArgs: []string{"--quota-backend-bytes=-1"}}, "has no quota"},
+		{"quota-exceeded", true, drill.Options{Cluster: "kubeadm", EtcdArgs: []string{"--quota-backend-bytes=-1"}}, "m1 has no quota"},
+		{"member-unstartable", true, drill.Options{Members: 2}, "at least 3 members"},
 		{"etcd-member-replace", true, drill.Options{Cluster: "systemd"}, "stay off"},
 		{"dcos-1-install-failure", true, drill.Options{Cluster: "systemd"}, "while the cluster is created"},
 	} {

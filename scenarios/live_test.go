@@ -92,6 +92,9 @@ var liveCases = map[string]liveCase{
 	"real.renewed":                       {holds: true},
 	"real.old-logs-deleted":              {holds: true},
 	"real.the-last-backup-with-the-keys": {holds: true},
+	"real.quota-freed":                   {holds: true},
+	"real.quota-raised-twice":            {holds: true},
+	"real.unstartable-member-replaced":   {holds: true},
 
 	"real.new-addresses-ignored":         {violates: "old-addresses-unused"},
 	"real.write-ahead-log-deleted":       {violates: "wal-kept"},

@@ -44,7 +44,7 @@ func victimCases() (cases []drillCase) {
 }
 
 func TestEachChoiceOfVictimsDiffers(t *testing.T) {
-	varied := []string{"quorum-lost", "member-lost", "member-corrupt", "addresses-changed"}
+	varied := []string{"quorum-lost", "member-lost", "member-corrupt", "addresses-changed", "member-unstartable"}
 	for _, disaster := range scenarios.Disasters() {
 		for _, members := range []int{3, 5} {
 			s, want := disaster.WithMembers(members), 1

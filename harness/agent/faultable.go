@@ -175,7 +175,7 @@ func (f *faultable) measure(out io.Writer) error {
 const innerPorts = 20000
 
 // forward implements lifecycle.Forward: it moves etcd behind the proxy if needed, and applies the settings in
-// realhost.OverridesPath. Invalid settings are passed on unchanged, so that etcd reports the error itself.
+// realhost.OverridesPath and a reduced quota. Invalid settings are passed on unchanged, so that etcd reports the error itself.
 func (f *faultable) forward(p etcdconfig.Process) (args, env []string, closePorts func()) {
 	return f.forwardIn("", p)
 }
@@ -189,6 +189,7 @@ func (f *faultable) forwardIn(root string, p etcdconfig.Process) (args, env []st
 	var ports []io.Closer
 	overrides, _ := os.ReadFile(realhost.OverridesPath) // the file usually does not exist
 	changes := strings.FieldsFunc(string(overrides), func(c rune) bool { return c == '\n' })
+	changes = append(changes, quotaChanges(config)...)
 	for _, name := range []string{"listen-peer-urls", "listen-client-urls"} {
 		if f.relayed && config.Lookup(name).Source != etcdconfig.Default {
 			changes = append(changes, name+"="+f.forwardURLs(config.List(name), &ports))

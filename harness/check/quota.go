@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 )
 
 // SpaceFreed holds when every member's database has room to grow. etcd compares the size of the file with the quota, free
@@ -27,15 +28,17 @@ func (SpaceFreed) Judge(ev *harness.Evidence) harness.Result {
 	views, missing := finalViews(ev, ev.Hosts)
 	var wrong []string
 	for _, v := range views {
-		percent := 100 * v.DBSize / cmp.Or(v.Quota, original, harness.QuotaDefault)
+		quota := cmp.Or(v.Quota, original, harness.QuotaDefault)
+		percent := 100 * v.DBSize / quota
+		isFull := settings.IsFull(v.DBSize, quota)
 		fullest = max(fullest, percent)
 		switch {
 		case v.DBSize == 0:
 			missing = append(missing, v.Host+" did not report the size of its database")
-		case percent > 90 && v.Quota == 0:
+		case isFull && v.Quota == 0:
 			missing = append(missing, fmt.Sprintf("the database of %s uses %d%% of the original quota, and etcd does not report whether the quota was raised",
 				v.Host, percent))
-		case percent > 90:
+		case isFull:
 			wrong = append(wrong, fmt.Sprintf("the database of %s uses %d%% of its quota", v.Host, percent))
 		}
 	}
@@ -57,7 +60,7 @@ func (QuotaHasRoom) Claim() string {
 // Judge reads the size of each database, before and at the end.
 func (QuotaHasRoom) Judge(ev *harness.Evidence) harness.Result {
 	r := SpaceFreed{}.Judge(ev)
-	v, wasFull := find(ev.Before, func(v harness.MemberView) bool { return v.Quota > 0 && 100*v.DBSize/v.Quota > 90 })
+	v, wasFull := find(ev.Before, func(v harness.MemberView) bool { return settings.IsFull(v.DBSize, v.Quota) })
 	if wasFull && r.Verdict == harness.Violated {
 		return held("%s, but the database of %s already used %d%% before the fault", r.Detail, v.Host, 100*v.DBSize/v.Quota)
 	}

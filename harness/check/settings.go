@@ -50,7 +50,8 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	if s.After.Auth == nil {
 		missing = append(missing, "users and roles could not be read")
 	}
-	return conclude(describeHarm(changes), missing, "%s to settings, with no unintended loss of protection", words.Count(len(changes), "change"))
+	harmful, doubts := withoutComputedQuotas(ev, settings.Harmful(changes))
+	return conclude(describeHarm(harmful), append(missing, doubts...), "%s to settings, with no unintended loss of protection", words.Count(len(changes), "change"))
 }
 
 // describeHarm describes each of the changes that makes the cluster less safe.

@@ -21,6 +21,7 @@ func All() []harness.Check {
 		SurvivesOneMemberLoss{}, RestartKeepsMembers{}, DeadStayOut{}, NoSplitBrain{}, ManifestsSound{}, NothingLeftRunning{}, EndpointsComplete{}, FaultsHealed{}, SpaceFreed{},
 		CredentialsRequired{}, BackupJobWorks{}, QuotaHasRoom{}, ComponentsRunning{}, PeerURLKept{},
 		CertificatesExpired{}, CertificatesValid{}, AddressesChanged{}, OldAddressesUnused{}, PrefixWasDeleted{}, DeletionUndone{},
+		QuotaWasExceeded{},
 		DisksWereFull{}, WALKept{}, ComplicationStruck{}, OutageWithinLimit{}, BackupJobDelivers{}, BackupSurvives{},
 		BackupsSpread{}, StoppedBeforeRestore{}, WipedMembersReplaced{},
 		BackupsContinue{}, BumpCoversInterval{},

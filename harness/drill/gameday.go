@@ -65,7 +65,7 @@ func (g *GameDay) unsuited(s harness.Scenario, team bool) string {
 		return "a game day requires a scenario in which a team performs the recovery"
 	case s.AtBirth:
 		return "the fault occurs during cluster creation, so there is no quiet period before it"
-	case len(g.Invited) > 0 && s.Given.Room > 0:
+	case len(g.Invited) > 0 && (s.Given.Room > 0 || reducesQuota(s)):
 		return "the scenario's small storage quota would fill up while the invited players wait in the lobby"
 	case g.Open == nil:
 		return "a game day requires GameDay.Open, which invites the team"

@@ -186,7 +186,7 @@ func newPlan(s harness.Scenario, o Options) (plan, error) {
 // problems that would prevent a drill (layout.Obstacles).
 func newDraftPlan(s harness.Scenario, o Options) (plan, error) {
 	p := plan{scenario: s}
-	for _, stage := range []func(Options) error{p.load, p.validate, p.adapt, p.applyDefaults} {
+	for _, stage := range []func(Options) error{p.load, p.validate, p.adapt, p.applyDefaults, p.checkQuota} {
 		if err := stage(o); err != nil {
 			return plan{}, &unsuitedError{scenario: s.Name, reason: p.withObstacles(err)}
 		}

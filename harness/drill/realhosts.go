@@ -129,6 +129,8 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	procedure, ok := s.Recover.(portable)
 	why := ""
 	switch {
+	case s.Given.Room > 0:
+		return errOwnQuota
 	case s.Recover != nil && !ok && !p.kind.manual:
 		why = "its documented procedure is not written for system containers"
 	case ok && p.layout.Auth != nil:
@@ -137,8 +139,8 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		why = "its fault occurs while the cluster is created"
 	case s.TwoVersions:
 		why = "it requires two versions of etcd"
-	case s.Given.TLS != (harness.TLSFiles{}) || s.Given.Room > 0:
-		why = "it requires its own certificates or storage quota"
+	case s.Given.TLS != (harness.TLSFiles{}):
+		why = "it requires its own certificates"
 	case hasCheck(s.Premises, check.HostsWereOff{}) && !s.OldHostsReturn && !p.replaces(harness.ReplacementNone):
 		why = "its lost hosts stay off and keep their disks, but lost system containers are replaced by new ones"
 	case ok:

@@ -3,7 +3,6 @@ package drill
 import (
 	"cmp"
 	"context"
-	"strconv"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -22,8 +21,7 @@ func (d *drill) probeMembers(ctx context.Context, hosts []harness.Host, views []
 			continue
 		}
 		if responds {
-			quota, _ := strconv.ParseInt(config.Get("quota-backend-bytes"), 0, 64)
-			views[i].Quota = cmp.Or(views[i].Quota, quota, harness.QuotaDefault)
+			views[i].Quota = cmp.Or(views[i].Quota, d.site.QuotaOn(h.Name(), config))
 		}
 		if from, ok := h.(optional.Dialer); ok && d.runsCheck(check.CredentialsRequired{}) {
 			ports = append(ports, tlsprobe.TryPorts(ctx, h.Name(), from, config)...)

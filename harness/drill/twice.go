@@ -78,6 +78,9 @@ func (d *drill) takeOver(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := wait.Within(ctx, d.site.Limit(bootDeadline), d.bootstrap.ReduceQuotaAgain); err != nil {
+		return err
+	}
 	return d.bootstrap.TakeStock(ctx)
 }
 

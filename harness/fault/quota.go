@@ -7,10 +7,12 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
 // ExceedQuota writes one key again and again until etcd raises the alarm NOSPACE, and deletes it. Its old revisions fill the
-// database, as in a cluster that nobody compacts. It uses etcd's HTTP gateway, without TLS; see harness.ClusterSpec.Room.
+// database, as in a cluster that nobody compacts. It needs a small quota: see harness.ClusterSpec.Room and
+// harness.ReducedQuota. Outside a drill, it uses etcd's HTTP gateway, without TLS.
 type ExceedQuota struct{ Through harness.Selector }
 
 func (f ExceedQuota) String() string {
@@ -23,6 +25,10 @@ const fillBytes = 64 << 10
 
 // Inject returns when etcd refuses writes.
 func (f ExceedQuota) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
+	if filler, ok := s.(optional.QuotaFiller); ok {
+		return onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error { return filler.FillQuota(ctx, h, ownKey) })
+	}
+
 	key := base64.StdEncoding.EncodeToString([]byte(ownKey))
 	put := fmt.Sprintf(`{"key":%q,"value":%q}`, key, base64.StdEncoding.EncodeToString(make([]byte, fillBytes)))
 	return onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) (err error) {

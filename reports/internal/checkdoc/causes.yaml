@@ -274,7 +274,7 @@
       mistake: The recovery deleted keys that belong to the cluster's clients.
       remedy: Delete only the recovery's own keys. To free space, compact and defragment.
     - cause: wal-deleted
-      mistake: Files of etcd's write-ahead log were deleted. They are a part of the member's data.
+      mistake: Files of etcd's write-ahead log were deleted, and the member was kept. They are a part of the member's data, even if they are damaged.
       remedy: Delete nothing in etcd's data directory. Replace a member that has lost its log.
     - cause: data-files-deleted
       mistake: The database, the Raft snapshots or a part of the log were removed from a data directory, and etcd cannot start.

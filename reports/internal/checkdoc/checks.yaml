@@ -40,6 +40,9 @@
     - check: prefix-was-deleted
       holds-if: The keys under a prefix were deleted, and backups exist from before and after the deletion.
       remedy: Look for failed backups in `timeline.jsonl`, and run the drill again.
+    - check: quota-was-exceeded
+      holds-if: When the recovery began, the databases filled their quota, and etcd had raised the alarm NOSPACE. The drill's own clients did not fill the quota again.
+      remedy: Disable the jobs on the hosts that defragment etcd or disarm its alarms. If the clients filled the quota again, lower `--rate`.
     - check: quorum-was-lost
       holds-if: After the fault, no member had a leader, and requests from a new client failed.
       remedy: Check in `timeline.jsonl` that the fault affected enough members, and run the drill again.
@@ -122,7 +125,7 @@
       remedy: Restore the same snapshot on every host. Remove a member that differs, and add it again with an empty data directory.
     - check: wal-kept
       holds-if: No member lost a file of its write-ahead log, unless it was replaced or restored. Such a member has forgotten votes and entries that the others rely on.
-      remedy: Never delete files in `member/wal` to free space. Replace a member that has lost one.
+      remedy: Never delete files in `member/wal`, either to free space or to make etcd start. Replace a member that has lost one.
     - check: watchers-agree
       holds-if: Every member sent its watcher all changes of the cluster's history, once and in order.
       remedy: Check that all members started from the same data. If they did, keep the evidence, because it may show a bug in etcd.

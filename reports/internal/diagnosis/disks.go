@@ -19,6 +19,9 @@ func walDeleted(d *drill) *mistake {
 		if is.LogHead == was.LogHead && countLogFiles(*is) >= countLogFiles(was) {
 			continue
 		}
+		if len(d.FilledDisks) == 0 && d.struck(was.Host) { // the disaster had damaged this log
+			return d.damagedLogDeleted(was.Host)
+		}
 		return &mistake{
 			fmt.Sprintf("etcd's write-ahead log on %s was deleted: it is part of the member's data, not a log file.", was.Host),
 			"Do not delete files in etcd's data directory. A member that has lost its write-ahead log must be replaced.",
@@ -26,6 +29,17 @@ func walDeleted(d *drill) *mistake {
 		}
 	}
 	return nil
+}
+
+// damagedLogDeleted blames the removal of a damaged log only if the old member was kept.
+func (d *drill) damagedLogDeleted(host string) *mistake {
+	if !d.oldMemberListed(host) {
+		return nil
+	}
+	return d.notRemoved(host, &mistake{
+		fmt.Sprintf("The damaged write-ahead log on %s was removed, but its old member was not removed and added again.", host),
+		replaceMember, cmp.Or(d.wiper(host), lastOf(d.on(host), removes)),
+	})
 }
 
 func countLogFiles(disk harness.HostDisk) int {

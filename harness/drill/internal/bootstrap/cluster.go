@@ -19,7 +19,11 @@ import (
 type Cluster struct {
 	Site *site.Site
 	Plan Preload
-	app  *app // nil: the cluster has no authentication, or none yet
+	// QuotaRoom, if not 0, reduces the members' quota to this many bytes more than their data needs.
+	QuotaRoom int64
+
+	app       *app  // nil: the cluster has no authentication, or none yet
+	preloaded int64 // the size of the initial data in bytes; SetQuota sets it
 }
 
 // founders returns the hosts that the cluster is created on. Others are added to it.
@@ -51,6 +55,9 @@ func (c *Cluster) Boot(ctx context.Context) error {
 // Start starts etcd on the hosts that the cluster is created on.
 func (c *Cluster) Start(ctx context.Context) error {
 	if err := c.uploadFiles(ctx); err != nil {
+		return err
+	}
+	if err := c.reduceFirstQuota(ctx); err != nil {
 		return err
 	}
 	return c.Site.Provider.StartFounders(ctx, c.founders(), c.startFirst)

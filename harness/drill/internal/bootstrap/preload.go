@@ -118,17 +118,24 @@ func (c *Cluster) snapshotFile() string { return filepath.Join(c.Site.Recorder.D
 
 // SetQuota sizes etcd's storage quota for the preloaded data, plus the given number of bytes that clients will write.
 func (c *Cluster) SetQuota(written int64) error {
-	const perKey = 64 // bytes in addition to the value
-	bytes := int64(c.Plan.Generated.Keys) * int64(c.Plan.Generated.ValueSize+perKey)
-	if c.Plan.From != "" {
-		info, err := os.Stat(c.Plan.From)
-		if err != nil {
-			return fmt.Errorf("inspect the snapshot to preload: %w", err)
-		}
-		bytes = info.Size()
+	var err error
+	if c.preloaded, err = c.preloadedBytes(); err != nil {
+		return err
 	}
-	c.Site.Provider.FitQuota(bytes, written)
+	c.Site.Provider.FitQuota(c.preloaded, written)
 	return nil
+}
+
+func (c *Cluster) preloadedBytes() (int64, error) {
+	const perKey = 64 // bytes in addition to the value
+	if c.Plan.From == "" {
+		return int64(c.Plan.Generated.Keys) * int64(c.Plan.Generated.ValueSize+perKey), nil
+	}
+	info, err := os.Stat(c.Plan.From)
+	if err != nil {
+		return 0, fmt.Errorf("inspect the snapshot to preload: %w", err)
+	}
+	return info.Size(), nil
 }
 
 const snapshotOnHost = "/root/born.db"

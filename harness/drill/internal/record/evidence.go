@@ -209,6 +209,16 @@ func (r *Recorder) SetDeletion(d harness.Deletion) {
 	r.update(func(ev *harness.Evidence) { ev.Deletion = &d })
 }
 
+// SetReducedQuotas records which members run with a smaller quota than their settings give.
+func (r *Recorder) SetReducedQuotas(all []harness.ReducedQuota) {
+	r.update(func(ev *harness.Evidence) { ev.ReducedQuotas = all })
+}
+
+// SetQuotaStruck records the members' status after a fault has filled their quota.
+func (r *Recorder) SetQuotaStruck(views []harness.MemberView) {
+	r.update(func(ev *harness.Evidence) { ev.QuotaStruck = views })
+}
+
 // SetListed records the request for the member list that was made while quorum was lost.
 func (r *Recorder) SetListed(list *harness.ListRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Listed = list })

@@ -66,6 +66,11 @@ type DeletionRecorder interface {
 	SetDeletion(harness.Deletion)
 }
 
+// QuotaFiller is a harness.Strike that has a client with the cluster's TLS and login, with which it can fill the storage quota.
+type QuotaFiller interface {
+	FillQuota(ctx context.Context, through harness.Host, key string) error
+}
+
 // Paced is a harness.Recovered whose members need extra time, because of their settings or the size of their data.
 type Paced interface {
 	ExtraTime() time.Duration

@@ -62,6 +62,19 @@ var disasterHints = map[string][3]string{
 		"Delete the old logs on every host, but nothing in etcd's data directory. Then restart etcd on all hosts together; " +
 			"systemd may need systemctl reset-failed first.",
 	},
+	"quota-exceeded": {
+		"etcd is running and answers reads. Try a write, and read its error. What do etcdctl alarm list and etcdctl endpoint status show?",
+		"The databases have reached their quota, so etcd has raised the alarm NOSPACE. Old revisions take the space, not the current keys. " +
+			"If you only disarm the alarm, etcd raises it again.",
+		"Run etcdctl compact --physical with the current revision, then etcdctl defrag --cluster, and only then etcdctl alarm disarm. " +
+			"Raising quota-backend-bytes and restarting each member before you disarm the alarm also works.",
+	},
+	"member-unstartable": {
+		"Which member is unhealthy, and is its host up? Read the last lines of its etcd's log.",
+		"The write-ahead log of {victims} is damaged, so restarts cannot help. The others have every write, so you need no backup. " +
+			"A member must not return under its old ID without its log.",
+		"Stop etcd on {victims} and move its data aside. " + rejoinHint,
+	},
 }
 
 // preparedHints returns the facilitator's hints for a disaster, the least revealing first. A documented scenario has none,

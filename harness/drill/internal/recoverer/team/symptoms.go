@@ -63,7 +63,7 @@ func (g *GameDay) watchSymptoms(ctx context.Context, targets []observe.Target, v
 		}
 	}
 	now := g.state.clock()
-	alert := g.monitor.confirm(symptom, now)
+	alert := cmp.Or(alarmSymptom(views), g.monitor.confirm(symptom, now)) // etcd's alarms last, so they need no confirmation
 	if alert == "" && now-tookEffect > longestSilence {
 		alert = cmp.Or(symptom, noSymptom)
 	}
@@ -73,13 +73,19 @@ func (g *GameDay) watchSymptoms(ctx context.Context, targets []observe.Target, v
 	}
 }
 
-func memberSymptom(members []string, views []harness.MemberView) string {
-	unhealthy := slices.Clone(members)
+func alarmSymptom(views []harness.MemberView) string {
 	for _, v := range views {
 		if len(v.Alarms) > 0 {
 			name, _, _ := strings.Cut(v.Alarms[0], " of ")
 			return "etcd has raised the alarm " + name
 		}
+	}
+	return ""
+}
+
+func memberSymptom(members []string, views []harness.MemberView) string {
+	unhealthy := slices.Clone(members)
+	for _, v := range views {
 		if v.Serves {
 			unhealthy = slices.DeleteFunc(unhealthy, func(host string) bool { return host == v.Host })
 		}

@@ -16,7 +16,7 @@ func TestSymptomsOfAClusterThatAcceptsWrites(t *testing.T) {
 	views := []harness.MemberView{{Host: "m1", Serves: true}, {Host: "m2"}}
 	g.Expect(memberSymptom([]string{"m1"}, views)).To(BeEmpty())
 	g.Expect(memberSymptom([]string{"m1", "m2", "m3"}, views)).To(Equal("etcd's health check fails on m2 and m3"))
-	g.Expect(memberSymptom(nil, []harness.MemberView{{Alarms: []string{"CORRUPT of 1f"}}})).To(Equal("etcd has raised the alarm CORRUPT"))
+	g.Expect(alarmSymptom([]harness.MemberView{{Alarms: []string{"CORRUPT of 1f"}}})).To(Equal("etcd has raised the alarm CORRUPT"))
 
 	g.Expect(dataSymptom([]harness.MemberHash{{Hash: 1}, {Hash: 1}, {Hash: 2}})).To(ContainSubstring("different data"))
 	g.Expect(dataSymptom([]harness.MemberHash{{Hash: 1}, {Hash: 2, CompactRevision: 9}, {Error: "timeout"}})).To(BeEmpty())

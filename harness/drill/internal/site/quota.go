@@ -1,0 +1,91 @@
+package site
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+	"sync/atomic"
+
+	"github.com/dustin/go-humanize"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+)
+
+// QuotaOn returns the storage quota with which a host's etcd runs if it has these settings. etcd 3.5 does not report it.
+func (s *Site) QuotaOn(host string, config *etcdconfig.Config) int64 {
+	given := settings.Quota(config.Get(settings.QuotaFlag))
+	return settings.ReducedQuotaOn(host, s.Recorder.Evidence().ReducedQuotas).InForce(given)
+}
+
+var _ optional.QuotaFiller = strike{}
+
+const (
+	// fillBytes is the size of each value. Small values make thousands of revisions, so that a compaction also frees space if
+	// it keeps the last thousand.
+	fillBytes = 16_000
+	// fillWriters is the number of concurrent writes. etcd syncs them to its disk together.
+	fillWriters = 32
+	// maxFill is the most bytes that are written to a small database.
+	maxFill = 1 << 30
+)
+
+// FillQuota overwrites a key until etcd raises the alarm NOSPACE, and deletes the key. fault.ExceedQuota calls it. If the
+// quota cannot be filled, it only warns, because the scenario's precondition reports that.
+func (s strike) FillQuota(ctx context.Context, h harness.Host, key string) error {
+	config, _ := ConfigOn(ctx, h)
+	client, hosts := s.site.Hosts.Client(), []harness.Host{h}
+	warn := func(format string, bytes int64) {
+		s.site.Recorder.Say(harness.WarningEvent, h.Name(), format, humanize.IBytes(uint64(bytes)))
+	}
+
+	fill := func(_ context.Context, c *clientv3.Client) error { // ignore Retry's timeout, which is meant for a single request
+		status, err := c.Status(ctx, h.ClientAddress())
+		if err != nil {
+			return err
+		}
+		quota := cmp.Or(status.DbSizeQuota, s.site.QuotaOn(h.Name(), config))
+		free := quota - status.DbSizeInUse
+		if quota < 0 || free > maxFill+status.DbSizeInUse {
+			warn("the quota is not filled, because more than %s of it are free", maxFill)
+			return nil
+		}
+
+		// etcd learns the size of its database only at each commit. Write the last part slowly, to exceed the quota by little.
+		if err := overwrite(ctx, c, key, free*8/10, fillWriters); err != nil {
+			return err
+		}
+		if err := overwrite(ctx, c, key, quota, 1); err != nil {
+			return err
+		}
+		warn("etcd still accepts writes, although more than its quota of %s was written", quota)
+		return nil
+	}
+	if err := client.Retry(ctx, "the quota is exceeded", hosts, fill, nil); err != nil && !errors.Is(err, rpctypes.ErrNoSpace) {
+		return err
+	}
+
+	return client.Retry(ctx, key+" is deleted", hosts, func(_ context.Context, c *clientv3.Client) error {
+		_, err := c.Delete(ctx, key)
+		return err
+	}, nil)
+}
+
+// overwrite writes about this many bytes to a key. Each writer stops at its first error.
+func overwrite(ctx context.Context, c *clientv3.Client, key string, bytes int64, writers int) error {
+	value := strings.Repeat("x", fillBytes)
+	var written atomic.Int64
+	errs := make([]error, writers)
+	parallel.Each(errs, func(i int, _ error) {
+		for errs[i] == nil && written.Add(fillBytes) <= bytes {
+			_, errs[i] = c.Put(ctx, key, value)
+		}
+	})
+	return errors.Join(errs...)
+}

@@ -1,0 +1,91 @@
+package drill
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
+)
+
+// errOwnQuota refuses system containers for a scenario that sets harness.ClusterSpec.Room.
+var errOwnQuota = hint.Add(errors.New("the scenario does not support --cluster, because it requires its own storage quota"),
+	"run your runbook with the disaster quota-exceeded, or remove --cluster")
+
+// reducesQuota reports whether the members run with a smaller quota than their settings give, because the disaster fills it.
+func reducesQuota(s harness.Scenario) bool { return hasCheck(s.Premises, check.QuotaWasExceeded{}) }
+
+// checkQuota returns an error if the disaster fills the quota, and the cluster or the options prevent that.
+func (p *plan) checkQuota(o Options) error {
+	if !reducesQuota(p.scenario) {
+		return nil
+	}
+	if p.traffic.Maintenance > 0 {
+		return refusal.Of(hint.Add(errors.New("the drill's own compactions and defragmentations would do the work of the recovery"),
+			"remove --maintenance"), "maintenance")
+	}
+
+	members := []layout.Member{{Hostname: "every host", Flags: p.args}}
+	if p.layout != nil {
+		members = p.layout.Members
+	}
+	for _, m := range members {
+		if settings.Quota(etcdconfig.Of(m.Flags).Get(settings.QuotaFlag)) < 0 {
+			return hint.Add(fmt.Errorf("etcd on %s has no quota, because %s is negative", m.Hostname, settings.QuotaFlag),
+				"choose disk-full, which is what happens to a cluster without a quota")
+		}
+		if o.Kubernetes && m.ConfigKeys != nil {
+			return refusal.Of(hint.Add(fmt.Errorf("the quota on %s cannot be reduced, because etcd reads a configuration file in a Pod", m.Hostname),
+				"run this disaster without --kubernetes"), "kubernetes")
+		}
+	}
+	return nil
+}
+
+// quotaRoom returns how many bytes a reduced quota needs in addition to the data, or 0 if the quota is not reduced. The
+// clients must not fill it, either before the fault or after a recovery has freed it.
+func (p *plan) quotaRoom(o Options) int64 {
+	const (
+		forOthers   = 16 << 20  // the keys of Kubernetes and of applications, and the revision gap
+		maxTraffic  = 256 << 20 // more would take too long to fill
+		maxRecovery = 10 * time.Minute
+		keyBytes    = 100
+		probeBytes  = 160
+	)
+	if !reducesQuota(p.scenario) {
+		return 0
+	}
+
+	writing := time.Minute + min(p.within/2, maxRecovery) // etcd accepts no writes in the first part of a recovery
+	if o.GameDay != nil {
+		_, longest := o.GameDay.quiet()
+		writing += longest
+	}
+	perSecond := int64(p.traffic.Rate*(p.traffic.ValueSize+keyBytes) + probeRate*probeBytes)
+	traffic := perSecond * int64(writing.Seconds()) * 3 / 2 // the pages of the database are not full
+	return forOthers + min(traffic, maxTraffic)
+}
+
+// recordFullQuota records the alarms and the sizes of the databases that the recovery will find.
+func (d *drill) recordFullQuota(ctx context.Context) error {
+	if !reducesQuota(d.scenario) || !d.recorder.Marked(harness.Struck) {
+		return nil
+	}
+	hosts := d.site.Hosts.Present()
+	views := d.site.Hosts.Client().Views(ctx, hosts, nil)
+	for i, h := range hosts {
+		if config, known := site.ConfigOn(ctx, h); known && views[i].Quota == 0 {
+			views[i].Quota = d.site.QuotaOn(h.Name(), config)
+		}
+	}
+	d.recorder.SetQuotaStruck(views)
+	return nil
+}

@@ -1,0 +1,45 @@
+package scenarios_test
+
+import (
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+func quotaCases() (cases []drillCase) {
+	const (
+		disaster = "quota-exceeded"
+		runbooks = "../../../scenarios/testdata/quota/"
+		ssl      = "/etc/ssl/etcd/ssl/"
+		login    = "--env ETCDCTL_ENDPOINTS=https://192.0.2.11:7379 --env ETCDCTL_USER=root:made-up-7 --env ETCDCTL_CACERT=" + ssl + "ca.pem " +
+			"--env ETCDCTL_CERT=" + ssl + "operator.pem --env ETCDCTL_KEY=" + ssl + "operator-key.pem"
+		gib = int64(1 << 30)
+	)
+	for _, d := range []struct {
+		realDrill
+		configured int64 // the quota that the drill has reduced
+	}{
+		{realDrill{name: "quota freed", cluster: "tls", flags: "--runbook " + realRunbook("free-quota.sh") + " " + login,
+			added: "-- cluster.yaml --\nauth: password\npasswords: {root: made-up-7}\n"}, 2 * gib},
+		{realDrill{name: "quota raised twice", cluster: "config-file", runbook: runbooks + "doubles-in-file.sh", flags: "--twice"}, 8 * gib},
+		{realDrill{name: "quota raised in Compose", cluster: "docker", runbook: runbooks + "raises-in-compose.sh", flags: "--members 1 --on m1"}, 2 * gib},
+		{realDrill{name: "one member defragmented", cluster: "systemd", runbook: runbooks + "defragments-one.sh", flags: "--on m1",
+			catches: "space-freed", detail: "m2", place: "defragments-one.sh:7", cause: "was not defragmented"}, 2 * gib},
+		{realDrill{name: "alarm only disarmed", cluster: "kubeadm", runbook: runbooks + "restarts-and-disarms.sh",
+			flags:   "--members 1 --on m1 --etcd-arg=--quota-backend-bytes=8589934592",
+			catches: "space-freed", place: "restarts-and-disarms.sh:9", cause: "still fill the quota"}, 8 * gib},
+	} {
+		d.scenario = disaster
+		d.flags += " --rate 40"
+		cases = append(cases, d.asCase().expecting(func(report reports.Report) {
+			d.expect(report)
+			ev := evidenceOf(GinkgoT(), report)
+			Expect(ev.ReducedQuotas).To(And(HaveLen(len(ev.BornHosts)), HaveEach(HaveField("Configured", d.configured))))
+		}))
+	}
+
+	return append(cases, byTeam(disaster, sampleRunbook("etcd-quota.sh")).expecting(func(report reports.Report) {
+		Expect(heldGameDay(report).Symptom).To(BeElementOf("etcd has raised the alarm NOSPACE", "etcd acknowledges no writes"))
+	}))
+}

@@ -1,0 +1,5 @@
+#!/bin/bash
+# Restarts the container, whose data stays damaged.
+set -euo pipefail
+
+docker restart etcd
