@@ -79,7 +79,7 @@ func TestChecks(t *testing.T) {
 
 // A check that was never seen to fail is decoration.
 func TestEveryCheckIsSeenWithEachVerdict(t *testing.T) {
-	neverViolated := []string{"quorum-was-lost", "writes-were-acknowledged", "etcd-died", "disks-were-full", "failed-to-start", "hosts-were-lost", "hosts-were-off", "survivor-was-behind", "machine-kept-up", "etcd-was-observed", "writes-suffered", "certificates-had-expired", "addresses-had-changed", "prefix-was-deleted", "complication-struck", "applications-worked", "schedule-played"}
+	neverViolated := []string{"quorum-was-lost", "writes-were-acknowledged", "etcd-died", "disks-were-full", "quota-was-exceeded", "failed-to-start", "hosts-were-lost", "hosts-were-off", "survivor-was-behind", "machine-kept-up", "etcd-was-observed", "writes-suffered", "certificates-had-expired", "addresses-had-changed", "prefix-was-deleted", "complication-struck", "applications-worked", "schedule-played"}
 	seen := map[string]map[harness.Verdict]bool{}
 	for _, c := range tables() {
 		if seen[c.check.Name()] == nil {

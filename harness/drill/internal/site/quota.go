@@ -30,8 +30,9 @@ const (
 	// fillBytes is the size of each value. Small values make thousands of revisions, so that a compaction also frees space if
 	// it keeps the last thousand.
 	fillBytes = 16_000
-	// fillWriters is the number of concurrent writes. etcd syncs them to its disk together.
+	// fillWriters is the number of concurrent writes, which etcd syncs to its disk together. lastWriters applies near the quota.
 	fillWriters = 32
+	lastWriters = 4
 	// maxFill is the most bytes that are written to a small database.
 	maxFill = 1 << 30
 )
@@ -61,7 +62,7 @@ func (s strike) FillQuota(ctx context.Context, h harness.Host, key string) error
 		if err := overwrite(ctx, c, key, free*8/10, fillWriters); err != nil {
 			return err
 		}
-		if err := overwrite(ctx, c, key, quota, 1); err != nil {
+		if err := overwrite(ctx, c, key, quota, lastWriters); err != nil {
 			return err
 		}
 		warn("etcd still accepts writes, although more than its quota of %s was written", quota)
