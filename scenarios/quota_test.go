@@ -1,8 +1,12 @@
 package scenarios_test
 
 import (
+	"time"
+
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"github.com/onsi/gomega/gbytes"
+	"github.com/onsi/gomega/gexec"
 
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -39,7 +43,19 @@ func quotaCases() (cases []drillCase) {
 		}))
 	}
 
-	return append(cases, byTeam(disaster, sampleRunbook("etcd-quota.sh")).expecting(func(report reports.Report) {
-		Expect(heldGameDay(report).Symptom).To(BeElementOf("etcd has raised the alarm NOSPACE", "etcd acknowledges no writes"))
-	}))
+	// On a busy machine, the outage may be reported first.
+	return append(cases, byAlertedTeam(disaster, "etcd has raised the alarm NOSPACE|etcd acknowledges no writes", "etcd-quota.sh"))
+}
+
+// byAlertedTeam is byTeam for a disaster that leaves reads working. The team waits for an alarm that matches symptom.
+func byAlertedTeam(disaster, symptom, runbook string) drillCase {
+	return gameDayCase(disaster, disaster, func(ctx SpecContext, rt place) reports.Report {
+		day := openDoors(ctx, rt, disaster, time.Second)
+		Eventually(ctx, day.told).Should(gbytes.Say(symptom))
+		ann, did := day.shell(ctx, "ann", "sh "+sampleRunbook(runbook)(ctx)+" </dev/null && firedrill gameday --done\nexit $?\n")
+		Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
+		return day.after(ctx)
+	}).expecting(func(report reports.Report) {
+		Expect(heldGameDay(report).Symptom).To(MatchRegexp(symptom))
+	})
 }

@@ -1,11 +1,5 @@
 package scenarios_test
 
-import (
-	. "github.com/onsi/gomega"
-
-	"github.com/etcd-firedrill/firedrill/reports"
-)
-
 func unstartableCases() (cases []drillCase) {
 	const disaster, runbooks = "member-unstartable", "../../../scenarios/testdata/unstartable/"
 	for _, d := range []realDrill{
@@ -21,7 +15,5 @@ func unstartableCases() (cases []drillCase) {
 		cases = append(cases, d.asCase())
 	}
 
-	return append(cases, byTeam(disaster, sampleRunbook("etcd-unstartable.sh")).expecting(func(report reports.Report) {
-		Expect(heldGameDay(report).Symptom).To(Equal("etcd's health check fails on m3"))
-	}))
+	return append(cases, byAlertedTeam(disaster, "etcd's health check fails on m3", "etcd-unstartable.sh"))
 }
