@@ -8,7 +8,7 @@ func unstartableCases() (cases []drillCase) {
 		{name: "unstartable member wiped", cluster: "systemd", runbook: runbooks + "wipes.sh", flags: "--victim m1 --on m1 --seed 3",
 			catches: "wal-kept", detail: "m1", place: "wipes.sh:6", cause: "old member was not removed"},
 		{name: "unstartable member restarted", cluster: "docker", runbook: runbooks + "restarts.sh", flags: "--on m3",
-			catches: "every-member-serves", detail: "m3", cause: "Remove the old member"},
+			catches: "every-member-serves", detail: "m3", place: "restarts.sh:5", cause: "Remove the old member"},
 	} {
 		d.scenario = disaster
 		d.flags += " --rate 40"

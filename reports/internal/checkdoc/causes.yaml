@@ -282,6 +282,9 @@
     - cause: data-removed-under-etcd
       mistake: Data was moved or deleted while etcd was running, so etcd loses that data at its next restart.
       remedy: Leave the data directory alone while etcd runs.
+    - cause: damaged-log-kept
+      mistake: A member still has its damaged write-ahead log, so its etcd exits at each start.
+      remedy: Remove the member, add it again, and start it without data.
     - cause: damaged-member-kept
       mistake: A member still has its damaged database. Neither a restart nor a defragmentation repairs it.
       remedy: Remove the member, add it again, and start it without data.

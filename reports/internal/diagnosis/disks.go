@@ -42,6 +42,24 @@ func (d *drill) damagedLogDeleted(host string) *mistake {
 	})
 }
 
+// damagedLogKept detects a member whose etcd still exits because the disaster has damaged its log.
+func damagedLogKept(d *drill) *mistake {
+	stoppedAtStart := d.failure != nil && d.failure.line != nil && starts(d.failure.line)
+	if !d.Procedure.Completed && !stoppedAtStart && !d.failedWaiting() {
+		return nil
+	}
+	for _, host := range d.hosts(d.struck) {
+		exit := last(d.Exits, func(e harness.HostExit) bool { return e.Host == host && e.Words != "" })
+		isDamaged := exit != nil && strings.Contains(exit.Words, "crc mismatch") // ErrCRCMismatch in etcd's walpb
+		if isDamaged && !d.serves(host) && d.hasOldData(host) && d.oldMemberListed(host) {
+			return d.notRemoved(host, &mistake{
+				fmt.Sprintf("%s still has its damaged write-ahead log, which no restart repairs.", host), replaceMember, lastOf(d.on(host), starts),
+			})
+		}
+	}
+	return nil
+}
+
 func countLogFiles(disk harness.HostDisk) int {
 	return lists.Count(disk.Files, func(f harness.DiskFile) bool { return strings.HasSuffix(f.Path, harness.LogExt) })
 }

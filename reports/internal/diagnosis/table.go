@@ -107,6 +107,7 @@ var table = []row{
 	{"member-not-added", anyStage, notServing, memberNotAdded},
 	{"survivor-wiped", waited, notServing, survivorWiped},
 	{"old-members-returned", anyStage, broken, oldMembersReturned},
+	{"damaged-log-kept", anyStage, notServing, damagedLogKept},
 	{"etcd-exits", anyStage, notServing, etcdExits},
 	{"certificate-flawed", waited, "certificates-valid backup-job-works" + notServing, certificateFlawed},
 	{"certificate-refused", waited, "certificates-valid", certificateRefused},
