@@ -41,7 +41,8 @@ const (
 // quota cannot be filled, it only warns, because the scenario's precondition reports that.
 func (s strike) FillQuota(ctx context.Context, h harness.Host, key string) error {
 	config, _ := ConfigOn(ctx, h)
-	client, hosts := s.site.Hosts.Client(), []harness.Host{h}
+	client := s.site.Hosts.Client()
+	hosts := []harness.Host{h}
 	warn := func(format string, bytes int64) {
 		s.site.Recorder.Say(harness.WarningEvent, h.Name(), format, humanize.IBytes(uint64(bytes)))
 	}
