@@ -30,5 +30,5 @@ func Controls() []Control {
 		carelessRestores(), carelessNewClusters(), carelessReplacements(), carelessInstall(), carelessDcos(), carelessLearners(),
 		carelessSurvivors(), carelessRancher(), carelessRke(), carelessTalos(), carelessPartitions(), carelessPowerCuts(),
 		carelessQuotas(), carelessCorruptions(), carelessSlowDisks(), carelessCleanUps(), carelessK3s(), carelessOpenShift(), carelessAccess(),
-		carelessSettings(), carelessRenewals(), carelessMoves(), carelessDeletions(), doctored())
+		carelessSettings(), carelessRenewals(), carelessMoves(), carelessDeletions(), falseQuotaAlarms(), doctored())
 }

@@ -69,7 +69,7 @@ func premises() (names []string) {
 			names = append(names, c.Catches)
 		}
 	}
-	return append(names, check.ApplicationsWorked{}.Name(), check.QuotaWasExceeded{}.Name())
+	return append(names, check.ApplicationsWorked{}.Name())
 }
 
 func TestLiveCasesCoverEachScenarioTraitAndCheck(t *testing.T) {
