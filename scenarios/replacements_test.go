@@ -49,7 +49,7 @@ var replacementDrills = []replacementDrill{
 	}},
 	{kind: harness.ReplacementNew, realDrill: realDrill{
 		name: "new and added with the old URL", scenario: "member-lost", cluster: "systemd", runbook: replacementRunbooks + "join.sh",
-		flags: "--arg m1 --arg {victim-id} --arg {replacement} --arg http://m3:2380", catches: "procedure-completed", cause: "member at http://m3:2380",
+		flags: "--arg m1 --arg {victim-id} --arg {replacement} --arg http://m3:2380", catches: "members-are", cause: "member at http://m3:2380",
 	}},
 
 	{kind: harness.ReplacementNone, members: []string{"m1"}, also: expectSplitBrain(harness.Violated), realDrill: realDrill{
