@@ -28,6 +28,7 @@ func lackCases() (cases []drillCase) {
 		{realDrill{name: "kubectl.sh"}, harness.Inconclusive, "kubectl", ""},
 		{realDrill{name: "port.sh", added: "-- port.sh --\nssh -p 2222 db-1 sudo restore-etcd"}, harness.Inconclusive, "2222", ""},
 		{realDrill{name: "run.sh", added: withAuth + restores + "ssh db-1 etcdctl --user root:theirs member list"}, harness.Inconclusive, "a password for etcd", ""},
+		{realDrill{name: "stops-mount.sh", cluster: "testdata/own-disk", flags: "--on db-1 --rate 40", added: stopsMountUnit}, harness.Inconclusive, "umount", ""},
 		{realDrill{name: "went-on.sh"}, harness.Inconclusive, "in-function, in-assignment, in-document, by-python", "allowed, kubectl, only-looks"},
 		{realDrill{name: "unit.sh", flags: "--complication backup-damaged"}, harness.Inconclusive, "patroni", ""},
 		{realDrill{name: "restore-pod.sh", cluster: "kubeadm", runbook: "../../../scenarios/testdata/mistakes/restore-pod.sh", flags: "--members 1 --on m1"},

@@ -113,6 +113,7 @@ var liveCases = map[string]liveCase{
 
 	"replacement.booted-and-stopped-first":       {holds: true},
 	"replacement.empty-and-configured":           {holds: true},
+	"replacement.empty-with-new-disks":           {holds: true},
 	"replacement.new-with-tls-and-addresses":     {holds: true},
 	"replacement.none-and-the-survivor-restored": {holds: true, violates: "no-split-brain", shows: "power-on-the-dead"},
 	"replacement.another-peer-port":              {holds: true},

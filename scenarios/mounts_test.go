@@ -18,6 +18,14 @@ What=/dev/sdc
 Where=/wal
 Type=xfs
 `
+	// stopsMountUnit unmounts a disk that has only the database.
+	stopsMountUnit = `-- db-1/etc/fstab --
+LABEL=db /var/lib/etcd/member/snap ext4 noatime 0 2
+-- stops-mount.sh --
+set -e
+systemctl stop etcd
+systemctl stop var-lib-etcd-member-snap.mount
+`
 	// keepsLostAndFound restores into the data directory after it has removed only etcd's files.
 	keepsLostAndFound = `-- cluster.yaml --
 system: {mounts: {/var/lib/etcd: ext4}}

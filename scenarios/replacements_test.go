@@ -34,6 +34,10 @@ var replacementDrills = []replacementDrill{
 		name: "empty and configured", scenario: "member-lost", cluster: "systemd", runbook: replacementRunbooks + "configure-and-join.sh",
 		flags: "--arg {victim-id}",
 	}},
+	{kind: harness.ReplacementEmpty, members: []string{"m1", "m2", "m3"}, realDrill: realDrill{
+		name: "empty with new disks", scenario: "member-lost", cluster: "testdata/own-disks", runbook: "joins-with-new-disks.sh",
+		flags: "--victim db-3 --arg {victim-id}",
+	}},
 	{kind: harness.ReplacementEmpty, realDrill: realDrill{
 		name: "empty and taken for configured", scenario: "member-lost", cluster: "systemd", runbook: replacementRunbooks + "join.sh",
 		flags: "--arg m1 --arg {victim-id} --arg m3", catches: "procedure-completed", cause: "does not install /etc/default/etcd",

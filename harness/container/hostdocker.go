@@ -36,7 +36,8 @@ func (k *realRack) fillDocker(ctx context.Context, h realhost.Host, m layout.Mem
 	_, wasProvisioned := k.provisioned.LoadOrStore(m.Host, true)
 	isReplacement := wasProvisioned || slices.ContainsFunc(k.cluster.NewMachines, func(other layout.Member) bool { return other.Host == m.Host })
 	if isReplacement && m.Container.EmptyReplacement {
-		script = "rmdir " + words.Quote(m.DataDir) + " || true" // it may be missing, or have files of the user
+		script = "rmdir " + words.Quote(m.DataDir) + " || true\n" // it may be missing, be a mount point, or have files of the user
+		script += m.ResetDisksScript()
 	} else if isReplacement {
 		script += "\n" + m.Container.Create
 	}

@@ -12,7 +12,6 @@ import (
 	"net/netip"
 	"net/url"
 	"os"
-	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -230,7 +229,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	}
 	var diskErr error
 	if spec.Faultable.Disk {
-		b.Disk, diskErr = diskOf(m)
+		b.Disk, diskErr = diskOf(m, k.WhyConfined())
 	}
 	boot, bootErr := json.Marshal(b)
 	files, filesErr := firstboot.Setup(m, machines, firstboot.SSH{User: k.cluster.SSHUser, Port: k.cluster.SSHPort, Key: k.key})
@@ -260,18 +259,20 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	return r, errors.Join(Supports(spec.Faultable), diskErr, bootErr, filesErr, setupErr)
 }
 
-// diskOf returns the mount point of a host's fault-injection file system. Unless the data has its own disk, it must be a parent
-// of the data directory, because runbooks rename the data directory.
-func diskOf(m layout.Member) (string, error) {
-	switch above := path.Dir(m.DataDir); {
-	case m.DataDisk() != "":
-		return m.DataDisk(), nil
-	case strings.HasPrefix(m.DataDir, harness.DiskMount+"/"):
-		return harness.DiskMount, nil
-	case above != "/":
-		return above, nil
+// diskOf returns the mount point of a host's fault-injection file system. A host without a user namespace cannot have mount
+// points inside it, because it has lost the right to mount when that file system's server starts.
+func diskOf(m layout.Member, whyConfined string) (string, error) {
+	disk := m.FaultableDisk()
+	if disk == "" {
+		return "", hint.Add(fmt.Errorf("disk faults are not supported for the data directory %s", m.DataDir), "choose a scenario without disk faults")
 	}
-	return "", hint.Add(fmt.Errorf("disk faults are not supported for the data directory %s", m.DataDir), "choose a scenario without disk faults")
+	for _, dir := range m.MountPaths() {
+		if whyConfined != "" && strings.HasPrefix(dir, disk+"/") {
+			return "", hint.Add(fmt.Errorf("%s cannot have the mount point %s inside %s, the disk that can fail, because %s", m.Hostname, dir, disk, whyConfined),
+				"this requires a user namespace: omit --no-user-namespace and run `firedrill doctor`, or choose a drill without disk faults")
+		}
+	}
+	return disk, nil
 }
 
 // bootLimit is how long sshd may take to listen.

@@ -23,8 +23,7 @@ func (f WipeData) Inject(ctx context.Context, s harness.Strike) ([]string, error
 	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		at := pathsOn(ctx, h)
 		if _, isReal := h.(realhost.Host); isReal { // etcd's user may not be allowed to create the directory
-			files := words.Quote(at.dir+"/member/snap") + " " + at.segments()
-			return runPausedAndKill(ctx, h, "rm -rf "+files+" && { rm -rf "+words.Quote(at.dir+"/member")+" || true; }") // a mount point stays
+			return runPausedAndKill(ctx, h, "rm -f "+at.segments()+" && "+supervisor.RemoveScript(at.dir+"/member"))
 		}
 		return runPausedAndKill(ctx, h, "rm -rf "+at.dir)
 	})

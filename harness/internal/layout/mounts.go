@@ -9,8 +9,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // MountPoint is a directory at which a node mounts a file system with etcd's data or its write-ahead log.
@@ -32,9 +34,9 @@ func (p MountPoint) Contains(name string) bool { return strings.HasPrefix(name+"
 // LogDir returns the directory of etcd's write-ahead log.
 func (m Member) LogDir() string { return etcdconfig.Of(m.Flags).WALDir() }
 
-// KeepsDataIn reports whether etcd's data directory or its write-ahead log is at a mount point or below it.
+// KeepsDataIn reports whether etcd's database or its write-ahead log is below a mount point.
 func (m Member) KeepsDataIn(p MountPoint) bool {
-	return p.Contains(m.DataDir) || p.Contains(m.LogDir())
+	return p.Contains(m.DataDir+"/member/snap") || p.Contains(m.LogDir())
 }
 
 // MountPaths returns the paths of the MountPoints.
@@ -49,15 +51,33 @@ func (m Member) MountPaths() (dirs []string) {
 // create one, because it does that by replacing the directory (renameWAL in server/storage/wal/wal.go).
 func (m Member) LogIsMountPoint() bool { return slices.Contains(m.MountPaths(), m.LogDir()) }
 
-// DataDisk returns the mount point of the data directory's own disk, or "" if it has none. The file systems of the operating
-// system and of Docker do not count, because a disk that can fail cannot carry them.
-func (m Member) DataDisk() (dir string) {
-	for _, p := range m.MountPoints {
-		if p.Contains(m.DataDir) && !slices.Contains([]string{"/usr", "/var", path.Dir(DockerVolumes)}, p.Path) {
-			dir = p.Path
+// OwnDisks returns the MountPaths without those of the operating system and of Docker. A machine need not have these to run etcd,
+// and a disk that can fail cannot carry them.
+func (m Member) OwnDisks() []string {
+	return slices.DeleteFunc(m.MountPaths(), func(dir string) bool { return dir == "/usr" || dir == "/var" || dir == path.Dir(DockerVolumes) })
+}
+
+// FaultableDisk returns the directory that disk faults apply to, or "" if there can be none. Unless the data has its own disk, it
+// is a parent of the data directory, because runbooks rename the data directory.
+func (m Member) FaultableDisk() string {
+	for _, dir := range slices.Backward(m.OwnDisks()) {
+		if (MountPoint{Path: dir}).Contains(m.DataDir) {
+			return dir
 		}
 	}
-	return dir
+	if strings.HasPrefix(m.DataDir, harness.DiskMount+"/") {
+		return harness.DiskMount
+	}
+	return strings.TrimSuffix(path.Dir(m.DataDir), "/")
+}
+
+// ResetDisksScript returns the commands that give OwnDisks the owner and the mode of a new file system.
+func (m Member) ResetDisksScript() string {
+	script := "true"
+	for _, dir := range m.OwnDisks() {
+		script += fmt.Sprintf(" && chown 0:0 %[1]s && chmod 755 %[1]s", words.Quote(dir))
+	}
+	return script
 }
 
 // IsMountPath reports whether a host can have a mount point at a path.

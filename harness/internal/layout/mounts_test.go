@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 func TestMountPointsComeFromEachSource(t *testing.T) {
@@ -29,6 +31,10 @@ func TestMountPointsComeFromEachSource(t *testing.T) {
 		"a tmpfs":            {files: unit(inData) + fstab + "tmpfs /data tmpfs size=1g", want: "/data:tmpfs", note: "keeps its files after a reboot"},
 		"above the log":      {files: unit("ExecStart=etcd --wal-dir /wal/etcd") + fstab + "/dev/b /wal ext4", want: "/wal:ext4"},
 		"at the log":         {files: unit("ExecStart=etcd --wal-dir /wal") + fstab + "/dev/b /wal ext4", want: "/wal:ext4", note: "cannot start without data"},
+		"inside the data": {
+			files: unit("ExecStart=etcd --data-dir /d --wal-dir /wal") + fstab + "/dev/b /d/member xfs\n/dev/c /d/member/snap xfs",
+			want:  "/d/member:xfs /d/member/snap:xfs",
+		},
 		"a mount unit": {
 			files: unit("ExecStart=etcd --data-dir /srv/etcd-a\n[Unit]\nRequires=srv-etcd\\x2da.mount\nRequiresMountsFor=/srv/etcd-a"+install) +
 				"-- all/etc/systemd/system/srv-etcd\\x2da.mount --\n[Mount]\nType=xfs",
@@ -78,12 +84,27 @@ func TestInvalidMountsAreRefused(t *testing.T) {
 	}
 }
 
-func TestTheDataDiskIsTheNearestThatCanFail(t *testing.T) {
-	for mounts, want := range map[string]string{"/var": "", "/var /var/lib /var/lib/etcd /wal": "/var/lib/etcd", "/var/lib/etcd/member/wal": ""} {
+func TestANewMachineKeepsTheMountPoints(t *testing.T) {
+	c := lose(t, samples+"testdata/own-disks", 0, harness.ReplacementNew, "m2")
+	NewWithT(t).Expect(c.NewMachines[0].MountPoints).To(And(HaveLen(2), Equal(c.Members[1].MountPoints)))
+}
+
+func TestOnlyEtcdsOwnDisksAreReset(t *testing.T) {
+	m := Member{MountPoints: []MountPoint{{Path: "/var"}, {Path: "/var/lib/docker"}, {Path: "/my wal"}}}
+	NewWithT(t).Expect(m.ResetDisksScript()).To(Equal("true && chown 0:0 '/my wal' && chmod 755 '/my wal'"))
+}
+
+func TestTheFaultableDiskIsTheNearestThatCanFail(t *testing.T) {
+	for dir, want := range map[string]string{"/var/lib/a/etcd": "/var/lib", "/srv/etcd": "/srv", "/etcd": ""} {
+		NewWithT(t).Expect(Member{DataDir: dir}.FaultableDisk()).To(Equal(want), dir)
+	}
+	for mounts, want := range map[string]string{
+		"/var": "/var/lib", "/var /var/lib /var/lib/etcd /wal": "/var/lib/etcd", "/var/lib/etcd/member/wal": "/var/lib",
+	} {
 		m := Member{DataDir: "/var/lib/etcd"}
 		for dir := range strings.FieldsSeq(mounts) {
 			m.MountPoints = append(m.MountPoints, MountPoint{Path: dir})
 		}
-		NewWithT(t).Expect(m.DataDisk()).To(Equal(want), mounts)
+		NewWithT(t).Expect(m.FaultableDisk()).To(Equal(want), mounts)
 	}
 }

@@ -79,13 +79,14 @@ func TestScriptsPassShellCheck(t *testing.T) {
 	}
 	// ShellCheck is slow, so these few scripts are chosen to cover the parts of the templates.
 	for dir, disaster := range map[string]string{
-		samples + "auth":            "member-lost",
-		samples + "backup-job":      "data-lost",
-		samples + "compose-hosts":   "member-lost",
-		samples + "compose-patroni": "data-lost",
-		samples + "config-file":     "quorum-lost",
-		samples + "kubeadm-tls":     "data-lost",
-		samples + "tls":             "member-lost",
+		samples + "auth":               "member-lost",
+		samples + "backup-job":         "data-lost",
+		samples + "compose-hosts":      "member-lost",
+		samples + "compose-patroni":    "data-lost",
+		samples + "config-file":        "quorum-lost",
+		samples + "kubeadm-tls":        "data-lost",
+		samples + "testdata/own-disks": "member-lost",
+		samples + "tls":                "member-lost",
 	} {
 		check := exec.Command("shellcheck", "-")
 		check.Stdin = strings.NewReader(generate(t, dir, disaster).Script)

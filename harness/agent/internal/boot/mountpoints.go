@@ -22,7 +22,7 @@ func splitMountPoints(b realhost.Boot) (before, inside []string) {
 		case dir == b.Disk:
 		case b.Disk == "" || !strings.HasPrefix(dir, b.Disk+"/"):
 			before = append(before, dir)
-		case b.UserNamespace: // any other host has lost the right to mount when the server starts
+		default:
 			inside = append(inside, dir)
 		}
 	}

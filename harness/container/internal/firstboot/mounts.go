@@ -3,6 +3,7 @@ package firstboot
 import (
 	_ "embed" // for the script
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
@@ -17,8 +18,11 @@ func mountPoints(m layout.Member) string {
 	}
 	script := mountsScript
 	for _, p := range m.MountPoints {
-		if slices.Contains(ownedBy(m), p.Path+"/") || p.Path == m.LogDir() || p.Path == m.DataDir+"/member" {
+		if slices.Contains(ownedBy(m), p.Path+"/") || p.Path == m.LogDir() {
 			script += call("own_if_empty", p.Path)
+		}
+		if member := m.DataDir + "/member"; strings.HasPrefix(p.Path+"/", member+"/") {
+			script += call("own", member, p.Path)
 		}
 		if p.HasLostAndFound() {
 			script += call("add_lost_and_found", p.Path)

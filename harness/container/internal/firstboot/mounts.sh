@@ -1,7 +1,9 @@
 # mounts.sh follows firstboot.sh on a host with mount points, which the boot has already made.
 
+own() { chown "${user:?}:${group:?}" "$@"; }
+
 # own_if_empty DIR gives etcd's user a directory that firstboot.sh would have created for it.
-own_if_empty() { [ ! -d "$1" ] || [ -n "$(ls -A "$1")" ] || chown "${user:?}:${group:?}" "$1"; }
+own_if_empty() { [ ! -d "$1" ] || [ -n "$(ls -A "$1")" ] || own "$1"; }
 
 add_lost_and_found() { install -d -m 700 "$1/lost+found"; }
 

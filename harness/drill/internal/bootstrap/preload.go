@@ -63,13 +63,13 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 }
 
 // restoreScript restores the snapshot inside the data directory and moves it up, because etcd 3.4 refuses a directory that
-// exists. It moves only the log's files, because the directories above them may be mount points.
+// exists. It moves only files, because the directories above them may be mount points.
 const restoreScript = `set -e; data=%s wal=%s
 %s snapshot restore ` + snapshotOnHost + ` --data-dir "$data/preload"%s
 %s
-mkdir -p "$data/member" "$wal"
-chmod 700 "$data/member" "$wal"
-mv "$data/preload/member/snap" "$data/member/snap"
+mkdir -p "$data/member/snap" "$wal"
+chmod 700 "$data/member" "$data/member/snap" "$wal"
+mv "$data"/preload/member/snap/* "$data/member/snap"
 mv "$data"/preload/member/wal/* "$wal"
 rm -r "$data/preload" ` + snapshotOnHost
 

@@ -31,6 +31,7 @@ func (s *Site) HostEvidence(ctx context.Context) []harness.SiteHost {
 			is.Problem = state.Problem
 			is.ProblemKind = state.ProblemKind
 			is.ByHand = state.ByHand
+			s.recordDurableDirs(name, state)
 			if h, ok := h.(harness.Impairable); ok {
 				for _, i := range h.Impairments() {
 					if text, err := s.describeActiveFault(ctx, name, state, i); err != nil {

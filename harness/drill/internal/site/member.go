@@ -34,7 +34,7 @@ type Member struct {
 	Clients  []harness.TLSFiles // the certificates of the clients on the host
 	Operator harness.TLSFiles   // the operator's certificates, unless Clients already has them
 
-	DataDisk        string // the mount point of the data directory's own disk; "": it has none
+	FaultableDisk   string // the directory that disk faults apply to; "": harness.DiskMount
 	LogIsMountPoint bool   // etcd cannot create its write-ahead log
 
 	// UnpublishedURL is the advertised client URL, if only other containers can reach it. Hosts.URLs then returns the URL that

@@ -1,9 +1,9 @@
 package site
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"path"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -33,17 +33,28 @@ func (s *Site) describeActiveFault(ctx context.Context, host string, etcd harnes
 	return "", err
 }
 
-// usesFaultyDisk reports whether etcd may have data on the disk that faults apply to. That is the own disk of the initial
-// data directory, if it has one. Otherwise it is harness.DiskMount or, if that directory is elsewhere, its parent.
+// usesFaultyDisk reports whether etcd may have data on the disk that faults apply to.
 func (s *Site) usesFaultyDisk(host string, etcd harness.EtcdState) bool {
-	installedDir := s.Hosts.DataDir(host).Dir
-	disk := harness.DiskMount + "/"
-	if own := s.Provider.Member(host).DataDisk; own != "" {
-		disk = own + "/"
-	} else if !strings.HasPrefix(installedDir, disk) {
-		disk = path.Dir(installedDir) + "/"
+	return etcd.DataDir == "" || s.isOnFaultyDisk(host, etcd.DataDir) || s.isOnFaultyDisk(host, etcd.WALDir)
+}
+
+func (s *Site) isOnFaultyDisk(host, dir string) bool {
+	return strings.HasPrefix(dir+"/", cmp.Or(s.Provider.Member(host).FaultableDisk, harness.DiskMount)+"/")
+}
+
+// recordDurableDirs records etcd's present and initial directories that keep their unsynced writes when the power is cut,
+// although the hosts have disks that lose them.
+func (s *Site) recordDurableDirs(host string, etcd harness.EtcdState) {
+	if !s.Cluster.Faultable.Disk {
+		return
 	}
-	return etcd.DataDir == "" || strings.HasPrefix(etcd.DataDir+"/", disk) || strings.HasPrefix(etcd.WALDir+"/", disk)
+	installed := s.Hosts.DataDir(host)
+	for _, dir := range []string{installed.Dir, installed.WAL, etcd.DataDir, etcd.WALDir} {
+		dir = strings.TrimSuffix(dir, "/member/wal") // the data directory stands for its log
+		if dir != "" && !s.isOnFaultyDisk(host, dir) {
+			s.Recorder.AddAssumption("a power failure loses no writes in %s, which is outside the disk that can fail", dir)
+		}
+	}
 }
 
 // FilledByFault reports whether a fault explains that there is no space on a host.

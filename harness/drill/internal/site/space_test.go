@@ -3,6 +3,7 @@ package site_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -42,6 +43,43 @@ func TestASmallDiskIsHealedOnlyIfItWasSeenToHaveRoom(t *testing.T) {
 		ev := &harness.Evidence{Hosts: []string{"m1"}, Site: sitetest.Build(t, 0, m1).HostEvidence(t.Context())}
 		if got := (check.FaultsHealed{}).Judge(ev); got.Verdict != c.want {
 			t.Errorf("%d bytes used, error %v: got %+v, want %s", c.used, c.err, got, c.want)
+		}
+	}
+}
+
+// movedEtcd is a host whose etcd uses other directories than at first.
+type movedEtcd struct {
+	*sitetest.Host
+	data, log string
+}
+
+func (h movedEtcd) Etcd(context.Context) (harness.EtcdState, error) {
+	return harness.EtcdState{PID: 9, DataDir: h.data, WALDir: h.log}, nil
+}
+
+func TestDataOutsideTheFaultableDiskIsAnAssumption(t *testing.T) {
+	for _, c := range []struct {
+		data, log string
+		canFail   bool
+		outside   string
+	}{
+		{"/var/lib/new", "/var/lib/new/member/wal", true, ""},
+		{"/var/lib/etcd", "/wal/etcd", true, "/wal/etcd"},
+		{"/srv/new", "/srv/new/member/wal", true, "/srv/new"},
+		{"/srv/new", "/srv/new/member/wal", false, ""},
+	} {
+		m1 := sitetest.New("m1")
+		m1.Extended = &movedEtcd{Host: m1, data: c.data, log: c.log}
+		s := sitetest.Build(t, 0, m1)
+		s.Cluster.Faultable.Disk = c.canFail
+		s.HostEvidence(t.Context())
+
+		var want []string
+		if c.outside != "" {
+			want = []string{"a power failure loses no writes in " + c.outside + ", which is outside the disk that can fail"}
+		}
+		if got := s.Recorder.Evidence().Assumptions; !slices.Equal(got, want) {
+			t.Errorf("%+v: got %q, want %q", c, got, want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package clusterimport
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,15 +15,38 @@ func (n *node) findMounts() {
 	if list == "" {
 		n.note("could not determine whether %s is on a disk of its own; if it is, set system.mounts in %s", n.member.DataDir, settingsFile)
 	}
+	var others []layout.MountPoint
 	for line := range strings.Lines(list) {
 		p := parseMount(line)
-		if !layout.IsMountPath(p.Path) || !n.member.KeepsDataIn(p) {
+		if !layout.IsMountPath(p.Path) {
+			continue
+		}
+		if !n.member.KeepsDataIn(p) {
+			others = append(others, p)
 			continue
 		}
 		if n.system.Mounts == nil {
 			n.system.Mounts = map[string]string{}
 		}
 		n.system.Mounts[p.Path] = p.Type
+	}
+	n.noteLinkedMounts(others)
+}
+
+// noteLinkedMounts names those of the mounts that etcd reaches through a symlink. A mount point in the place of the link would be
+// wrong, because a runbook can remove or rename a link.
+func (n *node) noteLinkedMounts(mounts []layout.MountPoint) {
+	for _, dir := range []string{n.member.DataDir, n.member.LogDir()} {
+		if len(mounts) == 0 || !isPath(dir) {
+			continue
+		}
+		target := n.shell.ask(resolvePath, dir)
+		mounts = slices.DeleteFunc(mounts, func(p layout.MountPoint) bool {
+			if p.Contains(target) {
+				n.note("%s is on the disk at %s through a symlink, so a drill does not reproduce that mount point", dir, p.Path)
+			}
+			return p.Contains(target)
+		})
 	}
 }
 

@@ -3,6 +3,7 @@
 package clusterimport
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -40,4 +41,15 @@ func TestImportNotesThatItCannotSeeTheMountPoint(t *testing.T) {
 	text, err := run(t, Options{}, "a")
 	must(t, err)
 	wantIn(t, text, "could not determine whether /srv/data is on a disk of its own")
+}
+
+func TestImportNamesAMountPointBehindASymlink(t *testing.T) {
+	fakeNodes(t, podNode+"-- a/mnt/ssd/member/wal/0.wal --\n-- a/says/mounts --\n/ ext4 /\n/boot ext4 /\n/mnt/ssd xfs /")
+	must(t, os.RemoveAll("a/srv/data"))
+	must(t, os.MkdirAll("a/srv", 0o755))
+	must(t, os.Symlink("../mnt/ssd", "a/srv/data"))
+	text, err := run(t, Options{}, "a")
+	must(t, err)
+	wantIn(t, text, "/srv/data is on the disk at /mnt/ssd through a symlink")
+	NewWithT(t).Expect(text).NotTo(Or(ContainSubstring("disk at /boot"), ContainSubstring("wal is on the disk")))
 }

@@ -66,9 +66,9 @@ func (m member) walDir() string {
 	return ""
 }
 
-// mountPoints returns the mount points whose paths a shell neither splits nor expands.
+// mountPoints returns the mount points of etcd's own disks whose paths a shell neither splits nor expands.
 func (m member) mountPoints() []string {
-	return slices.DeleteFunc(m.MountPaths(), func(dir string) bool { return !layout.IsSearchDir(dir) })
+	return slices.DeleteFunc(m.OwnDisks(), func(dir string) bool { return !layout.IsSearchDir(dir) })
 }
 
 // volume returns the named volume with the data, or "".

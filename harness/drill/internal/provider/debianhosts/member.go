@@ -32,7 +32,7 @@ func (p *Provider) Member(host string) site.Member {
 		Name: m.Name, Names: namesOf(m, p.site.Hosts.Named(host)), UnpublishedURL: p.unpublishedURL(m),
 		Unit: m.Unit, Container: m.Container, ManifestDir: supervision.ManifestDir(), StopCommand: supervision.StopCommand(),
 		Units: append(units, m.StandIns...), Birth: m.Birth, SharesHost: true,
-		DataDisk: m.DataDisk(), LogIsMountPoint: m.LogIsMountPoint(),
+		FaultableDisk: m.FaultableDisk(), LogIsMountPoint: m.LogIsMountPoint(),
 		DataDir: m.DataDir, Owner: cmp.Or(m.User, "root") + ":" + m.Group, TLS: m.TLS, Clients: m.Clients, Operator: p.layout.Operator,
 	}
 }

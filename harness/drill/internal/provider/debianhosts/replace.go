@@ -49,14 +49,14 @@ func (p *Provider) recordFirewallsOfNewMachines(ctx context.Context) {
 }
 
 // provisionEmpty starts a machine that has the software and the user's other files, but neither etcd's configuration nor its
-// certificates. etcd's unit is not enabled.
+// certificates. etcd's unit is not enabled, and its disks belong to root.
 func (p *Provider) provisionEmpty(ctx context.Context, name string) error {
 	if err := p.site.Provision(ctx, name); err != nil {
 		return err
 	}
 
 	h, m := p.site.Hosts.Named(name), p.layoutOf(name)
-	script := "rm -f --"
+	script := m.ResetDisksScript() + " && rm -f --"
 	for _, file := range m.ConfigurationFiles() {
 		script += " " + words.Quote(file)
 	}

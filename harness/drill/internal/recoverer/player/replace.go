@@ -95,7 +95,7 @@ func (p *player) clear(ctx context.Context, host string) error {
 	installed := p.site.Hosts.DataDir(host)
 	data := cmp.Or(state.DataDir, installed.Dir)
 	wal := cmp.Or(state.WALDir, installed.WAL)
-	return supervisor.Run(ctx, h, "rm -rf "+words.Quote(data+"/member")+" "+words.Quote(wal)+"/*")
+	return supervisor.Run(ctx, h, "rm -rf "+words.Quote(wal)+"/* && "+supervisor.RemoveScript(data+"/member"))
 }
 
 // join starts the etcd of a member that was added, and waits until these voters list it as started.
