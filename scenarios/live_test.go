@@ -106,6 +106,7 @@ var liveCases = map[string]liveCase{
 	"starvation.one-host":                {},
 	"lack.restore-pod-sh":                {},
 	"lack.kubectl-sh":                    {},
+	"lack.stops-mount-sh":                {},
 
 	"application.three-fates": {violates: "applications-work applications-survive-reboot"},
 	"docker.hosts-restore":    {holds: true},
