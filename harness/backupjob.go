@@ -24,7 +24,7 @@ type BackupJobRecord struct {
 	Runs []JobRun `json:"runs,omitempty"`
 	// Schedule is nil for a script, for a timer that could not be read, and in evidence of older versions.
 	Schedule *BackupSchedule `json:"schedule,omitempty"`
-	// InDisaster is nil for a documented procedure, in the drills of a policy, and in evidence of older versions.
+	// InDisaster is nil for a documented procedure, on a game day, in the drills of a policy, and in evidence of older versions.
 	InDisaster *DisasterRun `json:"in_disaster,omitempty"`
 }
 
@@ -42,7 +42,8 @@ type DisasterRun struct {
 	Alarm  bool `json:"alarm,omitempty"`  // that member reported an alarm
 	// NotRun says why the job did not run, or is "".
 	NotRun string `json:"not_run,omitempty"`
-	// Failure is set if the job ran, and left no new, usable backup.
+	// Failure is set if the job ran, and left no new, usable backup, or did so only because the drill ended an etcdctl that would
+	// have waited for ever.
 	Failure *JobFailure `json:"failure,omitempty"`
 	// EndedClient is true if the drill ended an etcdctl that waited for an unreachable member.
 	EndedClient bool `json:"ended_client,omitempty"`

@@ -14,8 +14,7 @@ type Batch struct {
 	// Plan identifies the plan of `firedrill test`, and WithoutRunbook has the disasters that it leaves out.
 	Plan           string   `json:"plan,omitempty"`
 	WithoutRunbook []string `json:"without_runbook,omitempty"`
-	// RPO is the plan's recovery point objective, in milliseconds. No drill checks it. It stands for the backup
-	// interval if the user's job has no schedule.
+	// RPO is the plan's recovery point objective, in milliseconds. It is only recorded: no drill checks it.
 	RPO int64 `json:"rpo_ms,omitempty"`
 }
 

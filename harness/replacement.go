@@ -36,6 +36,8 @@ type ReplacementRecord struct {
 	// Lost are the hosts that the disaster destroyed. Hosts are the machines that took their places, in the same order.
 	Lost  []string `json:"lost"`
 	Hosts []string `json:"hosts,omitempty"`
+	// NoContainers is true if a prepared machine has never run etcd's container, as cluster.yaml can say.
+	NoContainers bool `json:"no_containers,omitempty"`
 	// MissingFiles has, by host, etcd's configuration files and certificates that an empty machine still lacked at collection.
 	MissingFiles map[string][]string `json:"missing_files,omitempty"`
 }

@@ -9,17 +9,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// assumptions derive Report.Assumed. Each returns a short phrase that follows "assumed", or "" if it does not apply.
-var assumptions = []func(*harness.Evidence) string{
-	assumedEtcdVersion, assumedReplacements, assumedBackup, assumedRunInDisaster, assumedDatabase,
-}
-
-// assumedOf returns Report.Assumed: what follows from the evidence, and then what only the running drill knew.
-func assumedOf(ev *harness.Evidence) (assumed []string) {
-	for _, derive := range assumptions {
-		if text := derive(ev); text != "" {
-			assumed = append(assumed, text)
-		}
+// assumedOf returns Report.Assumed: what follows from the evidence, and then what only the running drill knew. Each is a short
+// phrase that follows "assumed".
+func assumedOf(ev *harness.Evidence, loss *harness.Loss) []string {
+	restored := restoredBackup(ev, loss)
+	derived := []string{
+		assumedEtcdVersion(ev), assumedReplacements(ev), assumedBackup(ev, restored), assumedRunInDisaster(ev), assumedDatabase(ev),
+	}
+	assumed := slices.DeleteFunc(derived, func(text string) bool { return text == "" })
+	if len(assumed) == 0 {
+		return slices.Clone(ev.Assumptions)
 	}
 	return append(assumed, ev.Assumptions...)
 }
@@ -58,6 +57,9 @@ func assumedReplacements(ev *harness.Evidence) string {
 			one, several = "an empty replacement with the old address", "empty replacements with the old addresses"
 		case harness.ReplacementPrepared, harness.ReplacementNew, harness.ReplacementNone:
 		}
+		if r.NoContainers {
+			one, several = "a replacement with your files but no containers", "replacements with your files but no containers"
+		}
 	}
 	if len(hosts) == 1 {
 		return one + " for " + hosts[0]
@@ -65,15 +67,26 @@ func assumedReplacements(ev *harness.Evidence) string {
 	return several + " for " + words.And(hosts)
 }
 
-// mayHaveUsedBackup reports whether the recovery restored a snapshot, or had to read one.
-func mayHaveUsedBackup(ev *harness.Evidence) bool {
-	_, replaced := ev.At(harness.HistoryReplaced)
-	forced := slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool { return s.EtcdStart != nil && s.Forced })
-	return (replaced && !forced) || ev.Deletion != nil
+// restoredBackup returns the backup that the recovered data may come from, or nil.
+func restoredBackup(ev *harness.Evidence, loss *harness.Loss) *harness.Backup {
+	if loss == nil || loss.Cut == 0 {
+		return nil
+	}
+	for i, b := range slices.Backward(ev.Backups) {
+		if may, _ := ev.CameFrom(b); may && b.Revision == loss.Cut {
+			return &ev.Backups[i]
+		}
+	}
+	return nil
 }
 
-func assumedBackup(ev *harness.Evidence) string {
-	if ev.BackupJob != nil || len(ev.Backups) == 0 || !mayHaveUsedBackup(ev) {
+func assumedBackup(ev *harness.Evidence, restored *harness.Backup) string {
+	switch {
+	case restored != nil && restored.InDisaster:
+		return "a backup that the job took after the disaster"
+	case ev.BackupJob != nil || len(ev.Backups) == 0:
+		return ""
+	case restored == nil && ev.Deletion == nil: // deleted keys can be copied from a backup without a restore
 		return ""
 	}
 	text := "a backup that the drill supplied"
@@ -89,14 +102,13 @@ func assumedRunInDisaster(ev *harness.Evidence) string {
 	}
 	run := ev.BackupJob.InDisaster
 	saved := slices.ContainsFunc(ev.Backups, func(b harness.Backup) bool { return b.InDisaster })
-	isSpoiled := ev.Complication != nil && ev.Complication.Backup != ""
 	switch {
 	case run.NotRun != "" && run.Serves:
 		return "no backup is due before the recovery (" + run.NotRun + ")"
-	case saved && run.EndedClient:
+	case saved && run.Failure != nil:
 		return "a timeout for the backup job's etcdctl, which waited for an unreachable member"
-	case saved && !isSpoiled && mayHaveUsedBackup(ev):
-		return "a backup that the job took after the disaster"
+	case run.NotRun == "" && ev.Replacement != nil && ev.Replacement.Kind == harness.ReplacementBooted:
+		return "no backup is due after a replacement has booted"
 	}
 	return ""
 }

@@ -9,10 +9,18 @@ import (
 )
 
 func TestAssumptionsFollowFromTheEvidence(t *testing.T) {
+	const cut = 50
 	restoreOnNewHost := func(ev *harness.Evidence) {
 		ev.Gone = map[string]time.Duration{"m1": time.Second, "m2": time.Minute} // the recovery destroyed m2
 		ev.Marks[harness.HistoryReplaced] = 3 * time.Second
-		ev.Backups = []harness.Backup{{Name: "b1"}}
+		ev.Backups = []harness.Backup{{Name: "b1", Revision: cut}}
+	}
+	jobRanInDisaster := func(older, newer int64) func(*harness.Evidence) {
+		return func(ev *harness.Evidence) {
+			ev.BackupJob = &harness.BackupJobRecord{InDisaster: &harness.DisasterRun{}}
+			ev.Backups = []harness.Backup{{Revision: older}, {Revision: newer, InDisaster: true}}
+			ev.Starts = []harness.HostStart{{EtcdStart: &harness.EtcdStart{Data: harness.OtherData}}}
+		}
 	}
 	for name, tt := range map[string]struct {
 		change func(*harness.Evidence)
@@ -37,6 +45,36 @@ func TestAssumptionsFollowFromTheEvidence(t *testing.T) {
 				ev.Replacement = &harness.ReplacementRecord{Kind: harness.ReplacementEmpty, Lost: ev.BornHosts, Hosts: ev.BornHosts}
 			},
 			[]string{"empty replacements with the old addresses for m1 and m2"},
+		},
+		"a restore, and then a forced start": {
+			func(ev *harness.Evidence) {
+				ev.Backups = []harness.Backup{{Revision: cut}}
+				ev.Starts = []harness.HostStart{{EtcdStart: &harness.EtcdStart{Forced: true}}}
+			},
+			[]string{"a backup that the drill supplied"},
+		},
+		"a survivor's snapshot":          {func(ev *harness.Evidence) { ev.Backups = []harness.Backup{{Revision: cut - 1}} }, nil},
+		"the backup from the disaster":   {jobRanInDisaster(cut-1, cut), []string{"a backup that the job took after the disaster"}},
+		"the backup before the disaster": {jobRanInDisaster(cut, cut+1), nil},
+		"a job that needed a timeout": {
+			func(ev *harness.Evidence) {
+				jobRanInDisaster(cut, cut+1)(ev)
+				ev.BackupJob.InDisaster.Failure = &harness.JobFailure{}
+			},
+			[]string{"a timeout for the backup job's etcdctl, which waited for an unreachable member"},
+		},
+		"a job, and a booted machine": {
+			func(ev *harness.Evidence) {
+				jobRanInDisaster(cut, cut+1)(ev)
+				ev.Replacement = &harness.ReplacementRecord{Kind: harness.ReplacementBooted, Lost: []string{"m1"}, Hosts: []string{"m1"}}
+			},
+			[]string{"a prepared and booted replacement for m1", "no backup is due after a replacement has booted"},
+		},
+		"a machine without containers": {
+			func(ev *harness.Evidence) {
+				ev.Replacement = &harness.ReplacementRecord{Kind: harness.ReplacementPrepared, NoContainers: true, Lost: []string{"m1"}, Hosts: []string{"m1"}}
+			},
+			[]string{"a replacement with your files but no containers for m1"},
 		},
 		"no replacement": {
 			func(ev *harness.Evidence) {
@@ -64,7 +102,7 @@ func TestAssumptionsFollowFromTheEvidence(t *testing.T) {
 	} {
 		ev := &harness.Evidence{Cluster: "systemd", BornHosts: []string{"m1", "m2"}, Marks: map[harness.Mark]time.Duration{harness.ProcedureBegan: 2 * time.Second}}
 		tt.change(ev)
-		if got := assumedOf(ev); !slices.Equal(got, tt.want) {
+		if got := assumedOf(ev, &harness.Loss{Cut: cut}); !slices.Equal(got, tt.want) {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}
 	}

@@ -306,7 +306,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	}
 	r.Diagnosis = shapeOf(ev, r.Verdict)
 	r.VersionMismatch = versionMismatchOf(ev)
-	r.Assumed = assumedOf(ev)
+	r.Assumed = assumedOf(ev, loss)
 	r.Cluster = ev.Cluster
 	r.RealHosts = realHostsOf(ev)
 	r.StoppedAt = stopOf(ev, r)

@@ -66,7 +66,7 @@ func replacementCases() []drillCase {
 	join := realDrill{name: "prepared-machine", scenario: "member-lost", cluster: "docker", runbook: dockerRunbooks + "../teams/join-if-new.sh", flags: "--rate 40 --on m3"}
 	prepared := join.asCase().expecting(func(report reports.Report) {
 		expectVerdict(report, harness.Violated)
-		expectAssumed(report, "prepared replacement")
+		Expect(report.Assumed).To(ContainElement(ContainSubstring("prepared replacement")))
 	})
 
 	empty := join.asCase()
@@ -93,14 +93,18 @@ func departureCases() []drillCase {
 		}),
 		losesMetrics.asCase().expecting(func(report reports.Report) {
 			expectFinding(report, "as-safe-as-before", harness.Violated, "port 2381")
-			expectAssumed(report, "does not start the service dashboard")
-			expectAssumed(report, "skips the remaining steps of docker-start")
+			expectAssumed(report, "service dashboard")
+			expectAssumed(report, "the remaining steps of docker-start")
 		}),
 	}
 }
 
-// expectAssumed also looks at the notes, because older recordings have their assumptions there.
+// expectAssumed looks at the notes only in a recording that is too old to have assumptions.
 func expectAssumed(report reports.Report, part string) {
 	GinkgoHelper()
-	Expect(fmt.Sprint(report.Assumed, report.Runbook.Notes)).To(ContainSubstring(part))
+	said := fmt.Sprint(report.Assumed)
+	if ev := evidenceOf(GinkgoT(), report); ev.Assumptions == nil && ev.BackupHosts == nil && ev.Replacement == nil {
+		said = fmt.Sprint(report.Runbook.Notes)
+	}
+	Expect(said).To(ContainSubstring(part))
 }

@@ -69,7 +69,7 @@ func luckCases() []drillCase {
 
 		onReal(realDrill{name: "small bump", cluster: "systemd", runbook: dir + "local-restore.sh", flags: strictAlone + " --arg 10000"}).expecting(func(report reports.Report) {
 			expectVerdict(report, harness.Violated)
-			expectFinding(report, "bump-covers-interval", harness.Violated, "an assumed backup interval (24 h)")
+			expectFinding(report, "bump-covers-interval", harness.Violated, "an assumed backup interval")
 			expectFinding(report, "revisions-unique", harness.Held, "")
 			Expect(report.Assumed).To(ContainElement(ContainSubstring("too small to test timeouts")))
 		}),

@@ -102,9 +102,12 @@ func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	var lostOn []string
+	var newest int64 // among the files that the fault has left
 	for _, f := range ev.BackupJob.Files {
 		if f.Lost {
 			lostOn = append(lostOn, cmp.Or(f.Host, "S3"))
+		} else {
+			newest = max(newest, f.Revision)
 		}
 	}
 
@@ -115,6 +118,8 @@ func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
 		return violated(nil, "all backups were lost, because they were stored only on %s", hosts)
 	case len(ev.BackupJob.Remaining()) == 0:
 		return violated(nil, "the backup job ran in the disaster, and destroyed its last good backup")
+	case ev.BackupJob.Remaining()[0].Revision < newest:
+		return held("the backup job ran in the disaster, and destroyed its newest backup, but %s survived", words.Count(len(ev.BackupJob.Remaining()), "older file"))
 	case len(lostOn) == 0:
 		return held("%s survived the disaster, and no backup was lost", words.Count(all, "file"))
 	}

@@ -54,9 +54,15 @@ func (BumpCoversInterval) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("the data matches no recovery point")
 	}
 	for _, b := range slices.Backward(ev.Backups) {
-		if b.Kept() && c.revisions.has(b.Revision) {
-			return judgeBump(ev, b.Revision, h.firstNew)
+		may, certain := ev.CameFrom(b)
+		if !may || !b.Kept() || !c.revisions.has(b.Revision) {
+			continue
 		}
+		result := judgeBump(ev, b.Revision, h.firstNew)
+		if result.Verdict == harness.Violated && !certain {
+			return notSeen("it is unknown whether %s or a member's own data was restored; %s", b.Name, result.Detail)
+		}
+		return result
 	}
 	return held("the data does not come from a backup")
 }
@@ -83,13 +89,12 @@ func judgeBump(ev *harness.Evidence, restored, firstNew int64) harness.Result {
 	return held("the revision was bumped by %s; %s", words.Number(bump), text)
 }
 
-// backupInterval returns the longest time between two backups in production, and what that is based on.
+// backupInterval returns the longest time between two backups in production, and what that is based on. Without a schedule it is
+// short, so that a guess reports only a bump that is too small for almost any job. A plan has no effect, because the command that
+// repeats a drill does not read it.
 func backupInterval(ev *harness.Evidence) (every time.Duration, source string) {
-	switch {
-	case ev.BackupJob != nil && ev.BackupJob.Schedule != nil:
+	if ev.BackupJob != nil && ev.BackupJob.Schedule != nil {
 		return ev.BackupJob.Schedule.Interval, "the backup job's interval"
-	case ev.Batch != nil && ev.Batch.RPO > 0:
-		return time.Duration(ev.Batch.RPO) * time.Millisecond, "the plan's RPO"
 	}
-	return 24 * time.Hour, "an assumed backup interval"
+	return time.Hour, "an assumed backup interval"
 }

@@ -78,10 +78,11 @@ func judgeUnrepeated(ev *harness.Evidence, unique harness.Result) harness.Result
 	}
 
 	for _, b := range ev.Backups {
+		may, certain := ev.CameFrom(b)
 		switch {
 		case !b.Kept() || b.Revision < h.greatest:
 			continue // a restore of this backup would have lost writes
-		case b.InDisaster && !mayHaveRestored(ev):
+		case !may:
 			continue // the data came from a member, which had the same
 		case h.firstNew != math.MaxInt64 && h.firstNew-b.Revision > h.acked:
 			continue // a bump has skipped more revisions than could have been lost
@@ -93,27 +94,12 @@ func judgeUnrepeated(ev *harness.Evidence, unique harness.Result) harness.Result
 		switch {
 		case len(c.revisions) == 0 || len(c.wrong) > 0:
 			continue
-		case b.InDisaster && !mayHaveCopiedMember(ev):
+		case b.InDisaster && certain:
 			return violated(nil, "without a large revision bump, revision numbers are used twice after any backup but %s, which is from the disaster", b.Name)
 		}
 		return notSeen("no acknowledged write was newer than %s, so no revision number could have been used twice", b.Name)
 	}
 	return unique
-}
-
-// mayHaveRestored reports whether the scenario expects a restore from a backup, and no member was forced to go on with its own
-// data instead.
-func mayHaveRestored(ev *harness.Evidence) bool {
-	_, expected := promisedData(ev).(CutAtSnapshot)
-	return expected && !slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool { return s.EtcdStart != nil && s.Forced })
-}
-
-// mayHaveCopiedMember reports whether the recovery took a snapshot of its own, or restored a copy of a member's database. The
-// data does not tell these from a backup that was taken in the disaster.
-func mayHaveCopiedMember(ev *harness.Evidence) bool {
-	return slices.ContainsFunc(ev.Calls, func(c harness.StepCall) bool {
-		return c.Subcommand == "snapshot save" || slices.Contains(c.Args, "--skip-hash-check")
-	})
 }
 
 // usedNoBackup reports whether the recovery certainly restored none of the job's backups. A procedure must fetch one

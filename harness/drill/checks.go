@@ -214,7 +214,8 @@ func (c *checks) addHazardsOfBackups(p plan) {
 		return
 	}
 	hasUsersJob := hasCheck(c.promises, check.BackupSurvives{})
-	if hasUsersJob && backups.RunsInDisaster(p.scenario.Backups) && !hasCheck(c.premises, check.QuorumWasLost{}) {
+	runsInDisaster := hasUsersJob && backups.RunsInDisaster(p.scenario.Backups) && !p.kind.gameDay
+	if runsInDisaster && !hasCheck(c.premises, check.QuorumWasLost{}) {
 		c.hazards = append(c.hazards, check.BackupsContinue{})
 	}
 	if hasCheck(c.promises, check.CutAtSnapshot{}) || hasCheck(c.promises, check.DeletionUndone{}) {

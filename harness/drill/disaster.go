@@ -369,7 +369,8 @@ func (d *drill) recover(ctx context.Context) error {
 		return d.recoverer.Close() // a game day was ended before the fault
 	}
 
-	if err := d.site.Provider.BeforeRecovery(ctx, site.Recovery{Manual: d.plan.kind.manual, Members: d.plan.promisedMembers()}); err != nil {
+	recovery := site.Recovery{Manual: d.plan.kind.manual, GameDay: d.plan.kind.gameDay, Members: d.plan.promisedMembers()}
+	if err := d.site.Provider.BeforeRecovery(ctx, recovery); err != nil {
 		return err
 	}
 	if job := d.recorder.Evidence().BackupJob; job != nil && job.InDisaster != nil && job.InDisaster.NotRun != "" {

@@ -61,6 +61,9 @@ func (p *plan) chooseReplacement(o Options) error {
 		return err
 	}
 	p.replacement = &harness.ReplacementRecord{Kind: p.layout.Replacement, Lost: p.layout.Lost}
+	if c := p.layout.Members[0].Container; c != nil && p.replaces(harness.ReplacementPrepared) {
+		p.replacement.NoContainers = c.EmptyReplacement
+	}
 	for _, lost := range p.layout.Lost {
 		if successor := p.layout.Successor(lost); successor != "" {
 			p.replacement.Hosts = append(p.replacement.Hosts, successor)

@@ -80,7 +80,6 @@ type Dockerd struct {
 type Warning struct {
 	Problem              string // the start of a sentence that Subject completes
 	Subject, Place, Hint string
-	// Departs means that the drill runs something different from the user's nodes, so the drill's result must include the
-	// warning.
-	Departs bool
+	// Assumed is set if the drill runs something different from the user's nodes. It says what, as a phrase that follows "assumed".
+	Assumed string
 }

@@ -85,7 +85,8 @@ func (d *inDocker) readImage() error {
 		if !isEtcdImage(d.Image) {
 			n.cluster.warn(Warning{
 				Problem: "the drill's etcd runs without the entrypoint and the programs of the missing image", Subject: d.Image, Place: n.start,
-				Hint: "pull the image, or copy its build context into the cluster directory", Departs: true,
+				Hint:    "pull the image, or copy its build context into the cluster directory",
+				Assumed: "the drill's etcd for the missing image " + d.Image,
 			})
 		}
 		return d.err
@@ -99,8 +100,9 @@ func (d *inDocker) readImage() error {
 	}
 	if image.Unportable != "" {
 		n.cluster.warn(Warning{
-			Problem: "the drill's etcd replaces the server in the image", Subject: d.Image + " (" + image.Unportable + ")", Place: n.start, Departs: true,
-			Hint: "--etcd-version " + cmp.Or(image.EtcdVersion, "VERSION") + " selects the official release of the same version",
+			Problem: "the drill's etcd replaces the server in the image", Subject: d.Image + " (" + image.Unportable + ")", Place: n.start,
+			Assumed: "the drill's etcd for the server in " + d.Image + " (" + image.Unportable + ")",
+			Hint:    "--etcd-version " + cmp.Or(image.EtcdVersion, "VERSION") + " selects the official release of the same version",
 		})
 	}
 	d.useImage(image)

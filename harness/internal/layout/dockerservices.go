@@ -41,7 +41,7 @@ func (d *inDocker) planServices() error {
 			n.cluster.warn(Warning{
 				Problem: "the drill does not start the service", Subject: s.Service + " (" + why + ")", Place: n.cluster.place(f, s.Line),
 				Hint:    "a runbook that starts this service cannot be evaluated: provide its image, or change or remove the service in the copied file",
-				Departs: true,
+				Assumed: "no service " + s.Service + " (" + why + ")",
 			})
 			continue
 		}
@@ -80,7 +80,7 @@ func (n *node) warnOfPartialStart() {
 	}
 	n.cluster.warn(Warning{
 		Problem: "because a service cannot start, the drill runs only Compose's `up` for the other services, and skips the remaining steps of",
-		Subject: "docker-start", Place: n.start, Departs: true,
+		Subject: "docker-start", Place: n.start, Assumed: "Compose's `up` without the remaining steps of docker-start",
 		Hint: "docker-start runs as written once all its services can start",
 	})
 }

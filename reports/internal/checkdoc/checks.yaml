@@ -240,7 +240,7 @@
       holds-if: Your own job saves a backup between the disaster and the recovery, if the cluster still serves requests and has neither an alarm nor corrupt data.
       remedy: Make the job try each member in turn, with `--command-timeout`, or run it on every member.
     - check: bump-covers-interval
-      holds-if: A revision bump exceeds the drill's write rate times the backup interval. That is your job's schedule, or else the plan's `rpo`, or else one day. A restore without a bump is left to `revisions-unique`.
+      holds-if: A revision bump exceeds the drill's write rate times the backup interval. That is your job's schedule, or else one hour. A restore without a bump is left to `revisions-unique`.
       remedy: Raise `--bump-revision` above your write rate times the age of your oldest backup, for example to 1000000000.
     - check: stopped-before-restore
       holds-if: With `--cluster`, the runbook stopped etcd, or confirmed that it was stopped, before replacing the data in etcd's directory.

@@ -23,7 +23,7 @@ func jobDestroyedBackups(d *drill) *mistake {
 	}
 	when := "while etcd is down"
 	if run.Serves {
-		when = "while a member is down"
+		when = "while the cluster is damaged"
 	}
 	return &mistake{
 		"The backup job destroys its last good backup if it runs " + when + ", as it did before the recovery began.",

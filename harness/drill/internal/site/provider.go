@@ -121,6 +121,7 @@ type Installation struct {
 // Recovery describes the recovery for which a Provider prepares the hosts.
 type Recovery struct {
 	Manual  bool     // a runbook or a team types the commands
+	GameDay bool     // the team has had its shells since before the fault
 	Members []string // the hosts that must be members afterwards
 }
 

@@ -14,8 +14,7 @@ import (
 // diagnosis, only Cause.Check is set.
 func CertainCause(ev harness.Evidence) *reports.Cause {
 	// A background job may still act, and only a restart shows a --force-new-cluster that was left behind.
-	forced := func(s harness.HostStart) bool { return s.EtcdStart != nil && s.Forced }
-	if len(ev.Procedure.Left) > 0 || slices.ContainsFunc(ev.Starts, forced) {
+	if len(ev.Procedure.Left) > 0 || ev.WasForced() {
 		return nil
 	}
 

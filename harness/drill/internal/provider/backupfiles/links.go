@@ -2,6 +2,7 @@ package backupfiles
 
 import (
 	"context"
+	"path"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -18,6 +19,52 @@ func Links(ctx context.Context, h harness.Host, location string) (map[string]str
 		targets[name] = target
 	}
 	return targets, err
+}
+
+// RelinkOutside corrects the symbolic links outside a location that point to a moved file, or to its directory. Rearrange corrects
+// those inside.
+func RelinkOutside(ctx context.Context, h harness.Host, location string, moves []Move) error {
+	const (
+		skipped = `-path "$1" -o -path /proc -o -path /sys -o -path /dev -o -path /usr -o -path /var/lib/docker -o -path '*/containerd'`
+		list    = `find / \( ` + skipped + ` \) -prune -o -type l -lname '*[0-9][0-9]*' -printf '%p\t%l\n' || true` // a file may vanish
+		relink  = `owner=$(stat -c %u:%g "$1"); ln -sfn -- "$2" "$1"; chown -h "$owner" "$1"`
+	)
+	if harness.InS3(location) {
+		return nil
+	}
+	var out strings.Builder
+	if err := run(ctx, h, harness.Streams{Out: &out}, list, "", path.Clean(location)); err != nil {
+		return err
+	}
+	for line := range strings.Lines(out.String()) {
+		link, target, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
+		if moved := movedTarget(link, target, location, moves); moved != "" {
+			if err := run(ctx, h, harness.Streams{}, relink, "", link, moved); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// movedTarget returns the target that a link needs after the moves, or "" if they do not concern it.
+func movedTarget(link, target, location string, moves []Move) string {
+	absolute := path.Clean(target)
+	if !path.IsAbs(target) {
+		absolute = path.Join(path.Dir(link), target)
+	}
+	for _, m := range moves {
+		for from, to := m.From, m.To; from != to && from != "."; from, to = path.Dir(from), path.Dir(to) {
+			if absolute != path.Join(location, from) {
+				continue
+			}
+			if start, ok := strings.CutSuffix(path.Clean(target), from); ok {
+				return start + to
+			}
+			return path.Join(location, to)
+		}
+	}
+	return ""
 }
 
 // RemoveEmptyDir removes a directory, unless it has content.

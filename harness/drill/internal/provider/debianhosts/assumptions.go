@@ -13,8 +13,8 @@ import (
 func (p *Provider) recordDepartures() {
 	recorder := p.site.Recorder
 	for _, w := range p.layout.DockerWarnings {
-		if w.Departs {
-			recorder.AddAssumption("%s %s", w.Problem, w.Subject)
+		if w.Assumed != "" {
+			recorder.AddAssumption("%s", w.Assumed)
 		}
 	}
 	if p.layout.Members[0].Manifest != "" && p.layout.Kubernetes == nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// AfterStrike starts replacements for the lost hosts in the background. It stops the backup job, so that
-// the newest backup predates the fault.
+// AfterStrike starts replacements for the lost hosts in the background. It ends the regular runs of the backup job. The user's
+// job may run once more in BeforeRecovery.
 func (p *Provider) AfterStrike(ctx context.Context) {
 	p.site.Backups.Stop()
 	if p.layout.Replacement == harness.ReplacementNone {

@@ -9,11 +9,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 )
 
+// needsNewName reports whether the files must be backdated before the run in the disaster. A job that runs several times under one
+// name meets its last backup, unless the cluster serves requests: then it must save one, and may skip a name that exists.
+func (h *history) needsNewName(serves bool) bool {
+	return h.mayCollide() && (h.every >= h.step || serves)
+}
+
 // backdateAll moves the dated files of every run since a time back by one step.
 func (h *history) backdateAll(ctx context.Context, since time.Time) error {
 	for p, moves := range h.movesBack(since, time.Now()) {
 		err := h.catalog.onEachMachine(ctx, p, func(machine harness.Host) error {
-			return backupfiles.Rearrange(ctx, machine, p.location, backupfiles.Changes{Move: moves})
+			if err := backupfiles.Rearrange(ctx, machine, p.location, backupfiles.Changes{Move: moves}); err != nil {
+				return err
+			}
+			return backupfiles.RelinkOutside(ctx, machine, p.location, moves)
 		})
 		if err != nil {
 			return err

@@ -14,8 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// BeforeRecovery records which files the disaster has left. Before a manual recovery it runs the job once more, because a
-// scheduler does not know about the disaster.
+// BeforeRecovery records which files the disaster has left. Before a runbook it runs the job once more, because a scheduler
+// does not know about the disaster.
 func (j *Job) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 	defer j.catalog.release()
 	if err := j.scheduler.equip(ctx); err != nil {
@@ -24,7 +24,11 @@ func (j *Job) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 	if err := j.recordLostFiles(ctx); err != nil {
 		return err
 	}
-	if r.Manual && backups.RunsInDisaster(j.site.Backups.Job) {
+	switch {
+	case !r.Manual || !backups.RunsInDisaster(j.site.Backups.Job):
+	case r.GameDay: // the team is at work already, and the drill would rename its files and end its commands
+		j.site.Recorder.AddAssumption("no backup is due during the recovery")
+	default:
 		run, err := j.runInDisaster(ctx)
 		if err != nil {
 			return fmt.Errorf("run the backup job %s after the fault: %w", j.record.Name, err)
@@ -74,7 +78,7 @@ func (j *Job) runInDisaster(ctx context.Context) (run harness.DisasterRun, err e
 		j.site.Recorder.SayRoutine(harness.BackupEvent, "", "the backup job does not run in the disaster, because %s", run.NotRun)
 		return run, nil
 	}
-	if err := j.awaitNewName(ctx, h); err != nil {
+	if err := j.awaitNewName(ctx, h, run.Serves); err != nil {
 		return run, err
 	}
 
@@ -89,7 +93,7 @@ func (j *Job) runInDisaster(ctx context.Context) (run harness.DisasterRun, err e
 		return run, err
 	}
 	j.keepOutput(harness.JobInDisaster, a.results)
-	j.wasCutOff = seen.waited > 0
+	j.cutOffOn = seen.cutOffOn
 	run.EndedClient = seen.killedClient
 	run.NotRun = seen.notStarted
 	if err := j.removePartialFiles(ctx, before); err != nil {
@@ -100,8 +104,9 @@ func (j *Job) runInDisaster(ctx context.Context) (run harness.DisasterRun, err e
 	if run.Left, err = j.findLeftovers(ctx, a, before, entries); err != nil {
 		return run, err
 	}
-	if len(a.fresh) == 0 && run.NotRun == "" {
-		run.Failure = j.failureInDisaster(a, seen)
+	if (len(a.fresh) == 0 || seen.blocks(a)) && run.NotRun == "" {
+		run.Failure = failureInDisaster(a, seen)
+		j.site.Recorder.Output.Learn(run.Failure.Problem, run.Failure.Doubt) // they are the drill's own words
 		j.site.Recorder.Say(harness.BackupEvent, run.Failure.Host, "in the disaster, the backup job %s", run.Failure.Problem)
 	}
 	if err := errors.Join(j.addBackups(ctx, a), j.forgetRemoved(ctx)); err != nil {
@@ -113,16 +118,16 @@ func (j *Job) runInDisaster(ctx context.Context) (run harness.DisasterRun, err e
 	return run, err
 }
 
-// survived reports whether a host is the machine that it was before the fault. A replacement has the job too, but the recovery
+// isOriginal reports whether a host is the machine that it was before the fault. A replacement has the job too, but the recovery
 // begins before the job's next turn there.
-func (j *Job) survived(host string) bool {
+func (j *Job) isOriginal(host string) bool {
 	_, gone := j.site.Recorder.Evidence().Gone[host]
 	return !gone && j.cluster.Predecessor(host) == host
 }
 
-// survivors returns the job's hosts that have survived, and are on.
-func (j *Job) survivors(ctx context.Context) []jobHost {
-	return slices.DeleteFunc(j.hosts(ctx), func(h jobHost) bool { return !j.survived(h.machine.Name()) })
+// originalHosts returns the job's hosts that the fault has left, and that are on.
+func (j *Job) originalHosts(ctx context.Context) []jobHost {
+	return slices.DeleteFunc(j.hosts(ctx), func(h jobHost) bool { return !j.isOriginal(h.machine.Name()) })
 }
 
 // stateTimeout bounds the question whether the members serve requests.
@@ -135,7 +140,7 @@ func (j *Job) clusterState(ctx context.Context) (serves, alarm bool) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, j.site.Limit(stateTimeout))
 	defer cancel()
-	members := slices.DeleteFunc(j.site.Hosts.PoweredOn(ctx), func(h harness.Host) bool { return !j.survived(h.Name()) })
+	members := slices.DeleteFunc(j.site.Hosts.PoweredOn(ctx), func(h harness.Host) bool { return !j.isOriginal(h.Name()) })
 	for _, v := range j.site.Hosts.Client().Look(ctx, members) {
 		if v.Serves {
 			return true, len(v.Alarms) > 0
@@ -146,20 +151,25 @@ func (j *Job) clusterState(ctx context.Context) (serves, alarm bool) {
 
 // whyNotRun returns why the job cannot run in this disaster, or "".
 func (j *Job) whyNotRun(ctx context.Context, run harness.DisasterRun, h *history) string {
+	ev := j.site.Recorder.Evidence()
 	switch {
 	case j.cluster.Job.InKubernetes != nil && (!run.Serves || run.Alarm):
 		return "Kubernetes cannot create a Job while etcd accepts no writes"
-	case len(j.survivors(ctx)) == 0:
+	case len(j.originalHosts(ctx)) == 0:
 		return "the job has lost all its hosts"
-	case h.mayCollide() && len(j.site.Recorder.Evidence().FilledDisks) > 0:
+	case h.needsNewName(run.Serves) && len(ev.FilledDisks) > 0:
 		return "the drill cannot backdate the job's files on a full disk"
+	case ev.RevisionGap != nil && j.site.Recorder.Marked(harness.QuorumLost) && len(ev.Survivors) > 0:
+		// A backup of a survivor has the revision gap in it, so a restore without a bump would not disturb the applications.
+		j.site.Recorder.AddAssumption("no backup is due before the recovery, so that the applications meet an old one")
+		return "the applications are tested with a backup from before the disaster"
 	}
 	return ""
 }
 
-// awaitNewName ensures that the next run does not write to the dated name of the last, as it would not on the job's schedule.
-func (j *Job) awaitNewName(ctx context.Context, h *history) error {
-	if h.mayCollide() {
+// awaitNewName ensures that the next run does not write to the dated name of the last, unless it would on the job's schedule.
+func (j *Job) awaitNewName(ctx context.Context, h *history, serves bool) error {
+	if h.needsNewName(serves) {
 		return h.backdateAll(ctx, time.Now().Add(-j.site.Recorder.Now()))
 	}
 	return wait.For(ctx, time.Until(j.last.started.Add(j.last.took+catchUp)))
@@ -191,21 +201,23 @@ func (f file) isAmong(files []file) bool {
 	return f.isUsable() && slices.ContainsFunc(files, func(other file) bool { return other.holds(harness.Backup{Revision: f.content.revision}) })
 }
 
-// failureInDisaster describes an attempt that left no new backup.
-func (j *Job) failureInDisaster(a attempt, seen outage) *harness.JobFailure {
+// failureInDisaster describes an attempt that left no new backup, or would have left none without the drill's help.
+func failureInDisaster(a attempt, seen boundedRun) *harness.JobFailure {
 	r := a.results[max(0, slices.IndexFunc(a.results, func(r result) bool { return r.code != 0 }))]
 	f := &harness.JobFailure{Host: r.host, ExitCode: r.code, Begun: a.begun, Took: a.took, Output: r.message, Problem: "saved no backup"}
 	switch {
 	case r.unscheduled != "":
 		f = r.notScheduled()
-	case seen.killedClient:
-		f.Problem += ", because its etcdctl waited for a member that it cannot reach"
+	case seen.blocks(a):
+		f.Problem += ", because its etcdctl has no --command-timeout, and waits for ever for a member that it cannot reach"
 		f.Output = "" // it is about the drill's signal
 	case seen.waited > 0:
 		f.Problem += " within " + words.Roughly(seen.waited)
-		f.Doubt = j.exemptFromRedaction("a drill cannot wait for a job that sleeps, or that keeps retrying")
+		f.Doubt = "a drill cannot wait for a job that sleeps, or that keeps retrying"
+	case seen.killedClient:
+		f.Problem += ", because its etcdctl waited for a member that it cannot reach"
+		f.Output = ""
 	}
-	j.exemptFromRedaction(f.Problem)
 	return f
 }
 

@@ -68,6 +68,9 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 		f.InPipe = l.hiddenByPipe() && f.ExitCode == 0
 		f.Output = cmp.Or(shellPrefix.ReplaceAllString(lastLine(l.printed), ""), f.Output)
 	}
+	if slices.Contains(j.cutOffOn, f.Host) && !askedEtcd(lines, trace.Output) {
+		f.Doubt = j.exemptFromRedaction("the drill had to end the job's run in the disaster, which may have left a lock")
+	}
 	if struck {
 		return nil // the job worked on these hosts before the fault
 	}
@@ -77,6 +80,17 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	j.record.Trace = trace
 	f.Doubt, f.OffPath = lack.OfJob(harness.BackupJobRecord{Trace: trace, Failure: f, Delivered: j.record.Delivered})
 	return nil
+}
+
+// requestToEtcd matches a command that asks etcd, and the errors of etcd's client.
+var requestToEtcd = lazyregexp.New(`snapshot +save|endpoint +(health|status)|etcd-client|clientv3|etcdserver: `)
+
+// askedEtcd reports whether a run came as far as a request to etcd, so that no lock has stopped it.
+func askedEtcd(lines []tracedLine, output string) bool {
+	return requestToEtcd.MatchString(output) || slices.ContainsFunc(lines, func(l tracedLine) bool {
+		_, command := l.source()
+		return requestToEtcd.MatchString(command)
+	})
 }
 
 // printedIn returns the output of the traced lines.

@@ -56,6 +56,7 @@ type scene struct {
 // the local machine's.
 type history struct {
 	catalog *catalog
+	every   time.Duration   // the time between two runs
 	step    time.Duration   // the time between two runs that write different names
 	zones   []time.Duration // the time zones that the job uses in names
 	spared  map[string]bool // the paths that are neither backups nor dated, such as a log
@@ -74,6 +75,8 @@ func (j *Job) newHistory(a attempt) *history {
 	if h.step > datedname.Day {
 		h.step = h.step.Truncate(datedname.Day) // without a timer's random delay
 	}
+
+	h.every = h.step
 
 	h.adopt(a)
 	for _, d := range h.newest {
@@ -111,8 +114,7 @@ func (h *history) datedBackups() []datedFile {
 	return slices.DeleteFunc(slices.Clone(h.newest), func(d datedFile) bool { return !d.isDatedBackup() })
 }
 
-// mayCollide reports whether a run within the next seconds may write to the name of the last good run's backup, although the
-// next scheduled run would not.
+// mayCollide reports whether a run within the next seconds may write to the dated name of the last good run's backup.
 func (h *history) mayCollide() bool {
 	return slices.ContainsFunc(h.datedBackups(), func(d datedFile) bool { return d.name.Resolution() > time.Second })
 }

@@ -24,8 +24,8 @@ type Job struct {
 	catalog   *catalog
 	last      attempt // the last successful attempt
 
-	emptyDirs []entry // the dated directories that the run in the disaster has left
-	wasCutOff bool    // the drill ended that run
+	emptyDirs []entry  // the dated directories that the run in the disaster has left
+	cutOffOn  []string // the hosts on which the drill ended that run
 }
 
 // New returns the cluster's backup job, and registers it as the source of the site's backups.
@@ -210,9 +210,6 @@ func (j *Job) TryBackup(ctx context.Context, _ []harness.Host, _ string) (*harne
 	j.keepOutput(harness.JobAfterRecovery, a.results)
 	if err == nil && a.failure != nil {
 		err = j.explain(ctx, a)
-		if j.wasCutOff && !a.failure.Unscheduled {
-			a.failure.Doubt = j.exemptFromRedaction("the drill had to end the job's run in the disaster, which may have left a lock")
-		}
 	} else if err == nil {
 		a.failure, err = j.tryRetention(ctx, a)
 	}

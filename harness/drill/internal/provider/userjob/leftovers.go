@@ -88,7 +88,7 @@ func (j *Job) removeEmptyDirs(ctx context.Context) {
 
 // removePartialFiles removes the new files that etcdctl would have renamed or removed, if the drill has ended the job.
 func (j *Job) removePartialFiles(ctx context.Context, before []file) error {
-	if !j.wasCutOff {
+	if len(j.cutOffOn) == 0 {
 		return nil
 	}
 	return j.catalog.remove(ctx, slices.DeleteFunc(slices.Clone(j.catalog.files), func(f file) bool {

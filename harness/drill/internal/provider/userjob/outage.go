@@ -6,8 +6,6 @@ import (
 	_ "embed" // for the script
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"syscall"
 	"time"
 
@@ -86,7 +84,7 @@ func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func()
 		defer ended()
 		results = start()
 	})
-	seen.killedClient = j.endWaitingClients(ctx, running, giveUpScript)
+	seen.killedClient = j.endWaitingClients(ctx, running)
 	if errors.Is(running.Err(), context.DeadlineExceeded) {
 		seen.waited = limit
 	}
@@ -102,16 +100,13 @@ func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func()
 	return seen, err
 }
 
-// endWaitingClients runs a script that ends each etcdctl that the job has started and that waits for etcd, until running ends.
+// endWaitingClients ends each etcdctl that the job has started and that waits for etcd, until running ends.
 // It reports whether there was one.
-func (j *Job) endWaitingClients(ctx, running context.Context, script string) (killed bool) {
+func (j *Job) endWaitingClients(ctx, running context.Context) (killed bool) {
 	began := time.Now()
 	for wait.For(running, time.Second) == nil {
-		byHost := parallel.Map(j.site.Hosts.WithOthers(), func(h harness.Host) bool { // a host that is off has no etcdctl
-			printed, _, err := jobHost{machine: h}.sh(ctx, script, fmt.Sprint(int(time.Since(began).Seconds())+1))
-			return err == nil && strings.Contains(printed, "killed")
-		})
-		killed = killed || slices.Contains(byHost, true)
+		printed := j.onEveryHost(ctx, giveUpScript, fmt.Sprint(int(time.Since(began).Seconds())+1))
+		killed = killed || len(hostsThatSay(printed, "killed")) > 0
 	}
 	return killed
 }

@@ -1,5 +1,6 @@
-# unconnected.sh SECONDS ends each `etcdctl snapshot save` that began in the last SECONDS, and has no connection after its
-# default --dial-timeout of 2 s. One that is connected may be receiving a large snapshot.
+# unconnected.sh SECONDS timed|all ends each `etcdctl snapshot save` that began in the last SECONDS, and has no connection after its
+# default --dial-timeout of 2 s. One that is connected may be receiving a large snapshot. With "timed", one that has no
+# timeout is only reported: it waits for ever (snapshotSaveCommandFunc in etcdctl 3.4 to 3.7).
 PATH=/usr/bin
 ps -o pid= -o etimes= -o uid= -o gid= -o args= -C etcdctl | while read -r pid age uid gid args; do
     case $args in *snapshot*save*) ;; *) continue ;; esac
@@ -11,6 +12,15 @@ ps -o pid= -o etimes= -o uid= -o gid= -o args= -C etcdctl | while read -r pid ag
     # State 01 is TCP_ESTABLISHED, and field 10 is the inode (Documentation/networking/proc_net_tcp.rst in Linux).
     established=$(cat "/proc/$pid/net/tcp" "/proc/$pid/net/tcp6" 2>/dev/null | awk '$4 == "01" { print "socket:[" $10 "]" }')
     if [ -n "$established" ] && printf '%s\n' "$open" | grep -qxF "$established"; then continue; fi
+
+    has_timeout() {
+        case $args in *--command-timeout*) return ;; esac
+        as_owner grep -qz '^ETCDCTL_COMMAND_TIMEOUT=.' "/proc/$pid/environ" || pgrep -f '^([^ ]*/)?timeout .*snapshot.*save' >/dev/null
+    }
+    if [ "$2" = timed ] && ! has_timeout; then
+        echo blocked
+        continue
+    fi
 
     # etcdctl removes this file when it fails, but not after a signal (Save in etcd's client/v3/snapshot).
     part=$(printf '%s\n' "$open" | grep '\.part$')
