@@ -6,6 +6,9 @@ import (
 	"strings"
 )
 
+// memberDatabase is how the path of a member's database ends.
+const memberDatabase = "snap/db"
+
 // WasForced reports whether an etcd was started with force-new-cluster.
 func (ev *Evidence) WasForced() bool {
 	return slices.ContainsFunc(ev.Starts, func(s HostStart) bool { return s.EtcdStart != nil && s.Forced })
@@ -31,7 +34,8 @@ func (ev *Evidence) CameFrom(b Backup) (may, certain bool) {
 	return true, !slices.ContainsFunc(ev.Calls, readsMember)
 }
 
-// isFileOfJob is CameFrom for a restore with these operands. It follows the file back through the calls before the restore.
+// isFileOfJob is CameFrom for a restore with these operands. It follows the file back through the calls before the restore. A copy
+// within the workstation is not among them.
 func (ev *Evidence) isFileOfJob(paths []string, before []StepCall) (may, certain bool) {
 	for _, c := range slices.Backward(before) {
 		if c.Subcommand == "snapshot save" && shareName(paths, c.Operands) {
@@ -44,10 +48,10 @@ func (ev *Evidence) isFileOfJob(paths []string, before []StepCall) (may, certain
 	}
 
 	switch {
+	case shareName(paths, []string{memberDatabase}) && !ev.namesJobsFile([]string{memberDatabase}):
+		return false, false
 	case ev.namesJobsFile(paths):
 		return true, true
-	case shareName(paths, []string{"member/snap/db"}):
-		return false, false
 	}
 	return true, !slices.ContainsFunc(before, readsMember)
 }
@@ -57,16 +61,17 @@ func (ev *Evidence) namesJobsFile(paths []string) bool {
 	if ev.BackupJob == nil {
 		return false
 	}
-	hasName := func(f BackupFile) bool { return path.Base(f.Path) != "db" && shareName(paths, []string{f.Path}) }
+	hasName := func(f BackupFile) bool { return shareName(paths, []string{f.Path}) }
 	hasPath := func(location string) bool {
 		return slices.ContainsFunc(paths, func(p string) bool { return strings.Contains(p, strings.TrimSuffix(location, "/")+"/") })
 	}
 	return slices.ContainsFunc(ev.BackupJob.Remaining(), hasName) || slices.ContainsFunc(ev.BackupJob.Locations, hasPath)
 }
 
-// readsMember reports whether a call takes a snapshot, or names a member's database.
+// readsMember reports whether a call takes a snapshot, or may copy a member's database.
 func readsMember(c StepCall) bool {
-	return c.Subcommand == "snapshot save" || (c.Action != ActionRemove && strings.Contains(c.Text, "snap/db"))
+	mayCopy := c.Action == ActionCopy || c.Action == ActionMove || c.Action == ActionChange || len(c.Writes) > 0
+	return c.Subcommand == "snapshot save" || (mayCopy && strings.Contains(c.Text, memberDatabase))
 }
 
 // copiedFiles returns the sources and the destinations of a call that copies, moves or redirects.

@@ -67,13 +67,18 @@ func assumedReplacements(ev *harness.Evidence) string {
 	return several + " for " + words.And(hosts)
 }
 
-// restoredBackup returns the backup that the recovered data may come from, or nil.
+// restoredBackup returns the backup that the recovered data may come from, or nil. If the recovery point is unknown, that is the
+// newest one after a restore.
 func restoredBackup(ev *harness.Evidence, loss *harness.Loss) *harness.Backup {
-	if loss == nil || loss.Cut == 0 {
-		return nil
+	_, replaced := ev.At(harness.HistoryReplaced)
+	matches := func(b harness.Backup) bool {
+		if loss == nil {
+			return replaced && !ev.WasForced()
+		}
+		return loss.Cut > 0 && b.Revision == loss.Cut
 	}
 	for i, b := range slices.Backward(ev.Backups) {
-		if may, _ := ev.CameFrom(b); may && b.Revision == loss.Cut {
+		if may, _ := ev.CameFrom(b); may && matches(b) {
 			return &ev.Backups[i]
 		}
 	}
