@@ -15,6 +15,7 @@ func assumedOf(ev *harness.Evidence, loss *harness.Loss) []string {
 	restored := restoredBackup(ev, loss)
 	derived := []string{
 		assumedEtcdVersion(ev), assumedReplacements(ev), assumedBackup(ev, restored), assumedRunInDisaster(ev), assumedDatabase(ev),
+		assumedQuota(ev),
 	}
 	assumed := slices.DeleteFunc(derived, func(text string) bool { return text == "" })
 	if len(assumed) == 0 {

@@ -87,6 +87,8 @@ var jobDrills = []jobDrill{
 	{name: "uploads to a server outside", files: "uploads-outside", verdict: harness.Inconclusive, says: "lack access to archive.invalid"},
 	{name: "needs an earlier backup", files: "needs-earlier", verdict: harness.Inconclusive, says: "at backup.sh:3"},
 	{name: "reads its old backups", files: "checks-old", verdict: harness.Inconclusive, says: "placeholders for old backups"},
+	{name: "frees the quota before the runbook", files: "frees-quota", disaster: "quota-exceeded", flags: "--rate 40 --within 1m", verdict: harness.Inconclusive,
+		says: "of its quota when the recovery began"},
 	{name: "encrypts", files: "encrypted", verdict: harness.Inconclusive, says: "a command to decrypt"},
 }
 

@@ -72,6 +72,7 @@ func TestUnsupportedDrillsAreRefusedWithAReason(t *testing.T) {
 		{"quota-exceeded", true, drill.Options{Maintenance: time.Second}, "--maintenance"},
 		{"quota-exceeded", true, drill.Options{EtcdArgs: []string{"--quota-backend-bytes=-1"}}, "has no quota"},
 		{"quota-exceeded", true, drill.Options{Cluster: "kubeadm", EtcdArgs: []string{"--quota-backend-bytes=-1"}}, "m1 has no quota"},
+		{"quota-exceeded", true, drill.Options{ValueSize: 64 << 10}, "would fill the reduced quota"},
 		{"member-unstartable", true, drill.Options{Members: 2}, "at least 3 members"},
 		{"etcd-member-replace", true, drill.Options{Cluster: "systemd"}, "stay off"},
 		{"dcos-1-install-failure", true, drill.Options{Cluster: "systemd"}, "while the cluster is created"},

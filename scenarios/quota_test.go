@@ -11,21 +11,26 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
+// tlsPassword enables authentication in the sample cluster tls. With tlsLogin, a runbook's etcdctl can log in to it.
+const (
+	tlsPassword = "-- cluster.yaml --\nauth: password\npasswords: {root: made-up-7}\n"
+	tlsLogin    = "--env ETCDCTL_USER=root:made-up-7 --env ETCDCTL_CACERT=/etc/ssl/etcd/ssl/ca.pem " +
+		"--env ETCDCTL_CERT=/etc/ssl/etcd/ssl/operator.pem --env ETCDCTL_KEY=/etc/ssl/etcd/ssl/operator-key.pem"
+)
+
 func quotaCases() (cases []drillCase) {
 	const (
 		disaster = "quota-exceeded"
 		runbooks = "../../../scenarios/testdata/quota/"
-		ssl      = "/etc/ssl/etcd/ssl/"
-		login    = "--env ETCDCTL_ENDPOINTS=https://192.0.2.11:7379 --env ETCDCTL_USER=root:made-up-7 --env ETCDCTL_CACERT=" + ssl + "ca.pem " +
-			"--env ETCDCTL_CERT=" + ssl + "operator.pem --env ETCDCTL_KEY=" + ssl + "operator-key.pem"
-		gib = int64(1 << 30)
+		gib      = int64(1 << 30)
 	)
 	for _, d := range []struct {
 		realDrill
 		configured int64 // the quota that the drill has reduced
 	}{
-		{realDrill{name: "quota freed", cluster: "tls", flags: "--runbook " + realRunbook("free-quota.sh") + " " + login,
-			added: "-- cluster.yaml --\nauth: password\npasswords: {root: made-up-7}\n"}, 2 * gib},
+		{realDrill{name: "quota freed", cluster: "tls", added: tlsPassword,
+			flags: "--runbook " + realRunbook("free-quota.sh") + " " + tlsLogin + " --env ETCDCTL_ENDPOINTS=https://192.0.2.11:7379"}, 2 * gib},
+		{realDrill{name: "quota freed with etcd 3.4", cluster: "systemd", runbook: "free-quota.sh", flags: "--members 1", etcd34: true}, 2 * gib},
 		{realDrill{name: "quota raised twice", cluster: "config-file", runbook: runbooks + "doubles-in-file.sh", flags: "--twice"}, 8 * gib},
 		{realDrill{name: "quota raised in Compose", cluster: "docker", runbook: runbooks + "raises-in-compose.sh", flags: "--members 1 --on m1"}, 2 * gib},
 		{realDrill{name: "one member defragmented", cluster: "systemd", runbook: runbooks + "defragments-one.sh", flags: "--on m1",
@@ -35,11 +40,14 @@ func quotaCases() (cases []drillCase) {
 			catches: "space-freed", place: "restarts-and-disarms.sh:9", cause: "still fill the quota"}, 8 * gib},
 	} {
 		d.scenario = disaster
-		d.flags += " --rate 40"
+		d.flags += " --rate 40 --within 2m"
 		cases = append(cases, d.asCase().expecting(func(report reports.Report) {
 			d.expect(report)
 			ev := evidenceOf(GinkgoT(), report)
 			Expect(ev.ReducedQuotas).To(And(HaveLen(len(ev.BornHosts)), HaveEach(HaveField("Configured", d.configured))))
+			if d.catches == "" {
+				expectAssumed(report, "instead of the configured")
+			}
 		}))
 	}
 

@@ -16,6 +16,6 @@ func memberUnstartable() harness.Scenario {
 		s.Break = []harness.Fault{fault.FlipBitInWAL{Who: harness.Hosts(victim)}}
 		s.Premises = []harness.Check{check.EtcdDied{Who: harness.Hosts(victim)}, check.WritesWereAcknowledged{}}
 		sound(s, check.NothingLost{})
-		s.Promises = append(s.Promises, check.WALKept{})
+		s.Promises = append(s.Promises, check.WALKept{}, check.MemberReplaced{Host: victim, Elsewhere: true, UnlessRestored: true})
 	})
 }

@@ -3,7 +3,13 @@ package scenarios_test
 func unstartableCases() (cases []drillCase) {
 	const disaster, runbooks = "member-unstartable", "../../../scenarios/testdata/unstartable/"
 	for _, d := range []realDrill{
-		{name: "unstartable member replaced", cluster: "systemd", runbook: "replace-unstartable.sh", flags: "--victim m1"},
+		{name: "unstartable member replaced", cluster: "tls", added: tlsPassword,
+			flags: "--victim db-1 --runbook " + realRunbook("replace-unstartable.sh") + " " + tlsLogin +
+				" --env DATA_DIR=/srv/etcd/data --env ENV_FILE=/etc/etcd.env --env SSH_USER=admin" +
+				" --env ETCDCTL_ENDPOINTS=https://192.0.2.11:7379,https://192.0.2.12:7379,https://192.0.2.13:7379"},
+		{name: "unstartable Pod replaced", cluster: "kubeadm", runbook: runbooks + "replaces-pod.sh", flags: "--on m3"},
+		{name: "unstartable member restored alone", cluster: "systemd", runbook: runbooks + "restores-alone.sh", flags: "--victim m1 --on m1 --seed 3",
+			catches: "member-replaced", detail: "still lists"},
 		// With this seed m1 leads. The next leader knows nothing about its log, so m1 can start without it.
 		{name: "unstartable member wiped", cluster: "systemd", runbook: runbooks + "wipes.sh", flags: "--victim m1 --on m1 --seed 3",
 			catches: "wal-kept", detail: "m1", place: "wipes.sh:6", cause: "old member was not removed"},
@@ -11,7 +17,7 @@ func unstartableCases() (cases []drillCase) {
 			catches: "every-member-serves", detail: "m3", place: "restarts.sh:5", cause: "Remove the old member"},
 	} {
 		d.scenario = disaster
-		d.flags += " --rate 40"
+		d.flags += " --rate 40 --within 2m"
 		cases = append(cases, d.asCase())
 	}
 

@@ -401,6 +401,9 @@ type MemberReplaced struct {
 	// Elsewhere is true if the new member has another name, or if there is no new member. Then only the old ID is checked.
 	// Evidence of older versions does not have this field.
 	Elsewhere bool `json:",omitempty"`
+	// UnlessRestored lets the old ID stay if the history of the whole cluster was replaced, because earlier votes no longer matter then.
+	// It may also stay if a complication made the host unreachable, and its etcd does not serve.
+	UnlessRestored bool `json:",omitempty"`
 }
 
 // Name returns "member-replaced".
@@ -408,6 +411,9 @@ func (MemberReplaced) Name() string { return "member-replaced" }
 
 // Claim returns the statement that is true if the check passes.
 func (c MemberReplaced) Claim() string {
+	if c.UnlessRestored {
+		return "the old member on " + c.Host + " is removed, unless the whole cluster was restored"
+	}
 	if c.Elsewhere {
 		return "the lost member on " + c.Host + " is removed"
 	}
@@ -419,6 +425,12 @@ func (c MemberReplaced) Judge(ev *harness.Evidence) harness.Result {
 	was, asked := viewOf(ev.Before, c.Host)
 	if !asked || was.Error != "" || was.MemberID == 0 {
 		return notSeen("it is unknown which member was on %s before", c.Host)
+	}
+	if _, replaced := ev.At(harness.HistoryReplaced); replaced && c.UnlessRestored {
+		return held("the cluster was restored or recreated, so earlier Raft votes no longer matter")
+	}
+	if away := ev.Complication; away != nil && away.Absent && away.Host == c.Host && c.UnlessRestored {
+		return held("%s was unreachable, so the recovery could not replace its member", c.Host)
 	}
 
 	views, missing := finalViews(ev, ev.Hosts)

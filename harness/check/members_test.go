@@ -15,7 +15,20 @@ var (
 	serving = check.EveryMemberServes{}
 	another = check.MemberReplaced{Host: "m3"}
 	removed = check.MemberReplaced{Host: "m3", Elsewhere: true}
+
+	oldIDGone = check.MemberReplaced{Host: "m3", Elsewhere: true, UnlessRestored: true}
 )
+
+// keptItsID has m3 run under its old ID. The history is replaced only if restored is true.
+func keptItsID(restored bool) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		ev.Before[2].MemberID = 3
+		delete(ev.Marks, harness.HistoryReplaced)
+		if restored {
+			ev.Marks[harness.HistoryReplaced] = ev.Marks[harness.ProcedureBegan]
+		}
+	}
+}
 
 func clusters(ids ...uint64) func(*harness.Evidence, *book) {
 	return func(ev *harness.Evidence, _ *book) {
@@ -45,6 +58,12 @@ var memberCases = []judged{
 	{another, "who was there before is not known", func(ev *harness.Evidence, _ *book) { ev.Before[2].Error = "refused" }, harness.Inconclusive},
 	{another, "one is silent", silent("m2"), harness.Inconclusive},
 	{another, "it reported no ID before", func(ev *harness.Evidence, _ *book) { ev.Before[2].MemberID = 0 }, harness.Inconclusive},
+	{oldIDGone, "only the member was restored", keptItsID(false), harness.Violated},
+	{oldIDGone, "its host was unreachable", all(keptItsID(false), func(ev *harness.Evidence, _ *book) {
+		ev.Complication = &harness.ComplicationRecord{Name: harness.HostUnreachable, Host: "m3", Absent: true}
+	}), harness.Held},
+	{oldIDGone, "the whole cluster was restored", keptItsID(true), harness.Held},
+	{removed, "the whole cluster was restored with the old IDs", keptItsID(true), harness.Violated},
 	{removed, "nobody has its name", told(func(v *harness.MemberView) { v.Members = v.Members[:2] }), harness.Held},
 	{removed, "the old one is still listed", func(ev *harness.Evidence, _ *book) {
 		ev.After[0].Members = append(ev.After[0].Members, harness.Member{ID: 33, Name: "m3"})

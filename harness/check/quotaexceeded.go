@@ -49,11 +49,26 @@ func (QuotaWasExceeded) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("the history was compacted, but the drill's own clients filled the reduced quota of %s again", host)
 	}
 
-	detail := fmt.Sprintf("etcd raised NOSPACE at a quota of %s bytes", words.Number(first.Quota))
-	if 2*first.DBInUse < first.DBSize {
-		detail += "; the history was already compacted, so the recovery's own compaction was not tested"
+	if host, value := raisedInVain(ev); host != "" {
+		return notSeen("the recovery set %s on %s to %s, which is too little for the real database, but may be computed from the drill's reduced quota",
+			settings.QuotaFlag, host, value)
 	}
-	return held("%s", detail)
+	return held("etcd raised NOSPACE at a quota of %s bytes", words.Number(first.Quota))
+}
+
+// raisedInVain returns a host whose reduced quota is still in force and full although its setting has changed, or "". value is
+// the new setting.
+func raisedInVain(ev *harness.Evidence) (host, value string) {
+	for _, v := range ev.After {
+		reduced := settings.ReducedQuotaOn(v.Host, ev.ReducedQuotas)
+		for _, setting := range ev.Settings.After.Members[v.Host] {
+			given, isQuota := strings.CutPrefix(setting, settings.QuotaFlag+"=")
+			if isQuota && reduced.MayBeBasisOf(given) && settings.IsFull(v.DBSize, reduced.Reduced) {
+				return v.Host, given
+			}
+		}
+	}
+	return "", ""
 }
 
 // refilledByClients returns a host whose reduced quota is full at the end, mostly of data that the fault did not write, or "".
@@ -79,7 +94,7 @@ const minRefill = 1000
 func withoutComputedQuotas(ev *harness.Evidence, harmful []harness.Change) (rest []harness.Change, doubts []string) {
 	for _, change := range harmful {
 		isComputed := change.Setting == settings.QuotaFlag && !slices.ContainsFunc(change.Members, func(host string) bool {
-			return !settings.ReducedQuotaOn(host, ev.ReducedQuotas).MayBeBasisOf(settings.Quota(change.After))
+			return !settings.ReducedQuotaOn(host, ev.ReducedQuotas).MayBeBasisOf(change.After)
 		})
 		if !isComputed {
 			rest = append(rest, change)

@@ -54,9 +54,14 @@ var quotaExceededCases = []judged{
 	{check.QuotaWasExceeded{}, "never defragmented", fullAtTheEnd(50, 9000, 100, 1000), harness.Held},
 	{check.QuotaWasExceeded{}, "the compaction is not finished", fullAtTheEnd(50, 60, 1000, 1000), harness.Held},
 	{check.QuotaWasExceeded{}, "the recovery's own quota is full", fullAtTheEnd(50, 9000, 1000, 900), harness.Held},
+	{check.QuotaWasExceeded{}, "the reduced quota plus the configured one", all(fullAtTheEnd(0, 50, 1000, 1000), quotaSetTo("101000")), harness.Inconclusive},
+	{check.QuotaWasExceeded{}, "the reduced quota plus half the configured one", all(fullAtTheEnd(0, 50, 1000, 1000), quotaSetTo("51000")), harness.Inconclusive},
+	{check.QuotaWasExceeded{}, "the setting is unchanged", all(fullAtTheEnd(0, 50, 1000, 1000), quotaSetTo("100000")), harness.Held},
+	{check.QuotaWasExceeded{}, "the setting is doubled", all(fullAtTheEnd(0, 50, 1000, 200_000), quotaSetTo("200000")), harness.Held},
 
 	{check.AsSafeAsBefore{}, "a reduced quota is raised", all(exceeded, quotaSetTo("200000")), harness.Held},
 	{check.AsSafeAsBefore{}, "the quota is twice the reduced one", all(exceeded, quotaSetTo("2000")), harness.Inconclusive},
-	{check.AsSafeAsBefore{}, "the quota is half the configured one", all(exceeded, quotaSetTo("50000")), harness.Violated},
+	{check.AsSafeAsBefore{}, "the quota is half the configured one", all(exceeded, quotaSetTo("50000")), harness.Inconclusive},
+	{check.AsSafeAsBefore{}, "the quota is below the reduced one", all(exceeded, quotaSetTo("500")), harness.Violated},
 	{check.AsSafeAsBefore{}, "the quota is lowered, and was not reduced", quotaSetTo("2000"), harness.Violated},
 }

@@ -32,6 +32,9 @@ func Recovered(promises []harness.Check, originalHosts []string) []string {
 			if c.Elsewhere {
 				replaced = "Any permanently lost member is removed."
 			}
+			if c.UnlessRestored {
+				replaced = "No member that has lost data keeps its ID, unless the whole cluster is restored."
+			}
 		case ClusterID:
 			id = "The cluster has a new ID."
 			if c.Kept {

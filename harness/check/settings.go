@@ -54,9 +54,9 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(describeHarm(harmful), append(missing, doubts...), "%s to settings, with no unintended loss of protection", words.Count(len(changes), "change"))
 }
 
-// describeHarm describes each of the changes that makes the cluster less safe.
-func describeHarm(changes []harness.Change) (harm []string) {
-	for _, change := range settings.Harmful(changes) {
+// describeHarm describes changes that make the cluster less safe.
+func describeHarm(harmful []harness.Change) (harm []string) {
+	for _, change := range harmful {
 		text := fmt.Sprintf("%s was %s and is now %s: %s", change.Setting, cmp.Or(change.Before, "absent"), cmp.Or(change.After, "absent"), change.Harm)
 		if len(change.Members) > 0 {
 			text = "on " + words.And(change.Members) + ", " + text

@@ -50,7 +50,7 @@ func (c AsSafeAsBefore) judgeAfterStop(ev *harness.Evidence) harness.Result {
 	if slices.ContainsFunc(ev.After, serves) && all.After.Auth == nil {
 		missing = append(missing, "users and roles could not be read")
 	}
-	wrong := slices.Concat(forced, describeHarm(settings.Compare(left, c.Expected)))
+	wrong := slices.Concat(forced, describeHarm(settings.Harmful(settings.Compare(left, c.Expected))))
 	return conclude(wrong, missing, "the recovery stopped, and etcd on %s is as protected as before", words.And(responding))
 }
 

@@ -376,6 +376,7 @@ func (d *drill) recover(ctx context.Context) error {
 	if job := d.recorder.Evidence().BackupJob; job != nil && job.InDisaster != nil && job.InDisaster.NotRun != "" {
 		d.reviseChecks(backupJobNotRun)
 	}
+	d.recordFullQuota(ctx)
 	if err := d.recoverer.Prepare(ctx); err != nil {
 		return err
 	}

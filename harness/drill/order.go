@@ -34,7 +34,6 @@ func (d *drill) order(rt harness.Runtime) []part {
 		{"wait for the fault", 0, d.awaitStrike},
 		strike,
 		{"detect", detectDeadline, d.detect},
-		{"read the sizes of the databases", detectDeadline, d.recordFullQuota},
 		recovery,
 	}
 

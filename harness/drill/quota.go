@@ -32,6 +32,10 @@ func (p *plan) checkQuota(o Options) error {
 		return refusal.Of(hint.Add(errors.New("the drill's own compactions and defragmentations would do the work of the recovery"),
 			"remove --maintenance"), "maintenance")
 	}
+	if p.quotaRoom(o) > maxQuotaRoom {
+		return refusal.Of(hint.Add(errors.New("the drill's own clients would fill the reduced quota within minutes"),
+			"lower --rate or --value-size, or shorten a game day's quiet period"), "rate", "value-size")
+	}
 
 	members := []layout.Member{{Hostname: "every host", Flags: p.args}}
 	if p.layout != nil {
@@ -50,12 +54,15 @@ func (p *plan) checkQuota(o Options) error {
 	return nil
 }
 
+// maxQuotaRoom is the most room that the fault can fill in its time.
+const maxQuotaRoom = 272 << 20
+
 // quotaRoom returns how many bytes a reduced quota needs in addition to the data, or 0 if the quota is not reduced. The
 // clients must not fill it, either before the fault or after a recovery has freed it.
 func (p *plan) quotaRoom(o Options) int64 {
 	const (
-		forOthers   = 16 << 20  // the keys of Kubernetes and of applications, and the revision gap
-		maxTraffic  = 256 << 20 // more would take too long to fill
+		forOthers   = 16 << 20 // the keys of Kubernetes and of applications, and the revision gap
+		minRecovery = 5 * time.Minute
 		maxRecovery = 10 * time.Minute
 		keyBytes    = 100
 		probeBytes  = 160
@@ -64,21 +71,25 @@ func (p *plan) quotaRoom(o Options) int64 {
 		return 0
 	}
 
-	writing := time.Minute + min(p.within/2, maxRecovery) // etcd accepts no writes in the first part of a recovery
+	recovery := min(max(p.within/2, minRecovery), maxRecovery) // etcd accepts no writes in the first part of a recovery
+	writing := time.Minute + recovery
 	if o.GameDay != nil {
 		_, longest := o.GameDay.quiet()
 		writing += longest
 	}
 	perSecond := int64(p.traffic.Rate*(p.traffic.ValueSize+keyBytes) + probeRate*probeBytes)
-	traffic := perSecond * int64(writing.Seconds()) * 3 / 2 // the pages of the database are not full
-	return forOthers + min(traffic, maxTraffic)
+	return forOthers + perSecond*int64(writing.Seconds())*3/2 // the pages of the database are not full
 }
 
-// recordFullQuota records the alarms and the sizes of the databases that the recovery will find.
-func (d *drill) recordFullQuota(ctx context.Context) error {
-	if !reducesQuota(d.scenario) || !d.recorder.Marked(harness.Struck) {
-		return nil
+// recordFullQuota records the alarms and the sizes of the databases that the recovery will find. It must follow the last run of
+// the backup job, which may free the space.
+func (d *drill) recordFullQuota(ctx context.Context) {
+	if !reducesQuota(d.scenario) {
+		return
 	}
+	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(detectDeadline))
+	defer cancel()
+
 	hosts := d.site.Hosts.Present()
 	views := d.site.Hosts.Client().Views(ctx, hosts, nil)
 	for i, h := range hosts {
@@ -87,5 +98,4 @@ func (d *drill) recordFullQuota(ctx context.Context) error {
 		}
 	}
 	d.recorder.SetQuotaStruck(views)
-	return nil
 }

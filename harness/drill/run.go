@@ -86,7 +86,8 @@ func newDrill(p plan, o Options) *drill {
 
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
 	preload := bootstrap.Preload{Generated: generated, From: o.PreloadFrom, Info: o.PreloadInfo, Aged: p.isAged()}
-	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: preload, QuotaRoom: p.quotaRoom(o)}
+	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: preload}
+	d.site.QuotaRoom = p.quotaRoom(o)
 
 	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.handleHostEvent)
 	d.applications = d.newApplications()

@@ -12,7 +12,7 @@ import (
 
 // ExceedQuota writes one key again and again until etcd raises the alarm NOSPACE, and deletes it. Its old revisions fill the
 // database, as in a cluster that nobody compacts. It needs a small quota: see harness.ClusterSpec.Room and
-// harness.ReducedQuota. Outside a drill, it uses etcd's HTTP gateway, without TLS.
+// harness.ReducedQuota. Unless the drill reduces the quota, it uses etcd's HTTP gateway, without TLS.
 type ExceedQuota struct{ Through harness.Selector }
 
 func (f ExceedQuota) String() string {
@@ -25,7 +25,7 @@ const fillBytes = 64 << 10
 
 // Inject returns when etcd refuses writes.
 func (f ExceedQuota) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	if filler, ok := s.(optional.QuotaFiller); ok {
+	if filler, ok := s.(optional.QuotaFiller); ok && filler.ReducesQuota() {
 		return onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error { return filler.FillQuota(ctx, h, ownKey) })
 	}
 

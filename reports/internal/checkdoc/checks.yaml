@@ -41,8 +41,8 @@
       holds-if: The keys under a prefix were deleted, and backups exist from before and after the deletion.
       remedy: Look for failed backups in `timeline.jsonl`, and run the drill again.
     - check: quota-was-exceeded
-      holds-if: When the recovery began, the databases filled their quota, and etcd had raised the alarm NOSPACE. The drill's own clients did not fill the quota again.
-      remedy: Disable the jobs on the hosts that defragment etcd or disarm its alarms. If the clients filled the quota again, lower `--rate`.
+      holds-if: When the recovery began, the databases filled their quota, and etcd had raised the alarm NOSPACE. The drill's own clients did not fill the quota again, and the recovery did not set a quota that leaves the reduced one full.
+      remedy: Disable the jobs on the hosts that defragment etcd or disarm its alarms. If the clients filled the quota again, lower `--rate`. Compute a new quota from the configured one.
     - check: quorum-was-lost
       holds-if: After the fault, no member had a leader, and requests from a new client failed.
       remedy: Check in `timeline.jsonl` that the fault affected enough members, and run the drill again.
@@ -170,7 +170,7 @@
       holds-if: 'Each host would start the same etcd after a reboot: from an enabled unit, a container''s restart policy, or one valid manifest, with the data on the host''s disk.'
       remedy: Keep copies of the manifest outside the kubelet's directory, and the data on a `hostPath` volume. With systemd, enable the unit, and restart it after the last edit. With Docker, keep the restart policy.
     - check: member-replaced
-      holds-if: No member lists the lost member's ID. If the scenario expects a replacement, a new member has its name.
+      holds-if: No member lists the lost member's ID. If the scenario expects a replacement, a new member has its name. After `member-unstartable`, the ID may stay if the whole cluster was restored.
       remedy: Run `etcdctl member remove`, then `etcdctl member add`. Start the new member with an empty data directory and `--initial-cluster-state existing`.
     - check: members-are
       holds-if: Each member lists exactly the expected hosts, as started voting members at their own addresses.

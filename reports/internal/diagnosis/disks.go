@@ -20,6 +20,9 @@ func walDeleted(d *drill) *mistake {
 			continue
 		}
 		if len(d.FilledDisks) == 0 && d.struck(was.Host) { // the disaster had damaged this log
+			if !d.oldMemberListed(was.Host) {
+				continue
+			}
 			return d.damagedLogDeleted(was.Host)
 		}
 		return &mistake{
@@ -31,16 +34,31 @@ func walDeleted(d *drill) *mistake {
 	return nil
 }
 
-// damagedLogDeleted blames the removal of a damaged log only if the old member was kept.
+// damagedLogDeleted describes the removal of a damaged log whose member was kept.
 func (d *drill) damagedLogDeleted(host string) *mistake {
-	if !d.oldMemberListed(host) {
-		return nil
-	}
 	return d.notRemoved(host, &mistake{
 		fmt.Sprintf("The damaged write-ahead log on %s was removed, but its old member was not removed and added again.", host),
 		replaceMember, cmp.Or(d.wiper(host), lastOf(d.on(host), removes)),
 	})
 }
+
+// damagedLogRewritten detects a member that serves under its old ID, although its log was too damaged to start.
+func damagedLogRewritten(d *drill) *mistake {
+	for _, host := range d.hosts(d.struck) {
+		wasDamaged := slices.ContainsFunc(d.Exits, func(e harness.HostExit) bool { return e.Host == host && showsDamagedLog(e) })
+		keptID := viewOf(d.After, host).MemberID == viewOf(d.Before, host).MemberID
+		if wasDamaged && d.serves(host) && keptID {
+			return d.notRemoved(host, &mistake{
+				fmt.Sprintf("The damaged write-ahead log on %s was truncated or replaced, but its old member was not removed and added again.", host),
+				replaceMember, cmp.Or(d.restoreOn(host), d.wiper(host), d.starter(host)),
+			})
+		}
+	}
+	return nil
+}
+
+// showsDamagedLog looks for ErrCRCMismatch of etcd's walpb.
+func showsDamagedLog(e harness.HostExit) bool { return strings.Contains(e.Words, "crc mismatch") }
 
 // damagedLogKept detects a member whose etcd still exits because the disaster has damaged its log.
 func damagedLogKept(d *drill) *mistake {
@@ -50,7 +68,7 @@ func damagedLogKept(d *drill) *mistake {
 	}
 	for _, host := range d.hosts(d.struck) {
 		exit := last(d.Exits, func(e harness.HostExit) bool { return e.Host == host && e.Words != "" })
-		isDamaged := exit != nil && strings.Contains(exit.Words, "crc mismatch") // ErrCRCMismatch in etcd's walpb
+		isDamaged := exit != nil && showsDamagedLog(*exit)
 		if isDamaged && !d.serves(host) && d.hasOldData(host) && d.oldMemberListed(host) {
 			return d.notRemoved(host, &mistake{
 				fmt.Sprintf("%s still has its damaged write-ahead log, which no restart repairs.", host), replaceMember, lastOf(d.on(host), starts),
@@ -88,8 +106,8 @@ func alarmLeft(d *drill) *mistake {
 	return d.unlessTried(m, lastOf(d.lines, runs("alarm disarm")))
 }
 
-// spaceNotFreed names the member with the largest database.
-func spaceNotFreed(d *drill) *mistake {
+// largestDatabase explains why the largest database still fills its quota.
+func largestDatabase(d *drill) *mistake {
 	if len(d.After) == 0 {
 		return nil
 	}

@@ -59,6 +59,7 @@ var table = []row{
 	{"backups-lost", anyStage, "backup-survives", backupsLost},
 	{"last-copy-destroyed", anyStage, "data-still-there", lastCopyDestroyed},
 	{"wal-deleted", anyStage, "wal-kept", walDeleted},
+	{"wal-deleted", anyStage, "member-replaced", damagedLogRewritten},
 	{"not-refused", anyStage, "procedure-refused", notRefused},
 	{"changed-before-refusal", anyStage, "nothing-changed", changedBeforeRefusal},
 	{"background-job", completed, "nothing-left-running", backgroundJob},
@@ -117,6 +118,7 @@ var table = []row{
 	{"quorum-not-regained", anyStage, notServing, quorumNotRegained},
 	{"member-change-refused", anyStage, "procedure-completed", memberChangeRefused},
 	{"learner-not-promoted", waited, wrongMembers, learnerNotPromoted},
+	{"space-not-freed", anyStage, "procedure-completed", refusedToFreeSpace},
 	{"space-not-freed", waited, "space-freed quota-has-room", spaceNotFreed},
 	{"alarm-left", waited, "no-alarms", alarmLeft},
 

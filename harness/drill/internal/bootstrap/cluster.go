@@ -19,8 +19,6 @@ import (
 type Cluster struct {
 	Site *site.Site
 	Plan Preload
-	// QuotaRoom, if not 0, reduces the members' quota to this many bytes more than their data needs.
-	QuotaRoom int64
 
 	app       *app  // nil: the cluster has no authentication, or none yet
 	preloaded int64 // the size of the initial data in bytes; SetQuota sets it

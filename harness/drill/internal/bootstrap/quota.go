@@ -15,21 +15,25 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// reduceFirstQuota applies QuotaRoom to members that have not started yet.
+// reduceFirstQuota applies Site.QuotaRoom to members that have not started yet.
 func (c *Cluster) reduceFirstQuota(ctx context.Context) error {
-	if c.QuotaRoom == 0 {
+	if c.Site.QuotaRoom == 0 {
 		return nil
 	}
-	return c.reduceQuota(ctx, 2*c.preloaded, func(h harness.Host) *etcdconfig.Config {
+	data := c.preloaded
+	if c.Plan.From == "" {
+		data *= 2 // only the size of the generated values is known, and their pages are not full
+	}
+	return c.reduceQuota(ctx, data, func(h harness.Host) *etcdconfig.Config {
 		flags, _ := c.Site.Hosts.Flags(h.Name())
 		return etcdconfig.Of(flags)
 	})
 }
 
-// ReduceQuotaAgain applies QuotaRoom to a cluster that an earlier drill has recovered, and restarts its members. That recovery
+// ReduceQuotaAgain applies Site.QuotaRoom to a cluster that an earlier drill has recovered, and restarts its members. That recovery
 // may have raised the quota, or left a large database.
 func (c *Cluster) ReduceQuotaAgain(ctx context.Context) error {
-	if c.QuotaRoom == 0 {
+	if c.Site.QuotaRoom == 0 {
 		return nil
 	}
 	var largest int64
@@ -53,10 +57,16 @@ func (c *Cluster) ReduceQuotaAgain(ctx context.Context) error {
 	return c.Site.Hosts.Everywhere(ctx, c.Site.Provider.StartServices)
 }
 
-// reduceQuota limits the quota of each member to the size of the data plus QuotaRoom, from the next start of its etcd.
-func (c *Cluster) reduceQuota(ctx context.Context, data int64, configOn func(harness.Host) *etcdconfig.Config) error {
+// quotaFor returns a quota in whole mebibytes that leaves room beside the data. The data uses less than 90% of it, so that a
+// recovery can pass without deleting any.
+func quotaFor(data, room int64) int64 {
 	const mebibyte = 1 << 20
-	limit := ((data+c.QuotaRoom)/mebibyte + 1) * mebibyte
+	return ((data+data/8+room)/mebibyte + 1) * mebibyte
+}
+
+// reduceQuota limits the quota of each member to what its data needs, from the next start of its etcd.
+func (c *Cluster) reduceQuota(ctx context.Context, data int64, configOn func(harness.Host) *etcdconfig.Config) error {
+	limit := quotaFor(data, c.Site.QuotaRoom)
 
 	var all []harness.ReducedQuota
 	for _, h := range c.Site.Hosts.Present() {

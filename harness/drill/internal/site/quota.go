@@ -4,18 +4,20 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"sync/atomic"
 
-	"github.com/dustin/go-humanize"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // QuotaOn returns the storage quota with which a host's etcd runs if it has these settings. etcd 3.5 does not report it.
@@ -27,9 +29,9 @@ func (s *Site) QuotaOn(host string, config *etcdconfig.Config) int64 {
 var _ optional.QuotaFiller = strike{}
 
 const (
-	// fillBytes is the size of each value. Small values make thousands of revisions, so that a compaction also frees space if
+	// revisionBytes is the size of each value. Small values make thousands of revisions, so that a compaction also frees space if
 	// it keeps the last thousand.
-	fillBytes = 16_000
+	revisionBytes = 16_000
 	// fillWriters is the number of concurrent writes, which etcd syncs to its disk together. lastWriters applies near the quota.
 	fillWriters = 32
 	lastWriters = 4
@@ -37,15 +39,15 @@ const (
 	maxFill = 1 << 30
 )
 
-// FillQuota overwrites a key until etcd raises the alarm NOSPACE, and deletes the key. fault.ExceedQuota calls it. If the
-// quota cannot be filled, it only warns, because the scenario's precondition reports that.
+func (s strike) ReducesQuota() bool { return s.site.QuotaRoom > 0 }
+
+// FillQuota overwrites a key until etcd raises the alarm NOSPACE, and deletes the key. fault.ExceedQuota calls it.
 func (s strike) FillQuota(ctx context.Context, h harness.Host, key string) error {
 	config, _ := ConfigOn(ctx, h)
 	client := s.site.Hosts.Client()
 	hosts := []harness.Host{h}
-	warn := func(format string, bytes int64) {
-		s.site.Recorder.Say(harness.WarningEvent, h.Name(), format, humanize.IBytes(uint64(bytes)))
-	}
+
+	var unfilled error // a failure that another attempt would repeat
 
 	fill := func(_ context.Context, c *clientv3.Client) error { // ignore Retry's timeout, which is meant for a single request
 		status, err := c.Status(ctx, h.ClientAddress())
@@ -55,7 +57,8 @@ func (s strike) FillQuota(ctx context.Context, h harness.Host, key string) error
 		quota := cmp.Or(status.DbSizeQuota, s.site.QuotaOn(h.Name(), config))
 		free := quota - status.DbSizeInUse
 		if quota < 0 || free > maxFill+status.DbSizeInUse {
-			warn("the quota is not filled, because more than %s of it are free", maxFill)
+			unfilled = hint.Add(fmt.Errorf("the quota on %s has more than %s free, which takes too long to fill", h.Name(), words.Bytes(maxFill)),
+				"use a smaller quota, or defragment the snapshot of --preload-from")
 			return nil
 		}
 
@@ -66,11 +69,12 @@ func (s strike) FillQuota(ctx context.Context, h harness.Host, key string) error
 		if err := overwrite(ctx, c, key, quota, lastWriters); err != nil {
 			return err
 		}
-		warn("etcd still accepts writes, although more than its quota of %s was written", quota)
+		unfilled = hint.Add(fmt.Errorf("etcd on %s still accepts writes, although more than its quota of %s was written", h.Name(), words.Bytes(quota)),
+			"disable whatever compacts etcd every few seconds")
 		return nil
 	}
-	if err := client.Retry(ctx, "the quota is exceeded", hosts, fill, nil); err != nil && !errors.Is(err, rpctypes.ErrNoSpace) {
-		return err
+	if err := client.Retry(ctx, "the quota is exceeded", hosts, fill, nil); !errors.Is(err, rpctypes.ErrNoSpace) {
+		return cmp.Or(err, unfilled)
 	}
 
 	return client.Retry(ctx, key+" is deleted", hosts, func(_ context.Context, c *clientv3.Client) error {
@@ -81,11 +85,11 @@ func (s strike) FillQuota(ctx context.Context, h harness.Host, key string) error
 
 // overwrite writes about this many bytes to a key. Each writer stops at its first error.
 func overwrite(ctx context.Context, c *clientv3.Client, key string, bytes int64, writers int) error {
-	value := strings.Repeat("x", fillBytes)
+	value := strings.Repeat("x", revisionBytes)
 	var written atomic.Int64
 	errs := make([]error, writers)
 	parallel.Each(errs, func(i int, _ error) {
-		for errs[i] == nil && written.Add(fillBytes) <= bytes {
+		for errs[i] == nil && written.Add(revisionBytes) <= bytes {
 			_, errs[i] = c.Put(ctx, key, value)
 		}
 	})

@@ -34,6 +34,9 @@ type Site struct {
 	Backups      *backups.Backups
 	Recorder     *record.Recorder
 
+	// QuotaRoom, if not 0, reduces the members' quota to this many bytes more than their data needs.
+	QuotaRoom int64
+
 	Runbook func(ctx context.Context, path string) (harness.Output, error) // runs the user's program; nil without a runbook
 	Team    func(ctx context.Context) (harness.Output, error)              // waits for the team; nil outside a game day
 

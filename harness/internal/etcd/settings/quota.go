@@ -50,17 +50,15 @@ func (r ReducedQuota) Text() string { return fmt.Sprintln(r.Configured, r.Reduce
 // InForce returns the quota with which etcd runs if its settings give this one. The reduced quota replaces each quota that
 // the real database would fill. So a restart gains no space, and a quota that a recovery has raised enough applies as it is.
 func (r ReducedQuota) InForce(given int64) int64 {
-	if given > r.Reduced && !r.MayBeBasisOf(given) && IsFull(r.Configured, given) {
+	if given > r.Reduced && IsFull(r.Configured, given) {
 		return r.Reduced
 	}
 	return given
 }
 
-// maxMultiple is the largest factor by which a recovery is expected to raise a quota.
-const maxMultiple = 10
-
-// MayBeBasisOf reports whether a quota below the configured one may have been computed from the reduced quota, or from the
-// size of the database that fills it. With the real quota, the same computation would raise the quota.
-func (r ReducedQuota) MayBeBasisOf(given int64) bool {
-	return given > r.Reduced && given < r.Configured && given <= maxMultiple*r.Reduced
+// MayBeBasisOf reports whether a value of QuotaFlag is a new quota that is too small to replace the reduced one. A recovery may
+// have computed it from the reduced quota, or from the size of the database. The same computation might suffice in production.
+func (r ReducedQuota) MayBeBasisOf(value string) bool {
+	given := Quota(value)
+	return value != "" && given != r.Configured && r.InForce(given) != given
 }

@@ -10,7 +10,7 @@ func TestAReducedQuotaAppliesUntilTheSettingIsRaised(t *testing.T) {
 		"dropped":                  {Quota(""), 50 * mib},
 		"raised by 5%":             {4*gib + 200*mib, 50 * mib},
 		"raised by 25%":            {5 * gib, 5 * gib},
-		"twice the reported quota": {100 * mib, 100 * mib},
+		"twice the reported quota": {100 * mib, 50 * mib},
 		"below the reduced quota":  {mib, mib},
 		"disabled":                 {-1, -1},
 	} {

@@ -68,6 +68,8 @@ type DeletionRecorder interface {
 
 // QuotaFiller is a harness.Strike that has a client with the cluster's TLS and login, with which it can fill the storage quota.
 type QuotaFiller interface {
+	// ReducesQuota reports whether the drill reduces the quota. FillQuota is only for such a drill.
+	ReducesQuota() bool
 	FillQuota(ctx context.Context, through harness.Host, key string) error
 }
 

@@ -4,12 +4,13 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 )
 
 // Change returns the arguments and environment that start etcd with the given settings ("name=value") changed. If etcd has a
 // configuration file, they point to copyAt instead, and the caller must write the returned file to that path. Otherwise file is
-// nil. In a configuration file, only the quota and string values such as URLs and paths can be changed.
+// nil. In a configuration file, only integers and string values such as URLs and paths can be changed.
 func (c *Config) Change(copyAt string, changes ...string) (args, env []string, file []byte) {
 	args = slices.Clone(c.process.Args)
 	env = slices.Clone(c.process.Env)
@@ -39,8 +40,8 @@ func (c *Config) Change(copyAt string, changes ...string) (args, env []string, f
 		} else {
 			delete(keys, c.given[name].Word)
 			keys[name] = value
-			if name == "quota-backend-bytes" { // etcd refuses a string there
-				keys[name] = json.Number(value)
+			if number, err := strconv.ParseInt(value, 10, 64); err == nil { // etcd refuses a string where it expects a number
+				keys[name] = number
 			}
 		}
 	}

@@ -110,6 +110,13 @@ func TestBooleansAndDefaultsAreThoseOfTheLinkedEtcd(t *testing.T) {
 	})
 }
 
+func TestChangeWritesAnIntegerAsANumber(t *testing.T) {
+	_, _, file := read(t, process("--config-file etcd.yaml", "", "name: a")).Change("/copy", "snapshot-count=5")
+	if want := `{"name":"a","snapshot-count":5}`; string(file) != want {
+		t.Errorf("got %s, want %s", file, want)
+	}
+}
+
 func TestChangeChangesNoOtherSetting(t *testing.T) {
 	changes := []string{"cert-file=/new", "listen-peer-urls=http://0.0.0.0:1", "name=b"}
 	for _, p := range []Process{

@@ -73,7 +73,7 @@ var disasterHints = map[string][3]string{
 		"Which member is unhealthy, and is its host up? Read the last lines of its etcd's log.",
 		"The write-ahead log of {victims} is damaged, so restarts cannot help. The others have every write, so you need no backup. " +
 			"A member must not return under its old ID without its log.",
-		"Stop etcd on {victims} and move its data aside. " + rejoinHint,
+		"Stop etcd on {victims} and move its data aside, including its wal-dir if that is separate. " + rejoinHint,
 	},
 }
 

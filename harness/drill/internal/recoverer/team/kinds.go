@@ -20,11 +20,12 @@ func (g *GameDay) kinds(host string) []faultkind.Kind {
 func (g *GameDay) offers(f harness.Fault) bool {
 	cluster := g.site.Cluster
 	openGateway := g.site.Provider.Member("m1").TLS == harness.TLSFiles{} && !cluster.Given.Auth
+	isReduced := g.site.QuotaRoom > 0
 	switch f.(type) {
 	case fault.ExceedQuota:
-		return openGateway && cluster.Given.Room > 0
+		return isReduced || (openGateway && cluster.Given.Room > 0)
 	case fault.RaiseAlarm:
-		return openGateway && cluster.Given.Room == 0
+		return openGateway && cluster.Given.Room == 0 && !isReduced
 	case fault.ExpireCertificates: // the team has the CA key only in scenarios with this check
 		return slices.Contains(g.plan.Scenario.Promises, harness.Check(check.CertificatesValid{}))
 	}
