@@ -61,10 +61,11 @@ var causes = map[string]string{
 	"removes-mount":         "mount-point",
 	"lost+found in the way": "mount-point",
 
-	"one member defragmented":      "space-not-freed",
-	"alarm only disarmed":          "space-not-freed",
-	"unstartable member wiped":     "wal-deleted",
-	"unstartable member restarted": "damaged-log-kept",
+	"one member defragmented":           "space-not-freed",
+	"alarm only disarmed":               "space-not-freed",
+	"unstartable member wiped":          "wal-deleted",
+	"unstartable member restarted":      "damaged-log-kept",
+	"unstartable member restored alone": "wal-deleted",
 
 	"Patroni left paused": "application-down",
 	"down after a reboot": "application-down-after-reboot",

@@ -14,7 +14,7 @@ import (
 func quotaExceeded() harness.Scenario {
 	return disaster("quota-exceeded", []string{"disk"}, func(s *harness.Scenario, _ int) {
 		strikeAll(s)
-		s.Summary = "old revisions fill the storage quota, which the drill reduces, and etcd raises the alarm NOSPACE"
+		s.Summary = "old revisions fill the storage quota, and etcd raises the alarm NOSPACE"
 		s.Break = []harness.Fault{fault.ExceedQuota{Through: harness.Hosts("m1")}}
 		s.Premises = []harness.Check{check.QuotaWasExceeded{}, check.WritesWereAcknowledged{}}
 		sound(s, check.NothingLost{})

@@ -12,6 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -60,7 +62,15 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 	if limits := limitsOf(o.hosts.flags); limits != "" {
 		plan.Summary = append(plan.Summary, reports.PlanFact{Name: "limits", Values: []string{limits}})
 	}
+	if slices.ContainsFunc(jobs, reducesQuota) {
+		const quota = "the drill reduces etcd's quota to fill it in seconds; your files keep their own"
+		plan.Summary = append(plan.Summary, reports.PlanFact{Name: "quota", Values: []string{quota}})
+	}
 	return plan, nil
+}
+
+func reducesQuota(j batch.Job) bool {
+	return slices.Contains(j.Scenario.Premises, harness.Check(check.QuotaWasExceeded{}))
 }
 
 // printForecast prints a dry run. If a Markdown runbook cannot run without additional flags, it sets a failing exit code. That

@@ -8,7 +8,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -32,10 +31,6 @@ func Review(ctx context.Context, s harness.Scenario, o Options, images realhost.
 	}
 
 	images.Inspect(ctx, p.layout, func(found realhost.Images) { review = preview.Review(ctx, p.layout, p.runbook, found) })
-	if reducesQuota(p.scenario) {
-		quota := "the drill reduces it to about " + words.Bytes(p.quotaRoom(o)) + " more than the data, and your files keep their own"
-		review.Summary = append(review.Summary, reports.PlanFact{Name: "quota", Values: []string{quota}})
-	}
 	if review.Proposal != nil {
 		review.Proposal.Command = preview.Command(p.runbook, append([]string{p.kind.command, s.Name}, o.Flags...), review.Proposal.Flags)
 	}
