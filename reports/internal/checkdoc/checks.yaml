@@ -41,7 +41,7 @@
       holds-if: The keys under a prefix were deleted, and backups exist from before and after the deletion.
       remedy: Look for failed backups in `timeline.jsonl`, and run the drill again.
     - check: quota-was-exceeded
-      holds-if: When the recovery began, the databases filled their quota, and etcd had raised the alarm NOSPACE. The drill's own clients did not fill the quota again, and the recovery did not set a quota that leaves the reduced one full.
+      holds-if: When the recovery began, the databases filled their quota, and etcd had raised the alarm NOSPACE. The reduced quota did not hinder the recovery.
       remedy: Disable the jobs on the hosts that defragment etcd or disarm its alarms. If the clients filled the quota again, lower `--rate`. Compute a new quota from the configured one.
     - check: quorum-was-lost
       holds-if: After the fault, no member had a leader, and requests from a new client failed.
