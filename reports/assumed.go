@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -48,24 +49,25 @@ func assumedReplacements(ev *harness.Evidence) string {
 		return ""
 	}
 
-	one, several := "a prepared replacement", "prepared replacements"
-	if r := ev.Replacement; r != nil {
-		hosts = r.Lost
-		switch r.Kind {
-		case harness.ReplacementBooted:
-			one, several = "a prepared and booted replacement", "prepared and booted replacements"
-		case harness.ReplacementEmpty:
-			one, several = "an empty replacement with the old address", "empty replacements with the old addresses"
-		case harness.ReplacementPrepared, harness.ReplacementNew, harness.ReplacementNone:
-		}
-		if r.NoContainers {
-			one, several = "a replacement with your files but no containers", "replacements with your files but no containers"
-		}
+	r := cmp.Or(ev.Replacement, &harness.ReplacementRecord{Kind: harness.ReplacementPrepared, Lost: hosts})
+	one, several := describeReplacements(r)
+	if len(r.Lost) == 1 {
+		return one + " for " + r.Lost[0]
 	}
-	if len(hosts) == 1 {
-		return one + " for " + hosts[0]
+	return several + " for " + words.And(r.Lost)
+}
+
+// describeReplacements returns the phrases for one machine, and for several.
+func describeReplacements(r *harness.ReplacementRecord) (one, several string) {
+	switch {
+	case r.NoContainers:
+		return "a replacement with your files but no containers", "replacements with your files but no containers"
+	case r.Kind == harness.ReplacementBooted:
+		return "a prepared and booted replacement", "prepared and booted replacements"
+	case r.Kind == harness.ReplacementEmpty:
+		return "an empty replacement with the old address", "empty replacements with the old addresses"
 	}
-	return several + " for " + words.And(hosts)
+	return "a prepared replacement", "prepared replacements"
 }
 
 // restoredBackup returns the backup that the recovered data may come from, or nil. If the recovery point is unknown, that is the

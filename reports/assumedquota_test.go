@@ -14,8 +14,8 @@ func TestAReducedQuotaIsAnAssumption(t *testing.T) {
 		ReducedQuotas: []harness.ReducedQuota{{Host: "m1", Configured: 2 << 30, Reduced: 60 << 20}},
 		QuotaStruck:   []harness.MemberView{{Host: "m1", DBSize: 100, DBInUse: 99}},
 	}
-	g.Expect(assumedOf(ev)).To(ConsistOf(MatchRegexp(`^a quota of 60\S* MiB instead of the configured 2\S* GiB$`)))
+	g.Expect(assumedOf(ev, nil)).To(ConsistOf(MatchRegexp(`^a quota of 60\S* MiB instead of the configured 2\S* GiB$`)))
 
 	ev.QuotaStruck[0].DBInUse = 10
-	g.Expect(assumedOf(ev)).To(ConsistOf(HaveSuffix("own compaction was not tested")))
+	g.Expect(assumedOf(ev, nil)).To(ConsistOf(HaveSuffix("own compaction was not tested")))
 }

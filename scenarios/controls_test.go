@@ -127,12 +127,13 @@ func TestDoctoredControlsFindTheirDrill(t *testing.T) {
 }
 
 // A check that no control is caught by has not been seen to fail on a real drill. Those of Kubernetes are in kubernetes_test.go,
-// and the hazards of luck in luck_test.go.
+// the hazards of luck in luck_test.go, and no-split-brain in replacements_test.go.
 func TestEveryCheckHasAControl(t *testing.T) {
 	for _, c := range check.All() {
 		onNodes := slices.ContainsFunc(nodeDrills, func(d realDrill) bool { return d.catches == c.Name() })
 		byJob := slices.ContainsFunc(jobDrills, func(d jobDrill) bool { return d.catches == c.Name() })
-		if onNodes || byJob || slices.Contains(applicationChecks, c.Name()) || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
+		byLostHosts := c == check.NoSplitBrain{}
+		if onNodes || byJob || byLostHosts || slices.Contains(applicationChecks, c.Name()) || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
 			continue
 		}
 		byRunbook := slices.ContainsFunc(runbooks.Slips(), func(r runbooks.Runbook) bool { return r.Catches == c.Name() })

@@ -72,13 +72,13 @@ func hostsWithout(hosts, these []string) []string {
 
 // The sizes of the clusters in which the user may choose how many hosts are lost. No drill has more members.
 const (
-	fewestForSeveralLosses = 5
-	mostMembers            = 9
+	minForSeveralLosses = 5
+	maxMembers          = 9
 )
 
 // lossesOf returns each set of lost hosts for which fits is true. It gets the numbers of hosts that are lost and left.
 func lossesOf(hosts []string, fits func(lost, left int) bool) (choices []harness.Victims) {
-	if len(hosts) < fewestForSeveralLosses || len(hosts) > mostMembers {
+	if len(hosts) < minForSeveralLosses || len(hosts) > maxMembers {
 		return nil
 	}
 	for set := range 1 << len(hosts) { // one bit for each host

@@ -80,7 +80,7 @@ func sampleFlag(term string) string {
 	}
 	values := map[string]string{
 		"repeat": "2", "shard": "1/2", "complication": "backup-damaged", "preload-from": "backup.db", "for": "1m", "shrink-for": "1m",
-		"sizes": "2MiB", "cluster": "systemd", "requests": "cpu=1", "node-selector": "disk=ssd",
+		"sizes": "2MiB", "cluster": "systemd", "requests": "cpu=1", "node-selector": "disk=ssd", "replacement": "booted",
 	}
 	return "--" + term + "=" + cmp.Or(values[term], "1")
 }

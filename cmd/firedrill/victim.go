@@ -30,7 +30,7 @@ var asHosts = strings.NewReplacer("{victim-address}", victimPlaceholder, "{victi
 
 // victimFlag adds --victim. more continues its description.
 func (o *drillFlags) victimFlag(c *cobra.Command, more string, values ...string) {
-	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m1 or m4,m5"+more+" (default: set by the disaster)")
+	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m4,m5"+more+" (default: set by the disaster)")
 	usage.Complete(c, "victim", append(values, "m1", "m2", "m3")...)
 }
 

@@ -205,7 +205,8 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 // hosts of the recovered cluster come first.
 func hostOfMember(ev *harness.Evidence, name string) (host harness.SiteHost, ok bool) {
 	hasName := func(h harness.SiteHost) bool { return memberOn(ev, h.Host) == name }
-	if host, ok = find(ev.Site, func(h harness.SiteHost) bool { return hasName(h) && slices.Contains(ev.Hosts, h.Host) }); ok {
+	host, ok = find(ev.Site, func(h harness.SiteHost) bool { return hasName(h) && slices.Contains(ev.Hosts, h.Host) })
+	if ok {
 		return host, true
 	}
 	return find(ev.Site, hasName)

@@ -259,6 +259,8 @@ func (p *plan) expectedHosts() harness.Selector {
 
 // adaptToAbsentHosts sets the checks of a recovery that must do without the lost hosts, which return afterwards.
 func (c *checks) adaptToAbsentHosts(p plan) {
+	c.premises = append(without(c.premises, check.HostsWereLost{}), check.HostsWereOff{Who: harness.Hosts(p.replacement.Lost...)})
+
 	left := p.layout.MembersAfterLoss()
 	remove := func(reason string, promise harness.Check) {
 		if hasCheck(c.promises, promise) {

@@ -50,11 +50,8 @@ func withAddressPlaceholders(cluster layout.Cluster, v harness.Victims) *layout.
 	cluster.Members = slices.Clone(cluster.Members)
 	cluster.NewMachines = slices.Clone(cluster.NewMachines)
 	addAliases := func(host string, aliases ...string) {
-		for _, hosts := range [][]layout.Member{cluster.Members, cluster.NewMachines} {
-			if at := slices.IndexFunc(hosts, func(m layout.Member) bool { return m.Host == host }); at >= 0 {
-				hosts[at].Aliases = slices.Concat(hosts[at].Aliases, aliases)
-			}
-		}
+		addAliasesTo(cluster.Members, host, aliases)
+		addAliasesTo(cluster.NewMachines, host, aliases)
 	}
 
 	if len(v.Hosts) == 1 {
@@ -63,6 +60,14 @@ func withAddressPlaceholders(cluster layout.Cluster, v harness.Victims) *layout.
 	}
 	addAliases(v.Survivor, runbook.SurvivorAddress)
 	return &cluster
+}
+
+func addAliasesTo(machines []layout.Member, host string, aliases []string) {
+	for i, m := range machines {
+		if m.Host == host {
+			machines[i].Aliases = slices.Concat(m.Aliases, aliases)
+		}
+	}
 }
 
 // withPlaceholderValues returns a check with the placeholders of --expect-setting replaced.

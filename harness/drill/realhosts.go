@@ -141,7 +141,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		why = "it requires two versions of etcd"
 	case s.Given.TLS != (harness.TLSFiles{}):
 		why = "it requires its own certificates"
-	case hasCheck(s.Premises, check.HostsWereOff{}) && !s.OldHostsReturn && !p.replaces(harness.ReplacementNone):
+	case hasCheck(s.Premises, check.HostsWereOff{}) && !s.OldHostsReturn:
 		why = "its lost hosts stay off and keep their disks, but lost system containers are replaced by new ones"
 	case ok:
 		p.steps, err = procedure.StepsOnRealHosts(p.hosts)

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
@@ -105,7 +104,6 @@ func (p *plan) keepLostHostsAway() error {
 	s.Summary = "the power of " + words.And(p.replacement.Lost) + " fails, and stays off until the recovery has ended"
 	s.Break = slices.Clone(s.Break)
 	s.Break[slices.IndexFunc(s.Break, isLossOfHosts)] = fault.PowerOff{Who: lost}
-	s.Premises = append(without(s.Premises, check.HostsWereLost{}), check.HostsWereOff{Who: lost})
 	return nil
 }
 

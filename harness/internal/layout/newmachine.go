@@ -30,7 +30,8 @@ func (c *Cluster) newMachineFor(lost Member) (Member, error) {
 	ofHost := given.Hosts[lost.Hostname]
 	ofHost.DockerStart = renamed.applyTo(ofHost.DockerStart)
 	given.DockerStart = renamed.applyTo(given.DockerStart)
-	if given.Hosts = maps.Clone(given.Hosts); given.Hosts != nil {
+	given.Hosts = maps.Clone(given.Hosts)
+	if given.Hosts != nil {
 		given.Hosts[n.Hostname] = ofHost
 	}
 	if err := n.read(given); err != nil {
@@ -113,8 +114,8 @@ func (r renaming) applyTo(text string) string {
 	for line := range strings.Lines(text) {
 		copied := 0
 		for _, at := range nameOrAddress.FindAllStringIndex(line, -1) {
-			before, word, after := line[:at[0]], line[at[0]:at[1]], line[at[1]:]
-			if r[word] != "" && namesHost(before, word, after) {
+			word := line[at[0]:at[1]]
+			if r[word] != "" && namesHost(line[:at[0]], word, line[at[1]:]) {
 				result.WriteString(line[copied:at[0]] + r[word])
 				copied = at[1]
 			}

@@ -40,7 +40,8 @@ func Began(ev *harness.Evidence) (at time.Duration, replaced bool) {
 			kept++
 		}
 	}
-	if mostBeganAnew := others > 0 && others >= kept; !mostBeganAnew && !otherHistory(ev.Before, ev.After) {
+	halfBeganAnew := others > 0 && others >= kept
+	if !halfBeganAnew && !otherHistory(ev.Before, ev.After) {
 		return 0, false
 	}
 	if first < 0 { // no recorded start explains the new history

@@ -55,7 +55,8 @@ func (p *Provider) provisionEmpty(ctx context.Context, name string) error {
 		return err
 	}
 
-	h, m := p.site.Hosts.Named(name), p.layoutOf(name)
+	h := p.site.Hosts.Named(name)
+	m := p.layoutOf(name)
 	script := m.ResetDisksScript() + " && rm -f --"
 	for _, file := range m.ConfigurationFiles() {
 		script += " " + words.Quote(file)
@@ -136,7 +137,8 @@ func (p *Provider) startWithoutData(ctx context.Context, h harness.Host) error {
 	defer cancel()
 	_ = wait.Until(limited, wait.Often, "etcd has exited, or serves requests", func(ctx context.Context) (bool, string) {
 		if state, err := h.Etcd(ctx); err == nil && state.Exits > 0 {
-			result, hasExited = "has exited", true
+			result = "has exited"
+			hasExited = true
 			return true, ""
 		}
 		if servesRequests(ctx, p.site, h) {
