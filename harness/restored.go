@@ -38,7 +38,8 @@ func (ev *Evidence) CameFrom(b Backup) (may, certain bool) {
 // within the workstation is not among them.
 func (ev *Evidence) isFileOfJob(paths []string, before []StepCall) (may, certain bool) {
 	for _, c := range slices.Backward(before) {
-		if c.Subcommand == "snapshot save" && shareName(paths, c.Operands) {
+		isOtherDirectory := ev.isInJobsLocation(paths) && !ev.isInJobsLocation(c.Operands)
+		if c.Subcommand == "snapshot save" && shareName(paths, c.Operands) && !isOtherDirectory {
 			return false, false
 		}
 		if from, to := copiedFiles(c); shareName(paths, to) {
@@ -62,10 +63,15 @@ func (ev *Evidence) namesJobsFile(paths []string) bool {
 		return false
 	}
 	hasName := func(f BackupFile) bool { return shareName(paths, []string{f.Path}) }
+	return slices.ContainsFunc(ev.BackupJob.Remaining(), hasName) || ev.isInJobsLocation(paths)
+}
+
+// isInJobsLocation reports whether one of the paths is in a location of the user's job.
+func (ev *Evidence) isInJobsLocation(paths []string) bool {
 	hasPath := func(location string) bool {
 		return slices.ContainsFunc(paths, func(p string) bool { return strings.Contains(p, strings.TrimSuffix(location, "/")+"/") })
 	}
-	return slices.ContainsFunc(ev.BackupJob.Remaining(), hasName) || slices.ContainsFunc(ev.BackupJob.Locations, hasPath)
+	return ev.BackupJob != nil && slices.ContainsFunc(ev.BackupJob.Locations, hasPath)
 }
 
 // readsMember reports whether a call takes a snapshot, or may copy a member's database.

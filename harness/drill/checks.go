@@ -152,7 +152,8 @@ func inapplicable(promise harness.Check, p plan) string {
 		}
 	case check.CredentialsRequired:
 		secured := func(m layout.Member) bool { return strings.Contains(m.ClientURL+m.PeerURL, "https:") }
-		mayStopWithoutAuth := p.complication != nil && p.layout != nil && p.layout.Auth != nil // users cannot be read without a quorum
+		// Users cannot be read without a quorum, so the ports must show it. Docker may not publish them.
+		mayStopWithoutAuth := p.complication != nil && p.layout != nil && p.layout.Auth != nil && p.layout.Supervisor != layout.Docker
 		if !mayStopWithoutAuth && s.Given.TLS == (harness.TLSFiles{}) && (p.layout == nil || !slices.ContainsFunc(p.layout.Members, secured)) {
 			return "the cluster does not use TLS"
 		}

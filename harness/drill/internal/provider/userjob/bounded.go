@@ -27,6 +27,7 @@ var terminateScript string
 type boundedRun struct {
 	killedClient bool          // the drill ended an etcdctl that waited for an unreachable member
 	blockedOn    []string      // the hosts where such an etcdctl had no timeout, before the run had saved a backup
+	isWrapped    bool          // one of them ran in a script that the program timeout limits
 	waited       time.Duration // the time limit that the job exceeded; 0 if it finished
 	cutOffOn     []string      // the hosts where it was still running then
 	notStarted   string        // why the job was not started
@@ -35,6 +36,18 @@ type boundedRun struct {
 // blocks reports whether every start of an attempt would have waited for ever without a backup.
 func (b boundedRun) blocks(a attempt) bool {
 	return len(b.blockedOn) > 0 && len(b.blockedOn) >= len(a.results)
+}
+
+// addBlocked records the hosts that wait for ever, unless the run has saved a backup first. Another host's backup does not count once
+// the drill has unblocked a host, because production would not have it.
+func (b *boundedRun) addBlocked(hosts []string, saved []file) {
+	wasUnblocked := len(b.blockedOn) > 0
+	for _, host := range hosts {
+		excuses := func(f file) bool { return !wasUnblocked || f.host == host }
+		if !slices.ContainsFunc(saved, excuses) && !slices.Contains(b.blockedOn, host) {
+			b.blockedOn = append(b.blockedOn, host)
+		}
+	}
 }
 
 // How much longer than usual the job may take in a disaster.
@@ -124,21 +137,21 @@ func (j *Job) runBounded(ctx context.Context, limit time.Duration, run func(cont
 // runbook meets what a failed run leaves. before has the files from before the run.
 func (j *Job) endUnconnected(ctx context.Context, began time.Time, before []file, seen *boundedRun) {
 	age := func() string { return fmt.Sprint(int(time.Since(began).Seconds()) + 1) }
-	printed := j.onEveryHost(ctx, unconnectedScript, age(), "timed")
+	printed := runOn(ctx, j.site.Hosts.WithOthers(), unconnectedScript, age(), "timed")
+	seen.isWrapped = seen.isWrapped || len(hostsThatSay(printed, "wrapped")) > 0
 	if blocked := hostsThatSay(printed, "blocked"); len(blocked) > 0 {
-		isNew := func(f file) bool { return f.isUsable() && !f.isAmong(before) }
-		if err := j.catalog.scan(ctx); err == nil && !slices.ContainsFunc(j.catalog.files, isNew) {
-			seen.blockedOn = slices.Compact(slices.Sorted(slices.Values(append(seen.blockedOn, blocked...))))
+		if err := j.catalog.scan(ctx); err == nil {
+			seen.addBlocked(blocked, slices.DeleteFunc(j.catalog.usable(), func(f file) bool { return f.isAmong(before) }))
 		}
-		j.onEveryHost(ctx, unconnectedScript, age(), "all")
+		isOther := func(h harness.Host) bool { return !slices.Contains(blocked, h.Name()) }
+		runOn(ctx, slices.DeleteFunc(j.site.Hosts.WithOthers(), isOther), unconnectedScript, age(), "all")
 		seen.killedClient = true
 	}
 	seen.killedClient = seen.killedClient || len(hostsThatSay(printed, "killed")) > 0
 }
 
-// onEveryHost runs a script, and returns its output by host. A host that is off prints nothing.
-func (j *Job) onEveryHost(ctx context.Context, script string, args ...string) map[string]string {
-	hosts := j.site.Hosts.WithOthers()
+// runOn runs a script on hosts, and returns its output by host. A host that is off prints nothing.
+func runOn(ctx context.Context, hosts []harness.Host, script string, args ...string) map[string]string {
 	outputs := parallel.Map(hosts, func(h harness.Host) string {
 		output, _, _ := jobHost{machine: h}.sh(ctx, script, args...)
 		return output
@@ -164,7 +177,7 @@ func hostsThatSay(printed map[string]string, word string) (hosts []string) {
 func (j *Job) terminate(ctx context.Context) []string {
 	limited, cancel := context.WithTimeout(ctx, j.site.Limit(pauseTimeout))
 	defer cancel()
-	printed := j.onEveryHost(limited, terminateScript, realhost.JobVariable)
+	printed := runOn(limited, j.site.Hosts.WithOthers(), terminateScript, realhost.JobVariable)
 	j.stopService(ctx)
 	return hostsThatSay(printed, "signalled")
 }

@@ -211,6 +211,9 @@ func failureInDisaster(a attempt, seen boundedRun) *harness.JobFailure {
 	case seen.blocks(a):
 		f.Problem += ", because its etcdctl has no --command-timeout, and waits for ever for a member that it cannot reach"
 		f.Output = "" // it is about the drill's signal
+		if seen.isWrapped {
+			f.Doubt = "it runs under timeout, which may limit one attempt or the whole job"
+		}
 	case seen.waited > 0:
 		f.Problem += " within " + words.Roughly(seen.waited)
 		f.Doubt = "a drill cannot wait for a job that sleeps, or that keeps retrying"

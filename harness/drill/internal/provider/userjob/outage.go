@@ -105,7 +105,7 @@ func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func()
 func (j *Job) endWaitingClients(ctx, running context.Context) (killed bool) {
 	began := time.Now()
 	for wait.For(running, time.Second) == nil {
-		printed := j.onEveryHost(ctx, giveUpScript, fmt.Sprint(int(time.Since(began).Seconds())+1))
+		printed := runOn(ctx, j.site.Hosts.WithOthers(), giveUpScript, fmt.Sprint(int(time.Since(began).Seconds())+1))
 		killed = killed || len(hostsThatSay(printed, "killed")) > 0
 	}
 	return killed

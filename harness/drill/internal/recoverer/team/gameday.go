@@ -105,7 +105,7 @@ func (g *GameDay) open(ctx context.Context) (err error) {
 		g.losses.Learn(v.Host, v.Revision, g.recorder.Now())
 	}
 	g.recovery.Begin(nobody)
-	if g.news, err = openNews(g.recovery.Desk().Dir(), g.state, g.recovered()); err != nil {
+	if g.news, err = openNews(g.recovery.Desk().Dir(), g.state, g.recovered); err != nil {
 		return err
 	}
 	if g.server, err = bastion.ListenToTeam(g.recovery.Desk().Dir()); err != nil {

@@ -23,7 +23,7 @@ import (
 // before the checks run.
 type news struct {
 	state   *state
-	goal    []string // the conditions for a successful recovery
+	goal    func() []string // the conditions for a successful recovery
 	server  *bastion.Server
 	served  chan struct{}
 	readers atomic.Int64
@@ -33,7 +33,7 @@ type news struct {
 }
 
 // openNews takes calls at a socket in dir, until conclude is called.
-func openNews(dir string, e *state, goal []string) (*news, error) {
+func openNews(dir string, e *state, goal func() []string) (*news, error) {
 	server, err := bastion.Listen(dir)
 	if err != nil {
 		return nil, err
@@ -91,7 +91,7 @@ func (n *news) between(before, now gameday.Wall) (lines []string) {
 	}
 	if before.Alarm == 0 && now.Alarm > 0 {
 		lines = append(lines, fmt.Sprintf("ALARM: %s. The team has %s left. The goal:", n.state.whyAlarm(), words.Roughly(now.Left)))
-		for _, condition := range n.goal {
+		for _, condition := range n.goal() {
 			lines = append(lines, "  "+condition)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 
 func TestNewsAppearsOnceAndHidesTheStrike(t *testing.T) {
 	g, r := NewWithT(t), newRules()
-	n := &news{state: r.state, goal: []string{"No write is lost."}}
+	n := &news{state: r.state, goal: func() []string { return []string{"No write is lost."} }}
 	var told gameday.Wall
 	latest := func() []string {
 		before := told

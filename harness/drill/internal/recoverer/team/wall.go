@@ -45,10 +45,8 @@ func (g *GameDay) recovered() []string {
 	goal := check.Recovered(g.plan.Scenario.Promises, g.site.Cluster.Initial)
 	if r := g.site.Recorder.Evidence().Replacement; r != nil && !slices.Equal(r.Lost, r.Hosts) {
 		goal[0] = "Each etcd host that is up has a voting member, and no other member is listed." // the names would reveal the fault
-		for _, host := range r.Hosts {
-			if g.site.Hosts.Named(host) != nil {
-				goal = append(goal, "A new machine, "+host+", is ready for etcd.")
-			}
+		if len(r.Hosts) > 0 && g.site.Recorder.Marked(harness.Struck) {
+			goal = append(goal, "New machines for etcd: "+words.And(r.Hosts)+".")
 		}
 	}
 	for i := range goal {

@@ -14,11 +14,20 @@ ps -o pid= -o etimes= -o uid= -o gid= -o args= -C etcdctl | while read -r pid ag
     if [ -n "$established" ] && printf '%s\n' "$open" | grep -qxF "$established"; then continue; fi
 
     has_timeout() {
-        case $args in *--command-timeout*) return ;; esac
-        as_owner grep -qz '^ETCDCTL_COMMAND_TIMEOUT=.' "/proc/$pid/environ" || pgrep -f '^([^ ]*/)?timeout .*snapshot.*save' >/dev/null
+        # With a user, the client first logs in, within its dial timeout (newClient in etcd's client/v3/client.go).
+        case $args in *--command-timeout* | *--user*) return ;; esac
+        as_owner grep -Eqz '^ETCDCTL_(COMMAND_TIMEOUT|USER)=.' "/proc/$pid/environ" || pgrep -f '^([^ ]*/)?timeout .*snapshot.*save' >/dev/null
+    }
+    is_wrapped() {
+        ancestor=$pid
+        while ancestor=$(ps -o ppid= -p "$ancestor" | tr -d ' ') && [ "${ancestor:-0}" -gt 1 ]; do
+            [ "$(ps -o comm= -p "$ancestor")" != timeout ] || return 0
+        done
+        return 1
     }
     if [ "$2" = timed ] && ! has_timeout; then
         echo blocked
+        if is_wrapped; then echo wrapped; fi
         continue
     fi
 
