@@ -38,8 +38,8 @@ func (ev *Evidence) CameFrom(b Backup) (may, certain bool) {
 // within the workstation is not among them.
 func (ev *Evidence) isFileOfJob(paths []string, before []StepCall) (may, certain bool) {
 	for _, c := range slices.Backward(before) {
-		isOtherDirectory := ev.isInJobsLocation(paths) && !ev.isInJobsLocation(c.Operands)
-		if c.Subcommand == "snapshot save" && shareName(paths, c.Operands) && !isOtherDirectory {
+		isNamesake := ev.hasNameOfBackup(c.Operands) && ev.isInJobsLocation(paths) && !ev.isInJobsLocation(c.Operands)
+		if c.Subcommand == "snapshot save" && shareName(paths, c.Operands) && !isNamesake {
 			return false, false
 		}
 		if from, to := copiedFiles(c); shareName(paths, to) {
@@ -59,11 +59,13 @@ func (ev *Evidence) isFileOfJob(paths []string, before []StepCall) (may, certain
 
 // namesJobsFile reports whether one of the paths has the name of a backup, or is in a location of the user's job.
 func (ev *Evidence) namesJobsFile(paths []string) bool {
-	if ev.BackupJob == nil {
-		return false
-	}
+	return ev.hasNameOfBackup(paths) || ev.isInJobsLocation(paths)
+}
+
+// hasNameOfBackup reports whether one of the paths has the name of a backup of the user's job, in any directory.
+func (ev *Evidence) hasNameOfBackup(paths []string) bool {
 	hasName := func(f BackupFile) bool { return shareName(paths, []string{f.Path}) }
-	return slices.ContainsFunc(ev.BackupJob.Remaining(), hasName) || ev.isInJobsLocation(paths)
+	return ev.BackupJob != nil && slices.ContainsFunc(ev.BackupJob.Remaining(), hasName)
 }
 
 // isInJobsLocation reports whether one of the paths is in a location of the user's job.

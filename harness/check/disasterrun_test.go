@@ -97,6 +97,7 @@ var disasterRunCases = []judged{
 	{unique, "a backup from the disaster was restored after a snapshot of the same name", restoredBy(saveTo("/root/2.db"), restoreOf("/srv/b/2.db")), harness.Violated},
 	{unique, "a backup from the disaster or the recovery's own snapshot was restored", restoredBy(saveTo("x.db"), restoreOf("y.db")), harness.Inconclusive},
 	{unique, "a copy of the recovery's own snapshot was restored", restoredBy(saveTo("/srv/b/x.db"), fileCopy("/srv/b/x.db", "m2:/tmp/y.db"), restoreOf("/tmp/y.db")), harness.Held},
+	{unique, "the recovery's own snapshot was restored from the job's directory", restoredBy(saveTo("own.db"), restoreOf("/srv/b/own.db")), harness.Held},
 	{unique, "a member's database was restored", restoredBy(fileCopy("/old/member/snap/db", "y.db"), restoreOf("y.db")), harness.Held},
 	{unique, "a backup from the disaster has the data that a member kept", all(takenInDisaster(10), thenForced), harness.Held},
 	{stillThere, "a backup from the disaster has the survivor's data", all(withoutService(), survivorsBackupKept), harness.Held},

@@ -82,6 +82,6 @@ func TestANewMemberMustBeAbleToCreateItsLog(t *testing.T) {
 	h.prepare("user=root; prepare_directory c 1")
 	h.expect(other+"prepare_directory c 1", 1, refusal+" "+h.dir+"/c-disk")
 	h.prepare(other + "chmod g+w c-disk; prepare_directory c 1")
-	h.expect(other+"rm -r c-disk; chmod 755 .; prepare_directory c 1", 1, refusal)
+	h.expect(other+"rm -r c-disk; chmod 775 .; prepare_directory c 1", 1, refusal)
 	h.prepare(owner + "prepare_directory c 1") // etcd can create the missing directory
 }

@@ -211,7 +211,7 @@ func failureInDisaster(a attempt, seen boundedRun) *harness.JobFailure {
 	case seen.blocks(a):
 		f.Problem += ", because its etcdctl has no --command-timeout, and waits for ever for a member that it cannot reach"
 		f.Output = "" // it is about the drill's signal
-		if seen.isWrapped {
+		if seen.isWrapped && (len(a.fresh) > 0 || seen.waited > 0) {
 			f.Doubt = "it runs under timeout, which may limit one attempt or the whole job"
 		}
 	case seen.waited > 0:
