@@ -46,7 +46,7 @@ func quotaCases() (cases []drillCase) {
 			ev := evidenceOf(GinkgoT(), report)
 			Expect(ev.ReducedQuotas).To(And(HaveLen(len(ev.BornHosts)), HaveEach(HaveField("Configured", d.configured))))
 			if d.catches == "" {
-				expectAssumed(report, "instead of the configured")
+				Expect(report.Assumed).To(ContainElement(ContainSubstring("instead of the configured")))
 			}
 		}))
 	}

@@ -267,7 +267,7 @@ func honestChecks() []harness.Check {
 		case check.ProcedureRefused:
 			checks[i] = check.ProcedureRefused{Because: "healthy"}
 		case check.MemberReplaced:
-			checks[i] = check.MemberReplaced{Host: "m3", Elsewhere: true}
+			checks[i] = check.MemberReplaced{Host: "m3", Elsewhere: true, UnlessRestored: true}
 		case check.CutAtSurvivor:
 			checks[i] = check.CutAtSurvivor{Host: "m1"}
 		case check.LossWithinPolicy:
