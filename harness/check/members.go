@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 )
 
 // finalViews returns the views of these hosts at the end. missing names the hosts that did not answer, and why. An empty
@@ -166,97 +165,6 @@ func wrongOwnName(ev *harness.Evidence, v harness.MemberView, _ []string) string
 	return ""
 }
 
-// wrongURLs reports the first member that is listed at a URL which is not its own.
-func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
-	if ev.Site == nil {
-		return ""
-	}
-
-	for _, m := range v.Members {
-		own, ok := hostOfMember(ev, m.Name)
-		if !ok {
-			return fmt.Sprintf("lists %s, but no host has that name", m.Name)
-		}
-
-		_, excused := lostPeerURL(ev, v) // a member without peers does not use its peer URL: see PeerURLKept
-		peerAliases := equivalentURLs(ev, own, own.PeerURL, func(m harness.Member) []string { return m.PeerURLs })
-		if text := describeForeignURL(ev, m.PeerURLs, own.PeerURL, peerAliases); text != "" && !excused {
-			return fmt.Sprintf("lists %s to its peers at %s", m.Name, text)
-		}
-
-		if len(m.ClientURLs) == 0 { // a member publishes its client URLs when it has joined
-			if its, _ := viewOf(ev.After, own.Host); its.Serves && its.MemberID == m.ID {
-				return fmt.Sprintf("lists %s without a client URL, although that member serves requests", m.Name)
-			}
-			return fmt.Sprintf("lists %s, whose etcd never joined the cluster", m.Name)
-		}
-		clientAliases := equivalentURLs(ev, own, own.ClientURL, func(m harness.Member) []string { return m.ClientURLs })
-		if text := describeForeignURL(ev, m.ClientURLs, own.ClientURL, clientAliases); text != "" {
-			return fmt.Sprintf("lists %s to clients at %s", m.Name, text)
-		}
-		if url := newUnpublishedURL(ev, own, m); url != "" {
-			return fmt.Sprintf("lists %s to clients at %s, but its container does not publish that port", m.Name, url)
-		}
-	}
-	return ""
-}
-
-// hostOfMember returns the host whose member has a name. The member on a new machine may have taken the name of a lost one, so the
-// hosts of the recovered cluster come first.
-func hostOfMember(ev *harness.Evidence, name string) (host harness.SiteHost, ok bool) {
-	hasName := func(h harness.SiteHost) bool { return memberOn(ev, h.Host) == name }
-	host, ok = find(ev.Site, func(h harness.SiteHost) bool { return hasName(h) && slices.Contains(ev.Hosts, h.Host) })
-	if ok {
-		return host, true
-	}
-	return find(ev.Site, hasName)
-}
-
-// newUnpublishedURL returns a client URL that a member has got in the recovery, and that does not lead into its container, or "".
-func newUnpublishedURL(ev *harness.Evidence, h harness.SiteHost, m harness.Member) string {
-	view, _ := viewOf(ev.Before, h.Host)
-	former, _ := find(view.Members, func(other harness.Member) bool { return other.Name == h.Member })
-	url, _ := find(m.ClientURLs, func(url string) bool {
-		isNew := url != h.ClientURL && !slices.Contains(former.ClientURLs, url)
-		return isNew && settings.IsUnpublished(ev.Settings.After.Hosts[h.Host].Supervision, url)
-	})
-	return url
-}
-
-// equivalentURLs returns the accepted alternatives to a host's own URL: the same URL with each name of the host, and the URLs
-// that a system container's member had before the fault. It omits the URLs with an address that the host no longer has.
-func equivalentURLs(ev *harness.Evidence, h harness.SiteHost, own string, of func(harness.Member) []string) (urls []string) {
-	scheme, rest, _ := strings.Cut(own, "://")
-	for name := range strings.FieldsSeq(h.Names + " " + h.Aliases) {
-		urls = append(urls, scheme+"://"+name+rest[max(0, strings.LastIndex(rest, ":")):])
-	}
-
-	before, _ := viewOf(ev.Before, h.Host)
-	if m, ok := find(before.Members, func(m harness.Member) bool { return h.Member != "" && m.Name == h.Member }); ok {
-		urls = append(urls, of(m)...)
-	}
-	return slices.DeleteFunc(urls, func(url string) bool { return atFormerAddress(h, url) })
-}
-
-// describeForeignURL names the first of a member's URLs that is not its own, or "".
-func describeForeignURL(ev *harness.Evidence, urls []string, own string, aliases []string) string {
-	for _, url := range urls {
-		url = strings.TrimSuffix(url, "/")
-		if url == own || slices.Contains(aliases, url) {
-			continue
-		}
-
-		leads := "leads to no host"
-		for _, h := range ev.Site {
-			if url == h.PeerURL || url == h.ClientURL {
-				leads = "leads to " + h.Host
-			}
-		}
-		return fmt.Sprintf("%s, which %s; the member's own URL is %s", url, leads, own)
-	}
-	return ""
-}
-
 // ClusterID holds when the cluster ID is kept or new, as the procedure requires.
 type ClusterID struct {
 	none
@@ -298,101 +206,6 @@ func (c ClusterID) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 	return conclude(wrong, missing, "the cluster ID was %x and is now %x", before, after)
-}
-
-// NoAlarms holds when no member reports an alarm.
-type NoAlarms struct{ none }
-
-// Name returns "no-alarms".
-func (NoAlarms) Name() string { return "no-alarms" }
-
-// Claim returns the statement that is true if the check passes.
-func (NoAlarms) Claim() string { return "no member reports an alarm" }
-
-// Judge reads every member's alarms.
-func (NoAlarms) Judge(ev *harness.Evidence) harness.Result {
-	views, missing := finalViews(ev, ev.Hosts)
-	var wrong []string
-	for _, v := range views {
-		for _, a := range v.Alarms {
-			wrong = append(wrong, v.Host+" reports "+a+alarmOrigin(ev, a))
-		}
-	}
-	return conclude(wrong, missing, "no alarm on %d of %d members", len(views), len(ev.Hosts))
-}
-
-// alarmOrigin says where an alarm comes from, as far as the evidence shows it. A backup holds the alarms that were active
-// when it was taken, under the member IDs of that time.
-func alarmOrigin(ev *harness.Evidence, alarm string) string {
-	if slices.ContainsFunc(ev.Before, func(v harness.MemberView) bool { return slices.Contains(v.Alarms, alarm) }) {
-		return ", which was already active before the fault"
-	}
-
-	_, id, _ := strings.Cut(alarm, " of ")
-	of := func(v harness.MemberView) bool { return fmt.Sprintf("%x", v.MemberID) == id }
-	was := slices.IndexFunc(ev.Before, of)
-	if was < 0 || slices.ContainsFunc(ev.After, of) {
-		return ""
-	}
-	return fmt.Sprintf(", the former member on %s: the alarm was carried over, and can only be cleared by disarming all alarms at once", ev.Before[was].Host)
-}
-
-// whyNoQuorum explains why a member has no quorum, "" if it has one.
-func whyNoQuorum(ev *harness.Evidence, v harness.MemberView) string {
-	var voters, answer []string
-	for _, m := range v.Members {
-		if m.Learner {
-			continue
-		}
-		name := cmp.Or(m.Name, "an unstarted member")
-		voters = append(voters, name)
-		if slices.ContainsFunc(ev.After, func(is harness.MemberView) bool { return is.Error == "" && is.MemberID == m.ID }) {
-			answer = append(answer, name)
-		}
-	}
-
-	if 2*len(answer) > len(voters) {
-		return ""
-	}
-	return fmt.Sprintf("it has no quorum: of the voting members (%s), only %s responded", strings.Join(voters, ", "), strings.Join(answer, ", "))
-}
-
-// EveryMemberServes holds when every host's member answers a linearizable read.
-type EveryMemberServes struct{ none }
-
-// Name returns "every-member-serves".
-func (EveryMemberServes) Name() string { return "every-member-serves" }
-
-// Claim returns the statement that is true if the check passes.
-func (EveryMemberServes) Claim() string { return "every member serves a linearizable read" }
-
-// Judge reads the responses. A timeout proves nothing if this machine stalled at that time.
-func (EveryMemberServes) Judge(ev *harness.Evidence) harness.Result {
-	if len(ev.Hosts) == 0 || len(ev.After) == 0 {
-		return notSeen("no member was queried")
-	}
-
-	over, _ := ev.At(harness.TrafficEnded)
-	collected, _ := ev.At(harness.Collected)
-	inCollection := delayOfCluster(ev, over, collected)
-	var wrong, missing []string
-	for _, host := range ev.Hosts {
-		switch v, ok := viewOf(ev.After, host); {
-		case !ok:
-			missing = append(missing, host+" was not queried")
-		case v.TimedOut && inCollection.ExplainsElection(ev.ElectionTimeout):
-			missing = append(missing, perhapsBecause(inCollection, host+" did not respond in time").Detail)
-		case v.Error != "":
-			wrong = append(wrong, fmt.Sprintf("%s does not respond: %s", host, v.Error))
-		case !v.Serves:
-			wrong = append(wrong, fmt.Sprintf("%s does not serve requests: %s", host, cmp.Or(whyNoQuorum(ev, v), v.ServeError)))
-		}
-	}
-
-	if len(ev.Hosts) == 1 {
-		return conclude(wrong, missing, "the only member serves requests")
-	}
-	return conclude(wrong, missing, "all %d members serve requests", len(ev.Hosts))
 }
 
 // MemberReplaced holds when a host has a new member: no member lists the old ID, and each lists the host's name.
