@@ -47,11 +47,21 @@ func (c AsSafeAsBefore) judgeAfterStop(ev *harness.Evidence) harness.Result {
 	}
 
 	serves := func(v harness.MemberView) bool { return v.Serves }
-	if slices.ContainsFunc(ev.After, serves) && all.After.Auth == nil {
+	switch {
+	case all.After.Auth != nil:
+	case slices.ContainsFunc(ev.After, serves):
 		missing = append(missing, "users and roles could not be read")
+	case slices.Contains(all.Before.Auth, "auth=true") && !clientPortAnswered(ev):
+		missing = append(missing, "the cluster has no quorum, so it is unknown whether authentication is still enabled")
 	}
 	wrong := slices.Concat(forced, describeHarm(settings.Harmful(settings.Compare(left, c.Expected))))
 	return conclude(wrong, missing, "the recovery stopped, and etcd on %s is as protected as before", words.And(responding))
+}
+
+// clientPortAnswered reports whether a client port was tested without credentials after the recovery. CredentialsRequired evaluates
+// the answer.
+func clientPortAnswered(ev *harness.Evidence) bool {
+	return slices.ContainsFunc(ev.PortsAfter, func(p harness.PortTry) bool { return !p.Peer && p.Error == "" })
 }
 
 // isForced reports whether a member's settings have force-new-cluster.

@@ -22,7 +22,16 @@ func afterStopCases() []judged {
 	})
 	m2Unknown := recorded(func(s *harness.SettingsRecord) { delete(s.After.Members, "m2") })
 	m1Untried := func(ev *harness.Evidence, _ *book) { ev.PortsAfter = ev.PortsAfter[2:] }
+	noQuorum := func(ev *harness.Evidence, _ *book) {
+		for i := range ev.After {
+			ev.After[i].Serves = false
+		}
+	}
+	neverHadAuth := recorded(func(s *harness.SettingsRecord) { s.Before.Auth = []string{} })
 	return []judged{
+		{safe, "stop: no quorum, and no port was tested", all(stopped, noQuorum, authUnknown), harness.Inconclusive},
+		{safe, "stop: no quorum, and the ports were tested", all(stopped, noQuorum, authUnknown, ports(nil)), harness.Held},
+		{safe, "stop: no quorum, and authentication was never on", all(stopped, noQuorum, authUnknown, neverHadAuth), harness.Held},
 		{safe, "stop: nothing has changed", stopped, harness.Held},
 		{safe, "stop: authentication is off", all(stopped, authOff), harness.Violated},
 		{safe, "stop: the users were not read", all(stopped, authUnknown), harness.Inconclusive},
