@@ -52,7 +52,8 @@ func (c *Cluster) Lose(hosts []string, kind harness.Replacement) error {
 	return nil
 }
 
-// Successor returns the host that has a host's place after the disaster: the same name, a new machine, or "" if there is none.
+// Successor returns the name of the machine that replaces host. That is host itself, unless the replacement has a new name. If
+// host stays away, Successor returns "".
 func (c *Cluster) Successor(host string) string {
 	at := slices.Index(c.Lost, host)
 	switch {
@@ -64,7 +65,7 @@ func (c *Cluster) Successor(host string) string {
 	return host
 }
 
-// Predecessor returns the host whose place a new machine takes. For any other host, it returns that host.
+// Predecessor returns the lost host that a new machine replaces. If host is not a new machine, Predecessor returns host.
 func (c *Cluster) Predecessor(host string) string {
 	if at := slices.IndexFunc(c.NewMachines, func(m Member) bool { return m.Host == host }); at >= 0 {
 		return c.Lost[at]
