@@ -101,6 +101,7 @@ type Member struct {
 	IPv6     []netip.Addr // further addresses, at which etcd listens
 	Files    []File       // are copied to the host before its first boot
 	System   System
+	Login    Login
 
 	Container *Container // nil: etcd does not run in Docker
 	// DockerStart is the script that starts the containers of a host without etcd, or "".

@@ -126,7 +126,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	c.given = given
 	c.SettingsFile = given.file.From
 	c.SSHUser = given.SSHUser
-	c.SSHPort = given.port()
+	c.SSHPort = ParsePort(given.SSHPort)
 	c.Backup = given.Backup
 	c.EtcdVersion = strings.TrimPrefix(given.EtcdVersion, "v")
 	all, err := c.nodes(files, given)

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -113,7 +112,7 @@ func (n *node) readURLs(setting string) (string, error) {
 		if err != nil || u.Port() == "" || (u.Scheme != "http" && u.Scheme != "https") {
 			return "", n.errorf(setting, "%s contains %q, but each URL must have an http or https scheme and a port", setting, text)
 		}
-		if u.Port() == strconv.Itoa(int(n.cluster.SSHPort)) {
+		if port := ParsePort(u.Port()); port != 0 && (port == n.cluster.SSHPort || port == n.Login.Port) {
 			return "", n.errorf(setting, "%s uses port %s, which is the ssh port", setting, u.Port())
 		}
 		host := u.Hostname()

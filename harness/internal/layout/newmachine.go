@@ -78,6 +78,7 @@ func (c *Cluster) nameNewMachine(m *Member, lost Member) renaming {
 
 	m.Hostname = rename(lost.Hostname)
 	m.System = lost.System
+	m.Login = lost.Login
 	renamed := renaming{lost.Name: m.Hostname, lost.Hostname: m.Hostname}
 	for _, alias := range lost.Aliases {
 		renamed[alias] = rename(alias)

@@ -10,7 +10,6 @@ import (
 	"path"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -40,7 +39,8 @@ type settings struct {
 	Hosts                  map[string]struct {
 		Address     string
 		Aliases     []string
-		SSHHost     string `yaml:"ssh-host"`
+		SSHHost     string                      `yaml:"ssh-host"`
+		Login       struct{ User, Port string } `yaml:"ssh-login"`
 		Etcd        *bool
 		DockerStart string `yaml:"docker-start"`
 		Units       []string
@@ -84,19 +84,14 @@ func (c *Cluster) placeIn(given settings, key string) string {
 	return c.place(given.file, lineIn(&given.top, key, ""))
 }
 
-// port returns the port of ssh, or 0 if it is invalid.
-func (s settings) port() uint16 {
-	port, err := strconv.ParseUint(s.SSHPort, 10, 16)
-	if err != nil {
-		return 0
-	}
-	return uint16(port)
-}
-
 // member returns a host with the facts that cluster.yaml gives it.
 func (s settings) member(hostname string) Member {
-	address, _ := netip.ParseAddr(s.Hosts[hostname].Address) // it was checked, or is empty
-	return Member{Hostname: hostname, Address: address, SSHHost: s.Hosts[hostname].SSHHost, Aliases: slices.Clone(s.Hosts[hostname].Aliases), System: s.Hosts[hostname].System.or(s.System)}
+	host := s.Hosts[hostname]
+	address, _ := netip.ParseAddr(host.Address) // it was checked, or is empty
+	return Member{
+		Hostname: hostname, Address: address, Aliases: slices.Clone(host.Aliases), System: host.System.or(s.System),
+		SSHHost: host.SSHHost, Login: Login{User: host.Login.User, Port: ParsePort(host.Login.Port)},
+	}
 }
 
 var (
@@ -211,7 +206,7 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 			}
 		}
 	}
-	check("ssh-user", userName.MatchString, "a valid user name", s.SSHUser)
+	check("ssh-user", IsLoginName, "a valid user name", s.SSHUser)
 	check("backup", isBackupFile, "the absolute path of a file", s.Backup)
 	check("buckets", bucketName.MatchString, "a valid bucket name", s.S3.Buckets...)
 	check("region", regionName.MatchString, "a region, such as eu-central-1", s.S3.Region)
@@ -221,7 +216,7 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 		check("files", isLocation, "the absolute path of a directory, or s3://BUCKET/PREFIX", s.Job.Files...)
 		check("user", userName.MatchString, "a valid user name", cmp.Or(s.Job.User, "root"))
 	}
-	check("ssh-port", func(string) bool { return s.port() != 0 }, "a port", s.SSHPort)
+	check("ssh-port", isPort, "a port", s.SSHPort)
 	check("etcd-version", version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
 	check("auth", isAuth, "an authentication method: use "+byPassword+" or "+byCertificate, s.Auth)
 	check("replacement", isReplacement, "a kind of replacement: use prepared, booted, empty, new or none", s.Replacement)
@@ -238,6 +233,12 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 		check("aliases", hostName.MatchString, "a valid host name", host.Aliases...)
 		if host.SSHHost != "" && !IsAddress(host.SSHHost) {
 			check("ssh-host", hostName.MatchString, "a host name or an IPv4 address", host.SSHHost)
+		}
+		if host.Login.User != "" {
+			check("user", IsLoginName, "a valid user name", host.Login.User)
+		}
+		if host.Login.Port != "" {
+			check("port", isPort, "a port", host.Login.Port)
 		}
 		check("units", isService, "the name of a service", host.Units...)
 		check("address", IsAddress, "a valid IPv4 host address", strings.Fields(host.Address)...)

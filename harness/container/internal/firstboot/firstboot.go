@@ -93,7 +93,9 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 	for _, other := range machines {
 		hosts += fmt.Sprintln(other.Address, strings.Join(fullNameFirst(other), " "))
 		for _, name := range append(fullNameFirst(other), other.Address.String()) { // Paramiko does not support wildcards
-			known += "," + knownhosts.Normalize(fmt.Sprint(name, ":", login.Port))
+			for _, port := range login.ports(other) {
+				known += "," + knownhosts.Normalize(fmt.Sprint(name, ":", port))
+			}
 		}
 	}
 	var files []layout.File
@@ -114,16 +116,16 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 	add("/etc/ssh/ssh_config.d/firedrill-port.conf", 0o644, fmt.Sprintln("Port", login.Port))
 	add("/root/.ssh/known_hosts", 0o644, known+" "+key.public)
 	add("/root/.ssh/id_ed25519", 0o600, key.private)
-	add("/etc/sudoers.d/firedrill-user", 0o440, fmt.Sprintf("%q ALL=(ALL:ALL) NOPASSWD: ALL\n", login.User))
+	add("/etc/sudoers.d/firedrill-user", 0o440, formatEach("%q ALL=(ALL:ALL) NOPASSWD: ALL\n", login.users(m)))
 	if m.Host != realhost.Workstation {
 		add("/etc/ssh/ssh_host_ed25519_key", 0o600, key.private)
-		add("/etc/ssh/sshd_config.d/00-firedrill.conf", 0o644, fmt.Sprintln("Port", login.Port)+sshdConfig)
+		add("/etc/ssh/sshd_config.d/00-firedrill.conf", 0o644, formatEach("Port %d\n", login.ports(m))+sshdConfig)
 		add("/etc/pam.d/sshd", 0o644, sshdPAM)
 	}
 	if len(m.Unenforced) > 0 {
 		add("/usr/lib/systemd/system/"+m.Unit+".d/zz-unenforced.conf", 0o644, overrides+writableBinds(m.BindTargets))
 	}
-	args := []string{login.User, m.Unit, cmp.Or(m.User, "root"), m.Group}
+	args := []string{strings.Join(login.users(m), " "), m.Unit, cmp.Or(m.User, "root"), m.Group}
 	script := firstBootScript + mountPoints(m) + system(m, machines, login.User)
 	if m.Components != nil {
 		number := slices.IndexFunc(machines, func(other layout.Member) bool { return other.Host == m.Host })

@@ -27,7 +27,7 @@ func system(m layout.Member, machines []layout.Member, sshUser string) string {
 		script += call("add_tool", name)
 	}
 	for _, user := range imageUsers {
-		if facts.Users != nil && !slices.Contains(slices.Concat(facts.Users, []string{sshUser, m.User, m.Group}), user) {
+		if facts.Users != nil && !slices.Contains(slices.Concat(facts.Users, []string{sshUser, m.Login.User, m.User, m.Group}), user) {
 			script += call("remove_user", user)
 		}
 	}

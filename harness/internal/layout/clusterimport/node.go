@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
-	"net/url"
 	"path"
 	"slices"
 	"strconv"
@@ -31,6 +30,8 @@ type node struct {
 	port           int
 	system         system
 
+	login layout.Login // as the user has typed it
+
 	etcd     supervised // zero if the node has no etcd
 	refusal  error      // the error for an unsupported platform; reported only if no node has etcd
 	member   layout.Member
@@ -54,7 +55,8 @@ func visit(ctx context.Context, host string, o Options) (*node, error) {
 	}
 	defer s.close()
 	n := &node{shell: s, files: map[string]file{}}
-	n.identify(host)
+	n.readLogin(host, o.SSHArgs)
+	n.identify()
 	n.survey = layout.NewSurvey(n.hostname, n.aliases, n.fetch)
 	units := n.units()
 	n.etcd = n.findEtcd(o, units)
@@ -72,24 +74,19 @@ func visit(ctx context.Context, host string, o Options) (*node, error) {
 }
 
 // identify finds the node's names, its address and its login.
-func (n *node) identify(host string) {
+func (n *node) identify() {
 	n.hostname = n.shell.need(showName).text()
 	n.user = n.shell.need(showUser).text()
 	if !layout.IsNodeName(n.hostname) {
 		n.shell.fail(hint.Add(fmt.Errorf("the host name %q cannot be used in a drill", n.hostname),
 			"copy the host's files manually; `firedrill cluster new DIR` writes an example"))
 	}
-	typed := host[strings.LastIndex(host, "@")+1:]
-	if u, err := url.Parse(host); err == nil && u.Scheme == "ssh" {
-		typed = u.Hostname()
-	}
-	n.sshHost = typed
-	for _, name := range []string{n.shell.ask(showFullName), typed} {
+	for _, name := range []string{n.shell.ask(showFullName), n.sshHost} {
 		if _, err := netip.ParseAddr(name); err != nil && layout.IsNodeName(name) && name != n.hostname && !slices.Contains(n.aliases, name) {
 			n.aliases = append(n.aliases, name)
 		}
 	}
-	addresses := []string{typed}
+	addresses := []string{n.sshHost}
 	if ends := strings.Fields(n.shell.ask(showConnection)); len(ends) == 4 { // the client's address and port, and the server's
 		addresses = append(addresses, ends[2])
 		n.port, _ = strconv.Atoi(ends[3])

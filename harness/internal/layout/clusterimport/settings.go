@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 const settingsFile = "cluster.yaml"
@@ -26,12 +28,13 @@ type settings struct {
 }
 
 type host struct {
-	Address     string   `yaml:"address,omitempty"`
-	Aliases     []string `yaml:"aliases,omitempty,flow"`
-	SSHHost     string   `yaml:"ssh-host,omitempty"`
-	DockerStart string   `yaml:"docker-start,omitempty"`
-	Etcd        *bool    `yaml:"etcd,omitempty"`
-	System      system   `yaml:"system,omitempty"`
+	Address     string       `yaml:"address,omitempty"`
+	Aliases     []string     `yaml:"aliases,omitempty,flow"`
+	SSHHost     string       `yaml:"ssh-host,omitempty"`
+	Login       layout.Login `yaml:"ssh-login,omitempty,flow"`
+	DockerStart string       `yaml:"docker-start,omitempty"`
+	Etcd        *bool        `yaml:"etcd,omitempty"`
+	System      system       `yaml:"system,omitempty"`
 }
 
 // settingsOf returns cluster.yaml. members are the nodes with etcd.
@@ -91,11 +94,15 @@ func (n *node) entry(nodes []*node) (h host) {
 		n.note("ssh connected to this host at %s, but in a drill the host has only etcd's address %s", n.address, inURLs)
 	}
 
+	h.Login = n.login
 	knownInDrill := append([]string{h.Address, n.member.Address.String()}, h.Aliases...)
 	if slices.Contains(knownInDrill, n.sshHost) {
 		h.SSHHost = n.sshHost
 	} else if n.sshHost != n.hostname {
 		n.note("a drill cannot reach this host as %s, so starter runbooks use its host name; define that name in ~/.ssh/config", n.sshHost)
+		if int(h.Login.Port) != n.port {
+			h.Login.Port = 0 // a forwarded port is valid only at the gateway
+		}
 	}
 	return h
 }

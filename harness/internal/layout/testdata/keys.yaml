@@ -3,7 +3,7 @@
 - title: Access and etcd
   rows:
     - key: ssh-user
-      meaning: the user that logs in on the nodes, and may use sudo
+      meaning: the user that logs in on the drill's hosts, and may use sudo
       default: "`ops`"
     - key: ssh-port
       meaning: the port of sshd on the nodes. It is also the default of `ssh` in the drill.
@@ -57,6 +57,10 @@
       meaning: its additional names, which etcd's URLs do not have
     - key: hosts.NAME.ssh-host
       meaning: the alias or address by which a [starter runbook](starter-runbooks.md) reaches it; the default is its host name
+    - key: hosts.NAME.ssh-login.user
+      meaning: the user that a starter runbook passes to ssh; by default it passes none. In a drill, this user may use sudo on the host.
+    - key: hosts.NAME.ssh-login.port
+      meaning: the port that a starter runbook passes to ssh; by default it passes none. In a drill, the host's sshd listens there too.
     - key: hosts.NAME.etcd
       meaning: "`false` for a node without etcd, although etcd's unit is in `all/`"
     - key: hosts.NAME.docker-start

@@ -8,7 +8,7 @@ case $program in
 ssh)
     echo "$*" >>"$NODES/logins"
     shift $(($# - 2))
-    export root="$NODES/${1#*@}"
+    export root="$NODES/${1##*@}"
     [ -d "$root" ] || { echo "ssh: Could not resolve hostname $1" >&2; exit 255; }
     echo 'Welcome!'
     cd "$NODES" && PATH=$fakes LC_ALL=C /bin/sh | tee -a "$NODES/sent"
@@ -20,7 +20,7 @@ sudo)
     PATH=$fakes is_root=1 "$@"
     ;;
 uname) says uname || echo "${root##*/}" ;;
-id) echo admin ;;
+id) says id || echo admin ;;
 hostname) says hostname ;;
 printenv) if [ "$1" = PATH ]; then says "path${is_root:+-of-root}"; else says printenv; fi ;;
 pgrep) if [ "$1" = -a ]; then says cron; else says pgrep; fi ;;
