@@ -23,6 +23,10 @@ type System struct {
 	Sh       string // bash or dash
 	// Mounts has the type of the file system at each mount point with etcd's data or its write-ahead log.
 	Mounts map[string]string
+
+	// These fields do not change a drill's host.
+	Missing []string // the RequiredPrograms and PodPrograms that the node lacks
+	Sudo    Sudo
 }
 
 // The kinds of cron.
@@ -70,6 +74,8 @@ func (s System) validate(check func(key string, valid func(string) bool, noun st
 	check("cron-path", isSearchPath, searchPath, s.CronPath)
 	check("cron", oneOf(Cronie, DebianCron), "a supported cron implementation: use "+Cronie+" or "+DebianCron, s.Cron)
 	check("sh", oneOf("bash", "dash"), "a supported shell: use bash or dash", s.Sh)
+	check("missing", isStarterProgram, "one of "+strings.Join(slices.Concat(RequiredPrograms, PodPrograms), ", "), s.Missing...)
+	check("sudo", isSudo, "one of passwordless, password, denied, missing", string(s.Sudo))
 	for _, dir := range slices.Sorted(maps.Keys(s.Mounts)) {
 		check("mounts", func(dir string) bool { return IsMountPath(path.Clean(dir)) }, "the absolute path of a mount point, such as /var/lib/etcd", dir)
 		check("mounts", IsFileSystemType, "a type of file system, such as ext4 or xfs", s.Mounts[dir])
@@ -87,6 +93,10 @@ func (s System) or(all System) System {
 	if s.Mounts == nil {
 		s.Mounts = all.Mounts
 	}
+	if s.Missing == nil {
+		s.Missing = all.Missing
+	}
+	s.Sudo = cmp.Or(s.Sudo, all.Sudo)
 	s.Path = cmp.Or(s.Path, all.Path)
 	s.SudoPath = cmp.Or(s.SudoPath, all.SudoPath)
 	s.Cron = cmp.Or(s.Cron, all.Cron)

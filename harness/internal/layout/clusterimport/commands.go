@@ -38,11 +38,11 @@ var (
 	listUsers       = command{line: "cut -d: -f1 /etc/passwd", purpose: "the names of the local users"}
 	listMounts      = command{line: "findmnt -n -r -o TARGET,FSTYPE,FSROOT", purpose: "the mount points of etcd's data and write-ahead log"}
 	showPath        = command{line: "printenv PATH", purpose: "the PATH of the ssh user"}
-	showSudoPath    = command{line: sudo + "printenv PATH", purpose: "the PATH of sudo"}
+	showSudoPath    = command{line: sudo + "printenv PATH", purpose: "the PATH of sudo, and whether sudo works without a password"}
 	showCron        = command{line: "pgrep -a -P 1 -x 'crond?'", purpose: "the cron implementation, and whether it sets a PATH"}
 	showServicePath = command{line: "systemctl show-environment", purpose: "the PATH that cron inherits, if it sets none"}
 
-	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods, scripts, cron files and etcd's tools", true}
+	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods, scripts, cron files and programs", true}
 	resolvePath = command{"realpath -e -- <PATH>", "whether a file exists, and its path with symlinks resolved", true}
 	showStatus  = command{"stat -L -c '%f %s' -- <PATH>", "a file's mode and size", true}
 	showOwner   = command{"stat -c %U -- <DIR>", "the owner of the data directory", true}

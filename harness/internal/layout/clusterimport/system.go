@@ -20,6 +20,9 @@ type system struct {
 	Sh       string    `yaml:"sh,omitempty"`
 
 	Mounts map[string]string `yaml:"mounts,omitempty,flow"`
+
+	Missing []string    `yaml:"missing,omitempty,flow"`
+	Sudo    layout.Sudo `yaml:"sudo,omitempty"`
 }
 
 // readSystem detects the settings of the node's operating system. It must run after the files are collected, because they may
@@ -28,10 +31,7 @@ func (n *node) readSystem() {
 	s := &n.system
 	s.Users = slices.DeleteFunc(strings.Fields(n.shell.ask(listUsers)), func(name string) bool { return !layout.IsUserName(name) })
 	s.Path = searchPath(n.shell.ask(showPath))
-	s.SudoPath = searchPath(n.shell.ask(showSudoPath))
-	if s.SudoPath == "" {
-		n.note("could not determine sudo's PATH; set system.sudo-path in %s", settingsFile)
-	}
+	n.readSudo()
 	n.findCron()
 	switch sh := n.shell.ask(resolvePath, "/bin/sh"); path.Base(sh) {
 	case "bash", "dash":
@@ -41,6 +41,7 @@ func (n *node) readSystem() {
 		n.note("sh is %s, but in a drill it is dash", sh)
 	}
 	n.findTools()
+	n.findMissingPrograms()
 }
 
 // searchPath returns a PATH without the entries that are invalid on a drill's host.
@@ -149,6 +150,8 @@ func commonSystem(nodes []*node) (all system) {
 	share(nodes, &all, func(s *system) *string { return &s.CronPath })
 	share(nodes, &all, func(s *system) *string { return &s.Sh })
 	share(nodes, &all, func(s *system) *map[string]string { return &s.Mounts })
+	share(nodes, &all, func(s *system) *[]string { return &s.Missing })
+	share(nodes, &all, func(s *system) *layout.Sudo { return &s.Sudo })
 	return all
 }
 

@@ -84,6 +84,11 @@
     - key: system.sudo-path
       meaning: sudo's `secure_path`
       default: Debian's, with `/usr/local/bin`
+    - key: system.sudo
+      meaning: "`passwordless`, or why `sudo -n` fails for the ssh user: `password`, `denied` or `missing`. It always works in a drill, whose result says so under `assumed`."
+      default: "`passwordless`"
+    - key: system.missing
+      meaning: which of `bash`, `curl`, `flock`, `timeout`, `crictl` and `ctr` the nodes lack. The drill's hosts keep them, and the result says so under `assumed`.
     - key: system.cron
       meaning: "`debian` or `cronie`, which also sets `USER`"
       default: "`debian`"

@@ -12,20 +12,28 @@ import (
 
 // findWarnings lists the risks on real servers that neither the script nor a drill can rule out.
 func (s *site) findWarnings() {
+	createsCluster := s.file == restoreFile || s.file == rebuildFile
+	restartsEtcd := createsCluster || s.file == replaceFile
+
+	s.warnOfSudo()
+	s.warnOfMissingPrograms()
+	if s.InPod && restartsEtcd {
+		s.warnOfMissingCrictl()
+	}
 	if s.SearchesImages {
 		s.warn("The nodes are not known to have etcd's tools, so the script copies them from etcd's image with ctr. Only a drill on " +
 			"Kubernetes nodes tests that step. If a node has neither ctr nor the tools, the script runs the only copy in any unpacked image, " +
 			"as root and before asking for confirmation. To avoid both, install the tools, and list them in system.tools of cluster.yaml.")
 	}
 	if s.cluster.EtcdVersion == "" && !slices.Contains(layout.Builtins, s.cluster.Name) {
-		s.warn("The script needs etcd 3.5.10 to 3.7 and its tools, but the nodes' version is not known. Debian 12 packages 3.4. " +
-			"Set etcd-version in cluster.yaml, and generate the script again.")
+		s.warn("The script needs etcd and its tools in version 3.4.27 or a later 3.4, or 3.5.10 to 3.7, but the nodes' version is not known. " +
+			"Debian 12 packages 3.4.23. Set etcd-version in cluster.yaml, and generate the script again.")
 	}
-	if !s.Joins && slices.ContainsFunc(s.cluster.Hosts(), runsPatroni) {
+	if createsCluster && slices.ContainsFunc(s.cluster.Hosts(), runsPatroni) {
 		s.warn("The script does not stop Patroni. Older data can name a former primary as the leader, and a failover can then lose " +
 			"transactions. Stop Patroni on the replicas first, and start it again when the primary holds the leader key.")
 	}
-	if !s.Joins && s.anyMember(member.servesV2) {
+	if createsCluster && s.anyMember(member.servesV2) {
 		s.warn("etcd has enable-v2 set, but restore.sh and rebuild.sh lose all v2 keys, because they restore only v3 data. " +
 			"A drill does not check v2 keys. Move their clients to the v3 API, or export the keys regularly from /v2/keys, " +
 			"and write them again after the recovery.")
@@ -34,7 +42,9 @@ func (s *site) findWarnings() {
 		s.warn("%s %s.", words.Capital(w.Problem), w.Subject)
 	}
 	for _, m := range s.members {
-		s.warnOfStart(m)
+		if restartsEtcd {
+			s.warnOfStart(m)
+		}
 		s.warnOfOtherMembers(m)
 	}
 }
@@ -42,6 +52,45 @@ func (s *site) findWarnings() {
 func (s *site) warn(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(s.Warnings, text) {
 		s.Warnings = append(s.Warnings, text)
+	}
+}
+
+// afterRemedy ends a warning that follows from a key under "system".
+const afterRemedy = "Then correct system.%s in cluster.yaml, and generate the scripts again."
+
+func (s *site) warnOfSudo() {
+	for _, c := range []struct {
+		sudo    layout.Sudo
+		problem string
+	}{
+		{layout.SudoPassword, "asks for a password"},
+		{layout.SudoDenied, "refuses the ssh user"},
+		{layout.SudoMissing, "is not installed"},
+	} {
+		hosts := s.cluster.MembersWhere(func(system layout.System) bool { return system.Sudo == c.sudo })
+		if len(hosts) > 0 {
+			s.warn("The scripts cannot run on %s, even if a drill holds, because sudo %s. Log in as root, or let the ssh user run sudo "+
+				"without a password or a terminal (NOPASSWD in sudoers). "+afterRemedy, words.And(hosts), c.problem, "sudo")
+		}
+	}
+}
+
+func (s *site) warnOfMissingPrograms() {
+	for _, program := range layout.RequiredPrograms {
+		if hosts := s.cluster.MembersWithout(program); len(hosts) > 0 {
+			s.warn("The scripts cannot run on %s, even if a drill holds, because %s is missing. Install it. "+afterRemedy,
+				words.And(hosts), program, "missing")
+		}
+	}
+	if hosts := s.cluster.MembersWithout("ctr"); len(hosts) > 0 && s.SearchesImages {
+		s.warn("ctr is missing on %s, so the scripts may not find etcd's tools. Install etcdctl and etcdutl. "+afterRemedy, words.And(hosts), "tools")
+	}
+}
+
+func (s *site) warnOfMissingCrictl() {
+	if hosts := s.cluster.MembersWithout("crictl"); len(hosts) > 0 {
+		s.warn("crictl is missing on %s, so the scripts stop containers there by signalling their processes. A drill does not test that, "+
+			"because its hosts have crictl. To run what a drill tests, install cri-tools. "+afterRemedy, words.And(hosts), "missing")
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 // recordDepartures records where the hosts run something different from what the cluster's files say.
 func (p *Provider) recordDepartures() {
 	recorder := p.site.Recorder
+	p.recordWhatNodesLack()
 	for _, w := range p.layout.DockerWarnings {
 		if w.Assumed != "" {
 			recorder.AddAssumption("%s", w.Assumed)
@@ -24,6 +25,22 @@ func (p *Provider) recordDepartures() {
 		for _, name := range m.OtherEtcds {
 			recorder.AddAssumption("no second etcd (%s was ignored)", name)
 		}
+	}
+}
+
+// recordWhatNodesLack records what a runbook can use on the hosts, but not on the user's nodes.
+func (p *Provider) recordWhatNodesLack() {
+	assume := func(what string, nodes []string) {
+		if len(nodes) > 0 {
+			p.site.Recorder.AddAssumption("%s, which you do not have on %s", what, words.And(nodes))
+		}
+	}
+	assume("passwordless sudo", p.layout.MembersWhere(func(s layout.System) bool { return s.Sudo.Fails() }))
+	for _, program := range slices.Concat(layout.RequiredPrograms, layout.PodPrograms) {
+		if program == "ctr" && p.layout.Kubernetes == nil {
+			continue // a simulated kubelet has no containerd
+		}
+		assume(program, p.layout.MembersWithout(program))
 	}
 }
 

@@ -22,7 +22,7 @@ sudo)
 uname) says uname || echo "${root##*/}" ;;
 id) says id || echo admin ;;
 hostname) says hostname ;;
-printenv) if [ "$1" = PATH ]; then says "path${is_root:+-of-root}"; else says printenv; fi ;;
+printenv) if [ "$1" = PATH ]; then says "path${is_root:+-of-root}" || echo; else says printenv; fi ;;
 pgrep) if [ "$1" = -a ]; then says cron; else says pgrep; fi ;;
 systemctl) says "$1" ;;
 docker)
