@@ -65,6 +65,8 @@ type HostJob struct {
 	// Command starts the job. Place is its file and line on the user's machine.
 	Command, Place string
 	Commands       []JobCommand // all of the job's commands
+
+	Warnings []Warning // what may keep the job from starting in a drill
 }
 
 // JobCommand is a command that cron or systemd starts for the job.
@@ -303,10 +305,11 @@ func (n *node) readTimer(name string) (h *HostJob, commands string, err error) {
 	start := s.last("ExecStart")
 	h = &HostJob{Timer: timerOf(timer), Service: unit, Users: []string{cmp.Or(s.last("User").value, "root")}, Group: s.last("Group").value, Command: start.value, Place: start.place}
 	h.SandboxPaths, h.BindTargets = n.jobPaths(unit, s)
+	h.Warnings = n.missingEnvironmentFiles(unit, s)
 	if _, file, ok := strings.Cut(s.last("StandardOutput").value, ":/"); ok {
 		h.Logs = append(h.Logs, "/"+file)
 	}
-	for _, a := range slices.Concat(s["ExecStartPre"], s["ExecStart"], s["ExecStartPost"]) {
+	for _, a := range s.startCommands() {
 		commands += a.value + "\n"
 		h.Commands = append(h.Commands, JobCommand{Text: unitEscapes.Replace(strings.TrimLeft(a.value, "-@:+!")), Place: a.place})
 	}

@@ -102,13 +102,16 @@ func (s *Survey) CreatesEtcd(unit string) bool {
 	return len(n.created.etcds) > 0
 }
 
-// AddUnit collects a unit other than etcd's, with its drop-ins. If the unit runs scripts, AddUnit also collects the scripts and
-// the unit's environment files.
+// AddUnit collects a unit other than etcd's, with its drop-ins. It also collects the unit's scripts, and its environment files if it
+// runs a script or saves a snapshot.
 func (s *Survey) AddUnit(unit string) {
 	n := s.node()
 	n.Unit = unit
 	n.service, _ = n.readService(unit) // a missing unit has no lines
-	if nodeUnit.MatchString(inUnitDirs(unit)[0]) || !s.addScripts(n) {
+	if nodeUnit.MatchString(inUnitDirs(unit)[0]) {
+		return
+	}
+	if hasScripts := s.addScripts(n); !hasScripts && !n.service.savesSnapshot() {
 		return
 	}
 	for _, name := range n.pathsOf("EnvironmentFile") {

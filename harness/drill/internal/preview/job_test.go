@@ -28,6 +28,10 @@ func TestTheJobGetsTheWarningsOfARunbook(t *testing.T) {
 		"an argument":              {byScript + "\"$1\" get nodes\n", "the hosts lack kubectl: cluster/cluster.yaml:1\n"},
 		"a sourced file":           {byScript + ". /etc/profile\n[ -f /etc/a ] && . /etc/a\n. /etc/save.env\n", "the hosts lack /etc/save.env: cluster/all/opt/save.sh:4\n"},
 		"the runbook has its twin": {byScript + "etcdctl snapshot status a.db\n", "etcd lacks `etcdctl snapshot status`: use etcdutl: cluster/all/opt/save.sh:2\n"},
+		"an environment file": {
+			byTimer + "EnvironmentFile=/etc/%N.env\nEnvironmentFile=-/etc/optional\nEnvironmentFile=/etc/copied\nExecStart=true\n-- cluster/m2/etc/copied --\n",
+			"the cluster directory lacks the backup job's EnvironmentFile /etc/save.env: cluster/m2/etc/systemd/system/save.service:2\n",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			enter(t, "-- book/run.sh --\netcdutl snapshot status a.db\n")

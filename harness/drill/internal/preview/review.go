@@ -49,6 +49,9 @@ func Review(ctx context.Context, c *layout.Cluster, rb *runbook.Runbook, images 
 	for _, host := range c.Hosts() {
 		if host.Job != nil {
 			r.checkCalls(ctx, calls.OfJob(host, c))
+			for _, w := range host.Job.Warnings {
+				r.warn(reports.PlanWarning{Kind: "backup", Problem: w.Problem, Hint: w.Hint}, w.Subject, w.Place)
+			}
 		}
 	}
 	r.checkCronJob(ctx)

@@ -18,11 +18,8 @@ type backupJob struct {
 	Files []string `yaml:"files"`
 }
 
-// snapshotSave is a pattern for both grep -E and Go.
-const snapshotSave = "snapshot +save( |$)"
-
 var (
-	savesSnapshot = lazyregexp.New("(?m)" + snapshotSave)
+	savesSnapshot = lazyregexp.New("(?m)" + layout.SnapshotSave)
 	redirection   = lazyregexp.New(`>+\s*\S+`)
 	absolutePath  = lazyregexp.New(`(?:^|[\s'";&|(])(/[\w./-]+)`)
 

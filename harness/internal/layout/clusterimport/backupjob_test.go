@@ -78,6 +78,27 @@ etcdctl snapshot save "$TARGET/$(date +%F).db"
 	}
 }
 
+func TestImportCopiesTheEnvironmentOfAJobWithoutAScript(t *testing.T) {
+	fakeNodes(t, podNode+`
+-- a/says/list-units --
+etcd-backup.service loaded inactive dead
+-- a/etc/systemd/system/etcd-backup.timer --
+[Timer]
+OnCalendar=hourly
+-- a/etc/systemd/system/etcd-backup.service --
+[Service]
+EnvironmentFile=/etc/etcd/backup.env
+ExecStart=/usr/local/bin/etcdctl snapshot save ${TARGET}/hourly.db
+-- a/etc/etcd/backup.env --
+TARGET=/srv/backups
+ETCDCTL_USER=root:hunter22
+`)
+	text, err := run(t, Options{}, "a")
+	must(t, err)
+	wantIn(t, text, "{timer: etcd-backup.timer, files: [/srv/backups]}")
+	wantIn(t, content("out/a/etc/etcd/backup.env"), "TARGET=/srv/backups\nETCDCTL_USER=root:REDACTED\n")
+}
+
 func TestAnUnreadableBackupJobDoesNotEndTheImport(t *testing.T) {
 	fakeNodes(t, podNode+`
 -- a/says/sudo --

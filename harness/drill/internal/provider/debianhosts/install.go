@@ -53,7 +53,13 @@ func (p *Provider) introduce(whyConfined string) {
 	if warning := p.layout.LinkWarning; warning != "" {
 		p.site.Recorder.Say(harness.WarningEvent, "", "%s", warning)
 	}
-	for _, w := range p.layout.DockerWarnings {
+	warnings := slices.Clone(p.layout.DockerWarnings)
+	for _, m := range p.layout.Hosts() {
+		if m.Job != nil {
+			warnings = append(warnings, m.Job.Warnings...)
+		}
+	}
+	for _, w := range slices.Compact(warnings) {
 		p.site.Recorder.Say(harness.WarningEvent, "", "%s: %s %s", w.Place, w.Problem, w.Subject)
 	}
 	p.recordDepartures()

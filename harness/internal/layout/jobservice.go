@@ -1,0 +1,39 @@
+package layout
+
+import (
+	"path"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// SnapshotSave matches a command that takes a backup. It is a pattern for both grep -E and Go.
+const SnapshotSave = "snapshot +save( |$)"
+
+var snapshotSave = lazyregexp.New(SnapshotSave)
+
+func (s service) startCommands() []assignment {
+	return slices.Concat(s["ExecStartPre"], s["ExecStart"], s["ExecStartPost"])
+}
+
+func (s service) savesSnapshot() bool {
+	return slices.ContainsFunc(s.startCommands(), func(a assignment) bool { return snapshotSave.MatchString(a.value) })
+}
+
+// missingEnvironmentFiles warns of the files without which systemd does not start a backup job's service (systemd.exec(5),
+// "EnvironmentFile="). They are not errors, because the hosts' image or another unit may supply them.
+func (n *node) missingEnvironmentFiles(unit string, s service) (warnings []Warning) {
+	job := n.scratch()
+	job.Unit = unit
+	for _, a := range s["EnvironmentFile"] {
+		pattern, err := job.expandSpecifiers(a.value)
+		isRequired := path.IsAbs(pattern) // an optional file starts with "-"
+		if err == nil && isRequired && len(job.glob(pattern)) == 0 {
+			warnings = append(warnings, Warning{
+				Problem: "the cluster directory lacks the backup job's EnvironmentFile", Subject: pattern, Place: a.place,
+				Hint: "systemd does not start the job without it; copy it into the node's directory, and replace its secrets",
+			})
+		}
+	}
+	return warnings
+}
