@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -122,6 +123,10 @@ func (s *site) warnOfStart(m member) {
 	if s.InDocker && !s.HasUnit && !s.HasCompose {
 		s.warn("The script creates etcd's container with the command in create_container. Check that the nodes have it: " +
 			"if `firedrill cluster import` wrote that file, you must install it on them.")
+		if len(password.SecretLines("docker-start.sh", m.Container.Start)) > 0 {
+			s.warn("docker-start in cluster.yaml seems to contain a secret, and the script has a copy in create_container. " +
+				"Before you commit either file, move the secret into a file on the nodes, as with --env-file, and generate the scripts again.")
+		}
 	}
 
 	files := m.sources()

@@ -1,0 +1,31 @@
+package layout
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+)
+
+// SuspectLines returns the lines of cluster.yaml and of the machines' text files that may contain a secret, as "FILE:LINE".
+func (c *Cluster) SuspectLines() (places []string) {
+	files := slices.Concat([]File{c.given.file}, c.Workstation.Files)
+	for _, m := range c.Hosts() {
+		files = append(files, m.Files...)
+	}
+	bySource := map[string]File{}
+	for _, f := range files {
+		if f.From != "" && !f.isBinary() {
+			bySource[f.From] = f
+		}
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(bySource)) {
+		f := bySource[name]
+		for _, line := range password.SecretLines(cmp.Or(f.Path, name), f.text()) {
+			places = append(places, c.place(f, line))
+		}
+	}
+	return places
+}
