@@ -96,5 +96,9 @@ func parseKey(line string) (ssh.PublicKey, error) {
 	if _, isCertificate := key.(*ssh.Certificate); isCertificate {
 		return nil, errors.New("is a certificate, which is not supported")
 	}
+	// An RSA key has the type ssh-rsa, but signs with algorithms of other names (RFC 8332).
+	if key.Type() != ssh.KeyAlgoRSA && !slices.Contains(ssh.SupportedAlgorithms().PublicKeyAuths, key.Type()) {
+		return nil, fmt.Errorf("is a key of the type %s, which is not supported", key.Type())
+	}
 	return key, nil
 }

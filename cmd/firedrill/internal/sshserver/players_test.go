@@ -1,6 +1,8 @@
 package sshserver
 
 import (
+	"encoding/base64"
+	"math/big"
 	"os"
 	"testing"
 
@@ -37,4 +39,22 @@ func TestAWrongKeyFileIsRefusedWithoutQuotingIt(t *testing.T) {
 		g.Expect(os.WriteFile("ana.pub", []byte(content), 0o600)).To(Succeed())
 		g.Expect(Players{}.Invite("ana.pub")).To(MatchError(And(ContainSubstring(want), Not(ContainSubstring("SECRET")))))
 	}
+}
+
+func TestOnlyAKeyThatCanLogInIsAccepted(t *testing.T) {
+	g := NewWithT(t)
+	ofBits := func(bits int) *big.Int { return new(big.Int).SetBit(big.NewInt(1), bits-1, 1) }
+	// line returns a public key in the format of RFC 4253, section 6.6.
+	line := func(keyType string, numbers ...*big.Int) string {
+		wire := ssh.Marshal(struct{ Type string }{keyType})
+		for _, n := range numbers {
+			wire = append(wire, ssh.Marshal(struct{ N *big.Int }{n})...)
+		}
+		return keyType + " " + base64.StdEncoding.EncodeToString(wire)
+	}
+
+	_, err := parseKey(line("ssh-dss", ofBits(1024), ofBits(160), ofBits(1000), ofBits(1000)))
+	g.Expect(err).To(MatchError("is a key of the type ssh-dss, which is not supported"))
+	_, err = parseKey(line("ssh-rsa", big.NewInt(65537), ofBits(2048)))
+	g.Expect(err).NotTo(HaveOccurred())
 }
