@@ -51,7 +51,13 @@ func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 	if err := p.prepareManual(ctx, r); err != nil {
 		return err
 	}
-	return p.bootReplacements(ctx)
+	if err := p.bootReplacements(ctx); err != nil {
+		return err
+	}
+	if r.GameDay {
+		return nil // the team is already at work, and an estimate must not end its exercise
+	}
+	return p.checkEngineDisk(ctx)
 }
 
 // prepareManual leaves the hosts and the clients as an engineer on call would find them.
