@@ -13,7 +13,8 @@ func TestAPasswordInDockerStartIsReportedButNotRepeated(t *testing.T) {
 	g := NewWithT(t)
 	t.Chdir(t.TempDir())
 	writeInput(t, "c/cluster.yaml", "etcd-version: 3.6.5\ndocker-start: docker run -d --name etcd --restart always --network host "+
-		"-e ETCDCTL_USER=root:Dummy41kP9x -v /var/lib/etcd:/data quay.io/coreos/etcd:v3.6.5 /usr/local/bin/etcd --data-dir /data\n")
+		"-e ETCDCTL_USER=root:Dummy41kP9x -v /var/lib/etcd:/data quay.io/coreos/etcd:v3.6.5 /usr/local/bin/etcd --data-dir /data\n"+
+		"auth: password\npasswords:\n  root: REDACTED\n")
 	writeInput(t, "c/db-1/etc/app.env", "DB_PASSWORD=REDACTED\nLEVEL=info\nAPI_TOKEN=Dummy77qL2z\n")
 	writeInput(t, "c/db-1/etc/root.pw", "REDACTED\n")
 	g.Expect(secretsWarning("./c")).To(HaveSuffix("files:\n  c/cluster.yaml:2\n  c/db-1/etc/app.env:3"))

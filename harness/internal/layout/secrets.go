@@ -6,7 +6,11 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
+
+// authExample matches the authentication method in cluster.yaml, and the dummy password that `cluster new` writes.
+var authExample = lazyregexp.New(`(?m)^(# )?(auth: (password|certificate)|passwords: \{root: made-up\})$`)
 
 // SuspectLines returns the lines of cluster.yaml and of the machines' text files that may contain a secret, as "FILE:LINE".
 func (c *Cluster) SuspectLines() (places []string) {
@@ -23,7 +27,8 @@ func (c *Cluster) SuspectLines() (places []string) {
 
 	for _, name := range slices.Sorted(maps.Keys(bySource)) {
 		f := bySource[name]
-		for _, line := range password.SecretLines(cmp.Or(f.Path, name), f.text()) {
+		text := authExample.ReplaceAllString(f.text(), "")
+		for _, line := range password.SecretLines(cmp.Or(f.Path, name), text) {
 			places = append(places, c.place(f, line))
 		}
 	}
