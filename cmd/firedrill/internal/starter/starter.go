@@ -8,7 +8,7 @@ import (
 )
 
 // Disasters are those that have a starter runbook.
-var Disasters = []string{"data-lost", "quorum-lost", "member-lost", "member-corrupt"}
+var Disasters = []string{"data-lost", "quorum-lost", "member-lost", "member-corrupt", "member-unstartable", "quota-exceeded"}
 
 // ErrNoFit matches the error for a disaster or a cluster that has no starter runbook.
 var ErrNoFit = errors.ErrUnsupported

@@ -1,7 +1,6 @@
 package starter
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +17,7 @@ func (s *site) facts() []fact {
 	auth := s.cluster.Auth
 	return []fact{
 		{"ssh_host", func(m member) string { return m.sshHost }},
+		{"ssh_options", member.sshOptions},
 		{"name", func(m member) string { return m.Name }},
 		{"peer_url", func(m member) string { return m.PeerURL }},
 		{"client_url", func(m member) string { return m.ClientURL }},
@@ -25,6 +25,9 @@ func (s *site) facts() []fact {
 		{"ca_file", func(m member) string { return m.client(auth).CA }},
 		{"cert_file", func(m member) string { return m.client(auth).ClientCert }},
 		{"key_file", func(m member) string { return m.client(auth).ClientKey }},
+		{"peer_cert_file", func(m member) string { return m.TLS.PeerCert }},
+		{"peer_key_file", func(m member) string { return m.TLS.PeerKey }},
+		{"tls_files", func(m member) string { return strings.Join(m.tlsFiles(auth), ":") }},
 		{"data_dir", func(m member) string { return m.DataDir }},
 		{"wal_dir", member.walDir},
 		{"mount_points", func(m member) string { return strings.Join(m.mountPoints(), " ") }},
@@ -36,14 +39,19 @@ func (s *site) facts() []fact {
 		{"image", func(m member) string { return m.Image }},
 		{"container", func(m member) string { return m.Container.Name }},
 		{"create_container", func(m member) string { return m.Container.Start }},
+		{"container_file", func(m member) string { return m.Container.Source }},
 		{"compose", member.composeCommand},
 		{"project", func(m member) string { return m.Container.Compose.Project }},
 		{"service", func(m member) string { return m.Container.Compose.Service }},
 		{"volume", member.volume},
 		{"search_path", member.searchPath},
-		{s.Tool, func(m member) string { return m.toolPath(s.Tool) }},
-		{"join_file", func(m member) string { return m.join.file }},
-		{"join_edit", func(m member) string { return m.join.rules.String() }},
+		{"etcd", func(m member) string { return m.Program }},
+		{etcdctl, func(m member) string { return m.toolPath(etcdctl) }},
+		{etcdutl, func(m member) string { return m.toolPath(etcdutl) }},
+		{"state_file", func(m member) string { return m.join.state.file }},
+		{"state_edit", func(m member) string { return m.join.state.rules.String() }},
+		{"members_file", func(m member) string { return m.join.members.file }},
+		{"members_edit", func(m member) string { return m.join.members.rules.String() }},
 	}
 }
 
@@ -55,28 +63,24 @@ func (s *site) declareCluster() []string {
 		for _, f := range m.sources() {
 			files = append(files, quote(pathOnNode(f)))
 		}
-		if m.Unit != "" {
-			files = append(files, quote("/etc/systemd/system/"+m.Unit+".d"))
-		}
 	}
 	slices.Sort(files)
 
-	lines := []string{
+	return []string{
 		array("hosts", hosts),
 		array("config_files", slices.Compact(files)),
-		"ssh_user=" + alwaysQuote(s.cluster.SSHUser),
-		fmt.Sprint("ssh_port=", s.cluster.SSHPort),
+		"etcd_version=" + s.version().series(),
 	}
-	if s.SearchesImages {
-		lines = append(lines, "etcd_version="+s.version().series())
-	}
-	return lines
 }
+
+// identity lists the facts that are always arrays, because a script may add a host with other values.
+var identity = []string{"ssh_host", "name", "peer_url", "client_url"}
 
 // declare returns the assignment of a fact: a plain variable if all hosts have the same value, or else an associative array.
 func (s *site) declare(f fact) (assignment string, isPlain bool) {
 	first := f.of(s.members[0])
-	if !s.anyMember(func(m member) bool { return f.of(m) != first }) {
+	differs := s.anyMember(func(m member) bool { return f.of(m) != first })
+	if !differs && !slices.Contains(identity, f.name) {
 		return f.name + "=" + alwaysQuote(first), true
 	}
 	var entries []string

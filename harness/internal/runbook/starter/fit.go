@@ -17,19 +17,20 @@ import (
 func (s *site) checkCluster() error {
 	c := s.cluster
 	v := s.version()
-	isSupported := c.EtcdVersion == "" || (5 <= v.minor && v.minor <= 7)
+	isOld34 := v.minor == 4 && 0 <= v.patch && v.patch < 27 // etcd-io/etcd 16193 added --bump-revision
+	isSupported := c.EtcdVersion == "" || (4 <= v.minor && v.minor <= 7 && !isOld34)
 	lacksBump := v.minor == 5 && 0 <= v.patch && v.patch < 10
 
 	switch {
 	case !isSupported:
-		return fmt.Errorf("the runbook requires etcd 3.5 to 3.7, but the nodes run %s", c.EtcdVersion)
-	case lacksBump && !s.Joins:
+		return fmt.Errorf("the runbook requires etcd 3.4.27 to 3.7, but the nodes run %s", c.EtcdVersion)
+	case lacksBump && s.NewCluster:
 		return fmt.Errorf("etcd %s cannot bump the revision during a restore; this requires 3.5.10 or later", c.EtcdVersion)
 	case s.Joins && len(s.members) < 3:
 		return errors.New("a cluster of fewer than three members loses quorum when one member fails")
 	case s.NeedsPassword && len(c.Auth.Passwords) == 0:
 		return errors.New("the runbook must log in to etcd, but cluster.yaml has no passwords")
-	case s.file == restoreFile && c.Job != nil && c.Job.Decrypt != "":
+	case s.Restores && c.Job != nil && c.Job.Decrypt != "":
 		return errors.New("the backups are encrypted")
 	}
 	return nil
@@ -42,7 +43,7 @@ func (s *site) checkMember(m member) error {
 		return fmt.Errorf("the image %s may change etcd's settings or data when it starts", m.Image)
 	case m.setup() != s.setup:
 		return fmt.Errorf("etcd's start method, volume type or client connection settings differ from those on %s", s.members[0].Hostname)
-	case slices.ContainsFunc(m.MountPaths(), func(dir string) bool { return isWithin(dir, m.DataDir+"/member") }):
+	case s.Restarts && slices.ContainsFunc(m.MountPaths(), func(dir string) bool { return isWithin(dir, m.DataDir+"/member") }):
 		return fmt.Errorf("%s/member is or contains a mount point, so it cannot be moved aside", m.DataDir)
 	case s.Joins && m.LogIsMountPoint():
 		return fmt.Errorf("a new member cannot create its write-ahead log in the mount point %s: set wal-dir to a directory inside it", m.LogDir())

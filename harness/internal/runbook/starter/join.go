@@ -2,7 +2,9 @@ package starter
 
 import (
 	"errors"
+	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -17,8 +19,17 @@ const (
 	anchorSetting = "initial-advertise-peer-urls"
 )
 
-// joinEdit changes one file, so that an etcd without data joins the running cluster.
-type joinEdit struct {
+// membersMark stands for the live member list in an edit. The script replaces it.
+const membersMark = "@MEMBERS@"
+
+// joinEdits make an etcd without data join the running cluster.
+type joinEdits struct {
+	state   edit
+	members edit // zero: the files list all members, in a form that no edit fits
+}
+
+// edit changes one setting in one file.
+type edit struct {
 	file  string
 	rules rules
 }
@@ -33,16 +44,21 @@ type rules []rule
 
 // String returns the script for sed.
 func (list rules) String() string {
-	toSed := strings.NewReplacer("${0}", "&", "${1}", `\1`, "${2}", `\2`, "\n", `\n`, `\`, `\\`, "&", `\&`, "|", `\|`)
+	toSed := strings.NewReplacer("${0}", "&", "${1}", `\1`, "${2}", `\2`, "\n", `\n`, `\`, `\\`, "&", `\&`, "#", `\#`)
 	var commands []string
 	for _, r := range list {
 		if r.replacement == "" {
 			commands = append(commands, "/"+r.pattern+"/d")
 		} else {
-			commands = append(commands, "s|"+r.pattern+"|"+toSed.Replace(r.replacement)+"|")
+			commands = append(commands, "s#"+r.pattern+"#"+toSed.Replace(r.replacement)+"#")
 		}
 	}
 	return strings.Join(commands, "; ")
+}
+
+// matches reports whether the last rule, which sets the value, applies to a line of the text.
+func (list rules) matches(text string) bool {
+	return slices.ContainsFunc(strings.Split(text, "\n"), lazyregexp.New(list[len(list)-1].pattern).MatchString)
 }
 
 // apply returns the text as sed would print it.
@@ -63,71 +79,84 @@ func (list rules) apply(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// findJoinEdit tries simple edits on the member's files, and reads the cluster again after each. It returns the first edit that
-// gives etcd the settings for joining, changes no other setting, and has no further effect when it is repeated.
-func findJoinEdit(c *layout.Cluster, m member) (joinEdit, error) {
+// findJoinEdits returns the edits of initial-cluster-state and initial-cluster.
+func findJoinEdits(c *layout.Cluster, m member) (edits joinEdits, err error) {
+	edits.state, err = findEdit(c, m, stateSetting, "existing", stateCandidates(m))
+	if err != nil {
+		return edits, err
+	}
+
 	var entries []string
 	for _, other := range c.Members {
 		entries = append(entries, other.Name+"="+other.PeerURL)
 	}
 	listed := strings.Split(m.setting(membersSetting), ",")
+	if slices.Equal(entries, listed) {
+		slices.Reverse(entries) // an edit without any effect must not pass
+	}
+	edits.members, err = findEdit(c, m, membersSetting, strings.Join(entries, ","), membersCandidates())
+
 	isComplete := slices.Equal(slices.Sorted(slices.Values(listed)), slices.Sorted(slices.Values(entries)))
-
-	changes := map[string]string{stateSetting: "existing"}
-	if !isComplete || m.HasKubelet() { // `kubeadm upgrade` shortens the list to the node itself
-		changes[membersSetting] = strings.Join(entries, ",")
+	if errors.Is(err, errNoEdit) && isComplete {
+		return edits, nil
 	}
-
-	for _, f := range slices.Backward(m.sources()) {
-		before, err := c.FlagsAfterEdit(m.Member, f)
-		if err != nil {
-			return joinEdit{}, err
-		}
-		want := settingsOf(before)
-		maps.Copy(want, changes)
-
-		for _, candidate := range candidates(m, string(f.Content), changes[membersSetting]) {
-			text := candidate.apply(string(f.Content))
-			if !saysExisting.MatchString(text) || candidate.apply(text) != text {
-				continue
-			}
-			after, err := c.FlagsAfterEdit(m.Member, layout.File{Path: f.Path, Mode: f.Mode, Content: []byte(text)})
-			if err == nil && maps.Equal(settingsOf(after), want) {
-				return joinEdit{file: pathOnNode(f), rules: candidate}, nil
-			}
-		}
-	}
-	return joinEdit{}, errors.New("cannot make etcd join a running cluster by editing one file: set initial-cluster and initial-cluster-state in the same file")
+	return edits, err
 }
 
-// saysExisting mirrors the check with which the generated script verifies its edit, in case the file has changed since the
-// script was generated.
-var saysExisting = lazyregexp.New(`(?im)^[^#\n]*initial.cluster.state.*existing`)
+var errNoEdit = errors.New("cannot make etcd join a running cluster by editing one file")
 
-// candidates returns edits that may set initial-cluster-state to "existing" and, if members is not empty, initial-cluster to
-// members.
-func candidates(m member, text, members string) (all []rules) {
-	asFlag := func(name string) string { return name }
-	asVariable := func(name string) string { return "ETCD_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_")) }
+// findEdit tries simple edits on the member's files, and reads the cluster again after each. It returns the first edit that gives
+// the setting this value, changes no other setting, and has no further effect when it is repeated.
+func findEdit(c *layout.Cluster, m member, setting, value string, candidates []rules) (edit, error) {
+	// This mirrors the check with which the script verifies an edit, in case the file has changed since it was generated.
+	hasValue := lazyregexp.New(`(?im)^[^#\n]*` + strings.ReplaceAll(setting, "-", ".") + ".*" + regexp.QuoteMeta(value))
 
-	for _, spell := range []func(string) string{asFlag, asVariable} {
-		state := spell(stateSetting)
-		anchor := spell(anchorSetting)
-		if !strings.Contains(text, state) && !strings.Contains(text, anchor) {
-			continue
-		}
-
-		var edits []rules
-		if m.setting(stateSetting) == "" || m.HasKubelet() { // kubeadm writes the state only when a node joins
-			edits = insertions(state, anchor)
-		}
-		edits = append(edits, rules{{pattern: `(` + state + `[=: ]+\S*)\bnew\b`, replacement: "${1}existing"}})
-
-		for _, edit := range edits {
-			if members != "" {
-				edit = slices.Insert(edit, 0, rule{pattern: `(` + spell(membersSetting) + `[=: ]+\W?)\w\S*[0-9]`, replacement: "${1}" + members})
+	for _, f := range slices.Backward(m.sources()) {
+		for _, candidate := range candidates {
+			apply := func(text string) string { return strings.ReplaceAll(candidate.apply(text), membersMark, value) }
+			text := apply(string(f.Content))
+			if !hasValue.MatchString(text) || apply(text) != text || !candidate.matches(text) {
+				continue
 			}
-			all = append(all, edit)
+
+			before, err := c.FlagsAfterEdit(m.Member, f)
+			if err != nil {
+				return edit{}, err
+			}
+			want := settingsOf(before)
+			want[setting] = value
+			after, err := c.FlagsAfterEdit(m.Member, layout.File{Path: f.Path, Mode: f.Mode, Content: []byte(text)})
+			if err == nil && maps.Equal(settingsOf(after), want) {
+				return edit{file: pathOnNode(f), rules: candidate}, nil
+			}
+		}
+	}
+	return edit{}, fmt.Errorf("%w: write the value of %s on one line, without a variable", errNoEdit, setting)
+}
+
+// spellings return the name of a setting as a flag or a key, and as a variable.
+var spellings = []func(string) string{
+	func(name string) string { return name },
+	func(name string) string { return "ETCD_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_")) },
+}
+
+// stateCandidates returns edits that may set initial-cluster-state to "existing".
+func stateCandidates(m member) (all []rules) {
+	for _, spell := range spellings {
+		state := spell(stateSetting)
+		if m.setting(stateSetting) == "" || m.HasKubelet() { // kubeadm writes the state only when a node joins
+			all = append(all, insertions(state, spell(anchorSetting))...)
+		}
+		all = append(all, rules{{pattern: `(` + state + `[=: ]+\S*)\b(new|existing)\b`, replacement: "${1}existing"}})
+	}
+	return all
+}
+
+// membersCandidates returns edits that may replace the value of initial-cluster, even if that is a variable.
+func membersCandidates() (all []rules) {
+	for _, spell := range spellings {
+		for _, separator := range []string{`[=: ]+["']?`, `["'][:,] *["']`} {
+			all = append(all, rules{{pattern: `(` + spell(membersSetting) + separator + `)[^"'[:space:]\\]+`, replacement: "${1}" + membersMark}})
 		}
 	}
 	return all

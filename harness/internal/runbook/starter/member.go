@@ -1,6 +1,7 @@
 package starter
 
 import (
+	"bytes"
 	"cmp"
 	"path"
 	"slices"
@@ -9,13 +10,14 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // member is a cluster member, with the additional details that the generated script needs.
 type member struct {
 	layout.Member
 	sshHost string
-	join    joinEdit
+	join    joinEdits
 }
 
 func (m member) setup() setup {
@@ -50,6 +52,36 @@ func settingsOf(flags []string) map[string]string {
 // sources returns the files from which etcd gets its settings.
 func (m member) sources() []layout.File {
 	return slices.DeleteFunc(slices.Clone(m.Files), func(f layout.File) bool { return !slices.Contains(m.Sources, f.From) })
+}
+
+var peerURLSetting = lazyregexp.New(`(?im)^[^#;\n]*initial.advertise.peer.urls`)
+
+// namesPeerURL reports whether the real node must have a file that sets etcd's peer URL. A script that creates a container does
+// not count, because the import may have written it.
+func (m member) namesPeerURL() bool {
+	if m.Container != nil && m.Unit == "" && m.Container.Compose == nil {
+		return false
+	}
+	return slices.ContainsFunc(m.sources(), func(f layout.File) bool { return peerURLSetting.Match(f.Content) })
+}
+
+func (m member) hasStartScript() bool {
+	return slices.ContainsFunc(m.sources(), func(f layout.File) bool { return bytes.HasPrefix(f.Content, []byte("#!")) })
+}
+
+// tlsFiles returns the certificates and keys that etcd and the script read, unless their paths contain a colon.
+func (m member) tlsFiles(auth *layout.Auth) []string {
+	var files []string
+	if m.setup().HasTLS {
+		client := m.client(auth)
+		files = append(files, m.TLS.CA, m.TLS.Cert, m.TLS.Key, client.CA, client.ClientCert, client.ClientKey)
+	}
+	if strings.HasPrefix(m.PeerURL, "https:") {
+		files = append(files, m.setting("peer-trusted-ca-file"), m.TLS.PeerCert, m.TLS.PeerKey)
+	}
+	files = slices.DeleteFunc(files, func(name string) bool { return name == "" || strings.Contains(name, ":") })
+	slices.Sort(files)
+	return slices.Compact(files)
 }
 
 // pathOnNode returns the path that a file has on the real node, where /lib need not be a link to /usr/lib.

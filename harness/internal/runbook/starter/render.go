@@ -28,6 +28,7 @@ func (s *site) render(templates fs.FS) (string, error) {
 
 	head, body, _ := strings.Cut(text.String(), factsLine)
 	lines := append([]string{head}, s.declareCluster()...)
+	var arrays []string
 	for _, f := range s.facts() {
 		use := lazyregexp.New(`\$\{` + f.name + `\[\$\w+\]\}`)
 		if !use.MatchString(body) {
@@ -37,7 +38,12 @@ func (s *site) render(templates fs.FS) (string, error) {
 		lines = append(lines, assignment)
 		if isPlain {
 			body = use.ReplaceAllString(body, "$$"+f.name)
+		} else {
+			arrays = append(arrays, f.name)
 		}
+	}
+	if s.Joins {
+		lines = append(lines, array("host_facts", arrays)+" # a new host inherits these")
 	}
 	return strings.Join(append(lines, body), "\n"), nil
 }

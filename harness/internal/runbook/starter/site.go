@@ -14,22 +14,34 @@ import (
 type site struct {
 	setup
 
-	Joins          bool   // the script adds a member to a running cluster, instead of starting a new cluster
-	Rebuilds       bool   // the script restores a survivor's database, instead of a snapshot
-	Tool           string // the etcd tool that the script calls: etcdctl or etcdutl
+	Restores    bool // the script is restore.sh
+	Rebuilds    bool // the script is rebuild.sh
+	Joins       bool // the script is replace-member.sh
+	NewCluster  bool // the script starts a new cluster from one database
+	Restarts    bool // the script stops and starts etcd
+	UsesEtcdctl bool // the script sends requests to a running cluster
+
+	Tool           string // the etcd tool that the script requires: etcdctl or etcdutl
+	SnapshotTool   string // the tool that reads a database file, or "" if the nodes have none
 	SearchesImages bool   // a Kubernetes node lacks Tool, so the script takes it from etcd's image
-	HasPeers       bool
-	HasWALDir      bool
-	HasMountPoints bool
-	HasDependents  bool
-	KnowsOwner     bool // etcd's user is known; otherwise new data gets the owner of the data directory
-	NeedsSudo      bool
-	NeedsPath      bool // sudo's PATH may lack crictl or docker
-	NeedsPassword  bool
-	HasBackupJob   bool
-	MayBePacked    bool // a backup may be compressed
-	InBucket       bool
-	BucketEndpoint string
+
+	NamesPeerURL    bool // the hosts' files have the setting initial-advertise-peer-urls
+	LastSettingWins bool // systemd starts etcd without a script, so the last of several values is the effective one
+	CreatesLog      bool // a new member creates its log outside the data directory, as a user of the host
+	HasTLSFiles     bool
+	HasPeerTLS      bool
+	HasAuth         bool
+	HasPeers        bool
+	HasWALDir       bool
+	HasMountPoints  bool
+	HasDependents   bool
+	KnowsOwner      bool // etcd's user is known; otherwise new data gets the owner of the data directory
+	NeedsPath       bool // sudo's PATH may lack crictl or docker
+	NeedsPassword   bool
+	HasBackupJob    bool
+	MayBePacked     bool // a backup may be compressed
+	InBucket        bool
+	BucketEndpoint  string
 
 	Warnings []string
 
@@ -50,18 +62,29 @@ type setup struct {
 
 // newSite returns the template data for one script, or an error if the script does not support the cluster.
 func newSite(c *layout.Cluster, file string) (*site, error) {
-	s := &site{file: file, cluster: c, Joins: file == replaceFile, HasPeers: len(c.Members) > 1, NeedsSudo: c.SSHUser != "root"}
+	s := &site{file: file, cluster: c, HasPeers: len(c.Members) > 1, HasAuth: c.Auth != nil}
 	for _, m := range c.Members {
 		s.members = append(s.members, member{Member: m, sshHost: cmp.Or(m.SSHHost, m.Hostname)})
 	}
+	s.Restores = file == restoreFile
 	s.Rebuilds = file == rebuildFile
+	s.Joins = file == replaceFile
+	s.NewCluster = s.Restores || s.Rebuilds
+	s.Restarts = s.NewCluster || s.Joins
+	s.UsesEtcdctl = !s.NewCluster
+
 	s.setup = s.members[0].setup()
 	s.HasWALDir = s.anyMember(func(m member) bool { return m.walDir() != "" })
 	s.HasMountPoints = s.anyMember(func(m member) bool { return len(m.mountPoints()) > 0 })
 	s.HasDependents = s.anyMember(func(m member) bool { return len(m.dependents()) > 0 })
 	s.KnowsOwner = !s.anyMember(func(m member) bool { return !m.knowsOwner() })
 	s.NeedsPath = (s.InPod || s.InDocker) && s.anyMember(member.hasShortPath)
-	s.NeedsPassword = s.Joins && c.Auth != nil && !c.Auth.ByCertificate
+	s.NamesPeerURL = !s.anyMember(func(m member) bool { return !m.namesPeerURL() })
+	s.LastSettingWins = s.HasUnit && !s.InDocker && !s.anyMember(member.hasStartScript)
+	s.CreatesLog = s.Joins && s.HasWALDir && s.KnowsOwner && !s.InDocker
+	s.HasTLSFiles = s.anyMember(func(m member) bool { return len(m.tlsFiles(c.Auth)) > 0 })
+	s.HasPeerTLS = !s.anyMember(func(m member) bool { return m.TLS.PeerCert == "" })
+	s.NeedsPassword = s.UsesEtcdctl && s.HasAuth && !c.Auth.ByCertificate
 	s.readBackups()
 
 	if err := s.checkCluster(); err != nil {
@@ -70,13 +93,13 @@ func newSite(c *layout.Cluster, file string) (*site, error) {
 	for i, m := range s.members {
 		err := s.checkMember(m)
 		if err == nil && s.Joins {
-			s.members[i].join, err = findJoinEdit(c, m)
+			s.members[i].join, err = findJoinEdits(c, m)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("on %s, %w", m.Hostname, err)
 		}
 	}
-	if err := s.chooseTool(); err != nil {
+	if err := s.chooseTools(); err != nil {
 		return nil, err
 	}
 	s.findWarnings()
@@ -95,30 +118,22 @@ func (s *site) readBackups() {
 	}
 }
 
-// chooseTool sets Tool, preferring a program that all nodes have. In etcd 3.5, etcdctl can still do the work of etcdutl.
-func (s *site) chooseTool() error {
-	candidates := []string{"etcdutl"}
-	switch {
-	case s.Joins:
-		candidates = []string{"etcdctl"}
-	case s.version().minor == 5:
-		candidates = append(candidates, "etcdctl")
-	}
+// File returns the name of the script's template.
+func (s *site) File() string { return s.file }
 
-	var lacking member
-	for _, tool := range candidates {
-		s.Tool = tool
-		at := slices.IndexFunc(s.members, func(m member) bool { return m.toolPath(tool) == "" })
-		if s.InDocker || at < 0 {
-			return nil
-		}
-		lacking = s.members[at]
+// TemplateVersion returns the version of the script's template.
+func (*site) TemplateVersion() int { return templateVersion }
+
+// FirstHost returns a host name for examples.
+func (s *site) FirstHost() string { return s.members[0].Hostname }
+
+// HostWidth returns the width of the first column in the table of hosts.
+func (s *site) HostWidth() int {
+	width := len("snapshot")
+	for _, m := range s.members {
+		width = max(width, len(m.Hostname))
 	}
-	if s.InPod {
-		s.SearchesImages = true
-		return nil
-	}
-	return fmt.Errorf("%s has no %s: install it from etcd's release, and add its path to system.tools in cluster.yaml", lacking.Hostname, candidates[0])
+	return width
 }
 
 // version is a version of etcd 3. A part that is not known is -1.

@@ -24,7 +24,12 @@ const (
 	restoreFile = "restore.sh"
 	rebuildFile = "rebuild.sh"
 	replaceFile = "replace-member.sh"
+	quotaFile   = "free-quota.sh"
 )
+
+// templateVersion is recorded in each script. Raise it when a change to the templates is a reason to generate scripts again.
+// Scripts without a version count as version 1.
+const templateVersion = 2
 
 // unfitError explains why no template supports the cluster or the disaster.
 type unfitError struct{ error }
@@ -47,6 +52,9 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 	}
 
 	r.Input = []string{"yes"}
+	if s.Rebuilds {
+		r.Input = append(r.Input, "fenced") // asked only if a host stays away
+	}
 	r.Warnings = s.Warnings
 	r.AcceptHazards = []string{"lease-terms-kept"}
 	if c.Auth != nil {
@@ -66,7 +74,11 @@ func choose(disaster string, members int) (Runbook, bool) {
 		return Runbook{File: rebuildFile, Args: []string{"{survivor}"}, ExpectLoss: "survivor={survivor}"}, true
 	case disaster == "quorum-lost", disaster == "data-lost":
 		return Runbook{File: restoreFile, Args: []string{"{backup}"}, ExpectLoss: "snapshot"}, true
-	case disaster == "member-lost", disaster == "member-corrupt":
+	case disaster == "quota-exceeded":
+		return Runbook{File: quotaFile, ExpectLoss: "none"}, true
+	case disaster == "member-lost":
+		return Runbook{File: replaceFile, Args: []string{"{victim}", "{replacement}"}, ExpectLoss: "none"}, true
+	case disaster == "member-corrupt", disaster == "member-unstartable":
 		return Runbook{File: replaceFile, Args: []string{"{victim}"}, ExpectLoss: "none"}, true
 	}
 	return Runbook{}, false
