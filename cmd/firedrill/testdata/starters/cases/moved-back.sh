@@ -1,0 +1,13 @@
+#!/bin/bash
+# Data that an operator has moved back by hand can be used again, but not by a habitual yes.
+. ./lib.sh
+
+lose_quorum
+run 0 restore.sh /tmp/snapshot.db
+stop "$all"
+at m1 'cd /var/lib/etcd; rm -r member /wal/etcd/*; mv before-*/member .; mv member/wal/* /wal/etcd/'
+
+answers='yes yes' run 1 rebuild.sh m1
+says 'rebuild from m2'
+answers='discard yes' run 0 "$(edited rebuild.sh 's/sleep 20/sleep 1/')" m1
+has_data "$all" new
