@@ -84,26 +84,10 @@ func wantOutput(t *testing.T, pattern string, args []string) {
 // useSSHOfKeptDrill runs a drill with --keep, and puts its workstation's ssh on the PATH. That reaches only the drill's hosts.
 func useSSHOfKeptDrill(t *testing.T, args []string) {
 	t.Helper()
-	tmp, err := os.MkdirTemp("", "") // t.TempDir is too long for sockets
-	if err != nil {
+	dir := t.TempDir()
+	ssh := "#!/bin/sh\nexec docker " + strings.Join(keepDrill(t, args), " ") + ` ssh "$@"`
+	if err := os.WriteFile(filepath.Join(dir, "ssh"), []byte(ssh), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = os.RemoveAll(tmp) })
-	t.Setenv("TMPDIR", tmp)
-	output, err := exec.Command("firedrill", args...).CombinedOutput()
-	kept := regexp.MustCompile(`docker exec -it (firedrill-\w+)-workstation (.*) bash`).FindStringSubmatch(string(output))
-	if kept == nil {
-		t.Fatalf("the drill ended with %v, want a kept workstation:\n%s", err, output)
-	}
-	t.Cleanup(func() {
-		const remove = `docker rm -fv $(docker ps -aq --filter "name=$0-") && docker network rm "$0"`
-		if output, err := exec.Command("sh", "-c", remove, kept[1]).CombinedOutput(); err != nil {
-			t.Errorf("remove the kept drill: %v: %s", err, output)
-		}
-	})
-	ssh := "#!/bin/sh\nexec docker exec -i " + kept[1] + "-workstation " + kept[2] + ` ssh "$@"`
-	if err := os.WriteFile(filepath.Join(tmp, "ssh"), []byte(ssh), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("PATH", tmp+":"+os.Getenv("PATH"))
+	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
 }

@@ -43,7 +43,7 @@ func TestRealHostsAreRecoveredByStarterRunbooks(t *testing.T) {
 }
 
 // starterDrill writes the starter runbooks of a cluster, and returns the arguments that drill one row of the matrix.
-func starterDrill(t *testing.T, cluster, script, disaster string, flags []string) []string {
+func starterDrill(t testing.TB, cluster, script, disaster string, flags []string) []string {
 	t.Helper()
 	if sample, ok := strings.CutPrefix(cluster, "sample:"); ok {
 		cluster = "../../fixtures/clusters/" + sample
@@ -53,22 +53,10 @@ func starterDrill(t *testing.T, cluster, script, disaster string, flags []string
 		o.Members, _ = strconv.Atoi(flags[at+1]) // the drill refuses a wrong number
 	}
 
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("testdata/starters")); err != nil {
-		t.Fatal(err)
-	}
-	tested := starter.Runbook{AcceptHazards: []string{"lease-terms-kept"}} // for a script of testdata
-	for _, name := range starter.Disasters {
-		r, err := starter.For(o, name)
-		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, r.File), []byte(r.Script), 0o755)
-		}
-		if err != nil && !errors.Is(err, starter.ErrNoFit) {
-			t.Fatal(err)
-		}
-		if r.File == script {
-			tested = r
-		}
+	dir, runbooks := writeStarters(t, o)
+	tested := runbooks[disaster]
+	if tested.File != script { // a script of testdata
+		tested = starter.Runbook{AcceptHazards: tested.AcceptHazards}
 	}
 
 	args := []string{"run", disaster, "--cluster", cluster, "--runbook", filepath.Join(dir, script), "--strict", "--rate", "40", "--out", t.TempDir()}
@@ -83,4 +71,25 @@ func starterDrill(t *testing.T, cluster, script, disaster string, flags []string
 	add("--accept-hazard", tested.AcceptHazards)
 	add("--expect-loss", strings.Fields(tested.ExpectLoss))
 	return append(args, flags...)
+}
+
+// writeStarters copies testdata/starters, and adds the starter runbooks of a cluster. It returns them by their disasters.
+func writeStarters(t testing.TB, o drill.Options) (dir string, runbooks map[string]starter.Runbook) {
+	t.Helper()
+	dir = t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/starters")); err != nil {
+		t.Fatal(err)
+	}
+	runbooks = map[string]starter.Runbook{}
+	for _, disaster := range starter.Disasters {
+		r, err := starter.For(o, disaster)
+		if err == nil {
+			err = os.WriteFile(filepath.Join(dir, r.File), []byte(r.Script), 0o755)
+		}
+		if err != nil && !errors.Is(err, starter.ErrNoFit) {
+			t.Fatal(err)
+		}
+		runbooks[disaster] = r
+	}
+	return dir, runbooks
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -73,7 +74,21 @@ func withFacts(t *testing.T, r Runbook, command string, args ...string) string {
 	return string(out)
 }
 
+func TestScriptsHaveAVersionAndAShortMain(t *testing.T) {
+	const screen = 24
+	for _, disaster := range Disasters {
+		r := generate(t, samples+"backup-job", disaster)
+		if lines := strings.Count(between(t, r.Script, "\nmain() {", "\n}"), "\n") + 1; lines > screen {
+			t.Errorf("main of %s has %d lines, want at most %d", r.File, lines, screen)
+		}
+		if want := "from the template " + r.File + ", version 2.\n"; !strings.Contains(r.Script, want) {
+			t.Errorf("%s lacks %q", r.File, want)
+		}
+	}
+}
+
 func TestScriptsPassShellCheck(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	if _, err := exec.LookPath("shellcheck"); err != nil {
 		t.Skip("shellcheck is not installed")
 	}
@@ -86,7 +101,7 @@ func TestScriptsPassShellCheck(t *testing.T) {
 		samples + "config-file":        "quorum-lost",
 		samples + "kubeadm-tls":        "data-lost",
 		samples + "testdata/own-disks": "member-lost",
-		samples + "tls":                "member-lost",
+		samples + "tls":                "quota-exceeded",
 	} {
 		check := exec.Command("shellcheck", "-")
 		check.Stdin = strings.NewReader(generate(t, dir, disaster).Script)
@@ -117,7 +132,7 @@ func TestPasswordIsOnlyInThePlan(t *testing.T) {
 		if strings.Contains(r.Script, "made-up-7") {
 			t.Errorf("%s contains the password", r.File)
 		}
-		if got, want := slices.Contains(r.Env, "ETCDCTL_USER=root:made-up-7"), r.File == "replace-member.sh"; got != want {
+		if got, want := slices.Contains(r.Env, "ETCDCTL_USER=root:made-up-7"), r.ExpectLoss == "none"; got != want {
 			t.Errorf("%s has the variables %q, want a login: %v", r.File, r.Env, want)
 		}
 	}
@@ -129,8 +144,8 @@ func TestFactsFollowTheCluster(t *testing.T) {
 		"c/etc/etcd.env": strings.ReplaceAll(env, "HOST", "c") + "ETCD_DATA_DIR=/srv/c\n",
 	})
 	r := generate(t, dir, "data-lost")
-	got := withFacts(t, r, `echo -n $ssh_user ${ssh_host[a]} ${ssh_host[b]} ${data_dir[a]} ${data_dir[c]} $etcdctl $owner`)
-	if want := "admin a 192.0.2.2 /var/lib/etcd /srv/c /opt/bin/etcdctl etcd:"; got != want {
+	got := withFacts(t, r, `echo -n $ssh_options ${ssh_host[a]} ${ssh_host[b]} ${data_dir[a]} ${data_dir[c]} $etcdctl $owner`)
+	if want := "a 192.0.2.2 /var/lib/etcd /srv/c /opt/bin/etcdctl etcd:"; got != want {
 		t.Errorf("got the facts %q, want %q", got, want)
 	}
 	if len(r.Warnings) > 0 {
@@ -141,6 +156,8 @@ func TestFactsFollowTheCluster(t *testing.T) {
 // The generator tries its edits with package regexp. This test gives them to sed, twice.
 func TestSedMakesTheEditForJoining(t *testing.T) {
 	const (
+		editTwice = `edit="$state_edit; ${members_edit/@MEMBERS@/x=http://x:1}"; sed -E "$edit" "$1$state_file" | sed -E "$edit"`
+
 		config = "name: HOST\ninitial-advertise-peer-urls: http://HOST:2380\ninitial-cluster: " + peers + "\n"
 		flags  = "ExecStart=/usr/bin/etcd --name HOST --initial-advertise-peer-urls http://HOST:2380 --initial-cluster " + peers
 	)
@@ -148,17 +165,18 @@ func TestSedMakesTheEditForJoining(t *testing.T) {
 	for _, c := range []struct{ name, dir, host, want string }{
 		{"missing variable", cluster(t, nil), "a", "\nETCD_INITIAL_CLUSTER_STATE=existing\n"},
 		{"quoted variable", cluster(t, files{envFile: env + `ETCD_INITIAL_CLUSTER_STATE="new"`}), "a", `STATE="existing"`},
-		{"short list", cluster(t, files{envFile: env + `ETCD_INITIAL_CLUSTER="HOST=http://HOST:2380"`}), "a", `"` + peers + `"`},
+		{"short list", cluster(t, files{envFile: env + `ETCD_INITIAL_CLUSTER="HOST=http://HOST:2380"`}), "a", `="x=http://x:1"`},
 		{"flags on one line", cluster(t, files{unitFile: unit(flags)}), "a", " --initial-cluster-state=existing --"},
 		{"flags on several lines", cluster(t, files{unitFile: unit(strings.ReplaceAll(flags, " --", " \\\n  --"))}), "a", "\n  --initial-cluster-state existing \\\n"},
 		{"file overrides variable", cluster(t, files{unitFile: readsConfig, "HOST/etc/etcd.yaml": config}), "a", "\ninitial-cluster-state: existing\n"},
 		{"default of Compose", samples + "compose-hosts", "all", "${STATE:-existing}"},
-		{"first node of kubeadm", samples + "kubeadm-tls", "cp-1", ",cp-3=https://198.51.100.23:2380\n"},
+		{"list in a variable", samples + "compose-hosts", "all", "CLUSTER: x=http://x:1\n"},
+		{"first node of kubeadm", samples + "kubeadm-tls", "cp-1", "--initial-cluster=x=http://x:1\n"},
 		{"later node of kubeadm", samples + "kubeadm-tls", "cp-2", "\n    - --initial-cluster-state=existing\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := generate(t, c.dir, "member-lost")
-			got := withFacts(t, r, `sed -E "$join_edit" "$1$join_file" | sed -E "$join_edit"`, filepath.Join(c.dir, c.host))
+			got := withFacts(t, r, editTwice, filepath.Join(c.dir, c.host))
 			if strings.Count(got, c.want) != 1 {
 				t.Errorf("got this file, want %q once:\n%s", c.want, got)
 			}
@@ -193,6 +211,15 @@ func TestUnfitClustersAreRefused(t *testing.T) {
 	}
 	if _, err := For(drill.Options{Cluster: t.TempDir()}, "data-lost"); err == nil || errors.Is(err, ErrNoFit) {
 		t.Errorf("an empty directory gave %v, want another error than ErrNoFit", err)
+	}
+}
+
+func TestEtcd34RestoresWithEtcdctl(t *testing.T) {
+	dir := cluster(t, files{"cluster.yaml": "etcd-version: 3.4.30\nsystem: {tools: [/usr/bin/etcdctl]}"})
+	for _, disaster := range Disasters {
+		if got, want := withFacts(t, generate(t, dir, disaster), `echo -n $etcdctl ${etcdutl:-}`), "/usr/bin/etcdctl"; got != want {
+			t.Errorf("%s uses the tools %q, want %q", disaster, got, want)
+		}
 	}
 }
 

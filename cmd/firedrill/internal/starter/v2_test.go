@@ -1,7 +1,6 @@
 package starter
 
 import (
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -12,11 +11,6 @@ func TestLossOfV2KeysGetsAWarning(t *testing.T) {
 		return files{unitFile: unit("ExecStart=/usr/bin/etcd --config-file /etc/etcd.yaml"), "HOST/etc/etcd.yaml": config + line}
 	}
 	disasters := []string{"data-lost", "quorum-lost", "member-lost"}
-	// The setting may be newer than the script, so the script reads the host's files too.
-	older := map[string]Runbook{}
-	for _, disaster := range disasters {
-		older[disaster] = generate(t, cluster(t, nil), disaster)
-	}
 	for _, c := range []struct {
 		name    string
 		files   files
@@ -38,16 +32,16 @@ func TestLossOfV2KeysGetsAWarning(t *testing.T) {
 			dir := cluster(t, c.files)
 			for _, disaster := range disasters {
 				want := c.enabled && disaster != "member-lost" // a new member gets the v2 keys from the others
-				warnings := generate(t, dir, disaster).Warnings
+				r := generate(t, dir, disaster)
+				warnings := r.Warnings
 				if got := strings.Contains(strings.Join(warnings, "\n"), "v2 keys"); got != want {
 					t.Errorf("%s has the warnings %q, want one about v2 keys: %t", disaster, warnings, want)
 				}
 
-				h := fakeHosts{t: t, dir: filepath.Join(dir, "b"), functions: functionsOf(t, older[disaster])}
-				output := h.expect(`on() { "${@:2}"; }; hostname() { :; }; systemctl() { :; }; curl() { :; }; export -f hostname systemctl curl
-					data_dir=$PWD etcdutl=true etcdctl=true config_files=(etc); check_host b`, 0, "")
+				// The setting may be newer than the script, so the script reads the host's files too.
+				output := readSettings(t, r, dir, "b", "")
 				if got := strings.Contains(output, "v2 keys"); got != want {
-					t.Errorf("%s printed this for a host, want a warning about v2 keys: %t\n%s", older[disaster].File, want, output)
+					t.Errorf("%s printed this for a host, want a warning about v2 keys: %t\n%s", r.File, want, output)
 				}
 			}
 		})

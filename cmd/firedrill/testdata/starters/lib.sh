@@ -89,7 +89,7 @@ changes_nothing() {
 at "$all" 'iptables -F INPUT
     systemctl kill -s KILL etcd; systemctl stop etcd
     [ -d /root/original ] || { mkdir /root/original; cp -a /etc/default/etcd /etc/etcd/pki /root/original/; }
-    while [ "$(findmnt -no FSTYPE /var/lib/etcd | tail -n 1)" = tmpfs ]; do umount /var/lib/etcd; done
+    ! mountpoint -q /var/lib/etcd || umount /var/lib/etcd
     rm -rf /var/lib/etcd/{member,before-*,.[a-z]*} /wal/etcd /srv/* /etc/etcd/pki /etc/systemd/system/etcd.service.d /run/etcd-recovery.lock
     cp -a /root/original/etcd /etc/default/
     cp -a /root/original/pki /etc/etcd/

@@ -1,0 +1,66 @@
+package starter
+
+import (
+	"strings"
+	"testing"
+)
+
+// readSettings runs the part of a script that reads a host's settings, on its files in a cluster directory. change is a script
+// for sed, which is applied to copies of the files first.
+func readSettings(t *testing.T, r Runbook, dir, host, change string) string {
+	t.Helper()
+	const prepare = `
+		set +e
+		HOSTNAME=$1 dir=${data_dir:-${data_dir[$1]}} wal=${wal_dir:-}
+		for file in "${config_files[@]}"; do cat "$1$file" "all$file" 2>/dev/null; done | sed -E "$2" >"$3/config"
+		echo "want ${peer_url[$1]}"
+		set -- "$3/config"
+		systemctl() { :; }
+		problem() { echo "problem $*"; }
+	`
+	facts := between(t, r.Script, "#!", "\ntimeout=")
+	functions := between(t, r.Script, `files=("$@")`, "\ncheck_directory data-dir")
+	checks := between(t, r.Script, "\ncheck_directory data-dir", "\n\n")
+	return bash(t, dir, facts+prepare+functions+checks, host, change, t.TempDir())
+}
+
+func TestScriptsReadTheSettingsOfTheSamples(t *testing.T) {
+	for _, c := range []struct{ sample, host, move string }{
+		{"tls", "db-2", "s,/srv/etcd/data,/mnt/etcd,"},
+		{"testdata/own-disks", "db-1", "s,/wal/etcd,/mnt/wal,"},
+		{"config-file", "birch", "s,^data-dir:.*,data-dir: '/mnt/etcd',"},
+		{"kubeadm-tls", "cp-2", "s, path: /data/etcd, path: /var/lib/etcd-from-backup,"},
+		{"kubeadm-tls", "cp-1", "s,data-dir=/var/lib/etcd,&/restored,"},
+		{"docker-unit", "kv-1", `s,/[a-z/]+:/,/mnt:/,`},
+		{"compose-hosts", "kv-3", `s,"data:,"/mnt:,`},
+	} {
+		dir := samples + c.sample
+		r := generate(t, dir, "data-lost")
+		first, got, _ := strings.Cut(readSettings(t, r, dir, c.host, ""), "\n")
+		if want := strings.Replace(first, "want", "peer_url", 1) + "\n"; got != want {
+			t.Errorf("%s: got %q, want only %q", c.sample, got, want)
+		}
+		if got := readSettings(t, r, dir, c.host, c.move); !strings.Contains(got, "_dir in this script") {
+			t.Errorf("%s after %s: got %q, want a moved directory", c.sample, c.move, got)
+		}
+	}
+}
+
+func TestOnlyTheEffectiveSettingIsCompared(t *testing.T) {
+	dir := cluster(t, nil)
+	r := generate(t, dir, "data-lost")
+	for change, want := range map[string]bool{
+		"$a ETCD_DATA_DIR=/srv":                  true,
+		"$a ETCD_DATA_DIR=${BASE}/a\\nBASE=/srv": true,
+		"/PEER_URLS/d":                           true,
+		"1i ETCD_DATA_DIR=/srv":                  false,
+		"$a #ETCD_DATA_DIR=/srv":                 false,
+		"$a OLD_ETCD_DATA_DIR=/srv":              false,
+		"$a ETCD_DATA_DIR=/srv/${UNKNOWN}":       false,
+		`$a ETCD_DATA_DIR="/var/lib//etcd/"`:     false,
+	} {
+		if got := readSettings(t, r, dir, "a", change); strings.Contains(got, "problem") != want {
+			t.Errorf("after %s: got %q, want a problem: %t", change, got, want)
+		}
+	}
+}

@@ -1,0 +1,23 @@
+#!/bin/bash
+# compare-times.sh SCRIPT SNAPSHOT prints the median milliseconds of three runs of restore.sh, and then those of SCRIPT.
+# Run it only in a drill of the built-in systemd cluster.
+set -euo pipefail
+shopt -s inherit_errexit
+
+measure() {
+    for host in m1 m2 m3; do
+        ssh -n "root@$host" 'systemctl kill -s KILL etcd; systemctl stop etcd; systemctl reset-failed etcd; rm -rf /var/lib/etcd/*; sync'
+    done
+    local began=${EPOCHREALTIME/./}
+    bash "$@" <<<yes &>/tmp/output || { cat /tmp/output >&2; exit 1; }
+    echo $(((${EPOCHREALTIME/./} - began) / 1000))
+}
+
+median() { printf '%s\n' "$@" | sort -n | sed -n 2p; }
+
+for round in 0 1 2; do
+    ours[round]=$(measure restore.sh "$2")
+    theirs[round]=$(measure "$1" "$2")
+done
+median "${ours[@]}"
+median "${theirs[@]}"
