@@ -45,7 +45,7 @@ ssh() { die "a test has called ssh"; }
 confirm() { echo "asked for ${2:-yes}"; }
 has() {
 	local pair
-	for pair in revision= keys= alarms= learners=0 cluster=c1 usable=yes "state=$2" "${@:3}"; do seen[$1,${pair%%=*}]=${pair#*=}; done
+	for pair in revision= keys= alarms= has_learner= cluster=c1 usable=yes "state=$2" "${@:3}"; do seen[$1,${pair%%=*}]=${pair#*=}; done
 	usable+=("$1")
 	summarize
 }

@@ -11,8 +11,8 @@ func readSettings(t *testing.T, r Runbook, dir, host, change string) string {
 	t.Helper()
 	const prepare = `
 		set +e
-		HOSTNAME=$1 dir=${data_dir:-${data_dir[$1]}} wal=${wal_dir:-}
-		for file in "${config_files[@]}"; do cat "$1$file" "all$file" 2>/dev/null; done | sed -E "$2" >"$3/config"
+		unit=absent.service HOSTNAME=$1 dir=${data_dir:-${data_dir[$1]}} wal=${wal_dir:-}
+		for file in "${config_files[@]}"; do cat "$1$file" "all$file" 2>/dev/null; done | sed -E -e /EnvironmentFile/d -e "$2" >"$3/config"
 		echo "want ${peer_url[$1]}"
 		set -- "$3/config"
 		systemctl() { :; }

@@ -8,7 +8,7 @@ at m2 'rm /wal/etcd/*.wal'
 answers=no run 1 rebuild.sh m1
 says 'm2 no longer has the restored data' '^m1 +stopped +4 '
 
-at "$all" 'rm -r /var/lib/etcd/{member,before-*}'
+at "$all" 'rm -rf /var/lib/etcd/{member,before-*}'
 run 1 rebuild.sh m1
 says 'm1 has no usable data' 'has kept /var/lib/etcd/.survivor-'
 at m2 'cat /var/lib/etcd/.survivor-*.db' >/tmp/saved.db
