@@ -69,6 +69,7 @@ func TestCheckSaysWhichScriptToRun(t *testing.T) {
 		two + "has m3 unreachable; advise":                                               "replace-member.sh m3",
 		two + "has m3 unknown; advise":                                                   "m3 is not known",
 		two + "has m3 stopped revision=500; advise":                                      "rebuild.sh m3",
+		two + "has m3 serving members=http://m3:2380; advise":                            "The cluster is split",
 		two + "has m3 serving cluster=c2; advise":                                        "different clusters",
 		two + "has m3 serving; has m1 serving alarms=NOSPACE; advise":                    "free-quota.sh",
 		two + "has m3 serving; has m1 serving 'alarms=NOSPACE CORRUPT'; advise":          "alarm CORRUPT",
@@ -81,15 +82,16 @@ func TestCheckSaysWhichScriptToRun(t *testing.T) {
 
 func TestOnlyANearlyEmptyClusterIsStopped(t *testing.T) {
 	const ask = "; refuse_working_cluster; confirm_new_cluster Restore?"
-	expectCalls(t, generate(t, "systemd", "data-lost"), "source_revision=500 source_keys=200 unknown_members=()", map[string]string{
-		"has m1 no-quorum revision=600" + ask:                     "asked for yes\n$",
-		"has m1 stopped; without=(m2)" + ask:                      "asked for yes.*asked for fenced\n$",
-		"has m1 serving revision=1 keys=0" + ask:                  "nearly empty.*asked for yes\n$",
-		"has m1 serving revision=9 keys=8" + ask:                  "nearly empty.*asked for stop\n$",
-		"has m1 serving revision=400 keys=150" + ask:              "exit status 77",
-		"has m1 serving revision=600 keys=0" + ask:                "exit status 77",
-		"has m1 serving" + ask:                                    "exit status 77",
-		"has m1 serving revision=600 keys=5000; undoes=yes" + ask: "asked for stop\n$",
+	expectCalls(t, generate(t, "systemd", "data-lost"), "source_revision=500 source_keys=200 unknown_members=(); answers() { false; }", map[string]string{
+		"has m1 no-quorum revision=600" + ask:                             "asked for yes\n$",
+		"has m1 stopped; without=(m2)" + ask:                              "asked for yes.*asked for fenced\n$",
+		"has m1 serving revision=1 keys=0" + ask:                          "nearly empty.*asked for yes\n$",
+		"has m1 serving revision=9 keys=8" + ask:                          "nearly empty.*asked for stop\n$",
+		"has m1 serving revision=400 keys=150" + ask:                      "exit status 77",
+		"has m1 serving revision=600 keys=0" + ask:                        "exit status 77",
+		"has m1 serving revision=2000 keys=9; source_revision=9000" + ask: "exit status 77",
+		"has m1 serving" + ask:                                            "exit status 77",
+		"has m1 serving revision=600 keys=5000; undoes=yes" + ask:         "asked for stop\n$",
 	})
 }
 
@@ -109,7 +111,8 @@ func TestAnUnreadRevisionIsNoSuccess(t *testing.T) {
 	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
 		"start_cluster":                     "etcd is healthy",
 		"seen[m2,revision]=; start_cluster": "on m2, so the result is not verified",
-		"seen[m3,cluster]=; start_cluster":  "on m3, so the result is not verified",
+		"on() { :; }; seen[m2,members]=http://m2:2380; start_cluster": "m2 has started with the wrong data",
+		"seen[m3,cluster]=; start_cluster":                            "on m3, so the result is not verified",
 	})
 }
 
@@ -156,20 +159,58 @@ func TestLoginIsLeftToSSH(t *testing.T) {
 
 func TestOnlyTheNamedMembersLeave(t *testing.T) {
 	const prepare = `answers() { [[ $1 == *m1* ]]; }
-		member_list=$(for n in 1 2 3; do echo "a$n, started, m$n, http://m$n:2380, http://m$n:2379, false"; done)
+		member_list=$(for n in 1 2 3; do echo "a$n, started, etcd$n, http://m$n:2380, http://m$n:2379, false"; done)
 		has m1 serving; has m2 serving; has m3 stopped
 		plan() { read_options "$@"; choose_targets "${arguments[@]}"; sort_members; require_no_problems; echo "${leaving[*]} for ${targets[*]}."; }`
 	expectCalls(t, generate(t, "systemd", "member-lost"), prepare, map[string]string{
-		"plan m3":           "^a3 for m3",
-		"plan m3 m3":        "^a3 for m3",
-		"plan m3 m4":        "^a3 for m4",
-		"plan --without m3": `^a3 for \.`,
+		"plan m3":              "^a3 for m3",
+		"plan m3 m3":           "^a3 for m3",
+		"plan m3 m4":           "^a3 for m4",
+		"plan --without m3":    `^a3 for \.`,
+		"plan --without etcd3": `^a3 for \.`,
+		"contact=m2; seen[m2,alarms]=CORRUPT; hosts=(m2 m3); plan m3": "one that this script does not know",
 		"plan m2":           "m3 does not serve either",
 		"plan m2,m3":        "only 1 of the 3 members",
 		"plan m2 m3":        "m3 is not a new host",
 		"plan m3,m3":        "named twice",
 		"plan --without m1": "but it still runs",
 		"plan --without m9": "m9 is neither a host nor a member",
+	})
+}
+
+func TestAHostThatMissedARestoreMayHaveNewerData(t *testing.T) {
+	const (
+		prepare = "has m1 serving revision=7005 restored_revision=7000 original_revision=100; contact=m1 others=(m1)"
+		ask     = "; has_other_writes m3 && echo newer || echo older"
+	)
+	expectCalls(t, generate(t, "systemd", "member-lost"), prepare, map[string]string{
+		"has m3 stopped revision=100" + ask:          "^older",
+		"has m3 stopped revision=101" + ask:          "^newer",
+		"has m3 stopped revision=7005" + ask:         "^older",
+		"has m3 serving revision=1 cluster=c2" + ask: "^older",
+		"has m3 serving revision=2 cluster=c2" + ask: "^newer",
+	})
+}
+
+func TestASecondRunAsksAboutWhatHasChanged(t *testing.T) {
+	const prepare = `can_finish() { :; }; recheck() { :; }; each() { :; }; start_cluster() { echo started; }; answers() { false; }
+		has m1 stopped revision=9 'run=s id 7000 m1' is_recent=yes restored=staged source_revision=9
+		source_id=s unknown_members=()`
+	expectCalls(t, generate(t, "systemd", "quorum-lost"), prepare, map[string]string{
+		"finish_earlier_run Finish?":                              "directory.\nasked for yes.*asked for fenced\nstarted",
+		"seen[m1,revision]=10; finish_earlier_run Finish?":        "asked for discard",
+		"answers() { answering=$1; }; finish_earlier_run Finish?": "^PROBLEM: etcd still runs.*exit status 1",
+	})
+}
+
+func TestAMemberThatStaysFullIsNoSuccess(t *testing.T) {
+	const (
+		prepare = "gather() { :; }; has m1 serving revision=9 alarms=NOSPACE; has m2 serving; first=m1 unknown_members=()"
+		free    = "; require_quota_alarm; seen[m1,alarms]=; finish"
+	)
+	expectCalls(t, generate(t, "systemd", "quota-exceeded"), prepare, map[string]string{
+		"has m3 serving" + free:     "accepts writes again",
+		"has m3 unreachable" + free: "m3 may raise it again.*exit status 1",
 	})
 }
 

@@ -17,15 +17,15 @@ import (
 func (s *site) checkCluster() error {
 	c := s.cluster
 	v := s.version()
-	isOld34 := v.minor == 4 && 0 <= v.patch && v.patch < 27 // etcd-io/etcd 16193 added --bump-revision
-	isSupported := c.EtcdVersion == "" || (4 <= v.minor && v.minor <= 7 && !isOld34)
-	lacksBump := v.minor == 5 && 0 <= v.patch && v.patch < 10
+	isSupported := c.EtcdVersion == "" || (4 <= v.minor && v.minor <= 7)
 
 	switch {
-	case !isSupported:
+	case !isSupported, v.isPatchBefore(4, 27): // etcd-io/etcd 16193 added --bump-revision
 		return fmt.Errorf("the runbook requires etcd 3.4.27 to 3.7, but the nodes run %s", c.EtcdVersion)
-	case lacksBump && s.NewCluster:
+	case v.isPatchBefore(5, 10) && s.NewCluster:
 		return fmt.Errorf("etcd %s cannot bump the revision during a restore; this requires 3.5.10 or later", c.EtcdVersion)
+	case v.isPatchBefore(5, 2) && s.file == quotaFile: // checkHealth in server/etcdserver/api/etcdhttp excludes only one alarm
+		return fmt.Errorf("the health check of etcd %s cannot tell an exceeded quota from a lost quorum; this requires 3.5.2 or later", c.EtcdVersion)
 	case s.Joins && len(s.members) < 3:
 		return errors.New("a cluster of fewer than three members loses quorum when one member fails")
 	case s.NeedsPassword && len(c.Auth.Passwords) == 0:

@@ -145,6 +145,11 @@ func (s *site) version() version {
 	return v
 }
 
+// isPatchBefore reports whether v is known to be an earlier release of the same minor version.
+func (v version) isPatchBefore(minor, patch int) bool {
+	return v.minor == minor && 0 <= v.patch && v.patch < patch
+}
+
 // series returns the part of the version that etcd's tools must share with the server, such as 3.6.
 func (v version) series() string {
 	if v.minor < 0 {

@@ -13,12 +13,9 @@ import (
 
 // findWarnings lists the risks on real servers that neither the script nor a drill can rule out.
 func (s *site) findWarnings() {
-	createsCluster := s.file == restoreFile || s.file == rebuildFile
-	restartsEtcd := createsCluster || s.file == replaceFile
-
 	s.warnOfSudo()
 	s.warnOfMissingPrograms()
-	if s.InPod && restartsEtcd {
+	if s.InPod && s.Restarts {
 		s.warnOfMissingCrictl()
 	}
 	if s.SearchesImages {
@@ -30,11 +27,11 @@ func (s *site) findWarnings() {
 		s.warn("The script needs etcd and its tools in version 3.4.27 or a later 3.4, or 3.5.10 to 3.7, but the nodes' version is not known. " +
 			"Debian 12 packages 3.4.23. Set etcd-version in cluster.yaml, and generate the script again.")
 	}
-	if createsCluster && slices.ContainsFunc(s.cluster.Hosts(), runsPatroni) {
+	if s.NewCluster && slices.ContainsFunc(s.cluster.Hosts(), runsPatroni) {
 		s.warn("The script does not stop Patroni. Older data can name a former primary as the leader, and a failover can then lose " +
 			"transactions. Stop Patroni on the replicas first, and start it again when the primary holds the leader key.")
 	}
-	if createsCluster && s.anyMember(member.servesV2) {
+	if s.NewCluster && s.anyMember(member.servesV2) {
 		s.warn("etcd has enable-v2 set, but restore.sh and rebuild.sh lose all v2 keys, because they restore only v3 data. " +
 			"A drill does not check v2 keys. Move their clients to the v3 API, or export the keys regularly from /v2/keys, " +
 			"and write them again after the recovery.")
@@ -43,7 +40,7 @@ func (s *site) findWarnings() {
 		s.warn("%s %s.", words.Capital(w.Problem), w.Subject)
 	}
 	for _, m := range s.members {
-		if restartsEtcd {
+		if s.Restarts {
 			s.warnOfStart(m)
 		}
 		s.warnOfOtherMembers(m)

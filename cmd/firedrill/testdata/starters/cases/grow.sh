@@ -4,7 +4,7 @@
 
 lose_quorum
 answers='yes fenced' run 1 restore.sh --without m1 /tmp/snapshot.db
-says 'm1 would be left out, but its etcd still runs'
+says 'etcd still runs at https://192.0.2.11'
 
 cut_off m3
 answers='yes yes' run 1 rebuild.sh --without m2 m1

@@ -10,4 +10,4 @@ eventually at m1 'etcdctl put age newer'
 run 0 rebuild.sh m1
 says 'Finish the interrupted'
 has_data "$all" newer
-at "$all" '! find /var/lib/etcd /wal -name ".*" -o -name restored | grep .'
+at "$all" '! find /var/lib/etcd /wal -name ".*" | grep .'

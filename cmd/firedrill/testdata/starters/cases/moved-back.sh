@@ -4,6 +4,7 @@
 
 lose_quorum
 run 0 restore.sh /tmp/snapshot.db
+at m2 'etcdctl put age newer'
 stop "$all"
 at m1 'cd /var/lib/etcd; rm -r member /wal/etcd/*; mv before-*/member .; mv member/wal/* /wal/etcd/'
 
