@@ -23,7 +23,9 @@ var _ = Describe("the example of firedrill init", func() {
 		}
 		firedrill("init")
 		const table = `(?is)data-lost, second time +\d+ +held.*data-lost with backup-damaged +\d+ +held.*member-lost \(m1 is lost\) +\d+ +held.*disk-full +no runbook.*6 drills: 6 held`
-		Expect(firedrill("test", "--victim", "m1", "--quiet", "--base-image", debian.BaseImage(GinkgoT()), "--junit", "junit.xml")).To(MatchRegexp(table))
+		out := firedrill("test", "data-lost", "quorum-lost", "member-lost", "quota-exceeded", // one disaster for each script
+			"--victim", "m1", "--replacement", "prepared", "--quiet", "--base-image", debian.BaseImage(GinkgoT()), "--junit", "junit.xml")
+		Expect(out).To(MatchRegexp(table))
 		Expect(firedrill("report", "merge", "firedrill-runs")).To(MatchRegexp(table))
 		Expect(os.ReadFile(filepath.Join(dir, "junit.xml"))).To(ContainSubstring("the plan has no runbook for this disaster"))
 	})

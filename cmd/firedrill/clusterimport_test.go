@@ -11,7 +11,6 @@ import (
 
 	"github.com/onsi/gomega"
 
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
@@ -58,8 +57,9 @@ func TestRealHostsGetAPlanThatHolds(t *testing.T) {
 	}
 
 	t.Chdir(dir)
-	for _, disaster := range starter.Disasters {
-		t.Run(disaster, func(t *testing.T) { wantOutput(t, `(?m)^HELD `, []string{"test", disaster, "--victim", "db-1"}) })
+	for _, disaster := range []string{"data-lost", "quorum-lost", "member-lost", "quota-exceeded"} { // one for each script
+		args := []string{"test", disaster, "--victim", "db-1", "--replacement", "prepared"}
+		t.Run(disaster, func(t *testing.T) { wantOutput(t, `(?m)^HELD `, args) })
 	}
 }
 

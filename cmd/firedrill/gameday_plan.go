@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -89,7 +90,10 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 func (a *app) applyDisaster(c *cobra.Command, o *gameDayOptions, sc harness.Scenario) error {
 	settings := o.plan.Top
 	if d, isListed := o.plan.Disaster(sc.Name); isListed {
-		settings = d.Settings
+		settings = maps.Clone(d.Settings)
+		if o.surprise && handlesAnyVictim(*o.plan, d) {
+			settings["victim"] = o.plan.Top["victim"]
+		}
 	}
 	settings = settings.For(option.GameDay).Matching(func(key option.Option) bool { return key.Plan&option.Disaster != 0 })
 	if err := a.applyPlan(c, settings); err != nil {
@@ -104,8 +108,26 @@ func (a *app) applyDisaster(c *cobra.Command, o *gameDayOptions, sc harness.Scen
 	return o.validateLimits()
 }
 
+// handlesAnyVictim reports whether a disaster's own victim is only one example: the plan has `victim: each` at the top, and passes
+// the affected host to the runbook. Several victims are a larger disaster than `each` would choose.
+func handlesAnyVictim(plan planfile.Plan, d planfile.Disaster) bool {
+	args := strings.Join(d.Settings["arg"].Values, " ")
+	passesHost := strings.Contains(args, victimPlaceholder) || strings.Contains(args, survivorPlaceholder)
+	victims := hostList(strings.Join(d.Settings["victim"].Values, ","))
+	return plan.Top.Value("victim") == eachVictim && passesHost && len(victims) == 1
+}
+
 // runbookJob returns the drill of a disaster's runbook, with the hosts and the traffic of the shared options.
 func (a *app) runbookJob(d planfile.Disaster, shared drill.Options, victims []string) (batch.Job, error) {
+	jobs, err := a.runbookJobs(d, shared, victims)
+	if err != nil {
+		return batch.Job{}, err
+	}
+	return jobs[0], nil
+}
+
+// runbookJobs is like runbookJob, but returns a drill for each choice of victims.
+func (a *app) runbookJobs(d planfile.Disaster, shared drill.Options, victims []string) ([]batch.Job, error) {
 	o := &runOptions{}
 	run := a.flagsOfRun(o)
 	o.drill = shared
@@ -114,19 +136,16 @@ func (a *app) runbookJob(d planfile.Disaster, shared drill.Options, victims []st
 		return key.Name == "runbook" || key.Name == "within" || key.Is(option.OfRunbook|option.Expectation)
 	})
 	if err := a.applyPlan(run, ofRunbook); err != nil {
-		return batch.Job{}, err
+		return nil, err
 	}
 	o.drill.Flags = slices.Concat(shared.Flags, config.Words(run.Flags()))
 
 	sc, err := a.named(d.Name)
 	if err != nil {
-		return batch.Job{}, err
+		return nil, err
 	}
 	jobs, err := a.victimJobs(o, sc)
-	if err != nil {
-		return batch.Job{}, withPlanLocation(&d, err)
-	}
-	return jobs[0], nil
+	return jobs, withPlanLocation(&d, err)
 }
 
 // Limits on how much of a runbook the facilitator's web page shows.

@@ -20,7 +20,8 @@ import (
 func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func()) {
 	hasStarter := documented.Options.Cluster != "" && slices.Contains(starter.Disasters, documented.Scenario.Name)
 	replacement := drill.ReplacementOf(documented.Scenario, documented.Options)
-	suitsStarter := replacement == "" || replacement == harness.ReplacementPrepared
+	isPlanned := slices.Contains(plannedReplacements[documented.Scenario.Name], replacement)
+	suitsStarter := isPlanned || replacement == "" || replacement == harness.ReplacementPrepared
 	if !hasStarter || !suitsStarter || !lacksRecovery(*documented) {
 		return func() {}
 	}

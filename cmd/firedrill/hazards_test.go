@@ -31,7 +31,7 @@ func TestAcceptedHazardsAddUpAndAreRepeatedToRunAgain(t *testing.T) {
 	expectTexts(t, got, "exit 3 after 0 drills", `--accept-hazard: there is no hazard "cache-fresh"`, "did you mean caches-fresh?")
 }
 
-func TestTheExampleIsStrictAndAcceptsOnlyTheResetOfLeases(t *testing.T) {
+func TestTheExampleIsStrictAndAcceptsOnlyUnavoidableHazards(t *testing.T) {
 	enterExample(t)
 	t.Setenv("FIREDRILL_ACCEPT_HAZARD", "revisions-unique") // no variable may accept a hazard
 
@@ -40,8 +40,12 @@ func TestTheExampleIsStrictAndAcceptsOnlyTheResetOfLeases(t *testing.T) {
 		t.Fatalf("got exit %d after %d drills, want 0: %s", code, len(s.options), s.stderr.String())
 	}
 	for _, o := range s.options {
-		if !o.Strict || !slices.Equal(o.AcceptedHazards, []string{"lease-terms-kept"}) {
-			t.Errorf("got strict %t and the accepted hazards %q, want true and only lease-terms-kept", o.Strict, o.AcceptedHazards)
+		want := []string{"lease-terms-kept"}
+		if o.Batch.Scenario(o.Batch.Drill) == "quorum-lost" {
+			want = append(want, "no-split-brain")
+		}
+		if !o.Strict || !slices.Equal(o.AcceptedHazards, want) {
+			t.Errorf("got strict %t and the accepted hazards %q, want true and %q", o.Strict, o.AcceptedHazards, want)
 		}
 	}
 }

@@ -38,10 +38,12 @@ func (a *app) initCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "init [DIR]",
 		Short: "write a plan and runbooks for your cluster, or an example",
-		Long: "Write firedrill.yaml with its schema, runbooks for four disasters, and a workflow for GitHub Actions, here or into DIR.\n" +
+		Long: "Write firedrill.yaml with its schema, runbooks for six disasters, and a workflow for GitHub Actions, here or into DIR.\n" +
 			"In a Git repository, the workflow goes into .github at the repository's root. Nothing is overwritten.\n\n" +
 			"--from first copies the configuration of your nodes over ssh. Like `firedrill cluster import`, it is read-only.\n" +
-			"Without --from or --cluster, init writes an example with its own cluster and a backup.",
+			"Without --from or --cluster, init writes an example with its own cluster and a backup.\n\n" +
+			"A drill cannot find an error in the description of your nodes. So also run each runbook with --check, which compares\n" +
+			"it with your real servers and changes nothing.",
 		Example: `  # Write a plan for your nodes, and run its drills in containers
   firedrill init --from db-1,db-2,db-3
   firedrill test
@@ -96,7 +98,7 @@ func (a *app) initPlan(ctx context.Context, o initOptions) error {
 }
 
 func (a *app) initExample(ctx context.Context, dir *planfile.Directory, o initOptions) error {
-	draft, _, err := draftPlan(planfile.ExampleCluster)
+	draft, _, err := a.draftPlan(planfile.ExampleCluster)
 	if err != nil {
 		return err
 	}
@@ -119,7 +121,7 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 	if err := dir.CheckWorkflow(); err != nil {
 		return err
 	}
-	if err := checkRunbooksAbsent(dir); err != nil {
+	if err := a.checkRunbooksAbsent(dir); err != nil {
 		return err
 	}
 
@@ -128,7 +130,7 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 		return hint.Add(err, "for more options, such as --unit, run `firedrill cluster import HOST... --dir %s`, and then `%s`", words.Quote(o.cluster), resume)
 	}
 	if len(o.sshArgs) > 0 {
-		a.console.WarnOnce("the runbooks do not use --ssh-arg; put these options into ~/.ssh/config before you run them on your nodes")
+		a.console.WarnOnce("the runbooks take only a user and a port from --ssh-arg; put any other option into ~/.ssh/config before you run them on your nodes")
 	}
 	if err == nil {
 		err = a.initFromCluster(dir, o)
@@ -137,11 +139,18 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 }
 
 func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
-	draft, warnings, err := draftPlan(o.cluster)
+	draft, warnings, err := a.draftPlan(o.cluster)
 	if err != nil {
 		return err
 	}
-	if !slices.Contains(builtInClusters, o.cluster) {
+	refusals, err := a.omitRefused(&draft)
+	if err != nil {
+		return err
+	}
+	warnings = append(warnings, refusals...)
+
+	hasRealServers := !slices.Contains(builtInClusters, o.cluster)
+	if hasRealServers {
 		if draft.Cluster, err = dir.PathToCluster(o.cluster); err != nil {
 			return err
 		}
@@ -164,7 +173,19 @@ func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
 		advice = "no runbook was written; add your own to " + planfile.Name + ", and test it"
 	}
 	a.sayNext(o.dir, advice, testPlanCommand)
+	if hasRealServers && len(draft.Runbooks) > 0 {
+		a.recommendCheck(draft.Runbooks[0].Path())
+	}
 	return nil
+}
+
+// recommendCheck prints the command with which a starter runbook checks the user's servers.
+func (a *app) recommendCheck(script string) {
+	if filepath.Base(script) == script { // a shell would search PATH
+		script = "./" + script
+	}
+	a.console.Say("a drill cannot find an error in the description of your nodes, so also check your real servers:\n"+
+		"  %s --check   # uses ssh, and changes nothing", words.Quote(script))
 }
 
 // listWritten lists the new files, and says what the workflow still needs.

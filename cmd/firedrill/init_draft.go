@@ -12,9 +12,12 @@ import (
 
 // draftPlan returns a plan with the starter runbooks that support the cluster. The warnings also explain why any runbook was
 // omitted.
-func draftPlan(cluster string) (draft planfile.Draft, warnings []string, err error) {
+func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string, err error) {
 	draft, err = emptyDraft(cluster)
 	if err != nil {
+		return draft, nil, err
+	}
+	if draft.Replacement, err = configuredReplacement(cluster); err != nil {
 		return draft, nil, err
 	}
 
@@ -29,6 +32,9 @@ func draftPlan(cluster string) (draft planfile.Draft, warnings []string, err err
 		if err != nil {
 			return draft, nil, err
 		}
+		if err := a.chooseDrills(draft, &runbook); err != nil {
+			return draft, nil, err
+		}
 		draft.Runbooks = append(draft.Runbooks, runbook)
 		warnings = append(warnings, runbook.Warnings...)
 	}
@@ -36,8 +42,8 @@ func draftPlan(cluster string) (draft planfile.Draft, warnings []string, err err
 }
 
 // checkRunbooksAbsent returns an error if a directory has a file with the path of a starter runbook.
-func checkRunbooksAbsent(dir *planfile.Directory) error {
-	example, _, err := draftPlan(planfile.ExampleCluster)
+func (a *app) checkRunbooksAbsent(dir *planfile.Directory) error {
+	example, _, err := a.draftPlan(planfile.ExampleCluster)
 	if err != nil {
 		return err
 	}
@@ -63,6 +69,10 @@ func emptyDraft(cluster string) (planfile.Draft, error) {
 }
 
 func starterFor(draft planfile.Draft, disaster string) (planfile.Runbook, error) {
-	runbook, err := starter.For(drill.Options{Cluster: draft.Cluster, Kubernetes: draft.Kubernetes}, disaster)
+	runbook, err := starter.For(optionsOfDraft(draft), disaster)
 	return planfile.Runbook{Disaster: disaster, Runbook: runbook}, err
+}
+
+func optionsOfDraft(draft planfile.Draft) drill.Options {
+	return drill.Options{Cluster: draft.Cluster, Kubernetes: draft.Kubernetes}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -18,6 +19,7 @@ func TestInitWritesAValidPlanForACluster(t *testing.T) {
 		{"login", samples + "/auth", "env: ["},
 	} {
 		p.call("init "+c.dir+" --cluster "+c.cluster, exitHeld, "cd "+c.dir+" firedrill test")
+		p.same("whether init recommends --check", strings.Contains(p.stderr.String(), "runbooks/restore.sh --check"), fmt.Sprint(c.dir != "built-in"))
 		plan := c.dir + "/firedrill.yaml"
 		expectTexts(t, fileText(t, plan), c.line)
 		p.call("test data-lost --plan "+plan, exitHeld)
@@ -83,6 +85,8 @@ func TestRunbookNewWritesAStarterAndTheCommandThatTestsIt(t *testing.T) {
 	p.same("the runbook", fileText(t, "replace.sh"), fileText(t, "runbooks/replace-member.sh"))
 
 	_, command, _ := strings.Cut(p.stderr.String(), "\n  firedrill ")
+	command, advice, _ := strings.Cut(command, "\n")
+	expectTexts(t, advice, "./replace.sh --check")
 	p.call(strings.ReplaceAll(command, "'", ""), exitHeld)
 	p.same("the number of drills", len(p.jobs), "3")
 

@@ -43,8 +43,9 @@ func (a *app) newRunbookCommand() *cobra.Command {
 		Use:   "new DISASTER|SCENARIO [FILE]",
 		Short: "write a runbook for a disaster, or a documented scenario's steps",
 		Long: "Print a runbook, or write it to FILE and make it executable. An existing FILE is not changed.\n\n" +
-			"For " + words.And(starter.Disasters) + ", the runbook is a bash script with the hosts, paths and\n" +
-			"certificates of --cluster. It uses ssh, and runs on your servers without firedrill.\n\n" +
+			"For " + words.And(starter.Disasters) + ", the runbook is\n" +
+			"a bash script with the hosts, paths and certificates of --cluster. It uses ssh, and runs on your servers without\n" +
+			"firedrill. With --check, the script only checks these servers.\n\n" +
 			"For a documented scenario, the runbook is a POSIX sh script whose steps cite the source document. That script\n" +
 			"reaches the hosts with `firedrill host`, so it runs only in a drill.",
 		Example:           runbookExample,
@@ -100,8 +101,12 @@ func (a *app) newStarterRunbook(disaster, cluster, file string) error {
 	for _, warning := range runbook.Warnings {
 		a.console.WarnOnce(warning)
 	}
-	if file != "" {
-		a.console.Say("wrote %s; read it, and test it:\n  %s", words.Quote(file), commandToTest(draft, runbook, file))
+	if file == "" {
+		return nil
+	}
+	a.console.Say("wrote %s; read it, and test it:\n  %s", words.Quote(file), commandToTest(draft, runbook, file))
+	if !slices.Contains(builtInClusters, cluster) {
+		a.recommendCheck(file)
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
+	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 //go:embed example
@@ -31,17 +32,36 @@ type Draft struct {
 	SampleBackup   string // the file for rehearsals; "": none
 	Runbooks       []Runbook
 	Omitted        []Omission
+
+	// Replacement is the user's own choice in cluster.yaml, which the plan must not override; "": none.
+	Replacement harness.Replacement
 }
 
-// Omission is a disaster whose starter runbook does not fit the cluster.
+// Omission is a disaster whose starter runbook or drill does not fit the cluster.
 type Omission struct {
 	Disaster, Reason string
 }
 
-// Runbook is the starter runbook of one disaster.
+// Runbook is the starter runbook of one disaster, with the drills that test it.
 type Runbook struct {
 	Disaster string
 	starter.Runbook
+
+	Victim       string                // "": each host in turn
+	Replacements []harness.Replacement // nil: the cluster's default
+	Refused      []Refusal
+}
+
+// Refusal is a replacement that cannot be drilled on the cluster.
+type Refusal struct {
+	Replacement harness.Replacement
+	Reason      string
+}
+
+// majorityReturns reports whether a drill of a runbook ends with the return of a lost majority, with its old disks.
+func (d Draft) majorityReturns(r Runbook) bool {
+	staysAway := d.Replacement == harness.ReplacementNone || slices.Contains(r.Replacements, harness.ReplacementNone)
+	return r.Disaster == "quorum-lost" && staysAway
 }
 
 // Path returns the path of the script from the plan's directory.
@@ -51,9 +71,10 @@ func (r Runbook) Path() string { return path.Join(runbookDir, r.File) }
 func (d Draft) files() (map[string][]byte, error) {
 	const name = Name + ".tmpl"
 	t, err := template.New(name).Funcs(template.FuncMap{
-		"yaml":        inlineYAML,
-		"oneLine":     func(text string) string { return strings.Join(strings.Fields(text), " ") },
-		"leaseHazard": func() string { return leaseHazard },
+		"yaml":            inlineYAML,
+		"oneLine":         func(text string) string { return strings.Join(strings.Fields(text), " ") },
+		"leaseHazard":     func() string { return leaseHazard },
+		"majorityReturns": d.majorityReturns,
 		"otherHazards": func(hazards []string) []string {
 			return slices.DeleteFunc(slices.Clone(hazards), func(hazard string) bool { return hazard == leaseHazard })
 		},

@@ -1,0 +1,135 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+)
+
+// plannedReplacements are the kinds of replacement in a new plan. Each starter runbook also supports a prepared machine.
+var plannedReplacements = map[string][]harness.Replacement{
+	"quorum-lost": {harness.ReplacementPrepared, harness.ReplacementBooted, harness.ReplacementNone},
+	"member-lost": {harness.ReplacementBooted, harness.ReplacementNew},
+}
+
+// plannedVictims has the disasters that get only one choice of victims, so that a new plan stays short. Every cluster accepts
+// these names for its first three hosts.
+var plannedVictims = map[string]string{"quorum-lost": "m1", "member-corrupt": "m2", "member-unstartable": "m3"}
+
+// chooseDrills sets the victim and the replacements with which a new plan tests a runbook.
+func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) error {
+	if draft.Replacement == "" {
+		runbook.Replacements = plannedReplacements[runbook.Disaster]
+	}
+
+	victim, hasOneVictim := plannedVictims[runbook.Disaster]
+	if !hasOneVictim {
+		return nil
+	}
+	sc, err := a.named(runbook.Disaster)
+	if err != nil {
+		return err
+	}
+	choices, hostnames, err := drill.VictimChoices(sc, optionsOfDraft(draft))
+	if err == nil && len(choices) > 1 { // omitRefused reports the error
+		runbook.Victim = hostnames[victim]
+	}
+	return nil
+}
+
+// configuredReplacement returns the replacement in a cluster's cluster.yaml, or "" for the default. Unlike drill.ReplacementOf, it
+// also reports "empty" for etcd in Docker, which no key of a plan can express.
+func configuredReplacement(cluster string) (harness.Replacement, error) {
+	if slices.Contains(builtInClusters, cluster) {
+		return "", nil
+	}
+	content, err := os.ReadFile(filepath.Join(cluster, "cluster.yaml"))
+	if errors.Is(err, os.ErrNotExist) {
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+
+	var settings struct{ Replacement harness.Replacement }
+	if err := yaml.Unmarshal(content, &settings); err != nil {
+		return "", fmt.Errorf("read cluster.yaml in %s: %w", cluster, err)
+	}
+	if settings.Replacement == harness.ReplacementPrepared {
+		return "", nil
+	}
+	return settings.Replacement, nil
+}
+
+// omitRefused removes the replacements and the disasters that a drill would refuse for the cluster, and returns a warning for each.
+func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) {
+	dir, err := os.MkdirTemp("", "firedrill-starter-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+
+	var kept []planfile.Runbook
+	var omitted []planfile.Omission
+	for _, runbook := range draft.Runbooks {
+		path := filepath.Join(dir, runbook.File)
+		if err := os.WriteFile(path, []byte(runbook.Script), 0o700); err != nil {
+			return nil, err
+		}
+		disaster := starterDisaster(runbook.Disaster, path, runbook.Runbook)
+
+		var accepted []harness.Replacement
+		for _, kind := range runbook.Replacements {
+			if reason := a.whyRefused(*draft, disaster, kind); reason != "" {
+				runbook.Refused = append(runbook.Refused, planfile.Refusal{Replacement: kind, Reason: reason})
+			} else {
+				accepted = append(accepted, kind)
+			}
+		}
+		runbook.Replacements = accepted
+
+		if len(accepted) == 0 { // the cluster's default applies
+			if reason := a.whyRefused(*draft, disaster, ""); reason != "" {
+				omitted = append(omitted, planfile.Omission{Disaster: runbook.Disaster, Reason: reason})
+				warnings = append(warnings, runbook.Disaster+" cannot be drilled: "+reason)
+				continue
+			}
+		}
+		for _, refused := range runbook.Refused {
+			warnings = append(warnings, fmt.Sprintf("the plan does not test %s with the replacement %q: %s", runbook.Disaster, refused.Replacement, refused.Reason))
+		}
+		kept = append(kept, runbook)
+	}
+
+	if len(kept) == 0 && len(omitted) > 0 { // the user must correct the cluster, and then needs the whole plan
+		return []string{"no drill can run yet: " + omitted[0].Reason}, nil
+	}
+	draft.Runbooks = kept
+	draft.Omitted = append(draft.Omitted, omitted...)
+	return warnings, nil
+}
+
+// whyRefused returns why a drill refuses a disaster with a replacement, or "". It tries all victims, because --victim and a game
+// day may choose any. It ignores problems of this machine, because the plan may run on another.
+func (a *app) whyRefused(draft planfile.Draft, disaster planfile.Disaster, kind harness.Replacement) string {
+	options := optionsOfDraft(draft)
+	options.Replacement = kind
+	jobs, err := a.runbookJobs(disaster, options, []string{eachVictim})
+	for _, j := range jobs {
+		if err = a.validate(j.Scenario, j.Options); err != nil {
+			break
+		}
+	}
+	if errors.Is(err, drill.ErrUnsuited) {
+		return drill.WhyUnsuited(err)
+	}
+	return ""
+}

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+)
+
+func TestANewPlanVariesVictimsAndReplacements(t *testing.T) {
+	p := newPlanApp(t)
+	p.call("test", exitHeld)
+
+	var got []string
+	for _, j := range p.jobs {
+		o := j.Options
+		got = append(got, strings.TrimSpace(fmt.Sprintf("%s %v %s%s", j.Scenario.Name, o.Victims, o.Replacement, o.Complication)))
+	}
+	want := []string{
+		"data-lost [m1 m2 m3]", "data-lost [m1 m2 m3] backup-damaged",
+		"quorum-lost [m1 m3] prepared", "quorum-lost [m1 m3] booted", "quorum-lost [m1 m3] none",
+		"member-lost [m1] booted", "member-lost [m2] booted", "member-lost [m3] booted",
+		"member-lost [m1] new", "member-lost [m2] new", "member-lost [m3] new",
+		"member-corrupt [m2]", "member-unstartable [m3]", "quota-exceeded [m1 m2 m3]",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("drills (- want, + got):\n%s", diff)
+	}
+	p.same("the number of drills", batch.Count(p.jobs), "15")
+}
+
+func TestANewPlanOmitsWhatADrillRefuses(t *testing.T) {
+	p := newPlanApp(t)
+	writeInput(t, "single/db-1/etc/systemd/system/etcd.service", `[Service]
+ExecStart=/usr/bin/etcd --data-dir /var/lib/etcd --quota-backend-bytes=-1
+[Install]
+WantedBy=multi-user.target
+`)
+	p.call("init plan --cluster single", exitHeld, "quota-exceeded cannot be drilled", `does not test quorum-lost with the replacement "none"`)
+
+	plan := fileText(t, "plan/firedrill.yaml")
+	expectTexts(t, plan, "replacement: [prepared, booted]", `"none" is NOT COVERED: the only host`, "quota-exceeded is NOT COVERED: etcd on db-1 has no quota")
+	p.same("whether a split brain is accepted", strings.Contains(plan, "no-split-brain"), "false")
+	p.call("test --plan plan/firedrill.yaml", exitHeld)
+}
+
+func TestANewPlanKeepsTheReplacementOfTheCluster(t *testing.T) {
+	p := newPlanApp(t)
+	writeInput(t, "cluster/cluster.yaml", "replacement: none\n")
+	p.call("init plan --cluster cluster", exitHeld, "member-lost cannot be drilled")
+
+	p.call("test quorum-lost --plan plan/firedrill.yaml", exitHeld)
+	p.same("the plan's replacement", p.jobs[0].Options.Replacement, "")
+	p.same("the accepted hazards", p.jobs[0].Options.AcceptedHazards, "[lease-terms-kept no-split-brain]")
+}
+
+func TestASurpriseVariesAVictimThatTheRunbookIsGiven(t *testing.T) {
+	p := newPlanApp(t)
+	writeInput(t, "runbooks/ours.sh", "#!/bin/sh\ntrue\n")
+	for _, c := range []struct {
+		top, arg, flags string
+		varies          bool
+	}{
+		{"victim: each", "{victim}", "", true},
+		{"victim: each", "{victim}", "--victim m2", false},
+		{"victim: each", "{victim}", "member-corrupt", false},
+		{"victim: each", "m2", "", false},
+		{"", "{victim}", "", false},
+	} {
+		const plan = "cluster: systemd\n%s\ndisasters: {member-corrupt: {runbook: runbooks/ours.sh, victim: m2, arg: %q}}"
+		writeInput(t, planfile.Name, fmt.Sprintf(plan, c.top, c.arg))
+
+		varies := false
+		for seed := 1; seed <= 3; seed++ {
+			p.call(fmt.Sprintf("gameday --plan firedrill.yaml --seed %d %s", seed, c.flags), exitHeld)
+			varies = varies || p.jobs[0].Options.Victims[0] != "m2"
+		}
+		if varies != c.varies {
+			t.Errorf("%+v: got varies = %t", c, varies)
+		}
+	}
+}
