@@ -149,6 +149,11 @@ func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
 	}
 	warnings = append(warnings, refusals...)
 
+	isImported := len(o.hosts) > 0 // the import has listed these lines
+	if warning := secretsWarning(o.cluster); warning != "" && !isImported {
+		warnings = append(warnings, warning)
+	}
+
 	hasRealServers := !slices.Contains(builtInClusters, o.cluster)
 	if hasRealServers {
 		if draft.Cluster, err = dir.PathToCluster(o.cluster); err != nil {

@@ -140,6 +140,7 @@ func TestEveryCommandReadsDays(t *testing.T) {
 func TestADryRunHasTheTitlesOfTheResults(t *testing.T) {
 	p := newPlanApp(t)
 	p.call("test --dry-run", exitHeld, "data-lost with backup-damaged", "data-lost, second time", "member-lost (m2 is lost)")
+	p.same("whether a starter runbook cannot be parsed", strings.Contains(p.stdout.String(), "not checked: the commands in"), "false")
 }
 
 func TestCompleteCommandsIgnoreThePlan(t *testing.T) {
