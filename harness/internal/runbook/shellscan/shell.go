@@ -14,6 +14,8 @@ import (
 const (
 	maxStatements = 100_000 // the limit on statements visited; a function's body counts again for each call
 	maxDepth      = 40      // the limit on nested functions and scripts
+
+	maxExactStatements = 2000 // after this many statements, functions are read with callOnce
 )
 
 // Observer supplies a Shell with files and environment variables, and is notified of what the script does.

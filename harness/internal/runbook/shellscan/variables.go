@@ -60,12 +60,18 @@ func (s *Shell) subshell(read func()) {
 func (s *Shell) maybe(read func()) {
 	before := maps.Clone(s.variables)
 	read()
-	for name := range s.variables {
+	for name, values := range s.variables {
+		if isSameSlice(values, before[name]) {
+			continue
+		}
 		for _, old := range before.of(name) {
 			s.variables[name] = with(s.variables[name], old)
 		}
 	}
 }
+
+// isSameSlice reports whether two non-empty lists of values share their memory. Such lists are never changed in place.
+func isSameSlice(a, b [][]string) bool { return len(a) > 0 && len(a) == len(b) && &a[0] == &b[0] }
 
 // choice is an environment that picks one possible value for each variable: the n-th, or the last if there are fewer.
 type choice struct {
@@ -195,6 +201,11 @@ func known(text string, err error) string {
 
 func (s *Shell) assign(a *syntax.Assign) {
 	if a.Name == nil || a.Naked {
+		return
+	}
+	if key, ok := a.Index.(*syntax.BinaryArithm); ok && key.Op == syntax.Comma {
+		// A table such as facts[$host,state] holds unrelated values, and keys are not tracked.
+		s.variables.set(a.Name.Value, Unknown)
 		return
 	}
 	var values [][]string

@@ -189,6 +189,10 @@ func (s *Shell) simple(n *syntax.CallExpr) {
 		}
 		s.assign(a)
 	}
+	if f := s.commonFunction(commands); f != nil && s.statements > maxExactStatements {
+		s.callOnce(f, commands, blank)
+		commands = nil
+	}
 	outer := s.doubtful
 	for i, argv := range commands {
 		s.doubtful = outer || (blank[i] && slices.Contains(blank, false))
@@ -203,6 +207,41 @@ func (s *Shell) simple(n *syntax.CallExpr) {
 	}
 	s.doubtful = outer
 	maps.Copy(s.variables, before)
+}
+
+// commonFunction returns the function that all these variants of a command call, or nil.
+func (s *Shell) commonFunction(commands [][]string) *function {
+	for _, argv := range commands {
+		if len(argv) == 0 || argv[0] != commands[0][0] {
+			return nil
+		}
+	}
+	definitions := s.functions[commands[0][0]]
+	if len(definitions) != 1 || definitions[0].running {
+		return nil
+	}
+	return definitions[0]
+}
+
+// callOnce reads a function once for all variants of a command, and once more for the doubtful ones. Reading it for each variant
+// is more exact, but multiplies the work at every level of nested calls.
+func (s *Shell) callOnce(f *function, commands [][]string, blank []bool) {
+	var likely, doubtful [][]string
+	for i, argv := range commands {
+		if !s.doubtful && blank[i] && slices.Contains(blank, false) {
+			doubtful = append(doubtful, argv[1:])
+		} else {
+			likely = append(likely, argv[1:])
+		}
+	}
+
+	s.inWrapper = false
+	s.call(f, likely...)
+	if doubtful != nil {
+		s.doubtful = true
+		s.maybe(func() { s.call(f, doubtful...) })
+		s.doubtful = false
+	}
 }
 
 // dispatch prefers a function to a program, as a shell does.
@@ -228,10 +267,11 @@ func (s *Shell) define(name string, f *function) {
 	}
 }
 
-func (s *Shell) call(f *function, args []string) {
+// call reads the body of a function. Each of args is one possible list of arguments.
+func (s *Shell) call(f *function, args ...[]string) {
 	outer := s.locals
 	s.locals = variables{"@": s.variables.of("@")}
-	s.variables.set("@", args...)
+	s.variables["@"] = args
 	f.called = true
 	f.running = true
 	s.within(f.script, f.body)
