@@ -77,13 +77,15 @@ func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) 
 	}
 	defer os.RemoveAll(dir)
 
+	// These refusals do not depend on the script's text, which each validation would analyze again.
+	path := filepath.Join(dir, "empty.sh")
+	if err := os.WriteFile(path, []byte("#!/bin/bash\ntrue\n"), 0o700); err != nil {
+		return nil, err
+	}
+
 	var kept []planfile.Runbook
 	var omitted []planfile.Omission
 	for _, runbook := range draft.Runbooks {
-		path := filepath.Join(dir, runbook.File)
-		if err := os.WriteFile(path, []byte(runbook.Script), 0o700); err != nil {
-			return nil, err
-		}
 		disaster := starterDisaster(runbook.Disaster, path, runbook.Runbook)
 
 		var accepted []harness.Replacement

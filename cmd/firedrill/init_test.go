@@ -81,8 +81,9 @@ func TestInitIgnoresTheDefaultsOfOtherCommands(t *testing.T) {
 
 func TestRunbookNewWritesAStarterAndTheCommandThatTestsIt(t *testing.T) {
 	p := newPlanApp(t)
+	p.call("init full --cluster ./cluster", exitHeld)
 	p.call("runbook new member-lost replace.sh --cluster ./cluster", exitHeld)
-	p.same("the runbook", fileText(t, "replace.sh"), fileText(t, "runbooks/replace-member.sh"))
+	p.same("the runbook", fileText(t, "replace.sh"), fileText(t, "full/runbooks/replace-member.sh"))
 
 	_, command, _ := strings.Cut(p.stderr.String(), "\n  firedrill ")
 	command, advice, _ := strings.Cut(command, "\n")

@@ -58,6 +58,7 @@ func newPlanApp(t *testing.T) *planApp {
 		return report, nil
 	}
 	p.call("init", exitHeld)
+	shortenRunbooks(t)
 	return p
 }
 
@@ -140,7 +141,15 @@ func TestEveryCommandReadsDays(t *testing.T) {
 func TestADryRunHasTheTitlesOfTheResults(t *testing.T) {
 	p := newPlanApp(t)
 	p.call("test --dry-run", exitHeld, "data-lost with backup-damaged", "data-lost, second time", "member-lost (m2 is lost)")
-	p.same("whether a starter runbook cannot be parsed", strings.Contains(p.stdout.String(), "not checked: the commands in"), "false")
+}
+
+func TestADryRunReadsEachStarterRunbookToItsEnd(t *testing.T) {
+	p := newPlanApp(t)
+	p.call("init full --cluster systemd", exitHeld)
+	p.call("test data-lost quorum-lost member-corrupt quota-exceeded --replacement prepared --plan full/firedrill.yaml --dry-run", exitHeld)
+	if got := p.stdout.String(); strings.Contains(got, "not checked: the commands in") || strings.Count(got, " 0 warnings") != 4 {
+		t.Errorf("want four scripts that are read without a warning, but got:\n%s", got)
+	}
 }
 
 func TestCompleteCommandsIgnoreThePlan(t *testing.T) {
@@ -200,7 +209,7 @@ func TestGameDayUsesThePlan(t *testing.T) {
 	team, comparison := p.jobs[0], p.jobs[1]
 	p.same("the team's cluster and limits", []any{team.Options.Cluster, team.Options.Strict, rtoOf(team)}, "[./cluster true 30s]")
 	p.same("the number of its runbooks", len(team.Options.GameDay.Runbooks), "6")
-	expectTexts(t, strings.Join(team.Options.GameDay.Book, "\n"), "replace-member.sh m2", "member remove")
+	expectTexts(t, strings.Join(team.Options.GameDay.Book, "\n"), "replace-member.sh m2", "member list")
 	o := comparison.Options
 	p.same("the comparison", []any{o.Victims, o.Runbook.Args[0], o.Strict, o.Twice, o.Seed == team.Options.Seed}, "[[m2] m2 false false true]")
 	p.call("run member-lost "+strings.ReplaceAll(strings.Join(o.Flags, " "), "'", ""), exitHeld)

@@ -27,6 +27,18 @@ func enterExample(t *testing.T) {
 	if s, code := withDisasters(t, "init"); code != exitHeld {
 		t.Fatalf("init: exit %d: %s", code, s.stderr.String())
 	}
+	shortenRunbooks(t)
+}
+
+// shortenRunbooks replaces the example's scripts with one command, because each validation of a drill analyzes its script.
+func shortenRunbooks(t *testing.T) {
+	files, err := os.ReadDir("runbooks")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range files {
+		writeInput(t, "runbooks/"+file.Name(), "#!/bin/bash\nssh m1 etcdctl member list\n")
+	}
 }
 
 // drillsOfPlan returns the flags of each drill of a plan, or the error.
