@@ -13,6 +13,11 @@ type RunbookRecord struct {
 	Repeated  []PagePart `json:"repeated,omitempty"`  // the lines that were run several times
 
 	Times []LineTime `json:"times,omitempty"` // in the order in which the lines first ran; absent in evidence of older versions
+	// Periods says when each line of Times ran, by the same index. It is absent in evidence of older versions.
+	Periods [][]Period `json:"periods,omitempty"`
+
+	// NetworkBytes is what the workstation and the hosts received while the runbook ran. It is 0 if it was not measured.
+	NetworkBytes int64 `json:"network_bytes,omitempty"`
 }
 
 // LineTime is the time that a runbook spent in one line or task.
@@ -21,6 +26,12 @@ type LineTime struct {
 	Command string        `json:"command"`
 	Took    time.Duration `json:"took_ns"`         // the total of all executions; parallel executions on several hosts count once
 	Sleep   string        `json:"sleep,omitempty"` // its fixed sleep, such as "sleep 30"
+}
+
+// Period is the time between two offsets of a drill.
+type Period struct {
+	From time.Duration `json:"from_ns"`
+	To   time.Duration `json:"to_ns"`
 }
 
 // RunbookFile is the file of a runbook in system containers.

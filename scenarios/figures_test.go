@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/document"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render"
+	"github.com/etcd-firedrill/firedrill/reports/trend"
 	"github.com/etcd-firedrill/firedrill/scenarios/internal/replay"
 )
 
@@ -58,8 +60,20 @@ func TestADrillAPolicyAndTheRecordAgreeOnABackupJob(t *testing.T) {
 	g.Expect(run.Loss.LostWrites).To(Equal(report.Loss.LostWrites))
 	g.Expect(drillOutputs).To(HaveEach(MatchRegexp(fmt.Sprintf(`\b%d (of|writes)`, report.Loss.LostWrites))))
 
-	// A policy leaves out firedrill's own time before the runbook began.
-	g.Expect(drillOutputs).To(HaveEach(ContainSubstring(seconds(report.Phases.Recovered))))
-	g.Expect(policyOutputs).To(HaveEach(ContainSubstring(seconds(report.Phases.Recovered - run.Prepared))))
-	g.Expect(recordOf(document.Document{Drill: &report})).To(ContainSubstring(seconds(run.Recovered)))
+	// Every output has the recovery time, which leaves out firedrill's own time.
+	g.Expect(report.Phases.OutageOwn).To(BeNumerically(">", 0))
+	recovery := report.Phases.Outage - report.Phases.OutageOwn
+	hasRecovery := ContainSubstring(seconds(recovery))
+	g.Expect(drillOutputs).To(HaveEach(hasRecovery))
+	g.Expect(policyOutputs).To(HaveEach(hasRecovery))
+	g.Expect(render.Style{}.Table([]render.Outcome{{Report: report}})).To(hasRecovery)
+
+	text, err := json.Marshal(report)
+	g.Expect(err).NotTo(HaveOccurred())
+	source, err := trend.Read("drill", text)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(render.Style{}.Trend(trend.Compare([]trend.Source{source, source}))).To(MatchRegexp(`recovery_time +` + seconds(recovery)))
+
+	run.RecoveryMS = nil
+	g.Expect(run.RecoveryTime()).To(Equal(recovery), "in a sweep of an older version")
 }

@@ -35,7 +35,7 @@ func (a *app) reportCommand() *cobra.Command {
 		Long:  "Merge, compare and summarize the stored results of drills, rehearsals and sweeps.",
 		Example: `  # Show all stored drills in one table
   firedrill report merge firedrill-runs`,
-	}, a.mergeCommand(), a.recordCommand(), a.trendCommand(), a.interruptionsCommand(), a.versionsCommand())
+	}, a.mergeCommand(), a.recordCommand(), a.trendCommand(), a.policiesCommand(), a.interruptionsCommand(), a.versionsCommand())
 }
 
 func (a *app) mergeCommand() *cobra.Command {

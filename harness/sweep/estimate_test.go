@@ -44,7 +44,7 @@ func TestOutcomeInALine(t *testing.T) {
 	undecided := harness.Inconclusive
 	for want, run := range map[string]policy.Run{
 		"held in 20.00 s; recovered after 3.20 s; 4 writes over 0.03 s lost (expected: at most 1.02 s)": {
-			Took: 20_000, Verdict: harness.Held, Recovered: 3200, Loss: &policy.Loss{LostWrites: 4, LostMS: 30, BoundMS: 1020},
+			Took: 20_000, Verdict: harness.Held, RecoveryMS: new(int64(3200)), Loss: &policy.Loss{LostWrites: 4, LostMS: 30, BoundMS: 1020},
 		},
 		"VIOLATED in 20.00 s; no recovery was observed; 400 writes over 9.00 s lost, and the backup was 9.50 s old: MORE THAN THE EXPECTED 1.02 s; did not pass: loss-within-policy": {
 			Took: 20_000, Verdict: harness.Violated, Loss: &policy.Loss{LostWrites: 400, LostMS: 9000, AgeMS: 9500, BoundMS: 1020}, Failed: []string{"loss-within-policy"},
@@ -53,7 +53,7 @@ func TestOutcomeInALine(t *testing.T) {
 			Took: 20_000, Loss: &policy.Loss{LostWrites: 4, LostMS: 1300, BoundMS: 1020, Verdict: &undecided},
 		},
 		"INCONCLUSIVE in 1.00 s; recovered after 0.10 s; loss unknown; excluded because timing is unreliable: busy": {
-			Took: 1000, Recovered: 100, Unfit: []string{"busy"},
+			Took: 1000, RecoveryMS: new(int64(100)), Unfit: []string{"busy"},
 		},
 	} {
 		if got := outcome(run); got != want {

@@ -17,8 +17,8 @@ func outcome(r policy.Run) string {
 		return fmt.Sprintf("firedrill failed after %s, and nothing was measured: %s", took, words.FirstLine(r.Broke))
 	}
 	parts := []string{fmt.Sprintf("%s in %s", verdict(r.Verdict), took)}
-	if r.Recovered > 0 {
-		parts = append(parts, "recovered after "+seconds(r.Recovered))
+	if ms := r.RecoveryTime(); ms > 0 {
+		parts = append(parts, "recovered after "+seconds(ms))
 	} else {
 		parts = append(parts, "no recovery was observed")
 	}
@@ -69,7 +69,7 @@ func summarizeRuns(r policy.Result) string {
 		}
 		if run.Counts() {
 			counted++
-			recovered = max(recovered, run.Recovered)
+			recovered = max(recovered, run.RecoveryTime())
 			if run.Unrecovered > 0 {
 				never++
 			}

@@ -12,7 +12,7 @@ import (
 // those that did.
 func TestKnownReportsUnrecoveredRuns(t *testing.T) {
 	r := policy.Result{Runs: []policy.Run{
-		{Verdict: harness.Held, Recovered: 4200},
+		{Verdict: harness.Held, RecoveryMS: new(int64(4200))},
 		{Verdict: harness.Violated, Unrecovered: 140_000},
 		{Verdict: harness.Violated, Unrecovered: 150_000, Unfit: []string{"busy"}},
 	}}

@@ -51,7 +51,7 @@ func (d *drills) drill(ctx context.Context, p policy.Point, number int, seed int
 		Drill: fmt.Sprint("d", seed), Scenario: p.Procedure, EtcdVersion: "3.7.3", Seed: seed, Verdict: harness.Held,
 		Backups: []reports.Backup{{Name: "b1", Snapshot: 20, Bytes: int64(p.Size), Keys: 7}},
 		Fetches: []reports.Fetch{{Backup: "b1", Host: "m1", Fetch: 5}},
-		Phases:  reports.Phases{FirstAck: 300, Recovered: 400},
+		Phases:  reports.Phases{FirstAck: 300, Recovered: 400, Outage: 400},
 		Loss:    &reports.Loss{AckedWrites: 100, LostWrites: 4, LostSpan: 30},
 	}, nil
 }

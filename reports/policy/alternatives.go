@@ -2,21 +2,59 @@ package policy
 
 import (
 	"fmt"
+	"math"
+	"slices"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 const day = Duration(24 * time.Hour)
 
-// alternatives computes the results of this policy, and of policies with half and twice as many snapshots. It uses the longest
-// backup at the largest measured size, and returns nothing if no backup was measured.
+// alternatives computes the results of this policy, of half and twice as many snapshots, and of daily snapshots. Each keeps at
+// least the same history. It returns nothing if no backup was measured.
 func (r Result) alternatives() []Alternative {
+	all := []Alternative{}
+	if !slices.ContainsFunc(r.Runs, Run.measured) {
+		return all
+	}
+
+	add := func(name string, interval Duration) {
+		if !slices.ContainsFunc(all, func(a Alternative) bool { return a.Interval == interval }) {
+			all = append(all, r.alternative(name, interval, r.sameHistory(interval)))
+		}
+	}
+	add(AsItIs, r.realInterval())
+	add(Cheaper, 2*r.realInterval())
+	add(Safer, r.realInterval()/2)
+	add("daily", day)
+	return all
+}
+
+// realInterval returns the longest time between two backups in production.
+func (r Result) realInterval() Duration {
+	_, longest := r.intervals()
+	return Duration(duration(longest))
+}
+
+// sameHistory returns the smallest retention at another interval that reaches back as far as the policy's.
+func (r Result) sameHistory(interval Duration) Retention {
+	count := r.Policy.Retention.keeps(r.realInterval())
+	if count == 0 {
+		return Retention{}
+	}
+	history := float64(count-1) * float64(r.realInterval())
+	return Retention{Count: int(math.Ceil(history/float64(interval))) + 1}
+}
+
+// largestBackup returns the size and the longest duration of a backup of the largest measured database. late is the longest
+// duration in its excluded runs.
+func (r Result) largestBackup() (bytes, backup, late int64) {
 	var largest Size
 	for _, run := range lists.Filter(r.Runs, Run.measured) {
 		largest = max(largest, run.Size)
 	}
-	var bytes, backup, late int64
 	for _, run := range r.Runs {
 		switch {
 		case run.Size != largest:
@@ -27,17 +65,7 @@ func (r Result) alternatives() []Alternative {
 			late = max(late, run.LongestBackup())
 		}
 	}
-	if largest == 0 {
-		return []Alternative{}
-	}
-
-	_, longest := r.intervals()
-	interval := Duration(time.Duration(longest) * time.Millisecond)
-	return []Alternative{
-		r.alternative(AsItIs, interval, bytes, backup, late),
-		r.alternative(Cheaper, 2*interval, bytes, backup, late),
-		r.alternative(Safer, interval/2, bytes, backup, late),
-	}
+	return bytes, backup, late
 }
 
 // measured reports whether a run shows how large a backup is and how long it takes.
@@ -50,17 +78,24 @@ const (
 	Safer   = "safer"
 )
 
-func (r Result) alternative(name string, interval Duration, bytes, backup, late int64) Alternative {
+func (r Result) alternative(name string, interval Duration, retention Retention) Alternative {
+	bytes, backup, late := r.largestBackup()
 	possible := backup < milliseconds(interval)
 	loss := lossOf(milliseconds(interval), backup)
 	every := loss - backup
 	a := Alternative{
-		Name: name, Interval: interval, Count: r.Policy.Retention.keeps(interval),
-		LossMS: loss, SnapshotsPerDay: float64(milliseconds(day)) / float64(every),
+		Name: name, Interval: interval, Count: retention.keeps(interval),
+		LossMS: loss, LossAfterFailureMS: loss + every, SnapshotsPerDay: float64(milliseconds(day)) / float64(every),
 	}
 	a.Bytes = int64(a.Count) * bytes
+	a.BytesPerDay = int64(a.SnapshotsPerDay * float64(bytes))
+	a.HistoryMS = int64(max(0, a.Count-1)) * milliseconds(interval)
 	if rpo := r.Policy.Targets.RPO; rpo > 0 {
 		a.MeetsRPO = new(possible && a.LossMS <= milliseconds(rpo))
+		a.RPO = new(r.rpoAt(interval))
+		if !possible {
+			a.RPO = new(harness.Violated)
+		}
 	}
 	switch {
 	case !possible:
@@ -78,6 +113,21 @@ func (r Result) alternative(name string, interval Duration, bytes, backup, late 
 		a.Detail += fmt.Sprintf("; a backup in an excluded run took %s, which would miss the RPO", plain(late))
 	}
 	return a
+}
+
+// rpoAt returns the verdict on the RPO if backups were taken at this interval.
+func (r Result) rpoAt(interval Duration) harness.Verdict {
+	bound := r.judgeBound()
+	if interval != r.realInterval() {
+		r.Policy.Interval = interval
+		r.Runs = slices.Clone(r.Runs)
+		for i := range r.Runs { // these describe the interval of the drills
+			r.Runs[i].Schedule = nil
+			r.Runs[i].UserJob = nil
+			r.Runs[i].Loss = nil
+		}
+	}
+	return r.judgeRPO(milliseconds(r.Policy.Targets.RPO), bound).Verdict
 }
 
 // keeps returns how many snapshots are retained at this interval, or 0 for all. A snapshot exactly at the age limit is

@@ -94,6 +94,7 @@ func summarise(p Point, runs []Run) Summary {
 		s.Phases[phase] = SpreadOf(figures)
 	}
 	s.Recovered = SpreadOf(recovered)
+	s.RecoveryTime = recoveryTimes(runs)
 	s.LostMS = SpreadOf(lost)
 	s.LostWrites = SpreadOf(writes)
 	s.BoundMS = SpreadOf(bound)

@@ -375,8 +375,15 @@ func TestAlternatives(t *testing.T) {
 	want := []policy.Alternative{
 		{Name: "as it is", Interval: policy.Duration(24 * time.Hour), Count: 7, LossMS: 24*hour + beyond, Bytes: 7 * bytes, SnapshotsPerDay: 1, MeetsRPO: &yes, Detail: "the retained snapshots cover at least 6 days"},
 		{Name: "cheaper", Interval: policy.Duration(48 * time.Hour), Count: 4, LossMS: 48*hour + beyond, Bytes: 4 * bytes, SnapshotsPerDay: 0.5, MeetsRPO: &no, Detail: "the retained snapshots cover at least 6 days"},
-		{Name: "safer", Interval: policy.Duration(12 * time.Hour), Count: 7, LossMS: 12*hour + beyond, Bytes: 7 * bytes, SnapshotsPerDay: 2, MeetsRPO: &yes, Detail: "the retained snapshots cover at least 3 days"},
+		{Name: "safer", Interval: policy.Duration(12 * time.Hour), Count: 13, LossMS: 12*hour + beyond, Bytes: 13 * bytes, SnapshotsPerDay: 2, MeetsRPO: &yes, Detail: "the retained snapshots cover at least 6 days"},
 	}
+	for i, hours := range []int64{24, 48, 12} {
+		want[i].LossAfterFailureMS = 2*hours*hour + beyond
+		want[i].HistoryMS = 6 * 24 * hour
+		want[i].BytesPerDay = 24 * bytes / hours
+		want[i].RPO = new(harness.Held)
+	}
+	want[1].RPO = new(harness.Violated)
 	if diff := cmp.Diff(want, r.Alternatives); diff != "" {
 		t.Error(diff)
 	}

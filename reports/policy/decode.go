@@ -63,6 +63,12 @@ func Decode(text []byte) (Result, error) {
 		}
 	}
 	r.Lines = r.lines() // recomputed from the runs, because tables need consistent lines
+
+	// Older versions did not store all of these figures.
+	r.Alternatives = r.alternatives()
+	for i, s := range r.Summaries {
+		r.Summaries[i].RecoveryTime = recoveryTimes(ofPoint(r.Runs, s.Point))
+	}
 	return r, nil
 }
 
@@ -82,7 +88,7 @@ func (r Run) valid() error {
 	switch {
 	case r.Procedure == "" || r.Size <= 0 || r.Number < 1:
 		return errors.New("the procedure, size or run number is missing")
-	case r.Took < 0 || r.Removed < 0 || r.DatabaseBytes < 0 || r.Recovered < 0 || r.Unrecovered < 0:
+	case r.Took < 0 || r.Removed < 0 || r.DatabaseBytes < 0 || r.Recovered < 0 || r.Unrecovered < 0 || r.RecoveryTime() < 0 || r.NetworkBytes < 0:
 		return errors.New("a measurement is negative")
 	case r.Loss != nil && (r.Loss.LostMS < 0 || r.Loss.LostWrites < 0 || r.Loss.AgeMS < 0 || r.Loss.BoundMS < 0):
 		return errors.New("the data loss is negative")

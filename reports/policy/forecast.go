@@ -85,6 +85,10 @@ func (p Plan) SuitableTimeScale() float64 {
 // Warnings returns the settings that are valid but may surprise the user.
 func (p Plan) Warnings() Problems {
 	var all Problems
+	if rpo := p.Policy.Targets.RPO; rpo > 0 && p.Policy.Interval >= rpo {
+		all.say("policy.interval", "a backup every %s cannot meet the RPO of %s: the interval plus the time of one backup must fit into it",
+			p.Policy.Interval.Words(), rpo.Words())
+	}
 	if p.Sweep.Runs < MinRuns {
 		all.say("sweep.repeat", "the value is %d, but a verdict requires %d runs of each configuration: the result will be inconclusive", p.Sweep.Runs, MinRuns)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/linetime"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -16,6 +17,8 @@ type LineTime struct {
 	Command string `json:"command"`
 	Sleep   string `json:"sleep,omitempty"` // its fixed sleep
 	Took    int64  `json:"took_ms"`
+	// InOutage is the line's part of the outage. It is nil in runs of older versions.
+	InOutage *int64 `json:"in_outage_ms,omitempty"`
 }
 
 // Line has the timings of one runbook line at each database size of a sweep.
@@ -51,10 +54,35 @@ func (r *Run) noteRunbook(report reports.Report) {
 	r.Lines = lists.Map(report.Runbook.Times, func(l harness.LineTime) LineTime {
 		return LineTime{Place: l.Place, Command: l.Command, Sleep: l.Sleep, Took: l.Took.Milliseconds()}
 	})
+	gaps := lists.Map(report.Gaps, func(gap reports.Gap) harness.Period {
+		return harness.Period{From: duration(gap.From), To: duration(gap.To)}
+	})
+	for i, part := range linetime.InOutage(report.Runbook, gaps) {
+		r.Lines[i].InOutage = new(part.Milliseconds())
+	}
+	r.NetworkBytes = report.Runbook.NetworkBytes
 	r.Prepared = PreparationTime(report)
 	r.Recovered = max(0, r.Recovered-r.Prepared)
 	r.Unrecovered = max(0, r.Unrecovered-r.Prepared)
 	r.note(Outage, r.Phases[Outage]-r.Prepared)
+}
+
+// LinesInOutage is like Lines, but has only the time during the outage. ok is false if a run of an older version lacks that time.
+func (r Result) LinesInOutage() (lines []Line, ok bool) {
+	r.Runs = slices.Clone(r.Runs)
+	for i, run := range r.Runs {
+		r.Runs[i].Lines = nil
+		for _, l := range run.Lines {
+			if l.InOutage == nil {
+				return nil, false
+			}
+			l.Took = *l.InOutage
+			if l.Took > 0 {
+				r.Runs[i].Lines = append(r.Runs[i].Lines, l)
+			}
+		}
+	}
+	return r.lines(), true
 }
 
 // lines returns the lines of the runs that passed, because a runbook that fails skips some.

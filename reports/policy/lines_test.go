@@ -66,3 +66,23 @@ func TestOneRunGivesNoGrowthAndNoVerdict(t *testing.T) {
 	g.Expect(r.Unfitted).To(HaveEach(ContainSubstring("2 counted runs")))
 	g.Expect(r.Targets[0].Detail).To(HavePrefix("too few runs: 1 counted, but 3 are required ("))
 }
+
+func TestLinesShareTheOutage(t *testing.T) {
+	g := NewWithT(t)
+	r := reports.Report{Verdict: harness.Held, Cluster: "systemd", Gaps: []reports.Gap{{From: 0, To: 10_000}}}
+	add := func(place string, from, to time.Duration) {
+		r.Runbook.Times = append(r.Runbook.Times, harness.LineTime{Place: place, Took: to - from})
+		r.Runbook.Periods = append(r.Runbook.Periods, []harness.Period{{From: from, To: to}})
+	}
+	add("copies", time.Second, 5*time.Second)
+	add("restores", 3*time.Second, 8*time.Second)
+	add("waits", 8*time.Second, 15*time.Second)
+	add("cleans up", 15*time.Second, 99*time.Second)
+
+	p := runbookPlan(g)
+	result := policy.Result{Policy: p.Policy, Sweep: p.Sweep}.Assemble([]policy.Run{p.NewRun(p.Sweep.Points()[0], 1, r, time.Minute)})
+	lines, ok := result.LinesInOutage()
+	g.Expect(ok).To(BeTrue())
+	g.Expect(lines).To(HaveExactElements(HaveField("Took", []int64{3000}), HaveField("Took", []int64{4000}), HaveField("Took", []int64{2000})))
+	g.Expect(result.Lines[3].Took).To(Equal([]int64{84_000}), "took_ms remains the whole time")
+}

@@ -48,7 +48,7 @@ type Result struct {
 	Fits         []Fit         `json:"fits"`               // computed: each phase over database size
 	Unfitted     []string      `json:"unfitted,omitempty"` // the missing linear fits, with reasons
 	Targets      []Verdict     `json:"targets"`            // each target with its result
-	Alternatives []Alternative `json:"alternatives"`       // computed: the next cheaper and the next safer policy
+	Alternatives []Alternative `json:"alternatives"`       // computed: this policy and similar ones
 	Lines        []Line        `json:"lines,omitempty"`    // measured: where the runbook spends its time
 }
 
@@ -92,6 +92,8 @@ type Summary struct {
 	Unrecovered   int   `json:"unrecovered,omitempty"`
 	UnrecoveredMS int64 `json:"unrecovered_worst_ms,omitempty"`
 	Exceeded      int   `json:"exceeded"` // runs that lost more than the policy can explain
+
+	RecoveryTime Spread `json:"recovery_time_ms"` // of the counted runs whose recovery finished
 
 	Phases     map[Phase]Spread `json:"phases_ms"`
 	Recovered  Spread           `json:"recovered_ms"`
@@ -148,15 +150,23 @@ type Verdict struct {
 // Alternative is this policy or a similar one, with its results computed from the measurements of
 // this sweep, not measured.
 type Alternative struct {
-	Name     string   `json:"name"` // AsItIs, Cheaper, Safer
+	Name     string   `json:"name"` // AsItIs, Cheaper, Safer or "daily"; "" if the user chose it
 	Interval Duration `json:"interval"`
 	Count    int      `json:"count,omitempty"` // snapshots kept; 0: all
 	// LossMS is the most that may be lost at the largest size: interval + snapshot +
 	// verification + upload, of the longest backup.
 	LossMS int64 `json:"loss_ms"`
+	// LossAfterFailureMS is the same after one failed backup.
+	LossAfterFailureMS int64 `json:"loss_after_failure_ms"`
+	// HistoryMS is the minimum age of the oldest snapshot. It is 0 if one snapshot is kept, or all.
+	HistoryMS int64 `json:"history_ms,omitempty"`
+	// RPO is the verdict that the sweep's runs support at this interval. Unlike MeetsRPO, it can be inconclusive. It is nil
+	// without that target.
+	RPO *harness.Verdict `json:"rpo,omitempty"`
 	// Bytes is what must be stored, and SnapshotsPerDay how often members are read.
 	Bytes           int64   `json:"stored_bytes"`
 	SnapshotsPerDay float64 `json:"snapshots_per_day"`
+	BytesPerDay     int64   `json:"daily_bytes"`         // the size of one day's snapshots
 	MeetsRPO        *bool   `json:"meets_rpo,omitempty"` // absent: there is no such target; a policy that is not possible meets none
 	Detail          string  `json:"detail"`
 }

@@ -72,6 +72,8 @@ type Run struct {
 
 	DatabaseBytes int64 `json:"database_bytes,omitempty"` // of the snapshot that was restored
 	Keys          int64 `json:"keys,omitempty"`
+	// RecoveryMS stores the result of RecoveryTime. It is nil in runs of older versions.
+	RecoveryMS *int64 `json:"recovery_time_ms,omitempty"`
 	// Recovered is the time from the fault to the first acknowledged write of the
 	// recovered cluster, which is compared with the RTO. Absent: never seen.
 	Recovered int64 `json:"recovered_ms,omitempty"`
@@ -87,6 +89,8 @@ type Run struct {
 	UserJob *reports.UserJob `json:"user_job,omitempty"`
 
 	Lines []LineTime `json:"lines,omitempty"` // of a runbook
+	// NetworkBytes is what all machines received while a runbook ran, or 0 if it was not measured.
+	NetworkBytes int64 `json:"network_bytes,omitempty"`
 	// Prepared is the harness overhead before a runbook began. Recovered, Unrecovered and Outage exclude it.
 	Prepared int64 `json:"prepared_ms,omitempty"`
 	// Own is the harness overhead that those times still include, such as fault injection. It does not count against the RTO.
@@ -155,6 +159,8 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		run.noteSlowest(VerifyFetched, h.Verify)
 		run.noteSlowest(RestoreHost, h.Restore)
 	}
+	recovery, _ := r.RecoveryTime()
+	run.RecoveryMS = &recovery
 	run.note(Ack, r.Phases.FirstAck)
 	run.note(Redundancy, r.Phases.Redundancy)
 	switch {

@@ -58,7 +58,7 @@ func TestNewRun(t *testing.T) {
 			policy.Snapshot: 300, policy.VerifyTaken: 40, policy.Upload: 20, policy.Fetch: 70, policy.VerifyFetched: 11,
 			policy.RestoreHost: 230, policy.Ack: 2000, policy.Redundancy: 4000, policy.Outage: 3400,
 		},
-		DatabaseBytes: 1100, Keys: 11, Recovered: 3500,
+		DatabaseBytes: 1100, Keys: 11, Recovered: 3500, RecoveryMS: new(int64(3400)),
 		// The interval of 6 s, and the slowest backup that was one.
 		Loss:     &policy.Loss{AckedWrites: 900, LostWrites: 40, LostMS: 700, AgeMS: 2000, BoundMS: 6000 + 480, Verdict: ptr(harness.Held)},
 		EtcdArgs: []string{"snapshot-count=7"}, Removed: 1,
@@ -93,7 +93,7 @@ func TestNewRunOmitsUnobservedFigures(t *testing.T) {
 	r.OutageOpen = true // it is longer than anybody watched
 	r.Unfit = []string{"busy"}
 	got := p.NewRun(policy.Point{}, 1, r, 0)
-	want := policy.Run{Number: 1, Seed: 12, Started: began, Drill: "d1", Directory: "runs/d1", Verdict: harness.Violated, Unfit: []string{"busy"}, Phases: map[policy.Phase]int64{}, EtcdArgs: []string{"snapshot-count=7"}, Removed: 1, Unrecovered: 60_000}
+	want := policy.Run{Number: 1, Seed: 12, Started: began, Drill: "d1", Directory: "runs/d1", Verdict: harness.Violated, Unfit: []string{"busy"}, Phases: map[policy.Phase]int64{}, EtcdArgs: []string{"snapshot-count=7"}, Removed: 1, Unrecovered: 60_000, RecoveryMS: new(int64(0))}
 	for _, b := range r.Backups { // none of which was restored
 		want.Backups = append(want.Backups, policy.Backup{Name: b.Name, Snapshot: b.Snapshot, Verify: b.Verify, Upload: b.Upload, Bytes: b.Bytes, Keys: b.Keys, Completed: b.Kept, Problem: b.Problem})
 	}

@@ -12,7 +12,7 @@ import (
 // A result begins with a sentence for somebody who does not know etcd.
 func TestTheFirstLineIsASentence(t *testing.T) {
 	for want, change := range map[string]func(*reports.Report){
-		"Data was rolled back to 1.8 s before the failure; service was down for 6.8 s; 237 writes were lost.": func(r *reports.Report) {
+		"Data was rolled back to 1.8 s before the failure; service was down for 6.4 s; 237 writes were lost.": func(r *reports.Report) {
 			r.Loss = &reports.Loss{LostWrites: 237, BackTo: 1800}
 		},
 		"No data was lost; service was not interrupted.": func(r *reports.Report) { r.Loss, r.Gaps = &reports.Loss{}, nil },

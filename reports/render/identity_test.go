@@ -221,7 +221,7 @@ violated: member-lost (db-2 is lost); member-lost (db-3 is lost)
 }
 
 func TestRecordHasTheConditionsOfAPolicy(t *testing.T) {
-	sweep := swept(5, true)
+	sweep := swept(5, false)
 	var page strings.Builder
 	if err := render.RecordHTML(&page, render.Record{Exercises: []document.Document{{Sweep: &sweep, File: "runs/sweep.json"}}}); err != nil {
 		t.Fatal(err)

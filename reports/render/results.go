@@ -147,6 +147,16 @@ func SweepHTML(result policy.Result, worst *reports.Report) (string, error) {
 	return b.String(), err
 }
 
+// Policies returns a comparison of policies as text. r is the sweep from which it was computed.
+func (s Style) Policies(r policy.Result, c policy.Comparison) string {
+	return s.text(sections.Policies(legible(r), legible(c)))
+}
+
+// PoliciesMarkdown is like Policies, in Markdown.
+func PoliciesMarkdown(r policy.Result, c policy.Comparison) string {
+	return markdown(sections.Policies(legible(r), legible(c)))
+}
+
 // WorstRun returns the run that took longest to recover, of those whose measurements count and whose evidence was kept.
 // A run that had not recovered when monitoring ended is worse than any that had.
 func WorstRun(result policy.Result) (worst policy.Run, ok bool) { return sections.WorstRun(result) }

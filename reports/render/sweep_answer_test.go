@@ -13,7 +13,7 @@ import (
 
 func TestSweepEndsWithItsAnswer(t *testing.T) {
 	const (
-		took  = "A restore of 256 MiB took up to 6.34 s"
+		took  = "A restore of 256 MiB took up to 6.29 s"
 		loses = ", and the policy can lose 24 h 2 s of writes (computed): "
 	)
 	for name, c := range map[string]struct {
@@ -27,7 +27,7 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 			took + loses + "the RTO of 2 min and the RPO of 25 h are not proven. A verdict requires 3 drills per database size, but this sweep has 1.",
 		},
 		"slow": {
-			func(r *policy.Result) { r.Runs[0].Recovered = 130_000 },
+			func(r *policy.Result) { r.Runs[0].Recovered, r.Runs[0].Phases[policy.Outage] = 130_000, 130_000 },
 			"A restore of 16 MiB took up to 2 min 10 s" + loses + "the RTO of 2 min is missed, and the RPO of 25 h is met.",
 		},
 		"slow on a busy machine": {
@@ -35,8 +35,21 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 			took + loses + "the RTO of 2 min is not proven, and the RPO of 25 h is met. The statistics exclude 1 run.",
 		},
 		"slow only by the time of the drill": {
-			func(r *policy.Result) { r.Runs[0].Recovered, r.Runs[0].Own = 121_000, 2000 },
-			"A restore of 16 MiB took up to 2 min 01 s" + loses + "the RTO of 2 min and the RPO of 25 h are met. The RTO was exceeded only because of harness overhead.",
+			func(r *policy.Result) {
+				r.Runs[0].Recovered = 121_000
+				r.Runs[0].Phases[policy.Outage] = 121_000
+				r.Runs[0].Own = 2000
+			},
+			"A restore of 16 MiB took up to 1 min 59 s" + loses + "the RTO of 2 min and the RPO of 25 h are met.",
+		},
+		"a second outage": {
+			func(r *policy.Result) { r.Runs[0].Phases[policy.Outage] = 130_000 },
+			"A restore of 16 MiB took up to 2 min 10 s" + loses + "the RTO of 2 min and the RPO of 25 h are met. " +
+				"The RTO applies to the first acknowledged write, but writes stopped again after it.",
+		},
+		"a write, but an unfinished recovery": {
+			func(r *policy.Result) { r.Runs[0].Verdict, r.Runs[0].RecoveryMS = harness.Violated, new(int64(0)) },
+			"No recovery was observed in 1 of 30 counted runs" + loses + "the RTO of 2 min is not proven, and the RPO of 25 h is met. 1 of 30 drills did not pass.",
 		},
 		"never back": {
 			func(r *policy.Result) { neverBack(&r.Runs[0], 140_000) },

@@ -118,6 +118,7 @@ func TestSweepChartsTheOutageOnlyIfItDiffers(t *testing.T) {
 	g.Expect(sweepPage(t, r, nil)).NotTo(ContainSubstring("<h2>Outage</h2>"))
 
 	r.Runs[0].Phases[policy.Outage] += 5000
+	r.Runs[0].Own = 5000
 	g.Expect(sweepPage(t, r, nil)).To(ContainSubstring("<h2>Outage</h2>"))
 }
 
@@ -126,7 +127,7 @@ func TestSummaryOfALargeSweepKeepsTheWorstResults(t *testing.T) {
 	neverBack(&r.Runs[2], 1000)
 	r.Runs[0].Unfit = []string{"busy"}
 	NewWithT(t).Expect(oneLine(render.Style{}.SweepSummary(r.Assemble(r.Runs)))).To(MatchRegexp(
-		`runs to investigate - [^;]*number 3, seed 0: violated.* longest backup 8.0 MiB 1 2 of 3 \S+ s no recovery observed \d+ ms 96 MiB .* the 10 slowest of 36 configurations`))
+		`runs to investigate - [^;]*number 3, seed 0: violated.* longest backup 8.0 MiB 1 2 of 3 \S+ s no recovery observed \d+ MiB \d+ ms 96 MiB .* the 10 slowest of 36 configurations`))
 }
 
 func TestSweepPrintsOnTwoPagesInABrowser(t *testing.T) {

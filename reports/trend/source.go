@@ -114,6 +114,9 @@ func (s *Source) add(of Subject, run policy.Run, unrecovered bool) {
 		s.Unrecovered++
 	}
 	s.outcomes[of] = so
+	if ms := run.RecoveryTime(); ms > 0 {
+		s.figures[of][recoveryTime] = append(s.figures[of][recoveryTime], float64(ms))
+	}
 	for _, phase := range of.Kind.phases() {
 		if ms, seen := run.Phases[phase]; seen {
 			s.figures[of][phase] = append(s.figures[of][phase], float64(ms))

@@ -42,12 +42,15 @@ const (
 	Recovered policy.Phase = "recovered" // the same from the beginning of the fetch
 )
 
+// recoveryTime is the row of policy.Run.RecoveryTime.
+const recoveryTime policy.Phase = "recovery_time"
+
 // phases are the phases that measure restoring.
 func (k Kind) phases() []policy.Phase {
 	if k == Rehearsals {
 		return []policy.Phase{policy.RestoreHost, policy.Ack, Serving, Recovered}
 	}
-	return []policy.Phase{policy.RestoreHost, policy.Ack, policy.Outage}
+	return []policy.Phase{policy.RestoreHost, policy.Ack, policy.Outage, recoveryTime}
 }
 
 // sizeClass rounds a backup's size down to a power of two. Backups grow over time, and a restore that is slower only because

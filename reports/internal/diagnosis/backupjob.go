@@ -206,12 +206,12 @@ func backupNotFound(d *drill) *mistake {
 	}
 }
 
-// outageTooLong names the line that took longest.
+// outageTooLong names the line that took longest during the outage.
 func outageTooLong(d *drill) *mistake {
 	if len(d.Runbook.Times) == 0 {
 		return nil
 	}
-	slowest := slices.MaxFunc(d.Runbook.Times, func(a, b harness.LineTime) int { return cmp.Compare(a.Took, b.Took) })
+	slowest := slices.MaxFunc(d.linesInOutage(), func(a, b harness.LineTime) int { return cmp.Compare(a.Took, b.Took) })
 	return &mistake{
 		fmt.Sprintf("%s. The slowest line took %s.", words.Capital(d.violated("outage-within-limit").Detail), words.Seconds(slowest.Took)),
 		"Speed up the runbook, or raise the limit. firedrill policy shows how long each line takes.",

@@ -350,9 +350,17 @@ func (r *Recorder) SetLacks(lacks []harness.Lack) {
 	r.update(func(ev *harness.Evidence) { ev.Runbook.Lacks = lacks })
 }
 
+// SetNetworkBytes records how much the machines received while a runbook ran.
+func (r *Recorder) SetNetworkBytes(bytes int64) {
+	r.update(func(ev *harness.Evidence) { ev.Runbook.NetworkBytes = bytes })
+}
+
 // SetLineTimes records the time that a runbook spent in each line.
-func (r *Recorder) SetLineTimes(times []harness.LineTime) {
-	r.update(func(ev *harness.Evidence) { ev.Runbook.Times = times })
+func (r *Recorder) SetLineTimes(times []harness.LineTime, periods [][]harness.Period) {
+	r.update(func(ev *harness.Evidence) {
+		ev.Runbook.Times = times
+		ev.Runbook.Periods = periods
+	})
 }
 
 // SetBackupJob records the state of the user's own backup job.

@@ -21,9 +21,9 @@ func endedWithoutApplication(r reports.Report) bool {
 	return worked != nil && worked.Verdict != harness.Held
 }
 
-// outagesOf returns etcd's outage, and then that of each application.
+// outagesOf returns etcd's recovery time and outage, and then the outage of each application.
 func outagesOf(r reports.Report) []Figure {
-	figures := []Figure{outageOf(r)}
+	figures := append(recoveryFigures(r), outageOf(r))
 	for _, app := range r.Applications {
 		f := Figure{Name: "Application", Value: bound(app.OutageOpen || app.Unseen > 0) + human(app.Outage), Notes: []string{"of outage for " + app.Name}}
 		switch {

@@ -106,20 +106,6 @@ func (c course) teamFigures() []Figure {
 		noticed = reached(noticed.Name, deed.At)
 	}
 
-	service := Figure{Name: "Service restored", Value: "not observed", Class: "none bad"}
-	if n := len(c.Gaps); c.OutageUnmeasured == "" && !c.OutageOpen {
-		switch {
-		case c.lastOutageEnd() > c.Phases.Recovered:
-			service = reached("Last outage ended", c.struck+c.lastOutageEnd())
-		case c.Phases.Recovered > 0:
-			service = reached(service.Name, c.struck+c.Phases.Recovered)
-		case n > 0:
-			service = reached(service.Name, c.Gaps[n-1].To)
-		default:
-			service = Figure{Name: service.Name, Value: "no outage", Class: "none"}
-		}
-	}
-
 	members := Figure{Name: "All members healthy", Value: "not observed", Class: "none"}
 	if at, seen := c.at(harness.Redundant); seen {
 		members = reached(members.Name, at)
@@ -131,7 +117,7 @@ func (c course) teamFigures() []Figure {
 	if c.GameDay.AvoidableLoss != "" {
 		loss.Class = "bad"
 	}
-	return []Figure{noticed, service, members, loss}
+	return []Figure{noticed, recoveryTimeOf(c.Report), members, loss}
 }
 
 // bySeverity returns the setbacks with the worst first: violated required checks, lost data, outages, and then by their time.

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -17,12 +18,25 @@ func dayWithTwoOutages() course {
 }
 
 func TestDebriefDistinguishesALaterOutage(t *testing.T) {
-	for i, want := range []string{"Service restored: 39 s", "Last outage ended: 53 s"} {
+	for i, want := range []int64{39000, 53000} {
 		c := dayWithTwoOutages()
 		c.Gaps = c.Gaps[:i+1]
-		f := c.teamFigures()[1]
-		if got := f.Name + ": " + f.Value; got != want {
-			t.Errorf("with %d gaps: got %q, want %q", len(c.Gaps), got, want)
+		if got := c.lastOutageEnd(); got != want {
+			t.Errorf("with %d gaps: the last outage ended at %d ms, want %d", len(c.Gaps), got, want)
+		}
+	}
+}
+
+func TestUnfinishedGameDayHasNoRecoveryTime(t *testing.T) {
+	c := dayWithTwoOutages()
+	c.Verdict = harness.Violated
+	c.Phases.Outage = 49001
+	for redundancy, want := range map[int64]string{0: "not recovered", 60000: "49.00 s"} {
+		c.Phases.Redundancy = redundancy
+		debrief := c.teamFigures()[1].Value
+		record := drillExercise(c.Report, "").RTO.Reached
+		if debrief != want || record != want {
+			t.Errorf("the debrief has %q and the record %q, want %q", debrief, record, want)
 		}
 	}
 }

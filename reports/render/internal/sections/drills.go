@@ -79,7 +79,7 @@ func Drills(drills []Outcome, out Output) Result {
 // indexOf returns a row for each drill.
 func indexOf(drills []Outcome) Section {
 	t := Section{Columns: []Column{
-		{"scenario", HeadingCell}, {"seed", NumberCell}, {"verdict", VerdictCell}, {"outage", NumberCell}, {"lost", NumberCell}, {"redundancy", NumberCell}, {"took", NumberCell},
+		{"scenario", HeadingCell}, {"seed", NumberCell}, {"verdict", VerdictCell}, {"recovery", NumberCell}, {"lost", NumberCell}, {"redundancy", NumberCell}, {"took", NumberCell},
 		{"leader", WordCell},
 	}}
 	titles := Titles(drills)
@@ -88,8 +88,8 @@ func indexOf(drills []Outcome) Section {
 		if o.Seed != 0 { // a drill without a report has no seed
 			seed = fmt.Sprint(o.Seed)
 		}
-		outage, lost, redundancy := figureCells(o)
-		t.AddRow(titles[i], seed, o.verdict(), outage, lost, redundancy, cell(o.Took.Milliseconds()), leaderCell(o.Report))
+		recovery, lost, redundancy := figureCells(o)
+		t.AddRow(titles[i], seed, o.verdict(), recovery, lost, redundancy, cell(o.Took.Milliseconds()), leaderCell(o.Report))
 		if o.LacksSecondTime() {
 			t.AddRow(titles[i]+SecondTime, "", notTried, "", "", "", "", "")
 		}
@@ -104,20 +104,20 @@ func indexOf(drills []Outcome) Section {
 }
 
 // figureCells returns the measurements of a drill for its row in a table.
-func figureCells(o Outcome) (outage, lost, redundancy string) {
+func figureCells(o Outcome) (recovery, lost, redundancy string) {
 	if o.Err != nil {
 		return "", "", ""
 	}
 	redundant, _ := sinceStrike(o.Report, o.Report.Phases.Redundancy)
-	outage = outageCell(o.Report)
+	recovery = recoveryTimeOf(o.Report).Value
 	lost = "?"
 	if o.stoppedSafely() {
-		outage = "stopped safely"
+		recovery = "stopped safely"
 		lost = cell(0)
 	} else if l := o.Report.Loss; l != nil {
 		lost = words.Number(l.LostWrites)
 	}
-	return outage, lost, cell(redundant)
+	return recovery, lost, cell(redundant)
 }
 
 // WithoutRunbook returns the disasters that the drills' plan leaves out, unless one of the drills is of that disaster.

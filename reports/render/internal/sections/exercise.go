@@ -224,7 +224,7 @@ func drillExercise(r reports.Report, written string) exercise {
 		e.RPO.Reached += "; the backup schedule can lose " + scheduleLoss(*s)
 	}
 
-	e.Notes = append(preparationNotes(r), drillNotes(r.Runbook)...)
+	e.Notes = drillNotes(r.Runbook)
 	if assumed := assumedOf(r); assumed != "" {
 		e.Notes = append(e.Notes, "assumed: "+assumed)
 	} else if m := r.VersionMismatch; m != nil { // in a report of an older version
@@ -251,9 +251,6 @@ func drillExercise(r reports.Report, written string) exercise {
 		names := lists.Map(g.Shells, func(s reports.Shell) string { return s.Name })
 		slices.Sort(names)
 		e.Operator = strings.Join(slices.Compact(names), ", ")
-		if g.Recovery != nil && g.Recovery.LessPauses != nil {
-			e.RTO.Reached += ", " + human(*g.Recovery.LessPauses) + " excluding pauses"
-		}
 		return e
 	}
 	if e.Drill.Runbook != "" {
@@ -322,33 +319,19 @@ func drilledBackup(r reports.Report) fetchedBackup {
 
 func timeReached(r reports.Report) string {
 	_, struck := r.Moments[string(harness.Struck)]
-	switch {
+	switch ms, ok := r.RecoveryTime(); {
 	case r.OutageOpen:
 		return "service was down at the end"
 	case r.OutageUnmeasured != "":
 		return "not measured: " + r.OutageUnmeasured
-	case r.Phases.Recovered > 0 && len(r.Unfit) > 0:
-		return human(r.Phases.Recovered) + ", unreliable"
-	case r.Phases.Recovered > 0:
-		return human(r.Phases.Recovered)
-	case len(r.Gaps) > 0:
-		return "service was down for " + human(r.Phases.Outage)
+	case ms > 0 && len(r.Unfit) > 0:
+		return human(ms) + ", unreliable"
+	case ms > 0, !ok && (struck || len(r.Gaps) > 0):
+		return recoveryTimeOf(r).Value
 	case struck:
 		return "service was not interrupted"
 	}
 	return ""
-}
-
-// preparationNotes gives a runbook's recovery time as a policy counts it, so that the entries of both can be compared.
-func preparationNotes(r reports.Report) []string {
-	ranRunbook := r.Cluster != "" && r.GameDay == nil
-	preparation := policy.PreparationTime(r)
-	recovered := !r.OutageOpen && r.Phases.Recovered > preparation
-	if !ranRunbook || !recovered || preparation == 0 {
-		return nil
-	}
-	const note = "the recovery time includes %s of harness overhead to prepare the hosts; a policy measurement counts only the remaining %s"
-	return []string{fmt.Sprintf(note, human(preparation), human(r.Phases.Recovered-preparation))}
 }
 
 func pointReached(l *reports.Loss) string {
@@ -408,14 +391,14 @@ func sweepExercise(r policy.Result) exercise {
 	for _, t := range r.Targets {
 		worst, computed := "not measured", ""
 		if !Unseen(t) {
-			worst = bound(t.AtLeast) + longDuration(t.Worst)
+			worst = longDuration(t.Worst)
 			computed = ", computed"
 		}
 		switch t.Target {
 		case policy.TargetRTO:
-			e.RTO = objective{worst, objectiveWords(t.Wanted)}
-			if !Unseen(t) {
-				e.RTO.Reached += ", for " + rangeOf(r.Sweep.Sizes, policy.Size.String) + " of data"
+			e.RTO.Wanted = objectiveWords(t.Wanted)
+			if ms := worstRecoveryTime(r); ms > 0 {
+				e.RTO.Reached = longDuration(ms) + ", for " + rangeOf(r.Sweep.Sizes, policy.Size.String) + " of data"
 			}
 		case policy.TargetRPO:
 			e.RPO = objective{worst + computed, objectiveWords(t.Wanted)}

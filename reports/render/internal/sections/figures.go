@@ -36,7 +36,6 @@ func figuresOf(r reports.Report) []Figure {
 	restored, _ := sinceStrike(r, r.Phases.Restore)
 	add("Fetched", fetched, "after "+zero+": backup and keys are on the hosts")
 	add("Restored", restored, "after "+zero+": data directories are ready")
-	add("Recovered", r.Phases.Recovered, "after the fault: first write acknowledged by the recovered cluster")
 	figures = append(figures, redundancyOf(r))
 	if r.Procedure.Outcome != "none" && r.Procedure.Outcome != "" {
 		figures = append(figures, procedureOf(r))

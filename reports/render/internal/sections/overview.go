@@ -16,7 +16,7 @@ import (
 func overviewOf(drills []Outcome, reservations map[int]string) Section {
 	t := Section{Class: "overview", Columns: []Column{
 		{"drill", HeadingCell}, {"verdict", VerdictCell}, {"outcome", TextCell},
-		{"outage", NumberCell}, {"lost writes", NumberCell}, {"redundancy", NumberCell}, {"leader", WordCell},
+		{"recovery time", NumberCell}, {"lost writes", NumberCell}, {"redundancy", NumberCell}, {"leader", WordCell},
 	}}
 	runs := map[string]int{}
 	titles := Titles(drills)
@@ -25,15 +25,15 @@ func overviewOf(drills []Outcome, reservations map[int]string) Section {
 	}
 	for _, i := range worstFirst(drills) {
 		o := drills[i]
-		outage, lost, redundancy := figureCells(o)
+		recovery, lost, redundancy := figureCells(o)
 		if o.stoppedSafely() { // the outcome says so
-			outage = cell(0)
+			recovery = cell(0)
 		}
 		name := titles[i]
 		if runs[name] > 1 && o.Report.Seed != 0 {
 			name += fmt.Sprint(", seed ", o.Report.Seed)
 		}
-		cells := []string{name, o.verdict(), outcomeCell(o, reservations[i]), outage, lost, redundancy, leaderCell(o.Report)}
+		cells := []string{name, o.verdict(), outcomeCell(o, reservations[i]), recovery, lost, redundancy, leaderCell(o.Report)}
 		t.Rows = append(t.Rows, Row{Cells: cells, Link: drillID(i)})
 	}
 	addUndrilled := func(name, word, why string) { t.AddRow(name, word, why, "", "", "", "") }

@@ -48,7 +48,7 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 			details = append(details, recovered)
 		}
 		runs := Section{
-			Title: "All runs", Tag: "measured", About: "The times to the first write and to redundancy are measured from the fault.",
+			Title: "All runs", Tag: "measured", About: "The time to redundancy is measured from the fault.",
 			Sections: lists.Map(groups, group.everyRun),
 		}
 		details = slices.Concat(details, others, []Section{worstRunOf(r, worst), runs})
@@ -129,7 +129,8 @@ func worstRunOf(r policy.Result, report *reports.Report) Section {
 // WorstRun implements render.WorstRun.
 func WorstRun(result policy.Result) (worst policy.Run, ok bool) {
 	for _, run := range result.Runs {
-		worse := cmp.Or(cmp.Compare(run.Unrecovered, worst.Unrecovered), cmp.Compare(run.Recovered, worst.Recovered)) > 0
+		worse := cmp.Or(cmp.Compare(run.Unrecovered, worst.Unrecovered), cmp.Compare(run.RecoveryTime(), worst.RecoveryTime()),
+			cmp.Compare(run.Recovered, worst.Recovered)) > 0
 		if run.Counts() && worse && run.Directory != "" {
 			worst = run
 			ok = true

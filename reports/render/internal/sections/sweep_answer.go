@@ -30,11 +30,20 @@ func restoreAnswer(r policy.Result) string {
 	if len(counted) == 0 {
 		return "No restore was measured"
 	}
-	if n := lists.Count(counted, func(run policy.Run) bool { return run.Recovered == 0 }); n > 0 {
+	if n := lists.Count(counted, func(run policy.Run) bool { return run.RecoveryTime() == 0 }); n > 0 {
 		return fmt.Sprintf("No recovery was observed in %d of %s", n, words.Count(len(counted), "counted run"))
 	}
-	slowest := slices.MaxFunc(counted, func(a, b policy.Run) int { return cmp.Compare(a.Recovered, b.Recovered) })
-	return fmt.Sprintf("A restore of %s took up to %s", slowest.Size, longDuration(slowest.Recovered))
+	slowest := slices.MaxFunc(counted, func(a, b policy.Run) int { return cmp.Compare(a.RecoveryTime(), b.RecoveryTime()) })
+	return fmt.Sprintf("A restore of %s took up to %s", slowest.Size, longDuration(slowest.RecoveryTime()))
+}
+
+// worstRecoveryTime returns the longest recovery time of the counted runs, or 0 if one of them has none.
+func worstRecoveryTime(r policy.Result) int64 {
+	times := lists.Map(lists.Filter(r.Runs, policy.Run.Counts), policy.Run.RecoveryTime)
+	if len(times) == 0 || slices.Contains(times, 0) {
+		return 0
+	}
+	return slices.Max(times)
 }
 
 // lossAnswer gives the loss at the policy's real interval, unless a run contradicts that computation.
@@ -86,8 +95,8 @@ func sweepCaveats(r policy.Result) (caveats []string) {
 	if caveat := intervalCaveat(r); caveat != "" {
 		caveats = append(caveats, caveat)
 	}
-	if rto := targetNamed(r, policy.TargetRTO); rto != nil && rto.Verdict == harness.Held && rto.Worst > rto.Wanted {
-		caveats = append(caveats, "The RTO was exceeded only because of harness overhead.")
+	if rto := targetNamed(r, policy.TargetRTO); rto != nil && rto.Verdict == harness.Held && worstRecoveryTime(r) > rto.Wanted {
+		caveats = append(caveats, "The RTO applies to the first acknowledged write, but writes stopped again after it.")
 	}
 	made := lists.Filter(r.Runs, func(run policy.Run) bool { return run.Broke == "" })
 	if n := lists.Count(made, func(run policy.Run) bool { return run.Verdict != harness.Held }); n > 0 {

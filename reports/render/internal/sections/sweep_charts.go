@@ -21,10 +21,10 @@ func sweepCharts(r policy.Result, groups []group) (restores Section, others []Se
 	return recovered.chart(groups), append(others, loss.chart(groups), recoveryStacks.chart(groups), backupStacks.chart(groups))
 }
 
-// outageDiffers reports whether a run's outage differs from its restore time by more than a tenth, as after a second gap.
+// outageDiffers reports whether a run's outage exceeds its recovery time by more than a tenth.
 func outageDiffers(run policy.Run) bool {
 	outage, seen := run.Phases[policy.Outage]
-	return seen && max(outage-run.Recovered, run.Recovered-outage) > run.Recovered/10
+	return seen && outage-run.RecoveryTime() > run.RecoveryTime()/10
 }
 
 // usedLegend returns the entries whose paint is in one of the charts. It reads the classes in the SVG, because package
@@ -146,8 +146,8 @@ type spreadOf struct {
 func spreadsOf(result policy.Result) (recovered, outage, loss spreadOf) {
 	recovered = spreadOf{
 		id: "recovered", title: "Restore time of each run", text: "Each dot is a run.",
-		figure: func(r policy.Run) (int64, bool) { return r.Recovered, r.Recovered > 0 },
-		median: func(s policy.Summary) policy.Spread { return s.Recovered }, target: result.Policy.Targets.RTO,
+		figure: func(r policy.Run) (int64, bool) { return r.RecoveryTime(), r.RecoveryTime() > 0 },
+		median: func(s policy.Summary) policy.Spread { return s.RecoveryTime }, target: result.Policy.Targets.RTO,
 	}
 	outage = spreadOf{
 		id: "outage", title: "Outage", text: "The sum of all gaps longer than 250 ms without an acknowledged write.",

@@ -134,8 +134,10 @@ func targetFigures(t policy.Verdict) string {
 		return "target " + wanted + ", not measured"
 	case t.AtLeast:
 		return "target " + wanted + ", worst run more than " + longDuration(t.Worst)
+	case t.Verdict != harness.Violated: // a second figure beside the recovery time would only confuse
+		return "target " + wanted
 	}
-	return "target " + wanted + ", worst run " + longDuration(t.Worst)
+	return "target " + wanted + ", first write after " + longDuration(t.Worst)
 }
 
 // longDuration formats a duration in milliseconds that may be hours or days long.

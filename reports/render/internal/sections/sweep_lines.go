@@ -17,16 +17,25 @@ const (
 	maxLineCommand = 56
 )
 
+// timedLines returns the lines of the runbook, and a sentence about the time that they cover.
+func timedLines(r policy.Result) (lines []policy.Line, scope string) {
+	if lines, ok := r.LinesInOutage(); ok {
+		return lines, "Only time in the outage counts, and parallel lines share it."
+	}
+	return slices.Clone(r.Lines), "Time after the outage is included."
+}
+
 // runbookLines shows where the group's runbook spends its time. It is empty for a documented procedure.
 func (g group) runbookLines(r policy.Result) []Section {
-	lines := lists.Filter(r.Lines, func(l policy.Line) bool {
+	all, scope := timedLines(r)
+	lines := lists.Filter(all, func(l policy.Line) bool {
 		return g.Procedure == r.Sweep.Runbook.Name() && l.Members == g.Members && l.ValueSize == g.ValueSize
 	})
 	if len(lines) == 0 {
 		return nil
 	}
 	t := Section{Title: "Time per line of " + g.title(), Columns: []Column{{"line", WordCell}}}
-	t.About = "Medians of the runs that passed."
+	t.About = "Medians of the runs that passed. " + scope
 	if slices.ContainsFunc(lines, func(l policy.Line) bool { return l.PerGiB > 0 }) {
 		t.About += " The growth is computed from the smallest and the largest size."
 	}
@@ -55,14 +64,14 @@ func (g group) runbookLines(r policy.Result) []Section {
 
 // slowestLines shows the few lines of the runbook that took longest in any configuration.
 func slowestLines(r policy.Result) Section {
-	if len(r.Lines) == 0 {
+	lines, scope := timedLines(r)
+	if len(lines) == 0 {
 		return Section{}
 	}
-	lines := slices.Clone(r.Lines)
 	slices.SortStableFunc(lines, func(a, b policy.Line) int { return cmp.Compare(slices.Max(b.Took), slices.Max(a.Took)) })
 
 	t := Section{Title: "Slowest lines of the runbook", Columns: []Column{{"line", WordCell}, {"time", NumberCell}, {"why", WordCell}, {"command", TextCell}}}
-	t.About = "The median in each line's slowest configuration. " + fullResult + " has the details."
+	t.About = "The median in each line's slowest configuration. " + scope + " " + fullResult + " has the details."
 	var shown []string
 	for _, l := range lines {
 		if len(shown) < maxSummaryItems && !slices.Contains(shown, l.Place) {

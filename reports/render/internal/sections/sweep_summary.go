@@ -24,15 +24,15 @@ const fullResult = "The full result (--verbose or --html)"
 
 // restoreTimes returns a row for each configuration. If there are too many, it keeps the slowest.
 func restoreTimes(r policy.Result) Section {
-	t := NumberTable("Restore times", "database", "recovery", "members", "value size", "runs counted", "median", "worst", "longest backup")
+	t := NumberTable("Restore times", "database", "recovery", "members", "value size", "runs counted", "median", "worst", "data moved", "longest backup")
 	t.Columns[1].Kind = WordCell
 	t.Tag = "measured"
-	t.About = "From the failure to the first acknowledged write of the restored cluster."
+	t.About = "The recovery time: how long clients were without service, excluding harness overhead."
 
 	shown := slices.Clone(r.Summaries)
 	if len(shown) > maxSummaryRows {
 		slices.SortStableFunc(shown, func(a, b policy.Summary) int {
-			return cmp.Or(cmp.Compare(b.Unrecovered, a.Unrecovered), cmp.Compare(b.Recovered.Worst, a.Recovered.Worst))
+			return cmp.Or(cmp.Compare(b.Unrecovered, a.Unrecovered), cmp.Compare(b.RecoveryTime.Worst, a.RecoveryTime.Worst))
 		})
 		shown = shown[:maxSummaryRows]
 		t.Note = fmt.Sprintf("These are the %d slowest of %d configurations. %s lists all of them.", len(shown), len(r.Summaries), fullResult)
@@ -43,7 +43,8 @@ func restoreTimes(r policy.Result) Section {
 			ifVaried(r.Sweep.Recoveries(), words.Clip(s.Procedure, maxSummaryName)),
 			ifVaried(r.Sweep.Members, strconv.Itoa(s.Members)),
 			ifVaried(r.Sweep.ValueSizes, sizeCell(int64(s.ValueSize))),
-			fmt.Sprintf("%d of %d", s.Counted, s.Runs), cell(s.Recovered.P50), worstRestore(s), cell(longestBackupAt(r, s.Point)))
+			fmt.Sprintf("%d of %d", s.Counted, s.Runs), cell(s.RecoveryTime.P50), worstRestore(s),
+			movedCell(largestAt(r, s.Point, policy.Run.MovedBytes)), cell(largestAt(r, s.Point, policy.Run.LongestBackup)))
 	}
 	return t.compact()
 }
@@ -57,19 +58,27 @@ func ifVaried[T any](values []T, text string) string {
 }
 
 func worstRestore(s policy.Summary) string {
-	if s.Unrecovered > 0 {
+	if s.RecoveryTime.Of < s.Counted {
 		return "no recovery observed"
 	}
-	return cell(s.Recovered.Worst)
+	return cell(s.RecoveryTime.Worst)
 }
 
-func longestBackupAt(r policy.Result, point policy.Point) (ms int64) {
+// largestAt returns the largest value of a figure in the counted runs of a configuration.
+func largestAt(r policy.Result, point policy.Point, figure func(policy.Run) int64) (largest int64) {
 	for _, run := range r.Runs {
 		if run.Point == point && run.Counts() {
-			ms = max(ms, run.LongestBackup())
+			largest = max(largest, figure(run))
 		}
 	}
-	return ms
+	return largest
+}
+
+func movedCell(bytes int64) string {
+	if bytes == 0 {
+		return ""
+	}
+	return sizeCell(bytes)
 }
 
 // abridged returns the section with the first few items of its list.

@@ -80,6 +80,7 @@ func (g group) phases() Section {
 // spreads shows how the times from the fault and the losses are spread over the runs of each size.
 func (g group) spreads() Section {
 	t := spreadTable("Measurements of "+g.title(), "measurement")
+	g.addSpread(&t, "recovery time", human, func(s policy.Summary) policy.Spread { return s.RecoveryTime })
 	g.addSpread(&t, "fault → first write", human, func(s policy.Summary) policy.Spread { return s.Recovered })
 	for _, p := range g.points {
 		if s := p.summary; s != nil && s.UnrecoveredMS > 0 {
@@ -170,38 +171,9 @@ func growth(msPerGiB float64, measuredRange int64) string {
 	return rounded(msPerGiB*float64(unit)/gib) + " per " + strings.TrimPrefix(words.Bytes(unit), "1.0 ")
 }
 
-// alternatives is a row for each policy.
-func alternatives(r policy.Result) Section {
-	t := NumberTable("Other policies", "policy", "interval", "kept", "stored", "per day", "maximum loss", "within the RPO")
-	t.Columns = append(t.Columns, Column{"", TextCell})
-	t.Tag = computedTag
-	t.Class = "computed"
-	t.About = "The next cheaper and the next safer policy, based on the measurements of the largest database."
-	if len(r.Alternatives) == 0 {
-		t.Note = "No alternatives can be computed, because no backup was restored."
-	}
-	for _, a := range r.Alternatives {
-		kept, stored := "all", "unbounded"
-		if r.HasUserJob() { // the job has its own retention
-			kept = ""
-			stored = ""
-		}
-		if a.Count > 0 {
-			kept = fmt.Sprint(a.Count)
-			stored = sizeCell(a.Bytes)
-		}
-		meets := ""
-		if a.MeetsRPO != nil {
-			meets = map[bool]string{true: "yes", false: "NO"}[*a.MeetsRPO]
-		}
-		t.AddRow(a.Name, a.Interval.Words(), kept, stored, fmt.Sprintf("%.3g", a.SnapshotsPerDay), longDuration(a.LossMS), meets, a.Detail)
-	}
-	return t.compact()
-}
-
 func (g group) everyRun() Section {
 	t := Section{Title: "Runs of " + g.title(), Columns: []Column{
-		{"database", HeadingCell}, {"run", NumberCell}, {"verdict", VerdictCell}, {"first write", NumberCell}, {"outage", NumberCell}, {"redundancy", NumberCell},
+		{"database", HeadingCell}, {"run", NumberCell}, {"verdict", VerdictCell}, {"recovery time", NumberCell}, {"outage", NumberCell}, {"redundancy", NumberCell},
 		{"lost", NumberCell}, {"expected", NumberCell}, {"lost writes", NumberCell}, {"drill took", NumberCell}, {"seed", NumberCell}, {"", TextCell},
 	}}
 	for _, p := range g.points {
@@ -218,7 +190,7 @@ func (g group) everyRun() Section {
 				expected = human(r.Loss.BoundMS)
 				writes = words.Number(r.Loss.LostWrites)
 			}
-			t.AddRow(r.Size.String(), strconv.Itoa(r.Number), word, cell(r.Recovered), cell(r.Phases[policy.Outage]), cell(redundantAfterStrike(r)),
+			t.AddRow(r.Size.String(), strconv.Itoa(r.Number), word, cell(r.RecoveryTime()), cell(r.Phases[policy.Outage]), cell(redundantAfterStrike(r)),
 				lost, expected, writes, cell(r.Took), strconv.FormatInt(r.Seed, 10), problemsOf(r))
 		}
 	}

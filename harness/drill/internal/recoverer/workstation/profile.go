@@ -10,83 +10,121 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// profile adds up the time that a runbook spends in each line.
+// profile records when each line of a runbook runs.
 type profile struct {
 	now func() time.Duration
 
-	mu     sync.Mutex
-	lines  []*timedLine // in the order in which they first ran
-	byLine map[string]*timedLine
+	mu         sync.Mutex
+	activities []activity // in the order in which they first began
+	periods    map[activity][]harness.Period
+	commands   map[string]lineCommands // by file and line
 }
 
-type timedLine struct {
-	time    harness.LineTime
-	running int           // how many shells or hosts are in it
-	since   time.Duration // when the first of them entered it
+// activity is something that takes time at one call stack.
+type activity struct {
+	stack string
+	kind  activityKind
 }
 
-// enter starts the clock of a line, and returns the function that stops it. The first command names the line.
-func (p *profile) enter(place, command string) (leave func()) {
+type activityKind int
+
+const (
+	foregroundCommand activityKind = iota
+	waitForJobs
+	sshSession // the only way to time a background job, because bash does not report the end of its commands
+)
+
+func newProfile(now func() time.Duration) *profile {
+	return &profile{now: now, periods: map[activity][]harness.Period{}, commands: map[string]lineCommands{}}
+}
+
+// addCommand notes a command of a line.
+func (p *profile) addCommand(e event) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	l := p.byLine[place]
-	if l == nil {
-		l = &timedLine{time: harness.LineTime{Place: place, Command: command}}
-		p.byLine[place] = l
-		p.lines = append(p.lines, l)
+	if frames := framesOf(e.place); len(frames) > 0 {
+		p.commands[frames[0]] = p.commands[frames[0]].with(e)
 	}
-	l.running++
-	if l.running == 1 {
-		l.since = p.now()
+}
+
+// enter starts the clock of an activity, and returns the function that stops it.
+func (p *profile) enter(a activity) (leave func()) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if _, known := p.periods[a]; !known {
+		p.periods[a] = nil
+		p.activities = append(p.activities, a)
 	}
+
+	from := p.now()
 	return func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		l.running--
-		if l.running == 0 {
-			l.time.Took += p.now() - l.since
-		}
+		p.periods[a] = append(p.periods[a], harness.Period{From: from, To: p.now()})
 	}
-}
-
-func newProfile(now func() time.Duration) *profile {
-	return &profile{now: now, byLine: map[string]*timedLine{}}
 }
 
 // minLineTime leaves out the lines that only count or assign.
 const minLineTime = 10 * time.Millisecond
 
-func (p *profile) times() (times []harness.LineTime) {
+// times returns the lines, and for each the periods in which it ran.
+func (p *profile) times() (times []harness.LineTime, ran [][]harness.Period) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, l := range p.lines {
-		if l.time.Took >= minLineTime {
-			times = append(times, l.time)
+	var places []string
+	byPlace := map[string][]harness.Period{}
+	for _, a := range p.activities {
+		place := p.timedPlace(a)
+		if _, known := byPlace[place]; !known && place != "" {
+			places = append(places, place)
+		}
+		byPlace[place] = append(byPlace[place], subtract(p.periods[a], p.awaitedSessions(a))...)
+	}
+
+	for _, place := range places {
+		periods := union(byPlace[place])
+		if took := lengthOf(periods); took >= minLineTime {
+			times = append(times, harness.LineTime{Place: place, Command: p.commands[place].String(), Took: took})
+			ran = append(ran, coarsen(periods))
 		}
 	}
-	return times
+	return times, ran
 }
 
-// passesArguments reports whether a command has all arguments of its function, or ends with one of them.
-func passesArguments(text string) bool {
-	return slices.ContainsFunc(shellscan.Variables(text), func(v shellscan.Variable) bool {
-		return v.Name == "@" || v.Name == "*" || (strings.Trim(v.Name, "0123456789") == "" && strings.HasSuffix(text, `"$`+v.Name+`"`))
-	})
-}
-
-// timedPlace returns the line to which a command's time belongs. A function that only passes its arguments on, as to ssh,
-// counts for its caller.
-func timedPlace(e event) string {
-	frames := strings.Split(placeOf(e.place), traced.CalledFrom)
-	if len(frames) > 1 && passesArguments(e.text) {
-		return frames[1]
+// timedPlace returns the line to which an activity's time belongs, or "" if it is not in a traced script. Functions that pass
+// their arguments on, as to ssh, count for their caller.
+func (p *profile) timedPlace(a activity) string {
+	frames := slices.DeleteFunc(framesOf(a.stack), func(frame string) bool { return p.commands[frame] == nil })
+	candidates := frames
+	if a.kind == waitForJobs && len(frames) > 1 { // the caller says what the jobs do
+		candidates = frames[1:]
 	}
-	return frames[0]
+	for _, frame := range candidates {
+		if !p.commands[frame].passArguments() {
+			return frame
+		}
+	}
+	return cmp.Or(frames...)
+}
+
+// awaitedSessions returns the periods in which a command only waited for the ssh sessions of its jobs or subshells.
+func (p *profile) awaitedSessions(a activity) (periods []harness.Period) {
+	if a.kind == sshSession {
+		return nil
+	}
+	line := cmp.Or(framesOf(a.stack)...)
+	for _, other := range p.activities {
+		if other.kind != sshSession || other.stack == "" {
+			continue
+		}
+		if a.kind == waitForJobs || slices.Contains(framesOf(other.stack), line) {
+			periods = append(periods, p.periods[other]...)
+		}
+	}
+	return periods
 }
 
 // timeLine moves a shell's clock to a command. The zero event stops it.
@@ -95,16 +133,21 @@ func (t *trace) timeLine(e event) {
 		t.leave()
 		t.leave = nil
 	}
-	if t.profile != nil && e.place != "" {
-		t.leave = t.profile.enter(timedPlace(e), e.text)
+	if t.profile == nil || e.place == "" {
+		return
 	}
+	a := activity{stack: e.place}
+	if program, _, _ := strings.Cut(e.text, " "); program == "wait" {
+		a.kind = waitForJobs
+	}
+	t.leave = t.profile.enter(a)
 }
 
 // lineTimes returns the time spent per line of a script or a Markdown runbook, and per step for other runbooks.
-func (r *runner) lineTimes() []harness.LineTime {
-	times := r.lineProfile.times()
+func (r *runner) lineTimes() ([]harness.LineTime, [][]harness.Period) {
+	times, ran := r.lineProfile.times()
 	if len(times) == 0 {
-		times = r.stepProfile.times()
+		times, ran = r.stepProfile.times()
 	}
 	sleeps := map[string]map[int]string{} // by file and line
 	for i, l := range times {
@@ -119,7 +162,7 @@ func (r *runner) lineTimes() []harness.LineTime {
 		}
 		times[i].Command = words.Clip(strings.Join(strings.Fields(r.procedure.Recorder.Passwords.Command(l.Command)), " "), maxLogged)
 	}
-	return times
+	return times, ran
 }
 
 // timeStep starts the clock of a step.
@@ -128,5 +171,7 @@ func (r *runner) timeStep(s recorded) (leave func()) {
 	if s.isTask() {
 		command = s.record.Name + ": " + command
 	}
-	return r.stepProfile.enter(cmp.Or(s.record.Place, fmt.Sprint("step ", s.record.Number)), cmp.Or(command, s.record.Name))
+	place := cmp.Or(s.record.Place, fmt.Sprint("step ", s.record.Number))
+	r.stepProfile.addCommand(event{place: place, text: cmp.Or(command, s.record.Name)})
+	return r.stepProfile.enter(activity{stack: place})
 }

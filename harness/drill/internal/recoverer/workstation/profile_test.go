@@ -1,6 +1,8 @@
 package workstation
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -9,24 +11,97 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-func TestHostsInOneLineAtOnceCountOnce(t *testing.T) {
-	var now time.Duration
-	p := newProfile(func() time.Duration { return now })
-	first := p.enter("a.sh:3", "restore")
-	now += time.Second
-	second := p.enter("a.sh:3", "restore")
-	now += time.Second
-	first()
-	now += time.Second
-	second()
-	p.enter("a.sh:4", "x=1")()
-	NewWithT(t).Expect(p.times()).To(ConsistOf(harness.LineTime{Place: "a.sh:3", Command: "restore", Took: 3 * time.Second}))
+// timedScript feeds a profile as a traced script does.
+type timedScript struct {
+	now   time.Duration
+	trace trace
+}
+
+func newTimedScript() *timedScript {
+	s := &timedScript{}
+	s.trace.profile = newProfile(func() time.Duration { return s.now })
+	return s
+}
+
+// stackOf turns line numbers such as "9 24" into a call stack.
+func stackOf(lines string) string {
+	return "./a.sh:" + strings.ReplaceAll(lines, " ", newline+"./a.sh:")
+}
+
+func (s *timedScript) background(lines, text string) {
+	s.trace.profile.addCommand(event{place: stackOf(lines), text: text})
+}
+
+func (s *timedScript) run(lines, text string, took time.Duration) {
+	s.background(lines, text)
+	s.trace.timeLine(event{place: stackOf(lines), text: text})
+	s.now += took
+}
+
+func (s *timedScript) session(lines string) (end func()) {
+	return s.trace.profile.enter(activity{stack: stackOf(lines), kind: sshSession})
+}
+
+func (s *timedScript) lines() (lines []string) {
+	s.trace.timeLine(event{})
+	times, _ := s.trace.profile.times()
+	for _, l := range times {
+		lines = append(lines, fmt.Sprint(l.Place, " ", l.Took, " ", l.Command))
+	}
+	return lines
 }
 
 func TestTimeOfAWrapperBelongsToItsCaller(t *testing.T) {
-	g, place := NewWithT(t), "./a.sh:9"+newline+"./a.sh:24"
-	g.Expect(timedPlace(event{place: place, text: `ssh "$1" "${@:2}"`})).To(Equal("a.sh:24"))
-	g.Expect(timedPlace(event{place: place, text: `etcdutl snapshot restore x.db`})).To(Equal("a.sh:9"))
+	const ssh = `ssh -p "$ssh_port" "$host" sudo -n "$(printf '%q ' "${@:2}")"`
+	s := newTimedScript()
+	s.run("54 40", `on "$host" dd of=snapshot.db < "$1"`, 0)
+	s.background("40", `stage "$snapshot"`)
+	s.run("230 54 40", ssh, 3*time.Second)
+	s.run("89 40", `for host in "${hosts[@]}"`, 0)
+	s.run("89 40", `on "$host" systemctl start etcd`, 0)
+	s.run("230 89 40", ssh, 2*time.Second)
+	s.run("90 40", `etcdutl snapshot status x.db`, time.Second)
+
+	NewWithT(t).Expect(s.lines()).To(HaveExactElements(
+		`a.sh:54 3s on "$host" dd of=snapshot.db < "$1"`,
+		`a.sh:89 2s on "$host" systemctl start etcd`,
+		`a.sh:90 1s etcdutl snapshot status x.db`,
+	))
+}
+
+func TestParallelJobsAreTimedThroughNestedWrappers(t *testing.T) {
+	const restore = "script \"$1\" <<'NODE'\netcdutl snapshot restore \"$@\"\nNODE"
+	const ofSSH = "1 2 3 20+ 10+ 30+"
+	s := newTimedScript()
+	s.run("30", "in_parallel stage", 0)
+	s.run("10 30", `"$@" "$host"`, 0)
+	s.background("20 10 30", restore)
+	s.background("3 20 10 30+", `on "$1" bash -eus "${@:2}"`)
+	s.background("2 3 20 10+ 30+", `remote "$1" sudo -n timeout 600 flock /run/lock "${@:2}"`)
+	s.background(ofSSH, `ssh "$@"`)
+	s.run("11 30", `wait "$pid"`, time.Second)
+
+	endFirst := s.session(ofSSH)
+	s.now += time.Second
+	endSecond := s.session(ofSSH)
+	s.now += time.Second
+	endFirst()
+	s.now += time.Second
+	endSecond()
+
+	g := NewWithT(t)
+	g.Expect(s.lines()).To(HaveExactElements("a.sh:30 1s in_parallel stage", "a.sh:20 3s "+restore))
+	g.Expect(placeOf(stackOf(ofSSH))).To(Equal("a.sh:1, called from a.sh:2, called from a.sh:3"))
+}
+
+func TestALongLoopKeepsItsTimeInFewPeriods(t *testing.T) {
+	var periods []harness.Period
+	for i := range time.Duration(1000) {
+		periods = append(periods, harness.Period{From: 10 * i, To: 10*i + 3})
+	}
+	g := NewWithT(t)
+	g.Expect(len(coarsen(periods))).To(BeNumerically("<=", maxPeriods))
+	g.Expect(lengthOf(union(coarsen(periods)))).To(BeEquivalentTo(3000))
 }
 
 func TestSleepsThatPollAreNotFixed(t *testing.T) {

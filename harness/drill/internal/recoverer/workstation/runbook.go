@@ -32,6 +32,7 @@ type runner struct {
 	procedure   *recoverer.Procedure
 	sightings   sightings
 	remote      remoteScripts
+	network     networkMeter
 	backup      harness.BackupFile // the file for {backup}, until handOverBackup copies it
 	programs    sync.Map           // caches the results of hasProgram
 	standIns    []layout.File      // replacements for the project's TLS files
@@ -59,6 +60,7 @@ func Hooks(rb *runbook.Runbook, p *recoverer.Procedure, cluster *layout.Cluster)
 	r.sightings.now = p.Recorder.Now
 	r.workstation.missing = r.reported
 	r.workstation.remote = r.traceRemote
+	r.workstation.profile = r.lineProfile
 	recovery.Observer = r
 	recovery.Left = r.workstation.Left
 	hooks := recovery.RunbookHooks(r.run)
@@ -124,6 +126,7 @@ func (r *runner) prepare(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		r.network.start(ctx, host, h)
 		return errors.Join(r.checkWorkdir(ctx, host, h), r.divertScripts(ctx, h))
 	})
 }
@@ -209,6 +212,7 @@ func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Outpu
 		r.recordLacks(ctx, first, all)
 		recorder, redact := r.procedure.Recorder, r.procedure.Site.Backups.Store.Secrets.Redact
 		recorder.SetLineTimes(r.lineTimes())
+		recorder.SetNetworkBytes(r.network.total(ctx, r.workstation))
 		recorder.SetFailedLines(r.failedLines.withoutSteps(recorder.Evidence().Steps), redact)
 		recorder.SetSources(r.sources(recorder.Evidence()), redact)
 	}

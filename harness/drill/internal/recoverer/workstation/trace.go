@@ -181,6 +181,9 @@ func (t *trace) event(fields []string) {
 		t.inTrap = t.inTrap || (status != 0 && !t.last.function)
 	case "command":
 		background := strings.Contains(flags, "b")
+		if t.profile != nil {
+			t.profile.addCommand(e)
+		}
 		if !background {
 			t.blame(e, status != 0, strings.Contains(flags, "t"))
 			t.timeLine(t.last)

@@ -17,14 +17,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -48,6 +46,7 @@ type Workstation struct {
 	estate  bastion.Estate
 	missing func(realstep.Step)                  // takes the reports of calls and of missing things; nil: they are dropped
 	remote  func(host string, s harness.Streams) // traces a realstep.Script; nil: it runs untraced
+	profile *profile                             // nil: ssh sessions are not timed
 	open    context.Context                      // the context of every call
 	end     context.CancelFunc
 
@@ -199,6 +198,9 @@ type machineHandler struct {
 func (l machineHandler) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
 	if step, ok := realstep.Of(c); ok {
 		step.Host = cmp.Or(l.w.layout.HostNamed(strings.Fields(step.Host)...), l.host)
+		if step.Kind == realstep.SSH && l.w.profile != nil {
+			defer l.w.profile.enter(activity{stack: step.Place, kind: sshSession})()
+		}
 		step.Place = placeOf(step.Place)
 		if step.Kind == realstep.Script {
 			if l.w.remote != nil {
@@ -216,20 +218,6 @@ func (l machineHandler) Do(ctx context.Context, c bastion.Call, s harness.Stream
 	}
 	c, place := realstep.CutPlace(c)
 	return l.w.estate.Do(ctx, realstep.WithPlace(c, placeOf(place)), s)
-}
-
-// copiedTo matches the directories in front of a runbook's files.
-var copiedTo = lazyregexp.New(`^(` + runbookDir + `/|` + ownDir + `/blocks/[\d.]+/)?(\./)*`)
-
-// placeOf returns a line of the runbook with its callers, as in "restore.sh:9, called from restore.sh:35".
-func placeOf(frames string) string {
-	var places []string
-	for frame := range strings.SplitSeq(frames, newline) {
-		if !strings.HasPrefix(frame, ownDir+"/page:") {
-			places = append(places, copiedTo.ReplaceAllString(frame, ""))
-		}
-	}
-	return strings.Join(places, traced.CalledFrom)
 }
 
 // maxJob is how many characters of a background job are reported.

@@ -19,10 +19,11 @@ __firedrill_trace() {
     [[ ${FUNCNAME[1]} == __firedrill_* || ${FUNCNAME[1]} == command_not_found_handle || ${BASH_SOURCE[1]} == /usr/local/lib/firedrill/page ]] && return 0
     [[ $BASH_COMMAND != *\$* ]] || __firedrill_read_values "${@:3:$#-3}" # before our variables hide the script's
     local IFS=' ' place='' flags='' frame file words
-    for ((frame = 1; frame < ${#BASH_SOURCE[@]} && frame < 4; frame++)); do
+    for ((frame = 1; frame < ${#BASH_SOURCE[@]} && frame < 8; frame++)); do
         file=${BASH_SOURCE[frame]}
         [[ -n ${__firedrill_named[:$file]-} ]] || __firedrill_name "$file"
         place+=${place:+$'\035'}${__firedrill_named[:$file]}:${BASH_LINENO[frame - 1]}
+        ((frame < 4)) || place+=+ # see outerFrame in frames.go
     done
     place+=${FIREDRILL_CALLER:+$'\035'$FIREDRILL_CALLER}
     # A trap, and the entry to a function, repeat the last command.

@@ -1,0 +1,43 @@
+package reports_test
+
+import (
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+func TestRecoveryTime(t *testing.T) {
+	const none = -1
+	for name, test := range map[string]struct {
+		change func(*reports.Report)
+		want   int64
+	}{
+		"one gap":          {func(*reports.Report) {}, 300},
+		"harness overhead": {func(r *reports.Report) { r.Phases.OutageOwn = 100 }, 200},
+		"a pause": {func(r *reports.Report) {
+			r.GameDay = &reports.GameDay{Pauses: []reports.Span{{From: 30_000, To: new(int64(34_550))}}}
+		}, 250},
+		"a restore over a cluster that served":          {func(r *reports.Report) { r.Moments[string(harness.HistoryReplaced)] = 34_600 }, 33_800},
+		"a brief gap, and a member that never returned": {func(r *reports.Report) { r.Phases.Redundancy = 0 }, none},
+		"a failed procedure":                            {func(r *reports.Report) { r.Procedure.Outcome = "failed" }, none},
+		"down at the end":                               {func(r *reports.Report) { r.OutageOpen = true }, none},
+		"an unmeasured outage":                          {func(r *reports.Report) { r.OutageUnmeasured = "no traffic" }, none},
+	} {
+		r := reports.Report{
+			Verdict:   harness.Violated,
+			Procedure: reports.Procedure{Outcome: "completed"},
+			Moments:   map[string]int64{string(harness.ProcedureBegan): 1000},
+			Gaps:      []reports.Gap{{From: 34_500, To: 34_800, MS: 300}},
+			Phases:    reports.Phases{Outage: 300, FirstAck: 33_800, Recovered: 34_790, Redundancy: 60_000},
+		}
+		test.change(&r)
+		got, ok := r.RecoveryTime()
+		if !ok {
+			got = none
+		}
+		if got != test.want {
+			t.Errorf("%s: got %d ms, want %d", name, got, test.want)
+		}
+	}
+}
