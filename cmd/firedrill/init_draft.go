@@ -63,6 +63,7 @@ func emptyDraft(cluster string) (planfile.Draft, error) {
 	return planfile.Draft{
 		Cluster:        cluster,
 		HasEtcdVersion: namesEtcdRelease(cluster),
+		HasSize:        facts.DatabaseBytes > 0,
 		HasBackupJob:   facts.Job != "",
 		Kubernetes:     strings.HasPrefix(facts.Job, "cronjob/"),
 	}, nil

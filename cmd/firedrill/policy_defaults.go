@@ -75,6 +75,7 @@ func (o *policyOptions) defaults(stored *policy.Result) policy.Plan {
 	p := policy.Defaults()
 	if stored != nil {
 		p.Policy.Interval = stored.Policy.Interval
+		p.Sweep.Sizes = stored.Sweep.Sizes
 		p.Sweep.Members = stored.Sweep.Members
 		p.Sweep.TimeScale = stored.Sweep.TimeScale
 		return p
@@ -84,7 +85,6 @@ func (o *policyOptions) defaults(stored *policy.Result) policy.Plan {
 	p.Sweep.TimeScale = math.NaN() // NaN means unset, so that an explicit 0 can be rejected
 	if o.plan.teamPlan != "" {
 		p.Policy.Name = nameOfFile(o.plan.teamPlan)
-		p.Sweep.Sizes = []policy.Size{planSize}
 		p.Sweep.Runs = planRuns
 	}
 	return p
@@ -109,7 +109,7 @@ func readOwnData(ctx context.Context, s *policy.Sweep, stored *policy.Result) (*
 	return own, nil
 }
 
-// completePolicy chooses the number of members, the interval and the time scale, unless the user has set them.
+// completePolicy chooses the number of members, the size, the interval and the time scale, unless the user has set them.
 func (a *app) completePolicy(ctx context.Context, o *policyOptions, p *policy.Plan) error {
 	cluster, err := drill.ReadCluster(drill.Options{Cluster: o.hosts.Cluster, EtcdArgs: o.hosts.etcdArgs})
 	if err != nil {
@@ -117,6 +117,9 @@ func (a *app) completePolicy(ctx context.Context, o *policyOptions, p *policy.Pl
 	}
 	if p.Sweep.Members == nil {
 		p.Sweep.Members = []int{cmp.Or(cluster.Members, policy.Defaults().Sweep.Members[0])}
+	}
+	if p.Sweep.Sizes == nil {
+		p.Sweep.Sizes = a.defaultSizes(o, cluster)
 	}
 
 	scalesItself := p.Policy.Interval == 0 || o.plan.teamPlan != ""
@@ -128,6 +131,18 @@ func (a *app) completePolicy(ctx context.Context, o *policyOptions, p *policy.Pl
 		if scalesItself {
 			p.Sweep.TimeScale = p.SuitableTimeScale()
 		}
+	}
+	return nil
+}
+
+// defaultSizes returns the size of the cluster's database in production. If that is unknown, only a plan has a default.
+func (a *app) defaultSizes(o *policyOptions, cluster drill.ClusterFacts) []policy.Size {
+	if size := policy.Size(cluster.DatabaseBytes); size > 0 {
+		a.sayProgress("your database has %s, according to database-size in cluster.yaml; --sizes measures other sizes", size)
+		return []policy.Size{size}
+	}
+	if o.plan.teamPlan != "" {
+		return []policy.Size{planSize}
 	}
 	return nil
 }

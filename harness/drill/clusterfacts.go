@@ -15,6 +15,8 @@ type ClusterFacts struct {
 	Members int
 	Job     string // the name of its own backup job; "": it has none
 
+	DatabaseBytes int64 // the size of its database in production; 0: unknown
+
 	files *layout.Cluster
 }
 
@@ -24,7 +26,7 @@ func ReadCluster(o Options) (ClusterFacts, error) {
 	if err != nil || cluster == nil {
 		return ClusterFacts{}, err
 	}
-	facts := ClusterFacts{Members: len(cluster.Members), files: cluster}
+	facts := ClusterFacts{Members: len(cluster.Members), DatabaseBytes: cluster.DatabaseBytes, files: cluster}
 	if cluster.Job != nil {
 		facts.Job = cluster.Job.Name()
 	}

@@ -21,6 +21,8 @@ type Cluster struct {
 	// Job is the user's backup job, or nil. It replaces the drill's own job, so Backup then has no effect.
 	Job *BackupJob
 	S3  *S3 // nil: the drill has no buckets
+	// DatabaseBytes is the size of the database on the user's nodes, or 0 if cluster.yaml does not state it.
+	DatabaseBytes int64
 	// EtcdVersion is the version on the user's nodes, taken from cluster.yaml or else from the image's tag. It is "" if
 	// unknown.
 	EtcdVersion string

@@ -128,6 +128,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	c.SSHUser = given.SSHUser
 	c.SSHPort = ParsePort(given.SSHPort)
 	c.Backup = given.Backup
+	c.DatabaseBytes = databaseBytes(given.DatabaseSize)
 	c.EtcdVersion = strings.TrimPrefix(given.EtcdVersion, "v")
 	all, err := c.nodes(files, given)
 	if err != nil {

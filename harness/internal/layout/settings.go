@@ -29,6 +29,7 @@ type settings struct {
 	SSHUser                string `yaml:"ssh-user"`
 	SSHPort                string `yaml:"ssh-port"`
 	EtcdVersion            string `yaml:"etcd-version"`
+	DatabaseSize           string `yaml:"database-size"`
 	Backup, Unit, Manifest string
 	DockerStart            string `yaml:"docker-start"`
 	Replacement            string
@@ -217,6 +218,7 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 		check("user", userName.MatchString, "a valid user name", cmp.Or(s.Job.User, "root"))
 	}
 	check("ssh-port", isPort, "a port", s.SSHPort)
+	check("database-size", isDatabaseSize, "a size, such as 600MiB or 1.5GiB", s.DatabaseSize)
 	check("etcd-version", version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
 	check("auth", isAuth, "an authentication method: use "+byPassword+" or "+byCertificate, s.Auth)
 	check("replacement", isReplacement, "a kind of replacement: use prepared, booted, empty, new or none", s.Replacement)

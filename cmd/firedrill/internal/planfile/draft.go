@@ -27,6 +27,7 @@ const runbookDir = "runbooks"
 type Draft struct {
 	Cluster        string // a built-in cluster, or a path from the plan's directory
 	HasEtcdVersion bool   // the cluster's files name a release of etcd
+	HasSize        bool   // they state the size of the database
 	HasBackupJob   bool
 	Kubernetes     bool   // the drills require Kubernetes nodes
 	SampleBackup   string // the file for rehearsals; "": none

@@ -28,6 +28,7 @@ func (n *node) readEtcd(units map[string]string) {
 	if isPath(n.member.DataDir) {
 		n.compareDataDir()
 		n.findMounts()
+		n.findDatabaseSize()
 	}
 	if isPath(n.member.TLS.Cert) {
 		a, _ := n.shell.try(listReadable, path.Dir(n.member.TLS.Cert)) // ignore the status: find fails if even one directory is inaccessible

@@ -39,6 +39,8 @@ type node struct {
 	auth     string   // the value for "auth" in cluster.yaml
 	peers    []string // the member names that its etcd reports
 	readable []string // the files beside etcd's certificate that the ssh user can read
+
+	databaseBytes int64 // 0: unknown
 }
 
 func (n *node) note(format string, args ...any) {

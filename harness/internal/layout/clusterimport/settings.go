@@ -17,6 +17,7 @@ type settings struct {
 	SSHUser   string            `yaml:"ssh-user"`
 	SSHPort   int               `yaml:"ssh-port,omitempty"`
 	Version   string            `yaml:"etcd-version,omitempty"`
+	Size      string            `yaml:"database-size,omitempty"`
 	Backup    string            `yaml:"backup,omitempty"`
 	Unit      string            `yaml:"unit,omitempty"`
 	Manifest  string            `yaml:"manifest,omitempty"`
@@ -50,6 +51,7 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 	if s.Auth != "" {
 		s.Passwords = passwords(nodes)
 	}
+	s.Size = databaseSize(members)
 	s.System = commonSystem(nodes)
 	for _, n := range nodes {
 		s.Hosts[n.hostname] = n.entry(nodes)

@@ -11,6 +11,8 @@
     - key: etcd-version
       meaning: the version on your nodes. `--etcd-version nodes` runs it, and a drill on another minor version says so.
       default: the tag of etcd's image
+    - key: database-size
+      meaning: the size of the database on your nodes, such as `600MiB`. Only `firedrill policy` uses it, as the default of `sizes`.
     - key: unit
       meaning: the systemd unit of etcd
       default: "`etcd.service`, or the only unit"
