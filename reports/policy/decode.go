@@ -64,8 +64,7 @@ func Decode(text []byte) (Result, error) {
 	}
 	r.Lines = r.lines() // recomputed from the runs, because tables need consistent lines
 
-	// Older versions did not store all of these figures.
-	r.Alternatives = r.alternatives()
+	// Older versions did not store the recovery time.
 	for i, s := range r.Summaries {
 		r.Summaries[i].RecoveryTime = recoveryTimes(ofPoint(r.Runs, s.Point))
 	}

@@ -130,11 +130,13 @@ func lineOver(runs []Run, l LineTime) Line {
 func (r Result) preparation() string {
 	var longest int64
 	for _, run := range r.Runs {
-		longest = max(longest, run.Prepared)
+		if run.Prepared > 0 {
+			longest = max(longest, run.Prepared+run.Own)
+		}
 	}
 	if longest == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the times of %s exclude up to %.1f s of harness overhead (preparing hosts and backups); add your team's response time",
+	return fmt.Sprintf("the times of %s exclude up to %.1f s of harness overhead (the fault, and preparing hosts and backups); add your team's response time",
 		r.Sweep.Runbook.Name(), float64(longest)/1000)
 }

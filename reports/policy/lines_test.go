@@ -49,7 +49,7 @@ func TestOnlyLinesThatAreAlwaysSlowerGrow(t *testing.T) {
 	))
 	g.Expect(result.Runs).To(HaveEach(HaveField("Recovered", int64(43_000))), "the drill's preparation is not the runbook's time")
 	g.Expect(result.Runs).To(HaveEach(HaveField("Own", int64(500))), "the preparation is left out only once")
-	g.Expect(result.Notes()).To(ContainElement(ContainSubstring("a.sh exclude up to 7.0 s")))
+	g.Expect(result.Notes()).To(ContainElement(ContainSubstring("a.sh exclude up to 7.5 s")))
 }
 
 func TestOneRunGivesNoGrowthAndNoVerdict(t *testing.T) {

@@ -16,6 +16,12 @@ func (r Run) RecoveryTime() int64 {
 	return max(0, r.Phases[Outage]-r.Own)
 }
 
+// recovered reports whether a run can count towards meeting the RTO. For older runs the first write is enough, so that a stored
+// sweep keeps its verdicts.
+func (r Run) recovered() bool {
+	return r.Recovered > 0 && (r.RecoveryMS == nil || *r.RecoveryMS > 0)
+}
+
 // recoveryTimes summarizes the counted runs that have a recovery time.
 func recoveryTimes(runs []Run) Spread {
 	var times []int64

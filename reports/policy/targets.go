@@ -132,7 +132,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	if len(out) > 0 {
 		v.Detail += "; " + aside.aside(out)
 	}
-	switch why := r.missing(Run.Counts, func(run Run) bool { return run.Recovered > 0 && run.RecoveryTime() > 0 }); {
+	switch why := r.missing(Run.Counts, Run.recovered); {
 	case above > 0:
 		v.Verdict = harness.Violated
 	case aside.longest > wanted:

@@ -25,10 +25,11 @@ func Policies(r policy.Result, c policy.Comparison) Result {
 
 // alternatives shows the sweep's policy beside similar ones.
 func alternatives(r policy.Result) Section {
-	t := policyTable(r, r.Alternatives)
+	similar, err := r.Compare(policy.Choices{}) // older versions stored r.Alternatives without some figures
+	t := policyTable(r, similar.Policies)
 	t.Title = "Other policies"
 	t.Note = "firedrill report policies compares other intervals, retentions and link speeds."
-	if len(r.Alternatives) == 0 {
+	if err != nil {
 		t.Note = "No alternatives can be computed, because no backup was restored."
 	}
 	return t

@@ -14,7 +14,7 @@ import (
 // maxLineCommand characters.
 const (
 	minLineShare   = 0.02
-	maxLineCommand = 56
+	maxLineCommand = 120
 )
 
 // timedLines returns the lines of the runbook, and a sentence about the time that they cover.

@@ -43,18 +43,47 @@ func (l lineCommands) String() string {
 
 // passArguments reports whether the line runs what its function's caller has chosen.
 func (l lineCommands) passArguments() bool {
-	return slices.ContainsFunc(l, func(e event) bool { return passesArguments(e.text) })
+	return slices.ContainsFunc(l, passesArguments)
 }
 
 // passesArguments reports whether a command has all arguments of its function, or ends with one of them.
-func passesArguments(text string) bool {
+func passesArguments(e event) bool {
+	text := e.text
 	hasScript := strings.Contains(text, "<<") && strings.Contains(text, "\n")
 	text, _, _ = strings.Cut(text, " < ") // bash prints a redirection with spaces
 	if hasScript || strings.HasPrefix(text, "for ") {
 		return false
 	}
 	return slices.ContainsFunc(shellscan.Variables(text), func(v shellscan.Variable) bool {
+		if e.function && v.Name == "1" { // between functions, this is usually a host or a file
+			return false
+		}
 		isPositional := strings.Trim(v.Name, "0123456789") == ""
 		return v.Name == "@" || v.Name == "*" || (isPositional && strings.HasSuffix(text, `"$`+v.Name+`"`))
 	})
+}
+
+// sshVariables returns the variables that the line's ssh commands read.
+func (l lineCommands) sshVariables() (names []string) {
+	for _, e := range l {
+		if slices.Contains(strings.Fields(e.text), "ssh") {
+			for _, v := range shellscan.Variables(e.text) {
+				names = append(names, v.Name)
+			}
+		}
+	}
+	return names
+}
+
+// storeArguments reports whether the line puts its function's arguments into one of these variables, with "=" or printf -v.
+func (l lineCommands) storeArguments(names []string) bool {
+	for _, e := range l {
+		for _, name := range names {
+			assigns := strings.Contains(" "+e.text, " "+name+"=") || strings.HasPrefix(e.text, "printf -v "+name+" ")
+			if assigns && passesArguments(e) && strings.ContainsAny(e.text, "@*") {
+				return true
+			}
+		}
+	}
+	return false
 }

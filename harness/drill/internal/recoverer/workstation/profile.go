@@ -21,6 +21,7 @@ type profile struct {
 	activities []activity // in the order in which they first began
 	periods    map[activity][]harness.Period
 	commands   map[string]lineCommands // by file and line
+	callees    map[string][]string     // the lines of the functions that each line has called
 }
 
 // activity is something that takes time at one call stack.
@@ -38,15 +39,19 @@ const (
 )
 
 func newProfile(now func() time.Duration) *profile {
-	return &profile{now: now, periods: map[activity][]harness.Period{}, commands: map[string]lineCommands{}}
+	return &profile{now: now, periods: map[activity][]harness.Period{}, commands: map[string]lineCommands{}, callees: map[string][]string{}}
 }
 
 // addCommand notes a command of a line.
 func (p *profile) addCommand(e event) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if frames := framesOf(e.place); len(frames) > 0 {
+	frames := framesOf(e.place)
+	if len(frames) > 0 {
 		p.commands[frames[0]] = p.commands[frames[0]].with(e)
+	}
+	if len(frames) > 1 && !slices.Contains(p.callees[frames[1]], frames[0]) {
+		p.callees[frames[1]] = append(p.callees[frames[1]], frames[0])
 	}
 }
 
@@ -102,12 +107,21 @@ func (p *profile) timedPlace(a activity) string {
 	if a.kind == waitForJobs && len(frames) > 1 { // the caller says what the jobs do
 		candidates = frames[1:]
 	}
-	for _, frame := range candidates {
-		if !p.commands[frame].passArguments() {
+	for i, frame := range candidates {
+		if !p.isWrapper(frame, cmp.Or(candidates[i+1:]...)) {
 			return frame
 		}
 	}
 	return cmp.Or(frames...)
+}
+
+// isWrapper reports whether a line passes its function's arguments on, directly or in a variable that another line has set.
+func (p *profile) isWrapper(line, caller string) bool {
+	if p.commands[line].passArguments() {
+		return true
+	}
+	variables := p.commands[line].sshVariables()
+	return slices.ContainsFunc(p.callees[caller], func(other string) bool { return p.commands[other].storeArguments(variables) })
 }
 
 // awaitedSessions returns the periods in which a command only waited for the ssh sessions of its jobs or subshells.

@@ -94,6 +94,25 @@ func TestParallelJobsAreTimedThroughNestedWrappers(t *testing.T) {
 	g.Expect(placeOf(stackOf(ofSSH))).To(Equal("a.sh:1, called from a.sh:2, called from a.sh:3"))
 }
 
+func TestAWrapperMayBuildItsCommandInAVariable(t *testing.T) {
+	s := newTimedScript()
+	s.run("20", `on "$host" systemctl stop etcd`, 0)
+	s.run("2 20", `printf -v command '%q ' "${@:2}"`, 0)
+	s.run("3 20", `ssh "${login[@]}" "${ssh_host[$host]}" "${seen[$host,sudo]:-} timeout $timeout $lock $command"`, time.Second)
+	s.run("21", `start m1`, 0)
+	s.run("6 21", `local host="$1"`, 0)
+	s.run("7 21", `ssh "$host" systemctl start etcd`, time.Second)
+
+	NewWithT(t).Expect(s.lines()).To(HaveExactElements(`a.sh:20 1s on "$host" systemctl stop etcd`, `a.sh:7 1s ssh "$host" systemctl start etcd`))
+}
+
+func TestACallWithAHostIsNotAWrapper(t *testing.T) {
+	g := NewWithT(t)
+	g.Expect(passesArguments(event{text: `retry 60 has_quorum "$1"`, function: true})).To(BeFalse())
+	g.Expect(passesArguments(event{text: `remote "$1" "$2"`, function: true})).To(BeTrue())
+	g.Expect(passesArguments(event{text: `ssh "$host" "$1"`})).To(BeTrue())
+}
+
 func TestALongLoopKeepsItsTimeInFewPeriods(t *testing.T) {
 	var periods []harness.Period
 	for i := range time.Duration(1000) {
