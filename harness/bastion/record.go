@@ -5,15 +5,13 @@ package bastion
 import (
 	"fmt"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/bastion/internal/wrapper"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // record implements `firedrill record KIND ARG…`, with which system containers and the workstation report a step to the drill.
-// ran is false if the arguments match no kind. The kind "ssh" is handled by package wrapper before main starts.
+// ran is false if the arguments match no kind. Package wrapper handles the frequent kinds before main starts.
 func record(args []string) (code int, ran bool) {
 	switch {
 	case len(args) == 2 && args[0] == string(realstep.Typed):
@@ -24,9 +22,6 @@ func record(args []string) (code int, ran bool) {
 		}), true
 	case len(args) == 2 && args[0] == string(realstep.Note):
 		return wrapper.Step(realstep.Step{Kind: realstep.Note, Title: args[1]}, func() realstep.Result { return realstep.Result{} }), true
-	case len(args) >= 3 && slices.Contains([]realstep.Kind{realstep.Lack, realstep.Probe, realstep.Call}, realstep.Kind(args[0])):
-		report := realstep.Step{Kind: realstep.Kind(args[0]), Key: args[1], Title: args[2], Command: strings.Join(args[3:], " ")}
-		return wrapper.Step(report, func() realstep.Result { return realstep.Result{} }), true
 	case len(args) >= 2 && args[0] == Tool:
 		t := tool{socket: wrapper.Socket(), program: args[1], name: filepath.Base(args[1]), args: args[2:]}
 		if code, ran := t.run(); ran {

@@ -57,7 +57,7 @@ func (s *streams) tapInput() {
 	s.files[syscall.Stdin] = theirs
 	s.pipes = append(s.pipes, theirs)
 	go func() { // it may outlast the child, because a client need not close its input
-		_, _ = io.Copy(ours, io.TeeReader(os.Stdin, s.in))
+		forward(ours, os.Stdin, s.in)
 		_ = ours.Close()
 	}()
 }
