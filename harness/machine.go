@@ -14,8 +14,11 @@ type MachineRecord struct {
 	// GaveUp says why the drill was given up, if this machine was too busy for it.
 	GaveUp string `json:"gave_up,omitempty"`
 	// FiguresFit is true if the measured times are reliable although the machine was overloaded, because the stalls were
-	// negligible or outside the measured period.
+	// negligible, outside the measured period, or caused by the recovery itself.
 	FiguresFit bool `json:"figures_fit,omitempty"`
+	// OtherLoad describes the other programs that slowed the recovery down, or is "". It makes the measured times unreliable,
+	// even without a stall.
+	OtherLoad string `json:"other_load,omitempty"`
 	// BusyPeriods are the periods in which the machine was too busy. Absent in evidence of older versions.
 	BusyPeriods []BusyPeriod `json:"busy_periods,omitempty"`
 }

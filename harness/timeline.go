@@ -26,7 +26,7 @@ type EventKind string
 // The kinds of event.
 const (
 	DrillEvent      EventKind = "drill"   // the drill itself: provisioned, settled, collected, …
-	PhaseEvent      EventKind = "phase"   // a main phase of the drill begins
+	PhaseEvent      EventKind = "phase"   // a main phase of the drill begins, or a long one goes on
 	HostLine        EventKind = "host"    // a HostEvent
 	BackupEvent     EventKind = "backup"  // the backup job
 	FaultEvent      EventKind = "fault"   // the fault

@@ -100,7 +100,9 @@ func phases(ev *harness.Evidence) Timings {
 	if _, began := ev.At(harness.ProcedureBegan); !began {
 		t.Redundancy = between(ev, harness.Struck, harness.Redundant)
 	}
-	if ev.Machine.Unfit != "" && !ev.Machine.FiguresFit {
+	if ev.Machine.OtherLoad != "" {
+		t.Unfit = append(t.Unfit, ev.Machine.OtherLoad)
+	} else if ev.Machine.Unfit != "" && !ev.Machine.FiguresFit {
 		t.Unfit = append(t.Unfit, ev.Machine.Unfit)
 	}
 	for _, f := range ev.FullDisks {

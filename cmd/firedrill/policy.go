@@ -187,9 +187,11 @@ func (a *app) forecastSweep(ctx context.Context, o *policyOptions, s *sweeprun.S
 
 	needed, shortage := s.DiskSpace()
 	forecast.Disk = needed
-	if shortage != nil {
-		text, _ := hint.Cut(shortage.Error())
-		forecast.Warnings = append(forecast.Warnings, policy.Problem{Key: "sweep.sizes", Text: text})
+	for _, problem := range []error{shortage, s.CheckQuota()} {
+		if problem != nil {
+			text, _ := hint.Cut(problem.Error())
+			forecast.Warnings = append(forecast.Warnings, policy.Problem{Key: "sweep.sizes", Text: text})
+		}
 	}
 	return a.console.Result(a.console.Style.SweepPlan(forecast), console.Line(forecast))
 }
@@ -224,6 +226,9 @@ func (o *policyOptions) stored(flags *pflag.FlagSet) (*policy.Result, error) {
 
 // runSweep runs the missing drills of a sweep.
 func (a *app) runSweep(ctx context.Context, o *policyOptions, s *sweeprun.Sweep) error {
+	if err := s.CheckQuota(); err != nil {
+		return err
+	}
 	for _, w := range s.Plan.Warnings() {
 		a.console.Say("warning: %s", w)
 	}

@@ -141,8 +141,8 @@ func (k *rack) HowToEnter(host string) string {
 	return fmt.Sprintf("its container is %s; its etcd is at http(s)://127.0.0.1:%d; %s", name, at.port.Number, tools)
 }
 
-// closeLimit is the timeout for cleanup. It is sized for Close, the slowest case.
-const closeLimit = time.Minute
+// closeLimit is the timeout for cleanup. It is sized for Close, the slowest case, which may have to remove tens of GiB.
+const closeLimit = 3 * time.Minute
 
 // cleanupContext returns a context for cleanup that ignores the cancellation of ctx.
 func cleanupContext(ctx context.Context) (context.Context, context.CancelFunc) {

@@ -87,7 +87,21 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	if p.complication != nil || p.interruption != nil {
 		c.adaptToTrouble(p.scenario, o.Strict)
 	}
+	if o.RestoreOnly {
+		c.removeLaterTests()
+	}
 	return c
+}
+
+// removeLaterTests removes the checks that restart the recovered cluster or back it up.
+func (c *checks) removeLaterTests() {
+	for _, one := range slices.Concat(c.promises, c.hazards) {
+		if len(one.Needs()) > 0 || one.Name() == (check.BackupJobWorks{}).Name() {
+			c.promises = without(c.promises, one)
+			c.hazards = without(c.hazards, one)
+			c.leaveOut("the drill measures only the restore", one)
+		}
+	}
 }
 
 // leaveOut records why these checks do not run.

@@ -33,6 +33,14 @@ func ReadCluster(o Options) (ClusterFacts, error) {
 	return facts, nil
 }
 
+// CheckQuota returns an error if a database of this size fills the quota in the cluster's files.
+func (c ClusterFacts) CheckQuota(bytes int64) error {
+	if c.files == nil {
+		return nil
+	}
+	return checkQuotaFits(c.files, nil, bytes)
+}
+
 // NodesEtcdVersion returns the etcd version of the user's nodes, or "" if the cluster's files do not state it. cluster is a
 // value for Options.Cluster.
 func NodesEtcdVersion(cluster string) (string, error) {

@@ -113,6 +113,7 @@ func (d *drill) collect(ctx context.Context) error {
 
 		contents, err := d.readContents(ctx, source, living, views)
 		d.recorder.SetContents(contents)
+		d.confirmRedundancy()
 		tryJob()
 		job.Wait()
 		d.recorder.SetTries(d.ports, ports, backup)

@@ -20,9 +20,9 @@ const (
 )
 
 // saveData saves the members' data directories as hosts/<name>/data.tar, unless the drill passed. A failure is only a warning,
-// because the files do not affect the verdict. Data from a user's snapshot is saved only with --keep.
+// because the files do not affect the verdict. Private or large data is saved only with --keep.
 func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
-	if verdict == harness.Held || (d.opts.PreloadFrom != "" && !d.opts.Keep) {
+	if verdict == harness.Held || (d.opts.discardsData() && !d.opts.Keep) {
 		return
 	}
 

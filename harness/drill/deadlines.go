@@ -3,6 +3,8 @@ package drill
 import (
 	"context"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 )
 
 // Time limits for the stages of a drill. They never decide a verdict: a timeout causes either an error that names the wait, or
@@ -43,7 +45,22 @@ const steadyAcks = 20
 // steadyDeadline returns the time limit for reaching the steady state: each writer has steadyAcks acknowledgements at the
 // configured rate, and the backups are taken. Each backup is read from the member, and read again for verification.
 func (d *drill) steadyDeadline() time.Duration {
-	return steadyTimeout + 2*d.timeForWrites(steadyAcks) + d.site.Backups.UntilStrike(steadyTimeout)
+	return steadyTimeout + 2*d.timeForWrites(steadyAcks) + d.site.Backups.UntilStrike(steadyTimeout) + d.timeForCopies()
+}
+
+// timeForCopies returns the additional time for a stage in which each host writes or reads the database twice. The hosts share
+// one disk.
+func (d *drill) timeForCopies() time.Duration {
+	return time.Duration(2*len(d.plan.hosts)) * dbsize.Slack(d.recorder.DatabaseBytes)
+}
+
+// timeForRestore returns how much longer than usual a recovery may take because of the database's size. A limit that the user
+// has set stays, and so does the length of a game day.
+func (d *drill) timeForRestore() time.Duration {
+	if d.opts.Within > 0 || d.plan.kind.gameDay || len(d.plan.steps) == 0 {
+		return 0
+	}
+	return 2 * d.timeForCopies()
 }
 
 // readPace adapts the later timeouts to the settings that the recovery left.

@@ -32,6 +32,11 @@ func (d *drill) steady(ctx context.Context) error {
 	if err := d.beginTraffic(ctx, d.site.Hosts.Targets()); err != nil {
 		return err
 	}
+	if d.opts.RestoreOnly { // the only backup must have the clients' first writes and leases
+		if err := d.traffic.AwaitSteady(ctx, steadyAcks); err != nil {
+			return err
+		}
+	}
 	// The job outlives the deadline of this part; recover and close stop it.
 	d.site.Backups.Start(context.WithoutCancel(ctx))
 	if err := d.traffic.AwaitSteady(ctx, steadyAcks); err != nil {
@@ -411,7 +416,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	if d.scenario.Schedule == nil { // the time to redundancy is not measured for a chaos schedule
 		defer d.watchAllServing(ctx)()
 	}
-	defer inBackground(ctx, func(ctx context.Context) {
+	defer parallel.InBackground(ctx, func(ctx context.Context) {
 		d.machine.MeasureHosts(ctx, func() []harness.Host { return d.site.Disks.Machines(ctx) })
 	})()
 

@@ -4,14 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -19,7 +17,7 @@ import (
 // drill early, or is "".
 func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	machine := d.machine.Finish(d.recorder.Dir)
-	machine.FiguresFit = timingsAreValid(machine, d.recorder.Evidence().Marks)
+	rateTimings(&machine, d.recorder.Evidence().Marks, d.otherLoad.Load(), d.recorder.HasLargeDatabase())
 	machine.GaveUp = gaveUp
 	d.machine = nil
 
@@ -98,35 +96,3 @@ func OpenEvidence(dir string) (ev *harness.Evidence, done func() error, err erro
 
 // Judge runs the checks that the evidence lists, and returns the report.
 func Judge(ev *harness.Evidence) (reports.Report, error) { return stored.Judge(ev) }
-
-// timingsAreValid reports whether the measured timings are valid although this machine was overloaded at some point. They are valid
-// if timers and disk were not delayed between the fault and the return of stable service, or if the delays were negligible.
-func timingsAreValid(m harness.MachineRecord, marks map[harness.Mark]time.Duration) bool {
-	struck, began := marks[harness.Struck]
-	settled, ended := marks[harness.Settled]
-	if m.Unfit == "" || !began || !ended {
-		return false
-	}
-
-	d := delay.Between(m, struck, settled)
-	keptUp := !d.MayHaveStalled() && d.WorstTimer <= delay.StallLimit
-	negligible := d.Untimed == "" && max(d.Lost+d.Slowed, d.WorstTimer) <= restoreTime(marks)*negligiblePercent/100
-	return keptUp || negligible
-}
-
-// negligiblePercent is the percentage of the restore time that may be lost to stalls and other load. It is not zero, because
-// copying a large database causes slow fsyncs even on an idle machine.
-const negligiblePercent = 5
-
-// restoreTime returns the time from the start of the procedure to the start of a restored member, which is a lower bound for
-// the outage. It returns 0 unless quorum was lost and data was restored, because in other drills even a short stall can be most
-// of the outage.
-func restoreTime(marks map[harness.Mark]time.Duration) time.Duration {
-	_, wasDown := marks[harness.QuorumLost]
-	began, hasBegun := marks[harness.ProcedureBegan]
-	replaced, wasReplaced := marks[harness.HistoryReplaced]
-	if !wasDown || !hasBegun || !wasReplaced {
-		return 0
-	}
-	return replaced - began
-}

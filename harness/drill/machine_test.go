@@ -83,3 +83,35 @@ func TestOnlyADelayBeforeItExplainsAMissedDeadline(t *testing.T) {
 		}
 	}
 }
+
+type seenLoad struct {
+	quiet   bool
+	warning string
+}
+
+func (l seenLoad) IsQuiet() bool   { return l.quiet }
+func (l seenLoad) Warning() string { return l.warning }
+
+func TestOnlyOtherLoadMakesALargeRestoreUnreliable(t *testing.T) {
+	marks := map[harness.Mark]time.Duration{harness.Struck: 10 * time.Second, harness.Settled: 100 * time.Second}
+	stall := harness.BusyPeriod{From: 20 * time.Second, To: 40 * time.Second, Stalled: true}
+	crowd := harness.BusyPeriod{To: 100 * time.Second, Slowdown: 10}
+	for name, c := range map[string]struct {
+		busy         harness.BusyPeriod
+		others       seenLoad
+		isLarge, fit bool
+	}{
+		"its own stall":                  {stall, seenLoad{quiet: true}, true, true},
+		"its own threads":                {crowd, seenLoad{quiet: true}, true, true},
+		"a stall of unknown origin":      {stall, seenLoad{}, true, false},
+		"a stall with little data":       {stall, seenLoad{quiet: true}, false, false},
+		"threads of unknown origin":      {crowd, seenLoad{}, false, false},
+		"other programs without a stall": {harness.BusyPeriod{}, seenLoad{warning: "busy"}, true, false},
+	} {
+		m := harness.MachineRecord{Stalls: []harness.Stall{}, BusyPeriods: []harness.BusyPeriod{c.busy}, Unfit: "too busy"}
+		rateTimings(&m, marks, c.others, c.isLarge)
+		if m.FiguresFit != c.fit || (c.fit && m.OtherLoad != "") {
+			t.Errorf("%s: got FiguresFit=%t and OtherLoad=%q, want FiguresFit=%t", name, m.FiguresFit, m.OtherLoad, c.fit)
+		}
+	}
+}

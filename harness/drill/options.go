@@ -32,8 +32,7 @@ type Options struct {
 	PreloadFrom string        // location of a user's snapshot that the cluster starts from: see snapshot.Locate
 	Store       string        // where backups are kept, a directory or s3://bucket/prefix; "": the drill's own
 	S3Endpoint  string        // URL of the S3 server; "": Amazon's
-	// PreloadInfo is the result of the dataset.Write that made PreloadFrom; nil: the drill reads the file, which takes memory for
-	// each key.
+	// PreloadInfo is the result of the dataset.Write that made PreloadFrom; nil: the drill reads the file.
 	PreloadInfo *dataset.Info
 	// ShowOutput stores and shows all output of programs in a drill with PreloadFrom, as Keep does. Otherwise the words that may
 	// be the snapshot's data are withheld.
@@ -46,6 +45,10 @@ type Options struct {
 	BackupKeep       harness.Retention // zero: the scenario's own, which keeps all backups
 	BackupUnverified bool              // backups are stored without verification, and are verified when they are fetched
 	Promises         []harness.Check   // required checks in addition to the scenario's own
+
+	// RestoreOnly shortens a drill that measures the restore of a large database. It takes one backup, and then injects the fault.
+	// The recovered data is checked as usual, but the post-recovery tests and the backup after the recovery are left out.
+	RestoreOnly bool
 
 	// AcceptedHazards names the hazards that do not fail the drill with Strict. They are still checked and shown. A name has no
 	// effect unless that check is one of the drill's hazards.
@@ -320,6 +323,9 @@ func (p *plan) adapt(o Options) error {
 func (p *plan) applyDefaults(o Options) error {
 	t := &p.traffic
 	t.Writers = cmp.Or(o.Writers, t.Writers)
+	if o.RestoreOnly {
+		t.Rate = min(t.Rate, lightRate)
+	}
 	t.Rate = cmp.Or(o.Rate, t.Rate)
 	t.ValueSize = cmp.Or(o.ValueSize, t.ValueSize)
 	t.Maintenance = cmp.Or(o.Maintenance, t.Maintenance)
@@ -351,7 +357,7 @@ func (p *plan) applyDefaults(o Options) error {
 
 // applyPolicy applies the options of the backup job, and validates the checks in Options.Promises.
 func (p *plan) applyPolicy(o Options) error {
-	changesJob := o.BackupEvery != 0 || o.BackupKeep != (harness.Retention{}) || o.BackupUnverified
+	changesJob := o.BackupEvery != 0 || o.BackupKeep != (harness.Retention{}) || o.BackupUnverified || o.RestoreOnly
 	hasPolicy := changesJob || len(o.Promises) > 0
 	if hasPolicy && p.scenario.Backups.Every == 0 {
 		return hint.Add(errors.New("the scenario takes no backups, so a backup interval, retention or policy check does not apply"),

@@ -22,11 +22,11 @@ type part struct {
 func (d *drill) order(rt harness.Runtime) []part {
 	provision := part{"provision hosts", hostsDeadline, func(ctx context.Context) error { return d.site.Hosts.Build(ctx, d.guard(rt)) }}
 	strike := part{"inject the fault", strikeDeadline, d.strike}
-	recovery := part{"recover", 0, d.recover}
+	recovery := part{"recover", 0, d.measuringLoad(d.recover)}
 
 	parts := []part{
 		provision,
-		{"preload", preloadDeadline, d.bootstrap.Preload},
+		{"preload", preloadDeadline + d.timeForCopies(), d.bootstrap.Preload},
 		{"boot the cluster", bootDeadline + d.plan.timeForServices(), d.boot},
 		{"wait for the applications", 0, d.eachApplication(application.start)},
 		{"reach a steady state", 0, func(ctx context.Context) error { return wait.Within(ctx, d.steadyDeadline(), d.steady) }},
@@ -56,10 +56,10 @@ func (d *drill) order(rt harness.Runtime) []part {
 		{"let the recovery take effect", 0, d.eachApplication(application.finishRecovery)},
 		{"read the calls of etcd's tools", 0, d.recordVersionedCalls},
 		{"read the members' timing settings", paceDeadline, d.readPace},
-		{"settle", settleDeadline + 2*d.timeForWrites(check.RestoredAcks), d.settle},
+		{"settle", settleDeadline + 2*d.timeForWrites(check.RestoredAcks), d.measuringLoad(d.settle)},
 		{"record the applications", 0, d.eachApplication(application.recordRecovery)},
 		{"record the revision gap", 0, d.recordRevisionGap},
-		{"collect evidence", collectDeadline, d.collect},
+		{"collect evidence", collectDeadline + d.timeForCopies(), d.collect},
 		{"test the recovered cluster", 0, d.runTrials},
 		{"reboot after a stop", trialDeadline, d.rebootAfterStop},
 		{"read the settings again", collectDeadline, d.recordFinalSettings},
@@ -83,7 +83,7 @@ func (d *drill) execute(ctx context.Context, rt harness.Runtime) error {
 			d.recorder.SayRoutine(harness.PhaseEvent, "", "%s", phase)
 		}
 		// A part may succeed although the drill was stopped meanwhile. Its last observations cannot be trusted then.
-		if err := wait.Within(ctx, d.site.Limit(part.within), part.do); err != nil || ctx.Err() != nil {
+		if err := wait.Within(ctx, d.site.Limit(part.within), d.showingProgress(part)); err != nil || ctx.Err() != nil {
 			return d.explainFailure(ctx, part.name, err)
 		}
 	}

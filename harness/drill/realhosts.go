@@ -181,8 +181,8 @@ func (p *plan) onRealHosts(o Options) (err error) {
 // minBackupInterval keeps the backup job from occupying a core, because a backup takes more than a second in system containers.
 const minBackupInterval = 3 * time.Second
 
-// lightRate is the default number of writes per second with Kubernetes nodes or Ansible. It leaves them enough CPU time on two
-// cores.
+// lightRate is the default number of writes per second with Kubernetes nodes, Ansible or a large restore. It leaves them enough
+// CPU time on two cores.
 const lightRate = 40
 
 // onRealNodes adapts the plan to Kubernetes nodes, and rejects the options that they do not support.

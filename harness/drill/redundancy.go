@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
@@ -15,6 +16,8 @@ import (
 const (
 	// servingEvery is how often the drill checks during a recovery whether all members are back.
 	servingEvery = 250 * time.Millisecond
+	// stillServingEvery replaces it while they serve, because each poll opens a connection to every member.
+	stillServingEvery = time.Second
 	// maxServingGap is how long members may fail to answer, as on a busy machine, and still count as serving.
 	maxServingGap = 5 * time.Second
 )
@@ -29,20 +32,14 @@ type allServing struct {
 // watchAllServing polls the members during the recovery, until the returned function is called. This finds the time at which
 // the last member is back, which may be long before a runbook or a team finishes.
 func (d *drill) watchAllServing(ctx context.Context) (end func()) {
-	return inBackground(ctx, func(ctx context.Context) {
-		wait.Repeat(ctx, servingEvery, func(ctx context.Context) { d.pollAllServing(ctx) })
+	return parallel.InBackground(ctx, func(ctx context.Context) {
+		wait.Repeat(ctx, servingEvery, func(ctx context.Context) {
+			known := d.allServing
+			if d.recorder.Now()-known.asked >= stillServingEvery || d.lastStart(known.members) > known.asked {
+				d.pollAllServing(ctx)
+			}
+		})
 	})
-}
-
-// inBackground starts do. The returned function ends its context, and waits for it.
-func inBackground(ctx context.Context, do func(context.Context)) (end func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	var running crew.Crew
-	running.Go(func() { do(ctx) })
-	return func() {
-		cancel()
-		running.Wait()
-	}
 }
 
 // pollAllServing polls once, updates d.allServing, and reports whether every member serves requests. A restart of any member begins a
@@ -98,9 +95,32 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 	if d.pollAllServing(ctx) && slices.EqualFunc(d.allServing.members, targets, func(host string, t observe.Target) bool { return host == t.Host }) {
 		since = d.allServing.since
 	}
+	if d.defersHashes() {
+		d.unconfirmedRedundancy = since
+	} else {
+		d.markRedundant(since)
+	}
+	return nil
+}
+
+// defersHashes reports whether the members' hashes are compared only after the clients have stopped, because computing them
+// would add to the measured outage.
+func (d *drill) defersHashes() bool { return d.recorder.HasLargeDatabase() && !d.scenario.AtBirth }
+
+// confirmRedundancy completes awaitRedundancy with the hashes in the evidence.
+func (d *drill) confirmRedundancy() {
+	ev := d.recorder.Evidence()
+	if d.unconfirmedRedundancy == 0 {
+		return
+	}
+	if len(ev.Hosts) == 1 || (check.ReplicasAgree{}).Judge(&ev).Verdict == harness.Held {
+		d.markRedundant(d.unconfirmedRedundancy)
+	}
+}
+
+func (d *drill) markRedundant(since time.Duration) {
 	d.recorder.MarkAt(harness.Redundant, since)
 	d.recorder.SayRoutine(harness.DrillEvent, "", "redundancy restored at %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())
-	return nil
 }
 
 // redundant reports whether the members on these hosts are all healthy and in sync. If not, it also returns the reason.
@@ -110,5 +130,9 @@ func (d *drill) redundant(ctx context.Context, hosts []harness.Host) (ok bool, l
 			return false, h.Name() + ": " + down
 		}
 	}
-	return observe.Redundant(ctx, d.site.Hosts.Client().Targets(hosts...), len(hosts))
+	targets := d.site.Hosts.Client().Targets(hosts...)
+	if d.defersHashes() {
+		return len(observe.Whole(ctx, targets)) == len(hosts), "not every host has a serving voter of the same cluster"
+	}
+	return observe.Redundant(ctx, targets, len(hosts))
 }

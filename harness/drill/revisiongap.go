@@ -31,7 +31,7 @@ func (d *drill) needsRevisionGap() bool {
 	mayRestore := d.plan.kind.manual && d.site.Backups.Job.Every > 0
 	hasRoom := d.scenario.Given.Room == 0
 	hasApplications := len(d.applications) > 0
-	isSweep := d.runsCheck(check.LossWithinPolicy{})
+	isSweep := d.opts.RestoreOnly || d.runsCheck(check.LossWithinPolicy{})
 	return mayRestore && hasRoom && hasApplications && !isSweep
 }
 

@@ -24,6 +24,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/otherload"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
@@ -33,21 +34,23 @@ import (
 
 // drill is one execution of a scenario.
 type drill struct {
-	site       *site.Site
-	recorder   *record.Recorder
-	private    *privatedir.Dir // nil: the cluster's data may be stored in the run directory
-	scenario   harness.Scenario
-	opts       Options
-	plan       plan
-	machine    *hardware.Watch
-	ledger     *ledger.Writer
-	traffic    *workload.Traffic // nil: not started, or stopped
-	bootstrap  *bootstrap.Cluster
-	recoverer  recoverer.Hooks
-	allServing allServing
-	stuck      []string                // hosts whose members were seen not to serve while the drill settled
-	ports      []harness.PortTry       // results of probing the members' ports before the fault
-	abort      context.CancelCauseFunc // ends the drill, see abortWith
+	site                  *site.Site
+	recorder              *record.Recorder
+	private               *privatedir.Dir // nil: the cluster's data may be stored in the run directory
+	scenario              harness.Scenario
+	opts                  Options
+	plan                  plan
+	machine               *hardware.Watch
+	otherLoad             *otherload.Meter
+	ledger                *ledger.Writer
+	traffic               *workload.Traffic // nil: not started, or stopped
+	bootstrap             *bootstrap.Cluster
+	recoverer             recoverer.Hooks
+	allServing            allServing
+	unconfirmedRedundancy time.Duration           // since when all members have served, if their hashes are still to be compared
+	stuck                 []string                // hosts whose members were seen not to serve while the drill settled
+	ports                 []harness.PortTry       // results of probing the members' ports before the fault
+	abort                 context.CancelCauseFunc // ends the drill, see abortWith
 
 	applications []application
 	revisions    revisiongap.Watch
@@ -83,6 +86,7 @@ func newDrill(p plan, o Options) *drill {
 	d.recorder.Output = newOutputFilter(p, o)
 	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
 	d.site.Cluster.Keep = o.Keep
+	d.site.Backups.Once = o.RestoreOnly
 
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
 	preload := bootstrap.Preload{Generated: generated, From: o.PreloadFrom, Info: o.PreloadInfo, Aged: p.isAged()}
@@ -97,6 +101,8 @@ func newDrill(p plan, o Options) *drill {
 // run is Run for a drill that was planned.
 func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Report, err error) {
 	ctx, d.abort = context.WithCancelCause(ctx)
+	d.otherLoad = otherload.Open(rt.Name())
+	defer d.otherLoad.Close()
 	kept := false
 	defer func() {
 		if p := recover(); p != nil {
@@ -214,10 +220,15 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		if err := d.checkSpaceForBackups(); err != nil {
 			return err
 		}
-		if err := d.bootstrap.SetQuota(d.writtenUntilStrike()); err != nil {
+		if err := d.bootstrap.SetQuota(ctx, d.writtenUntilStrike()); err != nil {
+			return err
+		}
+		if err := d.checkDatabaseFits(ctx, rt); err != nil {
 			return err
 		}
 	}
+	d.plan.within += d.timeForRestore()
+	steps.Within = d.plan.within
 
 	d.plan.learnSecrets(&d.recorder.Passwords)
 	rerun, err := d.rerunCommand()
@@ -279,7 +290,7 @@ func (p *plan) cluster() site.Cluster {
 // close tears everything down, and joins any errors to the drill's error, why. It uses its own deadline, because the caller's
 // context may have ended.
 func (d *drill) close(kept bool, why error) error {
-	ctx, cancel := context.WithTimeout(context.Background(), closeDeadline)
+	ctx, cancel := context.WithTimeout(context.Background(), closeDeadline+d.recorder.Slack(closeDeadline))
 	defer cancel()
 
 	errs := []error{d.recoverer.Close()}

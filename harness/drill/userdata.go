@@ -18,6 +18,9 @@ func (o *Options) hasUserData() bool { return o.PreloadFrom != "" && o.PreloadIn
 // data.
 func (o *Options) protectsData() bool { return o.hasUserData() && !o.Keep }
 
+// discardsData reports whether the cluster's data is too private or too large to stay in the run directory without Keep.
+func (o *Options) discardsData() bool { return o.PreloadFrom != "" || o.RestoreOnly }
+
 // newOutputFilter returns the filter for the output of programs, or nil if the drill may store all of it.
 func newOutputFilter(p plan, o Options) *withhold.Filter {
 	if !o.protectsData() || o.ShowOutput {
@@ -72,7 +75,7 @@ func (d *drill) removeData(kept bool) error {
 	if d.private != nil {
 		errs = append(errs, d.private.Remove())
 	}
-	if d.recorder.Dir != "" && d.opts.PreloadFrom != "" && !kept {
+	if d.recorder.Dir != "" && d.opts.discardsData() && !kept {
 		errs = append(errs, os.RemoveAll(filepath.Join(d.recorder.Dir, record.BackupsDir)))
 	}
 	return errors.Join(errs...)

@@ -8,14 +8,14 @@ import (
 	"runtime"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"go.etcd.io/etcd/api/v3/mvccpb"
-	clientv3 "go.etcd.io/etcd/client/v3"
-
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -58,10 +58,11 @@ func Verify(ctx context.Context, source Target, targets []Target, prefix string,
 		if v.Revision, err = currentRevision(ctx, c, source); err != nil {
 			return err
 		}
+		slack := slackOf(ctx, c, source)
 		var hashing crew.Crew
-		hashing.Go(func() { v.Hashes = hashes(ctx, targets, v.Revision, hashesDuringDump, hashTimeout) })
+		hashing.Go(func() { v.Hashes = hashes(ctx, targets, v.Revision, hashesDuringDump, hashTimeout+slack) })
 		defer hashing.Wait() // even if the sink panics
-		v.Dataset, err = dump(ctx, c, source, v.Revision, prefix, into)
+		v.Dataset, err = dump(ctx, c, source, v.Revision, stallTimeout+slack, prefix, into)
 		return err
 	})
 	return v, err
@@ -75,7 +76,7 @@ func Dump(ctx context.Context, t Target, prefix string, into Sink) (revision int
 		if revision, err = currentRevision(ctx, c, t); err != nil {
 			return err
 		}
-		data, err = dump(ctx, c, t, revision, prefix, into)
+		data, err = dump(ctx, c, t, revision, stallTimeout, prefix, into)
 		return err
 	})
 	return revision, data, err
@@ -83,7 +84,7 @@ func Dump(ctx context.Context, t Target, prefix string, into Sink) (revision int
 
 // currentRevision returns the cluster's current revision, using a linearizable read.
 func currentRevision(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, lateTimeout)
 	defer cancel()
 	resp, err := c.Get(ctx, "\x00", clientv3.WithCountOnly())
 	if err != nil {
@@ -92,7 +93,19 @@ func currentRevision(ctx context.Context, c *clientv3.Client, t Target) (int64, 
 	return resp.Header.Revision, nil
 }
 
-func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, prefix string, into Sink) (harness.Dataset, error) {
+// slackOf returns the additional time that a member needs for its hash. Reads can be blocked for as long, behind a commit that
+// waits for the hash.
+func slackOf(ctx context.Context, c *clientv3.Client, t Target) time.Duration {
+	ctx, cancel := context.WithTimeout(ctx, lateTimeout)
+	defer cancel()
+	says, err := c.Status(ctx, t.Endpoint)
+	if err != nil {
+		return 0 // the request that follows reports the problem
+	}
+	return dbsize.Slack(says.DbSize)
+}
+
+func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, timeout time.Duration, prefix string, into Sink) (harness.Dataset, error) {
 	digest := NewDigest()
 	witnesses := 0
 	damaged := ""
@@ -135,7 +148,7 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 		}
 		return nil
 	}
-	if err := readAll(ctx, c, t, revision, take); err != nil {
+	if err := readAll(ctx, c, t, revision, timeout, take); err != nil {
 		return harness.Dataset{}, err
 	}
 	data := digest.Sum()
@@ -148,11 +161,11 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 	return data, nil
 }
 
-// readAll reads every key at one revision, in byte order.
-func readAll(ctx context.Context, c *clientv3.Client, t Target, revision int64, take func([]*mvccpb.KeyValue) error) error {
-	streamed, err := stream(ctx, c, revision, take)
+// readAll reads every key at one revision, in byte order. timeout limits each wait for the next keys.
+func readAll(ctx context.Context, c *clientv3.Client, t Target, revision int64, timeout time.Duration, take func([]*mvccpb.KeyValue) error) error {
+	streamed, err := stream(ctx, c, revision, timeout, take)
 	if err == nil && !streamed {
-		err = pages(ctx, c, revision, take)
+		err = pages(ctx, c, revision, timeout, take)
 	}
 	if err != nil {
 		return fmt.Errorf("read all keys from %s at revision %d: %w", t.Host, revision, err)
@@ -161,10 +174,10 @@ func readAll(ctx context.Context, c *clientv3.Client, t Target, revision int64, 
 }
 
 // stream reads all keys in one stream. streamed is false if the member is older than 3.7 and cannot do that.
-func stream(ctx context.Context, c *clientv3.Client, revision int64, take func([]*mvccpb.KeyValue) error) (streamed bool, err error) {
+func stream(ctx context.Context, c *clientv3.Client, revision int64, timeout time.Duration, take func([]*mvccpb.KeyValue) error) (streamed bool, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	stalled := time.AfterFunc(stallTimeout, func() { cancel(fmt.Errorf("no key was received for %s", stallTimeout)) })
+	stalled := time.AfterFunc(timeout, func() { cancel(fmt.Errorf("no key was received for %s", timeout)) })
 	defer stalled.Stop()
 	chunks, err := c.GetStream(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithRev(revision), clientv3.WithSerializable())
 	if err != nil {
@@ -188,7 +201,7 @@ func stream(ctx context.Context, c *clientv3.Client, revision int64, take func([
 			}
 			return true, err
 		}
-		stalled.Reset(stallTimeout)
+		stalled.Reset(timeout)
 		if err := take(chunk.Kvs); err != nil {
 			return true, err
 		}
@@ -204,9 +217,9 @@ func stream(ctx context.Context, c *clientv3.Client, revision int64, take func([
 }
 
 // pages reads all keys page by page, pinned to one revision.
-func pages(ctx context.Context, c *clientv3.Client, revision int64, take func([]*mvccpb.KeyValue) error) error {
+func pages(ctx context.Context, c *clientv3.Client, revision int64, timeout time.Duration, take func([]*mvccpb.KeyValue) error) error {
 	for from, limit := "\x00", int64(256); ; {
-		kvs, more, err := page(ctx, c, from, revision, limit)
+		kvs, more, err := page(ctx, c, from, revision, limit, timeout)
 		if err != nil {
 			return err
 		}
@@ -225,8 +238,8 @@ func pages(ctx context.Context, c *clientv3.Client, revision int64, take func([]
 	}
 }
 
-func page(ctx context.Context, c *clientv3.Client, from string, revision, limit int64) (kvs []*mvccpb.KeyValue, more bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, stallTimeout)
+func page(ctx context.Context, c *clientv3.Client, from string, revision, limit int64, timeout time.Duration) (kvs []*mvccpb.KeyValue, more bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	resp, err := c.Get(ctx, from, clientv3.WithFromKey(), clientv3.WithRev(revision), clientv3.WithSerializable(), clientv3.WithLimit(limit))
 	if err != nil {

@@ -17,7 +17,7 @@ func Keys(ctx context.Context, t Target, revision int64, take func(key []byte, v
 // KeyValues is Keys with the values, which take must not keep either.
 func KeyValues(ctx context.Context, t Target, revision int64, take func(key, value []byte) error) error {
 	return withClient([]Target{t}, func(c *clientv3.Client) error {
-		return readAll(ctx, c, t, revision, func(kvs []*mvccpb.KeyValue) error {
+		return readAll(ctx, c, t, revision, stallTimeout, func(kvs []*mvccpb.KeyValue) error {
 			for _, kv := range kvs {
 				if err := take(kv.Key, kv.Value); err != nil {
 					return err

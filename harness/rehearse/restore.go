@@ -25,15 +25,21 @@ const (
 	token        = "firedrill-rehearsal"
 )
 
+// checkDiskSpace returns an error if the hosts use our disk, and it is too small for them.
+func (r *rehearsal) checkDiskSpace(ctx context.Context, rt harness.Runtime) error {
+	const walBytes = 128 << 20
+	if !optional.UsesTempDisk(ctx, rt) {
+		return nil
+	}
+	each := r.report.Source.Bytes + walBytes
+	if rt.Name() != "process" { // only processes get a link to the snapshot
+		each += r.report.Source.Bytes
+	}
+	return snapshot.HasRoom(r.scratch, int64(len(r.plan.hosts))*each)
+}
+
 // restore restores the snapshot on all hosts at once, and starts a cluster from it.
 func (r *rehearsal) restore(ctx context.Context) error {
-	if r.report.Runtime == "process" { // its hosts share our disk
-		const walBytes = 128 << 20
-		if err := snapshot.HasRoom(r.scratch, int64(len(r.members))*(r.report.Source.Bytes+walBytes)); err != nil {
-			return err
-		}
-	}
-
 	// The quota is a flag of the members, and not in the snapshot.
 	if flag := harness.RaisedQuota(r.plan.args, r.report.Source.Bytes); flag != "" {
 		r.plan.args = append(r.plan.args, flag)
@@ -50,6 +56,7 @@ func (r *rehearsal) restore(ctx context.Context) error {
 	}
 
 	r.say(harness.StepEvent, "", "restoring the snapshot on %s", words.Count(len(r.members), "host"))
+	defer parallel.InBackground(ctx, r.otherLoad.Measure)()
 	r.restoreBegun = time.Now()
 	r.seen.restoreBegan = r.restoreBegun.Sub(r.start)
 	err := parallel.Do(r.members, func(m *member) error { return r.restoreOn(ctx, m) })

@@ -16,8 +16,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
+	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/otherload"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -33,9 +37,6 @@ const (
 	closeDeadline   = 60 * time.Second // tear down, also after Ctrl-C
 )
 
-// minThroughput is the speed, in bytes per second, by which deadlines grow with a snapshot.
-const minThroughput = 32 << 20
-
 // rehearsal is the state of one call of Run.
 type rehearsal struct {
 	o     Options
@@ -43,6 +44,7 @@ type rehearsal struct {
 	start time.Time
 	abort context.CancelCauseFunc // ends the rehearsal because firedrill itself failed
 
+	otherLoad    *otherload.Meter
 	scratch      *os.File // our own copy of the snapshot, while it is needed
 	rack         harness.Rack
 	members      []*member
@@ -52,7 +54,8 @@ type rehearsal struct {
 	authority   *pki.Authority // the CA that issues the certificates
 	certificate pki.Pair       // the client certificate
 
-	progress sync.Mutex // held while progress is reported
+	progress sync.Mutex    // held while progress is reported
+	lastSaid time.Duration // when it was last reported
 	report   reports.Rehearsal
 	seen     seen
 }
@@ -80,6 +83,8 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 	watch := hardware.Begin(os.TempDir(), func() time.Duration { return time.Since(r.start) }, func(err error) { r.abort(err) })
 	finishWatch := sync.OnceValue(func() harness.MachineRecord { return watch.Finish(os.TempDir()) })
 	defer finishWatch()
+	r.otherLoad = otherload.Open(rt.Name())
+	defer r.otherLoad.Close()
 
 	defer func() {
 		if p := recover(); p != nil {
@@ -113,6 +118,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 		}
 	}
 
+	r.noteOtherLoad()
 	r.report.Findings = r.judge()
 	r.report.Verdict = harness.Judge(r.report.Findings, false)
 	hasAuth := r.report.Snapshot != nil && r.report.Snapshot.Auth
@@ -131,6 +137,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 
 // run runs the phases of a rehearsal in order.
 func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
+	defer parallel.InBackground(ctx, r.showProgress)()
 	if err := r.prepareAPIServer(ctx); err != nil {
 		return err
 	}
@@ -152,6 +159,9 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 		return nil
 	}
 
+	if err := r.checkDiskSpace(ctx, rt); err != nil {
+		return err
+	}
 	if err := r.provision(ctx, rt); err != nil {
 		return err
 	}
@@ -208,7 +218,7 @@ func (r *rehearsal) discard() error {
 // scaled extends a limit for a large snapshot, and for the members' settings.
 func (r *rehearsal) scaled(limit time.Duration) time.Duration {
 	members := pace.Of(slices.Repeat([][]string{r.plan.args}, len(r.plan.hosts))...)
-	return limit + time.Duration(r.report.Source.Bytes/minThroughput)*time.Second + members.Slack()
+	return limit + dbsize.Slack(r.report.Source.Bytes) + members.Slack()
 }
 
 // within returns a context with a time limit. Its cause names the limit.
@@ -226,7 +236,32 @@ func (r *rehearsal) say(kind harness.EventKind, host, format string, args ...any
 	}
 	r.progress.Lock()
 	defer r.progress.Unlock()
-	r.o.Progress(harness.Event{At: time.Since(r.start), Kind: kind, Host: host, Text: fmt.Sprintf(format, args...)})
+	r.lastSaid = time.Since(r.start)
+	r.o.Progress(harness.Event{At: r.lastSaid, Kind: kind, Host: host, Text: fmt.Sprintf(format, args...)})
+}
+
+// showProgress breaks a long silence, until ctx is done.
+func (r *rehearsal) showProgress(ctx context.Context) {
+	for wait.For(ctx, time.Second) == nil {
+		r.progress.Lock()
+		silence := time.Since(r.start) - r.lastSaid
+		r.progress.Unlock()
+		if silence >= dbsize.ProgressInterval {
+			r.say(harness.StepEvent, "", "still running")
+		}
+	}
+}
+
+// noteOtherLoad adds a note if other programs have slowed the restore down.
+func (r *rehearsal) noteOtherLoad() {
+	others := r.otherLoad.Load()
+	why := others.Warning()
+	if d := r.delayInRecovery(); why == "" && !others.IsQuiet() && d.Lost+d.Slowed > r.seen.waited/2 {
+		why = d.String()
+	}
+	if why != "" && !r.restoreBegun.IsZero() {
+		r.note("timing is unreliable, but data checks are not affected: %s", why)
+	}
 }
 
 // milliseconds rounds up, because 0 means that something did not happen.

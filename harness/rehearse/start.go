@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
@@ -45,9 +46,13 @@ func (r *rehearsal) startCluster(ctx context.Context) error {
 	defer stop()
 	var revision int64
 	var writeErr error
-	writer.Go(func() { revision, writeErr = r.firstWrite(writing) })
+	written := make(chan struct{})
+	writer.Go(func() {
+		defer close(written)
+		revision, writeErr = r.firstWrite(writing)
+	})
 
-	if err := parallel.Do(r.members, func(m *member) error { return r.awaitMember(ctx, m) }); err != nil {
+	if err := parallel.Do(r.members, func(m *member) error { return r.awaitMember(ctx, m, written) }); err != nil {
 		return err
 	}
 	r.recordRecovery(ctx)
@@ -71,8 +76,8 @@ func (r *rehearsal) serverFlags(m *member) []string {
 }
 
 // awaitMember waits until a member serves and has returned its hash. If it does not, the member's record says why. An error
-// means that firedrill itself failed.
-func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
+// means that firedrill itself failed. written is closed after the first write.
+func (r *rehearsal) awaitMember(ctx context.Context, m *member, written <-chan struct{}) error {
 	ctx, cancel := within(ctx, r.scaled(serveDeadline))
 	defer cancel()
 
@@ -85,6 +90,13 @@ func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 
 	var hashing crew.Crew
 	hash := func() {
+		if dbsize.IsLarge(r.report.Source.Bytes) {
+			select {
+			case <-written:
+			case <-time.After(writeDeadline):
+			case <-ctx.Done():
+			}
+		}
 		begun := time.Now()
 		m.hash = r.hashes(ctx, m)[0]
 		if m.hash.Error == "" {
@@ -92,7 +104,7 @@ func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 		}
 	}
 	if !r.byPassword() {
-		hashing.Go(hash) // a hash needs no leader, so it is computed during the election
+		hashing.Go(hash) // a hash needs no leader, so a small one is computed during the election
 	}
 	err := awaitRead(ctx, r.client, m, "serves requests")
 	if r.byPassword() && err == nil {

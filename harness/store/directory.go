@@ -54,6 +54,18 @@ func (d *directory) Close() error   { return d.root.Close() }
 func (d *directory) on(doing, name string) (attempt, error) { return on(doing, d.path, name) }
 
 func (d *directory) Put(ctx context.Context, name string, size int64, content io.ReaderAt) (Object, error) {
+	return d.put(ctx, name, size, func(a attempt, draft string) (string, error) { return d.write(ctx, a, draft, size, content) })
+}
+
+// Move is Put without a copy, for a file on the same file system whose SHA-256 is known. The file is not synced.
+func (d *directory) Move(ctx context.Context, name string, size int64, file, sum string) (Object, error) {
+	return d.put(ctx, name, size, func(_ attempt, draft string) (string, error) {
+		return sum, os.Rename(file, filepath.Join(d.path, draft))
+	})
+}
+
+// put stores the file that create makes.
+func (d *directory) put(ctx context.Context, name string, size int64, create func(a attempt, draft string) (sum string, err error)) (Object, error) {
 	a, err := d.on("put", name)
 	if err != nil {
 		return Object{}, err
@@ -66,7 +78,7 @@ func (d *directory) Put(ctx context.Context, name string, size int64, content io
 		return Object{}, a.failed(err)
 	}
 	draft := path.Join(parent, "."+path.Base(name)+"."+rand.Text())
-	sum, err := d.write(ctx, a, draft, size, content)
+	sum, err := create(a, draft)
 	if err == nil {
 		text := sum + "  " + path.Base(name) + "\n"
 		_, err = d.write(ctx, a, draft+sumSuffix, int64(len(text)), strings.NewReader(text))

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,7 +12,7 @@ import (
 )
 
 // outcome describes the result of a run in one line.
-func outcome(r policy.Run) string {
+func outcome(r policy.Run, measuresLoss bool) string {
 	took := seconds(r.Took)
 	if r.Broke != "" {
 		return fmt.Sprintf("firedrill failed after %s, and nothing was measured: %s", took, words.FirstLine(r.Broke))
@@ -23,6 +24,7 @@ func outcome(r policy.Run) string {
 		parts = append(parts, "no recovery was observed")
 	}
 	switch {
+	case !measuresLoss:
 	case r.Loss == nil:
 		parts = append(parts, "loss unknown")
 	case r.Loss.Undecided():
@@ -85,7 +87,9 @@ func summarizeRuns(r policy.Result) string {
 	if never > 0 {
 		text += fmt.Sprintf("; %d with no observed recovery", never)
 	}
-	text += fmt.Sprintf("; worst loss %s", seconds(lost))
+	if slices.ContainsFunc(r.Runs, func(run policy.Run) bool { return run.Loss != nil }) {
+		text += fmt.Sprintf("; worst loss %s", seconds(lost))
+	}
 	if exceeded > 0 {
 		text += fmt.Sprintf("; %d lost more than expected", exceeded)
 	}

@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -58,7 +60,7 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 				return err
 			}
 		}
-		say("  " + outcome(r))
+		say("  " + outcome(r, b.head.MeasuresLoss(t.Point)))
 		broken++
 		if r.Broke == "" {
 			broken = 0
@@ -97,5 +99,12 @@ func (b *Book) runTask(ctx context.Context, t task, drill Drill) (policy.Run, er
 	b.head.VersionMismatch = cmp.Or(report.VersionMismatch, b.head.VersionMismatch)
 	r := policy.Plan{Policy: b.head.Policy, Sweep: b.head.Sweep}.NewRun(t.Point, t.number, report, took)
 	r.Seed = t.seed
+	if !b.head.MeasuresLoss(t.Point) {
+		r.Loss = nil // it shows how long the drill prepared the fault, and nothing about the policy
+	}
+	isAdded := !slices.Contains(b.head.Sweep.Sizes, t.Size)
+	if isAdded && b.head.OwnData != nil && r.Verdict == harness.Violated {
+		r.Verdict = harness.Inconclusive // the recovery may depend on the user's keys, which this drill did not have
+	}
 	return r, nil
 }

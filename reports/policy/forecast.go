@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"cmp"
 	"math"
 	"time"
 )
@@ -33,8 +34,12 @@ func (p Plan) Forecast(untried []Untried) Forecast {
 	// Two backups are taken, the first at once, and the fault comes at any moment of the interval after the second.
 	wait := p.Sweep.Scaled(p.Policy.Interval) * 3 / 2
 	f.Strike = wait.Milliseconds()
-	for _, point := range (Result{Sweep: p.Sweep, Untried: untried}).Points() {
-		took := wait + drillTakes + time.Duration(float64(point.Size)/gib*float64(timePerGiB))
+	planned := Result{Sweep: p.Sweep, Untried: untried, LossSize: p.Sweep.LossSize()}
+	for _, point := range planned.Points() {
+		took := drillTakes + time.Duration(float64(point.Size)/gib*float64(timePerGiB))
+		if planned.MeasuresLoss(point) {
+			took += wait
+		}
 		if point.Procedure == p.Sweep.Runbook.Name() {
 			took += hostsTake
 			if p.Sweep.Runbook.Kubernetes {
@@ -66,7 +71,7 @@ func (s Sweep) suitableInterval() time.Duration {
 	for _, size := range s.Sizes {
 		largest = max(largest, size)
 	}
-	return interval + time.Duration(largest/bytesPerSecond)*time.Second
+	return interval + time.Duration(cmp.Or(s.LossSize(), largest)/bytesPerSecond)*time.Second
 }
 
 // SuitableTimeScale returns a time scale that shortens the drills as far as the size of their backups allows. It prefers an

@@ -15,6 +15,9 @@ func (r Result) Notes() []string {
 	if note := r.unexercised(); note != "" {
 		notes = append(notes, note)
 	}
+	if note := r.largeDrills(); note != "" {
+		notes = append(notes, note)
+	}
 	for _, u := range r.Untried {
 		notes = append(notes, u.String())
 	}

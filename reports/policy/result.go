@@ -40,6 +40,8 @@ type Result struct {
 	OwnData *OwnData `json:"own_data,omitempty"`
 	// DiskSpeed was measured when the sweep began. It is nil for hosts in pods, and in sweeps of older versions.
 	DiskSpeed *reports.DiskSpeed `json:"disk_speed,omitempty"`
+	// LossSize is the largest database whose drills measure the data loss; 0: all do. Points adds it if Sweep.Sizes lacks it.
+	LossSize Size `json:"loss_size_bytes,omitempty"`
 	// Untried lists the combinations that have no drill. The Points method excludes them.
 	Untried []Untried `json:"untried,omitempty"`
 
@@ -72,6 +74,7 @@ func (u Untried) String() string {
 
 // Points are the combinations of the sweep that are tried, in its order.
 func (r Result) Points() []Point {
+	r.Sweep.Sizes = r.sizes()
 	return slices.DeleteFunc(r.Sweep.Points(), func(p Point) bool {
 		return slices.ContainsFunc(r.Untried, func(u Untried) bool { return u.Procedure == p.Procedure && u.Members == p.Members })
 	})

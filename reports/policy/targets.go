@@ -182,7 +182,7 @@ func (r Result) judgeBound() Verdict {
 			words.Count(undecided, "run"))
 		return v
 	}
-	if why := r.missing(Run.judged, func(run Run) bool { return run.Loss != nil }); why != "" {
+	if why := r.missing(Run.judged, func(run Run) bool { return run.Loss != nil || !r.MeasuresLoss(run.Point) }); why != "" {
 		v.Detail = why
 		return v
 	}

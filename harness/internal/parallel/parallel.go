@@ -1,6 +1,7 @@
 package parallel
 
 import (
+	"context"
 	"errors"
 
 	"github.com/etcd-firedrill/firedrill/harness/crew"
@@ -24,3 +25,14 @@ func Map[In, Out any](items []In, do func(In) Out) []Out {
 
 // Do is Map for a function that returns only an error. It joins the errors.
 func Do[In any](items []In, do func(In) error) error { return errors.Join(Map(items, do)...) }
+
+// InBackground starts do. The returned function ends its context, and waits for it.
+func InBackground(ctx context.Context, do func(context.Context)) (end func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running crew.Crew
+	running.Go(func() { do(ctx) })
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}

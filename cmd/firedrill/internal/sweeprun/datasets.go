@@ -17,10 +17,16 @@ type dataKind struct {
 	valueSize int
 }
 
-// datasetFile is a snapshot that drills start from.
+func (k dataKind) String() string {
+	return fmt.Sprintf("a database of %s with values of %d bytes", k.size, k.valueSize)
+}
+
+// datasetFile is a snapshot that drills start from. A large one has only its number of keys: each drill generates it, so that it
+// takes no space during the restore.
 type datasetFile struct {
 	path string
 	info *dataset.Info
+	keys int
 }
 
 // datasetSeed is the seed of every dataset, so that one drill can be repeated on the same data.
@@ -31,25 +37,24 @@ func (s *Sweep) datasetsDir() string { return filepath.Join(s.Dir, "datasets") }
 
 // makeDatasets writes a snapshot for each kind of database, unless the user has given one.
 func (s *Sweep) makeDatasets(ctx context.Context) error {
-	if s.Snapshot != nil {
-		return nil
-	}
 	s.datasets = map[dataKind]datasetFile{}
 	begun := time.Now()
 	for _, p := range s.points() {
-		if kind := (dataKind{p.Size, p.ValueSize}); s.datasets[kind].path == "" {
-			what := fmt.Sprintf("a database of %s with values of %d bytes", p.Size, p.ValueSize)
-			s.say("generating " + what)
-			if err := s.makeDataset(ctx, kind); err != nil {
-				return fmt.Errorf("generate %s: %w", what, err)
-			}
+		kind := dataKind{p.Size, p.ValueSize}
+		if _, exists := s.datasets[kind]; exists || s.usesSnapshot(p) {
+			continue
+		}
+		if err := s.makeDataset(ctx, kind, s.isRestoreOnly(p)); err != nil {
+			return fmt.Errorf("generate %s: %w", kind, err)
 		}
 	}
-	s.say(fmt.Sprintf("datasets generated in %.1f s", time.Since(begun).Seconds()))
+	if len(s.datasets) > 0 {
+		s.say(fmt.Sprintf("datasets generated in %.1f s", time.Since(begun).Seconds()))
+	}
 	return nil
 }
 
-func (s *Sweep) makeDataset(ctx context.Context, kind dataKind) error {
+func (s *Sweep) makeDataset(ctx context.Context, kind dataKind, isLarge bool) error {
 	if err := os.MkdirAll(s.datasetsDir(), 0o700); err != nil {
 		return err
 	}
@@ -57,6 +62,12 @@ func (s *Sweep) makeDataset(ctx context.Context, kind dataKind) error {
 	if err != nil {
 		return err
 	}
+	if isLarge {
+		s.datasets[kind] = datasetFile{keys: keys}
+		return nil
+	}
+
+	s.say("generating " + kind.String())
 	path := filepath.Join(s.datasetsDir(), fmt.Sprintf("%d-%d.db", int64(kind.size), kind.valueSize))
 	info, err := dataset.Write(ctx, path, dataset.Spec{Keys: keys, ValueSize: kind.valueSize, Seed: datasetSeed})
 	if err != nil {
@@ -66,7 +77,7 @@ func (s *Sweep) makeDataset(ctx context.Context, kind dataKind) error {
 	if err != nil {
 		return err
 	}
-	s.datasets[kind] = datasetFile{path, &info}
+	s.datasets[kind] = datasetFile{path: path, info: &info}
 	s.say(fmt.Sprintf("a database of %s: %d keys with values of %d bytes, actual size %s", kind.size, keys, kind.valueSize, policy.Size(bytes)))
 	return nil
 }

@@ -2,6 +2,7 @@ package sweeprun
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -24,8 +26,16 @@ const (
 )
 
 // checkDiskSpace returns an error if the largest drill does not fit on the disks, because etcd does not handle a full
-// disk well. hostsDir is "" if it is unknown.
-func (s *Sweep) checkDiskSpace(hostsDir string) error { return s.diskNeeds(hostsDir).short() }
+// disk well. The hosts count if they are known to share a disk with one of our directories.
+func (s *Sweep) checkDiskSpace(ctx context.Context, rt harness.Runtime) error {
+	containers, inContainers := rt.(*container.Runtime)
+	for _, dir := range []string{os.TempDir(), s.Dir} {
+		if rt.Name() == "process" || (inContainers && containers.UsesDiskOf(ctx, dir)) {
+			return s.diskNeeds(dir).short()
+		}
+	}
+	return s.diskNeeds("").short()
+}
 
 // DiskSpace returns the space that the largest drill needs, and an error if that does not fit. It assumes that the hosts are on
 // the disk of the temporary directory.
@@ -37,29 +47,49 @@ func (s *Sweep) DiskSpace() (total policy.Size, err error) {
 	return total, needs.short()
 }
 
+// copiesOnHosts returns how many copies of the database the machines of a drill hold at once.
+func (s *Sweep) copiesOnHosts(p policy.Point) int {
+	if !s.isRunbook(p.Procedure) {
+		// Each host stores the snapshot and the restored database. One host also keeps its old database.
+		return 2*p.Members + 1
+	}
+	// Each host has the backup, the runbook's copy of it and the restored database. The workstation has the backup.
+	copies := 3*p.Members + 1
+	if !s.isRestoreOnly(p) {
+		return copies + p.Members + 1 // for an older backup
+	}
+	if s.Plan.Sweep.Runbook.Disaster == "quorum-lost" {
+		copies += p.Members / 2 // the survivors keep their old data
+	}
+	return copies
+}
+
+// backupsOf returns how many backups the store of a drill holds at once.
+func (s *Sweep) backupsOf(p policy.Point) int {
+	if s.isRestoreOnly(p) {
+		return 1
+	}
+	if count := s.Plan.Policy.Retention.Count; count > 0 {
+		return min(backupsAtOnce, count+1)
+	}
+	return backupsAtOnce
+}
+
+// diskNeeds returns the space for the largest drill. hostsDir is "" if the hosts' disk is unknown.
 func (s *Sweep) diskNeeds(hostsDir string) disks {
-	var largest policy.Size
-	var hosts, datasets int64
+	var largest, hosts, backups, datasets int64
 	counted := map[dataKind]bool{}
 	for _, p := range s.points() {
-		largest = max(largest, p.Size)
-		// Each host stores the snapshot and the restored database. One host also keeps its old database.
-		copies := 2*p.Members + 1
-		if s.isRunbook(p.Procedure) {
-			// With a runbook, each host also keeps its old data and the runbook's copy of the snapshot. The workstation and the
-			// backup job have one copy each.
-			copies = 4*p.Members + 2
-		}
-		hosts = max(hosts, int64(copies)*int64(p.Size)+int64(p.Members)*walBytes)
-		if of := (dataKind{p.Size, p.ValueSize}); !counted[of] {
+		size := int64(p.Size)
+		largest = max(largest, size)
+		hosts = max(hosts, int64(s.copiesOnHosts(p))*size+int64(p.Members)*walBytes)
+		backups = max(backups, int64(s.backupsOf(p))*size)
+		if of := (dataKind{p.Size, p.ValueSize}); !counted[of] && !s.isRestoreOnly(p) {
 			counted[of] = true
-			datasets += int64(p.Size)
+			datasets += size
 		}
 	}
-	backups := backupsAtOnce * int64(largest)
-	if count := int64(s.Plan.Policy.Retention.Count); count > 0 {
-		backups = min(backups, (count+1)*int64(largest))
-	}
+
 	disks := disks{}
 	dataDir := s.Dir
 	if s.Snapshot != nil {
@@ -68,7 +98,7 @@ func (s *Sweep) diskNeeds(hostsDir string) disks {
 	disks.need(dataDir, datasets, "the datasets")
 	store := s.Plan.Policy.Store
 	if store != "" {
-		disks.need(dataDir, 2*int64(largest), "backups in transit")
+		disks.need(dataDir, 2*largest, "backups in transit")
 	}
 	if !harness.InS3(store) {
 		disks.need(cmp.Or(strings.TrimPrefix(store, "file://"), dataDir), backups, "the backups of a drill")

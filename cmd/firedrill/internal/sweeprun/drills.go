@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
@@ -85,8 +86,23 @@ func (s *Sweep) planJobs(recoveries map[string]harness.Scenario) error {
 }
 
 // points returns the configurations to run.
-func (s *Sweep) points() []policy.Point {
-	return policy.Result{Sweep: s.Plan.Sweep, Untried: s.Untried}.Points()
+func (s *Sweep) points() []policy.Point { return s.planned().Points() }
+
+// planned returns a result that has only the configurations. A resumed sweep measures the loss as it did before.
+func (s *Sweep) planned() policy.Result {
+	r := policy.Result{Sweep: s.Plan.Sweep, Untried: s.Untried, LossSize: s.Plan.Sweep.LossSize()}
+	if s.Stored != nil {
+		r.LossSize = s.Stored.LossSize
+	}
+	return r
+}
+
+// isRestoreOnly reports whether the drills of a configuration have drill.Options.RestoreOnly.
+func (s *Sweep) isRestoreOnly(p policy.Point) bool { return !s.planned().MeasuresLoss(p) }
+
+// usesSnapshot reports whether the drills of a configuration start from the user's snapshot.
+func (s *Sweep) usesSnapshot(p policy.Point) bool {
+	return s.Plan.Sweep.PreloadFrom != "" && slices.Contains(s.Plan.Sweep.Sizes, p.Size)
 }
 
 // whyUnsuited returns why a scenario cannot be run with so many members, "" if it can.
@@ -100,6 +116,9 @@ func (s *Sweep) whyUnsuited(sc harness.Scenario, members int) string {
 	return ""
 }
 
+// retryInterval is how soon a drill with a single backup repeats one that has failed.
+const retryInterval = 10 * time.Second
+
 // addPolicy applies the policy to a drill. It sets the backup schedule, sped up by the time scale, adds a check that the data
 // loss is consistent with that schedule, and adjusts the deadline to the database size.
 func (s *Sweep) addPolicy(j *batch.Job, p policy.Point) {
@@ -109,7 +128,12 @@ func (s *Sweep) addPolicy(j *batch.Job, p policy.Point) {
 	o.BackupKeep = harness.Retention{Count: retention.Count, Age: s.Plan.Sweep.Scaled(retention.Age)}
 	o.BackupUnverified = s.Plan.Policy.Verify == policy.VerifyNone
 	o.StoreCleared = !s.KeepBackups
-	o.Promises = []harness.Check{check.LossWithinPolicy{Interval: o.BackupEvery}}
+	if s.isRestoreOnly(p) {
+		o.RestoreOnly = true
+		o.BackupEvery = min(o.BackupEvery, retryInterval)
+	} else {
+		o.Promises = []harness.Check{check.LossWithinPolicy{Interval: o.BackupEvery}}
+	}
 
 	usual := j.Scenario.Within
 	if s.isRunbook(p.Procedure) {
@@ -131,9 +155,13 @@ func (s *Sweep) runDrill(ctx context.Context, rt harness.Runtime, p policy.Point
 	o.Seed = seed
 	o.Rerun = s.Rerun(s.planOfOne(p, seed))
 	o.Progress = s.showStage()
+	if o.RestoreOnly {
+		o.Progress = s.sayPhase
+	}
 	if data, isGenerated := s.datasets[dataKind{p.Size, p.ValueSize}]; isGenerated {
 		o.PreloadFrom = data.path
 		o.PreloadInfo = data.info
+		o.PreloadKeys = data.keys
 	} else {
 		o.Warn = s.Console.WarnOnce
 	}
@@ -155,8 +183,10 @@ func (s *Sweep) planOfOne(p policy.Point, seed int64) policy.Plan {
 	one.Members = []int{p.Members}
 	one.Runs = 1
 	one.Seed = seed
-	if one.PreloadFrom != "" {
+	if s.usesSnapshot(p) {
 		one.Sizes = nil
+	} else {
+		one.PreloadFrom = ""
 	}
 
 	if s.isRunbook(p.Procedure) {

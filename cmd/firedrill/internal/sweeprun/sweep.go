@@ -67,13 +67,13 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 	book, err := open(s.Dir, policy.Result{
 		Firedrill: s.versions(), Started: time.Now().UTC().Truncate(time.Second), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
 		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.EtcdArgs, Policy: s.Plan.Policy, Sweep: s.StoredPlan().Sweep, Untried: s.Untried,
-		EtcdRelease: s.Hosts.Etcd.Version, RunbookSHA256: checksum, OwnData: s.Snapshot.ownData(),
+		EtcdRelease: s.Hosts.Etcd.Version, RunbookSHA256: checksum, OwnData: s.Snapshot.ownData(), LossSize: s.planned().LossSize,
 	})
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(s.datasetsDir()), book.Close()) }()
-	if err := s.checkDiskSpace(hostsDir); err != nil {
+	if err := s.checkDiskSpace(ctx, rt); err != nil {
 		return nil, err
 	}
 	if err := s.measureDisk(ctx, book, rt, hostsDir); err != nil {
@@ -138,6 +138,13 @@ func (s *Sweep) replaceLine(text string) {
 	}
 	if !s.Console.Quiet {
 		s.Console.Progress(text)
+	}
+}
+
+// sayPhase prints the phases and the backup of a long drill, also into a log.
+func (s *Sweep) sayPhase(e harness.Event) {
+	if e.Kind == harness.PhaseEvent || e.Kind == harness.BackupEvent {
+		s.say(fmt.Sprintf("  %4.0f s  %s", e.At.Seconds(), e.Text))
 	}
 }
 

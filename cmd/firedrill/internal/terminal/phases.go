@@ -11,7 +11,7 @@ const LogWarnings = 4
 
 // logLines is how many events of each kind a log shows. The first event of the drill describes its scenario.
 var logLines = map[harness.EventKind]int{
-	harness.DrillEvent: 1, harness.PhaseEvent: 4, harness.FaultEvent: 3, harness.WarningEvent: LogWarnings,
+	harness.DrillEvent: 1, harness.FaultEvent: 3, harness.WarningEvent: LogWarnings,
 }
 
 // OnlyPhases returns a function that passes on only a drill's phases, and its first faults and warnings. So the length of a log
@@ -30,7 +30,7 @@ func OnlyPhases(show func(harness.Event)) func(harness.Event) {
 
 		counts[e.Kind]++
 		excess := counts[e.Kind] - logLines[e.Kind]
-		if excess <= 0 {
+		if excess <= 0 || e.Kind == harness.PhaseEvent {
 			show(e)
 		} else if excess == 1 && (e.Kind == harness.WarningEvent || e.Kind == harness.FaultEvent) {
 			show(harness.Event{At: e.At, Kind: e.Kind, Serving: e.Serving, Text: "more " + string(e.Kind) + "s follow: see timeline.jsonl in the evidence"})

@@ -130,6 +130,10 @@ func (b *Backups) File(ctx context.Context, one harness.Backup, record *harness.
 	if b.Store.Dir != "" { // the backup is already a local file, with an embedded checksum
 		path = filepath.Join(b.Store.Dir, one.Name)
 		done = func() {}
+		if b.Once && one.Verified && !b.recorder.Marked(harness.ProcedureBegan) { // nothing has had access to it yet
+			record.Bytes = one.Bytes
+			return path, done, nil
+		}
 	} else {
 		begun := time.Now()
 		path, done, err = b.Store.fetch(ctx, one.Name, one.SHA256, record.Host)

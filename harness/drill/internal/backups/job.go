@@ -28,7 +28,9 @@ type Backups struct {
 	Job   harness.BackupJob // if Job.Every is 0, no backups are taken
 	Store *Store
 	// AnyAge makes Job.Age the minimum age of the newest backup at the time of the fault, instead of its exact age.
-	AnyAge    bool
+	AnyAge bool
+	// Once makes the job take a single backup, which the fault follows without a wait.
+	Once      bool
 	Placement *Placement    // nil unless the hosts are system containers
 	ended     chan struct{} // closed when the job has ended
 
@@ -113,7 +115,7 @@ func (b *Backups) NewestFirst() ([]harness.Backup, error) {
 	return kept, nil
 }
 
-// work takes backups until ctx ends, the user's job fails, or Job.Dies backups have been taken.
+// work takes backups until ctx ends, the user's job fails, or the job has taken its last backup.
 func (b *Backups) work(ctx context.Context) {
 	tick := time.NewTicker(b.Job.Every)
 	defer tick.Stop()
@@ -136,7 +138,7 @@ func (b *Backups) work(ctx context.Context) {
 			kept++
 			b.retain(ctx)
 		}
-		if b.Job.Dies > 0 && kept == b.Job.Dies {
+		if (b.Once && kept > 0) || (b.Job.Dies > 0 && kept == b.Job.Dies) {
 			return
 		}
 		select {

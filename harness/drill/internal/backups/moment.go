@@ -26,6 +26,9 @@ func (b *Backups) AwaitFirst(ctx context.Context) error {
 	if b.AnyAge && !b.ByUser() && b.recorder.Evidence().Complication == nil { // these backups are slow, and no complication will damage the first
 		want = 1
 	}
+	if b.Once {
+		want = 1
+	}
 	if b.Job.Dies > 0 {
 		want = min(want, b.Job.Dies)
 	}
@@ -64,6 +67,9 @@ func (b *Backups) awaitKept(ctx context.Context, want int, since time.Duration) 
 // Release is called, because injecting a fault takes a while on a busy machine. late returns how long this machine has stalled
 // since a given time.
 func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(since time.Duration) time.Duration) error {
+	if b.Once {
+		return nil
+	}
 	if b.Job.Dies > 0 {
 		return b.awaitStaleBackup(ctx, late)
 	}

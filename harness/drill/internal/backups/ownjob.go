@@ -1,7 +1,9 @@
 package backups
 
 import (
+	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -103,6 +105,9 @@ func (b *Backups) take(ctx context.Context, begun harness.Backup, hosts []harnes
 			continue
 		}
 		err = pull(ctx, h, &one)
+		if b.recorder.HasLargeDatabase() {
+			_, _ = h.Run(ctx, "rm -f "+onHost) // this only saves space, and the host may be lost
+		}
 		return one, ignoreEnd(ctx, err)
 	}
 	return one, nil
@@ -128,8 +133,9 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 	}
 	pulled := b.recorder.Now()
 	one.Snapshot = pulled - one.Begun
+	sum := ""
 	if !b.Job.Unverified {
-		if _, err = dataset.Verify(ctx, partial); err != nil {
+		if sum, err = verifiedSum(ctx, partial); err != nil {
 			one.Problem = err.Error()
 			if errors.Is(err, dataset.ErrDamaged) {
 				return nil
@@ -141,7 +147,7 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 	if !b.Job.Unverified {
 		one.Verify = verified - pulled
 	}
-	if one.SHA256, err = b.Store.put(ctx, one.Name, partial); err != nil {
+	if one.SHA256, err = b.Store.moveOrPut(ctx, *one, partial, sum); err != nil {
 		one.Problem = err.Error()
 		if ctx.Err() != nil { // the upload may have succeeded anyway
 			err = errors.Join(err, b.withdraw(ctx, one.Name))
@@ -157,7 +163,9 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 	one.Verified = !b.Job.Unverified
 	one.Unverified = b.Job.Unverified
 	one.Problem = ""
-	return b.look(ctx, h, one)
+	prepared := b.startPreparing(ctx, *one)
+	err = b.look(ctx, h, one)
+	return errors.Join(err, prepared())
 }
 
 func (b *Backups) setInspecting(now bool) {
@@ -208,7 +216,27 @@ func (b *Backups) status(ctx context.Context, h harness.Host, one *harness.Backu
 	return true, nil
 }
 
-// downloadSnapshot copies the snapshot from its host and returns its size. The file is temporary, so it is not synced; the store syncs its copy.
+// verifiedSum verifies a snapshot, and returns the SHA-256 of its file from the same pass.
+func verifiedSum(ctx context.Context, path string) (string, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	defer context.AfterFunc(ctx, func() { _ = f.Close() })()
+
+	sum := dataset.NewChecksum()
+	if _, err := io.Copy(sum, f); err != nil {
+		return "", err
+	}
+	if err := sum.Check(); err != nil {
+		_, exact := dataset.Verify(ctx, path) // it also recognizes a truncated file
+		return "", cmp.Or(exact, err)
+	}
+	return hex.EncodeToString(sum.Sum()), nil
+}
+
+// downloadSnapshot copies the snapshot from its host and returns its size. The file is temporary, so it is not synced.
 func downloadSnapshot(ctx context.Context, h harness.Host, path string) (size int64, err error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {

@@ -1,16 +1,33 @@
 package backups
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
 )
 
 // Placement describes how the drill's backups are copied into system containers.
 type Placement struct {
 	Latest     string // the file name of the newest backup
 	OnlyLatest bool   // older backups get no copy
+	// Prepare makes the copies before the fault. It is called with Backups.Once, because no newer backup will follow.
+	Prepare func(context.Context, harness.Backup) error
+}
+
+// startPreparing calls Placement.Prepare in the background, if it applies. The returned function waits for it.
+func (b *Backups) startPreparing(ctx context.Context, one harness.Backup) (await func() error) {
+	var copying crew.Crew
+	var err error
+	if b.Once && b.Placement != nil {
+		copying.Go(func() { err = b.Placement.Prepare(ctx, one) })
+	}
+	return func() error {
+		copying.Wait()
+		return err
+	}
 }
 
 // DatedFile returns the file name of an older backup in system containers.

@@ -16,9 +16,11 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
@@ -100,6 +102,22 @@ func (s *Store) Own() (endpoint string, credentials s3server.Credentials, ok boo
 		return "", s3server.Credentials{}, false
 	}
 	return s.own.endpoint, s.own.server.Credentials(), true
+}
+
+// mover is a store in a directory, which can take over a file.
+type mover interface {
+	Move(ctx context.Context, name string, size int64, file, sum string) (store.Object, error)
+}
+
+// moveOrPut is put for a temporary file whose SHA-256 is sum, or unknown if sum is "". It moves a large backup into the drill's own
+// directory. The user's store always gets an upload, because its duration is part of the result.
+func (s *Store) moveOrPut(ctx context.Context, one harness.Backup, path, sum string) (string, error) {
+	dir, canMove := s.objects.(mover)
+	if !canMove || s.Dir == "" || sum == "" || !dbsize.IsLarge(one.Bytes) {
+		return s.put(ctx, one.Name, path)
+	}
+	moved, err := dir.Move(ctx, one.Name, one.Bytes, path, sum)
+	return moved.SHA256, err
 }
 
 // put uploads a local file and returns its SHA-256.

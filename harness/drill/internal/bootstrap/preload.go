@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
@@ -50,12 +51,7 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 		if !slices.Contains(founders, h.Name()) {
 			return nil // it joins later and gets everything from the others
 		}
-		f, err := os.Open(path)
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		if err := h.Upload(ctx, snapshotOnHost, 0o600, f); err != nil {
+		if err := c.Site.Upload(ctx, h, snapshotOnHost, 0o600, path); err != nil {
 			return err
 		}
 		return c.restore(ctx, h)
@@ -63,9 +59,10 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 }
 
 // restoreScript restores the snapshot inside the data directory and moves it up, because etcd 3.4 refuses a directory that
-// exists. It moves only files, because the directories above them may be mount points.
+// exists. It moves only files, because the directories above them may be mount points. The drill has already verified or
+// computed the checksum.
 const restoreScript = `set -e; data=%s wal=%s
-%s snapshot restore ` + snapshotOnHost + ` --data-dir "$data/preload"%s
+%s snapshot restore ` + snapshotOnHost + ` --skip-hash-check --data-dir "$data/preload"%s
 %s
 mkdir -p "$data/member/snap" "$wal"
 chmod 700 "$data/member" "$data/member/snap" "$wal"
@@ -117,19 +114,35 @@ func (c *Cluster) Find(ctx context.Context) (err error) {
 func (c *Cluster) snapshotFile() string { return filepath.Join(c.Site.Recorder.DataDir, "born.db") }
 
 // SetQuota sizes etcd's storage quota for the preloaded data, plus the given number of bytes that clients will write.
-func (c *Cluster) SetQuota(written int64) error {
+func (c *Cluster) SetQuota(ctx context.Context, written int64) error {
 	var err error
-	if c.preloaded, err = c.preloadedBytes(); err != nil {
+	if c.preloaded, err = c.preloadedBytes(ctx); err != nil {
 		return err
 	}
+	c.Site.Recorder.DatabaseBytes = c.preloaded
 	c.Site.Provider.FitQuota(c.preloaded, written)
 	return nil
 }
 
-func (c *Cluster) preloadedBytes() (int64, error) {
+// generatedBytes estimates the size of the generated database. It measures a sample if the size matters, because the unused
+// part of each page depends on the size of the values.
+func (c *Cluster) generatedBytes(ctx context.Context) (int64, error) {
 	const perKey = 64 // bytes in addition to the value
+	spec := c.Plan.Generated
+	least := int64(spec.Keys) * int64(spec.ValueSize+perKey)
+	if !dbsize.IsLarge(least) {
+		return least, nil
+	}
+	fitting, err := dataset.KeysFor(ctx, c.Site.Recorder.DataDir, least, spec.ValueSize)
+	if err != nil {
+		return 0, err
+	}
+	return least / int64(fitting) * int64(spec.Keys), nil
+}
+
+func (c *Cluster) preloadedBytes(ctx context.Context) (int64, error) {
 	if c.Plan.From == "" {
-		return int64(c.Plan.Generated.Keys) * int64(c.Plan.Generated.ValueSize+perKey), nil
+		return c.generatedBytes(ctx)
 	}
 	info, err := os.Stat(c.Plan.From)
 	if err != nil {

@@ -26,14 +26,14 @@ func TestTheQuotaIsRaised(t *testing.T) {
 	}{
 		"none":       {Preload{}, nil, ""},
 		"few keys":   {Preload{Generated: dataset.Spec{Keys: 1000}}, []string{"x=1"}, "x=1"},
-		"many keys":  {Preload{Generated: dataset.Spec{Keys: 4 << 20}}, []string{"x=1"}, "x=1 quota-backend-bytes=4831838208"},
+		"many keys":  {Preload{Generated: dataset.Spec{Keys: 3 << 20}}, []string{"x=1"}, "x=1 quota-backend-bytes=4328521728"},
 		"a file":     {Preload{From: large}, nil, "quota-backend-bytes=8589934592"},
 		"one's own":  {Preload{From: large}, []string{"quota-backend-bytes=7"}, "quota-backend-bytes=7"},
 		"not a file": {Preload{From: large + "r"}, nil, "error"},
 	} {
 		s := sitetest.Build(t, 0)
 		s.Cluster.Args, s.Said, c.plan.Generated.ValueSize = c.args, nil, 512
-		err := (&Cluster{Site: s.Site, Plan: c.plan}).SetQuota(0)
+		err := (&Cluster{Site: s.Site, Plan: c.plan}).SetQuota(t.Context(), 0)
 		got := strings.Join(s.Cluster.Args, " ")
 		if err != nil {
 			got = "error"

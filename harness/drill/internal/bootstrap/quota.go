@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
@@ -21,7 +22,7 @@ func (c *Cluster) reduceFirstQuota(ctx context.Context) error {
 		return nil
 	}
 	data := c.preloaded
-	if c.Plan.From == "" {
+	if c.Plan.From == "" && !dbsize.IsLarge(data) {
 		data *= 2 // only the size of the generated values is known, and their pages are not full
 	}
 	return c.reduceQuota(ctx, data, func(h harness.Host) *etcdconfig.Config {

@@ -39,12 +39,15 @@ func (s *Searcher) Remember(ctx context.Context, h harness.Host) {
 // Forget lets Copies search a host again.
 func (s *Searcher) Forget(h harness.Host) { s.remembered.Delete(h) }
 
+// usualCopies is how many databases a search may have to read on one host: backups, the old data and the new.
+const usualCopies = 4
+
 // search returns the copies on a host. If it cannot be searched, the last entry says why.
 func (s *Searcher) search(ctx context.Context, h harness.Host) []harness.DataCopy {
 	if copies, is := s.remembered.Load(h); is {
 		return copies.([]harness.DataCopy)
 	}
-	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	ctx, cancel := context.WithTimeout(ctx, Timeout+usualCopies*s.recorder.Slack(Timeout))
 	defer cancel()
 	copies, err := s.copiesOn(ctx, h)
 	s.hosts.NoteLost(h, err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
@@ -26,6 +27,8 @@ type Recorder struct {
 	Passwords  password.Masker // masks all that is recorded: see passwords.go
 	// Output keeps a user's data out of all that is stored: see withhold.go. It needs a private DataDir. nil: nothing is withheld.
 	Output *withhold.Filter
+	// DatabaseBytes is the size of the initial database, with its history and free pages. It is set before any host starts.
+	DatabaseBytes int64
 
 	Broke   func(host string, err error) // aborts the drill after an internal error, such as a failed write or a lost agent
 	NoSpace func(host string)            // called when etcd reports a full disk
@@ -104,14 +107,20 @@ func (r *Recorder) Close() (errs []error) {
 	return append(errs, r.timeline.close(), r.maskFiles())
 }
 
-// slowestDisk is the lowest expected rate, in bytes per second, at which members load, hash and transfer preloaded data.
-const slowestDisk = 32 << 20
-
 // Slack returns the time to add to a timeout for the size of the preloaded data. It returns 0 if limit is 0.
 func (r *Recorder) Slack(limit time.Duration) time.Duration {
-	preloaded := r.Evidence().DatasetBefore
-	if limit == 0 || preloaded == nil {
+	if limit == 0 {
 		return 0
 	}
-	return time.Duration(preloaded.Bytes/slowestDisk) * time.Second
+	return dbsize.Slack(r.databaseBytes())
+}
+
+// HasLargeDatabase applies dbsize.IsLarge to the preloaded data.
+func (r *Recorder) HasLargeDatabase() bool { return dbsize.IsLarge(r.databaseBytes()) }
+
+func (r *Recorder) databaseBytes() int64 {
+	if preloaded := r.Evidence().DatasetBefore; preloaded != nil {
+		return max(r.DatabaseBytes, preloaded.Bytes)
+	}
+	return r.DatabaseBytes
 }

@@ -77,3 +77,16 @@ type QuotaFiller interface {
 type Paced interface {
 	ExtraTime() time.Duration
 }
+
+// localDisk is a harness.Runtime that knows whether its hosts use the disk of a local directory.
+type localDisk interface {
+	UsesDiskOf(ctx context.Context, dir string) bool
+}
+
+// UsesTempDisk reports whether the hosts of a runtime are known to use the disk of the temporary directory.
+func UsesTempDisk(ctx context.Context, rt harness.Runtime) bool {
+	if engine, ok := rt.(localDisk); ok {
+		return engine.UsesDiskOf(ctx, os.TempDir())
+	}
+	return rt.Name() == "process"
+}

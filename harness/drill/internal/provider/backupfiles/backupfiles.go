@@ -33,12 +33,13 @@ func run(ctx context.Context, h harness.Host, s harness.Streams, inDir, inBucket
 // List returns the SHA-256 of each file below a location, by its path, down to a depth. It leaves out the directory skipped.
 func List(ctx context.Context, h harness.Host, location string, depth int, skipped string) (map[string]string, error) {
 	const (
-		inDir    = `[ ! -d "$1" ] || find "$1" -maxdepth "$2" -path "$3" -prune -o -type f -exec sha256sum {} + || true` // a file may vanish
-		inBucket = rclone + `hashsum sha256 --download --max-depth "$2" "$1" || [ $? = 3 ]`                              // 3: the bucket is gone
+		inDir = `[ ! -d "$1" ] || find "$1" -maxdepth "$2" -path "$3" -prune -o -type f \
+			\( -size +16M ! -path '*[[:cntrl:]]*' -exec sh -c "$4" sh {} + -o -exec sha256sum {} + \) || true` // a file may vanish
+		inBucket = rclone + `hashsum sha256 --download --max-depth "$2" "$1" || [ $? = 3 ]` // 3: the bucket is gone
 	)
 	location = strings.TrimSuffix(location, "/") + "/"
 	var out strings.Builder
-	err := run(ctx, h, harness.Streams{Out: &out}, inDir, inBucket, location, strconv.Itoa(depth), skipped)
+	err := run(ctx, h, harness.Streams{Out: &out}, inDir, inBucket, location, strconv.Itoa(depth), skipped, cachedSums)
 	sums := map[string]string{}
 	for line := range strings.Lines(out.String()) {
 		sum, name, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "  ")

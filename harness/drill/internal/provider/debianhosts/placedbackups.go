@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
@@ -25,6 +26,7 @@ import (
 type placedBackups struct {
 	provider *Provider
 	paths    map[string]string // by the backup's name
+	prepared []harness.Host    // the machines that got the only backup before the fault
 }
 
 // machines returns the machines that have copies. The workstation reaches those in a bucket.
@@ -35,6 +37,27 @@ func (b *placedBackups) machines(ctx context.Context) []harness.Host {
 	}
 	hosts := slices.DeleteFunc(p.site.Hosts.PoweredOn(ctx), func(h harness.Host) bool { return p.layout.ComesBackEmpty(h.Name()) })
 	return append(hosts, p.workstation)
+}
+
+// prepare puts the only backup on the machines that will survive the fault.
+func (b *placedBackups) prepare(ctx context.Context, one harness.Backup) error {
+	p := b.provider
+	if _, err := p.Workstation(ctx); err != nil {
+		return err
+	}
+	file, done, err := p.site.Backups.File(ctx, one, &harness.FetchRecord{})
+	if err != nil {
+		return err
+	}
+	defer done()
+
+	machines := slices.DeleteFunc(b.machines(ctx), func(h harness.Host) bool { return slices.Contains(p.layout.Lost, h.Name()) })
+	err = parallel.Do(machines, func(h harness.Host) error { return p.placeBackup(ctx, h, one, file, p.layout.Backup) })
+	if err != nil {
+		return fmt.Errorf("copy the backup to %s: %w", p.layout.Backup, err)
+	}
+	b.prepared = machines
+	return nil
 }
 
 // BeforeRecovery puts the newest backup at the layout's path, and a few older ones beside it under dated names.
@@ -53,7 +76,6 @@ func (b *placedBackups) BeforeRecovery(ctx context.Context, r site.Recovery) err
 	b.paths = map[string]string{}
 	chose, err := p.site.Backups.BringRecent(ctx, func(one harness.Backup, file string, newest bool) error {
 		to := latest
-		kept := p.site.Backups.KeptTime(one)
 		if !newest && p.site.Backups.Placement.OnlyLatest {
 			return nil // a bucket would date it later than the newest
 		}
@@ -64,7 +86,10 @@ func (b *placedBackups) BeforeRecovery(ctx context.Context, r site.Recovery) err
 		b.paths[one.Name] = to
 		p.site.Backups.SetFile(one.Name, path.Base(to))
 		return parallel.Do(machines, func(h harness.Host) error {
-			err := p.placeFile(ctx, h, file, to, kept)
+			if slices.Contains(b.prepared, h) {
+				return nil
+			}
+			err := p.placeBackup(ctx, h, one, file, to)
 			if err != nil && diskfull.In(strings.ToLower(err.Error())) && site.FilledByFault(h) {
 				p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s was not copied to this host, because its disk is full", to)
 				return nil
@@ -81,6 +106,18 @@ func (b *placedBackups) BeforeRecovery(ctx context.Context, r site.Recovery) err
 		p.site.Recorder.SayRoutine(harness.BackupEvent, "", "older backups in the same directory: %s", strings.Join(older, ", "))
 	}
 	return nil
+}
+
+// placeBackup copies a backup to a machine. It syncs a large one, so that the recovery does not share the disk with that write.
+func (p *Provider) placeBackup(ctx context.Context, h harness.Host, one harness.Backup, file, to string) error {
+	err := p.placeFile(ctx, h, file, to, p.site.Backups.KeptTime(one))
+	if err != nil || harness.InS3(to) || !dbsize.IsLarge(one.Bytes) {
+		return err
+	}
+	if err := supervisor.Run(ctx, h, "/bin/sync "+words.Quote(to)); err != nil {
+		return err
+	}
+	return backupfiles.RememberSum(ctx, h, to, one.SHA256)
 }
 
 // placeFile copies a local file to a machine, as a file of the ssh user, or into a bucket.

@@ -38,8 +38,9 @@ type Provider struct {
 func New(s *site.Site, cluster *layout.Cluster) *Provider {
 	p := &Provider{site: s, layout: cluster, nodes: imitated{}}
 	s.Backups.AnyAge = true
-	p.backups = &placedBackups{provider: p}
-	s.Backups.Placement = &backups.Placement{Latest: path.Base(cluster.Backup), OnlyLatest: harness.InS3(cluster.Backup)}
+	placed := &placedBackups{provider: p}
+	p.backups = placed
+	s.Backups.Placement = &backups.Placement{Latest: path.Base(cluster.Backup), OnlyLatest: harness.InS3(cluster.Backup), Prepare: placed.prepare}
 	if cluster.Job != nil && s.Backups.Job.Every > 0 {
 		p.backups = userjob.New(s, cluster)
 	}

@@ -1,0 +1,17 @@
+package sweeprun
+
+import (
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+)
+
+// CheckQuota returns an error if the largest database fills the quota of the runbook's cluster. For a documented procedure, the
+// drill raises the quota.
+func (s *Sweep) CheckQuota() error {
+	cluster, err := drill.ReadCluster(drill.Options{Cluster: s.Plan.Sweep.Runbook.Cluster, EtcdArgs: s.EtcdArgs})
+	if err != nil {
+		return err
+	}
+	return cluster.CheckQuota(int64(slices.Max(s.Plan.Sweep.Sizes)))
+}

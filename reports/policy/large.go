@@ -1,0 +1,49 @@
+package policy
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+const (
+	// largeSize is the size from which a drill does not wait for the backup schedule. The loss depends on that schedule and not
+	// on the data, so a smaller database shows it.
+	largeSize Size = 256 << 20
+	// addedSize is that smaller database, if the sweep has none.
+	addedSize Size = 32 << 20
+)
+
+// LossSize returns the value of Result.LossSize for a new sweep.
+func (s Sweep) LossSize() Size {
+	small := lists.Filter(s.Sizes, func(size Size) bool { return size < largeSize })
+	switch len(small) {
+	case len(s.Sizes):
+		return 0
+	case 0:
+		return addedSize
+	}
+	return slices.Max(small)
+}
+
+// MeasuresLoss reports whether the drills of a configuration follow the backup schedule. The others take one backup, and
+// measure only that backup and its restore.
+func (r Result) MeasuresLoss(p Point) bool { return r.LossSize == 0 || p.Size <= r.LossSize }
+
+// sizes returns the sizes of the sweep's drills. An added size comes last, so that the first drill keeps the sweep's seed.
+func (r Result) sizes() []Size {
+	if r.LossSize == 0 || slices.Contains(r.Sweep.Sizes, r.LossSize) {
+		return r.Sweep.Sizes
+	}
+	return append(slices.Clone(r.Sweep.Sizes), r.LossSize)
+}
+
+// largeDrills returns a note on what the drills of large databases leave out, or "".
+func (r Result) largeDrills() string {
+	if r.LossSize == 0 {
+		return ""
+	}
+	return fmt.Sprintf("data loss, restarts and backups after the recovery were tested with up to %s of synthetic data; "+
+		"each larger drill timed one backup and its restore, and checked the data", r.LossSize)
+}
