@@ -38,7 +38,7 @@ func (c ClusterFacts) CheckQuota(bytes int64) error {
 	if c.files == nil {
 		return nil
 	}
-	return checkQuotaFits(c.files, nil, bytes)
+	return checkQuotaFits(c.files.Members, bytes)
 }
 
 // NodesEtcdVersion returns the etcd version of the user's nodes, or "" if the cluster's files do not state it. cluster is a

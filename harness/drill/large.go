@@ -25,7 +25,7 @@ func (d *drill) checkDatabaseFits(ctx context.Context, rt harness.Runtime) error
 	if !dbsize.IsLarge(size) {
 		return nil
 	}
-	if err := checkQuotaFits(d.plan.layout, d.site.Cluster.Args, size); err != nil {
+	if err := checkQuotaFits(d.plan.members(d.site.Cluster.Args), size); err != nil {
 		return err
 	}
 
@@ -44,10 +44,9 @@ func (d *drill) checkDatabaseFits(ctx context.Context, rt harness.Runtime) error
 	return nil
 }
 
-// checkQuotaFits returns an error if a member would refuse all writes to a database of this size. args are the members' flags
-// if cluster is nil.
-func checkQuotaFits(cluster *layout.Cluster, args []string, size int64) error {
-	for _, m := range membersOf(cluster, args) {
+// checkQuotaFits returns an error if a member would refuse all writes to a database of this size.
+func checkQuotaFits(members []layout.Member, size int64) error {
+	for _, m := range members {
 		if quota := quotaOf(m); quota > 0 && size >= quota {
 			err := fmt.Errorf("a database of %s fills etcd's quota of %s on %s", words.Bytes(size), words.Bytes(quota), m.Hostname)
 			return hint.Add(err, "raise %s in the cluster's files or with --etcd-arg, or use a smaller database", settings.QuotaFlag)

@@ -156,7 +156,7 @@ func TestOrderOfParts(t *testing.T) {
 			t.Fatal(err)
 		}
 		var names []string
-		for _, part := range (&drill{scenario: s, plan: p}).order(nil) {
+		for _, part := range newDrill(p, Options{}).order(nil) {
 			names = append(names, part.name)
 			if part.name == "reach a steady state" && part.within != 0 {
 				t.Error("its deadline was decided before anything was preloaded")

@@ -37,7 +37,7 @@ func (p *plan) checkQuota(o Options) error {
 			"lower --rate or --value-size, or shorten a game day's quiet period"), "rate", "value-size")
 	}
 
-	for _, m := range membersOf(p.layout, p.args) {
+	for _, m := range p.members(p.args) {
 		if quotaOf(m) < 0 {
 			return hint.Add(fmt.Errorf("etcd on %s has no quota, because %s is negative", m.Hostname, settings.QuotaFlag),
 				"choose disk-full, which is what happens to a cluster without a quota")
@@ -48,14 +48,6 @@ func (p *plan) checkQuota(o Options) error {
 		}
 	}
 	return nil
-}
-
-// membersOf returns the members of a cluster. If cluster is nil, one member with the flags args stands for all.
-func membersOf(cluster *layout.Cluster, args []string) []layout.Member {
-	if cluster == nil {
-		return []layout.Member{{Hostname: "every host", Flags: args}}
-	}
-	return cluster.Members
 }
 
 func quotaOf(m layout.Member) int64 {

@@ -238,6 +238,14 @@ func (p *plan) provider(s *site.Site) site.Provider {
 	return debianhosts.New(s, p.layout)
 }
 
+// members returns the members in the cluster's files. Without such files, one member with the flags args stands for all.
+func (p *plan) members(args []string) []layout.Member {
+	if p.layout == nil {
+		return []layout.Member{{Hostname: "every host", Flags: args}}
+	}
+	return p.layout.Members
+}
+
 // applications returns the applications that cluster.yaml declares.
 func (p *plan) applications() []layout.Application {
 	if p.layout == nil {

@@ -56,7 +56,7 @@ func TestOutcomeInALine(t *testing.T) {
 			Took: 1000, RecoveryMS: new(int64(100)), Unfit: []string{"busy"},
 		},
 	} {
-		if got := outcome(run); got != want {
+		if got := outcome(run, true); got != want {
 			t.Errorf("%q\nwant %q", got, want)
 		}
 	}

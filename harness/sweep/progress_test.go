@@ -17,7 +17,7 @@ func TestKnownReportsUnrecoveredRuns(t *testing.T) {
 		{Verdict: harness.Violated, Unrecovered: 150_000, Unfit: []string{"busy"}},
 	}}
 	r.Policy.Targets.RTO = policy.Duration(5 * time.Minute)
-	const want = "2 of 3 runs are usable; worst recovery 4.20 s (RTO: 5 min); 1 with no observed recovery; worst loss 0.00 s; 2 did not pass"
+	const want = "2 of 3 runs are usable; worst recovery 4.20 s (RTO: 5 min); 1 with no observed recovery; 2 did not pass"
 	if got := summarizeRuns(r); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}

@@ -16,7 +16,7 @@ const day = Duration(24 * time.Hour)
 // least the same history. It returns nothing if no backup was measured.
 func (r Result) alternatives() []Alternative {
 	all := []Alternative{}
-	if !slices.ContainsFunc(r.Runs, Run.measured) {
+	if !slices.ContainsFunc(r.RequestedRuns(), Run.measured) {
 		return all
 	}
 

@@ -46,7 +46,7 @@ const (
 
 // Compare computes the results of other policies from the sweep's measurements.
 func (r Result) Compare(choices Choices) (Comparison, error) {
-	if !slices.ContainsFunc(r.Runs, Run.measured) {
+	if !slices.ContainsFunc(r.RequestedRuns(), Run.measured) {
 		return Comparison{}, hint.Add(errors.New("no counted run of this sweep has restored a backup"), "firedrill check shows why; then run firedrill policy again")
 	}
 	policies, err := r.chosenPolicies(choices)
@@ -118,6 +118,7 @@ func (r Result) restoreOf(s Summary, linkSpeed int64) Restore {
 
 // only returns the result as if the sweep had a single configuration.
 func (r Result) only(p Point) Result {
+	r.LossSize = 0
 	r.Sweep.Sizes = []Size{p.Size}
 	r.Sweep.ValueSizes = []int{p.ValueSize}
 	r.Sweep.Members = []int{p.Members}

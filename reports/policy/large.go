@@ -31,6 +31,16 @@ func (s Sweep) LossSize() Size {
 // measure only that backup and its restore.
 func (r Result) MeasuresLoss(p Point) bool { return r.LossSize == 0 || p.Size <= r.LossSize }
 
+// isAdded reports whether a configuration exists only to measure the loss.
+func (r Result) isAdded(p Point) bool {
+	return p.Size == r.LossSize && !slices.Contains(r.Sweep.Sizes, p.Size)
+}
+
+// RequestedRuns returns the runs without those of an added LossSize, whose times must not stand in for a large database's.
+func (r Result) RequestedRuns() []Run {
+	return lists.Filter(r.Runs, func(run Run) bool { return !r.isAdded(run.Point) })
+}
+
 // sizes returns the sizes of the sweep's drills. An added size comes last, so that the first drill keeps the sweep's seed.
 func (r Result) sizes() []Size {
 	if r.LossSize == 0 || slices.Contains(r.Sweep.Sizes, r.LossSize) {

@@ -59,7 +59,7 @@ func lossOf(interval, backup int64) int64 { return max(interval, backup) + backu
 
 // longestBackup returns the duration of the longest backup in the counted runs, or 0.
 func (r Result) longestBackup() (ms int64) {
-	for _, run := range r.Runs {
+	for _, run := range r.RequestedRuns() {
 		if run.Counts() {
 			ms = max(ms, run.LongestBackup())
 		}

@@ -68,6 +68,9 @@ func (r Result) missing(counts, has func(Run) bool) string {
 	}
 	for _, p := range r.Points() {
 		counted := lists.Filter(ofPoint(r.Runs, p), counts)
+		if r.isAdded(p) { // its times are not needed
+			counted = lists.Filter(ofPoint(r.Runs, p), Run.judged)
+		}
 		for _, run := range counted {
 			if !has(run) {
 				return fmt.Sprintf("run %d of %s has no measurement", run.Number, p.Title())

@@ -57,7 +57,7 @@ func (s *Source) sweep(r policy.Result) {
 	s.Etcd = r.Etcd
 	s.CPUs = r.Machine.CPUs
 	s.under.sweep(r)
-	for _, run := range r.Runs {
+	for _, run := range r.RequestedRuns() {
 		s.add(Subject{Kind: Drills, Procedure: run.Procedure, Runtime: r.Runtime, Members: run.Members, Size: run.Size, ValueSize: run.ValueSize}, run, sweptUnrecovered(run))
 	}
 }

@@ -41,18 +41,18 @@ func drillsOf(s *Sweep) (drills []string) {
 func TestLossIsMeasuredWithASmallDatabase(t *testing.T) {
 	g := NewWithT(t)
 	g.Expect(drillsOf(sweepOfRunbook(64 << 20))).To(HaveExactElements("64 MiB, loss"))
-	g.Expect(drillsOf(sweepOfRunbook(64<<20, 2<<30))).To(HaveExactElements("64 MiB, loss", "2 GiB, restore"))
+	g.Expect(drillsOf(sweepOfRunbook(64<<20, 2<<30))).To(HaveExactElements("64 MiB, loss", "2.0 GiB, restore"))
 
 	s := sweepOfRunbook(2 << 30)
-	g.Expect(drillsOf(s)).To(HaveExactElements("2 GiB, restore", "32 MiB, loss"))
+	g.Expect(drillsOf(s)).To(HaveExactElements("2.0 GiB, restore", "32 MiB, loss"))
 	s.Plan.Sweep.PreloadFrom = "snapshot.db"
-	g.Expect(drillsOf(s)).To(HaveExactElements("2 GiB, restore, snapshot", "32 MiB, loss"))
+	g.Expect(drillsOf(s)).To(HaveExactElements("2.0 GiB, restore, snapshot", "32 MiB, loss"))
 }
 
 func TestSweepOfAnEarlierVersionResumesWithItsOwnDrills(t *testing.T) {
 	s := sweepOfRunbook(2 << 30)
 	s.Stored = &policy.Result{Sweep: s.Plan.Sweep}
-	NewWithT(t).Expect(drillsOf(s)).To(HaveExactElements("2 GiB, loss"))
+	NewWithT(t).Expect(drillsOf(s)).To(HaveExactElements("2.0 GiB, loss"))
 }
 
 func TestQuotaIsCheckedBeforeTheSweep(t *testing.T) {

@@ -26,20 +26,36 @@ func sweepAnswer(r policy.Result) string {
 
 // restoreAnswer describes the slowest run. It gives no time if a run did not recover, because that run has none.
 func restoreAnswer(r policy.Result) string {
-	counted := lists.Filter(r.Runs, policy.Run.Counts)
+	counted := lists.Filter(r.RequestedRuns(), policy.Run.Counts)
 	if len(counted) == 0 {
-		return "No restore was measured"
+		return excludedAnswer(r)
 	}
 	if n := lists.Count(counted, func(run policy.Run) bool { return run.RecoveryTime() == 0 }); n > 0 {
 		return fmt.Sprintf("No recovery was observed in %d of %s", n, words.Count(len(counted), "counted run"))
 	}
-	slowest := slices.MaxFunc(counted, func(a, b policy.Run) int { return cmp.Compare(a.RecoveryTime(), b.RecoveryTime()) })
+	return slowestAnswer(counted)
+}
+
+func slowestAnswer(runs []policy.Run) string {
+	slowest := slices.MaxFunc(runs, func(a, b policy.Run) int { return cmp.Compare(a.RecoveryTime(), b.RecoveryTime()) })
 	return fmt.Sprintf("A restore of %s took up to %s", slowest.Size, longDuration(slowest.RecoveryTime()))
 }
 
+// excludedAnswer describes the slowest run of a sweep in which none counts.
+func excludedAnswer(r policy.Result) string {
+	timed := lists.Filter(r.RequestedRuns(), func(run policy.Run) bool { return run.RecoveryTime() > 0 })
+	if len(timed) == 0 {
+		return "No restore was measured"
+	}
+	return slowestAnswer(timed) + excludedMark
+}
+
+// excludedMark follows the time of a run that the statistics exclude.
+const excludedMark = " (unreliable)"
+
 // worstRecoveryTime returns the longest recovery time of the counted runs, or 0 if one of them has none.
 func worstRecoveryTime(r policy.Result) int64 {
-	times := lists.Map(lists.Filter(r.Runs, policy.Run.Counts), policy.Run.RecoveryTime)
+	times := lists.Map(lists.Filter(r.RequestedRuns(), policy.Run.Counts), policy.Run.RecoveryTime)
 	if len(times) == 0 || slices.Contains(times, 0) {
 		return 0
 	}

@@ -43,7 +43,7 @@ func restoreTimes(r policy.Result) Section {
 			ifVaried(r.Sweep.Recoveries(), words.Clip(s.Procedure, maxSummaryName)),
 			ifVaried(r.Sweep.Members, strconv.Itoa(s.Members)),
 			ifVaried(r.Sweep.ValueSizes, sizeCell(int64(s.ValueSize))),
-			fmt.Sprintf("%d of %d", s.Counted, s.Runs), cell(s.RecoveryTime.P50), worstRestore(s),
+			fmt.Sprintf("%d of %d", s.Counted, s.Runs), cell(s.RecoveryTime.P50), worstRestore(r, s),
 			movedCell(largestAt(r, s.Point, policy.Run.MovedBytes)), cell(largestAt(r, s.Point, policy.Run.LongestBackup)))
 	}
 	return t.compact()
@@ -57,7 +57,17 @@ func ifVaried[T any](values []T, text string) string {
 	return text
 }
 
-func worstRestore(s policy.Summary) string {
+// worstRestore shows the slowest counted run or, if none counts, the slowest excluded one.
+func worstRestore(r policy.Result, s policy.Summary) string {
+	var slowest int64
+	for _, run := range r.Runs {
+		if run.Point == s.Point {
+			slowest = max(slowest, run.RecoveryTime())
+		}
+	}
+	if s.Counted == 0 && slowest > 0 {
+		return cell(slowest) + excludedMark
+	}
 	if s.RecoveryTime.Of < s.Counted {
 		return "no recovery observed"
 	}
