@@ -61,9 +61,13 @@ func (s Style) SweepPlan(f policy.Forecast) string {
 	}
 	interval := policy.Duration(f.Sweep.Scaled(f.Policy.Interval))
 	planLine(&b, "interval", interval.Words()+" in the drills")
+	waiting := "Each drill"
+	if size := f.Sweep.LossSize(); size > 0 {
+		waiting += " of up to " + size.String()
+	}
 	b.WriteString(s.hang("    time", planColumn,
-		fmt.Sprintf("about %s. Each drill waits %s to %s for its backups; the rest is estimated from the database size, for a two-core machine",
-			policy.Duration(f.Takes*1e6).Roughly(), interval.Words(), (2*interval).Words())))
+		fmt.Sprintf("about %s. %s waits %s to %s for its backups; the rest is estimated from the database size, for a two-core machine",
+			policy.Duration(f.Takes*1e6).Roughly(), waiting, interval.Words(), (2*interval).Words())))
 	for _, w := range f.Warnings {
 		b.WriteString("\n")
 		b.WriteString(s.hang("  "+s.paint(yellow, "warning"), planColumn, w.Error()))
