@@ -17,9 +17,6 @@ func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string
 	if err != nil {
 		return draft, nil, err
 	}
-	if draft.Replacement, err = configuredReplacement(cluster); err != nil {
-		return draft, nil, err
-	}
 
 	for _, disaster := range starter.Disasters {
 		runbook, err := starterFor(draft, disaster)
@@ -32,6 +29,7 @@ func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string
 		if err != nil {
 			return draft, nil, err
 		}
+		draft.Replacement = runbook.ClusterReplacement
 		if err := a.chooseDrills(draft, &runbook); err != nil {
 			return draft, nil, err
 		}

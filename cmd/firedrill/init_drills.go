@@ -5,9 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-
-	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -43,30 +40,6 @@ func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) erro
 		runbook.Victim = hostnames[victim]
 	}
 	return nil
-}
-
-// configuredReplacement returns the replacement in a cluster's cluster.yaml, or "" for the default. Unlike drill.ReplacementOf, it
-// also reports "empty" for etcd in Docker, which no key of a plan can express.
-func configuredReplacement(cluster string) (harness.Replacement, error) {
-	if slices.Contains(builtInClusters, cluster) {
-		return "", nil
-	}
-	content, err := os.ReadFile(filepath.Join(cluster, "cluster.yaml"))
-	if errors.Is(err, os.ErrNotExist) {
-		return "", nil
-	}
-	if err != nil {
-		return "", err
-	}
-
-	var settings struct{ Replacement harness.Replacement }
-	if err := yaml.Unmarshal(content, &settings); err != nil {
-		return "", fmt.Errorf("read cluster.yaml in %s: %w", cluster, err)
-	}
-	if settings.Replacement == harness.ReplacementPrepared {
-		return "", nil
-	}
-	return settings.Replacement, nil
 }
 
 // omitRefused removes the replacements and the disasters that a drill would refuse for the cluster, and returns a warning for each.

@@ -21,6 +21,14 @@ func (c *Cluster) chooseReplacement(given settings) {
 	}
 }
 
+// ChosenReplacement returns the replacement as cluster.yaml names it, or "" for the default.
+func (c *Cluster) ChosenReplacement() harness.Replacement {
+	if kind := harness.Replacement(c.given.Replacement); kind != harness.ReplacementPrepared {
+		return kind
+	}
+	return ""
+}
+
 // setEmptyDocker sets Container.EmptyReplacement of every member that has a container.
 func (c *Cluster) setEmptyDocker(isEmpty bool) {
 	for _, m := range c.Members {

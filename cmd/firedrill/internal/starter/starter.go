@@ -3,6 +3,7 @@ package starter
 import (
 	"errors"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
@@ -20,6 +21,8 @@ type Runbook struct {
 	ExpectLoss       string
 	AcceptHazards    []string
 	Warnings         []string // whole sentences, which the script prints too
+
+	ClusterReplacement harness.Replacement // the choice in cluster.yaml; "": the default
 }
 
 // For returns the runbook for the cluster of the options. It starts nothing.

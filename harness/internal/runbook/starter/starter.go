@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
@@ -18,6 +19,8 @@ type Runbook struct {
 	ExpectLoss       string
 	AcceptHazards    []string
 	Warnings         []string
+
+	ClusterReplacement harness.Replacement // the choice in cluster.yaml; "": the default
 }
 
 const (
@@ -55,6 +58,7 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 	if s.Rebuilds {
 		r.Input = append(r.Input, "fenced") // asked only if a host stays away
 	}
+	r.ClusterReplacement = c.ChosenReplacement()
 	r.Warnings = s.Warnings
 	r.AcceptHazards = []string{"lease-terms-kept"}
 	if c.Auth != nil {
