@@ -85,7 +85,11 @@ func (s *site) declare(f fact) (assignment string, isPlain bool) {
 	}
 	var entries []string
 	for _, m := range s.members {
-		entries = append(entries, "["+quote(m.Hostname)+"]="+quote(f.of(m)))
+		key := quote(m.Hostname)
+		if strings.Contains(key, ".") { // the dry run's parser reads a bare key as arithmetic
+			key = alwaysQuote(m.Hostname)
+		}
+		entries = append(entries, "["+key+"]="+quote(f.of(m)))
 	}
 	return array("declare -A "+f.name, entries), false
 }
