@@ -16,7 +16,7 @@ import (
 // Change is the result of the significance test for a row, or for the whole trend.
 type Change string
 
-// The changes. The change of a whole trend is the first in worst that any row or recovery has.
+// The changes. The change of a whole trend is the first in worst that any recovery has, or any row except the recovery time.
 const (
 	Unchanged Change = "unchanged" // no significant difference
 	Faster    Change = "faster"
@@ -134,10 +134,14 @@ type testResult struct {
 	take  func(adjusted float64, of int)
 }
 
-// rows returns the results for times.
-func (t *Trend) rows() (looks []testResult) {
+// decides reports whether a row counts for the change of the whole trend. The recovery time mostly repeats the outage, so counting
+// it would weaken the test of every other phase.
+func (r Row) decides() bool { return r.Phase != recoveryTime }
+
+// rows returns the results for the times of the selected rows.
+func (t *Trend) rows(selected func(Row) bool) (looks []testResult) {
 	for i := range t.Rows {
-		if r := &t.Rows[i]; r.Change != NotInBoth && r.least < statistics.Alpha {
+		if r := &t.Rows[i]; selected(*r) && r.Change != NotInBoth && r.least < statistics.Alpha {
 			looks = append(looks, testResult{p: r.P, worse: r.Ratio > 1, take: func(adjusted float64, of int) {
 				r.Adjusted = adjusted
 				r.Change = r.classify(adjusted, of)
@@ -163,14 +167,15 @@ func (t *Trend) recoveries() (looks []testResult) {
 // judge sets the change of each row, of each recovery and of the whole. One slower row makes
 // the whole slower, so P is adjusted for the number of rows. Recoveries are adjusted apart.
 func (t *Trend) judge() {
-	adjust(t.rows())
+	adjust(t.rows(func(Row) bool { return true })) // final only for the rows that do not decide
+	adjust(t.rows(Row.decides))
 	adjust(t.recoveries())
 	t.discountSurvivorTimes()
 	t.Change = TooFew
 	for _, c := range worst {
 		// An unchanged failure rate says nothing about restore times.
 		recovers := c != Unchanged && slices.ContainsFunc(t.Recoveries, func(r Recovery) bool { return r.Change == c })
-		if recovers || slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Change == c }) {
+		if recovers || slices.ContainsFunc(t.Rows, func(r Row) bool { return r.decides() && r.Change == c }) {
 			t.Change = c
 			return
 		}

@@ -205,3 +205,28 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+// Five runs on each side have p = 2/252, which is significant among six rows, but not among eight.
+func TestTheRecoveryTimeDoesNotHideASlowerPhase(t *testing.T) {
+	drills := func(restores map[string]int64) trend.Source {
+		var text bytes.Buffer
+		for scenario, restore := range restores {
+			for n := range int64(5) {
+				r := reports.Report{
+					Schema: 1, Scenario: scenario, Runtime: "process", Verdict: harness.Held,
+					Phases: reports.Phases{FirstAck: 900 + n, Outage: 1000 + n},
+					Steps:  []reports.Step{{Host: "m1", Took: restore + n, Phase: "restore"}},
+				}
+				if err := r.Encode(&text); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		return read(t, "drills", text.Bytes())
+	}
+
+	got := trend.Compare([]trend.Source{drills(map[string]int64{"a": 50, "b": 50}), drills(map[string]int64{"a": 50, "b": 100})})
+	if len(got.Rows) != 8 || got.Change != trend.Slower {
+		t.Errorf("got %s, want slower: %q", got.Change, changes(got))
+	}
+}

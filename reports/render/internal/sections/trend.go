@@ -141,6 +141,9 @@ func trendMethod(t trend.Trend) string {
 		"p is adjusted for the number of rows (Benjamini-Hochberg, separately for slower and faster); p below %g counts as a change. "+
 		"The ratio compares the medians, and n is the number of measurements. Phases: %s.",
 		statistics.Alpha, strings.Join(names, ", "))
+	if slices.Contains(names, "recovery_time") {
+		text += " The verdict ignores recovery_time, which mostly repeats the outage."
+	}
 	if slices.ContainsFunc(t.Recoveries, func(r trend.Recovery) bool { return slices.Max(r.Unrecovered) > 0 }) {
 		text += " Runs that did not recover have no times. Fisher's exact test, adjusted in the same way, determines whether such runs increased. " +
 			"After any increase, even an insignificant one, the remaining runs are not reported as unchanged or faster."
