@@ -46,13 +46,16 @@ func (l lineCommands) passArguments() bool {
 	return slices.ContainsFunc(l, passesArguments)
 }
 
-// passesArguments reports whether a command has all arguments of its function, or ends with one of them.
+// passesArguments reports whether a command has all arguments of its function, runs the first, or ends with one of them.
 func passesArguments(e event) bool {
 	text := e.text
 	hasScript := strings.Contains(text, "<<") && strings.Contains(text, "\n")
 	text, _, _ = strings.Cut(text, " < ") // bash prints a redirection with spaces
 	if hasScript || strings.HasPrefix(text, "for ") {
 		return false
+	}
+	if strings.HasPrefix(text, `"$1" `) {
+		return true
 	}
 	return slices.ContainsFunc(shellscan.Variables(text), func(v shellscan.Variable) bool {
 		if e.function && v.Name == "1" { // between functions, this is usually a host or a file

@@ -147,7 +147,7 @@ func (t *trace) timeLine(e event) {
 		t.leave()
 		t.leave = nil
 	}
-	if t.profile == nil || e.place == "" {
+	if t.profile == nil || e.place == "" || onlyPrints(e.text) {
 		return
 	}
 	a := activity{stack: e.place}
@@ -155,6 +155,13 @@ func (t *trace) timeLine(e event) {
 		a.kind = waitForJobs
 	}
 	t.leave = t.profile.enter(a)
+}
+
+// onlyPrints reports whether a command just prints a message. Its clock would run until the next foreground command, and so through
+// a subshell that reads /dev/null, which files/trace.bash cannot tell from a background job.
+func onlyPrints(text string) bool {
+	program, _, _ := strings.Cut(text, " ")
+	return (program == "echo" || program == "printf") && !strings.Contains(text, " | ") && !hasSubstitution(text)
 }
 
 // lineTimes returns the time spent per line of a script or a Markdown runbook, and per step for other runbooks.

@@ -106,6 +106,31 @@ func TestAWrapperMayBuildItsCommandInAVariable(t *testing.T) {
 	NewWithT(t).Expect(s.lines()).To(HaveExactElements(`a.sh:20 1s on "$host" systemctl stop etcd`, `a.sh:7 1s ssh "$host" systemctl start etcd`))
 }
 
+func TestAMessageDoesNotGetTheTimeOfASubshell(t *testing.T) {
+	s := newTimedScript()
+	s.run("20", `echo "Starting etcd."`, 0)
+	s.background("21", `ssh m1 systemctl start etcd`)
+	end := s.session("21")
+	s.now += time.Second
+	end()
+	s.run("22", `echo "$(slow)"`, time.Second)
+	s.run("23", `echo yes | slow`, time.Second)
+
+	NewWithT(t).Expect(s.lines()).To(HaveExactElements(
+		`a.sh:21 1s ssh m1 systemctl start etcd`,
+		`a.sh:22 1s echo "$(slow)"`,
+		`a.sh:23 1s echo yes | slow`,
+	))
+}
+
+func TestAFunctionThatRunsItsArgumentCountsForItsCaller(t *testing.T) {
+	s := newTimedScript()
+	s.run("20", `each stop_etcd m1 m2`, 0)
+	s.run("3 20", `"$1" "$host"`, time.Second)
+
+	NewWithT(t).Expect(s.lines()).To(HaveExactElements(`a.sh:20 1s each stop_etcd m1 m2`))
+}
+
 func TestACallWithAHostIsNotAWrapper(t *testing.T) {
 	g := NewWithT(t)
 	g.Expect(passesArguments(event{text: `retry 60 has_quorum "$1"`, function: true})).To(BeFalse())
