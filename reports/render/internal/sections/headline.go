@@ -58,7 +58,7 @@ func headline(r reports.Report) string {
 	case len(r.Gaps) == 0:
 		parts = append(parts, "service was not interrupted")
 	default:
-		parts = append(parts, "service was down for "+roughly(r.Phases.Outage-r.Phases.OutageOwn))
+		parts = append(parts, "service was down for "+downtime(r))
 	}
 	if l := r.Loss; l != nil && l.LostWrites == 1 {
 		parts = append(parts, "1 write was lost")

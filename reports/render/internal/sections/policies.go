@@ -77,6 +77,9 @@ func restoreTable(r policy.Result, c policy.Comparison) Section {
 	if c.LinkSpeed > 0 {
 		t.About = fmt.Sprintf("The worst measured run. The computed time and the RTO assume that all moved data crosses one link of %s during the outage.", speed)
 	}
+	if slices.ContainsFunc(r.Runs, func(run policy.Run) bool { return run.NetworkBytes > 0 }) {
+		t.Note = "A runbook's moved data includes the drill's own writes and their replication, so it is too high for a small database."
+	}
 
 	for _, restore := range c.Restores {
 		computed := ""
