@@ -116,6 +116,18 @@ func TestAnUnreadRevisionIsNoSuccess(t *testing.T) {
 	})
 }
 
+func TestAStartingMemberIsNotAskedForItsHash(t *testing.T) {
+	const loading = `mkdir -p member/snap; touch member/snap/db; data_dir=$PWD timeout=0
+		on() { "${@:2}"; }; show_log() { :; }; flock() { false; }
+		curl() { echo "${*: -1}" >>asked; return 28; }; sleep() { patience=0; }
+		export -f flock curl sleep`
+	const count = " &>/dev/null || true; grep -c /members$ asked; grep -c hashkv asked"
+	expectCalls(t, generate(t, "systemd", "data-lost"), loading, map[string]string{
+		"probe m1" + count:              "^1\n1\n",
+		"await_members true m1" + count: "^1\n0\n",
+	})
+}
+
 func TestAHostsReportStaysText(t *testing.T) {
 	expectCalls(t, generate(t, "systemd", "data-lost"), `report() { printf '%s\n' 'revision a[$(echo ran >&2)]1' 'keys 12'; }`, map[string]string{
 		`has m1 stopped; gather report m1; summarize; echo "${seen[m1,revision]}/${seen[m1,keys]}"`: "^/12\n$",
