@@ -54,14 +54,17 @@ func readSample(proc fs.FS, self int) sample {
 	s.ticks = s.idleTicks + s.busyTicks + irq + softirq
 
 	all := readProcesses(proc)
+	ours := map[int]bool{self: true}
 	for pid, p := range all {
-		switch {
-		case p.isKernel, descends(all, pid, self), slices.Contains(engines, p.name):
-			s.ownTicks += p.ticks
-		case isInContainer(proc, pid):
-			s.ownTicks += p.ticks
+		if !p.isKernel && isInContainer(proc, pid) {
+			ours[pid] = true
 			s.hasContainers = true
-		default:
+		}
+	}
+	for pid, p := range all {
+		if p.isKernel || descends(all, pid, ours) || slices.Contains(engines, p.name) {
+			s.ownTicks += p.ticks
+		} else {
 			s.otherBytes += diskBytes(proc, pid)
 		}
 	}
@@ -120,14 +123,16 @@ func parseProcess(stat string) (p process, ok bool) {
 	}, true
 }
 
-func descends(all map[int]process, pid, ancestor int) bool {
+// descends reports whether a process is one of ancestors, or below one. This also finds a container's exiting processes, which
+// cgroup v1 shows in the root cgroup (proc_cgroup_show in Linux's kernel/cgroup/cgroup.c).
+func descends(all map[int]process, pid int, ancestors map[int]bool) bool {
 	for range len(all) { // a reused process ID could form a cycle
-		if pid == ancestor || pid == 0 {
+		if ancestors[pid] || pid == 0 {
 			break
 		}
 		pid = all[pid].parent
 	}
-	return pid == ancestor
+	return ancestors[pid]
 }
 
 // isInContainer looks for one of our containers in a cgroup's path, such as /docker/ID or /system.slice/docker-ID.scope.

@@ -10,13 +10,14 @@ import (
 const self = 10
 
 // work is the ticks of each kind of process, out of 1,000.
-type work struct{ child, host, kernel, engine, otherContainer, otherBytes int }
+type work struct{ child, host, exiting, kernel, engine, otherContainer, otherBytes int }
 
 func sampleAfter(w work, ticks int) sample {
-	busy := w.child + w.host + w.kernel + w.engine + w.otherContainer
+	busy := w.child + w.host + w.exiting + w.kernel + w.engine + w.otherContainer
 	proc := fstest.MapFS{
 		"stat":      {Data: fmt.Appendf(nil, "cpu  %d 0 0 %d 0 0 0 0 0 0\n", busy, ticks-busy)},
 		"20/cgroup": {Data: []byte("0::/system.slice/docker-abc.scope/host-7\n")},
+		"21/cgroup": {Data: []byte("1:cpu:/\n")},
 		"30/cgroup": {Data: []byte("0::/docker/def\n")},
 		"30/io":     {Data: fmt.Appendf(nil, "wchar: 1\nwrite_bytes: %d\n", w.otherBytes)},
 	}
@@ -29,6 +30,7 @@ func sampleAfter(w work, ticks int) sample {
 	add(self, "firedrill", 1, 0, 0)
 	add(11, "a (strange) name", self, 0, w.child)
 	add(20, "etcd", 4, 0, w.host)
+	add(21, "etcdutl", 20, 0, w.exiting)
 	add(30, "etcd", 4, 0, w.otherContainer)
 
 	s := readSample(proc, self)
@@ -43,6 +45,7 @@ func TestLoadIsToldApartByItsOrigin(t *testing.T) {
 		quiet, warns bool
 	}{
 		"our restore uses every CPU": {work{child: 250, host: 250, kernel: 250, engine: 250}, true, false},
+		"a host's program exits":     {work{exiting: 1000}, true, false},
 		"another container competes": {work{host: 500, otherContainer: 500}, false, true},
 		"there are CPUs for both":    {work{host: 100, otherContainer: 400}, false, false},
 		"another program writes":     {work{host: 500, otherBytes: 100 << 20}, false, false},
