@@ -75,7 +75,7 @@ func TestASweepNeedsRoom(t *testing.T) {
 	if code := th.policy(t, "small.yaml", "--sizes", "1MiB,1TiB"); code != exitBroke || len(th.options) > 0 {
 		t.Errorf("exit %d, %d drills", code, len(th.options))
 	}
-	for _, want := range []string{" free, but about ", "1.0 TiB for the datasets", "4.0 TiB for the backups of a drill", "7.0 TiB for the hosts of a drill", "hint: reduce --sizes"} {
+	for _, want := range []string{" free, but about ", "1.0 MiB for the datasets", "1.0 TiB for the backups of a drill", "7.0 TiB for the hosts of a drill", "hint: reduce --sizes"} {
 		if !strings.Contains(th.stderr.String(), want) {
 			t.Errorf("%q is not in %s", want, th.stderr.String())
 		}

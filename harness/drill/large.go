@@ -4,9 +4,12 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
@@ -18,8 +21,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// checkDatabaseFits returns an error if a large database exceeds the members' quota, or cannot even be preloaded on
-// this machine's disk.
+// checkDatabaseFits returns an error if a large database exceeds the members' quota, or its copies do not fit on this
+// machine's disk.
 func (d *drill) checkDatabaseFits(ctx context.Context, rt harness.Runtime) error {
 	size := d.recorder.DatabaseBytes
 	if !dbsize.IsLarge(size) {
@@ -37,11 +40,42 @@ func (d *drill) checkDatabaseFits(ctx context.Context, rt harness.Runtime) error
 		return err
 	}
 	defer dir.Close()
-	copies := 2 * len(d.plan.hosts)
-	if err := snapshot.HasRoom(dir, int64(copies)*size); err != nil {
-		return fmt.Errorf("the hosts need at least %d copies of the database of %s: %w", copies, words.Bytes(size), err)
+	copies := d.plan.databaseCopies(d.opts)
+	each := size + size/32 + copyHeadroom
+	if err := snapshot.HasRoom(dir, int64(copies)*each); err != nil {
+		return fmt.Errorf("the drill needs %d copies of the database of %s: %w", copies, words.Bytes(size), err)
 	}
 	return nil
+}
+
+// copyHeadroom is added to each copy of the database, for the clients' writes and the write-ahead logs.
+const copyHeadroom = 128 << 20
+
+// databaseCopies returns how many copies of the database a drill needs at once. For a runbook in system containers, that
+// includes the free space that package debianhosts requires after the fault.
+func (p *plan) databaseCopies(o Options) int {
+	hosts := len(p.hosts)
+	copies := 2 * hosts // a snapshot, and the database that is restored from it
+	if p.layout == nil || p.kind != byRunbook {
+		return copies
+	}
+	if !slices.ContainsFunc(p.scenario.Break, ruinsData) {
+		copies += hosts - len(p.layout.Lost) // the survivors' old data
+	}
+
+	places := hosts + 2 // a backup is also on the workstation and in the store
+	switch {
+	case o.RestoreOnly:
+		copies += places
+	case p.scenario.Backups.Every > 0:
+		copies += backups.BeforeStrike * places
+	}
+	return copies
+}
+
+func ruinsData(f harness.Fault) bool {
+	_, is := f.(fault.RuinData)
+	return is
 }
 
 // checkQuotaFits returns an error if a member would refuse all writes to a database of this size.

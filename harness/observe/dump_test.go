@@ -76,7 +76,7 @@ func TestDump(t *testing.T) {
 	// Pages, for members that cannot stream, give the same, and hold to their revision.
 	put(t, c, "/registry/later", "x")
 	paged := NewDigest()
-	if err := pages(t.Context(), c, revision, func(kvs []*mvccpb.KeyValue) error {
+	if err := pages(t.Context(), c, revision, stallTimeout, func(kvs []*mvccpb.KeyValue) error {
 		for _, kv := range kvs {
 			if kv.Lease != 0 || strings.HasPrefix(string(kv.Key), "/t/") {
 				continue

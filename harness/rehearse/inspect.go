@@ -11,15 +11,20 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
+// pagingPasses is the extra time for reading all keys, in passes over the database. Before 3.7, etcd returns them in pages, and
+// counts all later keys for each page. Package observe ends a read that stalls.
+const pagingPasses = 4
+
 // inspect asks the members for their views, and counts the keys. A missing answer is not an error: it makes findings
 // inconclusive.
 func (r *rehearsal) inspect(ctx context.Context) error {
-	ctx, cancel := within(ctx, r.scaled(inspectDeadline))
+	ctx, cancel := within(ctx, r.scaled(inspectDeadline)+pagingPasses*dbsize.Slack(r.report.Source.Bytes))
 	defer cancel()
 
 	ev := &r.seen.evidence

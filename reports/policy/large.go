@@ -54,6 +54,10 @@ func (r Result) largeDrills() string {
 	if r.LossSize == 0 {
 		return ""
 	}
-	return fmt.Sprintf("data loss, restarts and backups after the recovery were tested with up to %s of synthetic data; "+
+	note := fmt.Sprintf("data loss, restarts and backups after the recovery were tested with up to %s of synthetic data; "+
 		"each larger drill timed one backup and its restore, and checked the data", r.LossSize)
+	if r.OwnData != nil {
+		note += "; a failed drill with synthetic data is inconclusive, because the recovery may depend on your keys"
+	}
+	return note
 }

@@ -79,3 +79,10 @@ func TestAnOverrunWithinAToleratedDelayIsInconclusive(t *testing.T) {
 		}
 	}
 }
+
+func TestANoteSaysThatAddedDrillsLackTheUsersKeys(t *testing.T) {
+	r := policy.Result{LossSize: 32 << 20, OwnData: &policy.OwnData{}}
+	if notes := strings.Join(r.Notes(), "\n"); !strings.Contains(notes, "a failed drill with synthetic data is inconclusive") {
+		t.Errorf("the notes are %q", notes)
+	}
+}

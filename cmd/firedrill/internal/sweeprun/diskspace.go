@@ -82,7 +82,11 @@ func (s *Sweep) diskNeeds(hostsDir string) disks {
 	for _, p := range s.points() {
 		size := int64(p.Size)
 		largest = max(largest, size)
-		hosts = max(hosts, int64(s.copiesOnHosts(p))*size+int64(p.Members)*walBytes)
+		each := size
+		if s.isRunbook(p.Procedure) && s.isRestoreOnly(p) {
+			each += size/16 + walBytes // more than the headroom that the drill requires, so that it does not refuse later
+		}
+		hosts = max(hosts, int64(s.copiesOnHosts(p))*each+int64(p.Members)*walBytes)
 		backups = max(backups, int64(s.backupsOf(p))*size)
 		if of := (dataKind{p.Size, p.ValueSize}); !counted[of] && !s.isRestoreOnly(p) {
 			counted[of] = true

@@ -64,3 +64,8 @@ func TestQuotaIsCheckedBeforeTheSweep(t *testing.T) {
 	s.EtcdArgs = []string{"--quota-backend-bytes=8589934592"}
 	g.Expect(s.CheckQuota()).To(Succeed())
 }
+
+func TestDiskEstimateLeavesRoomForTheClientsWrites(t *testing.T) {
+	needed, _ := sweepOfRunbook(6 << 30).DiskSpace()
+	NewWithT(t).Expect(needed >> 30).To(BeEquivalentTo(71))
+}
