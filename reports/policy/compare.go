@@ -21,6 +21,8 @@ type Choices struct {
 
 // Comparison has the results of several policies, computed from one sweep.
 type Comparison struct {
+	Schema    int           `json:"schema"`
+	Kind      string        `json:"kind"` // "policy-comparison"
 	Name      string        `json:"name"` // of the sweep's policy
 	Targets   Targets       `json:"targets"`
 	LinkSpeed int64         `json:"link_bits_per_second,omitempty"`
@@ -54,7 +56,10 @@ func (r Result) Compare(choices Choices) (Comparison, error) {
 		return Comparison{}, err
 	}
 
-	c := Comparison{Name: r.Policy.Name, Targets: r.Policy.Targets, LinkSpeed: choices.LinkSpeed, Policies: policies}
+	c := Comparison{
+		Schema: 1, Kind: "policy-comparison",
+		Name: r.Policy.Name, Targets: r.Policy.Targets, LinkSpeed: choices.LinkSpeed, Policies: policies,
+	}
 	for _, s := range r.Summaries {
 		c.Restores = append(c.Restores, r.restoreOf(s, choices.LinkSpeed))
 	}
@@ -108,7 +113,8 @@ func (r Result) restoreOf(s Summary, linkSpeed int64) Restore {
 
 	if rto := r.Policy.Targets.RTO; rto > 0 {
 		verdict := r.only(s.Point).judgeRTO(milliseconds(rto) - transfer).Verdict
-		if verdict == harness.Held && (!isKnown || s.Held < s.Counted) {
+		isLate := restore.AtLinkSpeedMS > milliseconds(rto) // the target counts only until the first write
+		if verdict == harness.Held && (!isKnown || isLate || s.Held < s.Counted) {
 			verdict = harness.Inconclusive
 		}
 		restore.RTO = &verdict
