@@ -95,6 +95,15 @@ func TestOnlyANearlyEmptyClusterIsStopped(t *testing.T) {
 	})
 }
 
+func TestABumpedRevisionIsNoReasonToKeepAnOlderBackup(t *testing.T) {
+	const prepare = "has m1 stopped revision=7003 restored_revision=7000 original_revision=100; source_keys=5"
+	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
+		"source_revision=90; warn_of_loss":   "NEWER data.*rebuild.sh m1",
+		"source_revision=200; warn_of_loss":  "older than the snapshot.* 3 NEWER writes[^:]*$",
+		"source_revision=7003; warn_of_loss": "^$",
+	})
+}
+
 func TestStagingOnAnotherDiskNeedsLessRoom(t *testing.T) {
 	const check = "; check_space $((1000 << 20)) m1; require_no_problems m1"
 	expectCalls(t, generate(t, "systemd", "data-lost"), "staging_dir=/mnt", map[string]string{
@@ -190,17 +199,19 @@ func TestOnlyTheNamedMembersLeave(t *testing.T) {
 	})
 }
 
-func TestAHostThatMissedARestoreMayHaveNewerData(t *testing.T) {
+func TestAHostThatWasLeftOutMayHaveNewerData(t *testing.T) {
 	const (
-		prepare = "has m1 serving revision=7005 restored_revision=7000 original_revision=100; contact=m1 others=(m1)"
+		prepare = "has m1 serving revision=7005 restored_revision=7000 original_revision=100; contact=m1 others=(m1) member_list="
 		ask     = "; has_other_writes m3 && echo newer || echo older"
 	)
 	expectCalls(t, generate(t, "systemd", "member-lost"), prepare, map[string]string{
-		"has m3 stopped revision=100" + ask:          "^older",
-		"has m3 stopped revision=101" + ask:          "^newer",
-		"has m3 stopped revision=7005" + ask:         "^older",
-		"has m3 serving revision=1 cluster=c2" + ask: "^older",
-		"has m3 serving revision=2 cluster=c2" + ask: "^newer",
+		"has m3 stopped revision=100" + ask:                                    "^older",
+		"has m3 stopped revision=101" + ask:                                    "^newer",
+		"has m3 stopped revision=7004" + ask:                                   "^newer",
+		"has m3 stopped revision=7004 is_replaced=yes" + ask:                   "^older",
+		"has m3 stopped revision=7005; member_list=', http://m3:2380, '" + ask: "^older",
+		"has m3 serving revision=1 cluster=c2" + ask:                           "^older",
+		"has m3 serving revision=2 cluster=c2" + ask:                           "^newer",
 	})
 }
 

@@ -3,8 +3,14 @@
 . ./lib.sh
 
 lose_quorum
+at m1 'iptables -A INPUT -p tcp --dport 2380 -j REJECT'
 answers='yes fenced' run 1 restore.sh --without m1 /tmp/snapshot.db
+says 'etcd still runs on m1'
+at m1 'iptables -F INPUT'
+cut_off m1
+answers='yes fenced' run 1 restore.sh /tmp/snapshot.db
 says 'etcd still runs at https://192.0.2.11'
+at m1 'iptables -F INPUT'
 
 cut_off m3
 answers='yes yes' run 1 rebuild.sh --without m2 m1
