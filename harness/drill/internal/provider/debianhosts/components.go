@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -33,7 +34,7 @@ func (p *Provider) notePods(ctx context.Context, runs bool) error {
 		ctx, cancel := context.WithTimeout(ctx, podsTimeout)
 		defer cancel()
 		return wait.UntilOr(ctx, 4*wait.Often, "crictl on "+h.Name()+" lists the static Pods", func(ctx context.Context) (bool, string, error) {
-			out, err := h.Run(ctx, "crictl ps --output json")
+			out, err := h.Run(ctx, p.crictl()+" ps --output json")
 			if err != nil || out.ExitCode != 0 {
 				return false, out.Stderr, err
 			}
@@ -53,6 +54,14 @@ func (p *Provider) notePods(ctx context.Context, runs bool) error {
 			return true, "", nil
 		})
 	})
+}
+
+// crictl returns the command with which the drill lists containers. A simulated kubelet answers even if the host lacks crictl.
+func (p *Provider) crictl() string {
+	if p.layout.Kubernetes != nil {
+		return "crictl"
+	}
+	return realhost.Program + " agent crictl"
 }
 
 // containerNames returns the names in the JSON of crictl ps, except those of etcd's containers.
