@@ -87,7 +87,7 @@ func (f *forwarder) dial(ctx context.Context, to string) net.Conn {
 }
 
 // maxRedialPauses bounds a pause, because a program that the agent does not know may listen at etcd's port.
-const maxRedialPauses = 15
+const maxRedialPauses = 5
 
 // pauseDialling waits for redialPause, or longer while no etcd process is running. The longer wait does not inflate the
 // measured outage, because etcd's start is reported before etcd listens.
