@@ -205,7 +205,8 @@ func TestAHostThatWasLeftOutMayHaveNewerData(t *testing.T) {
 		ask     = "; has_other_writes m3 && echo newer || echo older"
 	)
 	expectCalls(t, generate(t, "systemd", "member-lost"), prepare, map[string]string{
-		"has m3 stopped revision=100" + ask:                                    "^older",
+		"has m3 stopped revision=100" + ask: "^older",
+		"has m1 serving restored_revision=90000 original_revision=70000; has m3 stopped revision=150" + ask: "^newer",
 		"has m3 stopped revision=101" + ask:                                    "^newer",
 		"has m3 stopped revision=7004" + ask:                                   "^newer",
 		"has m3 stopped revision=7004 is_replaced=yes" + ask:                   "^older",
