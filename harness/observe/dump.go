@@ -55,7 +55,7 @@ func Verify(ctx context.Context, source Target, targets []Target, prefix string,
 	var v Verified
 	err := withClient([]Target{source}, func(c *clientv3.Client) error {
 		var err error
-		if v.Revision, err = currentRevision(ctx, c, source); err != nil {
+		if v.Revision, err = currentRevision(ctx, c, source, lateTimeout); err != nil {
 			return err
 		}
 		slack := slackOf(ctx, c, source)
@@ -73,7 +73,7 @@ func Verify(ctx context.Context, source Target, targets []Target, prefix string,
 // number of keys.
 func Dump(ctx context.Context, t Target, prefix string, into Sink) (revision int64, data harness.Dataset, err error) {
 	err = withClient([]Target{t}, func(c *clientv3.Client) error {
-		if revision, err = currentRevision(ctx, c, t); err != nil {
+		if revision, err = currentRevision(ctx, c, t, askTimeout); err != nil {
 			return err
 		}
 		data, err = dump(ctx, c, t, revision, stallTimeout, prefix, into)
@@ -83,8 +83,8 @@ func Dump(ctx context.Context, t Target, prefix string, into Sink) (revision int
 }
 
 // currentRevision returns the cluster's current revision, using a linearizable read.
-func currentRevision(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, lateTimeout)
+func currentRevision(ctx context.Context, c *clientv3.Client, t Target, timeout time.Duration) (int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	resp, err := c.Get(ctx, "\x00", clientv3.WithCountOnly())
 	if err != nil {

@@ -23,7 +23,7 @@ const progressEvery = 50 * time.Millisecond
 // because early releases of 3.5 send them to watchers that have not caught up (etcd #15237).
 func Replay(ctx context.Context, t Target, prefix string, from, newest int64, take func(harness.WatchEvent) error) (rec harness.ReplayRecord, err error) {
 	err = withClient([]Target{t}, func(c *clientv3.Client) error {
-		present, err := currentRevision(ctx, c, t)
+		present, err := currentRevision(ctx, c, t, askTimeout)
 		if err != nil {
 			return err
 		}
