@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
@@ -36,6 +37,7 @@ type event struct {
 	function    bool   // the command calls a shell function
 	onInput     bool   // its shell reads the runbook's input
 	piped       bool   // it follows a "|"
+	job         string // the process ID of a background job; "" in the foreground
 	unset       string // see harness.TracedCommand
 }
 
@@ -67,6 +69,7 @@ type trace struct {
 
 type runningStep struct {
 	level    int
+	job      string
 	expanded string
 	printed  *relay.Clip
 	end      func(*realstep.Result)
@@ -165,7 +168,9 @@ func (t *trace) event(fields []string) {
 		function: strings.Contains(flags, "f"), onInput: strings.Contains(flags, "i"), piped: strings.Contains(flags, "p"),
 	}
 	e.level, _ = strconv.Atoi(fields[2])
+	e.job = strings.TrimFunc(flags, unicode.IsLetter)
 	if !e.piped {
+		t.forgetOtherJobs(e)
 		t.endSucceeded(e.level, status, strings.Fields(parts))
 		t.ended(e.level, status)
 	}
@@ -245,9 +250,20 @@ func (t *trace) command(e event) bool {
 	}
 	end := t.begin(step)
 	if end != nil {
-		t.running = append(t.running, runningStep{e.level, e.expanded, &relay.Clip{Most: maxEvent}, end})
+		t.running = append(t.running, runningStep{e.level, e.job, e.expanded, &relay.Clip{Most: maxEvent}, end})
 	}
 	return end != nil
+}
+
+// forgetOtherJobs keeps an event's exit status from the commands of other background jobs. On the workstation, their ssh sessions
+// are steps with their own status.
+func (t *trace) forgetOtherJobs(e event) {
+	if t.host != "" || e.job == "" {
+		return
+	}
+	t.running = slices.DeleteFunc(t.running, func(s runningStep) bool {
+		return s.job != "" && s.job != e.job && s.level >= e.level
+	})
 }
 
 // endSucceeded ends the commands that have succeeded although their line has failed: in a pipeline, or after a "!". parts are

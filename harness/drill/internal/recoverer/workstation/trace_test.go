@@ -150,6 +150,18 @@ func TestEventsMayArriveInPieces(t *testing.T) {
 	}
 }
 
+func TestAJobDoesNotFailWithTheStatusOfAnother(t *testing.T) {
+	for nextJob, want := range map[string]int{"b11": 1, "b12": 0} {
+		failed := &failedLines{now: newSightings().now}
+		tr := &trace{seen: newSightings(), out: io.Discard, rounds: map[string]int{}, begin: failed.begin}
+		tr.event([]string{"command", "0", "101", "s.sh:1", "b11", "cp a b"})
+		tr.event([]string{"command", "1", "101", "s.sh:2", nextJob, "echo done"})
+		if len(failed.lines) != want {
+			t.Errorf("after a failure in %s, got the failed lines %v, want %d", nextJob, failed.lines, want)
+		}
+	}
+}
+
 func TestBackgroundJobsNeitherWaitForAReplyNorGetOne(t *testing.T) {
 	var replies strings.Builder
 	tr := &trace{seen: newSightings(), out: io.Discard, reply: &replies, rounds: map[string]int{}, begin: func(realstep.Step) func(*realstep.Result) { return func(*realstep.Result) {} }}

@@ -28,7 +28,7 @@ __firedrill_trace() {
     place+=${FIREDRILL_CALLER:+$'\035'$FIREDRILL_CALLER}
     # A trap, and the entry to a function, repeat the last command.
     if [[ $BASH_COMMAND == "$__firedrill_command" && $place != "$__firedrill_place" ]]; then
-        __firedrill_send again "$1" '' '' ''
+        __firedrill_send again "$1" '' "${FIREDRILL_JOB:+b$BASHPID}" ''
         return 0
     fi
     __firedrill_command=$BASH_COMMAND __firedrill_place=$place
@@ -41,7 +41,7 @@ __firedrill_trace() {
     builtin declare -F -- "${words[0]}" >/dev/null && flags+=f
     [[ /dev/stdin -ef /usr/local/lib/firedrill/input ]] && flags+=i
     [[ $BASH_SUBSHELL != 0 && /dev/stdin -ef /dev/null ]] && builtin export FIREDRILL_JOB=1 # bash gives a background job this input
-    [[ -n $FIREDRILL_JOB ]] && flags+=b
+    [[ -n $FIREDRILL_JOB ]] && flags+=b$BASHPID
     __firedrill_piped "${BASH_SOURCE[1]}" "${BASH_LINENO[0]}" "${words[*]:0:2}" && flags+=p
     [[ $BASH_COMMAND != *\$* ]] || __firedrill_unset "$2"
     __firedrill_send command "$1" "$place" "$flags" "$BASH_COMMAND" "$__firedrill_values" && [[ -z $FIREDRILL_BASTION$FIREDRILL_JOB ]] && builtin read -r -u 250 frame
