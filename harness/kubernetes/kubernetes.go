@@ -35,6 +35,9 @@ func Start(ctx context.Context, c Config) (*Kubernetes, error) {
 	}
 	k := &Kubernetes{controlPlane: plane}
 	if err := crew.Surely(func() error { return k.begin(ctx) }); err != nil {
+		if cause := context.Cause(ctx); cause != nil && errors.Is(err, context.Canceled) && !errors.Is(err, cause) {
+			err = fmt.Errorf("%w: %w", err, cause) // a cancelled request does not say which program has failed
+		}
 		return nil, errors.Join(fmt.Errorf("start Kubernetes: %w", err), k.Close())
 	}
 	return k, nil
