@@ -144,7 +144,7 @@ func TestAllOutputsShareTheTitle(t *testing.T) {
 	}
 	subjects := lists.Map(trend.Compare([]trend.Source{source, source}).Recoveries, func(r trend.Recovery) string { return r.String() })
 	wantPhrases(t, strings.Join(subjects, "; "), "member-lost (db-1 is lost) on container, 3 members;", "etcd 3.5.21", "etcd 3.7.3")
-	wantPhrases(t, render.Style{}.Summary(drills[0]), "VIOLATED member-lost on real hosts (./cluster)")
+	wantPhrases(t, render.Style{}.Summary(drills[0]), "VIOLATED member-lost in system containers (./cluster)")
 }
 
 func TestRecordHasTheRestoredBackupAndTheLimit(t *testing.T) {

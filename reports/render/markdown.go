@@ -52,7 +52,7 @@ func (m markdownWriter) result(r sections.Result, level int) string {
 		remarks := prefixed(" · ", strings.Join(r.Remarks, " · "))
 		blocks = []string{
 			m.heading(level, strings.TrimPrefix(strings.ToUpper(r.Verdict)+": "+r.Title, ": ")),
-			m.paragraph(r.Sentence), m.reasons(r.Shortened(markdownRoom)), m.paragraph(words.Capital(r.DocumentSetting()) + remarks),
+			m.paragraph(r.Sentence), m.reasons(r.Shortened(markdownRoom)), m.paragraph(words.Capital(r.Setting) + remarks),
 		}
 		level++
 	}

@@ -106,7 +106,7 @@ func drillHeader(r reports.Report) Result {
 // hostsOf returns where a drill ran, as in "on process".
 func hostsOf(runtime, cluster string) string {
 	if cluster != "" {
-		return onRealHosts + " (" + cluster + ")"
+		return "in system containers (" + cluster + ")"
 	}
 	return "on " + runtime
 }
@@ -139,15 +139,4 @@ func evidenceOf(r reports.Report, out Output) Section {
 		s.Link = Fact{"Open the diagram of the non-linearizable operations", r.Picture}
 	}
 	return s
-}
-
-// onRealHosts is how the verdict line says that a drill ran in system containers. Scripts read that line, so it must not change.
-const onRealHosts = "on real hosts"
-
-// DocumentSetting returns Setting as it is worded in HTML and Markdown.
-func (r Result) DocumentSetting() string {
-	if rest, ok := strings.CutPrefix(r.Setting, onRealHosts); ok {
-		return "in system containers" + rest
-	}
-	return r.Setting
 }
