@@ -29,7 +29,7 @@ func complicationNames() (names []string) {
 func complicationFlag(c *cobra.Command, to *string, more ...string) {
 	values := append(complicationNames(), more...)
 	c.Flags().StringVar(to, "complication", "", "add a second problem to the disaster, by `name`: "+strings.Join(values, ", ")+
-		". The recovery must then succeed, or stop and leave the original data intact")
+		". The recovery must then succeed, or stop without further damage")
 	usage.Complete(c, "complication", values...)
 }
 

@@ -62,7 +62,7 @@ func TestAPlansPageHasOneTableWithTheViolatedFirst(t *testing.T) {
 	g.Expect(textBefore(page, "</table>")).To(MatchRegexp(strings.Join([]string{
 		"quorum-lost with backup-missing violated \\(failed\\) DATA LOST: ",
 		"quorum-lost held",
-		"quorum-lost with backup-damaged held \\(passed\\) stops, data intact.* – –",
+		"quorum-lost with backup-damaged held \\(passed\\) stops safely.* – –",
 		"quorum-lost with disk-full not tested the hosts share a disk",
 		"1 other disaster no runbook member-lost",
 	}, ".*")))
@@ -92,4 +92,11 @@ func TestARehearsalsPageBeginsWithItsAnswer(t *testing.T) {
 	} {
 		g.Expect(textBefore(page, "<h2>")).To(MatchRegexp(want))
 	}
+}
+
+func TestASafeStopDoesNotCallDestroyedDataIntact(t *testing.T) {
+	stopped := drilledPlan()[1].Report
+	stopped.Scenario = "data-lost"
+	headline, _, _ := strings.Cut(render.Style{}.Summary(stopped), "HELD")
+	NewWithT(t).Expect(headline).To(And(ContainSubstring("stopped safely"), Not(ContainSubstring("intact"))))
 }

@@ -11,7 +11,7 @@ import (
 // complicationWords has the cell and the sentence for each outcome of a complication.
 var complicationWords = map[reports.ComplicationOutcome]struct{ cell, sentence string }{
 	reports.ComplicationRecovered: {"recovers", "The recovery succeeded despite the complication."},
-	reports.ComplicationStopped:   {"stops, data intact", "The recovery stopped, and the existing data is intact."},
+	reports.ComplicationStopped:   {"stops safely", "The recovery stopped safely before it was complete."},
 	reports.ComplicationLost:      {"DATA LOST", "The recovery destroyed the data that existed when it started."},
 	reports.ComplicationHung:      {"HANGS", "The recovery was still running at its deadline."},
 	reports.ComplicationBroken:    {"BROKEN", "The recovery neither succeeded nor stopped safely."},
