@@ -29,7 +29,7 @@ func (a *app) clusterCommand() *cobra.Command {
 		Long: "Describe your cluster with a directory of files from its nodes. --cluster DIR starts system containers " +
 			"(Debian\ncontainers with systemd and ssh) that have these files.",
 		Example: importExample + "\n\n" + clusterExample,
-	}, a.importClusterCommand(), a.newClusterCommand())
+	}, a.importClusterCommand(), a.diffClusterCommand(), a.newClusterCommand())
 }
 
 func (a *app) newClusterCommand() *cobra.Command {

@@ -18,6 +18,8 @@ const importExample = `  # Preview the commands, and then import three nodes
   # Go through a jump host, and also copy a script that the runbook calls
   firedrill cluster import admin@db-1 admin@db-2 admin@db-3 --ssh-arg=-Jbastion --add /usr/local/sbin/restore-etcd`
 
+const defaultImportDir = "our-cluster"
+
 const sshArgUsage = "pass this `argument` to ssh, such as -p2222; may be repeated"
 
 func (a *app) importClusterCommand() *cobra.Command {
@@ -41,7 +43,7 @@ func (a *app) importClusterCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&o.Dir, "dir", "our-cluster", "write to this `directory`, which must be new or empty")
+	f.StringVar(&o.Dir, "dir", defaultImportDir, "write to this `directory`, which must be new or empty")
 	f.StringArrayVar(&o.SSHArgs, "ssh-arg", nil, sshArgUsage)
 	f.StringVar(&o.Unit, "unit", "", "`name` of etcd's systemd unit (default: detected)")
 	f.StringVar(&o.Manifest, "manifest", "", "`path` of etcd's static Pod manifest (default: detected)")

@@ -77,7 +77,7 @@ func (c *Cluster) list() (files []File, err error) {
 	}
 	c.LeftOut = dir.Omitted
 	for _, f := range dir.Files {
-		if f.Mode.IsDir() {
+		if f.Mode.IsDir() || f.Name == BaselineFile {
 			continue
 		}
 		file := File{From: f.Name, Mode: 0o644} // etcd's user must be able to read it, although it belongs to root

@@ -34,6 +34,9 @@ type Result struct {
 	Differences []Finding `json:"differences,omitempty"` // those that remain
 	Unread      []Finding `json:"unread,omitempty"`
 	Updated     []Finding `json:"updated,omitempty"` // the differences that --update has removed
+	Edits       []Finding `json:"edits,omitempty"`   // the user's own changes to the directory
+	Notes       []Finding `json:"notes,omitempty"`
+	Regenerate  []string  `json:"regenerate,omitempty"` // the starter runbooks that do not fit the directory
 }
 
 // Finding is a difference, or the reason why something could not be compared.

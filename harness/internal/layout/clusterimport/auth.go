@@ -13,6 +13,7 @@ import (
 func (n *node) findAuth() {
 	switch answer := n.askEtcd(askAuth, askAuthTLS); {
 	case strings.Contains(answer, `"header"`):
+		n.knowsAuth = true
 		return
 	case strings.Contains(answer, "CommonName of client"):
 		n.auth = "certificate"
@@ -22,6 +23,7 @@ func (n *node) findAuth() {
 		n.note("could not determine with curl whether etcd has authentication enabled; if so, set `auth` in %s", settingsFile)
 		return
 	}
+	n.knowsAuth = true
 	n.note("etcd has authentication enabled, but its users are unknown; adjust `auth: %s` and `passwords` in %s to match your runbook", n.auth, settingsFile)
 }
 

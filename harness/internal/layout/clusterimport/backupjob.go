@@ -39,10 +39,16 @@ func (n *node) addBackupJobs(units map[string]string) {
 			n.addCronJob(f)
 		}
 	}
-	for _, unit := range sortedKeys(units) {
+
+	services := n.servicesOfCopiedTimers()
+	for unit := range units {
 		if strings.Contains(unit, "etcd") && unit != n.etcd.unit {
-			n.addTimerJob(unit)
+			services = append(services, unit)
 		}
+	}
+	slices.Sort(services)
+	for _, service := range slices.Compact(services) {
+		n.addTimerJob(service)
 	}
 }
 
@@ -94,8 +100,7 @@ func (n *node) addCronJob(cron layout.File) {
 		return
 	}
 
-	isShared := !strings.Contains(cron.Path, "etcd") && !periodicScript.MatchString(cron.Path)
-	if isShared && !n.survey.Has(cron.Path) {
+	if isSharedCrontab(cron.Path) && !n.survey.Has(cron.Path) {
 		n.blankOtherEntries(cron, job.Lines)
 	}
 	n.survey.Add(cron.Path)
@@ -107,12 +112,19 @@ func (n *node) addCronJob(cron layout.File) {
 	n.jobs = append(n.jobs, job)
 }
 
+// isSharedCrontab reports whether a path is a cron file that may have the entries of other systems.
+func isSharedCrontab(name string) bool {
+	isCron := name == "/etc/crontab" || slices.Contains(cronDirs, path.Dir(name))
+	return isCron && !strings.Contains(name, "etcd") && !periodicScript.MatchString(name)
+}
+
 // blankOtherEntries reduces the copy of a cron file to its variables and the given lines, because other entries may have the
-// secrets of other systems. The lines keep their numbers.
+// secrets of other systems. The lines keep their numbers. Lines that the directory already has stay too.
 func (n *node) blankOtherEntries(cron layout.File, keep []int) {
 	lines := strings.Split(string(cron.Content), "\n")
+	copied := strings.Split(string(n.copied.Files[cron.Path].Content), "\n")
 	for i, line := range lines {
-		if !slices.Contains(keep, i+1) && !cronVariable.MatchString(line) {
+		if !slices.Contains(keep, i+1) && !cronVariable.MatchString(line) && !slices.Contains(copied, line) {
 			lines[i] = ""
 		}
 	}
@@ -120,6 +132,7 @@ func (n *node) blankOtherEntries(cron layout.File, keep []int) {
 
 	f := n.files[cron.Path]
 	f.content.Content = []byte(strings.Join(lines, "\n"))
+	f.blanked = true
 	f.replaced = slices.DeleteFunc(f.replaced, isBlank)
 	f.suspect = slices.DeleteFunc(f.suspect, isBlank)
 	n.files[cron.Path] = f

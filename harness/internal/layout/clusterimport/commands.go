@@ -33,6 +33,7 @@ var (
 	listUnits      = command{line: "systemctl list-units --all --full --plain --no-legend --type=service", purpose: "the units of etcd and Kubernetes"}
 	showUnit       = command{line: "systemctl show -p LoadState,NeedDaemonReload,DropInPaths,RequiredBy,BoundBy,ConsistsOf -- <UNIT>",
 		purpose: "etcd's unit, and the units that stop with it"}
+	showTimer    = command{line: "systemctl show -p ActiveState,UnitFileState -- <UNIT>", purpose: "whether the timer of a backup job is started and enabled"}
 	listReadable = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
 	showVersion  = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if the server does not respond"}
 
@@ -61,13 +62,16 @@ var (
 	askAuth       = command{line: curl + countKey + " <URL>/v3/kv/range", purpose: "whether etcd requires a login to count the key /"}
 	askMembers    = command{line: curl + " -d '{}' <URL>/v3/cluster/member/list", purpose: "the names of all members"}
 	askMembersTLS = command{curl + curlTLS + " -d '{}' <URL>/v3/cluster/member/list", askMembers.purpose + ", with TLS", true}
+	askPeers      = command{line: curl + " <URL>/members", purpose: "the names of all members, from the peer port, if the client port refuses"}
+	askPeersTLS   = command{curl + curlTLS + " <URL>/members", askPeers.purpose + ", with TLS", true}
 	askVersionTLS = command{curl + curlTLS + " <URL>/version", askVersion.purpose + ", with TLS", true}
 	askAuthTLS    = command{curl + curlTLS + countKey + " <URL>/v3/kv/range", askAuth.purpose + ", with TLS", true}
 
 	commands = []command{
 		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, askMembers, showVersion,
-		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker,
-		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS, showLabels, showContainer,
+		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker, showTimer, askPeers,
+		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS,
+		askPeersTLS, showLabels, showContainer,
 	}
 
 	// keyCues is a grep pattern for files that may contain a key, including the keys with which an API server encrypts Secrets.
@@ -95,13 +99,13 @@ func quote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
-// plan returns the text of a dry run.
-func plan(o Options) string {
+// plan returns the text of a dry run. lastStep says what would follow the commands.
+func plan(targets []target, lastStep string) string {
 	var text strings.Builder
 	text.WriteString("firedrill would log in once on each host:\n\n")
-	for _, host := range o.Hosts {
+	for _, t := range targets {
 		text.WriteString("  ssh")
-		for _, arg := range sshArgs(host, o) {
+		for _, arg := range sshArgs(t.destination, t.sshArgs) {
 			text.WriteString(" " + quote(arg))
 		}
 		text.WriteString("\n")
@@ -117,6 +121,6 @@ func plan(o Options) string {
 	list("It would run only the following commands there. Each <NAME> comes from earlier output; --verbose shows the values.", false)
 	list("These commands are retried with `sudo -n` if permission is denied:", true)
 	fmt.Fprintf(&text, "\nEach command is wrapped in this shell line, which marks the end of its output:\n\n  %s\n", framed("<COMMAND>", "<MARK>"))
-	fmt.Fprintf(&text, "Then firedrill would write %s. Nothing was run or written.\n", words.Quote(o.Dir))
+	fmt.Fprintf(&text, "Then firedrill would %s. Nothing was run or written.\n", lastStep)
 	return text.String()
 }

@@ -20,6 +20,8 @@ const maxFileSize = 256 << 10
 type file struct {
 	content  *layout.File // nil: it was not read
 	program  bool         // it is an executable binary
+	refusal  string       // why it must not be copied
+	blanked  bool         // it is a cron file without the entries of other systems
 	replaced []int        // the lines that had a secret
 	suspect  []int        // the lines that still look secret
 }
@@ -62,6 +64,7 @@ func (n *node) fetch(pattern string) (files []layout.File) {
 	for _, name := range n.expand(pattern) {
 		if _, known := n.files[name]; !known {
 			f, why := n.read(name)
+			f.refusal = why
 			n.files[name] = f
 			if why != "" {
 				n.note("%s was not copied, because %s", words.Quote(name), why)
@@ -115,3 +118,15 @@ func redacted(name string, mode fs.FileMode, text string) file {
 }
 
 var keyFile = lazyregexp.New(`(?i)key(s|.?file)?(\.(txt|b64|hex|bin|asc))?$`)
+
+// inspected returns what is known about a path of the survey, which calls /lib and /bin by their names below /usr.
+func (n *node) inspected(name string) file {
+	f, isSeen := n.files[name]
+	if !isSeen {
+		f.refusal = "the import does not read this path"
+	}
+	if split, ok := n.files[strings.TrimPrefix(name, "/usr")]; ok && f.content == nil && !f.program {
+		return split
+	}
+	return f
+}

@@ -70,8 +70,12 @@ func (n *node) ifPresent(s supervised) supervised {
 
 // properties returns the properties of a unit that showUnit prints.
 func (n *node) properties(unit string) map[string]string {
+	return parseProperties(n.shell.ask(showUnit, unit))
+}
+
+func parseProperties(output string) map[string]string {
 	values := map[string]string{}
-	for line := range strings.SplitSeq(n.shell.ask(showUnit, unit), "\n") {
+	for line := range strings.SplitSeq(output, "\n") {
 		name, value, _ := strings.Cut(line, "=")
 		values[name] = value
 	}

@@ -1,29 +1,61 @@
 package clusterimport
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
+// peer is an entry of etcd's member list. A member that has never started has no name.
+type peer struct {
+	Name     string
+	PeerURLs []string
+}
+
 // findPeers asks etcd for its members, because kubeadm's manifests name only those that joined earlier.
 func (n *node) findPeers() {
-	var list struct{ Members []struct{ Name string } }
+	var list struct{ Members []peer }
 	_ = json.Unmarshal([]byte(n.askEtcd(askMembers, askMembersTLS)), &list) // on error, the list stays empty
-	for _, m := range list.Members {
-		n.peers = append(n.peers, m.Name)
+	n.peers = list.Members
+	if len(n.peers) == 0 {
+		_ = json.Unmarshal([]byte(n.askPeerPort()), &n.peers)
 	}
+}
+
+// askPeerPort returns the member list that etcd serves to its peers, or "". It needs neither the gateway nor a login: see
+// peerMembersHandler in etcd's server/etcdserver/api/etcdhttp/peer.go.
+func (n *node) askPeerPort() string {
+	u, err := url.Parse(n.member.PeerURL)
+	if err != nil || u.Host == "" {
+		return ""
+	}
+	if u.Scheme == "http" {
+		return n.shell.ask(askPeers, "http://"+u.Host)
+	}
+	own := n.member.TLS
+	ca := cmp.Or(own.CA, own.PeerCert)
+	for _, flag := range n.member.Flags {
+		if file, ok := strings.CutPrefix(flag, "peer-trusted-ca-file="); ok && n.member.Container == nil { // a container has other paths
+			ca = file
+		}
+	}
+	return n.shell.ask(askPeersTLS, ca, own.PeerCert, own.PeerKey, "https://"+u.Host)
 }
 
 // missingMembers returns the names of the members that etcd has listed, and that were not imported.
 func missingMembers(members []*node) []string {
 	var listed []string
 	for _, n := range members {
-		listed = append(listed, n.peers...)
+		for _, p := range n.peers {
+			listed = append(listed, p.Name)
+		}
 	}
 	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(listed))), func(name string) bool {
 		return name == "" || slices.ContainsFunc(members, func(n *node) bool { return n.member.Name == name })

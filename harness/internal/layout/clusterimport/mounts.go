@@ -12,7 +12,8 @@ import (
 // access to these directories. Of several mounts at one directory, the last is the visible one.
 func (n *node) findMounts() {
 	list := n.shell.ask(listMounts)
-	if list == "" {
+	n.knowsMounts = list != ""
+	if !n.knowsMounts {
 		n.note("could not determine whether %s is on a disk of its own; if it is, set system.mounts in %s", n.member.DataDir, settingsFile)
 	}
 	var others []layout.MountPoint

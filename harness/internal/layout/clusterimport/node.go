@@ -23,6 +23,9 @@ type node struct {
 	notes  []string
 	jobs   []backupJob
 
+	jobStates map[string]jobState  // by timer or cron file
+	copied    layout.DirectoryHost // the node in the directory that it is compared with; zero for an import
+
 	hostname, user string
 	aliases        []string
 	sshHost        string // as the user has typed it
@@ -37,10 +40,12 @@ type node struct {
 	member   layout.Member
 	version  string
 	auth     string   // the value for "auth" in cluster.yaml
-	peers    []string // the member names that its etcd reports
+	peers    []peer   // the members that its etcd reports
 	readable []string // the files beside etcd's certificate that the ssh user can read
 
 	databaseBytes int64 // 0: unknown
+
+	knowsAuth, knowsMounts, knowsMissing bool // these settings were observed, even if they are empty
 }
 
 func (n *node) note(format string, args ...any) {
@@ -49,8 +54,8 @@ func (n *node) note(format string, args ...any) {
 
 func (n *node) hasEtcd() bool { return n.etcd != supervised{} }
 
-// visit logs in to a host, and collects its files and settings.
-func visit(ctx context.Context, host string, o Options) (*node, error) {
+// visit logs in to a host, and collects its files and settings. copies are the hosts of an existing directory, if any.
+func visit(ctx context.Context, host string, o Options, copies []layout.DirectoryHost) (*node, error) {
 	s, err := login(ctx, host, o)
 	if err != nil {
 		return nil, err
@@ -61,7 +66,8 @@ func visit(ctx context.Context, host string, o Options) (*node, error) {
 	n.identify()
 	n.survey = layout.NewSurvey(n.hostname, n.aliases, n.fetch)
 	units := n.units()
-	n.etcd = n.findEtcd(o, units)
+	n.copied, _ = hostNamed(copies, n.hostname)
+	n.etcd = n.findEtcd(n.preferCopiedEtcd(o, copies, units), units)
 	if n.hasEtcd() {
 		n.readEtcd(units)
 	}
@@ -70,6 +76,8 @@ func visit(ctx context.Context, host string, o Options) (*node, error) {
 	n.addNamed(o.Add)
 	n.addBackupJobs(units)
 	n.readSystem()
+	n.addCopiedFiles()
+	n.readJobStates()
 	n.noteOthers(units)
 	n.noteRedacted()
 	return n, s.err

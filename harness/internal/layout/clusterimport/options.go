@@ -67,5 +67,5 @@ func (o Options) checked() (Options, error) {
 	if filepath.IsLocal(o.Dir) && o.Dir != "." {
 		o.Dir = "./" + o.Dir // so that it is not mistaken for a built-in cluster, such as systemd
 	}
-	return o, checkUnused(o.Dir)
+	return o, nil
 }

@@ -45,17 +45,16 @@ func (n *node) findMissingPrograms() {
 		missing = append(missing, layout.PodPrograms...)
 	}
 
-	isListed := false
 	for _, dir := range n.programDirsOfRoot() {
 		a, _ := n.shell.try(listDir, dir)
-		isListed = isListed || a.ok()
+		n.knowsMissing = n.knowsMissing || a.ok()
 		names := strings.Split(a.output, "\n")
 		missing = slices.DeleteFunc(missing, func(program string) bool { return slices.Contains(names, program) })
 		if len(missing) == 0 {
 			return
 		}
 	}
-	if isListed {
+	if n.knowsMissing {
 		n.system.Missing = missing
 		n.note("root's PATH lacks %s, which starter runbooks use", words.And(missing))
 	}

@@ -21,8 +21,11 @@ func Run(ctx context.Context, o Options) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if err := checkUnused(o.Dir); err != nil {
+		return "", err
+	}
 	if o.DryRun {
-		return harness.Printable(plan(o)), nil
+		return harness.Printable(plan(o.targets(), "write "+words.Quote(o.Dir))), nil
 	}
 	nodes, err := visitAll(ctx, o)
 	if err != nil {
@@ -42,12 +45,16 @@ func Run(ctx context.Context, o Options) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	imported, err := baselineOf(nodes, members, o.Add, jobs).encode()
+	if err != nil {
+		return "", err
+	}
 	settings, err := settingsOf(nodes, members, o.Backup)
 	if err != nil {
 		return "", err
 	}
 	settings = append(settings, commentOnJobs(jobs)...)
-	if err := write(o.Dir, nodes, settings); err != nil {
+	if err := write(o.Dir, nodes, settings, imported); err != nil {
 		return "", fmt.Errorf("write %s: %w", o.Dir, err)
 	}
 
@@ -85,7 +92,7 @@ func load(dir string, members []*node) (*layout.Cluster, error) {
 func visitAll(ctx context.Context, o Options) (nodes []*node, err error) {
 	for _, host := range o.Hosts {
 		o.say("reading %s", host)
-		n, err := visit(ctx, host, o)
+		n, err := visit(ctx, host, o, nil)
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}

@@ -24,10 +24,12 @@ type inspected struct {
 		RestartPolicy struct{ Name string }
 		PortBindings  map[string][]struct{ HostIP, HostPort string }
 	}
-	Mounts []struct {
-		Type, Name, Source, Destination string
-		RW                              bool
-	}
+	Mounts []inspectedMount // in no fixed order
+}
+
+type inspectedMount struct {
+	Type, Name, Source, Destination string
+	RW                              bool
 }
 
 // addRunScript adds a script that creates the container again, and returns its path.
@@ -66,6 +68,7 @@ func (c inspected) runLines(name string) []string {
 			add("--publish", strings.TrimLeft(to.HostIP+":"+to.HostPort+":"+inside, ":"))
 		}
 	}
+	slices.SortFunc(c.Mounts, func(a, b inspectedMount) int { return strings.Compare(a.Destination, b.Destination) })
 	for _, m := range c.Mounts {
 		if source := map[string]string{"bind": m.Source, "volume": m.Name}[m.Type]; source != "" {
 			add("--volume", source+":"+m.Destination+map[bool]string{false: ":ro"}[m.RW])

@@ -12,6 +12,9 @@ import (
 
 const settingsFile = "cluster.yaml"
 
+// importMark begins the cluster.yaml of an import, in every release.
+const importMark = "# `firedrill cluster import` wrote this file."
+
 // settings has the keys of cluster.yaml that an import writes.
 type settings struct {
 	SSHUser   string            `yaml:"ssh-user"`
@@ -56,7 +59,7 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 	for _, n := range nodes {
 		s.Hosts[n.hostname] = n.entry(nodes)
 	}
-	text := bytes.NewBufferString("# `firedrill cluster import` wrote this file. It contains settings that cannot be derived from the nodes' files.\n")
+	text := bytes.NewBufferString(importMark + " It contains settings that cannot be derived from the nodes' files.\n")
 	encoder := yaml.NewEncoder(text)
 	encoder.SetIndent(2)
 	err := encoder.Encode(s)
@@ -77,11 +80,7 @@ func common[T comparable](nodes []*node, noun string, of func(*node) T) (first T
 
 // entry returns the node's entry under "hosts". It omits names and addresses that several nodes share, as happens behind NAT.
 func (n *node) entry(nodes []*node) (h host) {
-	isShared := func(name string) bool {
-		return slices.ContainsFunc(nodes, func(other *node) bool {
-			return other != n && (name == other.hostname || name == other.address || slices.Contains(other.aliases, name))
-		})
-	}
+	isShared := func(name string) bool { return n.sharesName(name, nodes) }
 	if !n.hasEtcd() {
 		h.Etcd = new(false)
 	}
@@ -107,4 +106,11 @@ func (n *node) entry(nodes []*node) (h host) {
 		}
 	}
 	return h
+}
+
+// sharesName reports whether another node has this name or address too.
+func (n *node) sharesName(name string, nodes []*node) bool {
+	return slices.ContainsFunc(nodes, func(other *node) bool {
+		return other != n && (name == other.hostname || name == other.address || slices.Contains(other.aliases, name))
+	})
 }

@@ -51,8 +51,8 @@ func (a answer) ok() bool { return a.status == "0" }
 
 func (a answer) text() string { return strings.TrimSpace(a.output) }
 
-func sshArgs(host string, o Options) []string {
-	return slices.Concat(o.SSHArgs, []string{"-T", "--", host, "env LC_ALL=C sh"})
+func sshArgs(host string, options []string) []string {
+	return slices.Concat(options, []string{"-T", "--", host, "env LC_ALL=C sh"})
 }
 
 // framed wraps a command so that the shell prints its output, the delimiter mark, its exit status and standard error, and the
@@ -87,7 +87,7 @@ func login(ctx context.Context, host string, o Options) (*shell, error) {
 
 func (s *shell) start(ctx context.Context) (err error) {
 	ctx, s.end = context.WithCancel(ctx)
-	s.ssh = exec.CommandContext(ctx, "ssh", sshArgs(s.host, s.options)...)
+	s.ssh = exec.CommandContext(ctx, "ssh", sshArgs(s.host, s.options.SSHArgs)...)
 	s.ssh.Cancel = func() error { return s.ssh.Process.Signal(syscall.SIGTERM) } // so that it restores the terminal
 	s.ssh.WaitDelay = exitTimeout
 	s.ssh.Stderr = messages(func(line string) { s.options.say("%s: %s", s.host, line) })

@@ -79,6 +79,9 @@ func (n *node) findTools() {
 		return // without directory listings, every tool would appear to be missing
 	}
 	dirs := slices.Concat(usualToolDirs, strings.Split(n.system.Path+":"+n.system.SudoPath, ":"), []string{path.Dir(n.member.Program)})
+	for _, tool := range n.copied.Member.System.Tools {
+		dirs = append(dirs, path.Dir(tool))
+	}
 	tools := []string{}
 	seen := map[string]bool{"/bin": true, "/sbin": true} // a drill's hosts have these in /usr
 	for len(dirs) > 0 {

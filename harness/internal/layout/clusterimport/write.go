@@ -8,6 +8,7 @@ import (
 	"path"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 // checkUnused returns an error unless dir is new or empty.
@@ -23,7 +24,7 @@ func checkUnused(dir string) error {
 }
 
 // write writes the cluster's directory. It replaces no file. If it fails, it removes the files that it has written.
-func write(dir string, nodes []*node, settings []byte) (err error) {
+func write(dir string, nodes []*node, settings, imported []byte) (err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
@@ -51,6 +52,10 @@ func write(dir string, nodes []*node, settings []byte) (err error) {
 			}
 		}
 	}
+	if err := create(root, layout.BaselineFile, 0o600, imported); err != nil {
+		return err
+	}
+	made = append(made, layout.BaselineFile)
 	return create(root, settingsFile, 0o644, settings)
 }
 

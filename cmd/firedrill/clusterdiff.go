@@ -1,0 +1,196 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+)
+
+type diffOptions struct {
+	diff     drill.DiffOptions
+	planFile string
+	out      string
+
+	plan         planfile.Plan // zero unless it uses the directory
+	hasOtherPlan bool          // there is a plan, but for another cluster
+}
+
+func (a *app) diffClusterCommand() *cobra.Command {
+	var o diffOptions
+	c := &cobra.Command{
+		Use:   "diff [[USER@]HOST...]",
+		Short: "compare a cluster directory with your running nodes, over ssh",
+		Long: "Read the nodes again, and show what differs from the cluster directory: members, etcd's version, files, programs, mount\n" +
+			"points, the backup job, and a database that has outgrown the tested size. Like the import, this is read-only on the\n" +
+			"nodes, and replaces secrets. Name a host only if it is new, or if ssh must reach it in another way than at the import.\n\n" +
+			"--update copies the nodes' changes into the directory, keeps your own edits, and names the runbooks to regenerate.\n\n" +
+			"Exit codes: 0 no difference remains, 1 a difference remains, 2 a node could not be read, 3 internal or usage error.",
+		Example: `  # Compare the plan's cluster with its nodes, and then refresh the copy
+  firedrill cluster diff
+  firedrill cluster diff --update
+
+  # Add a new member to a directory
+  firedrill cluster diff --cluster ./our-cluster --update admin@db-4`,
+		Args: cobra.ArbitraryArgs,
+		RunE: func(c *cobra.Command, hosts []string) error {
+			o.diff.Hosts = hostList(strings.Join(hosts, ","))
+			if err := a.chooseDiffCluster(c, &o); err != nil {
+				return err
+			}
+			return a.diffCluster(c.Context(), o)
+		},
+	}
+
+	f := c.Flags()
+	f.StringVar(&o.diff.Dir, "cluster", "", "compare this `directory` (default: the plan's cluster, or else "+defaultImportDir+")")
+	f.BoolVar(&o.diff.Update, "update", false, "copy the nodes' changes into the directory")
+	f.StringVar((*string)(&o.diff.Prefer), "prefer", "", "with --update, resolve all conflicts in favor of this `side`: nodes or directory")
+	f.VisitAll(config.MarkTypedOnly)
+	usage.Complete(c, "prefer", "nodes", "directory")
+
+	addPlanFlag(c, &o.planFile, "take the cluster, the runbooks and the tested size from this `file` (default: "+planfile.Name+", if it exists)")
+	f.StringArrayVar(&o.diff.SSHArgs, "ssh-arg", nil, sshArgUsage)
+	f.StringVar(&o.out, "out", defaultRunsDir, "store the result in this `directory`")
+	f.BoolVar(&o.diff.DryRun, "dry-run", false, "print the commands without connecting to any node")
+	f.BoolVarP(&o.diff.Verbose, "verbose", "v", false, "print each command before it runs")
+	a.console.AddFormatFlags(c)
+	return c
+}
+
+// chooseDiffCluster sets the directory, and the plan if that uses the directory.
+func (a *app) chooseDiffCluster(c *cobra.Command, o *diffOptions) (err error) {
+	for _, host := range o.diff.Hosts {
+		if exists(filepath.Join(host, "cluster.yaml")) {
+			return hint.Add(fmt.Errorf("%s is a directory, not a host", host), "use --cluster %s", words.Quote(clusterPath(host)))
+		}
+	}
+	var plan planfile.Plan
+	if a.usesPlan(c, o.planFile, true) {
+		if plan, err = a.readPlan(o.planFile); err != nil {
+			return err
+		}
+	}
+
+	planned := plan.Top.Value("cluster")
+	dir := cmp.Or(o.diff.Dir, planned, defaultImportDir)
+	const advice = "pass --cluster DIR, with a directory from `firedrill cluster import` or `firedrill init --from`"
+	switch {
+	case slices.Contains(builtInClusters, dir):
+		return hint.Add(fmt.Errorf("the cluster %s is built in, so it has no nodes to compare", dir), advice)
+	case !isDirectory(dir):
+		return hint.Add(fmt.Errorf("there is no cluster directory %s", dir), advice)
+	case !isSameDirectory(dir, planned):
+		o.diff.Dir = clusterPath(dir)
+		o.hasOtherPlan = planned != ""
+		return nil
+	}
+
+	o.diff.Dir = clusterPath(planned)
+	o.plan = plan
+	o.diff.PlannedBytes, err = largestPlannedSize(plan)
+	return err
+}
+
+func isSameDirectory(a, b string) bool {
+	first, err := os.Stat(a)
+	if err != nil {
+		return false
+	}
+	second, err := os.Stat(b)
+	return err == nil && os.SameFile(first, second)
+}
+
+// largestPlannedSize returns the largest of the plan's policy.sizes, or 0.
+func largestPlannedSize(plan planfile.Plan) (largest int64, err error) {
+	sizes := plan.Policy["sizes"]
+	for text := range strings.SplitSeq(strings.Join(sizes.Values, ","), ",") {
+		if config.IsEmpty(text) {
+			continue
+		}
+		size, err := policy.ParseSize(strings.TrimSpace(text))
+		if err != nil {
+			return 0, fmt.Errorf("%s: %w", sizes.Place, err)
+		}
+		largest = max(largest, int64(size))
+	}
+	return largest, nil
+}
+
+func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
+	before, _ := generateStarters(o.diff.Dir) // an update may repair the directory
+	o.diff.Progress = func(line string) { a.console.Say("%s", line) }
+	diff, err := drill.DiffCluster(ctx, o.diff)
+	switch {
+	case err != nil && ctx.Err() != nil:
+		diff.Unread = append(diff.Unread, drill.DiffFinding{Text: "the comparison was interrupted"})
+	case err != nil && len(diff.Differences)+len(diff.Unread) == 0:
+		return err
+	case o.diff.DryRun:
+		a.console.Progress(harness.Printable(diff.Commands))
+		return nil
+	}
+
+	after, unusable := generateStarters(o.diff.Dir)
+	var runbooks runbookReview
+	if unusable == nil {
+		runbooks = reviewRunbooks(o, before, after, len(diff.Updated) > 0)
+	} else if len(diff.Updated) > 0 {
+		err = hint.Add(fmt.Errorf("%s was updated, but a drill cannot use it yet: %w", o.diff.Dir, unusable),
+			"fix the files, and run `firedrill cluster diff` again to see which runbooks to regenerate")
+	}
+
+	result := diffResult(o.diff.Dir, diff)
+	result.Regenerate = runbooks.outdated
+	a.code = map[clusterdiff.Verdict]int{clusterdiff.Changed: exitViolated, clusterdiff.Incomplete: exitInconclusive}[result.Verdict]
+	if !o.hasOtherPlan { // the result for the plan's cluster must stay
+		if err := clusterdiff.Save(cmp.Or(o.out, defaultRunsDir), result); err != nil {
+			a.console.WarnOnce("this result could not be stored: " + err.Error())
+		}
+	}
+	text := diffSections(diff) + runbooks.text + diffSummary(o.diff.Dir, diff)
+	return errors.Join(err, a.console.Result(harness.Printable(text), console.Line(result)))
+}
+
+// diffResult returns the form of a comparison that is stored, and printed as JSON.
+func diffResult(dir string, diff drill.ClusterDiff) clusterdiff.Result {
+	stored := func(findings []drill.DiffFinding) (all []clusterdiff.Finding) {
+		for _, f := range findings {
+			all = append(all, clusterdiff.Finding{Host: f.Host, Text: f.Text})
+		}
+		return all
+	}
+	return clusterdiff.Result{
+		Time: time.Now().UTC(), Cluster: filepath.Clean(dir), Verdict: diffVerdict(diff),
+		Differences: stored(diff.Differences), Unread: stored(diff.Unread), Updated: stored(diff.Updated),
+		Edits: stored(diff.Edits), Notes: stored(diff.Notes),
+	}
+}
+
+func diffVerdict(diff drill.ClusterDiff) clusterdiff.Verdict {
+	switch {
+	case len(diff.Differences) > 0:
+		return clusterdiff.Changed
+	case len(diff.Unread) > 0:
+		return clusterdiff.Incomplete
+	}
+	return clusterdiff.Unchanged
+}

@@ -1,0 +1,174 @@
+package clusterimport
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// DiffOptions say which directory Diff compares with its nodes.
+type DiffOptions struct {
+	Dir     string
+	Hosts   []string // destinations for ssh: new nodes, and other ways to reach the directory's nodes
+	SSHArgs []string
+
+	Update bool // write the nodes' changes into the directory
+	Prefer Side // whose version an update takes in a conflict; "": the conflict remains
+
+	PlannedBytes int64 // the largest database that the plan measures; 0: the one in cluster.yaml
+
+	DryRun, Verbose bool // DryRun only lists the commands; Verbose passes each one to Progress
+	Progress        func(line string)
+}
+
+// Side is "nodes" or "directory".
+type Side string
+
+const (
+	sideOfNodes     Side = "nodes"
+	sideOfDirectory Side = "directory"
+)
+
+// Report is the result of Diff. Its texts come from the nodes, and are not escaped.
+type Report struct {
+	Differences []Finding // those that remain
+	Unread      []Finding
+	Updated     []Finding
+	Edits       []Finding // the user's own changes to the directory
+	Notes       []Finding
+
+	Commands string // the text of a dry run
+}
+
+// Finding is one entry of a Report.
+type Finding struct {
+	Host   string // "": the whole cluster
+	Text   string
+	Lines  []string // the changed lines of a file, without secrets
+	Advice string
+}
+
+// Diff reads the nodes of a directory as an import does, and compares them with it. If only the update fails, Diff returns the
+// report along with the error.
+func Diff(ctx context.Context, o DiffOptions) (Report, error) {
+	c, err := newComparison(o)
+	if err != nil {
+		return Report{}, err
+	}
+	if o.DryRun {
+		return Report{Commands: plan(c.plannedTargets(), "compare the nodes with "+words.Quote(o.Dir))}, nil
+	}
+	if err := c.readNodes(ctx); err != nil {
+		return Report{}, err
+	}
+	if c.dir, err = layout.ReadDirectory(o.Dir); err != nil { // the user may have saved a file in the meantime
+		return Report{}, err
+	}
+
+	c.compare()
+	if !c.options.Update {
+		return c.report, nil
+	}
+	if err := c.write(); err != nil {
+		c.report.Differences = append(c.report.Differences, c.report.Updated...)
+		c.report.Updated = nil
+		return c.report, hint.Add(fmt.Errorf("update %s: %w", o.Dir, err), "solve the problem, and run the same command again to finish the update")
+	}
+	return c.report, nil
+}
+
+// comparison compares three states: the directory, the nodes, and the baseline from which both have started.
+type comparison struct {
+	options DiffOptions
+	reading Options
+	dir     *layout.Directory
+	base    baseline
+
+	nodes    []*node // those that were read, without former members
+	members  []*node
+	failures map[string]error               // by host name, or else by destination
+	facts    map[string]map[string]observed // by host name and key
+
+	report Report
+	update update
+}
+
+func newComparison(o DiffOptions) (c *comparison, err error) {
+	switch {
+	case o.Prefer != "" && o.Prefer != sideOfNodes && o.Prefer != sideOfDirectory:
+		return nil, fmt.Errorf("--prefer must be %s or %s, not %q", sideOfNodes, sideOfDirectory, o.Prefer)
+	case o.Prefer != "" && !o.Update:
+		return nil, errors.New("--prefer requires --update")
+	}
+
+	c = &comparison{options: o, failures: map[string]error{}, facts: map[string]map[string]observed{}}
+	if c.dir, err = layout.ReadDirectory(o.Dir); err != nil {
+		return nil, err
+	}
+	if c.base, err = readBaseline(o.Dir); err != nil {
+		return nil, err
+	}
+	if !c.isImported() && len(o.Hosts) == 0 {
+		return nil, hint.Add(fmt.Errorf("%s was not imported, so it does not say how to reach its nodes", o.Dir),
+			"name every node: firedrill cluster diff --cluster %s [USER@]HOST...", words.Quote(o.Dir))
+	}
+	c.reading, err = Options{Hosts: o.Hosts, SSHArgs: o.SSHArgs, Add: c.base.Add, Verbose: o.Verbose, Progress: o.Progress}.checked()
+	return c, err
+}
+
+func (c *comparison) compare() {
+	c.update.baseline = baseline{Version: baselineVersion, Add: c.base.Add, Hosts: map[string]hostBaseline{}}
+	peers := c.memberList()
+	former := c.takeFormerMembers(peers)
+	c.chooseMembers(peers)
+	c.reportFailures()
+
+	c.reportAddedMembers(peers)
+	for _, h := range former {
+		c.removeHost(h)
+	}
+	for _, n := range c.nodes {
+		c.facts[n.hostname] = n.facts(c.nodes, c.members)
+		c.update.baseline.Hosts[n.hostname] = n.baseline(c.facts[n.hostname])
+	}
+	for _, n := range c.nodes {
+		h, isKnown := hostNamed(c.dir.Hosts, n.hostname)
+		if !isKnown {
+			c.addHost(n)
+			continue
+		}
+		host := hostComparison{all: c, node: n, copied: h, base: c.base.Hosts[n.hostname], next: c.update.baseline.Hosts[n.hostname]}
+		host.compareRole()
+		host.compareFacts()
+		host.compareFiles()
+		host.compareJobs()
+	}
+	c.compareSize()
+}
+
+// hostComparison is the part of a comparison for a node that the directory has.
+type hostComparison struct {
+	all    *comparison
+	node   *node
+	copied layout.DirectoryHost
+	base   hostBaseline
+	next   hostBaseline // the node's present state, in which a remaining difference must get its entry of base
+}
+
+func (h hostComparison) finding(format string, args ...any) Finding {
+	return Finding{Host: h.node.hostname, Text: fmt.Sprintf(format, args...)}
+}
+
+func (c *comparison) note(f Finding) { c.report.Notes = append(c.report.Notes, f) }
+
+func (c *comparison) unread(f Finding) { c.report.Unread = append(c.report.Unread, f) }
+
+// differ reports a difference that remains.
+func (c *comparison) differ(f Finding, advice string) {
+	f.Advice = advice
+	c.report.Differences = append(c.report.Differences, f)
+}
