@@ -146,7 +146,7 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 		return err
 	case o.diff.DryRun:
 		a.console.Progress(harness.Printable(diff.Commands))
-		return nil
+		return err
 	}
 
 	after, unusable := generateStarters(o.diff.Dir)
@@ -154,20 +154,33 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	if unusable == nil {
 		runbooks = reviewRunbooks(o, before, after, len(diff.Updated) > 0)
 	} else if len(diff.Updated) > 0 {
-		err = hint.Add(fmt.Errorf("%s was updated, but a drill cannot use it yet: %w", o.diff.Dir, unusable),
+		unusable = hint.Add(fmt.Errorf("%s was updated, but a drill cannot use it yet: %w", o.diff.Dir, unusable),
 			"fix the files, and run `firedrill cluster diff` again to see which runbooks to regenerate")
+		err = errors.Join(err, unusable)
 	}
 
 	result := diffResult(o.diff.Dir, diff)
 	result.Regenerate = runbooks.outdated
-	a.code = map[clusterdiff.Verdict]int{clusterdiff.Changed: exitViolated, clusterdiff.Incomplete: exitInconclusive}[result.Verdict]
+	switch result.Verdict {
+	case clusterdiff.Changed:
+		a.code = exitViolated
+	case clusterdiff.Incomplete:
+		a.code = exitInconclusive
+	}
 	if !o.hasOtherPlan { // the result for the plan's cluster must stay
-		if err := clusterdiff.Save(cmp.Or(o.out, defaultRunsDir), result); err != nil {
+		if err := storeDiff(cmp.Or(o.out, defaultRunsDir), result); err != nil {
 			a.console.WarnOnce("this result could not be stored: " + err.Error())
 		}
 	}
 	text := diffSections(diff) + runbooks.text + diffSummary(o.diff.Dir, diff)
 	return errors.Join(err, a.console.Result(harness.Printable(text), console.Line(result)))
+}
+
+func storeDiff(dir string, result clusterdiff.Result) error {
+	if err := drill.MakeRunsDir(dir); err != nil {
+		return err
+	}
+	return clusterdiff.Save(dir, result)
 }
 
 // diffResult returns the form of a comparison that is stored, and printed as JSON.

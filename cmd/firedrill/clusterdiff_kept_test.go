@@ -35,12 +35,13 @@ func TestRealHostsDriftAndAreUpdated(t *testing.T) {
 			`db-1: etcd's programs: the node lacks /usr/local/bin/etcdutl`,
 			`db-1: the backup job etcd-backup.timer is disabled`)
 
-		output := wantClusterDiff(t, exitHeld, "--update ops@db-3", `UPDATED`, `restore\.sh`, `rebuild\.sh`, `free-quota\.sh`)
+		output := wantClusterDiff(t, exitViolated, "--update ops@db-3", `differences:\n.*timer is disabled\n\n`, `restore\.sh`, `rebuild\.sh`, `free-quota\.sh`)
 		for _, command := range regexp.MustCompile(`.*firedrill runbook new.*`).FindAllString(output, -1) {
 			if output, err := exec.Command("sh", "-c", command).CombinedOutput(); err != nil {
 				t.Fatalf("%s ended with %v, want success:\n%s", command, err, output)
 			}
 		}
+		wantClusterDiff(t, exitHeld, "--update --prefer nodes", `UPDATED`)
 		wantClusterDiff(t, exitHeld, "", `\Anotes:\n.*timer is disabled\n\nUNCHANGED  ./cluster matches its nodes\n\z`)
 	})
 	if isUpdated {

@@ -74,7 +74,7 @@ func reviewRunbooks(o diffOptions, before, after startersByFile, isUpdated bool)
 	}
 
 	if len(steps) > 0 {
-		review.text = "regenerate these runbooks, and then test them:\n  " + strings.Join(steps, "\n  ") + "\n\n"
+		review.text = "these runbooks do not match the directory; unless that is intended, regenerate and test them:\n  " + strings.Join(steps, "\n  ") + "\n\n"
 	}
 	if isUpdated && len(own) > 0 {
 		review.text += "check these runbooks by hand, and then test them:\n  " + strings.Join(own, "\n  ") + "\n\n"

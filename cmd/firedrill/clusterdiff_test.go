@@ -45,3 +45,17 @@ func TestRunbooksAreNamedUntilTheyAreRegenerated(t *testing.T) {
 	unfit := generate("system: {tools: [/opt/bin/etcdctl]}")
 	g.Expect(reviewRunbooks(o, after, unfit, true).text).To(gomega.MatchRegexp(`edited.sh: .*db-1 has no etcdutl`))
 }
+
+func TestEveryStarterIsRecognized(t *testing.T) {
+	g := gomega.NewWithT(t)
+	for _, cluster := range builtInClusters {
+		all, err := generateStarters(cluster)
+		g.Expect(err).NotTo(gomega.HaveOccurred())
+		g.Expect(all).To(gomega.HaveLen(4))
+		for file, runbook := range all {
+			template, facts := factsOfStarter(runbook.Script)
+			g.Expect(template).To(gomega.Equal(file))
+			g.Expect(facts).To(gomega.ContainElement(gomega.HavePrefix("hosts=(")), "%s for %s", file, cluster)
+		}
+	}
+}

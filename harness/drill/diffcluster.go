@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
 )
 
 // DiffOptions say which directory DiffCluster compares with its nodes, and whether it updates the directory.
@@ -16,7 +17,10 @@ type ClusterDiff = clusterimport.Report
 type DiffFinding = clusterimport.Finding
 
 // DiffCluster compares a cluster directory with its nodes, which it reads as ImportCluster does. An unreadable node is a finding,
-// not an error. If only the update fails, DiffCluster returns the differences along with the error.
+// not an error. If the directory cannot be read or written, DiffCluster returns findings along with the error.
 func DiffCluster(ctx context.Context, o DiffOptions) (ClusterDiff, error) {
 	return clusterimport.Diff(ctx, o)
 }
+
+// MakeRunsDir creates a directory for results as a drill does, so that Git ignores it.
+func MakeRunsDir(dir string) error { return runsdir.Make(dir) }

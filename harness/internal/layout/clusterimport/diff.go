@@ -52,11 +52,14 @@ type Finding struct {
 	Advice string
 }
 
-// Diff reads the nodes of a directory as an import does, and compares them with it. If only the update fails, Diff returns the
-// report along with the error.
+// Diff reads the nodes of a directory as an import does, and compares them with it. If the directory cannot be read or written,
+// Diff returns a report along with the error.
 func Diff(ctx context.Context, o DiffOptions) (Report, error) {
-	c, err := newComparison(o)
-	if err != nil {
+	c := &comparison{options: o, failures: map[string]error{}, facts: map[string]map[string]observed{}}
+	if err := c.readDirectory(); err != nil {
+		return c.report, err
+	}
+	if err := c.checkOptions(); err != nil {
 		return Report{}, err
 	}
 	if o.DryRun {
@@ -65,8 +68,8 @@ func Diff(ctx context.Context, o DiffOptions) (Report, error) {
 	if err := c.readNodes(ctx); err != nil {
 		return Report{}, err
 	}
-	if c.dir, err = layout.ReadDirectory(o.Dir); err != nil { // the user may have saved a file in the meantime
-		return Report{}, err
+	if err := c.readDirectory(); err != nil { // the user may have saved a file in the meantime
+		return c.report, err
 	}
 
 	c.compare()
@@ -97,27 +100,30 @@ type comparison struct {
 	update update
 }
 
-func newComparison(o DiffOptions) (c *comparison, err error) {
+func (c *comparison) readDirectory() (err error) {
+	c.dir, err = layout.ReadDirectory(c.options.Dir)
+	if err == nil {
+		c.base, err = readBaseline(c.options.Dir)
+	}
+	if err != nil {
+		c.unread(Finding{Text: "the directory could not be read"}) // the error may quote a file
+	}
+	return err
+}
+
+func (c *comparison) checkOptions() (err error) {
+	o := c.options
 	switch {
 	case o.Prefer != "" && o.Prefer != sideOfNodes && o.Prefer != sideOfDirectory:
-		return nil, fmt.Errorf("--prefer must be %s or %s, not %q", sideOfNodes, sideOfDirectory, o.Prefer)
+		return fmt.Errorf("--prefer must be %s or %s, not %q", sideOfNodes, sideOfDirectory, o.Prefer)
 	case o.Prefer != "" && !o.Update:
-		return nil, errors.New("--prefer requires --update")
-	}
-
-	c = &comparison{options: o, failures: map[string]error{}, facts: map[string]map[string]observed{}}
-	if c.dir, err = layout.ReadDirectory(o.Dir); err != nil {
-		return nil, err
-	}
-	if c.base, err = readBaseline(o.Dir); err != nil {
-		return nil, err
-	}
-	if !c.isImported() && len(o.Hosts) == 0 {
-		return nil, hint.Add(fmt.Errorf("%s was not imported, so it does not say how to reach its nodes", o.Dir),
+		return errors.New("--prefer requires --update")
+	case !c.isImported() && len(o.Hosts) == 0:
+		return hint.Add(fmt.Errorf("%s was not imported, so it does not say how to reach its nodes", o.Dir),
 			"name every node: firedrill cluster diff --cluster %s [USER@]HOST...", words.Quote(o.Dir))
 	}
 	c.reading, err = Options{Hosts: o.Hosts, SSHArgs: o.SSHArgs, Add: c.base.Add, Verbose: o.Verbose, Progress: o.Progress}.checked()
-	return c, err
+	return err
 }
 
 func (c *comparison) compare() {

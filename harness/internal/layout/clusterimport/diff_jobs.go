@@ -52,6 +52,9 @@ func (h hostComparison) compareJob(name string) decision {
 		// An update must not accept this, because drills would pass with backups that production does not take.
 		c.differ(f, "drills assume that the backup job runs: enable and start it on the node, or change `backup-job` in "+settingsFile)
 		return leaveOpen
+	case before == jobScheduled && now != jobScheduled && !h.node.hasScheduledJob() && c.options.Prefer != sideOfNodes:
+		c.differ(f, "schedule the backup job on the node again, or accept that it does not run with `--update --prefer nodes`")
+		return leaveOpen
 	case before != "" && before != now:
 		return c.decide(byNode, f)
 	case now != jobScheduled:

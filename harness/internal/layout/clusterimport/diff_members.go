@@ -153,14 +153,17 @@ func (c *comparison) removeHost(h layout.DirectoryHost) {
 			o = byUnknown
 		}
 	}
+	var irreplaceable []string // such as private keys, which are not in version control
 	for _, omitted := range c.dir.Omitted {
 		if strings.HasPrefix(omitted.Name+"/", hostname+"/") {
-			o = byUnknown
+			irreplaceable = append(irreplaceable, omitted.Name)
 		}
 	}
 
 	f := Finding{Host: hostname, Text: "the member " + h.Member.Name + " was removed"}
-	if o == byUnknown && c.options.Prefer != sideOfNodes {
+	if len(irreplaceable) > 0 {
+		c.differ(f, "move "+words.And(irreplaceable)+" away, so that --update can remove the former member's directory")
+	} else if o == byUnknown && c.options.Prefer != sideOfNodes {
 		f.Text += " (conflict: its directory may have your own edits)"
 		c.differ(f, "remove a former member's directory with `--update --prefer nodes`, or set `etcd: false` for it in "+settingsFile)
 	} else if c.decide(o, f) == takeNode {

@@ -155,6 +155,7 @@ func TestDiffReportsAndUpdatesEachChange(t *testing.T) {
 	must(t, errors.Join(os.Remove("a/usr/bin/etcdutl"), os.Remove("a/usr/bin/flock"), os.Rename("a/opt/old", "a/opt/new")))
 	disableTimer(t)
 	changes := []string{
+		"a: the backup job etcd-backup.timer is disabled",
 		"a: /etc/default/etcd differs: the node's data directory is /var/lib/kv instead of /var/lib/etcd",
 		"a: etcd's version is 3.6.4 on the node, and 3.5.21 in the directory",
 		"a: mount points: only the node has /var/lib/kv (xfs)",
@@ -162,11 +163,11 @@ func TestDiffReportsAndUpdatesEachChange(t *testing.T) {
 		"a: the list of missing programs is flock",
 		"a: /opt/old is only in the directory",
 		"a: /opt/new is only on the node",
-		"a: the backup job etcd-backup.timer is disabled",
 		": the database has 40 MiB, and has outgrown the tested size of 1.0 MiB",
 	}
 	wantIn(t, wantDiff(t, DiffOptions{}, prefixed("differs ", changes...)...), "+ ETCD_DATA_DIR=/var/lib/kv")
-	wantDiff(t, DiffOptions{Update: true}, prefixed("updated ", changes...)...)
+	wantDiff(t, DiffOptions{Update: true}, append(prefixed("updated ", changes[1:]...), "differs "+changes[0])...)
+	wantDiff(t, DiffOptions{Update: true, Prefer: sideOfNodes}, "updated "+changes[0])
 	report := wantDiff(t, DiffOptions{PlannedBytes: 8 << 20}, "differs : the database has 40 MiB, and has outgrown the tested size of 8.0 MiB (policy.sizes)")
 	wantIn(t, report, "etcd-backup.timer is disabled")
 
@@ -248,6 +249,8 @@ func TestDiffFollowsTheMembers(t *testing.T) {
 	must(t, os.RemoveAll("b"))
 	edit(t, "out/b/opt/mine", "", "true\n")
 	wantDiff(t, DiffOptions{Update: true}, "differs b: the member b was removed (conflict")
+	edit(t, "out/b/opt/mine", "true", "-----BEGIN EC PRIVATE KEY-----\n"+strings.Repeat("MHcCAQEE", 8))
+	wantIn(t, wantDiff(t, DiffOptions{Update: true, Prefer: sideOfNodes}, "differs b: the member b was removed"), "move b/opt/mine away")
 	must(t, os.Remove("out/b/opt/mine"))
 	wantDiff(t, DiffOptions{Update: true}, "updated b: the member b was removed")
 	wantFiles(t, "out/b", "")

@@ -43,6 +43,10 @@ func (n *node) readJobStates() {
 	}
 }
 
+func (n *node) hasScheduledJob() bool {
+	return slices.ContainsFunc(n.jobs, func(job backupJob) bool { return n.jobStates[job.name()] == jobScheduled })
+}
+
 // timerState counts a running timer as disabled if it would not return after a reboot: see is-enabled in systemctl(1).
 func (n *node) timerState(timer string) jobState {
 	properties := parseProperties(n.shell.ask(showTimer, timer))
