@@ -141,10 +141,11 @@ func (c *comparison) compare() {
 		c.facts[n.hostname] = n.facts(c.nodes, c.members)
 		c.update.baseline.Hosts[n.hostname] = n.baseline(c.facts[n.hostname])
 	}
+	var added []*node
 	for _, n := range c.nodes {
 		h, isKnown := hostNamed(c.dir.Hosts, n.hostname)
 		if !isKnown {
-			c.addHost(n)
+			added = append(added, n)
 			continue
 		}
 		host := hostComparison{all: c, node: n, copied: h, base: c.base.Hosts[n.hostname], next: c.update.baseline.Hosts[n.hostname]}
@@ -152,6 +153,9 @@ func (c *comparison) compare() {
 		host.compareFacts()
 		host.compareFiles()
 		host.compareJobs()
+	}
+	for _, n := range added {
+		c.addHost(n)
 	}
 	c.compareSize()
 }

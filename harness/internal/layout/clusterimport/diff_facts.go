@@ -80,7 +80,7 @@ func (h hostComparison) compareFact(f fact, stated []string) decision {
 		if c.keepsDirectory(byUnknown) {
 			return c.decide(byUnknown, finding)
 		}
-		c.differ(finding, settingsFile+" has one `"+f.key+"` for all nodes: update it when they agree, or keep it with `--update --prefer directory`")
+		c.differ(finding, f.disagreementAdvice())
 		return leaveOpen
 	}
 	d := c.decide(o, finding)
@@ -131,6 +131,10 @@ func (c *comparison) nodesAgree(f fact, value observed) bool {
 		}
 	}
 	return true
+}
+
+func (f fact) disagreementAdvice() string {
+	return settingsFile + " has one `" + f.key + "` for all nodes: update it when they agree, or keep it with `--update --prefer directory`"
 }
 
 func (c *comparison) takeFact(f fact, n *node, now observed) {

@@ -138,8 +138,31 @@ func (c *comparison) addHost(n *node) {
 			c.update.setFact(f, n.hostname, now.value)
 		}
 	}
+	c.inheritGlobalFacts(n)
 	for _, f := range n.survey.Files() {
 		c.copyFile(n, f, n.inspected(f.Path).suspect)
+	}
+}
+
+// inheritGlobalFacts gives a new node the baseline of an older member for the keys that apply to all hosts. With its own values,
+// a difference from cluster.yaml would look like the user's edit.
+func (c *comparison) inheritGlobalFacts(n *node) {
+	at := slices.IndexFunc(c.members, func(m *node) bool { return m.copied.HasEtcd })
+	if at < 0 {
+		return
+	}
+	older := c.members[at].hostname
+	hosts := c.update.baseline.Hosts
+	h := hostComparison{all: c, node: n, base: hosts[older], next: hosts[n.hostname]}
+	for _, f := range comparedFacts {
+		now, isObserved := c.facts[n.hostname][f.key]
+		if !f.isGlobal || !isObserved {
+			continue
+		}
+		h.keepBaselineOf(f)
+		if other, ok := c.facts[older][f.key]; ok && !slices.Equal(other.items, now.items) {
+			c.differ(h.finding("%s differs from that of %s", f.noun, older), f.disagreementAdvice())
+		}
 	}
 }
 

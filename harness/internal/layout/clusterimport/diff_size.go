@@ -6,8 +6,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// hasOutgrown allows for a fifth, and at least 4 MiB, because a database grows and shrinks between defragmentations.
-func hasOutgrown(size, tested int64) bool { return size > tested+max(tested/5, 4<<20) }
+// hasOutgrown allows for a fifth, because a database grows and shrinks between defragmentations. It allows at least 16 MiB, by
+// which bbolt extends the file at once (DefaultAllocSize).
+func hasOutgrown(size, tested int64) bool { return size > tested+max(tested/5, 16<<20) }
 
 // compareSize reports a database that is larger than the one whose restore is measured.
 func (c *comparison) compareSize() {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
@@ -130,12 +131,18 @@ func disableTimer(t *testing.T) {
 	edit(t, "a/says/list-units", "etcd-backup.service loaded inactive dead", "")
 }
 
+// wantCleanDiff checks a fresh import of a container or a Pod, whose etcd does not answer.
+func wantCleanDiff(t *testing.T) {
+	t.Helper()
+	wantDiff(t, DiffOptions{}, "unread a: etcd did not list its members")
+}
+
 func TestDiffIgnoresVolatileValues(t *testing.T) {
 	importA(t, "-- a/etc/crontab --\n0 1 * * * root etcdctl snapshot save /srv/backups/etcd.db\n")
 	edit(t, onNodeA, "hunter22", "hunter23")
 	edit(t, "a/etc/passwd", "", "ann\n")
 	edit(t, "a/etc/crontab", "", "0 2 * * * root /opt/CANARY\n")
-	must(t, os.Truncate("a/var/lib/etcd/member/snap/db", 3<<20))
+	must(t, os.Truncate("a/var/lib/etcd/member/snap/db", 16<<20))
 	edit(t, copyOfA, "\n", "\r\n")
 	wantDiff(t, DiffOptions{})
 
@@ -180,6 +187,7 @@ func TestDiffReportsAndUpdatesEachChange(t *testing.T) {
 }
 
 func TestAnUpdateDoesNotAcceptWhatDrillsWouldHide(t *testing.T) {
+	needs.Declare(t, needs.Slow)
 	fakeNodes(t, memberNode("a")+onlyMemberA+timerOnA+"-- a/opt/save --\n#!/bin/sh\n")
 	must(t, os.Chmod("a/opt/save", 0o755))
 	_, err := run(t, Options{Add: []string{"/opt/save"}}, "a")
@@ -233,14 +241,16 @@ func TestDiffKeepsSecretsOut(t *testing.T) {
 }
 
 func TestDiffFollowsTheMembers(t *testing.T) {
+	needs.Declare(t, needs.Slow)
 	importA(t, memberNode("b")+"-- b/says/members --\n"+`[{"name":"a"},{"name":"b"}]`)
 	const entry = `,{"name":"b","peerURLs":["http://b:2380"]}`
 	edit(t, "a/says/list", "]", entry+"]")
 	wantDiff(t, DiffOptions{Update: true}, "differs : the member b was added at http://b:2380")
 	wantNotIn(t, content("logins"), " b ")
-	wantDiff(t, DiffOptions{Update: true, Hosts: []string{"ssh@b"}}, "updated b: the member b was added")
 
 	edit(t, "b/says/version", "3.5.21", "3.6.4")
+	wantDiff(t, DiffOptions{Update: true, Hosts: []string{"ann@b"}}, "updated b: the member b was added", "differs b: etcd's version")
+	wantIn(t, content("out/cluster.yaml"), "\n  b:\n    ssh-login: {user: ann}\n")
 	wantDiff(t, DiffOptions{Update: true}, "differs b: etcd's version is 3.6.4")
 	wantIn(t, content("out/cluster.yaml"), "3.5.21")
 	edit(t, "a/says/list", entry, "")
@@ -272,6 +282,7 @@ func TestWhatCannotBeReadIsNotUnchanged(t *testing.T) {
 }
 
 func TestAFailedUpdateCanBeRepeated(t *testing.T) {
+	needs.Declare(t, needs.Slow)
 	importA(t, "", "/opt/*")
 	edit(t, onNodeA, "", "# theirs\n")
 	edit(t, "a/opt/new", "", "true\n")

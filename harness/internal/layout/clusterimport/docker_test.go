@@ -17,6 +17,7 @@ app.service loaded active running Its client
 kv.service loaded active running The store
 -- a/says/show --
 Before=app.service kv.service
+LoadState=loaded
 -- a/etc/systemd/system/app.service --
 [Service]
 ExecStart=docker run app
@@ -34,6 +35,7 @@ ETCD_DATA_DIR=/d
 	must(t, err)
 	wantFiles(t, "out/a", "etc/kv.env etc/systemd/system/kv.service opt/start")
 	wantIn(t, text, "a: etcd 3.6.5 started by kv.service")
+	wantCleanDiff(t)
 }
 
 func TestImportFindsTheProjectOfAContainer(t *testing.T) {
@@ -54,6 +56,7 @@ DB_PASSWORD=hunter22
 	wantFiles(t, "out/a", "opt/kv/.env opt/kv/base.yml opt/kv/prod.yml")
 	wantIn(t, content("out/a/opt/kv/.env"), "DB_PASSWORD=REDACTED")
 	wantDataIn(t, layout.DockerVolumes+"/prod_data/_data/default.etcd")
+	wantCleanDiff(t)
 }
 
 func TestImportWritesAScriptForABareContainer(t *testing.T) {
@@ -68,6 +71,7 @@ func TestImportWritesAScriptForABareContainer(t *testing.T) {
 	wantIn(t, text, "sudo -n docker inspect", "a secret was replaced")
 	wantIn(t, content("out/a"+runScript), "ROOT_PASSWORD=REDACTED", `'NOTE=it'\''s $(here)'`, "--user 7:7")
 	wantDataIn(t, "/srv/kv")
+	wantCleanDiff(t)
 }
 
 func TestImportRefusesTwoContainersAndK3s(t *testing.T) {

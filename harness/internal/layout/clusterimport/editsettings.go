@@ -113,7 +113,8 @@ func setKey(mapping *yaml.Node, keys []string, value any) error {
 		return err
 	}
 	isBlock := old.Style != yaml.FlowStyle && len(old.Content) > 0 && len(encoded.Content) > 0
-	if encoded.Kind != yaml.ScalarNode && !isBlock {
+	_, isHost := value.(host)
+	if encoded.Kind != yaml.ScalarNode && !isBlock && !isHost {
 		encoded.Style = yaml.FlowStyle
 	}
 	key := mapping.Content[at]

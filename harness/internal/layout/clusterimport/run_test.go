@@ -191,6 +191,7 @@ func TestImportFindsAStaticPodAndItsClients(t *testing.T) {
 	wantFiles(t, "out/a", podFiles)
 	wantIn(t, text, "etcd 3.6.4 started by /etc/kubernetes/manifests/store.yaml", "could not determine with curl whether etcd has authentication")
 	wantIn(t, content("out/cluster.yaml"), "certificates:\n  - cert: /srv/admin.crt\n    key: /srv/admin.key\n  - cert: /srv/ops-%H.pem\n    key: /srv/ops-%H-key.pem\nhosts:")
+	wantCleanDiff(t)
 }
 
 func TestImportSeesAuthenticationAndNodesWithoutEtcd(t *testing.T) {
