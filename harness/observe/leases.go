@@ -31,9 +31,14 @@ func Leases(ctx context.Context, t Target, ids []int64, prefix string, now func(
 			if err != nil {
 				return fmt.Errorf("query etcd on %s for lease %x: %w", t.Host, id, err)
 			}
-			view.Found = append([]string{}, found[id]...)
 			view.Asked = asked
 			view.At = now()
+			if view.Remaining < 0 && view.Granted == 0 && len(found[id]) > 0 { // it may have expired since its keys were read
+				if found, err = keysByLease(ctx, c, t, prefix); err != nil {
+					return err
+				}
+			}
+			view.Found = append([]string{}, found[id]...)
 			views = append(views, view)
 		}
 		return nil

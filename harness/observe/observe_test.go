@@ -362,3 +362,25 @@ func TestLeases(t *testing.T) {
 		}
 	}
 }
+
+func TestALeaseThatEndsWhileItIsReadHasNoKeys(t *testing.T) {
+	cluster, targets := startCluster(t, 1)
+	c := dial(t, cluster)
+	granted, err := c.Grant(t.Context(), 60)
+	if err != nil {
+		t.Fatal(err)
+	}
+	put(t, c, "/t/lease/a", "1", clientv3.WithLease(granted.ID))
+
+	// Leases reads the clock between its requests for the keys and for the lease.
+	revokingClock := sync.OnceValue(func() time.Duration {
+		if _, err := c.Revoke(t.Context(), granted.ID); err != nil {
+			t.Error(err)
+		}
+		return 0
+	})
+	views, err := Leases(t.Context(), targets[0], nil, "/t/", revokingClock)
+	if err != nil || len(views) != 1 || views[0].Remaining >= 0 || len(views[0].Found) > 0 {
+		t.Errorf("got %+v and %v, want one ended lease without keys", views, err)
+	}
+}
