@@ -35,7 +35,7 @@ type event struct {
 	place, text string
 	expanded    string // see harness.StepRecord
 	function    bool   // the command calls a shell function
-	onInput     bool   // its shell reads the runbook's input
+	onInput     bool   // it may ask a question, and its shell reads the runbook's input
 	piped       bool   // it follows a "|"
 	job         string // the process ID of a background job; "" in the foreground
 	unset       string // see harness.TracedCommand

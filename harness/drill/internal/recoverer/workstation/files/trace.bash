@@ -3,10 +3,11 @@
 # could take a line that is meant for its script.
 #
 # It must change nothing that the script can see. bash keeps $? and PIPESTATUS across a trap, and sets $_ to the last argument.
+# It avoids looking up paths, because with fuse-overlayfs each lookup waits for another process.
 
 # __firedrill_send KIND STATUS PLACE FLAGS COMMAND [VALUES]. The line is short enough for a pipe to take it in one piece.
 __firedrill_send() {
-    [[ -e /proc/${FIREDRILL_TRACER:-self} ]] || return # a background job has outlived the reader of its events
+    [[ -z ${FIREDRILL_TRACER-} || -e /proc/$FIREDRILL_TRACER ]] || return # a background job has outlived the reader of its events
     local text=${5:0:900}${6:+$'\034'$6}
     builtin printf '\036firedrill\037%s\037%s\037%s\037%s\037%s\037%s\n' "$1" "$2" $((SHLVL * 100 + BASH_SUBSHELL)) "$3" "$4" "${text//$'\n'/$'\035'}" >&251
 }
@@ -18,10 +19,10 @@ __firedrill_trace() {
     [[ -z ${__firedrill_job-} || $__firedrill_jobs == *" $!" ]] || __firedrill_jobs+=" $!" # for "page": bash forgets a job that has ended
     [[ ${FUNCNAME[1]} == __firedrill_* || ${FUNCNAME[1]} == command_not_found_handle || ${BASH_SOURCE[1]} == /usr/local/lib/firedrill/page ]] && return 0
     [[ $BASH_COMMAND != *\$* ]] || __firedrill_read_values "${@:3:$#-3}" # before our variables hide the script's
-    local IFS=' ' place='' flags='' frame file words
+    local IFS=' ' place='' flags='' frame file words __lines
     for ((frame = 1; frame < ${#BASH_SOURCE[@]} && frame < 8; frame++)); do
         file=${BASH_SOURCE[frame]}
-        [[ -n ${__firedrill_named[:$file]-} ]] || __firedrill_name "$file"
+        [[ -n ${__firedrill_named[:$file]-} ]] || { __firedrill_name "$file" && __firedrill_read_pipes "$file"; }
         place+=${place:+$'\035'}${__firedrill_named[:$file]}:${BASH_LINENO[frame - 1]}
         ((frame < 4)) || place+=+ # see outerFrame in frames.go
     done
@@ -39,11 +40,16 @@ __firedrill_trace() {
     # shellcheck disable=SC2206 # it is to be split, and set -f stops globbing
     words=(${BASH_COMMAND:0:200})
     builtin declare -F -- "${words[0]}" >/dev/null && flags+=f
-    [[ /dev/stdin -ef /usr/local/lib/firedrill/input ]] && flags+=i
-    [[ $BASH_SUBSHELL != 0 && /dev/stdin -ef /dev/null ]] && builtin export FIREDRILL_JOB=1 # bash gives a background job this input
+    case $BASH_COMMAND in # only a command with the action shellscan.Asks needs this flag
+        *read* | *mapfile* | *select*) [[ /dev/stdin -ef /usr/local/lib/firedrill/input ]] && flags+=i ;;
+    esac
+    [[ $BASH_SUBSHELL != 0 && -z $FIREDRILL_JOB && /dev/stdin -ef /dev/null ]] && builtin export FIREDRILL_JOB=1 # bash gives a background job this input
     [[ -n $FIREDRILL_JOB ]] && flags+=b$BASHPID
-    __firedrill_piped "${BASH_SOURCE[1]}" "${BASH_LINENO[0]}" "${words[*]:0:2}" && flags+=p
-    [[ $BASH_COMMAND != *\$* ]] || __firedrill_unset "$2"
+    __lines=${__firedrill_pipes[${BASH_LINENO[0]}:${BASH_SOURCE[1]}]-}
+    [[ -n $__lines ]] && __firedrill_piped "$__lines" "${words[*]:0:2}" && flags+=p
+    case $BASH_COMMAND in
+        *\$[[:upper:]]* | *\$\{[[:upper:]!]*) __firedrill_unset "$2" ;;
+    esac
     __firedrill_send command "$1" "$place" "$flags" "$BASH_COMMAND" "$__firedrill_values" && [[ -z $FIREDRILL_BASTION$FIREDRILL_JOB ]] && builtin read -r -u 250 frame
     case ${words[*]:0:3} in
         'command -'[vV]* | 'type -'*) __firedrill_needs probe program "${words[2]}" "$2" ;;
@@ -134,11 +140,21 @@ __firedrill_needs() {
     __firedrill_send "$1" 0 "$2" "${__word:0:200}" ''
 }
 
-# __firedrill_piped FILE LINE WORDS reports whether a command follows a "|". Then the command before it still runs.
+# __firedrill_read_pipes FILE keeps each line, with the line before it, if one of them has a "|". Reading the file for each command
+# would double the cost of tracing a long script.
+__firedrill_read_pipes() {
+    local __lines __line __before='' __number=0
+    builtin mapfile -t __lines <"$1" || builtin mapfile -t __lines <"/opt/runbook/$1"
+    for __line in "${__lines[@]}"; do
+        ((++__number))
+        [[ "$__before $__line " != *[^\|]\|[^\|]* ]] || __firedrill_pipes[$__number:$1]="$__before $__line"
+        __before=$__line
+    done
+}
+
+# __firedrill_piped LINES WORDS reports whether a command follows a "|". Then the command before it still runs.
 __firedrill_piped() {
-    local lines
-    builtin mapfile -t -s $(($2 > 2 ? $2 - 2 : 0)) -n 2 lines <"$1" || builtin mapfile -t -s $(($2 > 2 ? $2 - 2 : 0)) -n 2 lines <"/opt/runbook/$1"
-    [[ ${lines[*]} == *[^\|]\|*([\&\\[:space:]])"${3%% [0-9<>&]*}"* ]]
+    [[ $1 == *[^\|]\|*([\&\\[:space:]])"${2%% [0-9<>&]*}"* ]]
 }
 
 # shellcheck source=/dev/null
@@ -146,7 +162,7 @@ builtin . "${BASH_SOURCE[0]%/*}/notfound.bash"
 
 # Only the runbook's own files and the scripts of its recovery are traced, and sudo has closed the descriptors.
 if [[ -e /dev/fd/251 && -z ${BASH_EXECUTION_STRING-} && -f $0 && (-n ${__firedrill_recovers-} || $0 != /* || $0 == /opt/runbook/* || $0 == /usr/local/lib/firedrill/page) ]]; then
-    declare -A __firedrill_named=()
+    declare -A __firedrill_named=() __firedrill_pipes=()
     __firedrill_command='' __firedrill_place='' __firedrill_untrace=''
     if [[ -n ${FIREDRILL_AT-} && /dev/stdin -ef /dev/null ]]; then # a script that the runbook starts in the background
         builtin export FIREDRILL_JOB=1
