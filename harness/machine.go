@@ -19,6 +19,9 @@ type MachineRecord struct {
 	// OtherLoad describes the other programs that slowed the recovery down, or is "". It makes the measured times unreliable,
 	// even without a stall.
 	OtherLoad string `json:"other_load,omitempty"`
+	// OwnLoad is true if other programs were quiet during the recovery, and the database is large enough to keep the machine busy.
+	// That load is part of the measured times.
+	OwnLoad bool `json:"own_load,omitempty"`
 	// BusyPeriods are the periods in which the machine was too busy. Absent in evidence of older versions.
 	BusyPeriods []BusyPeriod `json:"busy_periods,omitempty"`
 }

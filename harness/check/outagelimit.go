@@ -66,7 +66,7 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 func (c OutageWithinLimit) delayInGaps(ev *harness.Evidence, gaps []outage.Silence, excess time.Duration) (sum delay.Delay, explains bool) {
 	var explained time.Duration
 	for _, gap := range gaps {
-		d := delay.Between(ev.Machine, gap.From, gap.To)
+		d := delay.External(ev.Machine, gap.From, gap.To)
 		if d.Untimed != "" {
 			return d, true
 		}

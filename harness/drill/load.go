@@ -31,8 +31,9 @@ func rateTimings(m *harness.MachineRecord, marks map[harness.Mark]time.Duration,
 	if m.OtherLoad == "" && !others.IsQuiet() {
 		m.OtherLoad = describeSlowdown(*m, marks)
 	}
-	isOwnLoad := m.Unfit != "" && isLarge && others.IsQuiet()
-	m.FiguresFit = m.OtherLoad == "" && (isOwnLoad || timingsAreValid(*m, marks))
+	m.OwnLoad = isLarge && others.IsQuiet()
+	wasOverloadedByRestore := m.Unfit != "" && m.OwnLoad
+	m.FiguresFit = m.OtherLoad == "" && (wasOverloadedByRestore || timingsAreValid(*m, marks))
 }
 
 // describeSlowdown returns a warning if the machine lost half of the recovery's time to work of unknown origin, or "".

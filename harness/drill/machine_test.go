@@ -110,6 +110,9 @@ func TestOnlyOtherLoadMakesALargeRestoreUnreliable(t *testing.T) {
 	} {
 		m := harness.MachineRecord{Stalls: []harness.Stall{}, BusyPeriods: []harness.BusyPeriod{c.busy}, Unfit: "too busy"}
 		rateTimings(&m, marks, c.others, c.isLarge)
+		if m.OwnLoad != c.fit {
+			t.Errorf("%s: got OwnLoad=%t, want %t", name, m.OwnLoad, c.fit)
+		}
 		if m.FiguresFit != c.fit || (c.fit && m.OtherLoad != "") {
 			t.Errorf("%s: got FiguresFit=%t and OtherLoad=%q, want FiguresFit=%t", name, m.FiguresFit, m.OtherLoad, c.fit)
 		}

@@ -233,8 +233,8 @@ func (r *rehearsal) withinRTO() harness.Result {
 // of the hosts, which happens between the two.
 func (r *rehearsal) delayInRecovery() delay.Delay {
 	s := r.seen
-	inFetch := delay.Between(s.evidence.Machine, s.fetchBegan, s.fetchBegan+s.fetched)
-	d := delay.Between(s.evidence.Machine, s.restoreBegan, s.restoreBegan+s.waited-s.fetched)
+	inFetch := delay.External(s.evidence.Machine, s.fetchBegan, s.fetchBegan+s.fetched)
+	d := delay.External(s.evidence.Machine, s.restoreBegan, s.restoreBegan+s.waited-s.fetched)
 	d.Lost += inFetch.Lost
 	d.Slowed += inFetch.Slowed
 	return d

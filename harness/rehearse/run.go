@@ -118,6 +118,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 		}
 	}
 
+	r.seen.evidence.Machine.OwnLoad = dbsize.IsLarge(r.report.Source.Bytes) && r.otherLoad.Load().IsQuiet()
 	r.noteOtherLoad()
 	r.report.Findings = r.judge()
 	r.report.Verdict = harness.Judge(r.report.Findings, false)

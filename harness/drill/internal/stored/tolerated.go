@@ -25,7 +25,7 @@ func toleratedDelay(m harness.MachineRecord, began time.Duration, timings report
 			continue
 		}
 
-		d := delay.Between(m, from, to)
+		d := delay.External(m, from, to)
 		sum += d.Lost + d.Slowed
 	}
 	return sum

@@ -83,6 +83,19 @@ func Between(m harness.MachineRecord, from, to time.Duration) Delay {
 	return d
 }
 
+// longestOwnStall is the longest delay of a timer that is attributed to a restore. A longer one may be a pause of the whole
+// machine, such as a suspension, which no program's load shows.
+const longestOwnStall = 5 * time.Second
+
+// External is like Between, but leaves out the load that a large restore itself caused. That load does not excuse a missed RTO.
+func External(m harness.MachineRecord, from, to time.Duration) Delay {
+	if !m.OwnLoad {
+		return Between(m, from, to)
+	}
+	pauses := slices.DeleteFunc(slices.Clone(m.Stalls), func(s harness.Stall) bool { return s.Late <= longestOwnStall })
+	return Between(harness.MachineRecord{Stalls: pauses}, from, to)
+}
+
 func isOfDisk(p harness.BusyPeriod) bool { return p.Disk }
 
 // busyPeriods returns the recorded periods and the stalls, in order. Some older versions recorded only the stalls.

@@ -85,6 +85,26 @@ func TestTheDelayBetweenSecond10And20(t *testing.T) {
 	}
 }
 
+func TestTheLoadOfALargeRestoreIsNotExternal(t *testing.T) {
+	for name, c := range map[string]struct {
+		machine      harness.MachineRecord
+		all, without time.Duration
+	}{
+		"a slow fsync":         {slowFsync(12000*ms, 19000*ms), 7000 * ms, 0},
+		"half of the CPU":      {slowed(stalls(), 2), 5000 * ms, 0},
+		"a late timer":         {stalls(harness.Stall{At: 19000 * ms, Late: 900 * ms}), 900 * ms, 0},
+		"a suspended computer": {stalls(harness.Stall{At: 19000 * ms, Late: 8000 * ms}), 8000 * ms, 8000 * ms},
+	} {
+		for isOwn, want := range map[bool]time.Duration{false: c.all, true: c.without} {
+			c.machine.OwnLoad = isOwn
+			d := External(c.machine, 10*time.Second, 20*time.Second)
+			if d.Lost+d.Slowed != want || d.Untimed != "" {
+				t.Errorf("%s, with OwnLoad=%t: got %+v, want a delay of %v", name, isOwn, d, want)
+			}
+		}
+	}
+}
+
 // The record's fields do not say by themselves whether a delay fell into the time of a failure.
 func TestVerdictsAskThisPackageAboutTheMachine(t *testing.T) {
 	forbidden := []string{"Unfit", "StallWorst", "WorstStall", "FsyncWorst"}
