@@ -163,9 +163,10 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 	one.Verified = !b.Job.Unverified
 	one.Unverified = b.Job.Unverified
 	one.Problem = ""
-	prepared := b.startPreparing(ctx, *one)
-	err = b.look(ctx, h, one)
-	return errors.Join(err, prepared())
+	if err := b.look(ctx, h, one); err != nil {
+		return err
+	}
+	return b.prepare(ctx, *one) // afterwards, because the copies would push the snapshot out of the page cache
 }
 
 func (b *Backups) setInspecting(now bool) {
@@ -200,6 +201,10 @@ func (b *Backups) withdraw(ctx context.Context, name string) error {
 // status fills in the backup's hash, revision, key count and size from the snapshot on its host. On failure it sets
 // one.Problem.
 func (b *Backups) status(ctx context.Context, h harness.Host, one *harness.Backup) (known bool, err error) {
+	if b.recorder.HasLargeDatabase() {
+		// bbolt turns read-ahead off (MADV_RANDOM in bolt_unix.go), so etcdutl reads an uncached file one page at a time.
+		_, _ = h.Run(ctx, "cat "+onHost+" >/dev/null") // ReadStatus reports a problem
+	}
 	status, err := database.ReadStatus(ctx, h, b.hosts.Etcdutl(), onHost)
 	switch {
 	case err != nil:

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
 )
 
 // Placement describes how the drill's backups are copied into system containers.
@@ -17,17 +16,12 @@ type Placement struct {
 	Prepare func(context.Context, harness.Backup) error
 }
 
-// startPreparing calls Placement.Prepare in the background, if it applies. The returned function waits for it.
-func (b *Backups) startPreparing(ctx context.Context, one harness.Backup) (await func() error) {
-	var copying crew.Crew
-	var err error
-	if b.Once && b.Placement != nil {
-		copying.Go(func() { err = b.Placement.Prepare(ctx, one) })
+// prepare calls Placement.Prepare, if it applies.
+func (b *Backups) prepare(ctx context.Context, one harness.Backup) error {
+	if !b.Once || b.Placement == nil || !one.Kept() {
+		return nil
 	}
-	return func() error {
-		copying.Wait()
-		return err
-	}
+	return b.Placement.Prepare(ctx, one)
 }
 
 // DatedFile returns the file name of an older backup in system containers.
