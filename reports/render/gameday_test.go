@@ -17,6 +17,14 @@ func TestGameDay(t *testing.T) {
 	golden(t, "gameday.html", body(drillsPage(t, all)), 0)
 }
 
+func TestAGapThatEndsBeforeTheFirstChangeIsNotARestoredService(t *testing.T) {
+	r := gameDay()
+	r.Phases.Recovered = 1
+	if got := render.Markdown(one(r)); !strings.Contains(got, "| writes resumed ") || strings.Contains(got, "| service restored ") {
+		t.Errorf("got no row for resumed writes, or one for restored service:\n%s", got)
+	}
+}
+
 // Many short gaps are one line, below what the team did.
 func TestManyShortGaps(t *testing.T) {
 	r := gameDay()

@@ -120,7 +120,11 @@ func (c course) times() Section {
 	did("first change", g.Decided, "", "nobody changed anything")
 	switch back := c.Phases.Recovered; {
 	case back > 0:
-		add("service restored", c.struck+back, "", "writes are acknowledged again")
+		if g.Decided != nil && g.Decided.At <= c.struck+back {
+			add("service restored", c.struck+back, "", "writes are acknowledged again")
+		} else {
+			add("writes resumed", c.struck+back, "", "nobody had changed anything yet")
+		}
 		if last := c.lastOutageEnd(); last > back {
 			add("last outage ended", c.struck+last, "", "writes had stopped again")
 		}
