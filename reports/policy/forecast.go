@@ -100,7 +100,7 @@ func (p Plan) Warnings() Problems {
 	if every := p.Sweep.Scaled(p.Policy.Interval); every > max(longInterval, 2*p.Sweep.suitableInterval()) {
 		all.say("sweep.time-scale",
 			"the value is %g, so each drill waits %s to %s for its backups; %.0f shortens the interval to %s, if your backups finish within that time",
-			p.Sweep.TimeScale, Duration(every).Words(), Duration(2*every).Words(),
+			p.Sweep.TimeScale, Duration(every.Round(time.Second)).Words(), Duration((2 * every).Round(time.Second)).Words(),
 			math.Ceil(float64(p.Policy.Interval)/float64(suggestedInterval)), Duration(suggestedInterval).Words())
 	}
 	return all
