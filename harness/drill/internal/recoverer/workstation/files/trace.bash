@@ -46,7 +46,7 @@ __firedrill_trace() {
     [[ $BASH_SUBSHELL != 0 && -z $FIREDRILL_JOB && /dev/stdin -ef /dev/null ]] && builtin export FIREDRILL_JOB=1 # bash gives a background job this input
     [[ -n $FIREDRILL_JOB ]] && flags+=b$BASHPID
     __lines=${__firedrill_pipes[${BASH_LINENO[0]}:${BASH_SOURCE[1]}]-}
-    [[ -n $__lines ]] && __firedrill_piped "$__lines" "${words[*]:0:2}" && flags+=p
+    [[ -n $__lines ]] && __firedrill_piped "$__lines" "${words[*]:0:2}" && __firedrill_holds_pipe && flags+=p
     case $BASH_COMMAND in
         *\$[[:upper:]]* | *\$\{[[:upper:]!]*) __firedrill_unset "$2" ;;
     esac
@@ -122,6 +122,20 @@ __firedrill_unset() {
         # -v would miss an array without the element 0.
         [[ $__name != [[:upper:]]* || $__name == RANDOM ]] || builtin declare -p "$__name" >/dev/null || flags+=" $__name"
     done
+}
+
+# __firedrill_holds_pipe reports whether the shell holds one end of a pipe, as it does between the commands of a pipeline. The text
+# cannot tell two commands apart that begin alike.
+__firedrill_holds_pipe() {
+    local __end __other
+    for __end in /dev/fd/{3..9}; do
+        [[ -p $__end ]] || continue
+        for __other in /dev/fd/{0,1,{3..9},251}; do
+            [[ $__other == "$__end" || ! $__other -ef $__end ]] || continue 2
+        done
+        return 0
+    done
+    builtin shopt -q lastpipe # then the pipe is already the shell's input
 }
 
 # __firedrill_needs lack|probe KIND WORD "$1" reports a missing program or file. The word may begin with a variable.
