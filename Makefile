@@ -66,7 +66,7 @@ RECOVERER := harness/drill/internal/recoverer
 USERJOB   := harness/drill/internal/provider/userjob/files
 shellcheck:
 	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh $(USERJOB)/*.sh harness/drill/internal/toolcalls/*.sh
-	$(SHELLCHECK) --shell=bash $(USERJOB)/*.bash harness/drill/internal/provider/backupfiles/*.bash harness/container/internal/firstboot/*.bash
+	$(SHELLCHECK) --shell=bash $(USERJOB)/../jobtrace/*.bash harness/drill/internal/provider/backupfiles/*.bash harness/container/internal/firstboot/*.bash
 	$(SHELLCHECK) $(filter-out %.py,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
 	$(SHELLCHECK) .ci/licences.sh fixtures/engines/*.sh
 

@@ -15,8 +15,10 @@ type BackupJobRecord struct {
 	Failure      *JobFailure `json:"failure,omitempty"`
 	FailureAfter *JobFailure `json:"failure_after,omitempty"`
 	// Trace is the trace of the run that Failure describes. It is nil if that run was not traced, and in evidence of older
-	// versions. If it is set, Failure.Doubt and Failure.OffPath are derived from it when the evidence is evaluated.
+	// versions. If it is set, the line, Doubt and OffPath of Failure are derived from it when the evidence is evaluated.
 	Trace *JobTrace `json:"trace,omitempty"`
+	// TraceAfter is the same for the line of FailureAfter.
+	TraceAfter *JobTrace `json:"trace_after,omitempty"`
 	// Files lists the usable backup files that existed at the time of the fault, newest first. It is nil if they were not
 	// listed after the fault.
 	Files []BackupFile `json:"files,omitzero"`
@@ -118,4 +120,6 @@ type JobFailure struct {
 	Output  string `json:"output,omitempty"`
 	InPipe  bool   `json:"in_pipe,omitempty"`  // a later command of its pipeline succeeded
 	OffPath string `json:"off_path,omitempty"` // a program that the host has, and that the job did not find
+	// CommandExitCode is the status of Command, if the trace shows that it failed.
+	CommandExitCode int `json:"command_exit_code,omitempty"`
 }

@@ -15,6 +15,10 @@ type StepFailure struct {
 	ExitCode int `json:"exit_code,omitempty"`
 	// Output is the one or two lines of the command's own output that say what is wrong; "" means it printed nothing.
 	Output string `json:"output,omitempty"`
+	// Messages is what a script printed directly before its `exit`, if that is more than one line.
+	Messages string `json:"messages,omitempty"`
+	// After is the location of the last command before a script's `exit` and its messages.
+	After string `json:"after,omitempty"`
 }
 
 // FailedLine is a command on the workstation that failed.

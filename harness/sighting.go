@@ -58,6 +58,11 @@ type TracedCommand struct {
 	Function bool   `json:"function,omitempty"` // it calls a function
 	Failed   bool   `json:"failed,omitempty"`   // the next command found a status other than 0
 	Unset    string `json:"unset,omitempty"`    // the unset variables that the command reads, separated by spaces
+
+	// Only the commands of a backup job have these fields. Those of a runbook are also steps, which have a status.
+	ExitCode int  `json:"exit_code,omitempty"` // for a pipeline, that of the last part that failed
+	InPipe   bool `json:"in_pipe,omitempty"`   // a part of its pipeline failed, and the last part succeeded
+	Tested   bool `json:"tested,omitempty"`    // its line, or a caller's, tests an exit status
 }
 
 // TracedStep is a step near a runbook's failure. Evidence.Steps may lack it, if the runbook has very many.
@@ -71,10 +76,14 @@ type TracedStep struct {
 	Silent []Sighting `json:"silent,omitempty"`
 }
 
-// JobTrace holds the observations from which the missing dependencies of the user's backup job are determined.
+// JobTrace holds the observations from which the failed line and the missing dependencies of the user's backup job are determined.
 type JobTrace struct {
 	Sightings []Sighting `json:"sightings,omitempty"`
-	// Line is the line at which the job failed, if that is known.
+	// Commands are the commands of the job's scripts, with locations on the user's machine. Those that cannot be at fault lack
+	// their literal arguments. Absent in evidence of older versions.
+	Commands     []TracedCommand `json:"commands,omitempty"`
+	WroteNothing bool            `json:"wrote_nothing,omitempty"` // the run left no new or changed file
+	// Line is the command at fault, if that is known. It is derived from Commands when the evidence is evaluated.
 	Line   TracedCommand `json:"line,omitzero"`
 	Output string        `json:"output,omitempty"` // the end of the job's errors and of its output
 	// Created are the paths of its service's sandbox that the drill has created as directories.

@@ -2,7 +2,6 @@ package reports
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -167,7 +166,7 @@ func jobFailureOf(job *harness.BackupJobRecord) *FailedChange {
 		return nil
 	}
 	return &FailedChange{
-		Place: fmt.Sprint(path.Base(f.File), ":", f.Line), File: f.File, Line: f.Line, Host: f.Host,
-		Command: oneLine(f.Command), ExitCode: f.ExitCode, Output: words.ErrorIn(f.Output),
+		Place: harness.PlaceFrame{File: path.Base(f.File), Line: f.Line}.String(), File: f.File, Line: f.Line, Host: f.Host,
+		Command: oneLine(f.Command), ExitCode: cmp.Or(f.CommandExitCode, f.ExitCode), Output: words.ErrorIn(f.Output),
 	}
 }

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -118,7 +119,10 @@ func (l Lack) remedy() string {
 		image = "a Dockerfile in your --cluster directory, or in a --base-image"
 	}
 	skip := "make the runbook skip this step"
-	if strings.Contains(l.Place, ".md:") || strings.Contains(l.Place, ".mdx:") {
+	inMarkdown := func(f harness.PlaceFrame) bool {
+		return f.Line > 0 && (path.Ext(f.File) == ".md" || path.Ext(f.File) == ".mdx")
+	}
+	if slices.ContainsFunc(harness.ParsePlace(l.Place), inMarkdown) {
 		skip = "put <!-- firedrill: skip --> before this block"
 	}
 	switch l.Kind {

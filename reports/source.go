@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -40,12 +38,10 @@ type sourceLines map[string]map[int]*SourceLine
 
 // at returns the source lines in the call stack of a runbook location.
 func (all sourceLines) at(place string) (lines []*SourceLine) {
-	for frame := range strings.SplitSeq(place, ", called from ") {
-		colon := strings.LastIndex(frame, ":")
-		file := all[frame[:max(colon, 0)]]
-		if number, err := strconv.Atoi(frame[colon+1:]); err == nil && file != nil {
-			file[number] = cmp.Or(file[number], &SourceLine{Line: number})
-			lines = append(lines, file[number])
+	for _, frame := range harness.ParsePlace(place) {
+		if file := all[frame.File]; file != nil && frame.Line > 0 {
+			file[frame.Line] = cmp.Or(file[frame.Line], &SourceLine{Line: frame.Line})
+			lines = append(lines, file[frame.Line])
 		}
 	}
 	return lines

@@ -8,12 +8,12 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
@@ -136,19 +136,13 @@ func checkFilledIn(o Options) error {
 // LineAt returns the source line at a location such as "restore.sh:12", with its continuation lines. It returns "" for an
 // unknown location.
 func (r *Runbook) LineAt(place string) string {
-	innermost, _, _ := strings.Cut(place, ",")
-	file, digits, _ := strings.Cut(innermost, ":")
-	number, _ := strconv.Atoi(digits)
-	if number < 1 {
+	at := location.Parse(place).Innermost()
+	if at.Line == 0 {
 		return ""
 	}
-	source, _ := r.Read(file) // an unreadable file is treated as empty
-	lines := strings.SplitAfterN(string(source), "\n", number)
-	if len(lines) < number {
-		return ""
-	}
-	line, _, _ := strings.Cut(strings.ReplaceAll(lines[number-1], "\\\n", " "), "\n")
-	return line
+	source, _ := r.Read(at.File) // an unreadable file is treated as empty
+	command, _ := at.CommandIn(string(source))
+	return command
 }
 
 // hostsOf returns the drill's names of the hosts that --on or an annotation selects. The workstation is "".

@@ -17,7 +17,7 @@ func lineOfJob(f *harness.JobFailure) *line {
 	if f.File == "" {
 		return nil
 	}
-	return wholeStep(&harness.StepRecord{Host: f.Host, Command: f.Command, Place: fmt.Sprint(path.Base(f.File), ":", f.Line)})
+	return wholeStep(&harness.StepRecord{Host: f.Host, Command: f.Command, Place: harness.PlaceFrame{File: path.Base(f.File), Line: f.Line}.String()})
 }
 
 // locateInJob sets c.File and c.Line if the cause is in the backup job rather than in the runbook.
@@ -73,6 +73,9 @@ func jobLeavesNoBackup(d *drill) *mistake {
 		}
 	}
 	text := "The backup job " + f.Problem + "."
+	if f.CommandExitCode != 0 && f.CommandExitCode != f.ExitCode {
+		text += fmt.Sprintf(" A command failed with status %d.", f.CommandExitCode)
+	}
 	if f.Output != "" {
 		text += " It printed" + endingWith(f.Output)
 	}

@@ -55,7 +55,11 @@ func StopOf(ev *harness.Evidence) *Stop {
 		c.Host = ""
 		c.Command = words.Clip(cmp.Or(given.Expanded, given.Command), maxCommand)
 	}
-	return &Stop{c.Step, c.Command, c.Host, c.Place, c.File, c.Line, d.failure.code, d.failure.output, d.Procedure.TimedOut}
+	output := d.failure.output
+	if output == given.Output && strings.Contains(given.Messages, output) {
+		output = cmp.Or(given.Messages, output)
+	}
+	return &Stop{c.Step, c.Command, c.Host, c.Place, c.File, c.Line, d.failure.code, output, d.Procedure.TimedOut}
 }
 
 // readFailure returns the failed command. If a script gave up after a failed command, it is that command.
@@ -98,7 +102,7 @@ func (d *drill) failedLine(f harness.StepFailure) *line {
 func (d *drill) placeWithoutSource(l *line, given string) string {
 	same := func(c harness.StepCall) bool { return c.Program == l.Program }
 	gaveUp := l.Place != "" && d.gaveUp()
-	if _, caller, called := strings.Cut(given, calledFrom); called && l.Program != "" && !gaveUp && !slices.ContainsFunc(d.FailureCalls, same) {
+	if caller := harness.ParsePlace(given).Callers().String(); caller != "" && l.Program != "" && !gaveUp && !slices.ContainsFunc(d.FailureCalls, same) {
 		return caller
 	}
 	return cmp.Or(l.Place, given)

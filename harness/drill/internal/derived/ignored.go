@@ -2,11 +2,10 @@ package derived
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
@@ -24,7 +23,7 @@ func IgnoredPlaces(ev *harness.Evidence) []string {
 	}
 	slices.Sort(failed)
 	return slices.DeleteFunc(slices.Compact(failed), func(place string) bool {
-		return !slices.ContainsFunc(strings.Split(place, traced.CalledFrom), func(frame string) bool {
+		return !slices.ContainsFunc(location.Parse(place), func(frame location.Frame) bool {
 			return ignoresFailure(commandAt(ev.RunbookFile.Sources, frame))
 		})
 	})
@@ -36,7 +35,7 @@ func HandlesFailure(ev *harness.Evidence, step harness.StepRecord) bool {
 	if step.Kind == harness.StepTask || strings.Contains(step.Place, ".py") {
 		return step.Output.ExitCode != 0
 	}
-	return slices.ContainsFunc(strings.Split(step.Place, traced.CalledFrom), func(frame string) bool {
+	return slices.ContainsFunc(location.Parse(step.Place), func(frame location.Frame) bool {
 		calls := shellscan.Calls(commandAt(ev.RunbookFile.Sources, frame))
 		return slices.ContainsFunc(calls, func(c shellscan.Call) bool { return c.Condition })
 	})
@@ -49,25 +48,12 @@ func ignoresFailure(command string) bool {
 		!slices.ContainsFunc(calls, func(c shellscan.Call) bool { return !c.Ignored && !c.ReadOnly() })
 }
 
-// commandAt returns the line of a frame such as "restore.sh:12", with the lines that backslashes join to it; or "".
-func commandAt(sources []harness.RunbookSource, frame string) string {
+// commandAt returns the command at a line of the runbook, or "".
+func commandAt(sources []harness.RunbookSource, frame location.Frame) string {
 	for _, source := range sources {
-		digits, inFile := strings.CutPrefix(frame, source.Name+":")
-		number, err := strconv.Atoi(digits)
-		if !inFile || err != nil {
-			continue
-		}
-		command := ""
-		for line := range strings.Lines(source.Text) {
-			command += line
-			number--
-			if strings.HasSuffix(line, "\\\n") {
-				continue
-			}
-			if number <= 0 {
-				return command
-			}
-			command = ""
+		if source.Name == frame.File {
+			command, _ := frame.CommandIn(source.Text)
+			return command
 		}
 	}
 	return ""

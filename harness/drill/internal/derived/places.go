@@ -2,13 +2,12 @@ package derived
 
 import (
 	"cmp"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 )
 
 // placesIn returns the runbook location (FILE:LINE) of each line of a step's command or input. It allows for continuation lines
@@ -21,7 +20,7 @@ func placesIn(text string, s harness.StepRecord, file harness.RunbookFile, isInp
 			places = append(places, s.Place)
 			continue
 		}
-		places = append(places, fmt.Sprintf("%s:%d", name, number))
+		places = append(places, location.Format(name, number))
 		for !strings.HasSuffix(line, `\`) && slices.Contains(file.Continued, number) {
 			number++
 		}
@@ -32,10 +31,10 @@ func placesIn(text string, s harness.StepRecord, file harness.RunbookFile, isInp
 
 // firstLine returns the runbook's line at which the here-document or the quoted script of a step begins, or 0.
 func firstLine(s harness.StepRecord, name string, documents []harness.HereDocument, isInput bool) int {
-	for frame := range strings.SplitSeq(s.Place, traced.CalledFrom) {
+	for _, frame := range location.Parse(s.Place) {
 		for _, doc := range documents {
 			switch {
-			case frame != fmt.Sprintf("%s:%d", name, doc.Command):
+			case frame.File != name, frame.Line != doc.Command:
 			case isInput == (doc.Input > doc.Command):
 				return doc.Input
 			case !isInput && strings.Contains(s.Command, "<<"): // the trace of a script on a host includes the document

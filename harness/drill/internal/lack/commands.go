@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
@@ -48,7 +49,7 @@ func isAbout(c shellscan.Call, s harness.Sighting) bool {
 
 // Missed reports whether the command c, and not another one on the same line, ran into the missing dependency s.
 func Missed(script traced.Script, c harness.TracedCommand, s harness.Sighting) bool {
-	if c.Function || !traced.IsWithin(s.Line, c.Place) {
+	if c.Function || !location.Parse(s.Line).IsWithin(c.Place) {
 		return false
 	}
 	return IsNamedIn(s, c.Text) || !slices.ContainsFunc(script, func(other harness.TracedCommand) bool {

@@ -3,9 +3,9 @@ package lack
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 )
 
 // OfRunbook returns a runbook's missing dependencies, once for each host and source location. It marks those as fatal that the
@@ -23,7 +23,7 @@ func OfRunbook(trace *harness.RunbookTrace, steps []harness.StepRecord) (lacks [
 	}
 
 	for _, s := range fatal {
-		if !strings.Contains(s.Missing.Place, ":") {
+		if location.Parse(s.Missing.Place).Innermost().Line == 0 {
 			s.Missing.Place = cmp.Or(trace.FailedAt, s.Missing.Place)
 		}
 		s.Missing.Fatal = true

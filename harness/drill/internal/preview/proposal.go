@@ -2,7 +2,6 @@ package preview
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -27,7 +27,7 @@ func (r *review) propose(ctx context.Context) {
 	for _, p := range r.kind.Page.Proposals {
 		text := strings.Join(strings.Fields(strings.ReplaceAll(password.Mask(p.Text), "\\\n", "")), " ")
 		w := reports.PlanWarning{Kind: "mark", Problem: p.Problem, Hint: p.Remedy}
-		r.warn(w, "`"+words.Clip(text, maxQuoted)+"`", fmt.Sprintf("%s:%d", r.runbook.Name, p.Line))
+		r.warn(w, "`"+words.Clip(text, maxQuoted)+"`", location.Format(r.runbook.Name, p.Line))
 	}
 	if err := r.kind.Page.LaterRefusal; err != nil {
 		problem, advice := hint.Cut(password.Mask(err.Error()))

@@ -69,7 +69,10 @@ func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 		ev.RunbookFile.Sources = edited(ev.RunbookFile.Sources, r.maskSource)
 	}
 	ev.RunbookTrace = r.maskTrace(ev.RunbookTrace, unchanged)
-	ev.BackupJob = editedCopy(ev.BackupJob, func(job *harness.BackupJobRecord) { job.Trace = editedCopy(job.Trace, r.maskJobTrace) })
+	ev.BackupJob = editedCopy(ev.BackupJob, func(job *harness.BackupJobRecord) {
+		job.Trace = editedCopy(job.Trace, r.maskJobTrace)
+		job.TraceAfter = editedCopy(job.TraceAfter, r.maskJobTrace)
+	})
 
 	r.maskStrings(reflect.ValueOf(ev).Elem(), r.Passwords.Text)
 }

@@ -47,6 +47,9 @@ func (r *Recorder) SetCalls(calls, failureCalls []harness.StepCall, ignoredPlace
 	})
 }
 
+// maxMessages is how many characters of a script's last messages are kept.
+const maxMessages = 600
+
 // Shortened returns a failure without secrets, with its command on one line, and with only the error of its output.
 func (r *Recorder) Shortened(f harness.StepFailure, redact func(string) string) harness.StepFailure {
 	for _, command := range []*string{&f.Command, &f.Expanded} {
@@ -54,5 +57,6 @@ func (r *Recorder) Shortened(f harness.StepFailure, redact func(string) string) 
 	}
 	f.Task = r.Passwords.Text(redact(f.Task))
 	f.Output = words.ErrorIn(r.Passwords.Text(redact(f.Output)))
+	f.Messages = words.ClipMiddle(r.Passwords.Text(redact(f.Messages)), maxMessages)
 	return f
 }

@@ -37,6 +37,7 @@ func (r *Recorder) maskTrace(trace *harness.RunbookTrace, redact func(string) st
 func (r *Recorder) maskJobTrace(t *harness.JobTrace) {
 	m := traceMasker{passwords: &r.Passwords, redact: unchanged}
 	t.Sightings = edited(t.Sightings, m.sighting)
+	t.Commands = m.commands(t.Commands)
 	t.Line.Text = words.Clip(m.passwords.Code(t.Line.Text, ""), maxTracedCommand)
 	t.Line.Output = m.output(t.Line.Output)
 	t.Output = m.output(t.Output)
@@ -64,13 +65,17 @@ func (m traceMasker) sighting(s *harness.Sighting) {
 
 func (m traceMasker) lack(l *harness.Lack) { l.Name = words.Clip(m.text(l.Name), maxSightingText) }
 
-func (m traceMasker) shell(s *harness.TracedShell) {
+func (m traceMasker) commands(all []harness.TracedCommand) []harness.TracedCommand {
 	var earlier strings.Builder
-	s.Commands = edited(s.Commands, func(c *harness.TracedCommand) {
+	return edited(all, func(c *harness.TracedCommand) {
 		c.Text = words.Clip(m.passwords.Code(m.redact(c.Text), earlier.String()), maxTracedCommand)
 		c.Output = m.output(c.Output)
 		earlier.WriteString(c.Text + "\n")
 	})
+}
+
+func (m traceMasker) shell(s *harness.TracedShell) {
+	s.Commands = m.commands(s.Commands)
 	s.Awaited = edited(s.Awaited, m.sighting)
 	s.LastError = words.Clip(m.text(s.LastError), maxTracedCommand)
 }

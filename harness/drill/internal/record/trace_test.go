@@ -34,7 +34,8 @@ func evidenceWithTraces(t *testing.T, text string) string {
 	shell := harness.TracedShell{Awaited: seen, LastError: text, Commands: []harness.TracedCommand{{Text: text, Output: text}}}
 	r := &Recorder{}
 	r.SetRunbookTrace(&harness.RunbookTrace{Sightings: seen, Shells: []harness.TracedShell{shell}, FailedStep: step, StepBefore: step}, unchanged)
-	r.SetBackupJob(harness.BackupJobRecord{Trace: &harness.JobTrace{Sightings: seen, Line: shell.Commands[0], Output: text}, Runs: []harness.JobRun{{Output: text[:min(len(text), maxTracedCommand)]}}})
+	job := &harness.JobTrace{Sightings: seen, Commands: shell.Commands, Line: shell.Commands[0], Output: text}
+	r.SetBackupJob(harness.BackupJobRecord{Trace: job, TraceAfter: job, Runs: []harness.JobRun{{Output: text[:min(len(text), maxTracedCommand)]}}})
 	r.Finish(nil, harness.MachineRecord{}, nil)
 	stored, err := json.Marshal(r.Evidence())
 	if err != nil {

@@ -43,7 +43,7 @@ var ownFields = map[string]string{
 	"RunbookNote":       "Hosts Place",
 	"StepCall":          "Host Place",
 	"StepEffect":        "Host Name Before After",
-	"StepFailure":       "Host Place",
+	"StepFailure":       "Host Place After",
 	"StepRecord":        "Host By Place",
 }
 
@@ -58,7 +58,10 @@ func (r *Recorder) Withhold(lacks []harness.Lack, job *harness.BackupJobRecord) 
 		ev.OutputWithheld = true
 		ev.Runbook.Lacks = lacks
 		ev.RunbookTrace = nil
-		ev.BackupJob = editedCopy(job, func(job *harness.BackupJobRecord) { job.Trace = nil })
+		ev.BackupJob = editedCopy(job, func(job *harness.BackupJobRecord) {
+			job.Trace = nil
+			job.TraceAfter = nil
+		})
 		withholdIn(r.Output, ev)
 	})
 }

@@ -5,12 +5,13 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// withLacks returns a copy of the evidence with the missing dependencies derived from its traces. Evidence from older releases
-// has no traces, and keeps its stored list.
+// withLacks returns a copy of the evidence with the missing dependencies and the backup job's failed line derived from its
+// traces. Evidence from older releases has no traces, and keeps its stored list.
 func withLacks(ev *harness.Evidence) *harness.Evidence {
 	decided := *ev
 	if ev.RunbookTrace != nil {
@@ -18,8 +19,9 @@ func withLacks(ev *harness.Evidence) *harness.Evidence {
 	}
 	decided.Runbook.Lacks = slices.Concat(decided.Runbook.Lacks, lack.OfManifests(ev))
 
+	decided.BackupJob = derived.JobFaults(ev.BackupJob)
 	if ev.BackupJob != nil && ev.BackupJob.Trace != nil && ev.BackupJob.Failure != nil {
-		job := *ev.BackupJob
+		job := *decided.BackupJob
 		failure := *job.Failure
 		failure.Doubt, failure.OffPath = lack.OfJob(job)
 		job.Failure = &failure

@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 )
 
 // Upgrade adds the fields that evidence of older versions lacks. Those versions recorded the same facts as free text, and
@@ -47,7 +48,7 @@ func upgradeStep(s *harness.StepRecord) {
 }
 
 func olderKind(s harness.StepRecord) harness.StepKind {
-	file, _, _ := strings.Cut(s.Place, ":")
+	file := location.Parse(s.Place).Innermost().File
 	switch {
 	case s.By == "" && (s.Name == "run "+path.Base(s.Command) || s.Command == "firedrill shell"):
 		return harness.StepRunbook

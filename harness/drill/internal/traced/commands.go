@@ -53,6 +53,15 @@ func Asks(command string) bool {
 	return call.Is(shellscan.Asks) && !call.Fed
 }
 
+// Removes reports whether shell text has a command that removes files.
+func Removes(text string) bool {
+	return has(text, func(c shellscan.Call) bool { return c.Is(shellscan.Removes) })
+}
+
+func savesSnapshot(c harness.TracedCommand) bool {
+	return has(c.Text, func(call shellscan.Call) bool { return call.Is(shellscan.SavesSnapshot) })
+}
+
 func probes(command string) bool { return first(command).Is(shellscan.Probes) }
 
 func tests(command string) bool {

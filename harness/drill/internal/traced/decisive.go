@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
@@ -35,7 +36,7 @@ func (s Script) Decisive() (found Script) {
 // error message.
 func (s Script) endsInFailure(next harness.TracedCommand) bool {
 	for _, c := range slices.Backward(s) {
-		switch sameLine := IsWithin(next.Place, c.Place); {
+		switch sameLine := location.Parse(next.Place).IsWithin(c.Place); {
 		case ignores(c.Text):
 			return false
 		case c.Failed && sameLine:

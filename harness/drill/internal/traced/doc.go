@@ -1,3 +1,3 @@
-// Package traced analyses the end of a shell script's execution trace, to find the commands that made the script fail or exit.
+// Package traced analyses the trace of a runbook or of a backup job, to find the commands that made the script fail or exit.
 // It accesses no hosts, so it works for both a running drill and stored evidence.
 package traced

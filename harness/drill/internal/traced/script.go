@@ -42,6 +42,36 @@ func (s Script) Culprit(timedOut bool) (_ harness.TracedCommand, output string) 
 	return last, output
 }
 
+// Messages returns the lines that a script printed directly before its `exit`, if there are several. The last one is often only
+// a summary of the others.
+func (s Script) Messages() string {
+	if len(s) == 0 || !Exits(s[len(s)-1].Text) {
+		return ""
+	}
+	printed := ""
+	for _, c := range slices.Backward(s[:len(s)-1]) {
+		if !c.Function && !Prints(c.Text) && first(c.Text).Program != "for" {
+			break
+		}
+		printed = c.Output + printed
+	}
+	printed = strings.TrimSpace(printed)
+	if !strings.Contains(printed, "\n") {
+		return ""
+	}
+	return printed
+}
+
+// BeforeExit returns the last command before a script's `exit` and its messages, such as the condition of `if ! command`. It
+// returns the zero value if the script did not end that way.
+func (s Script) BeforeExit() harness.TracedCommand {
+	before := s.withoutMessages()
+	if len(before) == 0 || !Exits(s[len(s)-1].Text) {
+		return harness.TracedCommand{}
+	}
+	return before[len(before)-1]
+}
+
 // Round returns the commands of the last loop iteration, or nil if the script's last command was not repeated.
 func (s Script) Round() Script {
 	last := s[len(s)-1]
@@ -51,12 +81,4 @@ func (s Script) Round() Script {
 		}
 	}
 	return nil
-}
-
-// CalledFrom separates the stack frames in a runbook location, as in "lib.sh:3, called from restore.sh:12".
-const CalledFrom = ", called from "
-
-// IsWithin reports whether the location place is the given line, or is in a function called from that line.
-func IsWithin(place, line string) bool {
-	return line != "" && strings.Contains(CalledFrom+place+",", CalledFrom+line+",")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
@@ -29,7 +30,7 @@ func (s Script) EndedByUnset(failed bool) (names []string, place string) {
 		return nil, ""
 	}
 	names = before.unsetBehind(test)
-	if !failed || strings.Contains(test.Place, CalledFrom) {
+	if !failed || len(location.Parse(test.Place).Callers()) > 0 {
 		names = slices.DeleteFunc(names, func(name string) bool { return !strings.Contains(message, name) })
 	}
 	return names, test.Place

@@ -2,12 +2,12 @@ package calls
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
@@ -75,7 +75,7 @@ func (c Call) Place(words ...string) (place string) {
 		for number := span.First; number <= span.Last; number++ {
 			if score := c.score(span.Script.Line(number), words); score > best {
 				best = score
-				place = fmt.Sprintf("%s:%d", span.Script.Path, number)
+				place = location.Format(span.Script.Path, number)
 			}
 		}
 	}

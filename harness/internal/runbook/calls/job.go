@@ -2,10 +2,10 @@ package calls
 
 import (
 	"path"
-	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -26,16 +26,14 @@ func OfJob(host layout.Member, c *layout.Cluster) Found {
 
 // readJobCommand analyzes a command as a one-line script, padded with empty lines so that it keeps its original line number.
 func (r *reader) readJobCommand(command layout.JobCommand) {
-	colon := strings.LastIndex(command.Place, ":")
-	file := command.Place[:colon]
-	line, _ := strconv.Atoi(command.Place[colon+1:]) // package layout always formats Place as FILE:LINE
-	text := strings.Repeat("\n", line-1)
+	at := location.Parse(command.Place).Innermost() // package layout always gives it a line
+	text := strings.Repeat("\n", at.Line-1)
 	for _, variable := range command.Env {
 		name, value, _ := strings.Cut(variable, "=")
 		text += "export " + name + "=" + words.Quote(value) + "; "
 	}
-	r.shown[file] = file
-	r.shell.Source(&shellscan.Script{Path: file, Text: text + command.Text})
+	r.shown[at.File] = at.File
+	r.shell.Source(&shellscan.Script{Path: at.File, Text: text + command.Text})
 }
 
 // debianScript matches the files of Debian that scripts read for their variables and functions.

@@ -115,7 +115,7 @@ func (h header) resultOf(ending, output string) string {
 // cause's line instead.
 func (h header) addCommand(name, place string, step int, host, command, result string) {
 	o := Observation{Name: name, Subject: where(place, step, host), Quote: words.FirstLine(command), Result: result}
-	if c := h.cause; c != nil && h.Cause.Line.Result == "" && (isAt(place, c.Place) || (place == "" && step > 0 && step == c.Step)) {
+	if c := h.cause; c != nil && h.Cause.Line.Result == "" && (harness.ParsePlace(place).IsWithin(c.Place) || (place == "" && step > 0 && step == c.Step)) {
 		if host == "" || c.Host == "" || host == c.Host {
 			line := &h.Cause.Line
 			line.Subject = where(c.Place, c.Step, cmp.Or(host, c.Host))
@@ -128,11 +128,6 @@ func (h header) addCommand(name, place string, step int, host, command, result s
 		}
 	}
 	h.Observations = append(h.Observations, o)
-}
-
-// isAt reports whether the runbook location place is line, or has line in its call stack.
-func isAt(place, line string) bool {
-	return line != "" && (place == line || slices.Contains(strings.Split(place, ", called from "), line))
 }
 
 func failureWords(c reports.FailedChange) string {

@@ -49,7 +49,7 @@ func sourcesOf(r reports.Report) (s Section) {
 func sourceLines(r reports.Report, source reports.Source) (lines []SourceLine) {
 	for text := range strings.Lines(source.Text) {
 		number := len(lines) + 1
-		lines = append(lines, SourceLine{Number: number, Text: strings.TrimRight(text, "\n"), Mark: markOf(r, fmt.Sprint(source.Name, ":", number))})
+		lines = append(lines, SourceLine{Number: number, Text: strings.TrimRight(text, "\n"), Mark: markOf(r, harness.PlaceFrame{File: source.Name, Line: number}.String())})
 	}
 	for _, ran := range source.Lines {
 		if ran.Line < 1 || ran.Line > len(lines) {
@@ -73,9 +73,9 @@ func sourceLines(r reports.Report, source reports.Source) (lines []SourceLine) {
 
 func markOf(r reports.Report, line string) string {
 	switch c := r.Cause; {
-	case c != nil && isAt(c.Place, line):
+	case c != nil && harness.ParsePlace(c.Place).IsWithin(line):
 		return "caused the failure"
-	case r.StoppedAt != nil && isAt(r.StoppedAt.Place, line):
+	case r.StoppedAt != nil && harness.ParsePlace(r.StoppedAt.Place).IsWithin(line):
 		return "stopped here"
 	}
 	return ""
@@ -101,5 +101,6 @@ func exitsOf(exits []reports.LineExit) []SourceExit {
 
 // inSource reports whether the runbook's source shows a location.
 func inSource(r reports.Report, place string) bool {
-	return slices.ContainsFunc(r.Sources, func(s reports.Source) bool { return !s.Cut && strings.HasPrefix(place, s.Name+":") })
+	at := harness.ParsePlace(place).Innermost()
+	return at.Line > 0 && slices.ContainsFunc(r.Sources, func(s reports.Source) bool { return !s.Cut && s.Name == at.File })
 }

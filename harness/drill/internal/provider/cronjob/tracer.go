@@ -44,7 +44,7 @@ uname -n; ls /usr/lib/*-linux-gnu/ld-linux*`
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
 	defer cancel()
-	return sh(ctx, t.Node, nil, `for dir; do head -c 1048576 "$dir/log"; rm -r "$dir"; done`, dirs...)
+	return sh(ctx, t.Node, nil, `for dir; do tail -c 1048576 "$dir/log"; rm -r "$dir"; done`, dirs...)
 }
 
 // attach changes a Pod for the trace.

@@ -5,13 +5,13 @@ import (
 	_ "embed" // for the script
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
@@ -207,13 +207,12 @@ func (j *Job) locateDestruction(ctx context.Context, f *harness.JobFailure) erro
 		return nil
 	}
 
-	var run traced
+	var run jobtrace.Run
 	j.runBounded(ctx, j.limitInDisaster(true), func(ctx context.Context) {
 		run, _ = scheduler.trace(ctx, hosts[at]) // without a trace, the line that starts the job is reported
 	})
-	if l, ok := pruningLine(parseTrace(run.log, run.scripts)); ok {
-		f.File = filepath.Join(j.cluster.Name, l.script.From)
-		f.Line, f.Command = l.source()
+	if l, ok := pruningLine(run.Lines()); ok {
+		jobLine{l.Text, l.Start.String()}.locate(f)
 	}
 	return j.catalog.scan(ctx)
 }

@@ -3,19 +3,18 @@ package userjob
 import (
 	"cmp"
 	"context"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/toolcalls"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// explain adds the responsible script line to an attempt's failure. It sets Doubt if the drill's hosts, rather than the job,
-// may be the cause.
+// explain runs a failed job again, and records its trace. The failure gets the line that starts the job, which the evaluation
+// replaces with the command at fault. Doubt is set if the drill, rather than the job, may be the cause.
 func (j *Job) explain(ctx context.Context, a attempt) error {
 	f := a.failure
 	hosts := j.hosts(ctx)
@@ -54,31 +53,19 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	if err != nil {
 		return err
 	}
-	lines := parseTrace(run.log, run.scripts)
-	l, ok := culprit(lines, len(a.written) == 0)
-	if !ok && f.ExitCode != 0 {
-		l, ok = failedAtEnd(lines)
-	}
-	trace := &harness.JobTrace{Output: r.output + printedIn(lines), Created: h.job.SandboxPaths}
-	if ok {
-		f.Line, f.Command = l.source()
-		f.Line = run.lineInFile(l.script, f.Line)
-		trace.Line = harness.TracedCommand{Text: f.Command, Output: l.printed, Failed: l.failed()}
-		f.File = filepath.Join(j.cluster.Name, l.script.From)
-		f.InPipe = l.hiddenByPipe() && f.ExitCode == 0
-		f.Output = cmp.Or(shellPrefix.ReplaceAllString(lastLine(l.printed), ""), f.Output)
-	}
-	if slices.Contains(j.cutOffOn, f.Host) && !askedEtcd(lines, trace.Output) {
+	commands, probes := run.Commands(f.ExitCode)
+	trace := &harness.JobTrace{Commands: commands, WroteNothing: len(a.written) == 0, Output: r.output + run.Output(), Created: h.job.SandboxPaths}
+	if slices.Contains(j.cutOffOn, f.Host) && !askedEtcd(run.Lines(), trace.Output) {
 		f.Doubt = j.exemptFromRedaction("the drill had to end the job's run in the disaster, which may have left a lock")
 	}
 	if struck {
+		j.record.TraceAfter = trace
 		return nil // the job worked on these hosts before the fault
 	}
-	if trace.Sightings, err = j.confirm(ctx, h, r, append(sightingsIn(run.log+r.output), reports.all()...)); err != nil {
+	if trace.Sightings, err = j.confirm(ctx, h, r, slices.Concat(sightingsIn(run.Output()+r.output), probes, reports.all())); err != nil {
 		return err
 	}
 	j.record.Trace = trace
-	f.Doubt, f.OffPath = lack.OfJob(harness.BackupJobRecord{Trace: trace, Failure: f, Delivered: j.record.Delivered})
 	return nil
 }
 
@@ -86,20 +73,9 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 var requestToEtcd = lazyregexp.New(`snapshot +save|endpoint +(health|status)|etcd-client|clientv3|etcdserver: `)
 
 // askedEtcd reports whether a run came as far as a request to etcd, so that no lock has stopped it.
-func askedEtcd(lines []tracedLine, output string) bool {
-	return requestToEtcd.MatchString(output) || slices.ContainsFunc(lines, func(l tracedLine) bool {
-		_, command := l.source()
-		return requestToEtcd.MatchString(command)
-	})
-}
-
-// printedIn returns the output of the traced lines.
-func printedIn(lines []tracedLine) string {
-	var all strings.Builder
-	for _, l := range lines {
-		all.WriteString(l.printed)
-	}
-	return all.String()
+func askedEtcd(lines []jobtrace.Line, output string) bool {
+	asks := func(l jobtrace.Line) bool { return requestToEtcd.MatchString(l.Text) }
+	return requestToEtcd.MatchString(output) || slices.ContainsFunc(lines, asks)
 }
 
 // notScheduled returns the failure of a job that its scheduler did not start.
@@ -114,12 +90,9 @@ type jobLine struct{ command, place string }
 
 // locate gives a failure this line.
 func (l jobLine) locate(f *harness.JobFailure) {
-	if colon := strings.LastIndex(l.place, ":"); colon >= 0 {
-		f.File = l.place[:colon]
+	if at := location.Parse(l.place).Innermost(); at.Line > 0 {
+		f.File = at.File
+		f.Line = at.Line
 		f.Command = l.command
-		f.Line, _ = strconv.Atoi(l.place[colon+1:])
 	}
 }
-
-// shellPrefix matches the prefix of a bash error. Its line number is off by one, because tracing inserts a line.
-var shellPrefix = lazyregexp.New(`^(\S+: line \d+|bash): `)

@@ -5,14 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/cronjob"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/jobmanifest"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -146,7 +147,7 @@ func (k *inKubernetes) pruning(string) jobLine {
 		if c.Script != nil {
 			text = c.Script.Source.Text()
 		}
-		return removes(text)
+		return traced.Removes(text)
 	})
 	return k.lineOf(containers[max(0, at)])
 }
@@ -177,33 +178,23 @@ func (k *inKubernetes) doubtAbout(c jobmanifest.Container, exit cronjob.Containe
 	return ""
 }
 
-func (k *inKubernetes) trace(ctx context.Context, h jobHost) (t traced, err error) {
-	sources := map[string]*jobmanifest.Script{}
+func (k *inKubernetes) trace(ctx context.Context, h jobHost) (run jobtrace.Run, err error) {
 	for _, c := range k.manifests.Containers() {
 		if c.Script == nil {
 			continue
 		}
-		text := c.Script.Source.Text()
-		if c.Script.Path != "" { // parseTrace does not count the first line, which is a file's own
-			_, text, _ = strings.Cut(text, "\n")
+		source := c.Script.Source
+		file := jobtrace.File{Path: c.Script.Path, Text: source.Text(), Source: source.File, LineInSource: source.LineInFile}
+		if file.Path == "" { // see cronjob.Tracer
+			file.Path = c.Name
+			file.Inserted = 1
 		}
-		script := layout.File{Path: cmp.Or(c.Script.Path, c.Name), Content: []byte(text)}
-		if script.From, err = filepath.Rel(k.cluster.Name, c.Script.Source.File); err != nil {
-			return t, err
-		}
-		t.scripts = append(t.scripts, script)
-		sources[script.Path] = c.Script
-	}
-	t.lineInFile = func(script layout.File, line int) int {
-		if sources[script.Path].Path != "" {
-			line++
-		}
-		return sources[script.Path].Source.LineInFile(line)
+		run.Files = append(run.Files, file)
 	}
 	ctx, cancel := context.WithTimeout(ctx, k.site.Limit(runTimeout))
 	defer cancel()
-	t.log, err = k.runner.Trace(ctx, cronjob.Tracer{Prelude: traceScript, Dir: traceDir, Node: h.machine})
-	return t, err
+	run.Log, err = k.runner.Trace(ctx, cronjob.Tracer{Prelude: jobtrace.Prelude, Dir: jobtrace.Dir, Node: h.machine})
+	return run, err
 }
 
 // confirm counts a missing program as a missing dependency of the drill only if the image is a substitute. Otherwise the user's

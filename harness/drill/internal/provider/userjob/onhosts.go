@@ -3,11 +3,13 @@ package userjob
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/crontab"
@@ -72,35 +74,54 @@ func (o *onHosts) start(ctx context.Context, h jobHost, c conditions) result {
 	return r
 }
 
-// Scripts that take the paths of the job's scripts. The first takes traceScript before them.
+// Scripts that take the paths of the job's scripts. The first takes jobtrace.Prelude before them.
 const (
-	readTracer  = ". " + traceDir + "/trace.bash"
-	insertTrace = `mkdir -p ` + traceDir + ` && cd ` + traceDir + ` && printf %s "$1" >trace.bash && install -m 666 /dev/null log || exit
+	readTracer  = ". " + jobtrace.Dir + "/trace.bash"
+	insertTrace = `mkdir -p ` + jobtrace.Dir + ` && cd ` + jobtrace.Dir + ` && printf %s "$1" >trace.bash && install -m 666 /dev/null log || exit
 shift; for script; do sed -i '1a ` + readTracer + `' "$script"; done`
-	removeTrace = `for script; do sed -i '\|^` + readTracer + `$|d' "$script"; done; cat ` + traceDir + `/log; rm -r ` + traceDir
+	removeTrace = `for script; do sed -i '\|^` + readTracer + `$|d' "$script"; done; tail -c 1M ` + jobtrace.Dir + `/log; rm -r ` + jobtrace.Dir
 )
 
+// maxLog has room for all that removeTrace prints, because after a gap a command would get the status of another.
+const maxLog = 1 << 20
+
 // trace runs the job once more on a host, with a line in its scripts that logs each command.
-func (o *onHosts) trace(ctx context.Context, h jobHost) (traced, error) {
+func (o *onHosts) trace(ctx context.Context, h jobHost) (jobtrace.Run, error) {
 	return o.traceWith(ctx, h, nil)
 }
 
 // traceWith is trace with further variables.
-func (o *onHosts) traceWith(ctx context.Context, h jobHost, env []string) (traced, error) {
+func (o *onHosts) traceWith(ctx context.Context, h jobHost, env []string) (jobtrace.Run, error) {
 	var scripts []string
 	for _, f := range h.job.Scripts {
 		scripts = append(scripts, f.Path)
 	}
-	if _, _, err := h.sh(ctx, insertTrace, append([]string{traceScript}, scripts...)...); err != nil {
-		return traced{}, err
+	if _, _, err := h.sh(ctx, insertTrace, append([]string{jobtrace.Prelude}, scripts...)...); err != nil {
+		return jobtrace.Run{}, err
 	}
 	if err := wait.For(ctx, catchUp); err != nil {
-		return traced{}, err
+		return jobtrace.Run{}, err
 	}
 	r := o.start(ctx, h, conditions{prelude: readTracer + "; ", env: env})
-	logged, _, err := h.sh(ctx, removeTrace, scripts...)
-	sameLine := func(_ layout.File, line int) int { return line }
-	return traced{log: logged, scripts: h.job.Scripts, lineInFile: sameLine}, errors.Join(r.err, err)
+	logged, _, err := h.shKeeping(ctx, maxLog, removeTrace, scripts...)
+	return jobtrace.Run{Log: logged, Files: o.tracedFiles(h)}, errors.Join(r.err, err)
+}
+
+// tracedFiles returns the job's scripts, followed by all files of the host, which the scripts may source.
+func (o *onHosts) tracedFiles(h jobHost) (files []jobtrace.File) {
+	add := func(all []layout.File, inserted int) {
+		for _, f := range all {
+			files = append(files, jobtrace.File{Path: f.Path, Text: string(f.Content), Inserted: inserted, Source: filepath.Join(o.cluster.Name, f.From)})
+		}
+	}
+	add(h.job.Scripts, 1)
+	add(o.member(h.machine.Name()).Files, 0)
+	return files
+}
+
+func (o *onHosts) member(host string) layout.Member {
+	hosts := o.cluster.Hosts()
+	return hosts[slices.IndexFunc(hosts, func(m layout.Member) bool { return m.Host == host })]
 }
 
 func (o *onHosts) confirm(ctx context.Context, h jobHost, _ result, s harness.Sighting) (harness.Sighting, error) {
@@ -116,7 +137,6 @@ func (o *onHosts) confirm(ctx context.Context, h jobHost, _ result, s harness.Si
 
 // pruning returns the line that starts the job.
 func (o *onHosts) pruning(host string) jobLine {
-	hosts := o.cluster.Hosts()
-	job := hosts[slices.IndexFunc(hosts, func(m layout.Member) bool { return m.Host == host })].Job
+	job := o.member(host).Job
 	return jobLine{job.Command, job.Place}
 }

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 )
 
 // locatePruning records in f the script line that removed the backup. To find it, it takes a new backup and repeats the scene
@@ -37,7 +37,7 @@ func (j *Job) locatePruning(ctx context.Context, h *history, s scene, f *harness
 		"FIREDRILL_BACKUP_DIRS=" + strings.Join(slices.DeleteFunc(slices.Clone(j.cluster.Job.Files), harness.InS3), ":"),
 		fmt.Sprint("FIREDRILL_BACKUP_BYTES=", a.fresh[len(a.fresh)-1].content.size/2),
 	}
-	var run traced
+	var run jobtrace.Run
 	if f.InOutage {
 		_, err = j.runInOutage(ctx, maxOutage+a.took, func() []result {
 			var r result
@@ -47,38 +47,30 @@ func (j *Job) locatePruning(ctx context.Context, h *history, s scene, f *harness
 	} else {
 		run, err = scheduler.traceWith(ctx, hosts[at], env)
 	}
-	if l, ok := pruningLine(parseTrace(run.log, run.scripts)); ok {
-		f.File = filepath.Join(j.cluster.Name, l.script.From)
-		f.Line, f.Command = l.source()
+	if l, ok := pruningLine(run.Lines()); ok {
+		jobLine{l.Text, l.Start.String()}.locate(f)
 	}
 	return errors.Join(err, j.catalog.scan(ctx))
 }
 
 // pruningLine returns the last line after which the host had fewer backups. The trace does not see a bucket or another host, so
 // it falls back on the lines that remove files, and prefers one that does more than a plain rm.
-func pruningLine(lines []tracedLine) (tracedLine, bool) {
-	for i := len(lines) - 2; i >= 0; i-- {
-		if lines[i+1].backups < lines[i].backups {
-			_, text := lines[i].source()
-			return lines[i], text != ""
+func pruningLine(lines []jobtrace.Line) (jobtrace.Line, bool) {
+	for _, l := range slices.Backward(lines) {
+		if l.Prunes {
+			return l, l.Text != ""
 		}
 	}
 
-	var plain tracedLine
+	var plain jobtrace.Line
 	for _, l := range slices.Backward(lines) {
-		_, text := l.source()
-		if !removes(text) || strings.HasPrefix(text, "trap ") {
+		if !traced.Removes(l.Text) || strings.HasPrefix(l.Text, "trap ") {
 			continue
 		}
-		if !strings.HasPrefix(text, "rm ") {
+		if !strings.HasPrefix(l.Text, "rm ") {
 			return l, true
 		}
 		plain = l
 	}
-	return plain, plain.number > 0
-}
-
-// removes reports whether shell text has a command that removes files.
-func removes(text string) bool {
-	return slices.ContainsFunc(shellscan.Calls(text), func(c shellscan.Call) bool { return c.Is(shellscan.Removes) })
+	return plain, plain.Text != ""
 }

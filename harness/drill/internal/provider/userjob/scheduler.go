@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
@@ -22,19 +23,11 @@ type scheduler interface {
 	// it has ended.
 	prepare(ctx context.Context, env ...string) (start func() []result)
 	// trace runs the job once more after it has failed on a host.
-	trace(context.Context, jobHost) (traced, error)
+	trace(context.Context, jobHost) (jobtrace.Run, error)
 	// pruning returns the line to report if the job on a host destroys its backups.
 	pruning(host string) jobLine
 	// confirm checks a dependency that a failed run reported as missing, and sets Confirmed or OffPath if either applies.
 	confirm(context.Context, jobHost, result, harness.Sighting) (harness.Sighting, error)
-}
-
-// traced is a run in which files/trace.bash has logged each command.
-type traced struct {
-	log     string
-	scripts []layout.File
-	// lineInFile converts a line number in a script to the line number in its source file, script.From.
-	lineInFile func(script layout.File, line int) int
 }
 
 func schedulerOf(s *site.Site, cluster *layout.Cluster) scheduler {

@@ -56,7 +56,12 @@ type result struct {
 
 // sh runs a script on the host as root, and returns both its outputs.
 func (h jobHost) sh(ctx context.Context, script string, args ...string) (output string, code int, err error) {
-	printed := &relay.Clip{Most: maxOutput}
+	return h.shKeeping(ctx, maxOutput, script, args...)
+}
+
+// shKeeping is sh, and keeps limit bytes of each end of the output.
+func (h jobHost) shKeeping(ctx context.Context, limit int, script string, args ...string) (output string, code int, err error) {
+	printed := &relay.Clip{Most: limit}
 	code, err = h.machine.Exec(ctx, append([]string{"/bin/sh", "-c", script, "sh"}, args...), harness.Streams{Out: printed, Err: printed})
 	text, _ := printed.Kept()
 	return string(text), code, err

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -45,7 +46,7 @@ var yamlError = lazyregexp.New(`Syntax Error while loading YAML\.\n.*`)
 func lineWith(rb *runbook.Runbook, text string) string {
 	for i, line := range strings.Split(rb.Source, "\n") {
 		if code, _, _ := strings.Cut(line, "#"); strings.Contains(code, text) {
-			return fmt.Sprintf("%s:%d", rb.Name, i+1)
+			return location.Format(rb.Name, i+1)
 		}
 	}
 	return ""

@@ -185,10 +185,13 @@ func (r *runner) lineOf(s *shell) (c harness.StepFailure, where string) {
 		c.Output = named[strings.LastIndex(named, last[0]):]
 		return c, c.Place
 	}
-	if last, output := s.trace.recent.script().Culprit(s.hung()); last.Place != "" {
+	script := s.trace.recent.script()
+	if last, output := script.Culprit(s.hung()); last.Place != "" {
 		c.Place = last.Place
 		c.Command = last.Text
 		c.Output = output
+		c.Messages = script.Messages()
+		c.After = script.BeforeExit().Place
 		c.Expanded = s.trace.recent.expansionOf(last)
 		return c, fmt.Sprintf("%s (%s)", c.Place, quote(last.Text))
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -28,5 +28,9 @@ func framesOf(stack string) (frames []string) {
 func placeOf(stack string) string {
 	isOuter := func(frame string) bool { return strings.HasSuffix(frame, outerFrame) }
 	nearest := slices.DeleteFunc(strings.Split(stack, newline), isOuter)
-	return strings.Join(framesOf(strings.Join(nearest, newline)), traced.CalledFrom)
+	var place location.Stack
+	for _, frame := range framesOf(strings.Join(nearest, newline)) {
+		place = append(place, location.Parse(frame)...)
+	}
+	return place.String()
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
@@ -103,7 +104,7 @@ func (d pageDriver) run(ctx context.Context, r *runner, on shellsOn) {
 }
 
 func (d pageDriver) pagePart(e page.Excerpt) harness.PagePart {
-	return harness.PagePart{Place: fmt.Sprintf("%s:%d", d.runbook.Name, e.Line), Text: e.Text, Reason: e.Reason}
+	return harness.PagePart{Place: location.Format(d.runbook.Name, e.Line), Text: e.Text, Reason: e.Reason}
 }
 
 // runStep returns false if the shell has ended.
@@ -112,7 +113,7 @@ func (p *pageRun) runStep(ctx context.Context, s *shell, index int) bool {
 		return false
 	}
 	step := p.driver.page.Parsed.Steps[index]
-	place := fmt.Sprintf("%s:%d", p.driver.runbook.Name, step.Line)
+	place := location.Format(p.driver.runbook.Name, step.Line)
 	end := s.begin(realstep.Step{Kind: realstep.Block, Place: place, Command: strings.TrimSpace(step.Text), Title: "the block at " + place})
 	if end == nil {
 		return false

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -172,12 +172,11 @@ func (r *runner) lineTimes() ([]harness.LineTime, [][]harness.Period) {
 	}
 	sleeps := map[string]map[int]string{} // by file and line
 	for i, l := range times {
-		file, number, _ := strings.Cut(l.Place, ":")
-		if line, err := strconv.Atoi(number); err == nil && r.driver.tracing() != byTask {
-			if sleeps[file] == nil {
-				sleeps[file] = r.driver.fixedSleeps(file)
+		if at := location.Parse(l.Place).Innermost(); at.Line > 0 && r.driver.tracing() != byTask {
+			if sleeps[at.File] == nil {
+				sleeps[at.File] = r.driver.fixedSleeps(at.File)
 			}
-			times[i].Sleep = sleeps[file][line]
+			times[i].Sleep = sleeps[at.File][at.Line]
 		} else {
 			times[i].Sleep = sleepOfStep(l.Command)
 		}

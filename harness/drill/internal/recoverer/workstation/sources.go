@@ -2,10 +2,9 @@ package workstation
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 )
 
 // maxSources is how many files of a runbook the evidence has.
@@ -28,9 +27,9 @@ func (r *runner) sources(ev harness.Evidence) (sources []harness.RunbookSource) 
 	}
 	names := []string{r.runbook.Name}
 	for _, place := range places {
-		for frame := range strings.SplitSeq(place, traced.CalledFrom) {
-			if name, _, _ := strings.Cut(frame, ":"); name != "" && !slices.Contains(names, name) {
-				names = append(names, name)
+		for _, frame := range location.Parse(place) {
+			if !slices.Contains(names, frame.File) {
+				names = append(names, frame.File)
 			}
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -227,7 +228,7 @@ func (t *trace) blame(e event, afterFailure, inHandler bool) {
 // hasArgument reports whether inner, a command in a subshell, computes an argument of e. A function's commands do not count if
 // e calls the function or only assigns its output, because their failure is then e's failure.
 func (e event) hasArgument(inner event) bool {
-	return inner.place == e.place || (!e.function && traced.IsWithin(placeOf(inner.place), placeOf(e.place)) && shellscan.Runs(e.text) && hasSubstitution(e.text))
+	return inner.place == e.place || (!e.function && location.Parse(placeOf(inner.place)).IsWithin(placeOf(e.place)) && shellscan.Runs(e.text) && hasSubstitution(e.text))
 }
 
 func hasSubstitution(text string) bool {

@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
@@ -180,8 +181,8 @@ func (s *shell) waitsInside(script traced.Script, one harness.Sighting, running 
 // linesAt returns the line at a place, and the lines of its callers.
 func linesAt(rb *runbook.Runbook, place string) string {
 	var lines []string
-	for frame := range strings.SplitSeq(place, traced.CalledFrom) {
-		lines = append(lines, rb.LineAt(frame))
+	for _, frame := range location.Parse(place) {
+		lines = append(lines, rb.LineAt(frame.String()))
 	}
 	return strings.Join(lines, "\n")
 }

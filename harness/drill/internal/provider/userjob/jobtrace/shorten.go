@@ -1,0 +1,77 @@
+package jobtrace
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+)
+
+// maxRepeated is how many commands at the end of a trace may repeat earlier ones.
+const maxRepeated = 200
+
+// withoutRepeats shortens the loops of a long trace.
+func withoutRepeats(all []harness.TracedCommand) (kept []harness.TracedCommand) {
+	seen := map[harness.TracedCommand]bool{}
+	for i, c := range all {
+		key := c
+		key.Output = ""
+		if !seen[key] || i >= len(all)-maxRepeated {
+			kept = append(kept, c)
+		}
+		seen[key] = true
+	}
+	return kept
+}
+
+// dropLiterals removes here-documents, and the literal arguments and values of the commands that cannot be at fault. A job's files
+// may have secrets that masking would not recognize, such as the URL of a webhook.
+func dropLiterals(all []harness.TracedCommand) {
+	suspects := slices.DeleteFunc(slices.Clone(all), func(c harness.TracedCommand) bool { return !c.Failed && !traced.Removes(c.Text) })
+	for i, c := range all {
+		isSuspect := slices.ContainsFunc(suspects, func(s harness.TracedCommand) bool {
+			return s.Text == c.Text || (c.Function && location.Parse(s.Place).IsWithin(c.Place))
+		})
+		call := callOf(c.Text)
+		switch head, _, _ := strings.Cut(c.Text, "\n"); {
+		case !isSuspect && !call.Is(shellscan.Probes) && !call.TestsFile():
+			all[i].Text = outline(c.Text)
+		case shellscan.OpensDocument(head):
+			all[i].Text = head
+		}
+	}
+}
+
+// outline returns a command with only its programs, their subcommands, and the names of its variables.
+func outline(command string) string {
+	var programs, inputs []string
+	for _, v := range shellscan.Variables(command) {
+		inputs = append(inputs, "$"+v.Name)
+	}
+	for _, c := range shellscan.Calls(command) {
+		if c.Is(shellscan.Other) { // its subcommand may be any argument
+			c.Subcommand = ""
+		}
+		switch name := strings.TrimSpace(c.Program + " " + c.Subcommand); {
+		case c.Program == ">":
+		case c.Substituted:
+			inputs = append(inputs, "$("+name+")")
+		default:
+			programs = append(programs, name)
+		}
+	}
+
+	input := strings.Join(inputs, " ")
+	switch call := callOf(command); {
+	case call.Is(shellscan.Assigns) && len(call.Sets) > 0:
+		return strings.Join(call.Sets, "= ") + `="` + input + `"`
+	case call.Is(shellscan.Tests, shellscan.Assigns), call.Program == "case": // their syntax would be incomplete
+		return "test " + input
+	case call.Program == "for":
+		return "for _ in " + input
+	}
+	return strings.TrimSpace(strings.Join(programs, " | ") + " " + input)
+}

@@ -1,0 +1,172 @@
+package traced
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// Fault is the command because of which a script did not do its work.
+type Fault struct {
+	Command harness.TracedCommand
+	Message string // its error, or else what the script printed before it exited
+	// Guard is true if the command is a test, after which the script exited with a message.
+	Guard bool
+}
+
+// exitNotFound is the status of a command that the shell did not find.
+const exitNotFound = 127
+
+// Fault returns the command at fault in the whole trace of a script, which may have exited with status 0. A failed program comes
+// first. Next is the last removal, if the script's files are gone. Last is the test or the `exit` at which the script stopped.
+func (s Script) Fault(filesGone bool) (_ Fault, ok bool) {
+	if len(s) == 0 {
+		return Fault{}, false
+	}
+	last, lastOutput := s.Culprit(false)
+	gaveUp := last.Failed && Exits(last.Text)
+	stop := s.stop()
+	at := s.failedProgram(stop)
+	if at < 0 && filesGone && !gaveUp {
+		at = s.lastIndex(func(c harness.TracedCommand) bool { return Removes(c.Text) && !c.Failed })
+	}
+	if at < 0 {
+		at = stop
+	}
+	if at < 0 {
+		return Fault{}, false
+	}
+
+	f := Fault{Command: s.asWritten(at), Message: words.ErrorIn(s[at].Output)}
+	if at == stop && gaveUp {
+		f.Message = cmp.Or(f.Message, s.Messages(), words.ErrorIn(lastOutput))
+		f.Guard = !isError(s[at]) && slices.ContainsFunc(s[at+1:], func(c harness.TracedCommand) bool { return Prints(c.Text) })
+	}
+	return f, true
+}
+
+// stop returns the index of the failed command that made a script end, or -1 if the last command succeeded.
+func (s Script) stop() int {
+	last := len(s) - 1
+	if !s[last].Failed {
+		return -1
+	}
+	if isError(s[last]) {
+		return last
+	}
+	decisive := s.Decisive()
+	at := slices.IndexFunc(decisive, isError)
+	if at < 0 {
+		at = slices.IndexFunc(decisive, func(c harness.TracedCommand) bool { return c.Failed && !Exits(c.Text) })
+	}
+	if at < 0 {
+		return last
+	}
+	return s.lastIndex(func(c harness.TracedCommand) bool { return c == decisive[at] })
+}
+
+// failedProgram returns the index of the first error that a script did not handle, preferably one with a message, because later
+// errors may follow from it. Without one, it returns the last error that may have been handled, or -1.
+func (s Script) failedProgram(stop int) int {
+	silent := -1
+	tested := -1
+	for i, c := range s {
+		switch rest := s[i+1:]; {
+		case !isError(c), i != stop && rest.makesUpFor(c):
+		case i != stop && rest.mayHandle(c):
+			tested = i
+		case c.Output != "":
+			return i
+		case silent < 0:
+			silent = i
+		}
+	}
+	if silent >= 0 {
+		return silent
+	}
+	return tested
+}
+
+// isError reports whether a command failed, and did not just answer a question with "no".
+func isError(c harness.TracedCommand) bool {
+	return c.Failed && !Exits(c.Text) && (c.ExitCode == exitNotFound || !has(c.Text, shellscan.Call.Answers))
+}
+
+// makesUpFor reports whether s, the commands after a failed one, ignore it, repeat it with success, or run an alternative in the
+// same line. Only a snapshot makes up for a snapshot.
+func (s Script) makesUpFor(failed harness.TracedCommand) bool {
+	if savesSnapshot(failed) {
+		return slices.ContainsFunc(s, func(c harness.TracedCommand) bool { return savesSnapshot(c) && !c.Failed && !c.Function })
+	}
+	isRetry := func(c harness.TracedCommand) bool {
+		return c.Place == failed.Place && c.Text == failed.Text && !c.Failed
+	}
+	if (len(s) > 0 && ignores(s[0].Text)) || slices.ContainsFunc(s, isRetry) {
+		return true
+	}
+	return s.mayHandle(failed) && location.Parse(s[slices.IndexFunc(s, Works)].Place).IsWithin(failed.Place)
+}
+
+// mayHandle reports whether the script tested the status of a failed command, and the next work in s succeeded.
+func (s Script) mayHandle(failed harness.TracedCommand) bool {
+	next := slices.IndexFunc(s, Works)
+	return failed.Tested && !savesSnapshot(failed) && next >= 0 && !s[next].Failed
+}
+
+// asWritten returns the command at an index. If its function only passes on its arguments, as `retry` does, or only exits, as
+// `die` does, the result has the location and the text of the call.
+func (s Script) asWritten(at int) harness.TracedCommand {
+	c := s[at]
+	for {
+		callers := location.Parse(c.Place).Callers().String()
+		call := s[:at].lastIndex(func(other harness.TracedCommand) bool { return other.Function && other.Place == callers })
+		if call < 0 {
+			return c
+		}
+		onlyExits := Exits(c.Text) && len(s[call:at].withoutMessages()) == 0
+		passesOn := slices.ContainsFunc(variablesIn(c.Text), func(name string) bool { return strings.ContainsAny(name, "@*") })
+		if !onlyExits && !passesOn {
+			return c
+		}
+		c.Place = s[call].Place
+		c.Text = s[call].Text
+		at = call
+	}
+}
+
+// EndedForProbe reports whether a script ended because the command at a location, such as `command -v`, did not find a program.
+func (s Script) EndedForProbe(place string) bool {
+	if len(s) == 0 {
+		return false
+	}
+	if at := s.failedProgram(s.stop()); at >= 0 && s[at].ExitCode != exitNotFound {
+		return false
+	}
+	last := s[len(s)-1]
+	stopped := last.Failed && (Exits(last.Text) || !last.Tested)
+	if !stopped && slices.ContainsFunc(s, savesSnapshot) {
+		return false
+	}
+	askedMore := false // a later question decided, unless it read the probe's output
+	for _, c := range s.Decisive() {
+		if c.Place == place {
+			return !askedMore || first(c.Text).Is(shellscan.Assigns)
+		}
+		askedMore = askedMore || probes(c.Text) || (tests(c.Text) && !slices.Contains(variablesIn(c.Text), "?"))
+	}
+	return false
+}
+
+func (s Script) lastIndex(test func(harness.TracedCommand) bool) int {
+	for i, c := range slices.Backward(s) {
+		if test(c) {
+			return i
+		}
+	}
+	return -1
+}
