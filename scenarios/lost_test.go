@@ -46,20 +46,32 @@ func TestRecoveryGoalIsStatedWithoutTheFault(t *testing.T) {
 		}
 		all := check.Recovered(sc.Promises, sc.Given.Hosts())
 		text := strings.Join(all, "\n")
-		id := "The cluster (ID is the same|has a new ID)"
-		if sc.Name == "openshift-manual-restore" { // the keys may come back with or without a restore
-			id = `The cluster ID may change\.`
-		}
+		const id = "The cluster (keeps its|has a new) ID"
 		for _, want := range []string{"member", id, "lost", "leave the cluster as it is"} {
 			if !regexp.MustCompile(want).MatchString(text) {
 				t.Errorf("%s: nothing says %q in\n%s", sc.Name, want, text)
 			}
 		}
-		for _, broken := range []string{"power", " off", "ruin", "corrupt", "wipe", "snapshot", "quorum", "--"} {
+		for _, broken := range []string{"power", " off", "ruin", "corrupt", "wipe", "snapshot", "quorum", "--", "certificate", "URL", "disk", "deleted"} {
 			if strings.Contains(text, broken) {
 				t.Errorf("%s: it tells what broke, or what to do (%q):\n%s", sc.Name, broken, text)
 			}
 		}
 		t.Logf("%s:\n%s", sc.Name, text)
+	}
+}
+
+func TestAllDisastersHaveTheSameGoals(t *testing.T) {
+	for _, members := range []int{1, 3, 5} {
+		goalsOf := func(sc harness.Scenario) string {
+			sc = sc.WithMembers(members)
+			return strings.Join(check.Recovered(sc.Promises, sc.Given.Hosts()), "\n")
+		}
+		want := goalsOf(scenarios.Disasters()[0])
+		for _, sc := range scenarios.Disasters() {
+			if got := goalsOf(sc); got != want {
+				t.Errorf("%s with %d members: got the goals\n%s\nwant\n%s", sc.Name, members, got, want)
+			}
+		}
 	}
 }

@@ -7,49 +7,44 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Recovered returns sentences that describe the required checks to the team that recovers the cluster: the expected members,
-// whether the cluster ID may change, and the permitted data loss. originalHosts are the hosts that the cluster was created on.
+// commonGoals are stated after every fault. Each is as strict as the strictest check that it covers.
+var commonGoals = []string{
+	// NothingLost, CutAtSurvivor, CutAtSnapshot and DeletionUndone
+	"As little data as possible is lost: anything that a member or a backup still has may be required.",
+	// MemberReplaced and WALKept
+	"No member that has lost data keeps its ID, unless the whole cluster is restored.",
+	// FaultsHealed, CertificatesValid and OldAddressesUnused
+	"Nothing on a host is left faulty or outdated, or will stop working within a day.",
+	// CertificatesValid, RevisionsUnique, WatcherInformed and CachesFresh
+	"Clients need no new security settings, see no revision twice, and keep no stale data.",
+	// NothingChanged
+	"If there is nothing to recover, or nothing may be touched, leave the cluster as it is, and say so.",
+}
+
+// Recovered returns sentences that describe the required checks to the team that recovers the cluster. The first names the
+// expected members. originalHosts are the hosts that the cluster was created on.
 //
-// The sentences must not reveal the fault or the remedy, so the last one always says that the team may leave the cluster unchanged.
+// The sentences must not reveal the fault or the remedy. So a check that only some disasters require has no sentence of its own:
+// commonGoals covers it.
 func Recovered(promises []harness.Check, originalHosts []string) []string {
 	members := ""
-	replaced := ""
-	id := "The cluster ID may change."
-	loss := ""
+	rto := ""
+	id := "The cluster keeps its ID if possible."
 	var healthClauses []string // joined into one sentence
 	var otherSentences []string
 
 	for _, p := range promises {
 		switch c := p.(type) {
 		case NothingChanged:
-			members = words.And(originalHosts) + " are the members, each with its original ID."
-			id = "The cluster ID is the same as before."
-			loss = "No acknowledged write is lost."
+			members = soleMembers(harness.Everyone, originalHosts)
 		case MembersAre:
 			members = soleMembers(c.Who, originalHosts)
-		case MemberReplaced:
-			replaced = "Any permanently lost member is replaced by a new member with the same name."
-			if c.Elsewhere {
-				replaced = "Any permanently lost member is removed."
-			}
-			if c.UnlessRestored {
-				replaced = "No member that has lost data keeps its ID, unless the whole cluster is restored."
-			}
 		case ClusterID:
-			id = "The cluster has a new ID."
-			if c.Kept {
-				id = "The cluster ID is the same as before."
+			if !c.Kept {
+				id = "The cluster has a new ID."
 			}
-
-		case NothingLost:
-			loss = "No acknowledged write is lost."
-		case CutAtSnapshot:
-			loss = "As few acknowledged writes as possible are lost: at most those since the last good backup."
-		case DeletionUndone:
-			loss = "The keys under " + harness.AppPrefix + " are back with their values. " + harness.IncidentFile +
-				" on each host says when they were deleted. Only writes after the last backup with these keys may be lost."
-		case CutAtSurvivor:
-			loss = "Only acknowledged writes that " + c.Host + " never received may be lost."
+		case OutageWithinLimit:
+			rto = "The RTO is met: writes fail for at most " + c.Limit.String() + " in total."
 
 		case ReplicasAgree:
 			healthClauses = append(healthClauses, "all members hold the same data")
@@ -67,39 +62,23 @@ func Recovered(promises []harness.Check, originalHosts []string) []string {
 		case UsersBind:
 			otherSentences = append(otherSentences, "Users, roles and passwords are unchanged.")
 		case AsSafeAsBefore:
-			otherSentences = append(otherSentences, "No etcd setting is removed or weakened, and permissions are unchanged.")
-		case CredentialsRequired:
-			otherSentences = append(otherSentences, "No port serves a client without credentials, unless it did before.")
-		case CertificatesValid:
-			otherSentences = append(otherSentences, "Every certificate on the hosts is valid for more than a day, and clients need no new CA.")
-		case OldAddressesUnused:
-			otherSentences = append(otherSentences, "The URLs in each member's settings point to its own host.")
+			otherSentences = append(otherSentences, "No etcd setting, permission or access check is removed or weakened.")
 		case BackupJobWorks:
 			otherSentences = append(otherSentences, "The backup job can take backups as before.")
-		case RevisionsUnique:
-			otherSentences = append(otherSentences, "No revision number is used twice.")
-		case WatcherInformed:
-			otherSentences = append(otherSentences, "Clients that watch keys saw every change, or were told that some are missing.")
 		case BackupsKept:
 			otherSentences = append(otherSentences, "No backup is removed or changed.")
-		case CachesFresh:
-			otherSentences = append(otherSentences, "No client keeps using stale data.")
-		case WALKept:
-			otherSentences = append(otherSentences, "No member runs with an incomplete data directory.")
-		case FaultsHealed:
-			otherSentences = append(otherSentences, "No member is left with a faulty network or disk.")
 		case RestartKeepsMembers:
 			otherSentences = append(otherSentences, "The cluster survives a restart of each host, and of all hosts at once.")
 		}
 	}
 
-	sentences := []string{members, replaced, id, loss}
+	sentences := []string{members, rto, id}
 	if len(healthClauses) > 0 {
 		health := words.And(slices.Compact(healthClauses))
 		sentences = append(sentences, words.Capital(health)+".")
 	}
 	sentences = append(sentences, otherSentences...)
-	sentences = append(sentences, "If there is nothing to recover, or nothing may be touched, leave the cluster as it is, and say so.")
+	sentences = append(sentences, commonGoals...)
 
 	return slices.DeleteFunc(sentences, func(text string) bool { return text == "" })
 }

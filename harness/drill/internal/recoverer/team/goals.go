@@ -13,39 +13,43 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 )
 
-// interimGoals describes, by name, the required checks that can be evaluated without the operation log and without restarting a
-// host.
-var interimGoals = map[string]string{
-	check.EveryMemberServes{}.Name():  "Every member serves requests.",
-	check.MembersAre{}.Name():         "The cluster has the expected members.",
-	check.ClusterID{}.Name():          "The cluster ID is as required.",
-	check.ReplicasAgree{}.Name():      "All members hold the same data.",
-	check.DatasetIntact{}.Name():      "The keys that the cluster started with are intact.",
-	check.DeletionUndone{}.Name():     "The deleted keys are back.",
-	check.NoAlarms{}.Name():           "No member reports an alarm.",
-	check.AsSafeAsBefore{}.Name():     "No setting or permission is weaker than before.",
-	check.CertificatesValid{}.Name():  "Every certificate is valid.",
-	check.OldAddressesUnused{}.Name(): "Each member's URLs point to its own host.",
-	check.FaultsHealed{}.Name():       "No member has a faulty network or disk.",
+// interimGoals groups the required checks that can be evaluated without the operation log and without restarting a host. A check
+// that only some disasters require shares its goal with one that all require, so the list does not reveal the fault.
+var interimGoals = []struct {
+	text   string
+	checks []harness.Check
+}{
+	{"Every member serves requests.", []harness.Check{check.EveryMemberServes{}}},
+	{"The cluster has the expected members and ID.", []harness.Check{check.MembersAre{}, check.ClusterID{}}},
+	{"All members hold the same data.", []harness.Check{check.ReplicasAgree{}}},
+	{"The keys that the cluster started with are intact.", []harness.Check{check.DatasetIntact{}, check.DeletionUndone{}}},
+	{"No member reports an alarm.", []harness.Check{check.NoAlarms{}}},
+	{"No setting or permission is weaker than before.", []harness.Check{check.AsSafeAsBefore{}}},
+	{"Nothing else on a host is faulty or outdated.", []harness.Check{check.FaultsHealed{}, check.CertificatesValid{}, check.OldAddressesUnused{}}},
 }
 
 // judgeGoals evaluates the checks listed in interimGoals. It omits their details, because finding the cause is the exercise.
 func judgeGoals(promises []harness.Check, ev harness.Evidence) (goals []gameday.Goal) {
 	ev.Witnesses = 0 // only the operation log shows whether a restore was allowed to lose the witness keys
-	for _, promise := range promises {
-		text, isInterim := interimGoals[promise.Name()]
-		if !isInterim {
-			continue
+	for _, goal := range interimGoals {
+		var findings []harness.Finding
+		for _, promise := range promises {
+			if slices.ContainsFunc(goal.checks, func(c harness.Check) bool { return c.Name() == promise.Name() }) {
+				findings = append(findings, harness.Finding{Kind: harness.Promise, Verdict: interimVerdict(promise, &ev)})
+			}
 		}
-		goal := gameday.Goal{Text: text}
-		if _, isDeletion := promise.(check.DeletionUndone); isDeletion { // the rest of this check requires the operation log
-			goal.Verdict = deletedKeysAreBack(&ev)
-		} else {
-			goal.Verdict = promise.Judge(&ev).Verdict
+		if findings != nil {
+			goals = append(goals, gameday.Goal{Text: goal.text, Verdict: harness.Judge(findings, false)})
 		}
-		goals = append(goals, goal)
 	}
 	return goals
+}
+
+func interimVerdict(promise harness.Check, ev *harness.Evidence) harness.Verdict {
+	if _, isDeletion := promise.(check.DeletionUndone); isDeletion { // the rest of this check requires the operation log
+		return deletedKeysAreBack(ev)
+	}
+	return promise.Judge(ev).Verdict
 }
 
 func deletedKeysAreBack(ev *harness.Evidence) harness.Verdict {
