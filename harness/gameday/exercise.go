@@ -83,6 +83,11 @@ type Wall struct {
 	// PauseEnds is when the pause ends by itself.
 	PauseEnds time.Duration `json:"pause_ends_ns,omitempty"`
 
+	// RTO is the longest outage with which the team passes; 0: there is no limit.
+	RTO time.Duration `json:"rto_ns,omitempty"`
+	// Outage is the time without acknowledged writes since the fault, without pauses. It is 0 before the alarm.
+	Outage time.Duration `json:"outage_ns,omitempty"`
+
 	// Recovered is what counts as recovered, a sentence for each condition. It is empty before
 	// the alarm, because it would reveal the fault.
 	Recovered []string `json:"recovered"`

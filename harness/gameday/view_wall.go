@@ -34,6 +34,7 @@ func viewOfWall(w Wall) view {
 	}
 	v.state(w)
 	v.clocks(w)
+	v.rto(w)
 	v.team(w)
 	v.traffic(w.Traffic)
 	v.Texts["leader"], v.Texts["leader-by"] = leaderOf(w.Hosts)
@@ -133,6 +134,24 @@ func (v *view) clocks(w Wall) {
 	if w.Phase != Waiting {
 		v.Meter.Spent = spent
 	}
+}
+
+// rto adds the outage and its limit. When the game day is over, the debrief has the final figure instead.
+func (v *view) rto(w Wall) {
+	if w.RTO > 0 && w.Phase != Over {
+		v.Flags = append(v.Flags, "rto")
+	}
+	outage := cell{Text: digits(w.Outage)}
+	limit := cell{Text: "RTO " + digits(w.RTO)}
+	switch {
+	case w.Alarm == 0:
+		outage = cell{Text: "–:––", Tone: "muted"}
+	case w.Outage > w.RTO:
+		outage.Tone = "violated"
+		limit = cell{Text: limit.Text + " exceeded", Tone: "violated"}
+	}
+	v.Texts["outage"] = outage
+	v.Texts["rto"] = limit
 }
 
 // leaderOf returns the leader that the members report, and how many report one.

@@ -117,7 +117,27 @@ func (c course) teamFigures() []Figure {
 	if c.GameDay.AvoidableLoss != "" {
 		loss.Class = "bad"
 	}
-	return []Figure{noticed, recoveryTimeOf(c.Report), members, loss}
+	figures := []Figure{noticed, recoveryTimeOf(c.Report), members, loss}
+	if f := finding(c.Report, outageCheck); f != nil {
+		figures = append(figures, rtoFigure(*f))
+	}
+	return figures
+}
+
+// rtoFigure says whether the team has met the RTO.
+func rtoFigure(f harness.Finding) Figure {
+	figure := Figure{Name: "RTO", Notes: []string{words.FirstLine(f.Detail)}}
+	switch f.Verdict {
+	case harness.Held:
+		figure.Value = "met"
+	case harness.Violated:
+		figure.Value = "missed"
+		figure.Class = "bad"
+	default:
+		figure.Value = "unknown"
+		figure.Class = "none"
+	}
+	return figure
 }
 
 // bySeverity returns the setbacks with the worst first: violated required checks, lost data, outages, and then by their time.

@@ -119,6 +119,7 @@ const alarmDelay = 2 * time.Second
 func (e *state) Serves(at time.Duration, serving bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	e.earlierOutage = e.outageUntil(at)
 	e.service.Known = true
 	e.service.Serving = serving
 	e.service.Since = at

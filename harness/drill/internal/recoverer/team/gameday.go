@@ -74,6 +74,7 @@ func New(ctx context.Context, p *recoverer.Procedure, plan Plan) recoverer.Hooks
 	g.seat, g.recovery = newSeat(p, plan)
 	say := func(format string, args ...any) { g.recorder.Say(harness.TeamEvent, "", format, args...) }
 	g.state = newState(plan.Surprise, p.Within, g.recorder.Now, say)
+	g.state.rto = rtoOf(plan.Scenario.Promises)
 	g.watching, g.endWatching = context.WithCancel(context.Background())
 	g.losses = dataloss.New(g.watching, g.site, g.state, plan.Scenario.Promises)
 	g.recovery.Observer = g

@@ -98,6 +98,9 @@ func (n *news) between(before, now gameday.Wall) (lines []string) {
 	if before.Alarm > 0 && now.Symptom != before.Symptom {
 		lines = append(lines, "ALARM: "+now.Symptom+".")
 	}
+	if now.RTO > 0 && before.Outage <= now.RTO && now.Outage > now.RTO {
+		lines = append(lines, fmt.Sprintf("The outage has exceeded the RTO of %v. Continue the recovery: the other goals still count.", now.RTO))
+	}
 	for _, h := range now.Hints[len(before.Hints):] {
 		lines = append(lines, "A hint from the facilitator: "+h.Text)
 	}

@@ -38,6 +38,7 @@ type state struct {
 	say     func(format string, args ...any) // adds an event to the timeline
 	inside  sync.WaitGroup
 	within  time.Duration // the team's time limit
+	rto     time.Duration // the limit of the outage; 0: none
 	longest time.Duration // the maximum length of a pause
 
 	// Each is closed when something happens.
@@ -69,11 +70,12 @@ type state struct {
 	debrief   []gameday.DebriefSection
 
 	// The cluster, as the pages show it.
-	service      dataloss.Service
-	trafficStats trafficStats
-	hosts        []gameday.Inside
-	unused       []string       // clean hosts that nobody ordered: no part of the cluster
-	steps        []gameday.Step // the last of the team's calls
+	service       dataloss.Service
+	earlierOutage time.Duration // from the fault until service.Since
+	trafficStats  trafficStats
+	hosts         []gameday.Inside
+	unused        []string       // clean hosts that nobody ordered: no part of the cluster
+	steps         []gameday.Step // the last of the team's calls
 }
 
 func newState(surprise bool, within time.Duration, clock func() time.Duration, say func(string, ...any)) *state {

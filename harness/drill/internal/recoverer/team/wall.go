@@ -65,7 +65,7 @@ func (e *state) wall() gameday.Wall {
 	w := gameday.Wall{
 		Phase: gameday.Waiting, Now: now, Alarm: e.kept.Alarm, Within: e.within, Paused: e.paused() && !e.isOverLocked(),
 		Since: e.service.Since, Traffic: e.trafficStats.seconds(now), Hosts: []gameday.Host{}, Backups: []gameday.Backup{},
-		Hints: slices.Clone(e.kept.Hints), Shells: []string{}, Noticed: e.kept.Noticed.By,
+		Hints: slices.Clone(e.kept.Hints), Shells: []string{}, Noticed: e.kept.Noticed.By, RTO: e.rto,
 	}
 	for _, h := range e.hosts {
 		if !slices.Contains(e.unused, h.Name) {
@@ -86,6 +86,7 @@ func (e *state) wall() gameday.Wall {
 		if e.isOverLocked() {
 			until = e.endedAt
 		}
+		w.Outage = e.outageUntil(now)
 		w.Clock = until - w.Alarm - e.kept.Paused(w.Alarm, until)
 		w.Left = max(0, e.within-(until-e.struck-e.kept.Paused(e.struck, until)))
 	}
