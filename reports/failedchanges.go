@@ -81,6 +81,9 @@ func failuresOf(ev *harness.Evidence) (all []failure) {
 		all = append(all, failure{c, at})
 	}
 	for _, s := range lastingFailures(ev.Steps) {
+		if ev.GameDay != nil && s.Output.ExitCode == diagnosis.ExitNotFound { // an unknown word is not an attempt to change something
+			continue
+		}
 		add(FailedChange{
 			Step: s.Number, Place: s.Place, Host: s.Host, Command: commandOf(s), ExitCode: s.Output.ExitCode,
 			Output: words.ErrorIn(s.Output.Stdout + "\n" + s.Output.Stderr), Ignored: s.Outcome == harness.StepIgnored,

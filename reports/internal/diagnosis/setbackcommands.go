@@ -23,7 +23,7 @@ const (
 
 // Exit statuses of the shell.
 const (
-	exitNotFound    = 127 // a typo, or a program that only the drill's hosts lack
+	ExitNotFound    = 127 // a typo, or a program that only the drill's hosts lack
 	exitInterrupted = 130
 	exitSuspended   = 148
 )
@@ -107,7 +107,7 @@ func (d *drill) failedCall(step *harness.StepRecord) *line {
 	}
 
 	switch {
-	case step.Outcome != harness.StepFailed, code == exitNotFound:
+	case step.Outcome != harness.StepFailed, code == ExitNotFound:
 		return nil
 	case code == exitInterrupted, code == exitSuspended, code == exitOfTimeout:
 		return lastOf(calls, starts)

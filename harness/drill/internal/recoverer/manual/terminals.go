@@ -18,6 +18,10 @@ const (
 	maxScrollback = 8 << 10
 	// terminalLag is how long output may take to arrive through nested ssh sessions. The shell waits meanwhile, so no prompt follows it.
 	terminalLag = 60 * time.Millisecond
+	// unknownCommand is what a team's shell reports instead of a line that may be a password.
+	unknownCommand = "(unknown command)"
+	// minMasked is the length from which typed text is masked in an output. Shorter text is an answer such as "yes".
+	minMasked = 4
 )
 
 var (
@@ -36,6 +40,7 @@ type terminal struct {
 
 	mu         sync.Mutex
 	output     []byte // since the last typed line began
+	typed      []byte // the input in the same period
 	fullScreen bool   // tmux or an editor draws the screen, so the output is not that of one command
 	lastStep   int
 }
@@ -53,18 +58,27 @@ func (r *Recovery) WatchTerminal(by string, s harness.Streams, panes func(contex
 		return s
 	}
 	t := &terminal{panes: panes}
-	s.In = io.TeeReader(s.In, onEnter(func() { r.terminals.Store(by, t) }))
+	s.In = io.TeeReader(s.In, keyboard{t, func() { r.terminals.Store(by, t) }})
 	s.Out = io.MultiWriter(t, s.Out)
 	s.Err = io.MultiWriter(t, s.Err)
 	return s
 }
 
-// onEnter is a writer that calls a function at the end of a line.
-type onEnter func()
+// keyboard is a writer that gets a terminal's input.
+type keyboard struct {
+	terminal *terminal
+	onEnter  func()
+}
 
-func (f onEnter) Write(p []byte) (int, error) {
+func (k keyboard) Write(p []byte) (int, error) {
+	t := k.terminal
+	t.mu.Lock()
+	t.typed = append(t.typed, p...)
+	t.typed = t.typed[max(0, len(t.typed)-maxScrollback):]
+	t.mu.Unlock()
+
 	if bytes.ContainsAny(p, "\r\n") {
-		f()
+		k.onEnter()
 	}
 	return len(p), nil
 }
@@ -100,6 +114,7 @@ func (t *terminal) begin(step int) {
 	defer t.mu.Unlock()
 	t.lastStep = step
 	t.output = nil
+	t.typed = nil
 }
 
 // outputOf returns the end of a typed line's output if it failed, and otherwise only the results of etcd's tools.
@@ -107,7 +122,12 @@ func (t *terminal) outputOf(ctx context.Context, step harness.StepRecord, code i
 	if (code == 0 && step.Looks) || wait.For(ctx, terminalLag) != nil {
 		return ""
 	}
+	if step.Command == unknownCommand {
+		t.begin(step.Number) // the shell's error may quote the line, so an enclosing step must not get it either
+		return ""
+	}
 	t.mu.Lock()
+	typed := string(t.typed)
 	text := controlSequence.ReplaceAllString(string(t.output), "")
 	fullScreen := t.fullScreen
 	hadSteps := t.lastStep != step.Number // nested steps have recorded their own output
@@ -120,10 +140,27 @@ func (t *terminal) outputOf(ctx context.Context, step harness.StepRecord, code i
 	if fullScreen {
 		text = string(lastLines([]byte(outputInPanes(t.panes(ctx), step.Command))))
 	}
+	text = withoutTyping(text, typed)
 	if code == 0 {
 		return strings.Join(toolResult.FindAllString(text, -1), "")
 	}
 	return text
+}
+
+// withoutTyping removes a person's typing from the output of a command, because it may be a password. A terminal echoes what is
+// typed while the command runs, and a shell that the command has opened quotes a line that it cannot parse.
+func withoutTyping(output, typed string) string {
+	if at := prompt.FindStringSubmatchIndex(output); at != nil {
+		output = output[:at[0]]
+	}
+	for text := range strings.SplitSeq(controlSequence.ReplaceAllString(typed, "\n"), "\n") {
+		for part := range strings.SplitSeq(text, "\x7f") { // the backspace key
+			if part = strings.TrimSpace(part); len(part) >= minMasked {
+				output = strings.ReplaceAll(output, part, "***")
+			}
+		}
+	}
+	return output
 }
 
 // outputInPanes returns the text after a command, if exactly one pane has that command at its last prompt.
