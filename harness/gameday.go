@@ -34,6 +34,9 @@ type GameDayRecord struct {
 	Summary     string       `json:"summary,omitempty"` // the disaster's summary; absent for a documented scenario
 	Symptom     string       `json:"symptom,omitempty"` // the reason for the alarm
 	Checkpoints []Checkpoint `json:"checkpoints,omitempty"`
+	// RemovedBackups lists the commands after which backups were missing from a directory or a bucket. Host is "" for a command
+	// on the workstation. No check reads it.
+	RemovedBackups []WrongMove `json:"removed_backups,omitempty"`
 }
 
 // Checkpoint is a state of the cluster during a team's recovery. It lets the debrief explain a mistake that the team corrected

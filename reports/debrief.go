@@ -13,7 +13,7 @@ import (
 
 // Setback is something that went wrong in a team's recovery, even if the team corrected it. It names no person.
 type Setback struct {
-	// Kind is the observation: unresolved, data-destroyed, outage, etcd-exits, not-serving, rework or command-failed.
+	// Kind is the observation: unresolved, data-destroyed, backup-removed, outage, etcd-exits, not-serving, rework or command-failed.
 	Kind  string   `json:"kind"`
 	At    int64    `json:"at_ms"`
 	Took  int64    `json:"took_ms,omitempty"` // until the team's next try, excluding pauses

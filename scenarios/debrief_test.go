@@ -57,6 +57,17 @@ var typedDays = []typedDay{
 		},
 		says: []string{"not empty", "mkdir: cannot create directory"},
 	},
+	{
+		name: "early-restart", disaster: "disk-full", flags: "--members 1 --rto 10s", verdict: harness.Violated,
+		setbacks: []string{
+			"backup-harmed: .*rm -f /var/backups", "disk-still-full: .*systemctl restart", "command-failed: .*snapshot save",
+			"backup-harmed: .*rm -f /var/backups",
+		},
+		says: []string{
+			"was started while its disk was still full", "hung for", "RTO: missed.*the limit is 10s",
+			"in /var/backups/etcd on m1: latest.db", `on the workstation: latest.db.*failed check \(backups-kept\)`,
+		},
+	},
 }
 
 func debriefCases() (cases []drillCase) {
@@ -85,7 +96,22 @@ func (d typedDay) expect(report reports.Report) {
 	}
 	Expect(text).NotTo(MatchRegexp(`\bann\b`), "the debrief names no person")
 	expectVerdict(report, d.verdict)
+	expectNoStrayPassword(report)
 	expectOwnHostNames(report)
+}
+
+// expectNoStrayPassword searches the run directory for the word that a player types by mistake.
+func expectNoStrayPassword(report reports.Report) {
+	files, _ := filepath.Glob(filepath.Join(report.Directory, "*.*"))
+	Expect(files).NotTo(BeEmpty())
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		Expect(err).NotTo(HaveOccurred())
+		Expect(strings.Count(string(content), "Straypw")).To(BeZero(), file)
+	}
+	if facts := report.Facts; facts != nil && facts.FailedChange != nil {
+		Expect(facts.FailedChange.Command).NotTo(ContainSubstring("unknown command"))
+	}
 }
 
 // expectOwnHostNames renames the hosts, and fails if the debrief keeps one of the drill's names outside a quotation.

@@ -29,14 +29,29 @@ func wrongBackup(d *drill) *mistake {
 	return nil
 }
 
+const keepBackups = "Work on a copy, and leave the backups as they are."
+
 func backupHarmed(d *drill) *mistake {
 	harms := all(changes, not(restores), not(does(harness.ActionCopy)), func(l *line) bool {
 		return slices.ContainsFunc(d.KeptBegan, func(b harness.KeptBackup) bool { return mentions(b.Backup)(l) })
 	})
 	return &mistake{
 		"The recovery removed or overwrote a backup, which a second attempt may need.",
-		"Work on a copy, and leave the backups as they are.", lastOf(d.on(""), harms),
+		keepBackups, cmp.Or(d.backupRemover(), lastOf(d.on(""), harms)),
 	}
+}
+
+// backupRemover returns the team's last line that removed a backup which backups-kept requires, or nil. Of the drill's own
+// backups, only the copies on the workstation are required.
+func (d *drill) backupRemover() *line {
+	if d.GameDay == nil {
+		return nil
+	}
+	w := last(d.GameDay.RemovedBackups, func(w harness.WrongMove) bool { return w.Host == "" || d.BackupJob != nil })
+	if w == nil {
+		return nil
+	}
+	return d.within(w.Step, w.Host, removes)
 }
 
 func clientFileRemoved(d *drill) *mistake {

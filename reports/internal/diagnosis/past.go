@@ -113,3 +113,12 @@ func (d *drill) servedAt(host string, after time.Duration) time.Duration {
 	}
 	return d.ended()
 }
+
+// citingUpTo returns a cause whose command began no later than a moment. A diagnosis may name a later command, which is often the
+// team's correction. The cause then gets the line instead.
+func (d *drill) citingUpTo(at time.Duration, cause Cause, instead *line) Cause {
+	if calls := d.callsOf(cause.Step, cause.Host); calls == nil || calls[0].step.At <= at {
+		return cause
+	}
+	return d.causeOf(cause.ID, mistake{cause.Text, cause.Remedy, instead})
+}

@@ -70,6 +70,10 @@ func metLimitOfDrill(l *line) bool {
 // failedCommands returns a setback for each failed command that the known setbacks do not account for.
 func (d *drill) failedCommands(known []Setback) (found []Setback) {
 	for _, step := range slices.Backward(d.teamSteps()) { // in reverse, so that a script is visited after its commands
+		if s := d.hangOf(step); s != nil {
+			found = append(found, *s)
+			continue
+		}
 		l := d.failedCall(step)
 		if l == nil || d.isScripted(step) || metLimitOfDrill(l) {
 			continue
@@ -194,7 +198,7 @@ func (d *drill) explainFailure(l *line, message string) Cause {
 		past.Starts = lists.Filter(past.Starts, func(s harness.HostStart) bool { return s.Host == l.Host || slices.Contains(running, s.Host) })
 	}
 
-	cause := past.explain(ids, observed)
+	cause := d.citingUpTo(l.step.At, past.explain(ids, observed), l)
 	if cause.Remedy == "" && l.User != "root" && needsRoot.MatchString(message) {
 		cause.Remedy = "Run the command as root. sudo does not apply to a redirection or a wildcard, because your own shell handles those."
 	}

@@ -24,6 +24,15 @@ func (d *drill) destroyedData() (found []Setback) {
 	return found
 }
 
+// removedBackups returns a setback for each command that removed or overwrote backups, even if other copies were left.
+func (d *drill) removedBackups() (found []Setback) {
+	for _, w := range d.GameDay.RemovedBackups {
+		m := mistake{w.Text, keepBackups, d.within(w.Step, w.Host, removes)}
+		found = append(found, d.setback(KindBackupLoss, d.causeOf("backup-harmed", m), w.Host, w.At, w.At))
+	}
+	return found
+}
+
 // needlessOutages returns the outages that a command caused in a cluster which had kept its quorum, or was complete again.
 func (d *drill) needlessOutages(outages []Outage) (found []Setback) {
 	longestElection := 3 * cmp.Or(d.ElectionTimeout, time.Second)
@@ -43,7 +52,8 @@ func (d *drill) needlessOutages(outages []Outage) (found []Setback) {
 			"The cluster stopped accepting writes after this command.",
 			"Before you stop, add or remove a member, check that the running members will still be a majority.", l,
 		})
-		found = append(found, d.setback(KindOutage, cause, l.Host, o.From, o.To))
+		from := max(o.From, l.step.At) // an outage counts from the last acknowledged write, which may precede the command
+		found = append(found, d.setback(KindOutage, d.citingUpTo(from, cause, l), l.Host, from, o.To))
 	}
 	return found
 }
@@ -138,7 +148,8 @@ func (d *drill) strayMember(e harness.StepEffect) *Setback {
 	if cause.ID == "" {
 		return nil
 	}
-	return new(d.setback(KindRework, cause, e.Host, d.beginOf(e), to))
+	from := d.beginOf(e)
+	return new(d.setback(KindRework, d.citingUpTo(from, cause, d.lineOf(&e)), e.Host, from, to))
 }
 
 // damagedData returns the setback of a removal of data that a member still needed, or nil.

@@ -30,6 +30,7 @@ type Kind = string
 const (
 	KindUnresolved Kind = "unresolved"     // a required check was violated at the end
 	KindDataLoss   Kind = "data-destroyed" // the only copy of some writes was deleted
+	KindBackupLoss Kind = "backup-removed" // a copy of a backup was removed or overwritten
 	KindOutage     Kind = "outage"         // a working cluster stopped accepting writes
 	KindExits      Kind = "etcd-exits"
 	KindNotServing Kind = "not-serving" // etcd ran, but never served
@@ -50,7 +51,7 @@ func Setbacks(ev *harness.Evidence, findings []harness.Finding, changes []harnes
 	found := slices.Concat(d.destroyedData(), d.needlessOutages(outages), d.failedStarts(), d.harmfulEffects(), d.healthyStops(), d.unusedRestores())
 	found = withoutConsequences(found)
 	found = merged(append(found, d.failedCommands(found)...))
-	found = d.withUnresolved(found)
+	found = d.withUnresolved(append(found, d.removedBackups()...))
 
 	for i := range found {
 		found[i].Remedy = strings.Replace(found[i].Remedy, correctCommand, "Check that a command has succeeded before you continue.", 1)

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
 
@@ -35,6 +36,9 @@ func TestRecordedMistakesAreSetbacksWithoutAVerdict(t *testing.T) {
 		}}}
 		fmt.Fprintln(&got, filepath.Base(path))
 		for _, s := range Setbacks(ev, nil, nil, nil) {
+			if calls := newDrill(ev, nil, nil).callsOf(s.Step, s.Host); calls != nil {
+				g.Expect(calls[0].step.At).To(BeNumerically("<=", s.From), "%s: %q began after its setback", path, s.Command)
+			}
 			fmt.Fprintf(&got, "  %s [%s] %.40q: %.80q\n", s.Kind, s.ID, s.Command, s.Text)
 		}
 	}
@@ -44,4 +48,31 @@ func TestRecordedMistakesAreSetbacksWithoutAVerdict(t *testing.T) {
 	want, err := os.ReadFile("testdata/setbacks.txt")
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(got.String()).To(Equal(string(want)))
+}
+
+func TestOnlyACommandThatShouldReturnCanHang(t *testing.T) {
+	const save = "etcdctl snapshot save x.db"
+	for name, c := range map[string]struct {
+		command, program string
+		took             time.Duration
+		outcome          harness.StepOutcome
+		want             int
+	}{
+		"interrupted late":   {save, "etcdctl", 3 * time.Minute, harness.StepFailed, 1},
+		"running at the end": {save, "etcdctl", time.Hour, harness.StepSucceeded, 1},
+		"interrupted soon":   {save, "etcdctl", 5 * time.Second, harness.StepFailed, 0},
+		"slow":               {save, "etcdctl", 3 * time.Minute, harness.StepSucceeded, 0},
+		"a monitor":          {"watch etcdctl member list", "etcdctl", time.Hour, harness.StepFailed, 0},
+		"a log":              {"journalctl -f", "journalctl", time.Hour, harness.StepFailed, 0},
+	} {
+		step := harness.StepRecord{Number: 1, By: "ann", Kind: harness.StepCommand, Command: c.command, At: time.Minute, Took: c.took, Outcome: c.outcome}
+		step.Output.ExitCode = exitInterrupted
+		ev := &harness.Evidence{
+			Marks:   map[harness.Mark]time.Duration{harness.ProcedureBegan: time.Second},
+			GameDay: &harness.GameDayRecord{Ended: harness.Deed{At: time.Hour}},
+			Steps:   []harness.StepRecord{step},
+			Calls:   []harness.StepCall{{Step: 1, Program: c.program, Text: c.command}},
+		}
+		NewWithT(t).Expect(Setbacks(ev, nil, nil, nil)).To(HaveLen(c.want), name)
+	}
 }

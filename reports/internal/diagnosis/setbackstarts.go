@@ -98,6 +98,7 @@ func (d *drill) failedStarts() (found []Setback) {
 	for _, a := range d.attempts() {
 		for _, judge := range []func(attempt) *Setback{d.exitsOf, d.silenceOf, d.discardOf, d.flawOf} {
 			if s := judge(a); s != nil {
+				s.Cause = d.citingUpTo(a.At, s.Cause, d.commandOf(a))
 				found = append(found, *s)
 				break
 			}
@@ -141,6 +142,9 @@ func (d *drill) exitsOf(a attempt) *Setback {
 		fmt.Sprintf("etcd on %s exits: %s", a.Host, quote(cmp.Or(past.lastWords(a.Host), exits[0].Words, exits[0].String()))),
 		"Find the cause in etcd's log, and fix it before you start etcd again.", d.commandOf(a),
 	})
+	if cause.ID == "disk-still-full" { // the team may free the space later, so the mistake is the early start
+		cause = d.causeOf(cause.ID, mistake{fmt.Sprintf("etcd on %s was started while its disk was still full.", a.Host), cause.Remedy, d.commandOf(a)})
+	}
 
 	to := a.next
 	if recovered {

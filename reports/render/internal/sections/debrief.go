@@ -256,6 +256,8 @@ func (c course) costOf(s reports.Setback) string {
 		if c.Loss != nil && c.Loss.LostWrites > 0 {
 			cost = "up to " + words.Count(c.Loss.LostWrites, "write")
 		}
+	case diagnosis.KindBackupLoss:
+		cost = "backups that another attempt may need"
 	case diagnosis.KindOutage:
 		cost = took + " of outage"
 	case diagnosis.KindExits:

@@ -65,6 +65,8 @@ type GameDay struct {
 	monitor     monitor
 	checkpoints checkpoints
 
+	backupCopies []*backupCopies // set before the recovery begins
+
 	closed bool
 }
 
@@ -217,6 +219,7 @@ func (g *GameDay) strike(ctx context.Context, inject func(context.Context) error
 func (g *GameDay) recover(ctx context.Context) error {
 	within, cancel := g.deadline(ctx)
 	defer cancel()
+	g.backupCopies = g.findBackupCopies(ctx)
 	g.state.begins()
 	if g.recorder.Evidence().Deletion != nil { // no client fails, so nothing else would ring the alarm
 		g.state.raise("somebody deleted the keys below " + harness.AppPrefix + "; " + harness.IncidentFile + " on each host has the time of the deletion")

@@ -346,6 +346,7 @@ func (e *state) record() harness.GameDayRecord {
 	kept.Hints = slices.Clone(kept.Hints)
 	kept.WrongMoves = slices.Clone(kept.WrongMoves)
 	kept.GivenUp = slices.Clone(kept.GivenUp)
+	kept.RemovedBackups = slices.Clone(kept.RemovedBackups)
 	return kept
 }
 

@@ -176,6 +176,7 @@ func (g *GameDay) StepBegins(c bastion.Call, r harness.StepRecord) {
 // StepEnds checks a finished call for data loss, and shows its result. printed is the size of its output in bytes.
 func (g *GameDay) StepEnds(c bastion.Call, r harness.StepRecord, printed int64) {
 	g.losses.After(c, r, printed)
+	g.noteRemovedBackups(c, r)
 	g.state.mu.Lock()
 	defer g.state.mu.Unlock()
 	i := slices.IndexFunc(g.state.steps, func(s gameday.Step) bool { return s.Number == r.Number })
