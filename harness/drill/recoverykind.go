@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/player"
@@ -124,7 +125,7 @@ func (d *drill) newRecoverer(ctx context.Context, steps *recoverer.Procedure) re
 	case d.plan.kind.gameDay:
 		shortest, longest := g.quiet()
 		return team.New(ctx, steps, team.Plan{
-			Invited: g.Invited, Observe: d.interimEvidence,
+			Invited: g.Invited, Observe: d.interimEvidence, ListFiles: backupfiles.List,
 			Scenario: d.scenario, Layout: d.plan.layout, Surprise: g.Surprise, Quiet: team.Quiet(d.opts.Seed, shortest, longest),
 			StepNames: g.Book, Runbooks: d.plan.teamRunbooks, Open: g.Open, WriteReport: g.Paper,
 		})

@@ -150,7 +150,7 @@ func (t *terminal) outputOf(ctx context.Context, step harness.StepRecord, code i
 // withoutTyping removes a person's typing from the output of a command, because it may be a password. A terminal echoes what is
 // typed while the command runs, and a shell that the command has opened quotes a line that it cannot parse.
 func withoutTyping(output, typed string) string {
-	if at := prompt.FindStringSubmatchIndex(output); at != nil {
+	if at := prompt.FindStringIndex(output); at != nil {
 		output = output[:at[0]]
 	}
 	for text := range strings.SplitSeq(controlSequence.ReplaceAllString(typed, "\n"), "\n") {

@@ -13,7 +13,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -69,11 +68,11 @@ func (g *GameDay) listFiles(ctx context.Context, c *backupCopies) (map[string]st
 		if err != nil {
 			return nil, err
 		}
-		return backupfiles.List(ctx, h, c.location, backupDepth, "")
+		return g.plan.ListFiles(ctx, h, c.location, backupDepth, "")
 	}
 	for _, h := range g.site.Hosts.WithOthers() {
 		if h.Name() == c.host {
-			return backupfiles.List(ctx, h, c.location, backupDepth, path.Join(g.site.Provider.Member(c.host).DataDir, "member"))
+			return g.plan.ListFiles(ctx, h, c.location, backupDepth, path.Join(g.site.Provider.Member(c.host).DataDir, "member"))
 		}
 	}
 	return nil, harness.ErrHostGone

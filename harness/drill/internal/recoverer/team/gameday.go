@@ -40,6 +40,8 @@ type Plan struct {
 	Invited []string
 	// Observe returns the evidence with the cluster's current state, without the operation log and the unused hosts.
 	Observe func(ctx context.Context, unused []string) harness.Evidence
+	// ListFiles returns the checksums of the files in a system container's directory or in a bucket; see backupfiles.List.
+	ListFiles func(ctx context.Context, h harness.Host, location string, depth int, skipped string) (map[string]string, error)
 }
 
 // GameDay is a recovery by a team.
