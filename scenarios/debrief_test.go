@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -154,6 +155,9 @@ func (d *gameDay) typeAfterAlarm(ctx SpecContext, lines string) {
 	shell, err := gexec.Start(cmd, GinkgoWriter, GinkgoWriter)
 	Expect(err).NotTo(HaveOccurred())
 	Eventually(ctx, shell.Out.Contents).Should(ContainSubstring("ALARM: "))
+	if slices.Contains(d.session.Command.Args, "--rto") {
+		Eventually(ctx, shell.Out.Contents).WithTimeout(recovered).Should(ContainSubstring("The RTO is met: "))
+	}
 
 	// Readline turns bracketed paste on at each prompt, and off when it accepts a line.
 	for line := range strings.Lines(lines) {
