@@ -65,7 +65,7 @@ var typedDays = []typedDay{
 			"backup-harmed: .*rm -f /var/backups",
 		},
 		says: []string{
-			"was started while its disk was still full", "hung for", "RTO: missed.*the limit is 10s",
+			"was started while its disk was still full", "without finishing its work", "RTO: missed.*the limit is 10s",
 			"in /var/backups/etcd on m1: latest.db", `on the workstation: latest.db.*failed check \(backups-kept\)`,
 		},
 	},

@@ -12,9 +12,9 @@ var commonGoals = []string{
 	// NothingLost, CutAtSurvivor, CutAtSnapshot and DeletionUndone
 	"As little data as possible is lost: anything that a member or a backup still has may be required.",
 	// MemberReplaced and WALKept
-	"No member that has lost data keeps its ID, unless the whole cluster is restored.",
+	"A member that has lost data gets a new ID under its old name, unless all are restored.",
 	// FaultsHealed, CertificatesValid and OldAddressesUnused
-	"Nothing on a host is left faulty or outdated, or will stop working within a day.",
+	"The fault is repaired on every host, and the repair lasts for more than a day.",
 	// CertificatesValid, RevisionsUnique, WatcherInformed and CachesFresh
 	"Clients need no new security settings, see no revision twice, and keep no stale data.",
 	// NothingChanged
@@ -29,7 +29,7 @@ var commonGoals = []string{
 func Recovered(promises []harness.Check, originalHosts []string) []string {
 	members := ""
 	rto := ""
-	id := "The cluster keeps its ID if possible."
+	id := "The cluster keeps its ID, unless most members have lost data."
 	var healthClauses []string // joined into one sentence
 	var otherSentences []string
 
@@ -42,6 +42,8 @@ func Recovered(promises []harness.Check, originalHosts []string) []string {
 		case ClusterID:
 			if !c.Kept {
 				id = "The cluster has a new ID."
+			} else if !slices.ContainsFunc(promises, allowsNoLoss) {
+				id = "The cluster keeps its ID."
 			}
 		case OutageWithinLimit:
 			rto = "The RTO is met: writes fail for at most " + c.Limit.String() + " in total."
@@ -95,3 +97,5 @@ func soleMembers(who harness.Selector, originalHosts []string) string {
 	}
 	return words.And(names) + " are the only members, and all are voting members."
 }
+
+func allowsNoLoss(c harness.Check) bool { return c.Name() == NothingLost{}.Name() }

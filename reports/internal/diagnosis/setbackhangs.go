@@ -27,8 +27,8 @@ func (d *drill) hangOf(step *harness.StepRecord) *Setback {
 	}
 
 	m := mistake{
-		fmt.Sprintf("The command hung for %s, and did not succeed.", words.Roughly(took)),
-		"Check that a member responds before you depend on it, and limit the wait with timeout or etcdctl's --command-timeout.",
+		fmt.Sprintf("The command ran for %s without finishing its work.", words.Roughly(took)),
+		"Check that a server responds before you depend on it, and limit the wait, for example with timeout.",
 		d.within(step.Number, step.Host),
 	}
 	s := d.setback(KindCommand, d.causeOf("", m), step.Host, step.At, to)
