@@ -280,6 +280,7 @@ func TestPlaces(t *testing.T) {
 		paused.Wall.Applications = []Application{{Name: "orders"}}
 		paused.Wall.OtherEtcd = "the nodes run etcd 3.5.21"
 		paused.Wall.LobbyEnds = time.Hour
+		paused.Wall.RTO = time.Minute
 		for _, s := range []Stage{stageAt(phase), paused, empty, hostileStage(phase, "text")} {
 			flags = append(flags, viewOfStage(s).Flags...)
 		}

@@ -98,13 +98,23 @@ func (d *drill) failedStarts() (found []Setback) {
 	for _, a := range d.attempts() {
 		for _, judge := range []func(attempt) *Setback{d.exitsOf, d.silenceOf, d.discardOf, d.flawOf} {
 			if s := judge(a); s != nil {
-				s.Cause = d.citingUpTo(a.At, s.Cause, d.commandOf(a))
-				found = append(found, *s)
+				found = append(found, d.afterItsCommand(*s, a))
 				break
 			}
 		}
 	}
 	return found
+}
+
+// afterItsCommand returns an attempt's setback so that it does not begin before its command. If a later mistake on another host
+// explains it, the member was only waiting for that host until then.
+func (d *drill) afterItsCommand(s Setback, a attempt) Setback {
+	calls := d.callsOf(s.Step, s.Host)
+	if calls != nil && s.Host != a.Host && s.Kind != KindExits {
+		s.From = min(max(s.From, calls[0].step.At), s.To)
+	}
+	s.Cause = d.citingUpTo(s.From, s.Cause, d.commandOf(a))
+	return s
 }
 
 // commandOf returns the line that triggered an attempt.
