@@ -65,7 +65,7 @@ var typedDays = []typedDay{
 			"backup-harmed: .*rm -f /var/backups",
 		},
 		says: []string{
-			"was started while its disk was still full", "without finishing its work", "RTO: missed.*the limit is 10s",
+			"was started while its disk was still full", "ran for over a minute", "RTO: missed.*the limit is 10s",
 			"in /var/backups/etcd on m1: latest.db", `on the workstation: latest.db.*failed check \(backups-kept\)`,
 		},
 	},
@@ -156,7 +156,7 @@ func (d *gameDay) typeAfterAlarm(ctx SpecContext, lines string) {
 	Expect(err).NotTo(HaveOccurred())
 	Eventually(ctx, shell.Out.Contents).Should(ContainSubstring("ALARM: "))
 	if slices.Contains(d.session.Command.Args, "--rto") {
-		Eventually(ctx, shell.Out.Contents).WithTimeout(recovered).Should(ContainSubstring("The RTO is met: "))
+		Eventually(ctx, shell.Out.Contents).WithTimeout(recovered).Should(ContainSubstring("within the RTO of "))
 	}
 
 	// Readline turns bracketed paste on at each prompt, and off when it accepts a line.

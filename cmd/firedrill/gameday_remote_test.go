@@ -41,7 +41,7 @@ func TestRealHostsGameDayWithRemotePlayers(t *testing.T) {
 	ana.sees("You are in the lobby")
 	ana.types(`echo "$FIREDRILL_BY is on $(hostname)"`, "ana is on workstation")
 	day.start("ssh-keygen", "-lf", "known_hosts").sees(regexp.QuoteMeta(day.find(`host key is (\S+),`)))
-	wall.Do(browser.Wide(1280, 800), chromedp.Navigate(ana.wallURL))
+	wall.Do(browser.Wide(1600, 900), chromedp.Navigate(ana.wallURL))
 	ben := day.ssh("ben", "ben")
 	ben.types("tmux new -d -s kept; ssh -n m2 hostname", `(?m)^m2$`)
 	facilitator.Reads(".lobby", "ben has joined")

@@ -12,7 +12,7 @@ var commonGoals = []string{
 	// NothingLost, CutAtSurvivor, CutAtSnapshot and DeletionUndone
 	"As little data as possible is lost: anything that a member or a backup still has may be required.",
 	// MemberReplaced and WALKept
-	"A member that has lost data gets a new ID under its old name, unless all are restored.",
+	"A member that has lost data gets a new ID, unless all are restored. Each host keeps its member name.",
 	// FaultsHealed, CertificatesValid and OldAddressesUnused
 	"The fault is repaired on every host, and the repair lasts for more than a day.",
 	// CertificatesValid, RevisionsUnique, WatcherInformed and CachesFresh
@@ -46,7 +46,7 @@ func Recovered(promises []harness.Check, originalHosts []string) []string {
 				id = "The cluster keeps its ID."
 			}
 		case OutageWithinLimit:
-			rto = "The RTO is met: writes fail for at most " + c.Limit.String() + " in total."
+			rto = "The total outage stays within the RTO of " + c.Limit.String() + "."
 
 		case ReplicasAgree:
 			healthClauses = append(healthClauses, "all members hold the same data")

@@ -1,13 +1,11 @@
 package diagnosis
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // hangTime is how long a command must run without success to count as hung.
@@ -27,7 +25,7 @@ func (d *drill) hangOf(step *harness.StepRecord) *Setback {
 	}
 
 	m := mistake{
-		fmt.Sprintf("The command ran for %s without finishing its work.", words.Roughly(took)),
+		"The command ran for over a minute without finishing its work.",
 		"Check that a server responds before you depend on it, and limit the wait, for example with timeout.",
 		d.within(step.Number, step.Host),
 	}

@@ -126,7 +126,7 @@ func (c course) teamFigures() []Figure {
 
 // rtoFigure says whether the team has met the RTO.
 func rtoFigure(f harness.Finding) Figure {
-	figure := Figure{Name: "RTO", Notes: []string{words.FirstLine(f.Detail)}}
+	figure := Figure{Name: "RTO", Notes: []string{"(" + words.FirstLine(f.Detail) + ")"}}
 	switch f.Verdict {
 	case harness.Held:
 		figure.Value = "met"
