@@ -155,7 +155,8 @@ func withoutTyping(output, typed string) string {
 	}
 	for text := range strings.SplitSeq(controlSequence.ReplaceAllString(typed, "\n"), "\n") {
 		for part := range strings.SplitSeq(text, "\x7f") { // the backspace key
-			if part = strings.TrimSpace(part); len(part) >= minMasked {
+			part = strings.TrimSpace(part)
+			if len(part) >= minMasked {
 				output = strings.ReplaceAll(output, part, "***")
 			}
 		}
