@@ -16,16 +16,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
-// errOwnQuota refuses system containers for a scenario that sets harness.ClusterSpec.Room.
-var errOwnQuota = hint.Add(errors.New("the scenario does not support --cluster, because it requires its own storage quota"),
-	"run your runbook with the disaster quota-exceeded, or remove --cluster")
-
 // reducesQuota reports whether the members run with a smaller quota than their settings give, because the disaster fills it.
 func reducesQuota(s harness.Scenario) bool { return hasCheck(s.Premises, check.QuotaWasExceeded{}) }
 
+// reducesQuota is also true for a scenario with its own small quota in system containers, whose settings come from their files.
+func (p *plan) reducesQuota() bool {
+	return reducesQuota(p.scenario) || (p.layout != nil && p.scenario.Given.Room > 0)
+}
+
 // checkQuota returns an error if the disaster fills the quota, and the cluster or the options prevent that.
 func (p *plan) checkQuota(o Options) error {
-	if !reducesQuota(p.scenario) {
+	if !p.reducesQuota() {
 		return nil
 	}
 	if p.traffic.Maintenance > 0 {
@@ -67,7 +68,7 @@ func (p *plan) quotaRoom(o Options) int64 {
 		keyBytes    = 100
 		probeBytes  = 160
 	)
-	if !reducesQuota(p.scenario) {
+	if !p.reducesQuota() {
 		return 0
 	}
 
@@ -84,7 +85,7 @@ func (p *plan) quotaRoom(o Options) int64 {
 // recordFullQuota records the alarms and the sizes of the databases that the recovery will find. It must follow the last run of
 // the backup job, which may free the space.
 func (d *drill) recordFullQuota(ctx context.Context) {
-	if !reducesQuota(d.scenario) {
+	if !d.plan.reducesQuota() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(detectDeadline))

@@ -129,8 +129,6 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	procedure, ok := s.Recover.(portable)
 	why := ""
 	switch {
-	case s.Given.Room > 0:
-		return errOwnQuota
 	case s.Recover != nil && !ok && !p.kind.manual:
 		why = "its documented procedure is not written for system containers"
 	case ok && p.layout.Auth != nil:
