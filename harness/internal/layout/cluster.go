@@ -188,6 +188,16 @@ func (m Member) FullName() string {
 	return m.Hostname
 }
 
+// ReadFile returns the content of one of the Files.
+func (m Member) ReadFile(name string) ([]byte, error) {
+	at := slices.IndexFunc(m.Files, func(f File) bool { return f.Path == usrMerged(name) })
+	if at < 0 {
+		return nil, fs.ErrNotExist
+	}
+	f, err := m.Files[at].Whole()
+	return f.Content, err
+}
+
 // File is a file of a host. It belongs to root.
 type File struct {
 	Path    string // absolute

@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
@@ -71,10 +72,17 @@ func (n *node) readPod(name string) error {
 	if err != nil {
 		return err
 	}
-	pod, err := staticpod.Parse(f.Content)
-	if err != nil && strings.Contains(err.Error(), "valueFrom") {
+	pod, err := staticpod.ParseOnHost(f.Content, func(name string) ([]byte, error) {
+		mounted, err := n.use(name)
+		return []byte(mounted.text()), err
+	})
+	switch {
+	case errors.Is(err, etcdstart.ErrUnknown):
+		return hint.Default(fmt.Errorf("%s: %w", n.cluster.place(f, f.lineOf("command")), err),
+			"the script may only set variables and read files in hostPath volumes; in the copied manifest, make etcd the command and add its settings")
+	case err != nil && strings.Contains(err.Error(), "valueFrom"):
 		return fmt.Errorf("%s: %w", n.placeOf("valueFrom"), err)
-	} else if err != nil {
+	case err != nil:
 		return n.cluster.yamlError(f, err)
 	}
 	n.runner = inPod{n}

@@ -105,7 +105,7 @@ func (in *inspection) addManifests(dir string) {
 	for _, path := range glob(dir + "/[^.]*") {
 		in.addConfiguration(path)
 		text, _ := readSmall(path) // Parse refuses an empty text
-		pod, err := staticpod.Parse(text)
+		pod, err := staticpod.ParseOnHost(text, in.readConfiguration)
 		if err != nil {
 			continue
 		}
@@ -115,12 +115,15 @@ func (in *inspection) addManifests(dir string) {
 	}
 }
 
+// readConfiguration adds a file with settings of etcd, and returns its content.
+func (in *inspection) readConfiguration(path string) ([]byte, error) {
+	in.addConfiguration(path)
+	return readSmall(path)
+}
+
 // addPod adds the files of an etcd in a container.
 func (in *inspection) addPod(pod staticpod.Pod) {
-	config, err := pod.Config(func(path string) ([]byte, error) {
-		in.addConfiguration(path)
-		return readSmall(path)
-	})
+	config, err := pod.Config(in.readConfiguration)
 	if err == nil {
 		in.addNamedBy(config, func(inside string) string {
 			onHost, _ := pod.OnHost(inside)

@@ -38,6 +38,9 @@ type exit struct {
 
 func (k *Kubelet) start() {
 	k.declared = declaredBy(k.applied) // the files that the manifest names may have changed
+	if pod := k.declared.pod; pod != nil && pod.Identity == k.wanted.Identity {
+		k.wanted = pod
+	}
 	k.publish(nil)
 	settings, _ := k.wanted.Config(readFile) // nil if invalid, which etcd will report
 	began := origin(&k.data, *k.wanted, settings)

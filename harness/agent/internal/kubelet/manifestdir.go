@@ -101,7 +101,7 @@ func declaredBy(files []manifestFile) (d declared) {
 		p := staticpod.Pod{}
 		err := f.err
 		if err == nil {
-			p, err = staticpod.Parse(f.text)
+			p, err = staticpod.ParseOnHost(f.text, readFile)
 		}
 		switch {
 		case errors.Is(err, staticpod.ErrNoEtcd):

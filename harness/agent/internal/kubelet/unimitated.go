@@ -13,7 +13,7 @@ import (
 // ignores. Each part is reported once.
 func (k *Kubelet) reportUnimitated() {
 	for _, f := range k.unreported {
-		for _, part := range staticpod.Unimitated(f.text) {
+		for _, part := range staticpod.Unimitated(f.text, readFile) {
 			part.File = k.config.ManifestDir + "/" + f.name
 			if !slices.Contains(k.reported, part) {
 				k.reported = append(k.reported, part)

@@ -79,7 +79,7 @@ func (r *review) summarizeIgnored() {
 		if at < 0 || r.cluster.Kubernetes != nil {
 			continue
 		}
-		for _, part := range staticpod.Unimitated(m.Files[at].Content) {
+		for _, part := range staticpod.Unimitated(m.Files[at].Content, m.ReadFile) {
 			parts = append(parts, part.Name)
 		}
 	}

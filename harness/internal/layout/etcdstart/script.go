@@ -31,7 +31,7 @@ var (
 	// skipped are the commands that change neither etcd's settings nor its data.
 	skipped = []string{"chmod", "mkdir", "sleep", "ulimit", "umask"}
 	// plainBuiltins are the other commands that Strict allows.
-	plainBuiltins = []string{":", "[", "echo", "exec", "exit", "false", "printf", "set", "shift", "test", "true", "unset", "wait"}
+	plainBuiltins = []string{".", ":", "[", "echo", "exec", "exit", "false", "printf", "set", "shift", "source", "test", "true", "unset", "wait"}
 )
 
 // scriptReader interprets one script, until it starts etcd or is replaced by another script.

@@ -13,8 +13,9 @@ import (
 
 // follow replaces the Pod's Argv and Env with those of the etcd process that its command starts. It uses Strict mode, because
 // the simulated kubelet starts etcd directly, without running the script.
-func (p *Pod) follow() error {
-	start, err := etcdstart.Follow(etcdconfig.Process{Args: p.Argv, Env: p.Env, Dir: p.Dir}, mountPoints(p.Mounts), etcdstart.Strict)
+func (p *Pod) follow(readFile ReadFile) error {
+	files := mountedFiles{mounts: p.Mounts, readFile: readFile}
+	start, err := etcdstart.Follow(etcdconfig.Process{Args: p.Argv, Env: p.Env, Dir: p.Dir}, files, etcdstart.Strict)
 	if err != nil {
 		return err
 	}
@@ -26,21 +27,35 @@ func (p *Pod) follow() error {
 	return nil
 }
 
-// mountPoints is a container as its manifest describes it: only the mount points are known to exist.
-type mountPoints []Mount
+// ReadFile reads a file of the Pod's host.
+type ReadFile func(name string) ([]byte, error)
 
-func (mountPoints) IsScript(string) bool { return false }
-
-func (mountPoints) Output([]string) (string, bool) { return "", true }
-
-func (mountPoints) Starts(etcdconfig.Process) {}
-
-func (mountPoints) ReadFile(name string) (string, error) {
-	return "", fmt.Errorf("it reads %s, %w", name, etcdstart.ErrUnknown)
+// mountedFiles is a container without its image: only the mount points and the host's files in them are known to exist.
+type mountedFiles struct {
+	mounts   []Mount
+	readFile ReadFile // nil: the host's files are unknown
 }
 
-func (mounts mountPoints) Stat(name string) (fs.FileInfo, error) {
-	for _, m := range mounts {
+func (mountedFiles) IsScript(string) bool { return false }
+
+func (mountedFiles) Output([]string) (string, bool) { return "", true }
+
+func (mountedFiles) Starts(etcdconfig.Process) {}
+
+func (f mountedFiles) ReadFile(name string) (string, error) {
+	onHost, mount := Pod{Mounts: f.mounts}.OnHost(name)
+	if mount == nil || f.readFile == nil {
+		return "", fmt.Errorf("it reads %s, %w", name, etcdstart.ErrUnknown)
+	}
+	text, err := f.readFile(onHost)
+	if err != nil {
+		return "", fmt.Errorf("it reads %s, %w: %w", name, etcdstart.ErrUnknown, err)
+	}
+	return string(text), nil
+}
+
+func (f mountedFiles) Stat(name string) (fs.FileInfo, error) {
+	for _, m := range f.mounts {
 		switch {
 		case m.Inside != path.Clean(name):
 		case strings.HasPrefix(m.Type, "File"), m.Type == "" && path.Ext(m.Inside) != "":
@@ -48,6 +63,9 @@ func (mounts mountPoints) Stat(name string) (fs.FileInfo, error) {
 		default:
 			return (&tar.Header{Typeflag: tar.TypeDir}).FileInfo(), nil
 		}
+	}
+	if text, err := f.ReadFile(name); err == nil {
+		return (&tar.Header{Size: int64(len(text))}).FileInfo(), nil
 	}
 	return nil, fmt.Errorf("it runs a test of %s, %w", name, etcdstart.ErrUnknown)
 }

@@ -21,7 +21,7 @@ func TestScriptsAreFollowedToEtcd(t *testing.T) {
 		`command: [sh, -c, "etcd --name=m1 & wait"]`:                                            "name=m1",
 		`command: [sh, -c, "rm -rf /var/lib/etcd; exec etcd --name=m1"]`:                        "error: it runs rm",
 		`command: [sh, -c, "exec etcd --name=$(hostname)"]`:                                     "error: it runs hostname",
-		`command: [sh, -c, ". /etc/default/etcd; exec etcd"]`:                                   "error: it runs .",
+		`command: [sh, -c, ". /etc/default/etcd; exec etcd"]`:                                   "error: it reads /etc/default/etcd",
 		`command: [sh, -c, "nice rm -rf /var/lib/etcd & exec etcd"]`:                            "error: it runs rm",
 		`command: [sh, -c, "[ -d /var/lib/etcd/member ] && exec etcd"]`:                         "error: it runs a test of /var/lib/etcd/member",
 		`command: [sh, -c, "echo etcd --name=m1"]`:                                              "error: the command does not start etcd",
@@ -30,7 +30,7 @@ func TestScriptsAreFollowedToEtcd(t *testing.T) {
 	} {
 		p, err := Parse(fmt.Appendf(nil, manifest, container))
 		if says, refused := strings.CutPrefix(want, "error: "); refused || err != nil {
-			if !refused || !errors.Is(err, ErrNoEtcd) || errors.Is(err, etcdstart.ErrUnknown) != strings.HasPrefix(says, "it runs") || !strings.Contains(err.Error(), says) {
+			if !refused || !errors.Is(err, ErrNoEtcd) || errors.Is(err, etcdstart.ErrUnknown) != strings.HasPrefix(says, "it ") || !strings.Contains(err.Error(), says) {
 				t.Errorf("%s: %v, want %s", container, err, want)
 			}
 			continue

@@ -106,7 +106,10 @@ var ErrNoEtcd = errors.New("none of its containers has etcd as its command")
 
 // Parse reads a static Pod manifest, and describes the first container that starts etcd. It rejects the common mistakes that a
 // kubelet rejects (pkg/kubelet/config/common.go). It ignores resources, security contexts and the image's content.
-func Parse(text []byte) (Pod, error) {
+func Parse(text []byte) (Pod, error) { return ParseOnHost(text, nil) }
+
+// ParseOnHost is like Parse, and also follows a script that reads files from its hostPath volumes.
+func ParseOnHost(text []byte, readFile ReadFile) (Pod, error) {
 	var m manifest
 	canonical, err := yaml.YAMLToJSON(text) // unlike yaml.Unmarshal, this does not coerce numbers to strings
 	if err == nil {
@@ -146,7 +149,7 @@ func Parse(text []byte) (Pod, error) {
 	for _, word := range slices.Concat(c.Command, c.Args) {
 		p.Argv = append(p.Argv, expand(word, variables))
 	}
-	if err := p.follow(); err != nil {
+	if err := p.follow(readFile); err != nil {
 		return p, fmt.Errorf("%w, and firedrill cannot analyze the script of %s: %w", ErrNoEtcd, c.Name, err)
 	}
 	p.HasLivenessProbe = c.LivenessProbe.isSet()

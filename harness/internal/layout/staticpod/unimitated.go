@@ -37,7 +37,7 @@ type fields = map[string]any
 
 // Unimitated returns the parts of a manifest that the simulated kubelet ignores. Their host, file and time are left unset. It
 // returns nil for a manifest that any kubelet would reject.
-func Unimitated(text []byte) []harness.ManifestPart {
+func Unimitated(text []byte, readFile ReadFile) []harness.ManifestPart {
 	var m manifest
 	var whole struct{ Spec fields }
 	canonical, err := yaml.YAMLToJSON(text)
@@ -46,7 +46,7 @@ func Unimitated(text []byte) []harness.ManifestPart {
 	}
 	found := ignored{pod: m.Metadata.Name, spec: whole.Spec}
 	etcd := slices.IndexFunc(m.Spec.Containers, func(c container) bool { return etcdstart.Likely(slices.Concat(c.Command, c.Args)) })
-	if _, err := Parse(text); errors.Is(err, ErrNoEtcd) { // also if a script only seems to start etcd
+	if _, err := ParseOnHost(text, readFile); errors.Is(err, ErrNoEtcd) { // also if a script only seems to start etcd
 		found.addOtherPod()
 	} else {
 		found.addEtcdPod(etcd)

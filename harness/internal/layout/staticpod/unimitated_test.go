@@ -39,7 +39,7 @@ func TestIgnoredPartsOfAManifestAreFound(t *testing.T) {
 		{"", etcd + "}, {name: without-image", ""},
 	} {
 		var got []string
-		for _, part := range Unimitated(podWith(c.spec, c.container)) {
+		for _, part := range Unimitated(podWith(c.spec, c.container), nil) {
 			text := strings.TrimSuffix(part.Name, " in the Pod p") + ":"
 			if part.Action != "" {
 				text += " acts"
@@ -56,7 +56,7 @@ func TestIgnoredPartsOfAManifestAreFound(t *testing.T) {
 }
 
 func TestOnlyAnotherCommandIsAnotherAction(t *testing.T) {
-	partOf := func(command string) harness.ManifestPart { return Unimitated(podWith("", "command: "+command))[0] }
+	partOf := func(command string) harness.ManifestPart { return Unimitated(podWith("", "command: "+command), nil)[0] }
 	was := partOf("[kube-apiserver, --a=1]")
 	if is := partOf("[kube-apiserver, --a=2]"); is.Content == was.Content || is.Action != was.Action {
 		t.Errorf("with another flag got %+v, want only another content than %+v", is, was)
@@ -68,10 +68,10 @@ func TestOnlyAnotherCommandIsAnotherAction(t *testing.T) {
 
 func TestOurOwnManifestIsImitatedUnlessItNamesAVersion(t *testing.T) {
 	ours := harness.Manifest("m1", []string{"name=m1"})
-	if got := Unimitated([]byte(ours)); got != nil {
+	if got := Unimitated([]byte(ours), nil); got != nil {
 		t.Errorf("got %+v, want no part", got)
 	}
-	got := Unimitated([]byte(strings.Replace(ours, "k8s.io/etcd", "k8s.io/etcd:3.5.21-0", 1)))
+	got := Unimitated([]byte(strings.Replace(ours, "k8s.io/etcd", "k8s.io/etcd:3.5.21-0", 1)), nil)
 	if !slices.ContainsFunc(got, func(p harness.ManifestPart) bool {
 		return p.Name == "the field image in the Pod etcd" && p.Action == ""
 	}) {
