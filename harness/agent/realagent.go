@@ -65,6 +65,9 @@ func runReal(of realhost.Boot) error {
 	if err := a.superviseReal(of); err != nil {
 		return err
 	}
+	if err := startDockerProxy(); err != nil {
+		return fmt.Errorf("start the proxy for Docker: %w", err)
+	}
 	if of.S3 != nil {
 		if err := buckets.Start(*of.S3); err != nil {
 			return err

@@ -121,7 +121,7 @@ func TestErrorsOfContainersNameFileAndLine(t *testing.T) {
 		"compose.yaml:4: the variable TAG is required":                                   compose("image: etcd:${TAG:?}"),
 		"compose.yaml:5: the volume v is not declared":                                   compose("image: etcd", "volumes: [v:/d]"),
 		"compose.yaml:5: the services extend each other":                                 compose("image: etcd", "extends: kv"),
-		"compose.yaml:8: Docker in a drill does not support cpus":                        compose(soundService, "deploy: {resources: {limits: {cpus: 1}}}"),
+		"compose.yaml:8: Docker in a drill does not support logging":                     compose(soundService, "logging: {driver: gelf}"),
 		"compose.yaml: line 5":                                                           compose("image: etcd", "image: etcd"),
 		"run:2: Docker in a drill does not support --pull":                               script("docker run -d --pull always" + soundFlags + "etcd"),
 		"compose.yaml:2: etcd's data is under ~":                                         compose(strings.Replace(soundService, "./", "~/", 1)),

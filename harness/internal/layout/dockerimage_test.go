@@ -116,13 +116,13 @@ func TestOrdinaryProjectsAreAccepted(t *testing.T) {
 func TestARefusalNamesEachObstacleOfAProject(t *testing.T) {
 	doubling := func(times int) string { return dotEnv + "A=x\n" + strings.Repeat("A=$A${A}\n", times) }
 	for files, wanted := range map[string][]string{
-		compose("image: bitnami/etcd:3.4", "cpus: 1"):                       {"your container engine lacks the image bitnami/etcd:3.4", "does not support cpus"},
-		compose("build: .", "container_name: etcd"):                         {"/srv/My.App/Dockerfile is not among the node's files"},
-		withVolume("/srv:/d", "depends_on: [a]") + "  a: {image: b}":        {"without the service a, but your container engine lacks the image b"},
-		compose("image: etcd"):                                              {"is not in a named volume"},
-		withVolume("~/d:/d", "cpus: 1", "pull_policy: always"):              {"does not support cpus", "does not support pull_policy", "under ~"},
-		withVolume("/srv:/d") + doubling(40):                                {".env:", "expands to more than 1 MiB"},
-		withVolume("/srv:/d") + doubling(19) + strings.Repeat("B=$A\n", 99): {".env:", "expand to more than 16 MiB"},
+		compose("image: bitnami/etcd:3.4", "logging: {driver: gelf}"):          {"your container engine lacks the image bitnami/etcd:3.4", "does not support logging"},
+		compose("build: .", "container_name: etcd"):                            {"/srv/My.App/Dockerfile is not among the node's files"},
+		withVolume("/srv:/d", "depends_on: [a]") + "  a: {image: b}":           {"without the service a, but your container engine lacks the image b"},
+		compose("image: etcd"):                                                 {"is not in a named volume"},
+		withVolume("~/d:/d", "logging: {driver: gelf}", "pull_policy: always"): {"does not support logging", "does not support pull_policy", "under ~"},
+		withVolume("/srv:/d") + doubling(40):                                   {".env:", "expands to more than 1 MiB"},
+		withVolume("/srv:/d") + doubling(19) + strings.Repeat("B=$A\n", 99):    {".env:", "expand to more than 16 MiB"},
 
 		withVolume("{type: volume, source: v, target: /d, volume: {subpath: etcd}}") + "volumes: {v: {}}":      {"do not support: subpath"},
 		compose(soundService, "command: etcd --config-file /c", "configs: [c]") + "configs: {c: {content: a}}": {"do not support: content"},

@@ -14,7 +14,7 @@ import (
 func (d *inDocker) checkKeys() error {
 	var obstacles []error
 	for _, word := range d.Unavailable {
-		err := fmt.Errorf("%s: Docker in a drill does not support %s, because the hosts cannot limit CPUs or reach other servers", d.placeOf(word), word)
+		err := fmt.Errorf("%s: Docker in a drill does not support %s, because the hosts cannot reach other servers", d.placeOf(word), word)
 		obstacles = append(obstacles, hint.Add(err, "remove %s from the copied file", word))
 	}
 	return errors.Join(obstacles...)

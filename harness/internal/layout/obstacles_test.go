@@ -9,7 +9,7 @@ import (
 
 func TestMistakesInTheSettingsDoNotEndADryRun(t *testing.T) {
 	g := NewWithT(t)
-	_, err := loadWith(t, new(fakeEngine), withVolume("/srv:/d", "cpus: 1")+`-- cluster.yaml --
+	_, err := loadWith(t, new(fakeEngine), withVolume("/srv:/d", "logging: {driver: gelf}")+`-- cluster.yaml --
 ssh-usr: admin
 ssh-port: none
 backup-job: {scrip: /a, file: /b}
@@ -21,7 +21,7 @@ hosts:
 	g.Expect(ok).To(BeTrue(), "got %v, want obstacles", err)
 
 	var want []any
-	for _, part := range []string{`:1: unknown key "ssh-usr"`, `:2: "none"`, `"scrip"`, `"file"`, `:6: "nowhere"`, `:4: "absent"`, "cpus"} {
+	for _, part := range []string{`:1: unknown key "ssh-usr"`, `:2: "none"`, `"scrip"`, `"file"`, `:6: "nowhere"`, `:4: "absent"`, "logging"} {
 		want = append(want, MatchError(ContainSubstring(part)))
 	}
 	g.Expect(found.List).To(HaveExactElements(want...))

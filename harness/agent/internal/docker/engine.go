@@ -21,7 +21,7 @@ import (
 var engine = http.Client{Transport: &http.Transport{
 	DisableKeepAlives: true,
 	DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", "/run/docker.sock")
+		return new(net.Dialer).DialContext(ctx, "unix", engineSocket)
 	},
 }}
 

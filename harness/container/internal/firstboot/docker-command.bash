@@ -1,5 +1,5 @@
 #!/bin/bash -p
-# This is docker and docker-compose on a host. It makes up for the registry and the terminal that a drill lacks.
+# This is docker and docker-compose on a host. It makes up for the registry, the terminal and the CPU controller that a drill lacks.
 program=/usr/libexec/docker/docker
 [[ ${0##*/} != docker-compose ]] || program=/usr/libexec/docker/cli-plugins/docker-compose
 args=("$@")
@@ -42,6 +42,18 @@ skip_build() {
     done
 }
 
+# ignore_cpu_limits sends the requests through the agent, which removes the limits that dockerd would refuse. If dockerd cannot
+# be reached, the command fails as usual.
+ignore_cpu_limits() {
+    local proxy=/run/firedrill/docker.sock
+    [[ -z $DOCKER_HOST ]] && /usr/libexec/docker/docker version >/dev/null 2>&1 || return
+    until [[ -e /run/firedrill/agent.sock ]]; do sleep 0.05; done # at boot, a unit may come before the agent
+    [[ ! -w $proxy ]] || export DOCKER_HOST=unix://$proxy
+}
+
+case "${0##*/} $* " in
+    *" --cpus"* | docker?compose*" up "* | docker?compose*" create "* | docker?compose*" run "*) ignore_cpu_limits ;;
+esac
 [[ "${0##*/} $* " != docker?compose* ]] || skip_build
 case "${0##*/} $* " in
     "docker pull "* | "docker image pull "*)

@@ -20,7 +20,7 @@ type Container struct {
 	Network             string   // "host" for the host's network
 	Restart             string   // its restart policy
 	External            []string // its networks that must exist already
-	Unavailable         []string // flags or keys that a drill cannot support: they limit CPUs, or need a registry or a log server
+	Unavailable         []string // flags or keys that a drill cannot support: they need a registry or a log server
 	Mounts              []Mount
 	Ports               []Port
 

@@ -21,7 +21,7 @@ func (by Caller) run(call shellscan.EngineCall) (Container, error) {
 		Network:  flags.Value("--net", "--network"),
 		Restart:  flags.Value("--restart"),
 	}
-	for _, flag := range []string{"--cpus", "--log-driver", "--pull"} {
+	for _, flag := range []string{"--log-driver", "--pull"} {
 		c.noteUnavailable(flag, flags.Value(flag))
 	}
 	if !slices.Contains([]string{"", "bridge", "default", "host", "none"}, c.Network) && !strings.ContainsAny(c.Network, ":=") {

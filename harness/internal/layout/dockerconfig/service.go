@@ -116,7 +116,7 @@ func (s *service) setKey(key string, value *yaml.Node, dir string) (err error) {
 		*texts[key] = ""
 	case texts[key] != nil:
 		*texts[key] = value.Value
-	case key == "cpus", key == "pull_policy":
+	case key == "pull_policy":
 		s.noteUnavailable(key, value.Value)
 	case key == "logging":
 		s.noteUnavailable(key, child(value, "driver").Value)
@@ -151,9 +151,6 @@ func (s *service) setBuild(section *yaml.Node, dir string) {
 }
 
 func (s *service) setDeploy(deploy *yaml.Node) {
-	if cpus := child(deploy, "resources", "limits", "cpus"); !cpus.IsZero() {
-		s.noteUnavailable("cpus", cpus.Value)
-	}
 	if condition := child(deploy, "restart_policy", "condition").Value; condition != "" {
 		s.deployPolicy = cmp.Or(map[string]string{"any": "always", "none": "no"}[condition], condition)
 	}
