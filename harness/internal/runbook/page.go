@@ -26,7 +26,7 @@ func (*Page) String() string { return "page" }
 func (p *Page) read(r *Runbook, c *layout.Cluster) (err error) {
 	o := page.Options{
 		Set: r.Options.Set, BareBlocks: r.Options.BareBlocks, FollowText: r.Options.FollowText, On: r.Options.On,
-		Variables: r.Variables(), SSHUser: c.SSHUser, Backup: newestBackup(c),
+		Variables: slices.Concat(r.Variables(), c.ProfileVariables()), SSHUser: c.SSHUser, Backup: newestBackup(c),
 		Sections: slices.DeleteFunc(append([]string{r.Options.Section}, r.Options.MoreSections...), func(s string) bool { return s == "" }),
 		Host:     func(name string) string { return c.HostNamed(strings.Fields(name)...) },
 	}

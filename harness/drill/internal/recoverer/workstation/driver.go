@@ -15,6 +15,8 @@ type driver interface {
 	// command returns the command that starts the runbook on a machine, without its arguments, and the environment variables
 	// for it.
 	command(at session) (argv, variables []string)
+	// setup returns the commands for sh that precede that command.
+	setup() string
 	// typist returns the unprivileged user who runs some of the lines on a host, or "" if root runs them all.
 	typist(host string) string
 	// run starts the runbook's shells, and sends them their commands.
@@ -78,6 +80,8 @@ func scriptDriver(rb *runbook.Runbook, script *runbook.Script) programDriver {
 func (d programDriver) files() map[string]string { return map[string]string{tracedFile: d.posix} }
 
 func (d programDriver) command(session) (argv, variables []string) { return d.argv, nil }
+
+func (programDriver) setup() string { return readProfile }
 
 func (programDriver) typist(string) string { return "" }
 

@@ -43,6 +43,9 @@ func (d pageDriver) command(at session) (argv, variables []string) {
 	return argv, variables
 }
 
+// setup leaves the profile to files/page, because not every shell of a Markdown runbook is a login.
+func (pageDriver) setup() string { return readSearchPath }
+
 func (pageDriver) release(s *shell) {
 	if s.awaitIdle() {
 		_, _ = fmt.Fprintln(s.replies) // the shell may have ended since

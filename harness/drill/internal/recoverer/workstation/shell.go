@@ -103,7 +103,7 @@ func (s *shell) exec(ctx context.Context, replies io.Reader) (code int, err erro
 		argv = append(argv, bastion.SocketVariable+"="+realhost.BastionSocket)
 	}
 	program, variables := s.runner.driver.command(session{host: s.host, login: s.login, user: s.user})
-	const enter = `. ` + environmentFile + `; command -v "$1" >/dev/null || { echo "the interpreter $1 is not installed on $(hostname)"; exit 127; }; cd "$0" && exec "$@"`
+	enter := s.runner.driver.setup() + `; . ` + environmentFile + `; command -v "$1" >/dev/null || { echo "the interpreter $1 is not installed on $(hostname)"; exit 127; }; cd "$0" && exec "$@"`
 	argv = slices.Concat(argv, variables, []string{"sh", "-c", enter, rb.WorkdirOn(s.host)}, program, rb.Options.Args)
 
 	running, kill := context.WithCancel(context.WithoutCancel(ctx))
