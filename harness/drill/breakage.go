@@ -67,8 +67,9 @@ func (d *drill) explainFailure(ctx context.Context, doing string, err error) err
 }
 
 const (
-	etcdHint = "the lines above are from etcd's log; check --etcd-arg, --etcd-version, --etcd-bin and --image"
-	diskHint = "free some disk space, or move the evidence with --out DIR and the process runtime's hosts with TMPDIR"
+	etcdHint     = "the lines above are from etcd's log; check --etcd-arg, --etcd-version, --etcd-bin and --image"
+	obstacleHint = "if that unit or health check needs something that only your nodes have, change it in the cluster's directory"
+	diskHint     = "free some disk space, or move the evidence with --out DIR and the process runtime's hosts with TMPDIR"
 )
 
 // boot creates the cluster.
@@ -82,13 +83,38 @@ func (d *drill) boot(ctx context.Context) error {
 	return nil
 }
 
-// explainBoot adds the end of etcd's logs to the error of a cluster that does not come up.
+// explainBoot adds what the hosts wait for, and the end of etcd's logs, to the error of a cluster that does not come up.
 func (d *drill) explainBoot(ctx context.Context, err error) error {
-	timedOut := err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded)
-	if errors.Is(err, bootstrap.ErrNoStart) || timedOut {
-		return hint.Default(errors.Join(err, d.lastLines(ctx, d.site.Cluster.Initial...)), cmp.Or(d.plan.startHint, etcdHint))
+	timedOut := errors.Is(context.Cause(ctx), context.DeadlineExceeded)
+	if err == nil || (ctx.Err() != nil && !timedOut) {
+		return err
 	}
-	return err
+
+	advice := ""
+	var lastLines error
+	if errors.Is(err, bootstrap.ErrNoStart) || timedOut {
+		advice = cmp.Or(d.plan.startHint, etcdHint)
+		lastLines = d.lastLines(ctx, d.site.Cluster.Initial...)
+	}
+	obstacles := d.startObstacles(ctx)
+	if obstacles != nil {
+		advice = obstacleHint
+	}
+	return hint.Default(errors.Join(err, obstacles, lastLines), advice)
+}
+
+// startObstacles returns what holds up the start of the hosts, or nil. ctx may have ended.
+func (d *drill) startObstacles(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), journalDeadline)
+	defer cancel()
+
+	var errs []error
+	for _, h := range d.site.Hosts.WithOthers() {
+		for _, obstacle := range d.site.Provider.StartObstacles(ctx, h) {
+			errs = append(errs, errors.New(obstacle))
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // endIfOverloaded checks whether err is a timeout caused by overload of this machine. If so, it ends the drill and returns the

@@ -252,10 +252,11 @@ func (p *plan) applications() []layout.Application {
 	return p.layout.Applications
 }
 
-// timeForServices returns the additional time for the first start of a Compose project, whose services may wait for health checks.
+// timeForServices returns the additional time for the first start of a Compose project, whose services may wait for health checks,
+// or of a unit that waits for others.
 func (p *plan) timeForServices() time.Duration {
 	hasServices := func(m layout.Member) bool {
-		return m.DockerStart != "" || (m.Container != nil && m.Container.Siblings != nil)
+		return m.DockerStart != "" || m.Prerequisites != nil || (m.Container != nil && m.Container.Siblings != nil)
 	}
 	if p.layout != nil && slices.ContainsFunc(p.layout.Hosts(), hasServices) {
 		return 3 * time.Minute

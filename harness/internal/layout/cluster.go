@@ -130,6 +130,8 @@ type Member struct {
 	BindTargets []string
 	// StandIns lists the node's units, such as kubelet.service, that are replaced with stubs that do nothing.
 	StandIns []string
+	// Prerequisites lists the units that start with etcd's unit, except those that every host has.
+	Prerequisites []string
 	// Services has the node's other units that run all the time.
 	Services []Service
 	Idle     []string // the rest of its services, which the drill does not start

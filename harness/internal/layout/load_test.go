@@ -237,7 +237,7 @@ RequiresMountsFor=/data
 [Unit]
 Wants=etcd.service`))
 	notes := load(t, "c", 0).Notes
-	want := []string{":6: /opt/register is not", ":8: vault.service is not", ":9: a drill's hosts cannot mount", ":10: a drill's hosts cannot start the mount unit", "kv.target:2: only this line"}
+	want := []string{":6: /opt/register is not", "kv.target:2: only this line"}
 	for _, text := range want {
 		if len(notes) != len(want) || !strings.Contains(strings.Join(notes, "\n"), text) {
 			t.Errorf("want %q among %d notes, got %q", text, len(want), notes)

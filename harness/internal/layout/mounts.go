@@ -225,17 +225,19 @@ func (n *node) isUnitOfMountPoint(f File) bool {
 	return unit != nil && slices.Contains(n.MountPaths(), pathOfMountUnit(unit[1]))
 }
 
-// noteRequiredMounts notes what a line with RequiresMountsFor= does in a drill, unless the host has the mount points.
+// noteRequiredMounts adds the mount units of a line with RequiresMountsFor= to Prerequisites, and notes a path that has no
+// known mount point.
 func (n *node) noteRequiredMounts(a assignment) {
 	value, _ := n.expandSpecifiers(a.value) // a path with an unknown specifier matches no mount point
 	for dir := range strings.FieldsSeq(value) {
 		dir = path.Clean(strings.Trim(dir, `"'`))
-		isLacking := func(p MountPoint) bool { return p.Contains(dir) && !slices.Contains(n.MountPaths(), p.Path) }
+		for _, p := range n.unitMounts() {
+			if p.Contains(dir) && !slices.Contains(n.MountPaths(), p.Path) {
+				n.Prerequisites = append(n.Prerequisites, path.Base(p.Source))
+			}
+		}
 		isMounted := slices.ContainsFunc(n.MountPoints, func(p MountPoint) bool { return p.Contains(dir) })
-		switch {
-		case slices.ContainsFunc(n.unitMounts(), isLacking):
-			n.notes = append(n.notes, fmt.Sprintf("%s: a drill's hosts cannot start the mount unit for %s, so etcd does not start", a.place, dir))
-		case !isMounted && n.KeepsDataIn(MountPoint{Path: dir}):
+		if !isMounted && n.KeepsDataIn(MountPoint{Path: dir}) {
 			n.notes = append(n.notes, fmt.Sprintf("%s: this line does not say that %s is a mount point; if it is one, copy /etc/fstab, or set system.mounts in %s",
 				a.place, dir, settingsFile))
 		}

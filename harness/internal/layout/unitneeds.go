@@ -27,7 +27,7 @@ var sandboxing = lazyregexp.New(`^(Private\w+|Protect\w+|(ReadOnly|Inaccessible)
 
 const missing = "%s is not among the copied files, so etcd does not start unless the host image provides it"
 
-// checkNeeds rejects a unit that cannot be enabled. It adds a note for each dependency that neither the user's files nor Debian
+// checkNeeds rejects a unit that cannot be enabled. It adds a note for each program that neither the user's files nor Debian
 // provide.
 func (n *node) checkNeeds() error {
 	note := func(a assignment, format string, args ...any) {
@@ -38,7 +38,6 @@ func (n *node) checkNeeds() error {
 	}
 	n.notePrefixes()
 	s := n.service
-	other := n.scratch()
 	for _, key := range slices.Sorted(maps.Keys(s)) {
 		switch line := s.last(key).onHost + ": " + key + "=" + s.last(key).value; {
 		case privileged.MatchString(key):
@@ -47,17 +46,7 @@ func (n *node) checkNeeds() error {
 			n.Sandboxing = append(n.Sandboxing, line)
 		}
 	}
-	for _, a := range slices.Concat(s["[Unit]Requires"], s["[Unit]BindsTo"]) {
-		for unit := range strings.FieldsSeq(a.value) {
-			if strings.HasSuffix(unit, ".mount") {
-				if !slices.Contains(n.MountPaths(), pathOfMountUnit(unit)) {
-					note(a, "a drill's hosts cannot mount %s, so etcd does not start", unit)
-				}
-			} else if _, err := other.readService(unit); err != nil && !debianUnit.MatchString(unit) && !n.getsWithDocker(inUnitDirs(unit)[0]) {
-				note(a, missing, unit)
-			}
-		}
-	}
+	n.findPrerequisites()
 	for _, a := range s["[Unit]RequiresMountsFor"] {
 		n.noteRequiredMounts(a)
 	}
@@ -77,6 +66,20 @@ func (n *node) checkNeeds() error {
 	return hint.Add(fmt.Errorf("%s: %s cannot be enabled, because it has no WantedBy= in an [Install] section",
 		n.cluster.place(n.sources[0], n.sources[0].lineOf("[Install]")), n.Unit),
 		"a drill requires etcd to start at boot: add [Install] with WantedBy=multi-user.target, in the unit or in a drop-in")
+}
+
+// findPrerequisites adds the dependencies of etcd's unit to Prerequisites.
+func (n *node) findPrerequisites() {
+	for _, key := range []string{"Requires", "BindsTo", "Requisite", "Wants"} {
+		for _, a := range n.service["[Unit]"+key] {
+			for unit := range strings.FieldsSeq(a.value) {
+				isMounted := strings.HasSuffix(unit, ".mount") && slices.Contains(n.MountPaths(), pathOfMountUnit(unit))
+				if !isMounted && !debianUnit.MatchString(unit) && !n.getsWithDocker(inUnitDirs(unit)[0]) {
+					n.Prerequisites = append(n.Prerequisites, unit)
+				}
+			}
+		}
+	}
 }
 
 // stoppingEngine returns the program by which a unit's command stops or removes a container, or "".

@@ -36,6 +36,7 @@ type container struct {
 	State struct {
 		Running, Restarting, Paused bool // a container that waits for its restart is Running too
 		Error                       string
+		Health                      struct{ Status string }
 	}
 	MountPoints          map[string]struct{ Type, Name, Source string }
 	RestartCount         int // restarts since the last explicit start

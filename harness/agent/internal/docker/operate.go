@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -43,14 +44,17 @@ func (w *Watcher) StartEtcd(ctx context.Context) error {
 	start.Env = append(start.Environ(), "HOME=/root") // before Dir is set, because Environ would then add PWD
 	start.Dir = "/"
 	if out, err := start.CombinedOutput(); err != nil {
-		return startError(w.declared, err, string(out))
+		return startError(w.declared, err, string(out), readContainers())
 	}
 	return nil
 }
 
 // startError describes the failure of the user's start command.
-func startError(c *layout.Container, err error, output string) error {
+func startError(c *layout.Container, err error, output string, containers []container) error {
 	err = fmt.Errorf("start the containers of %s: %w: %s", c.Source, err, password.Mask(words.LastLine(output)))
+	if slices.ContainsFunc(containers, func(c container) bool { return c.State.Running && c.State.Health.Status == "unhealthy" }) {
+		return err // the drill names the health check
+	}
 	if c.PartialStart != "" {
 		return hint.Add(err, "only Compose's `up` ran, because a service cannot start; pass --dry-run to see which service")
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 func TestAFailedStartHasAHintAndNoPassword(t *testing.T) {
-	got := startError(&layout.Container{Source: "start.sh"}, errors.New("exit status 1"), "+ etcdctl --user root:hunter22 get a\n").Error()
+	got := startError(&layout.Container{Source: "start.sh"}, errors.New("exit status 1"), "+ etcdctl --user root:hunter22 get a\n", nil).Error()
 	if !strings.Contains(got, "root:*** get a") || !strings.Contains(got, "need the network") {
 		t.Errorf("got %q, want the masked command and a hint about the network", got)
 	}

@@ -15,7 +15,14 @@ func (r *review) summarizeServices(ctx context.Context) {
 	var services []layout.Service
 	for _, m := range r.cluster.Hosts() {
 		services = append(services, m.Services...)
-		idle = append(idle, m.Idle...)
+		for _, unit := range m.Idle {
+			if !slices.Contains(m.Prerequisites, unit) {
+				idle = append(idle, unit)
+			}
+		}
+		for _, unit := range m.Prerequisites {
+			standIns = append(standIns, unit+", if it keeps etcd from starting")
+		}
 		for _, unit := range m.StandIns {
 			standIns = append(standIns, unit+", because the hosts run no containers")
 		}

@@ -86,6 +86,8 @@ type Inspector interface {
 	InspectCopies(ctx context.Context, kept []harness.KeptBackup)
 	// TryBackup runs the backup job once more. serving names a host whose member is known to serve requests.
 	TryBackup(ctx context.Context, hosts []harness.Host, serving string) (*harness.Backup, error)
+	// StartObstacles names the units and the health checks that hold up a host's start.
+	StartObstacles(ctx context.Context, h harness.Host) []string
 	// Journal returns the last lines that the supervisor has logged for etcd, "" if there are none.
 	Journal(ctx context.Context, host string, lines int) string
 }

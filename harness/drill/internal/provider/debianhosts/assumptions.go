@@ -50,6 +50,9 @@ func (p *Provider) recordStubs(ctx context.Context) error {
 	for _, h := range p.site.Hosts.WithOthers() {
 		m := p.layoutOf(h.Name())
 		stubs = append(stubs, m.StandIns...)
+		for _, change := range p.unitChangesOn(h.Name()) {
+			p.site.Recorder.AddAssumption("%s", change.assumed)
+		}
 		if len(m.Services) == 0 {
 			continue
 		}

@@ -89,7 +89,7 @@ func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 	if err := p.nodes.SetUp(ctx, h); err != nil || !p.site.Recorder.Marked(harness.Booted) {
 		return err
 	}
-	return p.installServices(ctx, h)
+	return p.installUnitsOfLostHost(ctx, h)
 }
 
 // issueToOther gives a host without etcd the certificates of a client.

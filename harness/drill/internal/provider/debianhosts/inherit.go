@@ -15,6 +15,9 @@ func (p *Provider) Inherit(from site.Provider) {
 	for unit, failed := range former.failedUnits.Range {
 		p.failedUnits.Store(unit, failed)
 	}
+	for host, changes := range former.unitChanges.Range {
+		p.unitChanges.Store(host, changes)
+	}
 	p.maskAdmins()
 	if job, ok := p.backups.(*userjob.Job); ok {
 		job.Inherit(former.backups.(*userjob.Job))

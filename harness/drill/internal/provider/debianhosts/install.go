@@ -119,7 +119,7 @@ func (p *Provider) Workstation(ctx context.Context) (realhost.Host, error) {
 // StartFounders starts the initial members concurrently, because a unit of Type=notify waits for a quorum.
 func (p *Provider) StartFounders(ctx context.Context, founders []string, start func(context.Context, string) error) error {
 	return parallel.Do(founders, func(host string) error {
-		if err := start(ctx, host); err != nil {
+		if err := p.startWithStubs(ctx, host, start); err != nil {
 			return err
 		}
 		return p.confirmContainer(ctx, host)

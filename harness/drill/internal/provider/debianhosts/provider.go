@@ -28,6 +28,7 @@ type Provider struct {
 	workstationUp func(context.Context) error // nil before Install
 	replaced      func(context.Context) error // waits for the hosts that replace lost ones; nil before AfterStrike
 	failedUnits   sync.Map                    // has each hostUnit that did not stay up
+	unitChanges   sync.Map                    // has a []unitChange by host
 	nftWorks      atomic.Bool
 
 	mu         sync.Mutex

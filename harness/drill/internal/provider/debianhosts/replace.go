@@ -77,7 +77,7 @@ func (p *Provider) provisionEmpty(ctx context.Context, name string) error {
 		return err
 	}
 	p.site.Recorder.Say(harness.DrillEvent, name, "a new machine is up: it has the software, but no etcd configuration, certificates or backups")
-	return p.installServices(ctx, h)
+	return p.installUnitsOfLostHost(ctx, h)
 }
 
 // recordMissingFiles records the configuration files and certificates that the recovery has not put on the empty machines.

@@ -42,3 +42,6 @@ esac; done`
 func (*Provider) Workstation(context.Context) (realhost.Host, error) {
 	return nil, site.ErrNoWorkstation
 }
+
+// StartObstacles returns nil, because these hosts have neither units nor health checks.
+func (*Provider) StartObstacles(context.Context, harness.Host) []string { return nil }
