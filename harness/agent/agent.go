@@ -246,6 +246,8 @@ func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code in
 		err = a.supervisor.StartEtcd(ctx)
 	case verbStopEtcd:
 		err = a.supervisor.StopEtcd(ctx)
+	case verbForgetStarts:
+		a.history.ForgetStarts()
 	case verbEtcd:
 		if lazy, ok := a.supervisor.(refresher); ok {
 			lazy.Refresh(ctx)

@@ -25,6 +25,12 @@ func (h realHost) StopEtcd(ctx context.Context) error {
 	return err
 }
 
+// ForgetStarts resets the counts of etcd's starts and exits.
+func (h realHost) ForgetStarts(ctx context.Context) error {
+	_, err := h.ask(ctx, "reset the count of starts on", request{Verb: verbForgetStarts}, harness.Streams{})
+	return err
+}
+
 func (h realHost) EtcdRuns() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -52,6 +52,7 @@ const (
 	verbLog          verb = "log"
 	verbStartEtcd    verb = "start-etcd"
 	verbStopEtcd     verb = "stop-etcd"
+	verbForgetStarts verb = "forget-starts"
 	verbDial         verb = "dial" // a line with an error, or an empty one and then the connection's bytes
 )
 

@@ -74,6 +74,7 @@ const (
 
 // boot creates the cluster.
 func (d *drill) boot(ctx context.Context) error {
+	d.addChecksOfAdoptedAuth()
 	if err := d.bootstrap.Boot(ctx); err != nil {
 		return d.explainBoot(ctx, err)
 	}
@@ -225,7 +226,7 @@ func (d *drill) isHarnessFault(host string) bool {
 
 // abortOnCrashLoop ends the drill if etcd keeps exiting on a host while that is the harness's fault.
 func (d *drill) abortOnCrashLoop(host string, exit harness.EtcdExit) {
-	if exit.Asked || !d.isHarnessFault(host) {
+	if exit.Asked || d.bootstrap.RunsEntrypoints() || !d.isHarnessFault(host) {
 		return
 	}
 

@@ -247,9 +247,8 @@ func (c *checks) addForTeam() {
 // adaptToRealHosts adjusts the checks' parameters for system containers, and adds checks of authentication if the cluster uses
 // it. members are the hosts that must be members, unless the user expects others.
 func (c *checks) adaptToRealHosts(cluster *layout.Cluster, members harness.Selector) {
-	if cluster.Auth != nil && !hasCheck(c.promises, check.ProcedureRefused{}) {
-		c.promises = append(c.promises, check.UsersBind{})
-		c.hazards = append(c.hazards, check.OldTokensWork{})
+	if cluster.Auth != nil {
+		c.addForAuth()
 	}
 
 	for i, promise := range c.promises {
@@ -261,6 +260,22 @@ func (c *checks) adaptToRealHosts(cluster *layout.Cluster, members harness.Selec
 				c.promises[i] = check.MembersAre{Who: members}
 			}
 		}
+	}
+}
+
+func (c *checks) addForAuth() {
+	if !hasCheck(c.promises, check.ProcedureRefused{}) {
+		c.promises = append(c.promises, check.UsersBind{})
+		c.hazards = append(c.hazards, check.OldTokensWork{})
+	}
+}
+
+// addChecksOfAdoptedAuth adds the checks of authentication if the plan has none, but an entrypoint has enabled it.
+func (d *drill) addChecksOfAdoptedAuth() {
+	if d.site.Cluster.Given.Auth && !d.scenario.Given.Auth {
+		c := checksOf(&d.scenario)
+		c.addForAuth()
+		c.assignTo(&d.scenario)
 	}
 }
 

@@ -26,6 +26,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 
 	parts := []part{
 		provision,
+		{"run the entrypoints", hostsDeadline, d.bootstrap.RunEntrypoints},
 		{"preload", preloadDeadline + d.timeForCopies(), d.bootstrap.Preload},
 		{"boot the cluster", bootDeadline + d.plan.timeForServices(), d.boot},
 		{"wait for the applications", 0, d.eachApplication(application.start)},
@@ -49,7 +50,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		}
 	}
 	if d.occurrence == harness.SecondTime {
-		parts = slices.Replace(parts, 0, 3, part{"take over the recovered cluster", preloadDeadline, d.takeOver})
+		parts = slices.Replace(parts, 0, 4, part{"take over the recovered cluster", preloadDeadline, d.takeOver})
 	}
 
 	return slices.Concat(parts, []part{

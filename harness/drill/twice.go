@@ -70,6 +70,7 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 func (d *drill) takeOver(ctx context.Context) error {
 	d.recorder.Say(harness.DrillEvent, "", "repeating the disaster on the hosts as the first recovery left them")
 	d.site.Hosts.Follow()
+	d.addChecksOfAdoptedAuth()
 	if err := d.site.Hosts.Everywhere(ctx, heal); err != nil {
 		return err
 	}

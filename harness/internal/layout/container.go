@@ -47,6 +47,8 @@ type Container struct {
 	Image *ImageConfig
 	// Launch is nil unless a program of the image gives etcd its settings.
 	Launch *Launch
+	// HasEntrypoint means that the container runs another program before etcd.
+	HasEntrypoint bool
 	// Provisional means that etcd's settings are assumed, because they depend on an image that was not read.
 	Provisional bool
 	// Unpublished is etcd's client port in the container, if that port is not published at the advertised URL. The agent then

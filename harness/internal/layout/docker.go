@@ -148,6 +148,8 @@ func (d *inDocker) adopt() error {
 	n.Image = d.Image
 	source, _ := d.definition()
 	n.Container = &Container{Name: d.Name, Source: source.Path, Images: n.created.started, Image: d.image, Launch: d.launch, Provisional: d.provisional}
+	argv := slices.Concat(d.Entrypoint, d.Command)
+	n.Container.HasEntrypoint = len(argv) > 0 && !etcdstart.IsEtcd(argv[0])
 	n.Container.Networks = slices.DeleteFunc(slices.Clone(d.External), func(name string) bool { return slices.Contains(n.created.networks, name) })
 	if d.Service != "" {
 		n.Container.Compose = &ComposeService{Project: d.Project, Service: d.Service}

@@ -67,6 +67,15 @@ func (h *History) add(event *harness.HostEvent) {
 	h.changed = make(chan struct{})
 }
 
+// ForgetStarts resets the counts of starts and exits.
+func (h *History) ForgetStarts() {
+	h.Record(func(st *harness.EtcdState) {
+		st.Starts = 0
+		st.Exits = 0
+		st.LastExit = nil
+	}, nil)
+}
+
 // Latest returns the status, and a channel that is closed when it changes.
 func (h *History) Latest() (status Status, changed <-chan struct{}) {
 	h.mu.Lock()

@@ -85,6 +85,7 @@ var commands = map[string]command{
 
 	"firedrill-age":    ageMember,
 	"firedrill-damage": damageFile,
+	"firedrill-merge":  mergeIntoMember,
 }
 
 // fromURoot adapts a command of u-root.

@@ -15,7 +15,7 @@ func (c *Cluster) ageCommands() string {
 	if !c.Plan.Aged {
 		return ""
 	}
-	if c.Plan.From != "" && c.Plan.Info == nil {
+	if c.Plan.isUsersSnapshot() {
 		return `firedrill-age log "$data/preload/member"` // a user's snapshot has its real history
 	}
 	return `firedrill-age all "$data/preload/member"`

@@ -3,11 +3,13 @@ package bootstrap
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"slices"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -49,8 +51,8 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 	prefix := c.Site.Recorder.Evidence().TrafficPrefix + "app/"
 	admins := map[string]string{site.Root: ""}
 	maps.Copy(admins, c.Site.Cluster.Admins)
-	appUser := "app" // also the name of its role
-	if _, taken := admins[appUser]; taken {
+	appUser := "app"                                          // also the name of its role
+	if _, taken := admins[appUser]; taken || c.first != nil { // an entrypoint may have created it
 		appUser = "firedrill-app"
 	}
 	c.app = &app{user: observe.User{Name: appUser, Password: rand.Text(), Prefix: prefix, Elsewhere: c.Site.Recorder.Evidence().TrafficPrefix + "others"}}
@@ -88,7 +90,7 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 // addAdmins adds users with the role root.
 func addAdmins(ctx context.Context, c *clientv3.Client, passwords map[string]string) error {
 	for user, password := range passwords {
-		if _, err := c.UserAddWithOptions(ctx, user, password, &clientv3.UserAddOptions{NoPassword: password == ""}); err != nil {
+		if err := addUser(ctx, c, user, password); err != nil {
 			return fmt.Errorf("add the user %s: %w", user, err)
 		}
 		if _, err := c.UserGrantRole(ctx, user, site.Root); err != nil {
@@ -96,6 +98,22 @@ func addAdmins(ctx context.Context, c *clientv3.Client, passwords map[string]str
 		}
 	}
 	return nil
+}
+
+// addUser adds a user. One that an entrypoint has created keeps its password, unless another is given.
+func addUser(ctx context.Context, c *clientv3.Client, user, password string) error {
+	_, err := c.UserAddWithOptions(ctx, user, password, &clientv3.UserAddOptions{NoPassword: password == ""})
+	if !errors.Is(err, rpctypes.ErrUserAlreadyExist) {
+		return err
+	}
+	if password == "" {
+		return nil
+	}
+	if _, err := c.Authenticate(ctx, user, password); err == nil {
+		return nil // a change would end the user's sessions
+	}
+	_, err = c.UserChangePassword(ctx, user, password)
+	return err
 }
 
 // growLog adds entries to the Raft log without changing any data, by repeatedly deleting a key that does not exist.

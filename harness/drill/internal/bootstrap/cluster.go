@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
@@ -22,6 +23,11 @@ type Cluster struct {
 
 	app       *app  // nil: the cluster has no authentication, or none yet
 	preloaded int64 // the size of the initial data in bytes; SetQuota sets it
+
+	runsEntrypoints atomic.Bool
+	wasStarted      bool             // etcd has run on an empty volume
+	first           *site.FirstStart // nil: no entrypoint has set etcd up
+	ownHash         []byte           // of the password of site.OwnUser, the same for all members
 }
 
 // founders returns the hosts that the cluster is created on. Others are added to it.

@@ -31,8 +31,10 @@ type Preload struct {
 	Aged      bool          // simulate a long-running cluster: see package ageing
 }
 
-// Preload restores the same snapshot on every founding host, if the user asked for initial data, Plan.Aged is set, or etcd
-// cannot create its write-ahead log.
+func (p Preload) isUsersSnapshot() bool { return p.From != "" && p.Info == nil }
+
+// Preload restores the same snapshot on every founding host, if the user asked for initial data, Plan.Aged is set, an
+// entrypoint has run, or etcd cannot create its write-ahead log.
 func (c *Cluster) Preload(ctx context.Context) (err error) {
 	path, info, err := c.file(ctx)
 	if err != nil || path == "" {
@@ -79,7 +81,11 @@ func (c *Cluster) restore(ctx context.Context, h harness.Host) error {
 	for _, name := range []string{"name", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-token"} {
 		member += " --" + name + " " + words.Quote(etcdconfig.Of(flags).Get(name))
 	}
-	out, err := h.Run(ctx, fmt.Sprintf(restoreScript, words.Quote(at.Dir), words.Quote(at.WAL), hosts.Etcdutl(), member, c.ageCommands()))
+	merge, err := c.uploadFirstStart(ctx, h)
+	if err != nil {
+		return err
+	}
+	out, err := h.Run(ctx, fmt.Sprintf(restoreScript, words.Quote(at.Dir), words.Quote(at.WAL), hosts.Etcdutl(), member, merge+c.ageCommands()))
 	if err != nil {
 		return err
 	}
@@ -162,7 +168,7 @@ func (c *Cluster) file(ctx context.Context) (string, dataset.Info, error) {
 		return c.Plan.From, info, err
 	}
 	needsLog := slices.ContainsFunc(c.founders(), func(host string) bool { return c.Site.Provider.Member(host).LogIsMountPoint })
-	if c.Plan.Generated.Keys == 0 && !c.Plan.Aged && !needsLog {
+	if c.Plan.Generated.Keys == 0 && !c.Plan.Aged && !needsLog && !c.wasStarted {
 		return "", dataset.Info{}, nil
 	}
 	path := c.snapshotFile()

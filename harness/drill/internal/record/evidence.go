@@ -100,6 +100,14 @@ func (r *Recorder) AddHostEvent(e harness.HostEvent, at time.Duration) {
 	})
 }
 
+// ForgetStarts drops the starts and exits so far, because they belong to a cluster that only prepared the drill's own.
+func (r *Recorder) ForgetStarts() {
+	r.update(func(ev *harness.Evidence) {
+		ev.Starts = ev.Starts[:0:0]
+		ev.Exits = ev.Exits[:0:0]
+	})
+}
+
 // SetPreloaded records the keys that the cluster has before its clients come.
 func (r *Recorder) SetPreloaded(keys *harness.Dataset) {
 	r.update(func(ev *harness.Evidence) { ev.DatasetBefore = keys })

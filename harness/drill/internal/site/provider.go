@@ -47,6 +47,9 @@ type Installer interface {
 	Certify(ctx context.Context, h harness.Host) error
 	// Install completes the setup of the initial hosts, once all of them are up.
 	Install(ctx context.Context, rack harness.Rack) (Installation, error)
+	// RunEntrypoints starts etcd's containers on empty volumes, stops them, and removes their data. It returns nil if they have no
+	// entrypoint, or need data to start.
+	RunEntrypoints(ctx context.Context, start func(ctx context.Context, host string) error) (*FirstStart, error)
 	// StartFounders calls start for the hosts that found the cluster, in the order that their supervisor needs.
 	StartFounders(ctx context.Context, founders []string, start func(ctx context.Context, host string) error) error
 	// FinishBirth is called when the cluster first serves requests. Later starts of etcd omit the flags in Member.Birth.
@@ -118,6 +121,12 @@ type Installation struct {
 	TLS           harness.TLSFiles  // the certificates for the drill's own etcdctl on a host
 	Known         map[string]string // template values for the steps of a procedure
 	OtherMachines []string          // names of additional machines, such as the workstation
+}
+
+// FirstStart is what the entrypoints of etcd's containers have set up in a new cluster.
+type FirstStart struct {
+	Database []byte // the file member/snap/db
+	Auth     bool   // they have enabled authentication
 }
 
 // Recovery describes the recovery for which a Provider prepares the hosts.

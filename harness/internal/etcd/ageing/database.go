@@ -47,7 +47,7 @@ func markApplied(members *raftpb.ConfState) change {
 }
 
 // update changes a member's database in one transaction. It uses bbolt, because etcd's backend exits at a failed write.
-// Call it only once, because bbolt reads every page when it opens a database without a stored freelist.
+// Call it rarely, because bbolt reads every page when it opens a database without a stored freelist.
 func update(memberDir string, changes []change) error {
 	path := filepath.Join(memberDir, "snap", "db")
 	db, err := bolt.Open(path, 0o600, &bolt.Options{Timeout: time.Second, NoFreelistSync: true})

@@ -17,12 +17,18 @@ func Start(ctx context.Context, h harness.Host, flags []string, changes ...strin
 	if !ok {
 		return h.Upload(ctx, harness.ManifestPath, 0o600, strings.NewReader(harness.Manifest(h.Name(), harness.ChangeFlags(flags, changes...))))
 	}
-	if len(changes) > 0 {
-		if err := h.Upload(ctx, realhost.OverridesPath, 0o644, strings.NewReader(strings.Join(changes, "\n")+"\n")); err != nil {
-			return err
-		}
+	if err := Override(ctx, h, changes); err != nil {
+		return err
 	}
 	return host.StartEtcd(ctx)
+}
+
+// Override changes the settings of each etcd that starts in a system container, until it reboots or Restore is called.
+func Override(ctx context.Context, h harness.Host, changes []string) error {
+	if len(changes) == 0 {
+		return nil
+	}
+	return h.Upload(ctx, realhost.OverridesPath, 0o644, strings.NewReader(strings.Join(changes, "\n")+"\n"))
 }
 
 // Restore removes the overrides that Start left in a system container. It takes effect when etcd next starts.

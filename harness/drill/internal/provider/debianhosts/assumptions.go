@@ -13,6 +13,9 @@ import (
 func (p *Provider) recordDepartures() {
 	recorder := p.site.Recorder
 	p.recordWhatNodesLack()
+	if text := p.entrypointAssumption.Load(); text != nil {
+		recorder.AddAssumption("%s", *text)
+	}
 	for _, w := range p.layout.DockerWarnings {
 		if w.Assumed != "" {
 			recorder.AddAssumption("%s", w.Assumed)

@@ -4,7 +4,9 @@ import (
 	"crypto/rand"
 	"maps"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -24,6 +26,18 @@ func (p *Provider) chooseAdmins() {
 	admins[site.OwnUser] = rand.Text()
 	p.site.Cluster.Admins = admins
 	p.maskAdmins()
+}
+
+// adoptAuth continues with the authentication that an entrypoint has enabled, even if cluster.yaml does not declare it.
+func (p *Provider) adoptAuth() {
+	p.site.Recorder.Say(harness.DrillEvent, "", "the entrypoint has enabled authentication")
+	if p.layout.Auth == nil {
+		p.layout.Auth = &layout.Auth{}
+		p.site.Cluster.Given.Auth = true
+		p.site.Certificates.AppTLS = p.site.Certificates.TLS
+		p.chooseAdmins()
+	}
+	p.site.Cluster.Admins[site.Root] = p.layout.Auth.Passwords[site.Root] // without one, root keeps the entrypoint's password
 }
 
 func (p *Provider) maskAdmins() {

@@ -18,6 +18,7 @@ func (p *Provider) Inherit(from site.Provider) {
 	for host, changes := range former.unitChanges.Range {
 		p.unitChanges.Store(host, changes)
 	}
+	p.entrypointAssumption.Store(former.entrypointAssumption.Load())
 	p.maskAdmins()
 	if job, ok := p.backups.(*userjob.Job); ok {
 		job.Inherit(former.backups.(*userjob.Job))

@@ -31,6 +31,8 @@ type Provider struct {
 	unitChanges   sync.Map                    // has a []unitChange by host
 	nftWorks      atomic.Bool
 
+	entrypointAssumption atomic.Pointer[string] // nil: none
+
 	mu         sync.Mutex
 	background []func() // each function cancels one background task and waits for it
 }

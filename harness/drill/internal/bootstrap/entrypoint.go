@@ -1,0 +1,53 @@
+package bootstrap
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+
+	"golang.org/x/crypto/bcrypt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// RunEntrypoints gives etcd's containers their first start, on empty volumes. Preload keeps what their entrypoints have set up.
+func (c *Cluster) RunEntrypoints(ctx context.Context) (err error) {
+	c.runsEntrypoints.Store(true)
+	defer c.runsEntrypoints.Store(false)
+	if c.first, err = c.Site.Provider.RunEntrypoints(ctx, c.startFirst); err != nil {
+		return err
+	}
+	c.wasStarted = len(c.Site.Recorder.Evidence().Starts) > 0
+	c.Site.Recorder.ForgetStarts()
+	if c.first == nil || !c.first.Auth {
+		return nil
+	}
+
+	c.Site.LogIn()
+	c.ownHash, err = bcrypt.GenerateFromPassword([]byte(c.Site.Cluster.Admins[site.OwnUser]), bcrypt.DefaultCost)
+	return err
+}
+
+// RunsEntrypoints reports whether RunEntrypoints is in progress. An entrypoint may start and stop etcd several times.
+func (c *Cluster) RunsEntrypoints() bool { return c.runsEntrypoints.Load() }
+
+const firstStartOnHost = "/root/first-start.db"
+
+// uploadFirstStart gives a host the database of the first start, and returns the lines of restoreScript that merge it.
+func (c *Cluster) uploadFirstStart(ctx context.Context, h harness.Host) (commands string, err error) {
+	if c.first == nil {
+		return "", nil
+	}
+	const merge = "firedrill-merge %s \"$data/preload/member\" %s\n"
+	commands = fmt.Sprintf(merge, "auth", firstStartOnHost)
+	if !c.Plan.isUsersSnapshot() { // a snapshot of the real cluster has the current keys
+		commands += fmt.Sprintf(merge, "keys", firstStartOnHost)
+	}
+	if c.first.Auth {
+		commands += fmt.Sprintf(merge, "admin", words.Quote(site.OwnUser+":"+string(c.ownHash)))
+	}
+	commands += "rm " + firstStartOnHost + "\n"
+	return commands, h.Upload(ctx, firstStartOnHost, 0o600, bytes.NewReader(c.first.Database))
+}

@@ -1,0 +1,187 @@
+package debianhosts
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/client"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+const (
+	// entrypointTimeout limits the start on an empty volume.
+	entrypointTimeout = 2 * time.Minute
+	// An entrypoint has finished when its etcd has run alone for aloneTime, or next to other processes for setupTime.
+	aloneTime = 2 * time.Second
+	setupTime = 30 * time.Second
+	// maxSetupExits is how many temporary etcds an entrypoint may start. More are a crash loop.
+	maxSetupExits = 3
+)
+
+// RunEntrypoints implements site.Installer. Many images create users only if their volume is empty.
+func (p *Provider) RunEntrypoints(ctx context.Context, start func(context.Context, string) error) (first *site.FirstStart, err error) {
+	if !slices.ContainsFunc(p.layout.Members, func(m layout.Member) bool { return m.Container != nil && m.Container.HasEntrypoint }) {
+		return nil, nil
+	}
+	p.site.Recorder.Say(harness.DrillEvent, "", "starting etcd's container on an empty volume, so that its entrypoint can set etcd up")
+	hosts := p.site.Hosts
+	startErr := wait.Within(ctx, p.site.Limit(entrypointTimeout), func(ctx context.Context) error {
+		return hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return p.startEmpty(ctx, h, start) })
+	})
+
+	switch {
+	case startErr == nil:
+		if first, err = p.collectFirstStart(ctx); err != nil {
+			return nil, err
+		}
+	case ctx.Err() != nil:
+		return nil, startErr
+	default: // the files may be those of a member that joins a cluster
+		problem, _ := hint.Cut(startErr.Error())
+		p.site.Recorder.Say(harness.WarningEvent, "", "the start on an empty volume failed, so the drill tries again with data: %s", words.FirstLine(problem))
+		p.assumeOfEntrypoint("no setup by the entrypoint, whose start on an empty volume failed")
+	}
+	return first, hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return p.undoFirstStart(ctx, h, startErr != nil) })
+}
+
+// assumeOfEntrypoint records an assumption that also applies to a second drill on these hosts.
+func (p *Provider) assumeOfEntrypoint(text string) {
+	p.entrypointAssumption.Store(&text)
+	p.site.Recorder.AddAssumption("%s", text)
+}
+
+// startEmpty starts a host's container without data, and waits for its entrypoint. The other services of its Compose project
+// start later, with the drill's data.
+func (p *Provider) startEmpty(ctx context.Context, h harness.Host, start func(context.Context, string) error) error {
+	m := p.layoutOf(h.Name())
+	c := m.Container
+	if c.DataMount != "" && c.DataMount != m.DataDir {
+		// A new volume lacks this directory. It stays if it is a mount point, or has files of the user.
+		if err := runBash(ctx, h, "rmdir "+words.Quote(m.DataDir)+" || true"); err != nil {
+			return err
+		}
+	}
+
+	var err error
+	if c.Siblings == nil {
+		err = p.startWithStubs(ctx, h.Name(), start)
+	} else if err = supervisor.Override(ctx, h, m.Birth); err == nil {
+		err = runBash(ctx, h, c.ComposeCommand+" up -d "+words.Quote(c.Compose.Service))
+	}
+	if err != nil {
+		return err
+	}
+	return p.awaitEntrypoint(ctx, h)
+}
+
+// awaitEntrypoint waits until etcd serves requests, and nothing else happens in its container.
+func (p *Provider) awaitEntrypoint(ctx context.Context, h harness.Host) error {
+	var pid int
+	var started, lastBusy time.Time
+	return wait.UntilOr(ctx, hostPoll, "the entrypoint on "+h.Name()+" has set etcd up", func(ctx context.Context) (bool, string, error) {
+		state, err := h.Etcd(ctx)
+		if err != nil {
+			return false, "", err
+		}
+		if !state.Manifest || state.Exits > maxSetupExits {
+			return false, "", fmt.Errorf("etcd does not keep running on %s: %s", h.Name(), state.Unit)
+		}
+		if _, err := p.hasAuth(ctx, h); err != nil || state.PID == 0 || state.PID != pid {
+			pid = state.PID
+			started = time.Now()
+			lastBusy = started
+			return false, "etcd does not serve requests, and " + state.Unit, nil
+		}
+
+		processes, err := output(ctx, h, "/usr/bin/ps", "-e", "-o", "pid=,ppid=,state=,comm=")
+		if err != nil {
+			return false, "", fmt.Errorf("list the processes: %w", err)
+		}
+		if !runsAlone(processes, pid) {
+			lastBusy = time.Now()
+		}
+		if time.Since(started) > setupTime {
+			p.assumeOfEntrypoint(fmt.Sprintf("an entrypoint that sets etcd up within %v", setupTime))
+			return true, "", nil
+		}
+		return time.Since(lastBusy) > aloneTime, "the entrypoint is still running", nil
+	})
+}
+
+// hasAuth asks a member whether authentication is enabled. It needs no credentials, but fails unless the member has a quorum.
+func (p *Provider) hasAuth(ctx context.Context, h harness.Host) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	to, err := client.New([]string{h.ClientAddress()}, p.site.Certificates.TLS)
+	if err != nil {
+		return false, err
+	}
+	defer to.Close()
+
+	_, err = to.Authenticate(ctx, site.OwnUser, "") // the user does not exist yet
+	switch {
+	case errors.Is(err, rpctypes.ErrAuthFailed):
+		return true, nil
+	case errors.Is(err, rpctypes.ErrAuthNotEnabled):
+		return false, nil
+	}
+	return false, err
+}
+
+// collectFirstStart stops the first member, and returns its state.
+func (p *Provider) collectFirstStart(ctx context.Context) (*site.FirstStart, error) {
+	for _, host := range p.site.Cluster.Initial {
+		if err := p.confirmContainer(ctx, host); err != nil {
+			return nil, err
+		}
+	}
+	h := p.site.Hosts.Present()[0]
+	hasAuth, err := p.hasAuth(ctx, h)
+	if err != nil {
+		return nil, fmt.Errorf("ask etcd on %s whether authentication is enabled: %w", h.Name(), err)
+	}
+	if hasAuth {
+		p.adoptAuth()
+	}
+
+	if err := supervisor.Stop(ctx, h); err != nil {
+		return nil, err
+	}
+	var database bytes.Buffer
+	if err := h.Download(ctx, p.layoutOf(h.Name()).DataDir+"/member/snap/db", &database); err != nil {
+		return nil, err
+	}
+	return &site.FirstStart{Database: database.Bytes(), Auth: hasAuth}, nil
+}
+
+// undoFirstStart stops a host's etcd and removes its data. The entrypoint's other files stay. If the user's start command has
+// not succeeded yet, the containers are removed too, so that the next start runs that command.
+func (p *Provider) undoFirstStart(ctx context.Context, h harness.Host, failed bool) error {
+	if err := supervisor.Stop(ctx, h); err != nil {
+		return err
+	}
+	m := p.layoutOf(h.Name())
+	script := fmt.Sprintf("rm -f %s/member/snap/* %s/*.{wal,tmp}", words.Quote(m.DataDir), words.Quote(m.LogDir()))
+	if failed || m.Container.Siblings != nil {
+		script = fmt.Sprintf("%[1]s ps --all --quiet | xargs -r %[1]s rm --force; %s", dockerProgram, script)
+	}
+	if err := runBash(ctx, h, script); err != nil {
+		return fmt.Errorf("remove the data of the first start: %w", err)
+	}
+	return h.(startCounter).ForgetStarts(ctx)
+}
+
+// startCounter is implemented by every system container. Exits that it still counted would make the next one look like a crash loop.
+type startCounter interface{ ForgetStarts(context.Context) error }
