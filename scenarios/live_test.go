@@ -121,6 +121,12 @@ var liveCases = map[string]liveCase{
 
 	"real.restore-inside-mount-points": {holds: true, shows: "restart-every-host"},
 
+	"real.entrypoint-s-password-forgotten": {violates: "procedure-completed"},
+	"real.entrypoint-and-health-check":     {holds: true},
+	"real.units-of-the-real-node":          {holds: true},
+	"real.login-profile":                   {holds: true},
+	"real.pod-that-sources-a-file":         {holds: true},
+
 	"twice.works-once": {violates: "procedure-completed"},
 
 	"luck.backups-on-one-member": {violates: "backups-spread"},

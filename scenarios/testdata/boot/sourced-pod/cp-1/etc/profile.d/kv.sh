@@ -1,0 +1,1 @@
+export KV_SETTINGS=/etc/kv/vars
