@@ -22,6 +22,8 @@ auth: password
 passwords: {root: made-up-1}
 -- app-1/srv/kv/compose.yaml --
     cpus: 1
+    cpuset: "63"
+    cpu_shares: 512
 `
 	checksRoot   = `    healthcheck: {test: "etcdctl --user root:made-up-1 user get root", interval: 2s, retries: 30}`
 	checksNobody = `    healthcheck: {test: "etcdctl --user root:made-up-1 user get nobody", interval: 2s, retries: 2}`

@@ -24,11 +24,17 @@ func (d *drill) order(rt harness.Runtime) []part {
 	strike := part{"inject the fault", strikeDeadline, d.strike}
 	recovery := part{"recover", 0, d.measuringLoad(d.recover)}
 
-	parts := []part{
+	create := []part{
 		provision,
 		{"run the entrypoints", hostsDeadline, d.bootstrap.RunEntrypoints},
 		{"preload", preloadDeadline + d.timeForCopies(), d.bootstrap.Preload},
 		{"boot the cluster", bootDeadline + d.plan.timeForServices(), d.boot},
+	}
+	if d.occurrence == harness.SecondTime {
+		create = []part{{"take over the recovered cluster", preloadDeadline, d.takeOver}}
+	}
+
+	parts := slices.Concat(create, []part{
 		{"wait for the applications", 0, d.eachApplication(application.start)},
 		{"reach a steady state", 0, func(ctx context.Context) error { return wait.Within(ctx, d.steadyDeadline(), d.steady) }},
 		{"check the applications again", 0, d.eachApplication(application.confirm)},
@@ -36,7 +42,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		strike,
 		{"detect", detectDeadline, d.detect},
 		recovery,
-	}
+	})
 
 	if d.scenario.AtBirth {
 		parts = []part{
@@ -48,9 +54,6 @@ func (d *drill) order(rt harness.Runtime) []part {
 			{"preload", preloadDeadline, func(ctx context.Context) error { return d.bootstrap.PreloadServed(ctx, d.announced()) }},
 			{"open to clients", 0, d.openToClients},
 		}
-	}
-	if d.occurrence == harness.SecondTime {
-		parts = slices.Replace(parts, 0, 4, part{"take over the recovered cluster", preloadDeadline, d.takeOver})
 	}
 
 	return slices.Concat(parts, []part{

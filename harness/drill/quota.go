@@ -16,6 +16,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
+// errOwnQuota refuses system containers for the documented procedure of a scenario that sets harness.ClusterSpec.Room.
+var errOwnQuota = hint.Add(errors.New("the scenario does not support --cluster, because its documented procedure is not written for system containers"),
+	"run your runbook with the disaster quota-exceeded, or remove --cluster")
+
 // reducesQuota reports whether the members run with a smaller quota than their settings give, because the disaster fills it.
 func reducesQuota(s harness.Scenario) bool { return hasCheck(s.Premises, check.QuotaWasExceeded{}) }
 

@@ -129,6 +129,8 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	procedure, ok := s.Recover.(portable)
 	why := ""
 	switch {
+	case s.Given.Room > 0 && !p.kind.manual:
+		return errOwnQuota
 	case s.Recover != nil && !ok && !p.kind.manual:
 		why = "its documented procedure is not written for system containers"
 	case ok && p.layout.Auth != nil:

@@ -47,12 +47,15 @@ skip_build() {
 ignore_cpu_limits() {
     local proxy=/run/firedrill/docker.sock
     [[ -z $DOCKER_HOST ]] && /usr/libexec/docker/docker version >/dev/null 2>&1 || return
-    until [[ -e /run/firedrill/agent.sock ]]; do sleep 0.05; done # at boot, a unit may come before the agent
+    until [[ -e /run/firedrill/agent.sock ]] || ((SECONDS > 60)); do sleep 0.05; done # at boot, a unit may come before the agent
     [[ ! -w $proxy ]] || export DOCKER_HOST=unix://$proxy
 }
 
 case "${0##*/} $* " in
-    *" --cpus"* | docker?compose*" up "* | docker?compose*" create "* | docker?compose*" run "*) ignore_cpu_limits ;;
+    *" --cpus"*) ignore_cpu_limits ;;
+    docker?compose*" up "* | docker?compose*" create "* | docker?compose*" run "*)
+        [[ ! -e /usr/lib/firedrill-cpu-limits ]] || ignore_cpu_limits
+        ;;
 esac
 [[ "${0##*/} $* " != docker?compose* ]] || skip_build
 case "${0##*/} $* " in

@@ -1,6 +1,7 @@
 package firstboot
 
 import (
+	"bytes"
 	"crypto/sha256"
 	_ "embed" // for the scripts
 	"fmt"
@@ -20,6 +21,9 @@ var runcScript string
 //go:embed docker-command.bash
 var dockerCommand []byte
 
+// cpuLimitsPath tells docker-command.bash that a Compose file of the host may have a CPU limit.
+const cpuLimitsPath = "/usr/lib/firedrill-cpu-limits"
+
 // AddDocker adds the setup of a machine's Docker, if it has one.
 func AddDocker(s *realhost.Setup, of *layout.Cluster, m layout.Member) {
 	if of.Dockerd == nil || m.Host == realhost.Workstation {
@@ -37,6 +41,9 @@ func AddDocker(s *realhost.Setup, of *layout.Cluster, m layout.Member) {
 		s.Files = append(s.Files, layout.File{Path: realhost.ContainerNamesPath, Mode: 0o644, Content: []byte(names)})
 	}
 	s.Files = append(s.Files, layout.File{Path: realhost.BuildSumsPath, Mode: 0o644, Content: buildSums(m)})
+	if slices.ContainsFunc(m.Files, func(f layout.File) bool { return bytes.Contains(f.Content, []byte("cpus")) }) {
+		s.Files = append(s.Files, layout.File{Path: cpuLimitsPath, Mode: 0o644})
+	}
 	variables := fmt.Sprintf("name_server=%s has_pods=%t\n", realhost.NameServer, m.HasKubelet())
 	s.Script += variables + dockerScript + runcScript
 }

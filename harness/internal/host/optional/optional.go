@@ -90,3 +90,8 @@ func UsesTempDisk(ctx context.Context, rt harness.Runtime) bool {
 	}
 	return rt.Name() == "process"
 }
+
+// StartCounter is a harness.Host that can reset the counts of starts and exits in its harness.EtcdState.
+type StartCounter interface {
+	ForgetStarts(ctx context.Context) error
+}

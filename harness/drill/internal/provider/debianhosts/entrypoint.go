@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
@@ -180,8 +181,8 @@ func (p *Provider) undoFirstStart(ctx context.Context, h harness.Host, failed bo
 	if err := runBash(ctx, h, script); err != nil {
 		return fmt.Errorf("remove the data of the first start: %w", err)
 	}
-	return h.(startCounter).ForgetStarts(ctx)
+	if counter, ok := h.(optional.StartCounter); ok {
+		return counter.ForgetStarts(ctx) // or else the next exit would look like a crash loop
+	}
+	return nil
 }
-
-// startCounter is implemented by every system container. Exits that it still counted would make the next one look like a crash loop.
-type startCounter interface{ ForgetStarts(context.Context) error }

@@ -44,8 +44,11 @@ func (p *Provider) startWithStubs(ctx context.Context, host string, start func(c
 	}
 	return wait.UntilOr(ctx, hostPoll, "the dependencies of "+m.Unit+" have started", func(ctx context.Context) (bool, string, error) {
 		tree, err := readUnitTree(ctx, h, m.Unit)
-		if err != nil || !tree[0].is("inactive") {
-			return err == nil, "", err
+		if err != nil {
+			return false, "", err
+		}
+		if !tree[0].is("inactive") {
+			return true, "", startErr
 		}
 		stuck := slices.DeleteFunc(tree.awaited(), isWithinLimit)
 		changed, err := p.changeUnits(ctx, h, changesFor(tree, stuck))

@@ -11,11 +11,24 @@ const environmentFile = ownDir + "/environment"
 
 // The commands for sh that prepare a runbook's environment, before environmentFile overrides it.
 const (
-	// readProfile sets the variables of a login, which include the PATH of the user's node.
-	readProfile = `eval "$(` + ownDir + `/login sh)"`
-	// readSearchPath sets only that PATH.
+	// readSearchPath sets the PATH of the user's node.
 	readSearchPath = "[ ! -e " + realhost.SearchPathFile + " ] || . " + realhost.SearchPathFile
+	// readProfile also sets the other variables of a login.
+	readProfile = readSearchPath + "; [ ! -e " + loginScript + ` ] || eval "$(` + loginScript + ` sh)"`
 )
+
+const loginScript = ownDir + "/login"
+
+// useProfiles makes a runbook's shells read the user's login profiles, and has the passwords in them masked. Without any, the
+// shells save that time.
+func (w *Workstation) useProfiles() {
+	if w.layout.MayHaveProfile() {
+		w.Files[loginScript] = embedded("login")
+	}
+	for _, f := range w.layout.ProfileFiles() {
+		w.site.Recorder.Passwords.Learn(string(f.Content))
+	}
+}
 
 // exports returns the text of environmentFile. Of two values for one name, the later wins.
 func exports(env []string) string {

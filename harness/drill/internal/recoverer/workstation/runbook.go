@@ -79,6 +79,7 @@ func (r *runner) awaitStrike(ctx context.Context, ready func(context.Context) er
 	maps.Copy(w.Files, observerFiles())
 	maps.Copy(w.Files, scriptFiles(r.runbook))
 	maps.Copy(w.Files, r.optionFiles())
+	w.useProfiles()
 	h, err := w.machine(ctx, "")
 	if err != nil {
 		return err

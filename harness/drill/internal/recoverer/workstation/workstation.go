@@ -63,7 +63,7 @@ func New(s *site.Site, cluster *layout.Cluster, e bastion.Estate) *Workstation {
 		"/etc/sudoers.d/firedrill-record":             "Defaults env_keep += \"FIREDRILL_BY FIREDRILL_AT FIREDRILL_TASK FIREDRILL_TERMINAL FIREDRILL_BASTION FIREDRILL_RECORDED BASH_ENV\"\n",
 	}}
 	w.open, w.end = context.WithCancel(context.Background())
-	for _, name := range []string{"etcdtool", "install", "login", "page", "run", "stop", "trace.bash"} {
+	for _, name := range []string{"etcdtool", "install", "page", "run", "stop", "trace.bash"} {
 		w.Files[ownDir+"/"+name] = embedded(name)
 	}
 	return w
