@@ -97,7 +97,11 @@ func (p *Provider) expireStartLimit(ctx context.Context, h harness.Host) error {
 	if err != nil {
 		return err
 	}
-	_, err = h.Run(ctx, "systemctl reset-failed "+words.Quote(m.Unit)) // it fails for an unloaded unit, which has no limit
+	reset := "systemctl reset-failed " + words.Quote(m.Unit)
+	if m.Prerequisites != nil {
+		reset = "systemctl reset-failed" // they start with each attempt, so they reach their own limits
+	}
+	_, err = h.Run(ctx, reset) // it fails for an unloaded unit, which has no limit
 	return err
 }
 

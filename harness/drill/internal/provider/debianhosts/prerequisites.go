@@ -107,7 +107,7 @@ func stubFor(u unitState) unitChange {
 		"systemctl reset-failed -- " + name + " || true",
 		"mkdir -p /etc/systemd/system.control/" + name + ".d",
 		"cd /etc/systemd/system.control",
-		"echo '[Unit]\nDescription=%n (a stub that does nothing)\n" + settings + "' >" + name,
+		"echo '[Unit]\nDescription=%n (a stub that does nothing)\nStartLimitIntervalSec=0\n" + settings + "' >" + name,
 	}
 	for _, dropIn := range u.list("DropInPaths") {
 		lines = append(lines, "ln -sf /dev/null ./"+name+".d/"+words.Quote(path.Base(dropIn)))
