@@ -16,6 +16,10 @@ type Batch struct {
 	WithoutRunbook []string `json:"without_runbook,omitempty"`
 	// RPO is the plan's recovery point objective, in milliseconds. It is only recorded: no drill checks it.
 	RPO int64 `json:"rpo_ms,omitempty"`
+	// RunbookSHA256 and Checksums identify the inputs of a plan's drill when it began. The keys of Checksums name the other inputs,
+	// such as "cluster" and "rto". Both are absent in evidence of older versions.
+	RunbookSHA256 string            `json:"runbook_sha256,omitempty"`
+	Checksums     map[string]string `json:"checksums,omitempty"`
 }
 
 // Drills is how many drills the command asked for, in all shards together.

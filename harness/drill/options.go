@@ -117,7 +117,8 @@ type Options struct {
 	Keep bool
 	Hold func(ctx context.Context, report reports.Report, enter []string)
 
-	engine layout.Engine // see planWithImages
+	engine       layout.Engine // see planWithImages
+	skipsRunbook bool          // see ValidateWithoutRunbook
 }
 
 // RunbookOptions configures how a runbook is run in system containers.

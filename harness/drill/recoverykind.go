@@ -50,7 +50,7 @@ func kindOf(steps []harness.Step) recoveryKind {
 
 // loadRunbooks reads the runbook that runs in system containers, or the runbooks that are provided to a game day's team.
 func (p *plan) loadRunbooks(o Options) (err error) {
-	if p.layout == nil {
+	if p.layout == nil || o.skipsRunbook {
 		return nil
 	}
 

@@ -82,15 +82,7 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook
 	if err = r.inheritVariables(); err != nil {
 		return nil, refusal.Of(err, "env")
 	}
-	if r.Files, err = userdir.Around(file, omit...); err != nil {
-		return nil, err
-	}
-	source, err := r.Files.Read(r.Name)
-	if err != nil {
-		return nil, err
-	}
-	r.Source = string(source)
-	if err = r.findProject(omit); err != nil {
+	if err = r.readFiles(file, omit); err != nil {
 		return nil, err
 	}
 	r.File = runbookFile(file, r.Source)
@@ -105,6 +97,19 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook
 	}
 	r.findScripts(c)
 	return r, nil
+}
+
+// readFiles sets Source, and lists the files that are copied with the runbook.
+func (r *Runbook) readFiles(file string, omit []string) (err error) {
+	if r.Files, err = userdir.Around(file, omit...); err != nil {
+		return err
+	}
+	source, err := r.Files.Read(r.Name)
+	if err != nil {
+		return err
+	}
+	r.Source = string(source)
+	return r.findProject(omit)
 }
 
 // checkFilledIn rejects flags that still contain the placeholder page.FillIn from a command that a dry run proposed.

@@ -38,7 +38,8 @@ var unmasked = []exception{
 		reason: "versions are parsed and compared",
 	},
 	{
-		names:  `Backup.SHA256 KeptBackup.SHA256 Dataset.Digest HostDisk.Manifest HostDisk.LogHead DataCopy.LogHead`,
+		names: `Backup.SHA256 KeptBackup.SHA256 Dataset.Digest HostDisk.Manifest HostDisk.LogHead DataCopy.LogHead
+			Batch.RunbookSHA256 Batch.Checksums`,
 		reason: "they are checksums",
 	},
 	{
