@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -180,6 +181,13 @@ func (r Rehearsal) Age() (age time.Duration, ok bool) {
 		return 0, false
 	}
 	return r.Started.Sub(*r.Source.Taken), true
+}
+
+// RepeatsOldBackup reports whether an earlier rehearsal found the same file too old. A copy has a new modification time, but no
+// newer data.
+func (r Rehearsal) RepeatsOldBackup(earlier Rehearsal) bool {
+	isTooOld := func(f harness.Finding) bool { return f.Check == "young-enough" && f.Verdict == harness.Violated }
+	return r.Source.SHA256 != "" && r.Source.SHA256 == earlier.Source.SHA256 && slices.ContainsFunc(earlier.Findings, isTooOld)
 }
 
 // Encode writes the report as one line of JSON.

@@ -104,7 +104,7 @@ func (a *app) command() *cobra.Command {
 	root.SetHelpCommand(a.helpCommand())
 	commandGroup(root, mainGroup, a.testCommand(), a.runCommand(&runOptions{}), a.rehearseCommand(&rehearseOptions{}), a.policyCommand(), a.gameDayCommand(), a.chaosCommand(&chaosOptions{}))
 	commandGroup(root, "Commands that prepare a drill", a.initCommand(), a.doctorCommand(), a.listCommand(), a.explainCommand(), a.clusterCommand(), a.runbookCommand(), a.manifestCommand())
-	commandGroup(root, "Commands that read stored results", a.checkCommand(), a.reportCommand(), a.catalogueCommand())
+	commandGroup(root, "Commands that read stored results", a.statusCommand(), a.checkCommand(), a.reportCommand(), a.catalogueCommand())
 	commandGroup(root, inDrillGroup, a.client().Commands()...)
 	return usage.Group(root, a.client().ShellCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand())
 }

@@ -104,16 +104,16 @@ func (a *app) addComplicationJobs(ctx context.Context, r request, plain []batch.
 	if err := a.checkJobs(&r.options.drillFlags, plain); err != nil {
 		return nil, err
 	}
-	more, err := a.complicationJobs(plain[0], r.complications, a.possible(ctx, r.options))
+	more, err := complicationJobs(plain[0], r.complications, a.possible(ctx, r.options), a.console.Say)
 	return append(plain, more...), option.Refuse(err, "complication")
 }
 
 // complicationJobs returns a copy of a job for each of the complications.
-func (a *app) complicationJobs(j batch.Job, names []string, possible func(batch.Job) error) (jobs []batch.Job, err error) {
+func complicationJobs(j batch.Job, names []string, possible func(batch.Job) error, say func(string, ...any)) (jobs []batch.Job, err error) {
 	j.Options.Twice = false      // a recovery may abort at a complication, leaving no cluster for a second drill
 	j.Options.EachVictim = false // complications run only with the first choice of victims
 	if slices.Equal(names, []string{everyComplication}) {
-		return batch.Complicated(j, possible, a.console.Say), nil
+		return batch.Complicated(j, possible, say), nil
 	}
 	if slices.Contains(names, everyComplication) {
 		return nil, hint.Add(errors.New("\"all\" cannot be combined with other complications"), "write `complication: all`")

@@ -28,18 +28,31 @@ func (a *app) sweepJournal(sweepDir string) *batch.Journal {
 }
 
 // beginStoredRehearsal records the start of a plan's rehearsal. The returned function stores its report in firedrill-runs, for
-// `firedrill check` and `firedrill report record`.
-func (a *app) beginStoredRehearsal() (store func(reports.Rehearsal)) {
+// `firedrill check`, `firedrill status` and `firedrill report record`. After an error, it records only the attempt.
+func (a *app) beginStoredRehearsal(location string) (store func(reports.Rehearsal, error)) {
 	journal := a.journal(defaultRunsDir)
 	journal.Begin("rehearse")
 	journal.ExpectUnlistedRun()
 
-	return func(report reports.Rehearsal) {
-		report.Census = nil // CI jobs publish firedrill-runs, and key prefixes are the user's data
-		name := time.Now().Format(batch.StampLayout) + results.RehearsalInfix + report.ID
-		if err := rehearse.Store(filepath.Join(defaultRunsDir, name, results.Rehearsal), report); err != nil {
+	attempt := reports.Rehearsal{Started: time.Now(), Source: reports.RehearsedSource{Location: location}}
+	warn := func(err error) {
+		if err != nil {
 			a.console.Say("warning: this result could not be stored in %s: %v", defaultRunsDir, err)
 		}
+	}
+
+	return func(report reports.Rehearsal, broke error) {
+		if broke != nil {
+			warn(results.AddRehearsal(defaultRunsDir, "", attempt))
+			return
+		}
+		report.Census = nil // CI jobs publish firedrill-runs, and key prefixes are the user's data
+		name := time.Now().Format(batch.StampLayout) + results.RehearsalInfix + report.ID
+		err := rehearse.Store(filepath.Join(defaultRunsDir, name, results.Rehearsal), report)
+		if err == nil {
+			err = results.AddRehearsal(defaultRunsDir, name, report)
+		}
+		warn(err)
 		journal.End(batch.Result{Rehearsal: &report})
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/onenode"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
@@ -79,7 +80,7 @@ func TestManifestsOnKubernetes(t *testing.T) {
 // command runs the command line in this process.
 func command(ctx context.Context, args ...string) (stdout, stderr string, code int) {
 	var out, said bytes.Buffer
-	a := app{console: console.Console{Out: &out, Err: &said}, scenarios: scenarios.All}
+	a := app{console: console.Console{Out: &out, Err: &said}, scenarios: scenarios.All, rejudge: drill.Rejudge}
 	code = a.execute(ctx, args)
 	return out.String(), said.String(), code
 }

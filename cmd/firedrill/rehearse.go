@@ -227,9 +227,9 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 		}
 	}
 
-	storeReport := func(reports.Rehearsal) {} // without a plan, only the files that the user names are written
+	storeReport := func(reports.Rehearsal, error) {} // without a plan, only the files that the user names are written
 	if o.hasPlan {
-		storeReport = a.beginStoredRehearsal()
+		storeReport = a.beginStoredRehearsal(snapshot.Redacted(o.options.Snapshot))
 	}
 
 	began := time.Now()
@@ -251,10 +251,10 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 			}
 			return render.RehearsalMetrics(w, report, before)
 		}))
+	storeReport(report, err)
 	if err != nil {
 		return errors.Join(err, written)
 	}
-	storeReport(report)
 	return errors.Join(written, a.showRehearsal(report, style))
 }
 

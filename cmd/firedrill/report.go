@@ -103,36 +103,6 @@ func (a *app) showMerged(outcomes []render.Outcome) (err error) {
 	return err
 }
 
-func (a *app) recordCommand() *cobra.Command {
-	record := render.Record{Procedures: map[string]string{}}
-	c := &cobra.Command{
-		Use:   "record LOCATION…",
-		Short: "print one HTML report of many exercises, for auditors",
-		Long: "Print one HTML report for auditors, with rehearsals, drills, game days and measured policies. It shows who did what and\n" +
-			"when, which backup was fetched, how long it took, how much data was lost, and which findings are open. Missing\n" +
-			"information is shown as \"not recorded\". The report is designed for printing.\n\n" +
-			locationHelp,
-		Example: `  # Record all stored exercises
-  firedrill report record firedrill-runs rehearsal.json --operator ann >record.html`,
-		Args: someResults,
-		RunE: func(c *cobra.Command, args []string) error {
-			files, err := results.Read(c.Context(), c.InOrStdin(), args, results.Sweep, results.Report, results.Rehearsal)
-			if err != nil {
-				return err
-			}
-			if record.Exercises, err = results.Documents(files); err != nil {
-				return err
-			}
-			for _, sc := range a.everyScenario() {
-				record.Procedures[sc.Name] = sc.Source.String()
-			}
-			return render.RecordHTML(a.console.Out, record)
-		},
-	}
-	c.Flags().StringVar(&record.Operator, "operator", "", "show this `name` as the operator of each exercise whose report has none")
-	return c
-}
-
 func (a *app) trendCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "trend LOCATION LOCATION…",

@@ -159,21 +159,26 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	if o.run.dryRun {
 		return a.forecastPlan(c.Context(), o.plan, requests, jobs)
 	}
-	shared := requests[0].options // all requests have the same host settings
-	shared.files = o.run.files
-	return a.runPlan(c.Context(), shared, jobs)
+	return a.runPlan(c.Context(), plan, requests, jobs, o.run.files)
 }
 
 func except(all, these []string) []string {
 	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(these, name) })
 }
 
-func (a *app) runPlan(ctx context.Context, o *runOptions, jobs []batch.Job) error {
+func (a *app) runPlan(ctx context.Context, plan planfile.Plan, requests []request, jobs []batch.Job, files drillFiles) error {
+	o := requests[0].options // all requests have the same host settings
+	o.files = files
 	runner, err := a.newRunner(ctx, &o.drillFlags, jobs)
 	if err != nil {
 		return err
 	}
 	runner.Parallel = o.parallel
+	runner.Prepare = func(j batch.Job) error { // for each drill, because a file may be edited while the others run
+		i := slices.IndexFunc(requests, func(r request) bool { return r.scenario.Name == j.Scenario.Name })
+		_, err := addChecksums(j.Options.Batch, plan, requests[i])
+		return err
+	}
 	outcomes := runner.Run(ctx, jobs...)
 	if !a.console.JSON() {
 		a.console.Print("\n" + a.console.Style.Table(outcomes))

@@ -196,12 +196,16 @@ func Catalogue(all []harness.Scenario, runtimes []string, drills []reports.Repor
 // Record is the input of RecordHTML.
 type Record struct {
 	Exercises  []document.Document
-	Operator   string            // the operator of exercises whose report names none; may be ""
-	Procedures map[string]string // the document that each scenario follows, by its name
+	Operator   string                // the operator of exercises whose report names none; may be ""
+	Procedures map[string]string     // the document that each scenario follows, by its name
+	Status     sections.RecordStatus // for firedrill's own use; without it, the record cannot judge completeness
 }
+
+// RecordRow is a row of Record.Status. It is for firedrill's own use.
+type RecordRow = sections.RecordRow
 
 // RecordHTML writes a record of exercises as one HTML page for auditors, made to be printed.
 func RecordHTML(w io.Writer, r Record) error {
 	r = legible(r)
-	return writePage(w, "record", "Record of backup and recovery exercises", sections.Record(r.Exercises, r.Operator, r.Procedures))
+	return writePage(w, "record", "Record of backup and recovery exercises", sections.Record(r.Exercises, r.Operator, r.Procedures, r.Status))
 }

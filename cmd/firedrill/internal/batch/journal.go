@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/files"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -111,6 +112,29 @@ func (j *Journal) finish(job int, outcomes []render.Outcome) {
 		}
 		j.jobs[job] = entries
 	})
+}
+
+// addToHistory adds the outcomes of a job to the directory's history. It does nothing for a nil journal.
+func (j *Journal) addToHistory(job Job, outcomes []render.Outcome) {
+	if j == nil {
+		return
+	}
+	for _, o := range outcomes {
+		report := o.Report
+		if o.Err != nil {
+			if report.Batch == nil || report.Batch.Plan == "" { // only a plan requires a result
+				continue
+			}
+			report.Scenario = o.Scenario
+			report.Runtime = o.Runtime
+			report.Cluster = job.Options.Cluster
+			report.Started = time.Now().Add(-o.Took)
+			report.Directory = ""
+		}
+		if err := results.AddDrill(j.Dir, report); err != nil {
+			j.Warn(fmt.Sprintf("a drill could not be added to the history in %s: %v", j.Dir, err))
+		}
+	}
 }
 
 // forget removes a drill that does not count for the command's result.

@@ -29,6 +29,8 @@ type Runner struct {
 	// MoreFollow: the command runs more drills after these, so even a single one is shown as part of a batch.
 	MoreFollow bool
 	Journal    *Journal // nil: the drills are not listed for `firedrill check`
+	// Prepare is called just before each job starts. It may be nil.
+	Prepare func(Job) error
 }
 
 // Run runs the jobs, and returns their outcomes in order. A job that ran twice (--twice) has two outcomes. Once ctx is done,
@@ -60,6 +62,7 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 			defer func() { <-slots }()
 			outcomes[i] = r.run(ctx, j, shown)
 			r.Journal.finish(first+i, outcomes[i])
+			r.Journal.addToHistory(j, outcomes[i])
 			warnings[i] = shown.close()
 		})
 	}
@@ -90,6 +93,11 @@ func (r Runner) Report(ctx context.Context, j Job) (reports.Report, error) {
 }
 
 func (r Runner) drill(ctx context.Context, j Job, d *display) (reports.Report, error) {
+	if r.Prepare != nil {
+		if err := r.Prepare(j); err != nil {
+			return reports.Report{}, err
+		}
+	}
 	j.Options.Progress = r.progress(j, d)
 	j.Options.Warn = r.Console.WarnOnce
 	j.Options.Flags = j.Rerun(r.Runtime.Name())

@@ -35,6 +35,19 @@ func (j Job) identified(r reports.Report) reports.Report {
 	return r
 }
 
+// Planned returns a report for each drill of the jobs, with only the fields that identify it.
+func Planned(jobs []Job) (drills []reports.Report) {
+	for _, j := range withVictims(jobs) {
+		r := j.identified(reports.Report{Scenario: j.Scenario.Name, Inputs: &harness.Inputs{Runbook: j.Options.RunbookName}})
+		drills = append(drills, r)
+		if j.Options.Twice {
+			r.Occurrence = harness.SecondTime
+			drills = append(drills, r)
+		}
+	}
+	return drills
+}
+
 // withVictims returns copies of the jobs with the victims field set.
 func withVictims(jobs []Job) []Job {
 	jobs = slices.Clone(jobs)

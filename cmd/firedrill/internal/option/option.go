@@ -105,6 +105,8 @@ const (
 	// ChoosesEtcd options select the etcd that the hosts run. Passing any of them on the command line overrides all of them in
 	// the plan.
 	ChoosesEtcd
+	// Compared options change what a drill proves. Like Limit and ChoosesEtcd options, `firedrill status` compares them with the plan.
+	Compared
 	// OfRunbook options control how a runbook runs in system containers.
 	OfRunbook
 	// OfPage options apply to Markdown runbooks.

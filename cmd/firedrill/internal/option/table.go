@@ -36,7 +36,7 @@ var table = []Option{
 	{Name: "skip-step", Commands: Run, Traits: TypedOnly},
 	{Name: "interrupt", Commands: Run, Traits: TypedOnly | NotRerun},
 	{Name: "complication", Commands: Run | GameDay, Plan: Disaster, SkipsPlan: GameDay, Traits: TypedOnly | NotRerun},
-	{Name: "require-recovery", Commands: Run, Plan: Disaster, Traits: TypedOnly | NotRerun},
+	{Name: "require-recovery", Commands: Run, Plan: Disaster, Traits: TypedOnly | NotRerun | Compared},
 
 	// Limits and expectations.
 	{Name: "within", Commands: Run | Test | GameDay | Policy, Usual: GameDay, Plan: anywhere | PolicySection, SkipsPlan: GameDay | Policy, Policy: "sweep.within", Traits: Limit | OfTeam},
@@ -73,19 +73,19 @@ var table = []Option{
 	{Name: "node-selector", Commands: anyHosts, Traits: OfPods | MayBeEmpty},
 
 	// The cluster and its traffic.
-	{Name: "members", Commands: starting, Usual: GameDay | Chaos, Plan: anywhere | RehearseSection, Policy: "sweep.members", Traits: MayBeEmpty},
-	{Name: "etcd-arg", Commands: starting, Gained: GameDay, Usual: Chaos, Plan: anywhere, Traits: MayBeEmpty},
-	{Name: "preload-keys", Commands: drilling, Gained: GameDay, Plan: anywhere, Traits: MayBeEmpty},
-	{Name: "preload-from", Commands: Run | Test | Policy, Gained: Policy, Plan: anywhere | PolicySection, Policy: "sweep.preload_from", Traits: Path},
+	{Name: "members", Commands: starting, Usual: GameDay | Chaos, Plan: anywhere | RehearseSection, Policy: "sweep.members", Traits: MayBeEmpty | Compared},
+	{Name: "etcd-arg", Commands: starting, Gained: GameDay, Usual: Chaos, Plan: anywhere, Traits: MayBeEmpty | Compared},
+	{Name: "preload-keys", Commands: drilling, Gained: GameDay, Plan: anywhere, Traits: MayBeEmpty | Compared},
+	{Name: "preload-from", Commands: Run | Test | Policy, Gained: Policy, Plan: anywhere | PolicySection, Policy: "sweep.preload_from", Traits: Path | Compared},
 	{Name: "writers", Commands: drilling | Policy, Gained: GameDay, Plan: anywhere | PolicySection, Policy: "sweep.writers", Traits: MayBeEmpty},
 	{Name: "rate", Commands: drilling | Policy, Gained: GameDay, Plan: anywhere | PolicySection, Policy: "sweep.rate", Traits: MayBeEmpty},
 	{Name: "value-size", Commands: drilling, Gained: GameDay, Plan: anywhere, Traits: MayBeEmpty},
 	{Name: "maintenance", Commands: Run | Test, Plan: anywhere, Traits: MayBeEmpty},
 
 	// Kubernetes on the cluster.
-	{Name: "kubernetes", Commands: starting &^ Chaos, Usual: GameDay | Rehearse, Plan: Top | RehearseSection, SkipsPlan: Rehearse, Policy: "sweep.runbook.kubernetes"},
+	{Name: "kubernetes", Commands: starting &^ Chaos, Usual: GameDay | Rehearse, Plan: Top | RehearseSection, SkipsPlan: Rehearse, Policy: "sweep.runbook.kubernetes", Traits: Compared},
 	{Name: "kubernetes-bin", Commands: (starting | Doctor) &^ Chaos, Usual: Doctor, Plan: Top | RehearseSection, SkipsPlan: Rehearse, Traits: Path},
-	{Name: "kubernetes-version", Commands: (starting | Doctor) &^ Chaos, Plan: Top | RehearseSection, SkipsPlan: Rehearse},
+	{Name: "kubernetes-version", Commands: (starting | Doctor) &^ Chaos, Plan: Top | RehearseSection, SkipsPlan: Rehearse, Traits: Compared},
 	{Name: "kubernetes-mirror", Commands: starting &^ Chaos, Traits: NotRerun},
 	{Name: "crictl-mirror", Commands: Run | Test | GameDay | Policy, Traits: NotRerun},
 	{Name: "kube-controller-manager-arg", Commands: Run | GameDay, Traits: MayBeEmpty},

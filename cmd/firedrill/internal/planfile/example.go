@@ -17,6 +17,9 @@ const ExampleCluster = "systemd"
 
 const backupFile = "sample-backup.db"
 
+// IsSampleBackup reports whether a location names the backup of the example.
+func IsSampleBackup(location string) bool { return filepath.Base(location) == backupFile }
+
 // WriteExample is like Write for the runbooks of ExampleCluster. It also writes the files of that cluster, and a backup.
 func (d *Directory) WriteExample(ctx context.Context, runbooks []Runbook) (names []string, err error) {
 	if err := d.CheckAbsent(backupFile, ClusterDir); err != nil {

@@ -39,6 +39,9 @@ type Setting struct {
 	written []string // Values before relative paths were resolved
 }
 
+// Written returns the values as the file has them, so they do not depend on the working directory.
+func (s Setting) Written() []string { return s.written }
+
 // Value returns the value of a key that takes only one, or "".
 func (s Settings) Value(key string) string { return cmp.Or(s[key].Values...) }
 

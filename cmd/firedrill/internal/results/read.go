@@ -69,13 +69,30 @@ func Read(ctx context.Context, stdin io.Reader, locations []string, names ...str
 	return files, nil
 }
 
-// find returns location itself if it is a file. Otherwise it walks the tree, takes the first of names that exists in each
-// directory, and does not descend below a match. It skips "latest", which CI systems store as a copy of a run directory.
+// find returns location itself if it is a file, and otherwise the files with these names below it.
 func find(location string, names []string) (paths []string, err error) {
 	if info, err := os.Stat(location); err != nil || !info.IsDir() {
 		return []string{location}, nil // readFile reports the error
 	}
+	paths, err = walk(location, names, func(string) bool { return false })
+	if err == nil && len(paths) == 0 {
+		err = noResults(location, names)
+	}
+	return paths, err
+}
+
+func noResults(location string, names []string) error {
+	return hint.Add(fmt.Errorf("%s: there is no %s in this directory", location, strings.Join(names, " or ")),
+		"pass run directories, or files with the output of --json")
+}
+
+// walk takes the first of names that exists in each directory, and does not descend below a match. From the other directories, it
+// takes the files that isExtra accepts. It skips "latest", which CI systems store as a copy of a run directory.
+func walk(location string, names []string, isExtra func(name string) bool) (paths []string, err error) {
 	err = filepath.WalkDir(location+string(filepath.Separator), func(dir string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && isExtra(entry.Name()) {
+			paths = append(paths, dir)
+		}
 		if err != nil || !entry.IsDir() {
 			return err
 		}
@@ -93,10 +110,6 @@ func find(location string, names []string) (paths []string, err error) {
 		}
 		return nil
 	})
-	if err == nil && len(paths) == 0 {
-		err = hint.Add(fmt.Errorf("%s: there is no %s in this directory", location, strings.Join(names, " or ")),
-			"pass run directories, or files with the output of --json")
-	}
 	return paths, err
 }
 

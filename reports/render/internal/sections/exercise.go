@@ -20,6 +20,7 @@ import (
 // exercise is one entry in the audit record: a drill, game day, rehearsal or sweep. An empty field was not recorded.
 type exercise struct {
 	ID         string // the HTML anchor
+	Document   string // the ID of its document
 	Kind       string
 	Subject    string             // the drill's title, the snapshot or the policy
 	Drill      *identity.Drill    // nil: it is neither a drill nor a game day
@@ -45,6 +46,8 @@ type exercise struct {
 	Why        string   // the finding that decided
 	Repeated   string   // the date of a later successful repeat; "" if still open
 }
+
+func (e exercise) isOpen() bool { return e.Verdict != harness.Held.String() && e.Repeated == "" }
 
 // Unheld returns the findings that did not pass. Hazards are among them, because an auditor wants to know them.
 // After a violation, the checks that could not be evaluated share one entry.
@@ -238,6 +241,12 @@ func drillExercise(r reports.Report, written string) exercise {
 	}
 	if b := r.Batch; b != nil && b.RPO > 0 {
 		e.RPO.Wanted = objectiveWords(b.RPO) + "; evaluated only in a policy measurement, not in a drill"
+	}
+	if b := r.Batch; b != nil && b.RunbookSHA256 != "" {
+		e.Conditions = append(e.Conditions, Fact{"Runbook SHA-256", b.RunbookSHA256})
+	}
+	if r.Inputs != nil && r.Inputs.OwnSnapshot {
+		e.Conditions = append(e.Conditions, Fact{"Data", "a backup that the operator supplied"})
 	}
 	if c := r.Cause; c != nil {
 		e.Why = strings.TrimSpace(fullStop(c.Text) + " " + c.Remedy)

@@ -96,7 +96,7 @@ func relaxesRehearsal(earlier, later reports.Rehearsal, failed harness.Finding) 
 	case "within-rto":
 		return isRaised(before.MaxRestoreTime, after.MaxRestoreTime)
 	case "young-enough":
-		return isRaised(before.MaxAge, after.MaxAge)
+		return isRaised(before.MaxAge, after.MaxAge) || later.RepeatsOldBackup(earlier)
 	case "enough-keys":
 		return after.MinKeys < before.MinKeys
 	case "revision-reached":

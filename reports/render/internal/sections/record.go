@@ -18,6 +18,8 @@ const notRecorded = "not recorded"
 
 // RecordPage is a record of exercises. It is a form to print and sign, so it has a template of its own.
 type RecordPage struct {
+	Status    RecordStatus
+	Tables    []Section // of the status
 	Figures   []Figure
 	Overview  Section
 	Unheld    []exercise
@@ -25,7 +27,7 @@ type RecordPage struct {
 }
 
 // Record returns the record of these exercises. The arguments are the fields of render.Record.
-func Record(exercises []document.Document, operator string, procedures map[string]string) RecordPage {
+func Record(exercises []document.Document, operator string, procedures map[string]string, status RecordStatus) RecordPage {
 	var all []exercise
 	for _, d := range exercises {
 		var e exercise
@@ -36,6 +38,11 @@ func Record(exercises []document.Document, operator string, procedures map[strin
 			e = sweepExercise(*d.Sweep)
 		default:
 			e = drillExercise(*d.Drill, procedures[d.Drill.Scenario])
+		}
+		e.Document = d.ID()
+		if note := status.Notes[e.Document]; note != "" {
+			e.Notes = append(e.Notes, note)
+			e.Why = cmp.Or(e.Why, note)
 		}
 		e.Evidence = cmp.Or(e.Evidence, d.File)
 		e.Operator = cmp.Or(e.Operator, operator)
@@ -59,7 +66,9 @@ func Record(exercises []document.Document, operator string, procedures map[strin
 		}
 		view.Unheld = append(view.Unheld, *e)
 	}
-	view.Figures = recordFigures(all)
+	view.Status = status
+	view.Tables = statusTables(status, all)
+	view.Figures = recordFigures(all, status)
 	return view
 }
 
@@ -79,20 +88,19 @@ func setTitles(all []exercise) {
 }
 
 // recordFigures are the first things that an auditor asks for.
-func recordFigures(all []exercise) []Figure {
+func recordFigures(all []exercise, status RecordStatus) []Figure {
 	kinds := map[string]int64{}
 	counts := map[string]int{}
-	open := 0
-	first := all[len(all)-1]
+	var first, last exercise
+	if len(all) > 0 {
+		last = all[len(all)-1]
+	}
 	for _, e := range slices.Backward(all) {
 		if !e.Started.IsZero() {
 			first = e
 		}
 		kinds[e.Kind]++
 		counts[e.Verdict]++
-		if e.Verdict != harness.Held.String() && e.Repeated == "" {
-			open++
-		}
 	}
 	var parts []string
 	for _, kind := range []string{kindRehearsal, kindDrill, kindGameDay, kindSweep} {
@@ -100,15 +108,24 @@ func recordFigures(all []exercise) []Figure {
 			parts = append(parts, words.Count(kinds[kind], strings.ToLower(kind)))
 		}
 	}
+
+	others := fmt.Sprintf("%d violated, %d inconclusive", counts[harness.Violated.String()], counts[harness.Inconclusive.String()])
+	if n := len(status.Missing); n > 0 {
+		others += fmt.Sprintf(", %d missing", n)
+	}
+	meaning := "not yet repeated successfully"
+	if status.Answer != "" {
+		meaning = "not passed, never run, changed or missing"
+	}
+	open := lists.Count(all, exercise.isOpen) + openRows(status, all)
 	class := ""
 	if open > 0 {
 		class = "bad"
 	}
 	return []Figure{
-		{Name: "Period", Value: first.Day(), Notes: []string{"to " + all[len(all)-1].Day()}},
+		{Name: "Period", Value: first.Day(), Notes: []string{"to " + last.Day()}},
 		{Name: "Exercises", Value: fmt.Sprint(len(all)), Notes: []string{strings.Join(parts, ", ")}},
-		{Name: "Held (passed)", Value: fmt.Sprint(counts[harness.Held.String()]), Notes: []string{
-			fmt.Sprintf("%d violated, %d inconclusive", counts[harness.Violated.String()], counts[harness.Inconclusive.String()])}},
-		{Name: "Open", Value: fmt.Sprint(open), Class: class, Notes: []string{"not yet repeated successfully"}},
+		{Name: "Held (passed)", Value: fmt.Sprint(counts[harness.Held.String()]), Notes: []string{others}},
+		{Name: "Open", Value: fmt.Sprint(open), Class: class, Notes: []string{meaning}},
 	}
 }

@@ -1,0 +1,104 @@
+package results
+
+import (
+	"archive/tar"
+	"archive/zip"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/sweep"
+)
+
+var (
+	archiveName = lazyregexp.New(`\.(zip|tar\.gz|tgz)$`)
+	// artifactName matches the archives of CI jobs. Other archives in a directory may be backups, and are not opened.
+	artifactName = lazyregexp.New(`^(evidence|artifacts).*\.(zip|tar\.gz|tgz)$`)
+)
+
+// unpackedNames are the files that Open reads. The logs, backups and data directories in an archive are much larger.
+var unpackedNames = []string{
+	Report, Rehearsal, Sweep, Timeline, HistoryFile, clusterdiff.File, sweep.RunsFile, evidenceFile, "evidence.crc32c", "ledger.bin", "final.bin",
+}
+
+// unpack writes the results in an archive to a directory.
+func unpack(archive, dir string) error {
+	if strings.HasSuffix(archive, ".zip") {
+		return unpackZip(archive, dir)
+	}
+	return unpackTar(archive, dir)
+}
+
+func unpackZip(archive, dir string) error {
+	reader, err := zip.OpenReader(archive)
+	if err != nil {
+		return err
+	}
+	defer reader.Close()
+
+	for _, f := range reader.File {
+		content, err := f.Open()
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(unpackFile(dir, f.Name, f.Mode(), content), content.Close()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func unpackTar(archive, dir string) error {
+	file, err := os.Open(archive)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	plain, err := gzip.NewReader(file)
+	if err != nil {
+		return err
+	}
+
+	reader := tar.NewReader(plain)
+	for {
+		header, err := reader.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		if err := unpackFile(dir, header.Name, header.FileInfo().Mode(), reader); err != nil {
+			return err
+		}
+	}
+}
+
+// unpackFile writes an entry of an archive, if it is needed. It creates no links, so nothing is written outside dir.
+func unpackFile(dir, name string, mode fs.FileMode, content io.Reader) error {
+	isNeeded := slices.Contains(unpackedNames, filepath.Base(name)) || artifactName.MatchString(filepath.Base(name))
+	if !isNeeded || !mode.IsRegular() {
+		return nil
+	}
+	if !filepath.IsLocal(name) {
+		return fmt.Errorf("the path %q leads out of the archive", name)
+	}
+
+	target := filepath.Join(dir, name)
+	if err := os.MkdirAll(filepath.Dir(target), 0o700); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(target, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(file, content)
+	return errors.Join(err, file.Close())
+}

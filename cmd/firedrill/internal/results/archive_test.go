@@ -1,0 +1,27 @@
+package results
+
+import (
+	"io/fs"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestUnpackWritesOnlyResultsInsideItsDirectory(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "unpacked")
+	for _, c := range []struct {
+		name                 string
+		mode                 fs.FileMode
+		isWritten, isRefused bool
+	}{
+		{name: "./run/report.json", isWritten: true},
+		{name: "run/hosts/m1/data.tar"},
+		{name: "link/report.json", mode: fs.ModeSymlink},
+		{name: "../report.json", isRefused: true},
+	} {
+		err := unpackFile(dir, c.name, c.mode, strings.NewReader("{}"))
+		if written := exists(filepath.Join(dir, c.name)); written != c.isWritten || (err != nil) != c.isRefused {
+			t.Errorf("got written %t and the error %v, want %+v", written, err, c)
+		}
+	}
+}

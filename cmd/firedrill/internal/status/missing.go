@@ -1,0 +1,69 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+// gap is a drill that a command planned, but that neither the results nor the history have. Only its scenario is known.
+type gap struct {
+	drill render.Outcome
+	first *reports.Report // the first known drill of that command
+}
+
+func findGaps(runs []*results.Run) (gaps []gap) {
+	var drills []*reports.Report
+	for _, run := range runs {
+		if run.Drill != nil {
+			drills = append(drills, run.Drill)
+		}
+	}
+	for _, attempt := range batch.Attempts(drills) {
+		for _, outcome := range attempt.Missing() {
+			gaps = append(gaps, gap{outcome, attempt.Drills[0]})
+		}
+	}
+	return gaps
+}
+
+// mayBeOf reports whether the gap can be the newest run of a drill with these latest runs.
+func (g gap) mayBeOf(runs []*results.Run) bool {
+	if len(runs) == 0 || len(runs) < runs[0].Drill.Batch.Repeat {
+		return true
+	}
+	return runs[len(runs)-1].Started().Before(g.first.Started)
+}
+
+func (g gap) row() Row {
+	position := g.drill.Report.Batch
+	detail := fmt.Sprintf("drill %d of %d has no result", position.Drill, position.Drills())
+	if position.Shards > 0 {
+		detail = fmt.Sprintf("no result from shard %d of %d", position.Shard, position.Shards)
+	}
+	return Row{Name: g.drill.Scenario, State: Missing, Time: g.first.Started, Detail: detail}
+}
+
+// missingRuns returns all runs that should have a result, but have none. The oldest is first.
+func missingRuns(runs []*results.Run, gaps []gap) (rows []Row) {
+	for _, run := range runs {
+		switch {
+		case run.Absence == "":
+		case run.Rehearsal != nil:
+			rows = append(rows, rowOf("rehearsal", run))
+		case run.Drill.GameDay != nil:
+			rows = append(rows, rowOf("game day", run))
+		default:
+			rows = append(rows, rowOf(titleOf(run.Drill), run))
+		}
+	}
+	for _, g := range gaps {
+		rows = append(rows, g.row())
+	}
+	slices.SortStableFunc(rows, func(a, b Row) int { return a.Time.Compare(b.Time) })
+	return rows
+}

@@ -1,0 +1,69 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// lastRehearsal returns the last rehearsal of the plan's backups, or else the last of any backup.
+func (s *Status) lastRehearsal() *results.Run {
+	isRehearsal := func(run *results.Run) bool { return run.Rehearsal != nil }
+	isOfPlan := func(run *results.Run) bool { return isRehearsal(run) && s.plan.hasBackupsOf(run.Rehearsal) }
+	return cmp.Or(s.last(isOfPlan), s.last(isRehearsal))
+}
+
+func (p *Plan) hasBackupsOf(r *reports.Rehearsal) bool {
+	return p.Backups == "" || isSamePath(p.Backups, r.Source.Location)
+}
+
+// rehearsalRow applies today's limits to the last rehearsal, because it may have run with others.
+func (s *Status) rehearsalRow() Row {
+	row := rowOf("rehearsal", s.lastRehearsal())
+	if row.State != Passed {
+		return row
+	}
+
+	r := row.run.Rehearsal
+	row.RecoveryTime = r.Phases.Recovered
+	age, _ := r.Age()
+	hadAgeLimit := r.Limits != nil && r.Limits.MaxAge > 0 && duration(r.Limits.MaxAge) <= s.plan.MaxAge
+	switch {
+	case !s.plan.hasBackupsOf(r):
+		row.State = Changed
+		row.Changes = []string{"backups"}
+		row.Detail = "it restored " + r.Source.Location + ", not the plan's backups"
+	case s.failedForAgeBefore(r):
+		row.State = Failed
+		row.Detail = "same SHA-256 as a backup that was too old"
+	case !hadAgeLimit && exceeds(age, s.plan.MaxAge):
+		row.State = Failed
+		row.Detail = fmt.Sprintf("the backup was %s old; the limit is %s", words.Roughly(age), exactly(s.plan.MaxAge))
+	case exceeds(duration(row.RecoveryTime), s.plan.MaxRestoreTime):
+		row.State = Failed
+		row.Detail = fmt.Sprintf("it took %s; the limit is %s", measured(row.RecoveryTime), exactly(s.plan.MaxRestoreTime))
+	default:
+		row.Detail = measured(row.RecoveryTime) + " for " + r.Source.Location
+	}
+	return row
+}
+
+// failedForAgeBefore reports whether an earlier rehearsal found the same backup too old, and today's limit does not allow its age.
+func (s *Status) failedForAgeBefore(r *reports.Rehearsal) bool {
+	return slices.ContainsFunc(s.stored.Runs, func(run *results.Run) bool {
+		earlier := run.Rehearsal
+		if earlier == nil || !r.RepeatsOldBackup(*earlier) {
+			return false
+		}
+		taken := earlier.Source.Taken
+		return taken == nil || r.Started.Sub(*taken) > s.plan.MaxAge
+	})
+}
+
+// exceeds reports whether a value is above a limit. Zero means no limit.
+func exceeds(value, limit time.Duration) bool { return limit > 0 && value > limit }

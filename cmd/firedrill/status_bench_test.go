@@ -1,0 +1,80 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/scenarios"
+)
+
+// BenchmarkStatus measures `firedrill status` for the generated plan with 1,000 stored drills. The aim is two seconds. Each drill
+// has the report and the evidence of one real restore, with the identity of a planned drill.
+func BenchmarkStatus(b *testing.B) {
+	must := func(err error) {
+		b.Helper()
+		if err != nil {
+			b.Fatal(err)
+		}
+	}
+	sample := b.TempDir()
+	unzipTo(b, releasedStarterDrill, sample)
+	r, err := readReport(filepath.Join(sample, results.Report))
+	must(err)
+	b.Chdir(b.TempDir())
+
+	var output bytes.Buffer
+	stored := map[string]reports.Report{}
+	a := &app{console: console.Console{Out: &output, Err: &output}, scenarios: scenarios.All, disasters: scenarios.Disasters(), validate: drill.Validate}
+	a.rejudge = func(dir string) (reports.Report, error) {
+		_, err := drill.Rejudge(sample)
+		return stored[dir], err
+	}
+	call := func(b *testing.B, name string) {
+		if code := a.execute(b.Context(), []string{name}); code != exitHeld {
+			b.Fatalf("%s: got exit %d, want 0:\n%s", name, code, &output)
+		}
+	}
+	call(b, "init")
+	plan, err := a.statusPlan(planfile.Name)
+	must(err)
+
+	for i := range 1000 {
+		planned := plan.Drills[i%len(plan.Drills)]
+		r.Drill = strconv.Itoa(i)
+		r.Directory = filepath.Join(defaultRunsDir, r.Drill)
+		r.Started = r.Started.Add(time.Minute)
+		r.Scenario = planned.Scenario
+		r.Victims = planned.Victims
+		r.Inputs = planned.Inputs
+		r.Complication = planned.Complication
+		r.Occurrence = planned.Occurrence
+		r.Batch = new(*planned.Batch)
+		r.Batch.Plan = "generated"
+		stored[r.Directory] = r
+
+		var text bytes.Buffer
+		must(r.Encode(&text))
+		must(os.MkdirAll(r.Directory, 0o700))
+		must(os.WriteFile(filepath.Join(r.Directory, results.Report), text.Bytes(), 0o600))
+		must(os.Link(filepath.Join(sample, "evidence.json"), filepath.Join(r.Directory, "evidence.json")))
+		must(results.AddDrill(defaultRunsDir, r))
+	}
+
+	measure := func(b *testing.B) {
+		for b.Loop() {
+			call(b, "status")
+		}
+	}
+	b.Run("with history", measure)
+	must(os.Remove(filepath.Join(defaultRunsDir, results.HistoryFile)))
+	b.Run("without history", measure)
+}

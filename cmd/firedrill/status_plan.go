@@ -1,0 +1,101 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+)
+
+// statusPlan returns what the plan in a file requires today. Variables and the configuration file have no part in it, so that
+// all machines agree.
+func (a *app) statusPlan(file string) (*status.Plan, error) {
+	plan, err := a.readPlan(file)
+	if err != nil {
+		return nil, err
+	}
+
+	p := &status.Plan{Path: file, Cluster: plan.Top.Value("cluster"), Backups: plan.Top.Value(planfile.Backups), WithoutRunbook: names(a.disasters)}
+	p.HasNodes = !slices.Contains(builtInClusters, p.Cluster) && !planfile.IsSampleBackup(p.Backups)
+	if err := setLimits(p, plan); err != nil {
+		return nil, err
+	}
+
+	withoutFlags := a.forParsing().testCommand()
+	for _, d := range plan.Disasters {
+		r, err := a.requestOf(withoutFlags, d)
+		if err != nil {
+			return nil, err
+		}
+		if err := a.addPlannedDrills(p, plan, r); err != nil {
+			return nil, withPlanLocation(&d, err)
+		}
+		p.WithoutRunbook = except(p.WithoutRunbook, []string{d.Name})
+	}
+	return p, nil
+}
+
+func setLimits(p *status.Plan, plan planfile.Plan) error {
+	ofSweep := plan.Top
+	if d, err := measuredDisaster(plan, plan.Policy.Value("disaster")); err == nil {
+		p.Measured = d.Name
+		ofSweep = d.Settings
+	}
+
+	parse := func(settings planfile.Settings, key string, limit *time.Duration) error {
+		if settings.Value(key) == "" {
+			return nil
+		}
+		if err := (*policy.Duration)(limit).UnmarshalText([]byte(settings.Value(key))); err != nil {
+			return fmt.Errorf("%s: %w", settings[key].Place, err)
+		}
+		return nil
+	}
+	ofRehearsal := rehearsalSettings(plan)
+	return cmp.Or(
+		parse(ofSweep, "rto", &p.RTO),
+		parse(plan.Top, "rpo", &p.RPO),
+		parse(plan.Policy, "interval", &p.Interval),
+		parse(ofRehearsal, "max-age", &p.MaxAge),
+		parse(ofRehearsal, "max-restore-time", &p.MaxRestoreTime),
+	)
+}
+
+// addPlannedDrills adds the drills that test would run for a disaster. Unlike expand, it neither parses the runbook nor asks what
+// this machine supports.
+func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request) error {
+	jobs, err := a.victimJobs(r.options, r.scenario)
+	if err != nil {
+		return err
+	}
+	possible := func(j batch.Job) error { return drill.ValidateWithoutRunbook(j.Scenario, j.Options) }
+	more, err := complicationJobs(jobs[0], r.complications, possible, func(string, ...any) {})
+	if err != nil {
+		return option.Refuse(err, "complication")
+	}
+
+	today := &harness.Batch{RPO: p.RPO.Milliseconds()}
+	isOutdated, err := addChecksums(today, plan, r)
+	if err != nil {
+		return err
+	}
+	p.ClusterChecksum = today.Checksums[status.ClusterKey]
+	for _, planned := range batch.Planned(append(jobs, more...)) {
+		planned.Batch = today
+		p.Drills = append(p.Drills, planned)
+	}
+
+	file := r.options.runbook.path
+	if isOutdated && !slices.ContainsFunc(p.Outdated, func(s status.Starter) bool { return s.Runbook == file }) {
+		p.Outdated = append(p.Outdated, status.Starter{Runbook: file, Disaster: r.scenario.Name})
+	}
+	return nil
+}

@@ -1,0 +1,198 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+func TestStatusOfTheGeneratedPlan(t *testing.T) {
+	s := newStatusApp(t)
+	s.call("status", exitInconclusive, "NOT PROVEN: 0 of 15", "never run data-lost, second time", "no runbook: certificates-expired", "next: firedrill test")
+	s.same("status has created a directory", exists(defaultRunsDir), "false")
+	s.call("test", exitHeld)
+	s.call("test", exitHeld)
+
+	var evaluated atomic.Int64
+	rejudge := s.rejudge
+	s.rejudge = func(dir string) (reports.Report, error) {
+		evaluated.Add(1)
+		return rejudge(dir)
+	}
+	s.runtime = nil // status must not call these
+	s.validate = nil
+	s.console.Style.Width = 80
+	s.call("status", exitHeld, "READY: 15 of 15", "passed 2d ago data-lost: 12.34 s", "restore time: 12.34 s in a drill with synthetic data", "next: firedrill rehearse")
+	s.same("evaluated drills", evaluated.Load(), "15")
+	lines := strings.Split(s.stdout.String(), "\n")
+	if len(lines) > 24 || slices.ContainsFunc(lines, func(line string) bool { return len([]rune(line)) > 80 }) {
+		t.Errorf("want at most 24 lines of 80 columns, with the prompt:\n%s", &s.stdout)
+	}
+
+	s.call("status --json --prometheus s.prom", exitHeld, `"verdict":"held"`, `"name":"data-lost","state":"passed"`, `"recovery_time_ms":12340`)
+	expectTexts(t, fileText(t, "s.prom"), `firedrill_status_ready{plan="firedrill.yaml"} 1`,
+		`firedrill_status_drill_state{drill="data-lost",plan="firedrill.yaml",state="passed"} 1`)
+
+	s.must(os.Remove("runbooks/restore.sh"))
+	s.call("status --prometheus s.prom", exitBroke, "runbooks/restore.sh")
+	expectTexts(t, fileText(t, "s.prom"), `firedrill_status_ready{plan="firedrill.yaml"} 0`)
+	s.expectRecord("cannot judge completeness")
+	s.call("report record firedrill-runs --plan firedrill.yaml", exitBroke, "runbooks/restore.sh")
+}
+
+func TestStatusNoticesChanges(t *testing.T) {
+	s := newStatusApp(t)
+	s.call("test", exitHeld)
+	for _, c := range []struct{ file, old, text, current, want string }{
+		{"runbooks/restore.sh", "chown", "true", "12 of 15", "data-lost: runbook"},
+		{"runbooks/lib.sh", "true", "false", "12 of 15", "data-lost: used files"},
+		{"cluster/m2/etc/default/etcd", "ETCD_", "ETCD_SNAPSHOT_COUNT=5000\nETCD_", "0 of 15", "data-lost: cluster"},
+		{planfile.Name, "rto: 5m", "rto: 4m", "0 of 15", "data-lost: rto"},
+		{planfile.Name, "rpo: 25h", "rpo: 2h", "0 of 15", "data-lost: rpo"},
+		{planfile.Name, "strict: true", "strict: false", "0 of 15", "data-lost: strict"},
+		{planfile.Name, "twice: true", "env: [UNSET_TOKEN]\n    twice: true", "12 of 15", "data-lost: arguments"},
+		{planfile.Name, "[backup-damaged]", "all", "15 of 18", "never run data-lost with backup-missing"},
+	} {
+		before := fileText(t, c.file)
+		writeInput(t, c.file, strings.Replace(before, c.old, c.text, 1))
+		s.call("status", exitInconclusive, "NOT PROVEN: "+c.current, c.want)
+		writeInput(t, c.file, before)
+	}
+
+	s.edit("rto: 5m", "rto: 300s # the same")
+	for _, unrelated := range []string{"runbooks/notes.txt", "cluster/.imported.json", "cluster/.DS_Store"} {
+		writeInput(t, unrelated, "{}")
+	}
+	s.call("test data-lost --rate 40 --env TOKEN=secret", exitHeld)
+	s.call("status", exitHeld)
+	s.call("test data-lost --rto 1h", exitHeld)
+	s.call("status", exitInconclusive, "data-lost: rto", "next: firedrill test data-lost")
+}
+
+func TestStatusIsNotHiddenByAnotherRun(t *testing.T) {
+	s := newStatusApp(t)
+	s.change = func(r *reports.Report) {
+		if r.Batch.Drill == 1 {
+			r.Verdict = harness.Violated
+		}
+	}
+	s.call("test quota-exceeded --repeat 2", exitViolated)
+	s.call("status", exitViolated, "failed 2d ago quota-exceeded: members-serve", "next: firedrill test quota-exceeded")
+
+	s.change = func(*reports.Report) {}
+	s.call("test quota-exceeded --cluster systemd", exitHeld)
+	s.call("status", exitViolated)
+
+	s.call("test quota-exceeded", exitHeld)
+	s.run = func(context.Context, harness.Runtime, harness.Scenario, drill.Options) (reports.Report, error) {
+		return reports.Report{}, errors.New("no space left")
+	}
+	s.call("test quota-exceeded", exitBroke)
+	s.call("status", exitInconclusive, "quota-exceeded: the run ended without a result")
+}
+
+func TestStatusOfTheOtherChecks(t *testing.T) {
+	s := newStatusApp(t)
+	s.call("test", exitHeld)
+	saveDiff := func(cluster string, verdict clusterdiff.Verdict) {
+		found := []clusterdiff.Finding{{Host: "m1", Text: "<b>\x1b[2J"}}
+		s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: cluster, Verdict: verdict, Differences: found}))
+	}
+	saveDiff("cluster", clusterdiff.Changed)
+	s.call("status", exitViolated, `failed 2d ago cluster diff: m1: <b>\x1b[2J`, "next: firedrill cluster diff --update")
+	s.expectRecord("Open 1", "m1: &lt;b&gt;")
+	saveDiff("cluster", clusterdiff.Incomplete)
+	s.call("status", exitInconclusive, "next: firedrill cluster diff")
+	saveDiff("staging", clusterdiff.Changed)
+	s.call("status", exitHeld, "never run cluster diff")
+	saveDiff("cluster", clusterdiff.Unchanged)
+	s.call("status", exitHeld, "passed 2d ago cluster diff")
+
+	testWithSchedule := func(interval time.Duration) {
+		s.change = func(r *reports.Report) {
+			r.BackupSchedule = &reports.BackupSchedule{Lines: []string{"the cron line"}, Interval: interval.Milliseconds(), RarestInterval: interval.Milliseconds()}
+		}
+		s.call("test data-lost", exitHeld)
+	}
+	testWithSchedule(48 * time.Hour)
+	s.call("status", exitViolated, "recovery point: up to 48 h between backups; the RPO is 25 h")
+	testWithSchedule(6 * time.Hour)
+	s.expectRecord("Open 0", "Up to 6 h of writes can be lost", "(the cron line)", "21 recovery drills come from synthetic data")
+
+	writeInput(t, "game.json", `{"schema":1,"drill":"g","scenario":"disk-full","cluster":"./cluster","verdict":"violated","game_day":{}}`)
+	s.call("status firedrill-runs game.json", exitViolated, "game day: disk-full", "next: firedrill gameday --plan firedrill.yaml")
+}
+
+func TestStatusReadsTheArtifactsOfShards(t *testing.T) {
+	s := newStatusApp(t)
+	runner := t.TempDir()
+	s.call("test --shard 1/2 --report 1.json --out "+runner+"/evidence", exitHeld)
+	s.call("test --shard 2/2 --report 2.json --out "+runner+"/gitlab/firedrill-runs", exitHeld)
+
+	// Another checkout has other paths, times and modes.
+	project := filepath.Join(t.TempDir(), "ops")
+	s.must(os.CopyFS(project, os.DirFS(".")))
+	t.Chdir(filepath.Dir(project))
+	const line = "status --plan ops/firedrill.yaml "
+
+	s.must(os.Mkdir("github", 0o700))
+	s.must(exec.Command("tar", "--create", "--gzip", "--file", "github/evidence.tar.gz", "--directory", runner, "evidence").Run())
+	s.zipOf("github", "downloads/evidence.zip")
+	s.zipOf(runner+"/gitlab", "downloads/artifacts.zip")
+
+	s.call(line+"downloads", exitHeld, "READY: 15 of 15")
+	s.call(line+"--json github "+runner+"/gitlab downloads/evidence.zip", exitHeld, `"evidence":"github/evidence.tar.gz/evidence/`)
+	s.call(line+"github", exitInconclusive, "no result from shard 2 of 2", "--plan ops/firedrill.yaml")
+	s.call(line+"ops/1.json ops/2.json", exitHeld, "assumed: the reports that came without their evidence")
+
+	s.now = s.now.Add(24 * time.Hour)
+	s.call("test --plan ops/firedrill.yaml --shard 1/2", exitHeld)
+	s.call(line+"downloads firedrill-runs", exitInconclusive, "no result from shard 2 of 2")
+	s.call("test --plan ops/firedrill.yaml --shard 2/2", exitHeld)
+	s.call(line+"downloads firedrill-runs", exitHeld)
+
+	writeInput(t, "cut.tar.gz", fileText(t, "github/evidence.tar.gz")[:200])
+	s.call(line+"cut.tar.gz", exitBroke, "unpack cut.tar.gz")
+	s.call(line+"ops/runbooks", exitBroke, "there is no sweep.json")
+	s.call(line+"absent", exitBroke, "absent: no such file")
+}
+
+func TestStatusOfReleasedResults(t *testing.T) {
+	dir := t.TempDir()
+	unzipTo(t, "testdata/released/8eb1ec5-results.zip", dir)
+	unzipTo(t, releasedStarterDrill, dir+"/drill")
+	s := newStatusApp(t)
+	s.rejudge = drill.Rejudge
+	t.Chdir(dir + "/plan-starters")
+
+	s.call("status ../drill ../sweep-plan ../rehearsal-plan.json", exitInconclusive, "NOT PROVEN: 0 of",
+		"data-lost: unknown, because the run has no checksums", "outdated template: runbooks/restore.sh", "for sample-backup.db", "ago restore time")
+}
+
+const releasedStarterDrill = "../../harness/drill/testdata/released/8eb1ec5-real-starter.zip"
+
+func TestStatusKeepsTheStartersApart(t *testing.T) {
+	s := newStatusApp(t)
+	t.Chdir(t.TempDir())
+	s.call("init", exitHeld) // with the whole scripts, whose messages mention each other
+	s.call("test", exitHeld)
+	for _, name := range []string{"restore.sh", "rebuild.sh", "replace-member.sh", "free-quota.sh"} {
+		writeInput(t, "runbooks/"+name, fileText(t, "runbooks/"+name)+"true\n")
+	}
+	s.call("status --json", exitInconclusive)
+	s.same("drills with only a changed runbook", strings.Count(s.stdout.String(), `"changes":["runbook"]`), "15")
+	s.same("a starter is outdated", strings.Contains(s.stdout.String(), "outdated"), "false")
+}
