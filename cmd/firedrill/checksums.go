@@ -30,10 +30,15 @@ func addChecksums(b *harness.Batch, plan planfile.Plan, r request) (isOutdated b
 	if err != nil {
 		return false, err
 	}
+	ofCluster, err := drill.ClusterChecksum(o.Cluster)
+	if err != nil {
+		return false, err
+	}
+
 	b.RunbookSHA256 = sums.Runbook
 	b.Checksums = map[string]string{
 		status.UsedFilesKey: sums.UsedFiles,
-		status.ClusterKey:   sums.Cluster,
+		status.ClusterKey:   ofCluster,
 		status.ArgumentsKey: checksumOf(runbookArguments(written.Settings)),
 	}
 	for _, name := range option.With(option.Limit | option.ChoosesEtcd | option.Compared) {

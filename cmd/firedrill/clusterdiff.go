@@ -160,6 +160,8 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	}
 
 	result := diffResult(o.diff.Dir, diff)
+	result.WasUpdate = o.diff.Update
+	result.Checksum, _ = drill.ClusterChecksum(o.diff.Dir) // without a checksum, the result is never current
 	result.Regenerate = runbooks.outdated
 	switch result.Verdict {
 	case clusterdiff.Changed:

@@ -50,6 +50,7 @@ func (a *app) readRecord(c *cobra.Command, planFile string, locations []string) 
 	}
 
 	stored := a.collection(c, locations)
+	stored.SkipsDamaged = plan == nil // with a plan, an older pass could take the place of a skipped failure
 	defer stored.Close()
 	if err := stored.Open(c.Context()); err != nil {
 		return render.Record{}, err

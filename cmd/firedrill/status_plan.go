@@ -29,6 +29,7 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		return nil, err
 	}
 
+	var cluster drill.Options
 	withoutFlags := a.forParsing().testCommand()
 	for _, d := range plan.Disasters {
 		r, err := a.requestOf(withoutFlags, d)
@@ -38,9 +39,21 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		if err := a.addPlannedDrills(p, plan, r); err != nil {
 			return nil, withPlanLocation(&d, err)
 		}
+		cluster = r.options.drill // all disasters have the same cluster
 		p.WithoutRunbook = except(p.WithoutRunbook, []string{d.Name})
 	}
-	return p, nil
+	p.Size, err = plannedSize(plan, cluster)
+	return p, err
+}
+
+// plannedSize returns the largest database that `firedrill policy` would measure, or 0 if it is not stated.
+func plannedSize(plan planfile.Plan, cluster drill.Options) (policy.Size, error) {
+	size, err := largestPlannedSize(plan)
+	if size == 0 && err == nil {
+		facts, _ := drill.ReadCluster(cluster) // test reports an unusable cluster
+		size = facts.DatabaseBytes
+	}
+	return policy.Size(size), err
 }
 
 func setLimits(p *status.Plan, plan planfile.Plan) error {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"os"
 	"os/exec"
@@ -16,7 +17,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 func TestStatusOfTheGeneratedPlan(t *testing.T) {
@@ -107,19 +110,25 @@ func TestStatusIsNotHiddenByAnotherRun(t *testing.T) {
 func TestStatusOfTheOtherChecks(t *testing.T) {
 	s := newStatusApp(t)
 	s.call("test", exitHeld)
+	checksum, err := drill.ClusterChecksum("cluster")
+	s.must(err)
 	saveDiff := func(cluster string, verdict clusterdiff.Verdict) {
 		found := []clusterdiff.Finding{{Host: "m1", Text: "<b>\x1b[2J"}}
-		s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: cluster, Verdict: verdict, Differences: found}))
+		s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: cluster, Verdict: verdict, Differences: found, Checksum: checksum}))
 	}
 	saveDiff("cluster", clusterdiff.Changed)
 	s.call("status", exitViolated, `failed 2d ago cluster diff: m1: <b>\x1b[2J`, "next: firedrill cluster diff --update")
 	s.expectRecord("Open 1", "m1: &lt;b&gt;")
 	saveDiff("cluster", clusterdiff.Incomplete)
 	s.call("status", exitInconclusive, "next: firedrill cluster diff")
-	saveDiff("staging", clusterdiff.Changed)
+	s.must(os.MkdirAll("staging/cluster", 0o700))
+	saveDiff("staging/cluster", clusterdiff.Changed)
 	s.call("status", exitHeld, "never run cluster diff")
 	saveDiff("cluster", clusterdiff.Unchanged)
 	s.call("status", exitHeld, "passed 2d ago cluster diff")
+	checksum = "of other files"
+	saveDiff("cluster", clusterdiff.Unchanged)
+	s.call("status", exitHeld, "changed since 2d ago cluster diff", "not checked: rehearsal, cluster diff")
 
 	testWithSchedule := func(interval time.Duration) {
 		s.change = func(r *reports.Report) {
@@ -134,6 +143,11 @@ func TestStatusOfTheOtherChecks(t *testing.T) {
 
 	writeInput(t, "game.json", `{"schema":1,"drill":"g","scenario":"disk-full","cluster":"./cluster","verdict":"violated","game_day":{}}`)
 	s.call("status firedrill-runs game.json", exitViolated, "game day: disk-full", "next: firedrill gameday --plan firedrill.yaml")
+	writeInput(t, "game.json", strings.Replace(fileText(t, "game.json"), "./cluster", "systemd", 1))
+	s.call("status firedrill-runs game.json", exitHeld, "game day: disk-full on another cluster")
+
+	writeInput(t, "firedrill-runs/killed/evidence.json", "{")
+	s.call("status", exitHeld, "unreadable: firedrill-runs/killed")
 }
 
 func TestStatusReadsTheArtifactsOfShards(t *testing.T) {
@@ -184,15 +198,47 @@ func TestStatusOfReleasedResults(t *testing.T) {
 
 const releasedStarterDrill = "../../harness/drill/testdata/released/8eb1ec5-real-starter.zip"
 
-func TestStatusKeepsTheStartersApart(t *testing.T) {
+func TestStatusIgnoresTheNeighboursOfAStarter(t *testing.T) {
 	s := newStatusApp(t)
 	t.Chdir(t.TempDir())
 	s.call("init", exitHeld) // with the whole scripts, whose messages mention each other
-	s.call("test", exitHeld)
+	s.must(os.CopyFS(".", os.DirFS("runbooks")))
+	s.must(os.RemoveAll("runbooks"))
+	writeInput(t, planfile.Name, strings.ReplaceAll(fileText(t, planfile.Name), "runbooks/", ""))
+	s.call("test --junit firedrill.xml --report drills.json", exitHeld)
+
+	for _, name := range []string{"record.html", "evidence.zip", "evidence/evidence.tar.gz", "status.prom"} {
+		writeInput(t, name, "an output next to the runbooks")
+	}
 	for _, name := range []string{"restore.sh", "rebuild.sh", "replace-member.sh", "free-quota.sh"} {
-		writeInput(t, "runbooks/"+name, fileText(t, "runbooks/"+name)+"true\n")
+		writeInput(t, name, fileText(t, name)+"true\n")
 	}
 	s.call("status --json", exitInconclusive)
 	s.same("drills with only a changed runbook", strings.Count(s.stdout.String(), `"changes":["runbook"]`), "15")
 	s.same("a starter is outdated", strings.Contains(s.stdout.String(), "outdated"), "false")
+}
+
+func TestStatusComparesTheRestoreTimeWithThePlan(t *testing.T) {
+	dir := t.TempDir()
+	unzipTo(t, "testdata/released/8eb1ec5-results.zip", dir)
+	s := newStatusApp(t)
+	t.Chdir(dir + "/plan-starters")
+	measurement, err := sweep.Read("../sweep-plan")
+	s.must(err)
+	measurement.Targets = []policy.Verdict{{Target: policy.TargetRTO, Verdict: harness.Held}}
+	for i := range measurement.Runs {
+		measurement.Runs[i].Unfit = nil
+	}
+	text, err := json.Marshal(measurement)
+	s.must(err)
+	writeInput(t, "held.json", string(text))
+
+	s.edit("[32MiB]", "[1MiB]")
+	s.call("status held.json --json", exitInconclusive, `"restore time","state":"passed"`, "of synthetic data")
+	writeInput(t, "runbooks/restore.sh", restoreScript)
+	s.call("status held.json --json", exitInconclusive, `"restore time","state":"changed since"`, "another runbook")
+	s.edit("[1MiB]", "[4GiB]")
+	s.call("status held.json --json", exitInconclusive, `"changes":["size"]`)
+	s.edit("rto: 5m", "rto: 1s")
+	s.call("status held.json --json", exitViolated, "the RTO is 1 s")
 }

@@ -23,7 +23,7 @@ func Checksum(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	ofFiles, err := dir.Checksum(func(file string) bool { return file != ".imported.json" && file != settingsFile })
+	ofFiles, err := dir.Checksum(func(file string) bool { return file != BaselineFile && file != settingsFile })
 	if err != nil {
 		return "", err
 	}

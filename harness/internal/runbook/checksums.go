@@ -13,17 +13,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 )
 
-// Checksums identify the content of a runbook, and of the files on which its result depends. Each is a SHA-256 in hex.
+// Checksums identify the content of a runbook, and of the files that it uses. Each is a SHA-256 in hex.
 type Checksums struct {
 	Runbook   string
 	UsedFiles string
-	Cluster   string
 
 	IsOutdatedStarter bool // the runbook was generated from an older template
 }
 
 // ReadChecksums takes the arguments of Load, with the name of the cluster. It does not parse the runbook, and needs none of its
-// variables. The plan's file is no part of UsedFiles.
+// variables. The cluster's files and the plan's file are no part of UsedFiles.
 func ReadChecksums(file, cluster, plan string, o Options, omit ...string) (sums Checksums, err error) {
 	r := &Runbook{Kind: KindOf(file), Name: filepath.Base(file), Options: o}
 	if _, err := os.Stat(file); err != nil {
@@ -43,10 +42,7 @@ func ReadChecksums(file, cluster, plan string, o Options, omit ...string) (sums 
 	if err != nil {
 		return sums, err
 	}
-	if sums.UsedFiles, err = r.Files.Checksum(func(name string) bool { return used[name] }); err != nil {
-		return sums, err
-	}
-	sums.Cluster, err = layout.Checksum(cluster)
+	sums.UsedFiles, err = r.Files.Checksum(func(name string) bool { return used[name] })
 	return sums, err
 }
 

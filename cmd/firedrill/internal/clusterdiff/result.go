@@ -37,6 +37,9 @@ type Result struct {
 	Edits       []Finding `json:"edits,omitempty"`   // the user's own changes to the directory
 	Notes       []Finding `json:"notes,omitempty"`
 	Regenerate  []string  `json:"regenerate,omitempty"` // the starter runbooks that do not fit the directory
+
+	WasUpdate bool   `json:"was_update,omitempty"` // the command had --update
+	Checksum  string `json:"checksum,omitempty"`   // of the directory when the command ended
 }
 
 // Finding is a difference, or the reason why something could not be compared.

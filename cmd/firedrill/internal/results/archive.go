@@ -14,8 +14,10 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 var (
@@ -29,15 +31,24 @@ var unpackedNames = []string{
 	Report, Rehearsal, Sweep, Timeline, HistoryFile, clusterdiff.File, sweep.RunsFile, evidenceFile, "evidence.crc32c", "ledger.bin", "final.bin",
 }
 
-// unpack writes the results in an archive to a directory.
-func unpack(archive, dir string) error {
-	if strings.HasSuffix(archive, ".zip") {
-		return unpackZip(archive, dir)
-	}
-	return unpackTar(archive, dir)
+// maxUnpacked limits the results in one archive, in bytes.
+const maxUnpacked int64 = 8 << 30
+
+// unpacker writes the results in an archive to a directory.
+type unpacker struct {
+	dir  string
+	left int64 // bytes that it may still write
 }
 
-func unpackZip(archive, dir string) error {
+func unpack(archive, dir string) error {
+	u := &unpacker{dir: dir, left: maxUnpacked}
+	if strings.HasSuffix(archive, ".zip") {
+		return u.unpackZip(archive)
+	}
+	return u.unpackTar(archive)
+}
+
+func (u *unpacker) unpackZip(archive string) error {
 	reader, err := zip.OpenReader(archive)
 	if err != nil {
 		return err
@@ -49,14 +60,14 @@ func unpackZip(archive, dir string) error {
 		if err != nil {
 			return err
 		}
-		if err := errors.Join(unpackFile(dir, f.Name, f.Mode(), content), content.Close()); err != nil {
+		if err := errors.Join(u.unpackFile(f.Name, f.Mode(), content), content.Close()); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func unpackTar(archive, dir string) error {
+func (u *unpacker) unpackTar(archive string) error {
 	file, err := os.Open(archive)
 	if err != nil {
 		return err
@@ -75,14 +86,14 @@ func unpackTar(archive, dir string) error {
 		} else if err != nil {
 			return err
 		}
-		if err := unpackFile(dir, header.Name, header.FileInfo().Mode(), reader); err != nil {
+		if err := u.unpackFile(header.Name, header.FileInfo().Mode(), reader); err != nil {
 			return err
 		}
 	}
 }
 
 // unpackFile writes an entry of an archive, if it is needed. It creates no links, so nothing is written outside dir.
-func unpackFile(dir, name string, mode fs.FileMode, content io.Reader) error {
+func (u *unpacker) unpackFile(name string, mode fs.FileMode, content io.Reader) error {
 	isNeeded := slices.Contains(unpackedNames, filepath.Base(name)) || artifactName.MatchString(filepath.Base(name))
 	if !isNeeded || !mode.IsRegular() {
 		return nil
@@ -91,7 +102,7 @@ func unpackFile(dir, name string, mode fs.FileMode, content io.Reader) error {
 		return fmt.Errorf("the path %q leads out of the archive", name)
 	}
 
-	target := filepath.Join(dir, name)
+	target := filepath.Join(u.dir, name)
 	if err := os.MkdirAll(filepath.Dir(target), 0o700); err != nil {
 		return err
 	}
@@ -99,6 +110,10 @@ func unpackFile(dir, name string, mode fs.FileMode, content io.Reader) error {
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(file, content)
+	written, err := io.Copy(file, io.LimitReader(content, u.left+1))
+	u.left -= written
+	if u.left < 0 {
+		err = hint.Add(fmt.Errorf("its results exceed %s", words.Bytes(maxUnpacked)), "unpack it yourself, and pass the directory")
+	}
 	return errors.Join(err, file.Close())
 }

@@ -9,6 +9,7 @@ import (
 
 func TestUnpackWritesOnlyResultsInsideItsDirectory(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "unpacked")
+	u := &unpacker{dir: dir, left: 3}
 	for _, c := range []struct {
 		name                 string
 		mode                 fs.FileMode
@@ -18,8 +19,9 @@ func TestUnpackWritesOnlyResultsInsideItsDirectory(t *testing.T) {
 		{name: "run/hosts/m1/data.tar"},
 		{name: "link/report.json", mode: fs.ModeSymlink},
 		{name: "../report.json", isRefused: true},
+		{name: "beyond-the-limit/report.json", isWritten: true, isRefused: true},
 	} {
-		err := unpackFile(dir, c.name, c.mode, strings.NewReader("{}"))
+		err := u.unpackFile(c.name, c.mode, strings.NewReader("{}"))
 		if written := exists(filepath.Join(dir, c.name)); written != c.isWritten || (err != nil) != c.isRefused {
 			t.Errorf("got written %t and the error %v, want %+v", written, err, c)
 		}

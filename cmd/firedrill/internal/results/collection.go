@@ -13,20 +13,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/document"
 )
 
 // Collection has all results at some locations. Call Open before reading it, and Close when the evidence is no longer needed.
 type Collection struct {
-	Locations  []string // as for Read, or archives
-	MayBeEmpty bool     // a location without results is no error
-	Judge      Judge
-	Stdin      io.Reader
-	Warn       func(string)
+	Locations    []string // as for Read, or archives
+	MayBeEmpty   bool     // a location without results is no error
+	SkipsDamaged bool     // neither is a damaged archive or cluster diff in a directory
+	Judge        Judge
+	Stdin        io.Reader
+	Warn         func(string)
 
-	Runs  []*Run // the oldest first, each only once
-	Diffs []clusterdiff.Result
+	Runs       []*Run // the oldest first, each only once
+	Diffs      []clusterdiff.Result
+	Unreadable []string // the paths that were skipped
 
 	files     []foundFile
 	history   []historyEntry
@@ -120,11 +123,19 @@ func (c *Collection) addDirectory(dir foundFile, depth int) error {
 		if err != nil {
 			return err
 		}
-		if err := c.addPath(foundFile{found, filepath.Join(dir.shown, relative)}, depth); err != nil {
+		shown := filepath.Join(dir.shown, relative)
+		if err := c.addPath(foundFile{found, shown}, depth); err != nil && c.SkipsDamaged {
+			c.skip(shown, err)
+		} else if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (c *Collection) skip(name string, reason error) {
+	c.Unreadable = append(c.Unreadable, name)
+	c.Warn(name + " is skipped: " + words.FirstLine(reason.Error()))
 }
 
 // maxArchiveDepth allows for GitHub's artifact, which is a zip file around evidence.tar.gz.
@@ -141,7 +152,7 @@ func (c *Collection) addArchive(archive foundFile, depth int) error {
 	c.temporary = append(c.temporary, dir)
 
 	if err := unpack(archive.path, dir); err != nil {
-		return hint.Add(fmt.Errorf("unpack %s: %w", archive.shown, err), "pass the complete artifact of a CI job, as a zip or tar.gz file")
+		return hint.Default(fmt.Errorf("unpack %s: %w", archive.shown, err), "pass the complete artifact of a CI job, as a zip or tar.gz file")
 	}
 	return c.addDirectory(foundFile{dir, archive.shown}, depth+1)
 }
@@ -153,14 +164,14 @@ func (c *Collection) readFiles(ctx context.Context) error {
 	}
 
 	runs := make([][]*Run, len(c.files))
+	unreadable := make([]error, len(c.files))
 	err := inParallel(ctx, len(c.files), func(i int) (err error) {
 		f := c.files[i]
 		dir := filepath.Dir(f.path)
 		isOfDrill := slices.Contains([]string{Report, evidenceFile}, filepath.Base(f.path))
 		if isOfDrill && (exists(filepath.Join(dir, evidenceFile)) || exists(filepath.Join(dir, Timeline))) {
-			run, err := c.readDrill(f, summaries[filepath.Base(dir)])
-			runs[i] = []*Run{run}
-			return err
+			runs[i], unreadable[i] = c.readDrill(f, summaries[filepath.Base(dir)])
+			return nil
 		}
 
 		text, err := readFile(c.Stdin, f.path)
@@ -169,15 +180,20 @@ func (c *Collection) readFiles(ctx context.Context) error {
 		}
 		return err
 	})
+	for i, reason := range unreadable {
+		if reason != nil {
+			c.skip(filepath.Dir(c.files[i].shown), reason)
+		}
+	}
 	c.Runs = append(c.Runs, slices.Concat(runs...)...)
 	return err
 }
 
 // readDrill identifies the drill in a run directory by the cheapest source: its summary, its report, or its evidence.
-func (c *Collection) readDrill(f foundFile, summary *reports.Report) (*Run, error) {
+func (c *Collection) readDrill(f foundFile, summary *reports.Report) ([]*Run, error) {
 	run := &Run{Document: document.Document{Drill: summary, File: filepath.Dir(f.shown)}, dir: filepath.Dir(f.path)}
 	if summary != nil {
-		return run, nil
+		return []*Run{run}, nil
 	}
 
 	var report reports.Report
@@ -189,10 +205,10 @@ func (c *Collection) readDrill(f foundFile, summary *reports.Report) (*Run, erro
 		report, err = c.Judge(run.dir)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s has no readable report: %w", run.File, err)
+		return nil, err
 	}
 	run.Drill = &report
-	return run, nil
+	return []*Run{run}, nil
 }
 
 func runsIn(files ...File) (runs []*Run, err error) {

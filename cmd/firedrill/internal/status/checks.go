@@ -9,21 +9,30 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-func (s *Status) clusterDiffRow() Row {
-	var last clusterdiff.Result
+// lastDiff returns the last comparison of the plan's cluster with its nodes, or the zero value.
+func (s *Status) lastDiff() (last clusterdiff.Result) {
 	for _, diff := range s.stored.Diffs {
 		if isSamePath(s.plan.Cluster, diff.Cluster) && diff.Time.After(last.Time) {
 			last = diff
 		}
 	}
+	return last
+}
 
+func (s *Status) clusterDiffRow() Row {
+	last := s.lastDiff()
 	row := Row{Name: "cluster diff", Time: last.Time}
 	switch last.Verdict {
 	case "":
 		row.State = NeverRun
 	case clusterdiff.Unchanged:
 		row.State = Passed
-		row.Detail = "the copy matched the nodes"
+		row.Detail = describeMatch(last)
+		if last.Checksum != s.plan.ClusterChecksum {
+			row.State = Changed
+			row.Changes = []string{ClusterKey}
+			row.Detail = ClusterKey
+		}
 	case clusterdiff.Changed:
 		row.State = Failed
 		row.Detail = firstOf(last.Differences)
@@ -32,6 +41,17 @@ func (s *Status) clusterDiffRow() Row {
 		row.Detail = firstOf(last.Unread)
 	}
 	return row
+}
+
+func describeMatch(diff clusterdiff.Result) string {
+	text := "no difference"
+	if n := len(diff.Edits); n > 0 {
+		text += " except " + words.Count(n, "edit") + " of yours"
+	}
+	if len(diff.Regenerate) > 0 {
+		text += "; it asked to regenerate " + words.And(diff.Regenerate)
+	}
+	return text
 }
 
 func firstOf(findings []clusterdiff.Finding) string {
@@ -45,11 +65,11 @@ func firstOf(findings []clusterdiff.Finding) string {
 func (s *Status) lastGameDay() *results.Run {
 	isGameDay := func(run *results.Run) bool { return run.Drill != nil && run.Drill.GameDay != nil }
 	isOfPlan := func(run *results.Run) bool { return isGameDay(run) && s.plan.hasClusterOf(run.Drill) }
-	return cmp.Or(s.last(isOfPlan), s.last(isGameDay))
+	return cmp.Or(s.lastOrFailed(isOfPlan), s.last(isGameDay))
 }
 
-func (s *Status) gameDayRow() Row {
-	row := rowOf("game day", s.lastGameDay())
+func (s *Status) gameDayRow(run *results.Run) Row {
+	row := rowOf("game day", run)
 	if row.run == nil {
 		return row
 	}
@@ -57,8 +77,10 @@ func (s *Status) gameDayRow() Row {
 		row.describePass()
 	}
 
+	row.Ignored = row.State == Inconclusive // as after an abandoned game day
 	subject := row.run.Drill.Scenario
 	if !s.plan.hasClusterOf(row.run.Drill) {
+		row.Ignored = true
 		subject += " on another cluster"
 	}
 	row.Detail = strings.TrimSuffix(subject+", "+row.Detail, ", ")

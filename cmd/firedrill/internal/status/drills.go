@@ -1,6 +1,7 @@
 package status
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -133,13 +134,17 @@ func (r *Row) describePass() {
 	}
 }
 
-// measured formats a recovery time.
+// measured formats a recovery time as a drill's result does.
 func measured(ms int64) string {
 	d := duration(ms)
+	if d < time.Second {
+		return exactly(d)
+	}
 	if d < 100*time.Second {
 		return words.Seconds(d)
 	}
-	return exactly(d.Round(time.Second))
+	d = d.Round(time.Second)
+	return fmt.Sprintf("%d min %02d s", d/time.Minute, d%time.Minute/time.Second)
 }
 
 func duration(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }

@@ -20,9 +20,9 @@ func (s *Status) nextCommand() string {
 	}
 
 	switch {
-	case s.ClusterDiff.State == Failed:
+	case s.ClusterDiff.State == Failed && !s.lastDiff().WasUpdate:
 		return p.command("cluster diff --update")
-	case s.ClusterDiff.isOpen():
+	case s.ClusterDiff.isOpen(), s.awaitsRegeneration():
 		return p.command("cluster diff")
 	case slices.ContainsFunc(s.Drills, Row.isOpen):
 		return s.testCommand()
@@ -43,10 +43,17 @@ func (s *Status) nextCommand() string {
 		return p.command("test")
 	case p.Measured != "" && (s.RestoreTime.run == nil || s.RestoreTime.State != Passed):
 		return p.command("policy")
-	case s.GameDay.State == NeverRun:
+	case s.GameDay.State == NeverRun, s.GameDay.Ignored:
 		return gameDay
 	}
 	return p.command("report record "+s.quotedLocations()) + " >record.html"
+}
+
+// awaitsRegeneration reports whether the last cluster diff named runbooks to regenerate, and no drill has run since. Another diff
+// prints the commands for them.
+func (s *Status) awaitsRegeneration() bool {
+	diff := s.lastDiff()
+	return len(diff.Regenerate) > 0 && !slices.ContainsFunc(s.Drills, func(r Row) bool { return r.Time.After(diff.Time) })
 }
 
 // isDue reports whether a row has not passed within the last week.

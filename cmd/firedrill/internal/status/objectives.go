@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 // restoreTimeRow shows the last sweep of the plan's cluster. Without one, it shows the time of a drill that restored a backup.
 func (s *Status) restoreTimeRow() Row {
-	row := rowOf("restore time", s.last(func(run *results.Run) bool {
+	row := rowOf("restore time", s.lastOrFailed(func(run *results.Run) bool {
 		return run.Sweep != nil && isSamePath(s.plan.Cluster, run.Sweep.Sweep.Runbook.Cluster)
 	}))
 	if row.run == nil {
@@ -19,6 +20,7 @@ func (s *Status) restoreTimeRow() Row {
 	}
 
 	measurement := row.run.Sweep
+	row.Ignored = row.State == Inconclusive // as after a sweep with too few runs
 	figure := "no restore was measured"
 	for _, run := range measurement.RequestedRuns() {
 		if run.Counts() && run.RecoveryTime() > row.RecoveryTime {
@@ -34,10 +36,11 @@ func (s *Status) restoreTimeRow() Row {
 	return row
 }
 
-// compareSweep applies today's runbook and limits to the row of a sweep that passed.
+// compareSweep applies today's runbook, limits and size to the row of a sweep that passed.
 func (s *Status) compareSweep(row *Row) {
 	measurement := row.run.Sweep
 	hadRTO := time.Duration(measurement.Policy.Targets.RTO) == s.plan.RTO
+	largest := slices.Max(append([]policy.Size{0}, measurement.Sweep.Sizes...))
 	isMeasured := func(d Row) bool { return d.RunbookSHA256 == measurement.RunbookSHA256 }
 	switch {
 	case !hadRTO && exceeds(duration(row.RecoveryTime), s.plan.RTO):
@@ -46,6 +49,10 @@ func (s *Status) compareSweep(row *Row) {
 	case exceeds(duration(measurement.PossibleLoss(0)), s.plan.RPO):
 		row.State = Failed
 		row.Detail = "the possible loss exceeds the RPO of " + exactly(s.plan.RPO)
+	case largest+largest/4 < s.plan.Size: // a snapshot is never of exactly the stated size
+		row.State = Changed
+		row.Changes = []string{"size"}
+		row.Detail = "the plan needs " + s.plan.Size.String()
 	case !slices.ContainsFunc(s.Drills, isMeasured):
 		row.State = Changed
 		row.Changes = []string{"runbook"}

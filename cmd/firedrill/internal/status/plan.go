@@ -2,6 +2,7 @@ package status
 
 import (
 	"maps"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 // Plan is what a plan requires today.
@@ -23,8 +25,9 @@ type Plan struct {
 	WithoutRunbook []string
 	Outdated       []Starter
 
-	Backups  string // their location; "": the plan has none
-	Measured string // the disaster whose runbook `firedrill policy` measures; "": there is none
+	Backups  string      // their location; "": the plan has none
+	Measured string      // the disaster whose runbook `firedrill policy` measures; "": there is none
+	Size     policy.Size // of the largest database that it measures; 0: unknown
 
 	// A duration that the plan does not set is zero.
 	RTO, RPO               time.Duration
@@ -59,8 +62,15 @@ func (p *Plan) owns(r *reports.Report) bool {
 	return r != nil && r.Batch != nil && r.Batch.Plan != "" && p.hasClusterOf(r)
 }
 
-// isSamePath reports whether two paths can name the same file from different working directories.
+// isSamePath reports whether two paths name the same file. A path that does not exist here may be from another working directory,
+// so only its end is compared.
 func isSamePath(a, b string) bool {
+	first, errFirst := os.Stat(a)
+	second, errSecond := os.Stat(b)
+	if errFirst == nil && errSecond == nil {
+		return os.SameFile(first, second)
+	}
+
 	a = path.Join("/", a)
 	b = path.Join("/", b)
 	return strings.HasSuffix(a, b) || strings.HasSuffix(b, a)

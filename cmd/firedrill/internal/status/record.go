@@ -37,13 +37,10 @@ func (s *Status) Record(ctx context.Context) (render.Record, error) {
 		}
 	}
 
-	for _, row := range s.MissingRuns {
-		shown := s.recordRow(row)
-		shown.IsOpen = s.plan == nil && s.isUnrepeatedFailure(row.run) // with a plan, its own rows are open instead
-		shown.Source = row.Evidence
-		page.Missing = append(page.Missing, shown)
-	}
-	for _, fact := range s.recordFacts() {
+	page.Missing = s.missingRows()
+	page.MissingRuns = len(s.MissingRuns)
+	for _, fact := range slices.Concat(s.recordFacts(), s.notes()) {
+		fact.Name = words.Capital(fact.Name)
 		page.Facts = append(page.Facts, fact)
 	}
 	if s.plan == nil {
@@ -59,6 +56,27 @@ func (s *Status) Record(ctx context.Context) (render.Record, error) {
 		page.Checks = append(page.Checks, s.recordRow(row))
 	}
 	return record, nil
+}
+
+// missingRows lists the missing runs. Deleted passes share one row, because users remove old results to save space.
+func (s *Status) missingRows() (rows []render.RecordRow) {
+	var passes []Row
+	for _, row := range s.MissingRuns {
+		if row.run != nil && row.stateOfRun() == Passed {
+			passes = append(passes, row)
+			continue
+		}
+		shown := s.recordRow(row)
+		shown.IsOpen = s.plan == nil && s.isUnrepeatedFailure(row.run) // with a plan, its own rows are open instead
+		shown.Source = row.Evidence
+		rows = append(rows, shown)
+	}
+
+	if n := len(passes); n > 0 {
+		when := "until " + passes[n-1].Time.UTC().Format(time.DateOnly)
+		rows = append(rows, render.RecordRow{Name: words.Count(n, "run") + " that passed", State: string(Missing), When: when, Detail: "deleted"})
+	}
+	return rows
 }
 
 // isUnrepeatedFailure reports whether a missing run failed, and no stored run of the same kind has followed it.
@@ -102,13 +120,9 @@ func (s *Status) recordFacts() []note {
 			runbooks = append(runbooks, text)
 		}
 	}
-	facts = append(facts,
+	return append(facts,
 		note{"Plan", fmt.Sprintf("%s with the cluster %s, as of %s", s.Plan, s.plan.Cluster, s.Time.UTC().Format("2006-01-02 15:04 UTC"))},
 		note{"Runbooks today", strings.Join(runbooks, ", ")})
-	for _, n := range s.notes() {
-		facts = append(facts, note{words.Capital(n.Name), n.Value})
-	}
-	return facts
 }
 
 // describeData says which figures come from synthetic data.

@@ -25,6 +25,13 @@ func (p *Plan) hasBackupsOf(r *reports.Rehearsal) bool {
 // rehearsalRow applies today's limits to the last rehearsal, because it may have run with others.
 func (s *Status) rehearsalRow() Row {
 	row := rowOf("rehearsal", s.lastRehearsal())
+	if row.run != nil && !s.plan.hasBackupsOf(row.run.Rehearsal) {
+		row.Ignored = true
+		row.Detail = "not of the plan's backups, but of " + row.run.Rehearsal.Source.Location
+		if row.State == Passed {
+			row.State = Changed
+		}
+	}
 	if row.State != Passed {
 		return row
 	}
@@ -34,10 +41,6 @@ func (s *Status) rehearsalRow() Row {
 	age, _ := r.Age()
 	hadAgeLimit := r.Limits != nil && r.Limits.MaxAge > 0 && duration(r.Limits.MaxAge) <= s.plan.MaxAge
 	switch {
-	case !s.plan.hasBackupsOf(r):
-		row.State = Changed
-		row.Changes = []string{"backups"}
-		row.Detail = "it restored " + r.Source.Location + ", not the plan's backups"
 	case s.failedForAgeBefore(r):
 		row.State = Failed
 		row.Detail = "same SHA-256 as a backup that was too old"

@@ -41,6 +41,8 @@ type Row struct {
 	Runbook       string `json:"runbook,omitempty"`
 	RunbookSHA256 string `json:"runbook_sha256,omitempty"` // of today's file
 	RecoveryTime  int64  `json:"recovery_time_ms,omitempty"`
+	// Ignored is set for a check that is shown, but does not affect the verdict.
+	Ignored bool `json:"ignored,omitempty"`
 
 	run *results.Run // nil: it has none
 }
@@ -63,6 +65,7 @@ type Status struct {
 	MissingRuns      []Row     `json:"missing_runs,omitempty"`
 	WithoutRunbook   []string  `json:"without_runbook,omitempty"`
 	OutdatedStarters []Starter `json:"outdated_starters,omitempty"`
+	Unreadable       []string  `json:"unreadable,omitempty"` // files and directories that were skipped
 	Next             string    `json:"next"`
 
 	plan   *Plan
@@ -72,7 +75,7 @@ type Status struct {
 // Compute returns the status of a plan. It evaluates only the evidence of the runs that decide it. If plan is nil, the status can
 // be used only for Record.
 func Compute(ctx context.Context, plan *Plan, stored *results.Collection, now time.Time) (*Status, error) {
-	s := &Status{Schema: 1, Kind: "status", Time: now, plan: plan, stored: stored}
+	s := &Status{Schema: 1, Kind: "status", Time: now, Unreadable: stored.Unreadable, plan: plan, stored: stored}
 	gaps := findGaps(stored.Runs)
 	s.MissingRuns = missingRuns(stored.Runs, gaps)
 	if plan == nil {
@@ -84,10 +87,14 @@ func Compute(ctx context.Context, plan *Plan, stored *results.Collection, now ti
 
 	latest := s.latestDrills()
 	deciding := slices.Concat(slices.Collect(maps.Values(latest))...)
-	for _, run := range []*results.Run{s.lastRehearsal(), s.lastGameDay()} {
-		if run != nil {
+	for _, run := range stored.Runs {
+		if run.Rehearsal != nil {
 			deciding = append(deciding, run)
 		}
+	}
+	gameDay := s.lastGameDay()
+	if gameDay != nil {
+		deciding = append(deciding, gameDay)
 	}
 	if err := stored.Judge.Evaluate(ctx, deciding...); err != nil {
 		return nil, err
@@ -100,7 +107,7 @@ func Compute(ctx context.Context, plan *Plan, stored *results.Collection, now ti
 	s.RestoreTime = s.restoreTimeRow()
 	s.RecoveryPoint = s.recoveryPointRow()
 	s.ClusterDiff = s.clusterDiffRow()
-	s.GameDay = s.gameDayRow()
+	s.GameDay = s.gameDayRow(gameDay)
 	s.Verdict = s.verdict()
 	s.Next = s.nextCommand()
 	return s, nil
@@ -116,13 +123,13 @@ func (r Row) isOpen() bool {
 	if r.State == NeverRun || r.State == Changed {
 		return r.Disaster != ""
 	}
-	return r.State != Passed
+	return r.State != Passed && !r.Ignored
 }
 
 func (s *Status) verdict() harness.Verdict {
 	rows := slices.Concat(s.Drills, s.checks())
 	switch {
-	case slices.ContainsFunc(rows, func(r Row) bool { return r.State == Failed }):
+	case slices.ContainsFunc(rows, func(r Row) bool { return r.State == Failed && r.isOpen() }):
 		return harness.Violated
 	case slices.ContainsFunc(rows, Row.isOpen):
 		return harness.Inconclusive
@@ -138,6 +145,15 @@ func (s *Status) last(matches func(*results.Run) bool) *results.Run {
 		}
 	}
 	return nil
+}
+
+// lastOrFailed is like last, but does not let an inconclusive run hide the failure before it.
+func (s *Status) lastOrFailed(matches func(*results.Run) bool) *results.Run {
+	conclusive := s.last(func(run *results.Run) bool { return matches(run) && run.Verdict() != harness.Inconclusive })
+	if conclusive != nil && conclusive.Verdict() == harness.Violated {
+		return conclusive
+	}
+	return s.last(matches)
 }
 
 var stateOfVerdict = map[harness.Verdict]State{harness.Held: Passed, harness.Violated: Failed, harness.Inconclusive: Inconclusive}

@@ -42,11 +42,21 @@ func (s *Status) answer() string {
 		}
 	}
 	word := map[harness.Verdict]string{harness.Held: "READY", harness.Violated: "NOT READY", harness.Inconclusive: "NOT PROVEN"}[s.Verdict]
-	text := fmt.Sprintf("%s: %d of %s passed and current", word, passed, words.Count(len(s.Drills), "planned drill"))
+	text := fmt.Sprintf("%s: %d of %s passed and current", word, passed, words.Count(len(s.Drills), "drill"))
 	for _, row := range s.checks() {
 		if row.isOpen() {
 			text += "; " + row.Name + " " + string(row.State)
 		}
+	}
+
+	var unchecked []string
+	for _, row := range []Row{s.Rehearsal, s.ClusterDiff} { // only these look at production
+		if s.Verdict == harness.Held && row.State != Passed {
+			unchecked = append(unchecked, row.Name)
+		}
+	}
+	if len(unchecked) > 0 {
+		text += "; not checked: " + strings.Join(unchecked, ", ")
 	}
 	return text
 }
@@ -95,6 +105,9 @@ func (s *Status) notes() (notes []note) {
 		notes = append(notes, note{"outdated template", strings.Join(outdated, ", ")})
 	}
 
+	if len(s.Unreadable) > 0 {
+		notes = append(notes, note{"unreadable", strings.Join(s.Unreadable, ", ")})
+	}
 	if n := len(s.MissingRuns); n > 0 {
 		notes = append(notes, note{"missing results", words.Count(n, "run") + ", which the record lists"})
 	}

@@ -110,7 +110,7 @@ func recordFigures(all []exercise, status RecordStatus) []Figure {
 	}
 
 	others := fmt.Sprintf("%d violated, %d inconclusive", counts[harness.Violated.String()], counts[harness.Inconclusive.String()])
-	if n := len(status.Missing); n > 0 {
+	if n := status.MissingRuns; n > 0 {
 		others += fmt.Sprintf(", %d missing", n)
 	}
 	meaning := "not yet repeated successfully"

@@ -13,6 +13,7 @@ type RecordStatus struct {
 	Facts   []Fact
 
 	Drills, Checks, Missing []RecordRow
+	MissingRuns             int // a row of Missing may stand for several
 
 	Notes map[string]string // about the evidence of exercises, by the IDs of their documents
 }
