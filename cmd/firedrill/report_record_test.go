@@ -40,7 +40,7 @@ func TestRecordReportsADeletedRun(t *testing.T) {
 	s.must(os.Rename("other.yaml", planfile.Name))
 
 	s.must(os.Remove(filepath.Join(defaultRunsDir, results.HistoryFile)))
-	s.expectRecord("data-lost missing", "drill 1 of 2 has no result")
+	s.expectRecord("data-lost missing", "no result from its command")
 
 	s.call("test data-lost", exitHeld)
 	s.call("status", exitHeld, "missing results: 1 run")

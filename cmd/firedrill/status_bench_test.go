@@ -18,6 +18,9 @@ import (
 
 // BenchmarkStatus measures `firedrill status` for the generated plan with 1,000 stored drills. The aim is two seconds. Each drill
 // has the report and the evidence of one real restore, with the identity of a planned drill.
+//
+// FIREDRILL_BENCH_DRILL names the directory of that restore, which must have passed. The default is a released drill of four
+// minutes, whose operation log is five times as long as that of a usual one.
 func BenchmarkStatus(b *testing.B) {
 	must := func(err error) {
 		b.Helper()
@@ -26,7 +29,11 @@ func BenchmarkStatus(b *testing.B) {
 		}
 	}
 	sample := b.TempDir()
-	unzipTo(b, releasedStarterDrill, sample)
+	if dir := os.Getenv("FIREDRILL_BENCH_DRILL"); dir != "" {
+		must(os.CopyFS(sample, os.DirFS(dir)))
+	} else {
+		unzipTo(b, releasedStarterDrill, sample)
+	}
 	r, err := readReport(filepath.Join(sample, results.Report))
 	must(err)
 	b.Chdir(b.TempDir())

@@ -15,6 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
@@ -96,7 +97,7 @@ func TestStatusIsNotHiddenByAnotherRun(t *testing.T) {
 	s.call("status", exitViolated, "failed 2d ago quota-exceeded: members-serve", "next: firedrill test quota-exceeded")
 
 	s.change = func(*reports.Report) {}
-	s.call("test quota-exceeded --cluster systemd", exitHeld)
+	s.call("test quota-exceeded --cluster systemd --etcd-version "+embedded.Version, exitHeld)
 	s.call("status", exitViolated)
 
 	s.call("test quota-exceeded", exitHeld)

@@ -41,7 +41,7 @@ func (g gap) mayBeOf(runs []*results.Run) bool {
 
 func (g gap) row() Row {
 	position := g.drill.Report.Batch
-	detail := fmt.Sprintf("drill %d of %d has no result", position.Drill, position.Drills())
+	detail := "no result from its command"
 	if position.Shards > 0 {
 		detail = fmt.Sprintf("no result from shard %d of %d", position.Shard, position.Shards)
 	}
