@@ -85,7 +85,7 @@ Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 error.
 // lists the commands that work there instead.
 func printRootHelp(root *cobra.Command) {
 	w := root.OutOrStdout()
-	fmt.Fprintf(w, "%s\n\n", words.FirstLine(root.Long))
+	fmt.Fprintf(w, "%s\n", words.FirstLine(root.Long))
 	group := inDrillGroup
 	if os.Getenv(bastion.SocketVariable) == "" {
 		group = mainGroup

@@ -52,7 +52,7 @@ func TestMain(m *testing.M) {
 
 // forgetDefaults removes the caller's FIREDRILL_ variables, because they set the defaults of flags. Those of the tests stay.
 func forgetDefaults() {
-	ofTests := []string{"FIREDRILL_REQUIRE", "FIREDRILL_PAGES", "FIREDRILL_JOB", "FIREDRILL_SEARCH", "FIREDRILL_TEST_BINARY", onenode.Running, needs.Variable}
+	ofTests := []string{"FIREDRILL_REQUIRE", "FIREDRILL_PAGES", "FIREDRILL_JOB", "FIREDRILL_SEARCH", "FIREDRILL_BENCH_DRILL", "FIREDRILL_TEST_BINARY", onenode.Running, needs.Variable}
 	for _, entry := range os.Environ() {
 		name, _, _ := strings.Cut(entry, "=")
 		if strings.HasPrefix(name, "FIREDRILL_") && !slices.Contains(ofTests, name) {

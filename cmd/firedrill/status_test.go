@@ -179,6 +179,9 @@ func TestStatusReadsTheArtifactsOfShards(t *testing.T) {
 	s.call("test --plan ops/firedrill.yaml --shard 2/2", exitHeld)
 	s.call(line+"downloads firedrill-runs", exitHeld)
 
+	s.call("test quorum-lost --plan ops/firedrill.yaml --shard 2/3", exitHeld)
+	s.call(line+"firedrill-runs", exitInconclusive, "no result from shard 1 or 3 of 3")
+
 	writeInput(t, "cut.tar.gz", fileText(t, "github/evidence.tar.gz")[:200])
 	s.call(line+"cut.tar.gz", exitBroke, "unpack cut.tar.gz")
 	s.call(line+"ops/runbooks", exitBroke, "there is no sweep.json")

@@ -78,11 +78,11 @@ func (s *Status) drillRow(planned reports.Report, runs []*results.Run, gaps []ga
 		}
 	}
 
-	for _, g := range slices.Backward(gaps) {
-		isKnownToBeBad := row.State == Failed || row.State == Missing
-		if !isKnownToBeBad && s.plan.owns(g.first) && g.drill.Scenario == planned.Scenario && g.mayBeOf(runs) {
-			row = g.row()
-		}
+	possible := slices.DeleteFunc(slices.Clone(gaps), func(g gap) bool {
+		return g.drill.Scenario != planned.Scenario || !g.mayBeOf(runs) || !s.plan.owns(g.first)
+	})
+	if len(possible) > 0 && row.State != Failed && row.State != Missing {
+		row = gapRow(possible...)
 	}
 
 	row.Name = titleOf(&planned)

@@ -3,6 +3,8 @@ package status
 import (
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
@@ -39,13 +41,22 @@ func (g gap) mayBeOf(runs []*results.Run) bool {
 	return runs[len(runs)-1].Started().Before(g.first.Started)
 }
 
-func (g gap) row() Row {
-	position := g.drill.Report.Batch
-	detail := "no result from its command"
-	if position.Shards > 0 {
-		detail = fmt.Sprintf("no result from shard %d of %d", position.Shard, position.Shards)
+// gapRow returns the row of a drill that is one of these gaps. Only those of the last command count.
+func gapRow(gaps ...gap) Row {
+	last := gaps[len(gaps)-1]
+	row := Row{Name: last.drill.Scenario, State: Missing, Time: last.first.Started, Detail: "no result from its command"}
+	if last.first.Batch.Shards == 0 {
+		return row
 	}
-	return Row{Name: g.drill.Scenario, State: Missing, Time: g.first.Started, Detail: detail}
+
+	var shards []string
+	for _, g := range gaps {
+		if shard := strconv.Itoa(g.drill.Report.Batch.Shard); g.first == last.first && !slices.Contains(shards, shard) {
+			shards = append(shards, shard)
+		}
+	}
+	row.Detail = fmt.Sprintf("no result from shard %s of %d", strings.Join(shards, " or "), last.first.Batch.Shards)
+	return row
 }
 
 // missingRuns returns all runs that should have a result, but have none. The oldest is first.
@@ -62,7 +73,7 @@ func missingRuns(runs []*results.Run, gaps []gap) (rows []Row) {
 		}
 	}
 	for _, g := range gaps {
-		rows = append(rows, g.row())
+		rows = append(rows, gapRow(g))
 	}
 	slices.SortStableFunc(rows, func(a, b Row) int { return a.Time.Compare(b.Time) })
 	return rows

@@ -31,7 +31,7 @@ type RecordRow struct {
 func statusTables(status RecordStatus, all []exercise) (tables []Section) {
 	add := func(title, subject string, rows []RecordRow) {
 		table := Section{Title: title, Columns: []Column{
-			{subject, HeadingCell}, {"state", WordCell}, {"date", WordCell}, {"details", TextCell}, {"directory", TextCell},
+			{subject, HeadingCell}, {"state", WordCell}, {"date", WordCell}, {"recovery time or reason", TextCell}, {"directory", TextCell},
 		}}
 		for _, r := range rows {
 			row := Row{Cells: []string{r.Name, r.State, r.When, r.Detail, r.Source}, Failed: r.IsOpen}
