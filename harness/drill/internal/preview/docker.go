@@ -57,7 +57,7 @@ func (r *review) checkContainers(ctx context.Context) {
 		r.checkDockerImage(ctx, image.Name, image.By.Place(image.By.Program(), path.Base(image.Name)))
 	}
 	for _, c := range r.found.Calls {
-		if r.getsStandIn(ctx, c.Image) && programName.MatchString(c.Program()) && !hasProgram(c.Image, c.Program()) {
+		if !c.Ignored && r.getsStandIn(ctx, c.Image) && programName.MatchString(c.Program()) && !hasProgram(c.Image, c.Program()) {
 			w := reports.PlanWarning{Kind: "program", Problem: "etcd's image lacks",
 				Hint: "call etcdctl or etcdutl directly, pass variables with -e, and handle files on the host"}
 			r.warn(w, c.Program(), c.Place(c.Program()))

@@ -56,3 +56,18 @@ docker exec app its-own-program
 		t.Errorf("got:\n%swant:\n%s", got, want)
 	}
 }
+
+func TestAProgramWhoseFailureIsIgnoredGetsNoWarning(t *testing.T) {
+	withoutEngine(t)
+	enter(t, `-- book/run.sh --
+docker exec etcd rm -f /tmp/scratch || true
+sudo restorecon -R "$(pwd)" || :
+docker exec etcd mv /a /b || exit 1
+unpack() { zstd -d a.zst; }
+unpack || true
+`)
+	const want = "the hosts lack zstd: run.sh:4\netcd's image lacks mv: run.sh:3\n"
+	if got := warnings(t, container.Options{}, "docker", "book/run.sh", runbook.Options{On: "each"}); got != want {
+		t.Errorf("got:\n%swant:\n%s", got, want)
+	}
+}

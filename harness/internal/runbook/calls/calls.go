@@ -57,6 +57,7 @@ type Call struct {
 	OnHost       bool     // it runs on a host rather than on the workstation
 	Image        string   // the image of the container that runs it, or shellscan.Unknown; "" outside a container
 	Guarded      bool     // it runs only if the program exists
+	Ignored      bool     // the runbook ignores its failure
 	Bounded      bool     // the runbook continues even if the program never exits
 	SeeksEtcdutl bool     // the runbook has asked whether etcdutl exists
 	APIv2        bool     // ETCDCTL_API is 2

@@ -247,7 +247,7 @@ func (r *reader) call(argv []string, spans []shellscan.Span) Call {
 		spans[i].Script = &shellscan.Script{Path: r.shown[span.Script.Path], Text: span.Script.Text}
 	}
 	return Call{
-		Argv: argv, OnHost: r.onHost, Guarded: r.shell.Guarded(path.Base(argv[0])), Bounded: r.shell.Bounded(),
+		Argv: argv, OnHost: r.onHost, Guarded: r.shell.Guarded(path.Base(argv[0])), Ignored: r.shell.Ignored(), Bounded: r.shell.Bounded(),
 		SeeksEtcdutl: r.shell.Sought("etcdutl"), APIv2: r.shell.Latest("ETCDCTL_API") == "2",
 		spans: spans, wrapped: r.shell.Wrapped(),
 	}

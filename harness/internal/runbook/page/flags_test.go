@@ -18,6 +18,8 @@ func TestProposedFlagsAreAllThatAPageNeeds(t *testing.T) {
 		"nothing":                {page: bash("ssh m1 sudo systemctl stop etcd\netcdctl --endpoints 127.0.0.1:2379,m2:2379 member list")},
 		"behind another flag":    {page: bare("etcdctl member remove <ID>\nsystemctl stop $UNIT"), want: "--bare-blocks --set 'ID=FILL_IN' --on FILL_IN --env 'UNIT=FILL_IN'", refused: true},
 		"output that is no step": {page: bash("systemctl is-active etcd") + bare("active")},
+		"a sample setting":       {page: bash("ls") + bare("all good") + bare(`ETCD_NAME="kv-1"`)},
+		"a setting that is read": {page: bare("DIR=/srv") + bash("ls $DIR"), want: "--bare-blocks"},
 		"values and logins":      {page: bash("ssh <a b>\nexit\nssh db\nls {{ DIR }}"), want: "--set 'a b=FILL_IN' --set 'DIR=FILL_IN' --set 'db=FILL_IN'", refused: true},
 		"a login by a variable":  {page: bash("ssh ${NODE}\nls"), want: "--set 'NODE=FILL_IN'", refused: true},
 		"as many names as members": {

@@ -206,7 +206,7 @@ func (p *Page) choose(blocks []block, runsBare bool) (chosen []block) {
 			bare = append(bare, b)
 		}
 	}
-	p.proposeBare(bare, slices.ContainsFunc(chosen, func(b block) bool { return !b.marks.whole.skip }))
+	p.proposeBare(bare, chosen)
 	return chosen
 }
 

@@ -47,9 +47,11 @@ func (p *Page) proposeInline(b block) {
 	}
 }
 
-// proposeBare proposes --bare-blocks if one of its blocks calls a known program, or if no other block runs.
-func (p *Page) proposeBare(bare []block, othersRun bool) {
-	needed := !othersRun || slices.ContainsFunc(bare, func(b block) bool { return slices.ContainsFunc(callsOf(b), isKnown) })
+// proposeBare proposes --bare-blocks if one of its blocks has a step of the runbook, or if none of the chosen blocks runs.
+func (p *Page) proposeBare(bare, chosen []block) {
+	isStep := func(c shellscan.Call) bool { return isKnown(c) && !isSampleSetting(c, chosen) }
+	othersRun := slices.ContainsFunc(chosen, func(b block) bool { return !b.marks.whole.skip })
+	needed := !othersRun || slices.ContainsFunc(bare, func(b block) bool { return slices.ContainsFunc(callsOf(b), isStep) })
 	for _, b := range bare {
 		if needed {
 			p.omit(b.line, "not a shell block (no language)", b.text)
@@ -58,6 +60,16 @@ func (p *Page) proposeBare(bare []block, othersRun bool) {
 			p.leaveOut(b, "not a shell block (no language)")
 		}
 	}
+}
+
+// isSampleSetting reports whether a call only assigns variables that none of the blocks reads, as an excerpt of a file does.
+func isSampleSetting(c shellscan.Call, blocks []block) bool {
+	isRead := func(name string) bool {
+		return slices.ContainsFunc(blocks, func(b block) bool {
+			return strings.Contains(b.text, "$"+name) || strings.Contains(b.text, "${"+name)
+		})
+	}
+	return c.Program == "=" && !slices.ContainsFunc(c.Sets, isRead)
 }
 
 // callsOf returns the calls in a block that does not run.

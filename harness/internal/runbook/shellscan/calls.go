@@ -153,7 +153,7 @@ func (r *reader) binary(s source, n *syntax.BinaryCmd, in scope) {
 			right.input = &document
 		}
 	case syntax.OrStmt:
-		left.Ignored = in.Ignored || isCallOf(n.Y, "true") || isCallOf(n.Y, ":")
+		left.Ignored = in.Ignored || ignoresFailure(n)
 		left.Condition = true
 	default:
 		left.Condition = true

@@ -42,6 +42,10 @@ func (s *Shell) Sought(program string) bool { return slices.Contains(s.sought, p
 // Guarded reports whether the current command depends on a condition that tests whether a program exists.
 func (s *Shell) Guarded(program string) bool { return slices.Contains(s.guards, program) }
 
+// Ignored reports whether `|| true` follows the current command itself. That says nothing about the commands of a function or a
+// script that it calls.
+func (s *Shell) Ignored() bool { return s.current != nil && s.current == s.ignored }
+
 // noteSought records the program that a command such as `command -v` asks for.
 func (s *Shell) noteSought(name string, args []string) {
 	var programs []string

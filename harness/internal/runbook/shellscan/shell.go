@@ -56,6 +56,8 @@ type Shell struct {
 
 	document       command  // the last here-document
 	sought, guards []string // see Sought and Guarded
+
+	current, ignored *syntax.Stmt // the statement being read, and the last one whose failure is ignored
 }
 
 // input is a command's standard input: a text, or a file.

@@ -82,6 +82,10 @@ func (s *Shell) statement(n *syntax.Stmt) {
 	if s.Exhausted() {
 		return
 	}
+	enclosing := s.current
+	s.current = n
+	defer func() { s.current = enclosing }()
+
 	if n.Background {
 		defer s.bound()()
 	}
@@ -124,6 +128,9 @@ func (s *Shell) redirect(r *syntax.Redirect) {
 }
 
 func (s *Shell) binary(n *syntax.BinaryCmd) {
+	if ignoresFailure(n) {
+		s.ignored = n.X
+	}
 	if n.Op == syntax.AndStmt || n.Op == syntax.OrStmt {
 		defer s.condition(func() { s.walk(n.X) })()
 		s.maybe(func() { s.walk(n.Y) })
@@ -134,6 +141,11 @@ func (s *Shell) binary(n *syntax.BinaryCmd) {
 	leave()
 	s.input = input{text: s.output}
 	s.subshell(func() { s.walk(n.Y) })
+}
+
+// ignoresFailure reports whether a command ends in `|| true`.
+func ignoresFailure(n *syntax.BinaryCmd) bool {
+	return n.Op == syntax.OrStmt && (isCallOf(n.Y, "true") || isCallOf(n.Y, ":"))
 }
 
 // iterate gives the variable of a for loop all its values at once, so that the body is read once.
