@@ -72,6 +72,7 @@ const (
 	LacksLogin         LackKind = "login"          // the runbook enabled authentication, which cluster.yaml does not have
 	LacksPassword      LackKind = "password"       // etcd refused a login that cluster.yaml does not list
 	LacksSSHPort       LackKind = "ssh-port"
+	LacksPort          LackKind = "port"          // a TCP port of the drill's own machines, on which nothing listened before the disaster
 	LacksManifestPart  LackKind = "manifest-part" // the imitated kubelet ignores it
 	LacksVariable      LackKind = "variable"      // an environment variable
 )

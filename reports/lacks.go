@@ -82,6 +82,8 @@ func (l Lack) text() string {
 		return "etcd rejected the runbook's credentials. The drill has only the users and passwords in cluster.yaml."
 	case harness.LacksSSHPort:
 		return fmt.Sprintf("The drill's hosts have no sshd on port %s.", l.Name)
+	case harness.LacksPort:
+		return fmt.Sprintf("The drill starts no service on port %s.", l.Name)
 	case harness.LacksManifestPart:
 		return fmt.Sprintf("The kubelet on %s is simulated, and ignores %s.", where, l.Name)
 	case harness.LacksAnswer:
@@ -103,6 +105,12 @@ var (
 	s3Clients = []string{"aws", "s3cmd", "rclone"}
 	namesS3   = lazyregexp.New(`(?i)\b(s3|minio)\b`)
 )
+
+// kubernetesPorts are the default ports of the API server, the kubelet, the controller manager and the scheduler.
+var kubernetesPorts = []string{"6443", "10248", "10250", "10257", "10259"}
+
+// otherSystemPrograms belong to other Linux distributions, so installing them does not help.
+var otherSystemPrograms = []string{"yum", "dnf", "rpm", "subscription-manager", "zypper", "apk", "pacman", "getenforce"}
 
 // editors need a person at a terminal.
 var editors = []string{"vi", "nano", "systemctl edit"}
@@ -173,6 +181,11 @@ func (l Lack) remedy() string {
 		return "Choose a test password, pass it to the runbook, and set it in cluster.yaml: `passwords: {root: made-up}`."
 	case harness.LacksSSHPort:
 		return "If your nodes use this port, set `ssh-port: " + l.Name + "` in cluster.yaml."
+	case harness.LacksPort:
+		if slices.Contains(kubernetesPorts, l.Name) {
+			return "This port belongs to Kubernetes, which --kubernetes starts on kubeadm hosts. Otherwise " + skip + "."
+		}
+		return "If your nodes serve this port, add the service and its program to your --cluster directory, or " + skip + ". Otherwise correct the port."
 	case harness.LacksManifestPart:
 		return "Run the drill with --cluster and --kubernetes, which turns kubeadm hosts into Kubernetes nodes with a real kubelet."
 	case harness.LacksVariable:
@@ -189,6 +202,9 @@ func (l Lack) remedy() string {
 		if l.Name == "docker" || l.Name == "docker-compose" {
 			return "Docker is available only on the hosts, and only if etcd runs in Docker or the runbook creates a container there. " +
 				"See --on and --cluster docker, or " + skip + "."
+		}
+		if slices.Contains(otherSystemPrograms, l.Name) {
+			return "The drill's machines run Debian, so " + skip + ". Install the packages that it needs in " + image + "."
 		}
 		if slices.Contains(s3Clients, l.Name) {
 			return "The program is installed if cluster.yaml names a bucket, as in `backup: s3://BUCKET/KEY`. Otherwise install it in " + image + "."

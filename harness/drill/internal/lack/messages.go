@@ -134,6 +134,8 @@ func Describe(l harness.Lack) string {
 	switch l.Kind {
 	case harness.LacksNetwork:
 		return "access to " + l.Name
+	case harness.LacksPort:
+		return "a service on port " + l.Name
 	case harness.LacksAnswer:
 		return "an answer for " + l.Name
 	case harness.LacksVariable, harness.LacksImage, harness.LacksContainer:

@@ -206,13 +206,24 @@ func (p *playbook) read(t task) {
 		}
 	case "docker_container", "community.docker.docker_container":
 		if image := p.variables.expand(argument(t.args, "image")); image != "" && t.scope.onHost {
-			r.task = []shellscan.Span{{Script: t.scope.file, First: t.args.Line, Last: lastLine(t.scope.file, t.args.Line, t.node.Column)}}
+			r.task = t.spans()
 			r.inShell(true, func() { r.addImage(image, []string{"image:"}) })
 		}
 	case "command", "shell", "raw", "script":
-		r.task = []shellscan.Span{{Script: t.scope.file, First: t.args.Line, Last: lastLine(t.scope.file, t.args.Line, t.node.Column)}}
+		r.task = t.spans()
 		r.inShell(t.scope.onHost, func() { r.shell.Remote(p.commandLine(t)) })
+	default:
+		isConditional := field(t.node, "when").Kind != 0 // usually on the operating system
+		if program := shellscan.SystemProgramOf(t.module); program != "" && !isConditional {
+			r.task = t.spans()
+			r.inShell(t.scope.onHost, func() { r.shell.Remote(program) })
+		}
 	}
+}
+
+// spans returns the lines of a task's arguments.
+func (t task) spans() []shellscan.Span {
+	return []shellscan.Span{{Script: t.scope.file, First: t.args.Line, Last: lastLine(t.scope.file, t.args.Line, t.node.Column)}}
 }
 
 // commandLine returns a task's command for a shell.

@@ -27,6 +27,8 @@ type Scope struct {
 	Installed    bool // the runbook runs at its path on the user's nodes
 	// Calls are those of the runbook: see CallsIn.
 	Calls []shellscan.Call
+	// Listening has the TCP ports on which any machine listened before the disaster. It is nil if they are not known.
+	Listening []string
 }
 
 // CallsIn returns the calls in a runbook of any kind. It parses each line separately, because Markdown runbooks and playbooks
@@ -53,6 +55,8 @@ func (s Scope) Confirm(seen harness.Sighting) (_ harness.Lack, ok bool) {
 		return l, !s.isOwnUnit(l.Name)
 	case harness.LacksNetwork:
 		return s.network(l, seen.Program)
+	case harness.LacksPort:
+		return s.port(l)
 	case harness.LacksFile:
 		if name, ok := s.inOtherDirectory(l); ok {
 			l.Name = name

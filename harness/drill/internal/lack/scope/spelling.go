@@ -33,14 +33,7 @@ const (
 // isTypo reports whether one letter differs, or two are swapped. A different digit, as in db-4 or etcd3, is not a typo.
 func isTypo(typed, right string) bool {
 	length := len(right)
-	for typed != "" && right != "" && typed[0] == right[0] {
-		typed = typed[1:]
-		right = right[1:]
-	}
-	for typed != "" && right != "" && typed[len(typed)-1] == right[len(right)-1] {
-		typed = typed[:len(typed)-1]
-		right = right[:len(right)-1]
-	}
+	typed, right = differingParts(typed, right)
 	switch {
 	case length < minForOmission || strings.ContainsAny(typed+right, "0123456789"):
 		return false
@@ -50,4 +43,26 @@ func isTypo(typed, right string) bool {
 		return len(right) == 1
 	}
 	return length >= minForAddition && len(typed) == 1 && len(right) <= 1
+}
+
+// isWithinOneEdit reports whether two texts differ in at most one character, or in the order of two.
+func isWithinOneEdit(typed, right string) bool {
+	typed, right = differingParts(typed, right)
+	if len(typed) == 2 && len(right) == 2 {
+		return typed[0] == right[1] && typed[1] == right[0]
+	}
+	return len(typed) <= 1 && len(right) <= 1
+}
+
+// differingParts returns two texts without their common beginning and end.
+func differingParts(typed, right string) (string, string) {
+	for typed != "" && right != "" && typed[0] == right[0] {
+		typed = typed[1:]
+		right = right[1:]
+	}
+	for typed != "" && right != "" && typed[len(typed)-1] == right[len(right)-1] {
+		typed = typed[:len(typed)-1]
+		right = right[:len(right)-1]
+	}
+	return typed, right
 }

@@ -36,6 +36,7 @@ type runner struct {
 	backup      harness.BackupFile // the file for {backup}, until handOverBackup copies it
 	programs    sync.Map           // caches the results of hasProgram
 	standIns    []layout.File      // replacements for the project's TLS files
+	listening   []string           // the machines' TCP ports before the fault
 
 	lineProfile, stepProfile *profile
 	failedLines              *failedLines // of this run
@@ -90,6 +91,7 @@ func (r *runner) awaitStrike(ctx context.Context, ready func(context.Context) er
 	if err := r.install(ctx, "", h); err != nil {
 		return err
 	}
+	r.listening = w.listeningPorts(ctx)
 	return ready(ctx)
 }
 

@@ -94,10 +94,9 @@ func observerFiles() map[string]string {
 		ownDir + "/observe":       embedded("observe"),
 		ownDir + "/notfound.bash": embedded("notfound.bash"),
 		python + ".py":            embedded("firedrill_lacks.py"),
-		// Python runs this line at startup; see its site module. Ansible is excluded, because it reports missing dependencies
-		// itself.
-		python + ".pth": `import os, sys; "FIREDRILL_BY" in os.environ and "FIREDRILL_TASK" not in os.environ and ` +
-			`"bin/ansible" not in sys.argv[0] and __import__("firedrill_lacks")` + "\n",
+		// Python runs this line at startup; see its site module. Ansible's commands are excluded, because they report missing
+		// dependencies themselves.
+		python + ".pth": `import os, sys; "FIREDRILL_BY" in os.environ and "bin/ansible" not in sys.argv[0] and __import__("firedrill_lacks")` + "\n",
 	}
 }
 
@@ -112,6 +111,9 @@ func (r *runner) reported(report realstep.Step) {
 	}
 	r.mu.Lock()
 	during := r.running[report.Host]
+	if report.Key == string(harness.LacksPort) && report.Host == "" && r.last.isTask() && !during.isTask() {
+		during = r.running[r.last.record.Host] // a host's task with `connection: local`
+	}
 	r.mu.Unlock()
 	s := during.sighting()
 	if report.Kind == realstep.Retry {
@@ -151,7 +153,7 @@ func (r recorded) sighting() harness.Sighting {
 // scope returns the facts that distinguish a dependency missing from the drill from a mistake in the runbook.
 func (r *runner) scope() scope.Scope {
 	return scope.Scope{
-		Cluster: r.workstation.layout, Addresses: r.workstation.site.Hosts.Addresses(),
+		Cluster: r.workstation.layout, Addresses: r.workstation.site.Hosts.Addresses(), Listening: r.listening,
 		Files: r.runbook.Files, CopiedTo: runbookDir, Calls: scope.CallsIn(r.runbook.Source),
 		Workdir: r.runbook.Workdir, WorkdirGiven: r.runbook.Options.Workdir != "", Installed: r.runbook.Installed != "",
 	}

@@ -10,10 +10,10 @@ import (
 )
 
 // silentlyMissed returns the program that a step may have failed to find without printing an error: in a test such as `command
-// -v`, or in sh with 2>/dev/null.
+// -v`, or in sh with 2>/dev/null. For a failed module of Ansible, it is the program of the system that the module manages.
 func (r recorded) silentlyMissed() []harness.Sighting {
 	calls := shellscan.Calls(r.step.Command)
-	if len(calls) == 0 || r.step.Kind == realstep.ModuleTask {
+	if len(calls) == 0 {
 		return nil
 	}
 	call := calls[0]
@@ -21,6 +21,8 @@ func (r recorded) silentlyMissed() []harness.Sighting {
 	isPipeline := !slices.ContainsFunc(before, func(c shellscan.Call) bool { return c.Output != shellscan.Piped })
 	program := ""
 	switch {
+	case r.step.Kind == realstep.ModuleTask:
+		program = shellscan.SystemProgramOf(r.step.Command)
 	case call.Is(shellscan.Probes) && traced.IsOneCommand(calls):
 		program = shellscan.Last(call.Operands())
 	case r.isTask() && isPipeline && call.Silenced:

@@ -44,6 +44,11 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 	seen := r.sightings.all()
 	r.mu.Lock()
 	steps := slices.Collect(maps.Values(r.running))
+	for _, step := range r.done {
+		if step.isTask() && step.record.ExitUnknown { // the deadline has ended it
+			steps = append(steps, step)
+		}
+	}
 	r.mu.Unlock()
 	s.trace.mu.Lock()
 	defer s.trace.mu.Unlock()
@@ -58,6 +63,9 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 		timeout, waits := waitsFor(script, one, r.runbook.LineAt(one.Line))
 		if !waits && stillMissed {
 			timeout, waits = s.waitsInside(script, one, steps)
+		}
+		if one.Missing.Kind == harness.LacksPort { // the runbook may have just started the service
+			timeout = countingTimeout
 		}
 		if waits && (!overdue || one.Last-one.Missing.At >= timeout) {
 			found = append(found, one)
@@ -172,7 +180,8 @@ func (s *shell) waitsInside(script traced.Script, one harness.Sighting, running 
 		text = s.runner.runbook.LineAt(one.Line)
 	}
 	retriedByAnsible := one.Args == retried
-	if isCondition(one, text) || retriedByAnsible {
+	awaitsPort := one.Missing.Kind == harness.LacksPort && one.InTask && shellscan.OfModule(text).Is(shellscan.ShowsState)
+	if isCondition(one, text) || retriedByAnsible || awaitsPort {
 		return timeoutOf(text), true
 	}
 	return countingTimeout, lack.Explains(one, text, "") && !one.Printed && one.Times >= 2*minRounds

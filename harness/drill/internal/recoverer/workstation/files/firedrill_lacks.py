@@ -1,11 +1,17 @@
-"""Tells the drill about the programs, modules and hosts that a runbook in Python misses. A .pth file imports it."""
+"""Tells the drill about the programs, modules, hosts and ports that a runbook in Python misses. A .pth file imports it.
+
+In a task of Ansible it reports only ports, because the task's result shows the rest.
+"""
 
 import os
 import re
 import shutil
+import socket
 import sys
 
 FIREDRILL = "/.firedrill/firedrill"
+ETCD_PORTS = (2379, 2380)  # they are never missing, and are polled often
+real_connect = socket.socket.connect
 real_which, real_exit, real_excepthook = shutil.which, sys.exit, sys.excepthook
 missed = None  # the last thing that was missing, until another program is started
 
@@ -63,11 +69,22 @@ def which(cmd, *args, **kwargs):
     return found
 
 
+def connect(self, address):
+    global missed
+    try:
+        real_connect(self, address)
+    except ConnectionRefusedError:
+        if self.family in (socket.AF_INET, socket.AF_INET6) and address[1] not in ETCD_PORTS:
+            missed = ("port", ("[%s]:%d" if self.family == socket.AF_INET6 else "%s:%d") % address[:2])
+            report("lack", *missed)
+        raise
+
+
 def gives_up(error):
     """Reports the reason for which the program fails, if that is a missing thing."""
     if isinstance(error, ModuleNotFoundError) and error.name:
         report("probe", "python-module", error.name)
-    elif missed and (error is None or missed[1] in str(error) or missed[0] == "network" and isinstance(error, OSError) and not error.filename):
+    elif missed and (error is None or missed[1] in str(error) or missed[0] in ("network", "port") and isinstance(error, OSError) and not error.filename):
         report("probe", *missed)
 
 
@@ -84,5 +101,7 @@ def excepthook(kind, error, traceback):
     real_excepthook(kind, error, traceback)
 
 
-shutil.which, sys.exit, sys.excepthook = which, exit, excepthook
-sys.addaudithook(audit)
+socket.socket.connect = connect
+if "FIREDRILL_TASK" not in os.environ:
+    shutil.which, sys.exit, sys.excepthook = which, exit, excepthook
+    sys.addaudithook(audit)

@@ -1,0 +1,46 @@
+package workstation
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+)
+
+// printSockets prints a machine's TCP sockets. A kernel may lack IPv6.
+const printSockets = `cat /proc/net/tcp && { [ ! -e /proc/net/tcp6 ] || cat /proc/net/tcp6; }`
+
+// listeningPorts returns the TCP ports on which any machine listens, or nil if a machine cannot be asked.
+func (w *Workstation) listeningPorts(ctx context.Context) (ports []string) {
+	var mu sync.Mutex
+	err := w.everywhere(ctx, func(_ string, h realhost.Host) error {
+		table, err := output(ctx, h, "sh", "-c", printSockets)
+
+		mu.Lock()
+		defer mu.Unlock()
+		ports = append(ports, listeningIn(table)...)
+		return err
+	})
+	if err != nil {
+		return nil
+	}
+	return ports
+}
+
+// listeningIn returns the ports of the listening sockets in /proc/net/tcp; see proc_pid_net(5).
+func listeningIn(table string) (ports []string) {
+	const localField, stateField, stateListen = 1, 3, "0A"
+	for line := range strings.Lines(table) {
+		fields := strings.Fields(line)
+		if len(fields) <= stateField || fields[stateField] != stateListen {
+			continue
+		}
+		_, digits, _ := strings.Cut(fields[localField], ":")
+		if port, err := strconv.ParseUint(digits, 16, 16); err == nil {
+			ports = append(ports, strconv.FormatUint(port, 10))
+		}
+	}
+	return ports
+}
