@@ -7,6 +7,15 @@ type SettingsRecord struct {
 	Restarted Settings `json:"restarted,omitzero"` // after the post-recovery tests, when etcd has read its files again; without Auth
 }
 
+// HadProblem reports whether a host already had its problem before the disaster, so that the recovery is not at fault.
+func (r SettingsRecord) HadProblem(h SiteHost) bool {
+	before := r.Before.Hosts[h.Host]
+	if h.ProblemKind == "" || h.ProblemKind != before.ProblemKind {
+		return false
+	}
+	return h.ProblemKind != ProblemManifests || h.Problem == before.Problem // that kind covers unrelated problems
+}
+
 // Settings are the settings of a cluster at one moment, each as "name=value".
 type Settings struct {
 	// Members has, by host, the settings that etcd was given by flags, variables or its file. They are named like its flags.
@@ -28,6 +37,10 @@ type HostSettings struct {
 	Firewall []string `json:"firewall,omitempty"`
 	// MountPoints are those with etcd's data or its write-ahead log. Absent in evidence of older versions.
 	MountPoints []string `json:"mount_points,omitempty"`
+	// Problem and ProblemKind are those of EtcdState, if the user's own files can cause that kind. Absent in evidence of older
+	// versions.
+	Problem     string      `json:"problem,omitempty"`
+	ProblemKind ProblemKind `json:"problem_kind,omitempty"`
 }
 
 // FileAccess describes the access to a private key or a data directory.

@@ -33,7 +33,7 @@ func (c ManifestsSound) Claim() string {
 	return "each host has one etcd manifest that a kubelet accepts, and keeps etcd's data on its own disk"
 }
 
-// Judge reads the reports of the hosts' agents.
+// Judge reads the reports of the hosts' agents. It leaves a problem from before the disaster to SetupSurvivesReboot.
 func (c ManifestsSound) Judge(ev *harness.Evidence) harness.Result {
 	files := "manifests"
 	if c.Units {
@@ -48,7 +48,7 @@ func (c ManifestsSound) Judge(ev *harness.Evidence) harness.Result {
 		if slices.Contains(ev.Hosts, h.Host) {
 			seen++
 		}
-		if h.Problem != "" {
+		if h.Problem != "" && !ev.Settings.HadProblem(h) {
 			wrong = append(wrong, fmt.Sprintf("on %s %s", h.Host, h.Problem))
 		}
 	}
@@ -56,6 +56,9 @@ func (c ManifestsSound) Judge(ev *harness.Evidence) harness.Result {
 	var missing []string
 	if seen == 0 || seen < len(ev.Hosts) {
 		missing = append(missing, fmt.Sprintf("the %s of only %d of %d hosts were read", files, seen, len(ev.Hosts)))
+	}
+	if slices.ContainsFunc(ev.Site, ev.Settings.HadProblem) {
+		return conclude(wrong, missing, "the %s have only a problem that existed before the disaster", files)
 	}
 	return conclude(wrong, missing, "the %s are valid on %s", files, strings.Join(ev.Hosts, ", "))
 }

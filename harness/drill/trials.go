@@ -19,8 +19,9 @@ import (
 )
 
 var (
-	_ optional.Paced = livecluster.Recovered{}
-	_ trial.Hashed   = livecluster.Recovered{}
+	_ optional.ManuallyStarted = livecluster.Recovered{}
+	_ optional.Paced           = livecluster.Recovered{}
+	_ trial.Hashed             = livecluster.Recovered{}
 )
 
 // runTrials runs the post-recovery tests (trials) that the scenario's checks need. Tests for required checks come before those

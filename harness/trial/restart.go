@@ -85,6 +85,7 @@ func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness
 		if err := powerCycle(ctx, hosts); err != nil {
 			return record, err
 		}
+		startManually(ctx, r, &record, hosts...)
 		differs, err := awaitReturn(ctx, r, all, before, exits)
 		if err != nil {
 			return record, err

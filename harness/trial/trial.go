@@ -100,7 +100,11 @@ func (t KillOneMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 	}
 	writeThrough(ctx, r, &record, through)
 	record.Ran = true // whether or not the victim comes back
-	return record, victim.PowerOn(ctx)
+	if err := victim.PowerOn(ctx); err != nil {
+		return record, err
+	}
+	startManually(ctx, r, &record, victim)
+	return record, nil
 }
 
 // leaderTimeout allows for an election, or for a member that answers late once.

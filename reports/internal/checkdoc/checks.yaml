@@ -167,7 +167,7 @@
       holds-if: No member is left with a faulty network or disk.
       remedy: Repair the fault, or replace the host. Moving the leadership away is not enough, because the member can be elected again.
     - check: manifests-sound
-      holds-if: 'Each host would start the same etcd after a reboot: from an enabled unit, a container''s restart policy, or one valid manifest, with the data on the host''s disk.'
+      holds-if: 'Each host would start the same etcd after a reboot: from an enabled unit, a container''s restart policy, or one valid manifest, with the data on the host''s disk. A problem from before the disaster does not count.'
       remedy: Keep copies of the manifest outside the kubelet's directory, and the data on a `hostPath` volume. With systemd, enable the unit, and restart it after the last edit. With Docker, keep the restart policy.
     - check: member-replaced
       holds-if: No member lists the lost member's ID. If the scenario expects a replacement, a new member has its name. After `member-unstartable`, the ID may stay if the whole cluster was restored.
@@ -190,6 +190,9 @@
     - check: restart-keeps-members
       holds-if: The same members serve the same data after a restart of each host, and of all hosts at once. Some scenarios restart only one etcd. Rehearsals require this check too.
       remedy: Remove --force-new-cluster from etcd's flags before etcd is started again. If that flag is not set, check that etcd starts at boot from the recovered data, and read its log.
+    - check: setup-survives-reboot
+      holds-if: Before the disaster, each host would have started etcd with its data after a reboot or a crash. A drill gets this hazard only if it sees such a problem.
+      remedy: Give etcd a restart policy or a unit, and a persistent disk. Change your nodes and the cluster's directory, because the runbook is not at fault.
     - check: space-freed
       holds-if: No database uses more than 90% of its quota. Free pages count, as they do for etcd's alarm.
       remedy: Compact, and then defragment every member. Or raise `--quota-backend-bytes`.

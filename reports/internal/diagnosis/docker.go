@@ -87,7 +87,7 @@ func (d *drill) forcedContainer(host string) *mistake {
 // containerNotSupervised detects restart policies under which a reboot would start either no etcd or two.
 func containerNotSupervised(d *drill) *mistake {
 	if h := d.withProblem(harness.ProblemRestartPolicy); h != nil {
-		if d.neverStartedAtBoot(h.Host) {
+		if d.neverStartedAtBoot(h.Host) { // older evidence does not have the problems before the disaster
 			return &mistake{
 				text:   problemText(h) + " This problem existed before the disaster.",
 				remedy: "Give the container the restart policy unless-stopped in your Compose file or in docker-start, or copy the unit that starts it into the cluster directory.",

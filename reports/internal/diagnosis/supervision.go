@@ -13,9 +13,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// withProblem returns the first host that has one of these problems, or nil.
+// withProblem returns the first host that has one of these problems since the disaster, or nil.
 func (d *drill) withProblem(kinds ...harness.ProblemKind) *harness.SiteHost {
-	return lists.Find(d.Site, func(h harness.SiteHost) bool { return slices.Contains(kinds, h.ProblemKind) })
+	return lists.Find(d.Site, func(h harness.SiteHost) bool {
+		return slices.Contains(kinds, h.ProblemKind) && !d.Settings.HadProblem(h)
+	})
 }
 
 func problemText(h *harness.SiteHost) string {

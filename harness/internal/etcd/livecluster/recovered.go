@@ -30,6 +30,13 @@ type Recovered struct {
 // ExtraTime returns how much longer than usual a post-recovery test must wait for these members.
 func (r Recovered) ExtraTime() time.Duration { return r.Slack }
 
+// NeedsManualStart reports whether nothing starts a host's etcd at boot, as before the disaster.
+func (r Recovered) NeedsManualStart(host string) bool {
+	return slices.ContainsFunc(r.Evidence.Site, func(h harness.SiteHost) bool {
+		return h.Host == host && h.ProblemKind == harness.ProblemRestartPolicy && r.Evidence.Settings.HadProblem(h)
+	})
+}
+
 // Select returns the members' hosts that a selector chooses.
 func (r Recovered) Select(ctx context.Context, selector harness.Selector) ([]harness.Host, error) {
 	return r.Client.Select(ctx, r.members(), selector)

@@ -78,6 +78,11 @@ type Paced interface {
 	ExtraTime() time.Duration
 }
 
+// ManuallyStarted is a harness.Recovered that knows the hosts on which an operator has always had to start etcd after a reboot.
+type ManuallyStarted interface {
+	NeedsManualStart(host string) bool
+}
+
 // localDisk is a harness.Runtime that knows whether its hosts use the disk of a local directory.
 type localDisk interface {
 	UsesDiskOf(ctx context.Context, dir string) bool

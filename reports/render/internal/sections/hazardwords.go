@@ -21,6 +21,7 @@ var hazardSubjects = map[string]string{
 	"objects-kept":          "Kubernetes objects are lost or outdated",
 	"peer-url-kept":         "a second member cannot join",
 	"endpoints-complete":    "client endpoint lists are incomplete",
+	"setup-survives-reboot": "your setup does not survive a reboot",
 
 	"backups-spread":         "losing different hosts would destroy all backups",
 	"backups-continue":       "backups stop while the cluster is damaged",

@@ -30,6 +30,9 @@ func (p *Provider) HostSettings(ctx context.Context, hosts []harness.Host) map[s
 	return byHost
 }
 
+// setupProblems are the kinds of problem that a cluster can have from its first start.
+var setupProblems = []harness.ProblemKind{harness.ProblemRestartPolicy, harness.ProblemVolatile, harness.ProblemManifests}
+
 func (p *Provider) settingsOfHost(ctx context.Context, h harness.Host) *harness.HostSettings {
 	m := p.Member(h.Name())
 	inspector, ok := h.(etcdfiles.Inspector)
@@ -58,6 +61,10 @@ func (p *Provider) settingsOfHost(ctx context.Context, h harness.Host) *harness.
 		return nil
 	}
 	s.Supervision = append(s.Supervision, ofContainer...)
+	if etcd, err := h.Etcd(ctx); err == nil && slices.Contains(setupProblems, etcd.ProblemKind) {
+		s.Problem = etcd.Problem
+		s.ProblemKind = etcd.ProblemKind
+	}
 	if state.RestartPolicy != "" {
 		s.Supervision = append(s.Supervision, settings.OfPod(state.RestartPolicy, state.HasLivenessProbe)...)
 	}
