@@ -107,7 +107,7 @@ func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 		if !isManual || !isFinalFailure {
 			continue
 		}
-		if !mayHaveTimedOut(step) || lackedQuorum(ev, step.At) {
+		if !mayHaveTimedOut(step) || lackedQuorum(ev, step.At) || askedOnlyLostMembers(ev, step) {
 			continue
 		}
 		if reason := delay.StarvedAtTheEnd(machine, step.At, step.At+step.Took); reason != "" {
@@ -155,6 +155,9 @@ func starvedFailure(ev *harness.Evidence) string {
 	}
 
 	if step, ok := failedStep(steps, failure); ok {
+		if askedOnlyLostMembers(ev, step) {
+			return ""
+		}
 		began = step.At
 		ended = step.At + step.Took
 		timedOut = timedOut || mayHaveTimedOut(step)
