@@ -60,10 +60,10 @@ func Diagnose(ev *harness.Evidence, r Report) *Cause {
 }
 
 // shapeOf returns Report.Diagnosis.
-func shapeOf(ev *harness.Evidence, verdict harness.Verdict) string {
+func shapeOf(ev *harness.Evidence, verdict harness.Verdict, findings []harness.Finding) string {
 	if verdict == harness.Violated || (verdict == harness.Held && ev.Complication != nil) {
 		// In older evidence, a stopped recovery can pass despite separate clusters.
-		return diagnosis.Shape(ev)
+		return diagnosis.Shape(ev, findings)
 	}
 	return ""
 }

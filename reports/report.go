@@ -304,7 +304,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		Schedule:    ev.Schedule,
 		Rerun:       fmt.Sprintf("firedrill run %s --runtime %s --seed %d", ev.Scenario, ev.Runtime, ev.Seed),
 	}
-	r.Diagnosis = shapeOf(ev, r.Verdict)
+	r.Diagnosis = shapeOf(ev, r.Verdict, findings)
 	r.VersionMismatch = versionMismatchOf(ev)
 	r.Assumed = assumedOf(ev, loss)
 	r.Cluster = ev.Cluster

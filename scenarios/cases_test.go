@@ -54,6 +54,7 @@ func (c drillCase) verify(report reports.Report) {
 	c.expect(report)
 	expectCause(c.name, report)
 	expectHelpfulRemedy(report)
+	expectNoContradiction(report)
 }
 
 // expecting returns the case with other assertions.

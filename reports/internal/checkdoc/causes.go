@@ -13,6 +13,8 @@ type Cause struct {
 	ID      string `json:"cause" yaml:"cause"`
 	Mistake string `json:"mistake"`
 	Remedy  string `json:"remedy"`
+	// RuledOutBy lists checks. If one of them has passed, the drill cannot have this cause.
+	RuledOutBy []string `json:"-" yaml:"ruled-out-by"`
 }
 
 // Causes returns the causes in the order of their file. Callers must not change them.

@@ -1,5 +1,6 @@
 # The causes that ../diagnosis finds, for `firedrill explain` and the manual. Run `make manual` after a change.
 # Write sentences without links. A result has its own text and remedy, with the drill's details.
+# A drill never gets a cause if one of the checks in its ruled-out-by has passed.
 
 - title: Restoring a backup
   causes:
@@ -34,9 +35,11 @@
       mistake: The members were restored from different data, so they return different results.
       remedy: Copy one backup to all hosts, and compare its checksum there.
     - cause: restored-apart
+      ruled-out-by: [replicas-agree]
       mistake: The members reject each other, because they were restored with a different `--initial-cluster-token` or `--initial-cluster`.
       remedy: Choose the token and the list of members once, and use them on every host.
     - cause: restored-as-one-member
+      ruled-out-by: [members-are]
       mistake: Several hosts have the restored data of the same member.
       remedy: Restore on each host with its own `--name` and `--initial-advertise-peer-urls`.
     - cause: old-token
@@ -97,15 +100,23 @@
       mistake: The recovery did not install etcd's configuration or certificates on an empty machine.
       remedy: Install them, and enable etcd, before you start it.
     - cause: absent-host-listed
+      ruled-out-by: [members-are]
       mistake: The cluster has a member at the address of a host that stays away, or whose replacement has another address.
       remedy: Remove that member, or restore with an `--initial-cluster` of only the hosts that exist.
     - cause: empty-cluster
+      ruled-out-by: [cut-at-snapshot, cut-at-survivor, nothing-lost]
       mistake: etcd started without data, and bootstrapped an empty cluster.
       remedy: Start etcd only on restored or surviving data, or as an added member with `initial-cluster-state=existing`.
+    - cause: keys-copied
+      ruled-out-by: [cut-at-snapshot, cut-at-survivor, nothing-lost]
+      mistake: The recovery copied keys into a new cluster, so they lost their leases and revisions.
+      remedy: Restore a snapshot instead of a dump, or copy only the missing keys into the running cluster.
     - cause: separate-clusters
+      ruled-out-by: [members-are]
       mistake: The recovery left several clusters instead of one.
       remedy: Restore with an `--initial-cluster` of all members. Or start one member, and let the others join without data, with `etcdctl member add`.
     - cause: other-cluster
+      ruled-out-by: [every-member-serves]
       mistake: A member bootstrapped its own cluster, so it and its peers reject each other with "cluster ID mismatch".
       remedy: Add the member with `etcdctl member add`, and start it without data and with `initial-cluster-state=existing`.
     - cause: two-clusters-served
@@ -118,6 +129,7 @@
       mistake: When the lost hosts were powered on after the recovery, their etcd ran on its old data.
       remedy: Before a lost host returns, take it off the network, disable its etcd, and remove its data.
     - cause: quorum-not-regained
+      ruled-out-by: [every-member-serves]
       mistake: The survivor still waits for the lost members, because it never started with `force-new-cluster`. Membership cannot change without a quorum.
       remedy: Restart the survivor once with `force-new-cluster`, or restore a backup on all members.
     - cause: force-new-cluster-left
@@ -127,6 +139,7 @@
       mistake: A new cluster was forced although the old one had a quorum. That removed members or lost writes.
       remedy: Replace the faulty member, or repair the fault, instead.
     - cause: fault-left
+      ruled-out-by: [faults-healed]
       mistake: A partition or a slow disk was not repaired.
       remedy: Find the member that is slow or partitioned with `etcdctl endpoint status`, and repair or replace its host.
 
@@ -136,45 +149,56 @@
       mistake: The lost member was not removed, so its replacement cannot be added.
       remedy: Look up its ID with `etcdctl member list`, and run `etcdctl member remove` before `etcdctl member add`.
     - cause: wrong-member-removed
+      ruled-out-by: [member-replaced]
       mistake: A healthy member was removed, and the faulty one was kept.
       remedy: Find the faulty member first, and look up its ID by its name.
     - cause: member-not-replaced
+      ruled-out-by: [every-member-serves]
       mistake: etcd was started without data, but its old member was not removed and added again.
       remedy: Remove the old member, add it again, and start it without data and with `initial-cluster-state=existing`.
     - cause: member-not-added
+      ruled-out-by: [every-member-serves]
       mistake: etcd was started on a host for which no member was added.
       remedy: Repeat `etcdctl member add` until it succeeds, and only then start the new member.
     - cause: member-missing
+      ruled-out-by: [members-are]
       mistake: The recovery ended with fewer members than the cluster should have.
       remedy: Add each missing member and start it, or declare a smaller cluster with `--expect-members`.
     - cause: learner-not-promoted
+      ruled-out-by: [members-are]
       mistake: A member joined as a learner and was not promoted, so it has no vote.
       remedy: Repeat `etcdctl member promote` until it succeeds.
     - cause: too-many-members
+      ruled-out-by: [members-are]
       mistake: More members were added than removed. A lost member that is still listed counts towards the quorum.
       remedy: Remove one member for each that you add, or declare a larger cluster with `--expect-members`.
     - cause: healthy-member-stopped
       mistake: A healthy member was stopped while another was down, so the cluster lost its quorum.
       remedy: Leave the healthy members running until the new member is healthy.
     - cause: joined-as-new
+      ruled-out-by: [members-are]
       mistake: An added member started with `initial-cluster-state=new`, so it did not join.
       remedy: Set `initial-cluster-state=existing` before it starts, as `etcdctl member add` prints it.
     - cause: old-data-kept
+      ruled-out-by: [every-member-serves]
       mistake: An added member started on old, restored or copied data, so it cannot join.
       remedy: Empty its data directory before it starts, because it gets its data from the leader.
     - cause: member-change-refused
       mistake: etcd refused a membership change that was requested too soon after a member's start, or while a member was down.
       remedy: Remove or start the member that is down. Repeat the command, because members must be connected for 5 s, and a learner must have caught up.
     - cause: peer-url-wrong
+      ruled-out-by: [members-are]
       mistake: A member is listed with a peer URL at which no peer can reach it.
       remedy: Use the member's `initial-advertise-peer-urls` in the restore, in `etcdctl member add` or in `etcdctl member update`.
     - cause: client-url-wrong
+      ruled-out-by: [members-are]
       mistake: A member advertises a client URL at which clients cannot reach it.
       remedy: Set `advertise-client-urls` to the member's own address, and restart etcd.
     - cause: old-address-left
       mistake: etcd was started with an address that its host had before it moved.
       remedy: Replace the address in every listening and advertised URL, and restart etcd.
     - cause: member-misnamed
+      ruled-out-by: [members-are]
       mistake: A member's name differs from the name expected for its host.
       remedy: Give each member its own name in etcd's settings.
     - cause: endpoints-missing
@@ -184,18 +208,23 @@
 - title: Starting etcd
   causes:
     - cause: permission-denied
+      ruled-out-by: [every-member-serves]
       mistake: etcd exits, because its user cannot access the restored data or another file.
       remedy: Make etcd's user the owner of the files with `chown -R` before etcd starts, and check their modes.
     - cause: etcd-exits
+      ruled-out-by: [every-member-serves]
       mistake: etcd exits for a known reason, or because of a setting or a file that the runbook changed.
       remedy: Read the reason in the result, or in the host's `etcd.log`. Correct the setting or the file that it names.
     - cause: not-started
+      ruled-out-by: [members-are]
       mistake: etcd is down on a host, and nothing started it again.
       remedy: Start etcd, or its kubelet, on every member before you wait for any. If the unit failed too often, run `systemctl reset-failed` first.
     - cause: manifest-not-back
+      ruled-out-by: [every-member-serves]
       mistake: etcd's manifest was moved away and not put back, so etcd does not run.
       remedy: Move the manifest back when the data is ready.
     - cause: start-waits-for-quorum
+      ruled-out-by: [every-member-serves]
       mistake: The runbook starts the members one by one and waits for the first, which has no quorum without the others.
       remedy: Prepare all members first. Then start them together, or with `systemctl --no-block`.
     - cause: not-supervised
@@ -265,6 +294,7 @@
       mistake: Data was deleted before the recovery had succeeded, and no other copy has the same writes.
       remedy: Move old data aside, and delete it only after the recovered cluster is healthy.
     - cause: survivor-wiped
+      ruled-out-by: [every-member-serves]
       mistake: The data that the new cluster started from was removed before it was replicated to another member.
       remedy: Wipe only the hosts that will join, and never the survivor.
     - cause: survivor-mistaken
@@ -277,12 +307,14 @@
       mistake: Files of etcd's write-ahead log were deleted, and the member was kept. They are a part of the member's data, even if they are damaged.
       remedy: Delete nothing in etcd's data directory. Replace a member that has lost its log.
     - cause: data-files-deleted
+      ruled-out-by: [every-member-serves]
       mistake: The database, the Raft snapshots or a part of the log were removed from a data directory, and etcd cannot start.
       remedy: Delete nothing in etcd's data directory. Replace or restore a member that has lost such a file.
     - cause: data-removed-under-etcd
       mistake: Data was moved or deleted while etcd was running, so etcd loses that data at its next restart.
       remedy: Leave the data directory alone while etcd runs.
     - cause: damaged-log-kept
+      ruled-out-by: [every-member-serves]
       mistake: A member still has its damaged write-ahead log, so its etcd exits at each start.
       remedy: Remove the member, add it again, and start it without data.
     - cause: damaged-member-kept
@@ -301,6 +333,7 @@
       mistake: The recovery left the files that fill a host's disk.
       remedy: Find the large files with `du`, and free at least 10% of the disk on every host before etcd restarts.
     - cause: space-not-freed
+      ruled-out-by: [space-freed]
       mistake: A database still fills its quota with history or free pages, so etcd soon refuses writes again.
       remedy: Compact, defragment every member, and only then disarm the alarm. Or raise `quota-backend-bytes`.
     - cause: alarm-left
@@ -315,6 +348,13 @@
     - cause: not-in-image
       mistake: A command ran in a container whose image lacks it. Recent images of etcd have only etcd's programs.
       remedy: Run the command on the node.
+    - cause: container-not-running
+      ruled-out-by: [every-member-serves]
+      mistake: '`docker exec` cannot enter a container that is stopped, or whose etcd keeps crashing.'
+      remedy: Run the command in a new container with the same volumes, with `docker run` or `docker compose run`.
+    - cause: test-data-rejected
+      mistake: The runbook stopped at its own test of a key or a size. It may be sound, because the drill's data is small and generated.
+      remedy: Run the drill with `--preload-from` and one of your snapshots.
     - cause: client-refused
       mistake: etcdctl could not connect although the cluster is available, because the endpoint or a certificate is wrong.
       remedy: Pass the client URL of a running member, and for TLS `--cacert`, `--cert` and `--key`. sudo drops variables such as `ETCDCTL_CERT`.

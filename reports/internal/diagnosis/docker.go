@@ -106,6 +106,25 @@ func containerNotSupervised(d *drill) *mistake {
 	return nil
 }
 
+// notRunning matches the errors of Docker, Compose and runc for an exec in a container that has exited.
+var notRunning = lazyregexp.New(`(?i)(container|service) \S+ is (restarting|not running)|cannot exec in a stopped`)
+
+// containerNotRunning detects a command in etcd's container before the recovery has tried to repair the member. Later, the cause
+// is whatever keeps etcd down.
+func containerNotRunning(d *drill) *mistake {
+	f := d.failure
+	if f == nil || !notRunning.MatchString(f.output+printed(f.step)) || d.serves(f.Host) {
+		return nil
+	}
+	if d.lastStart(f.Host, asked) != nil || lastOf(d.lines, all(either(restores, addsMember), not(failed))) != nil {
+		return nil
+	}
+	return &mistake{
+		"The command cannot enter the container, because a container does not keep running while its etcd is down.",
+		"Run the command in a new container with the same volumes, with docker run or docker compose run.", f.line,
+	}
+}
+
 // runnerInContainer returns the first line of the failed step that runs program in a Docker container, or nil. Shells are not
 // recorded as calls, so a shell is found by searching the input line that contains its commands.
 func (d *drill) runnerInContainer(program string) *line {

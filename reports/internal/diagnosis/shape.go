@@ -11,11 +11,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Shape describes a failed recovery in which every member looks healthy: it left several clusters, or an empty cluster.
+// Shape describes a failed recovery in which every member looks healthy: it left several clusters, or one that began empty.
 // Otherwise Shape returns "".
-func Shape(ev *harness.Evidence) string {
-	d := newDrill(ev, nil, nil)
-	return cmp.Or(separateClusters(d), emptyCluster(d), &mistake{}).text
+func Shape(ev *harness.Evidence, findings []harness.Finding) string {
+	d := newDrill(ev, findings, nil)
+	for _, r := range table {
+		if !isAmong(r.id, "separate-clusters keys-copied empty-cluster") {
+			continue
+		}
+		if m := d.match(r); m != nil {
+			return m.text
+		}
+	}
+	return ""
 }
 
 func hostsOf(views []harness.MemberView) string {
@@ -77,6 +85,23 @@ func emptyCluster(d *drill) *mistake {
 		cmp.Or(d.wiper(founder), d.starter(founder)),
 	}
 	return d.unlessTried(m, lastOf(d.on(founder), all(failed, either(restores, fills(d.dataDir(founder))))))
+}
+
+// keysCopied detects a cluster that began empty, and has most of the old keys nevertheless.
+func keysCopied(d *drill) *mistake {
+	empty := emptyCluster(d)
+	if empty == nil || d.DatasetAfter == nil {
+		return nil
+	}
+	hasPreloaded := d.DatasetBefore != nil && 2*d.DatasetAfter.Keys > d.DatasetBefore.Keys
+	if !hasPreloaded && d.DatasetAfter.App.Intact == 0 {
+		return nil
+	}
+	return &mistake{
+		"The recovery copied keys into a new cluster, so they have lost their leases and revisions.",
+		"Keep etcd's database: use a snapshot instead of a dump, or copy only the missing keys into the running cluster.",
+		cmp.Or(lastOf(d.lines, puts), empty.line),
+	}
 }
 
 // wiper returns the line that last removed a host's data, or nil.

@@ -67,10 +67,12 @@ var table = []row{
 	{"nothing-done", completed, broken + "faults-healed", nothingDone},
 	{"loop-input-read", anyStage, broken + "procedure-completed", loopInputRead},
 	{"not-in-image", anyStage, "procedure-completed", notInImage},
+	{"container-not-running", anyStage, "procedure-completed", containerNotRunning},
 	{"backup-job-leftover", anyStage, "procedure-completed" + broken, leftoverUsed},
 	{"value-empty", anyStage, "procedure-completed", valueEmpty},
 	{"backup-format-differs", anyStage, "procedure-completed", backupFormatDiffers},
 	{"backup-not-found", anyStage, "procedure-completed", backupNotFound},
+	{"test-data-rejected", anyStage, "procedure-completed", testDataRejected},
 
 	{"replacement-not-configured", anyStage, broken + "procedure-completed", replacementNotConfigured},
 	{"empty-majority", anyStage, broken + "procedure-completed linearizable", emptyMajority},
@@ -93,6 +95,7 @@ var table = []row{
 	{"old-address-left", waited, "old-addresses-unused", oldAddressLeft},
 	{"joined-as-new", anyStage, broken, joinedAsNew},
 	{"separate-clusters", anyStage, broken, separateClusters},
+	{"keys-copied", anyStage, broken + "data-still-there dataset-intact leases-agree", keysCopied},
 	{"empty-cluster", anyStage, broken + "data-still-there", emptyCluster},
 	{"restored-as-one-member", anyStage, broken, restoredAsOneMember},
 	{"restored-apart", anyStage, broken, restoredApart},
@@ -171,7 +174,7 @@ func Find(ev *harness.Evidence, findings []harness.Finding, changes []harness.Ch
 		if finding == nil || reached < r.stage {
 			continue
 		}
-		m := r.find(d)
+		m := d.match(r)
 		if m == noDiagnosis {
 			return nil
 		}
