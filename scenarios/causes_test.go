@@ -58,6 +58,13 @@ var causes = map[string]string{
 	"revision not bumped":           "application-awaits-revision",
 	"revision bumped too little":    "application-awaits-revision",
 
+	"boots-first":           "empty-majority",
+	"checks-own-key":        "test-data-rejected",
+	"checks-size":           "test-data-rejected",
+	"dump-and-put":          "keys-copied",
+	"enters-dead-container": "container-not-running",
+	"probes-dead":           "member-missing",
+
 	"removes-mount":         "mount-point",
 	"lost+found in the way": "mount-point",
 

@@ -127,6 +127,9 @@ var liveCases = map[string]liveCase{
 	"real.login-profile":                   {holds: true},
 	"real.pod-that-sources-a-file":         {holds: true},
 
+	"blame.no-restart-policy": {holds: true, violates: "setup-survives-reboot"},
+	"blame.other-ports":       {},
+
 	"twice.works-once": {violates: "procedure-completed"},
 
 	"luck.backups-on-one-member": {violates: "backups-spread"},
