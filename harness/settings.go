@@ -9,11 +9,7 @@ type SettingsRecord struct {
 
 // HadProblem reports whether a host already had its problem before the disaster, so that the recovery is not at fault.
 func (r SettingsRecord) HadProblem(h SiteHost) bool {
-	before := r.Before.Hosts[h.Host]
-	if h.ProblemKind == "" || h.ProblemKind != before.ProblemKind {
-		return false
-	}
-	return h.ProblemKind != ProblemManifests || h.Problem == before.Problem // that kind covers unrelated problems
+	return h.Problem != "" && h.Problem == r.Before.Hosts[h.Host].Problem
 }
 
 // Settings are the settings of a cluster at one moment, each as "name=value".
@@ -37,10 +33,8 @@ type HostSettings struct {
 	Firewall []string `json:"firewall,omitempty"`
 	// MountPoints are those with etcd's data or its write-ahead log. Absent in evidence of older versions.
 	MountPoints []string `json:"mount_points,omitempty"`
-	// Problem and ProblemKind are those of EtcdState, if the user's own files can cause that kind. Absent in evidence of older
-	// versions.
-	Problem     string      `json:"problem,omitempty"`
-	ProblemKind ProblemKind `json:"problem_kind,omitempty"`
+	// Problem is EtcdState.Problem, if the user's own files can cause its kind. Absent in evidence of older versions.
+	Problem string `json:"problem,omitempty"`
 }
 
 // FileAccess describes the access to a private key or a data directory.

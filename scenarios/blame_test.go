@@ -32,6 +32,8 @@ curl -s http://localhost:22/ || true
 systemctl start ssh
 curl -s http://localhost:2397/health || true
 python3 -c 'import socket; socket.create_connection(("db-1", 5432))' || true
+curl -s http://127.0.0.1:8111/ || systemd-run python3 -m http.server --bind 127.0.0.1 --directory /srv 8111
+until curl -s http://127.0.0.1:8111/; do sleep 1; done
 curl -fs http://127.0.0.1:8008/health
 `
 	keepsDataInTmp = `-- db-1/etc/systemd/system/etcd.service.d/tmp.conf --
@@ -131,9 +133,9 @@ func expectHazardOfRestartPolicy(report reports.Report) {
 }
 
 func expectHazardOfVolatileData(report reports.Report) {
-	expectHeld(report)
+	expectVerdict(report, harness.Inconclusive)
 	expectFinding(report, "setup-survives-reboot", harness.Violated, "a reboot empties")
-	expectAssumed(report, "no reboot")
+	expectFinding(report, "restart-keeps-members", harness.Inconclusive, "even before the disaster")
 }
 
 func expectCopiedKeys(report reports.Report) {

@@ -8,7 +8,7 @@ import (
 // problemsOnM1 gives m1 a problem before the disaster, and one at the end.
 func problemsOnM1(before, after harness.ProblemKind) func(*harness.Evidence, *book) {
 	return all(sited, func(ev *harness.Evidence, _ *book) {
-		ev.Settings.Before.Hosts = map[string]harness.HostSettings{"m1": {ProblemKind: before, Problem: string(before)}, "m2": {}, "m3": {}}
+		ev.Settings.Before.Hosts = map[string]harness.HostSettings{"m1": {Problem: string(before)}, "m2": {}, "m3": {}}
 		ev.Site[0].ProblemKind = after
 		ev.Site[0].Problem = string(after)
 	})

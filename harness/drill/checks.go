@@ -348,8 +348,8 @@ const (
 	neverBooted                        // the drill's etcd does not support a flag of the user's nodes
 	repairRefused                      // after a chaos schedule, etcd rejected the membership change that would repair the cluster
 	backupJobNotRun                    // the user's job could not be started between the fault and the recovery
-	startedByHand                      // before the fault, nothing would have started etcd at boot
-	harmedByReboot                     // before the fault, a reboot might already have lost etcd's data
+	setupWasWeak                       // a host had a problem before the fault
+	startedByHand                      // nothing starts etcd at boot, as before the fault
 )
 
 // checksAfter returns the checks of a scenario after an outcome.
@@ -384,25 +384,14 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 		c.promises = []harness.Check{check.SchedulePlayed{}, check.Linearizable{}, check.NothingLost{}, check.RevisionsUnique{}}
 	case backupJobNotRun:
 		c.hazards = without(c.hazards, check.BackupsContinue{})
+	case setupWasWeak:
+		c.hazards = append(without(c.hazards, check.SetupSurvivesReboot{}), check.SetupSurvivesReboot{})
 	case startedByHand: // the drill starts only etcd after a reboot
-		c.reportWeakSetup(check.ApplicationsSurviveReboot{})
-	case harmedByReboot:
-		reboot := check.RestartKeepsMembers{}.Needs()[0]
-		needsNoReboot := func(one harness.Check) bool { return !slices.Contains(one.Needs(), reboot) }
-		c.reportWeakSetup(slices.DeleteFunc(slices.Concat(c.promises, c.hazards), needsNoReboot)...)
+		c.promises = without(c.promises, check.ApplicationsSurviveReboot{})
 	case machineTooBusy:
 		c.premises = slices.Insert(c.premises, 0, harness.Check(check.MachineKeptUp{}))
 	}
 	return c
-}
-
-// reportWeakSetup puts the hazard setup-survives-reboot in the place of the checks that would fail with any recovery.
-func (c *checks) reportWeakSetup(replaced ...harness.Check) {
-	c.promises = without(c.promises, replaced...)
-	c.hazards = without(c.hazards, replaced...)
-	if hazard := (check.SetupSurvivesReboot{}); !hasCheck(c.hazards, hazard) {
-		c.hazards = append(c.hazards, hazard)
-	}
 }
 
 // promiseNoHarm keeps only the required checks that a recovery can pass without completing: those of the data, the backups and

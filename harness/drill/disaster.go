@@ -72,7 +72,7 @@ func (d *drill) steady(ctx context.Context) error {
 
 	settings := d.readSettings(ctx, d.site.Hosts.Present(), members, d.readAuth(ctx, d.site.Hosts.Targets()[0]))
 	d.recorder.SetSettingsBefore(withNewMachines(settings, d.site.Cluster.Renamed))
-	d.allowForWeakSetup(settings)
+	d.reportWeakSetup(settings)
 	d.recorder.Mark(harness.SteadyStateSeen)
 	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer has completed a write, %s", words.Count(len(members), "member"))
 	return nil

@@ -26,23 +26,6 @@ func (d *drill) readSettings(ctx context.Context, hosts []harness.Host, views []
 	return harness.Settings{Members: memberSettings(ctx, &ev, hosts, views), Auth: auth, Hosts: d.site.Provider.HostSettings(ctx, hosts)}
 }
 
-// allowForWeakSetup revises the checks if a host has a problem before the disaster, so that the recovery is not blamed for it.
-func (d *drill) allowForWeakSetup(before harness.Settings) {
-	has := map[harness.ProblemKind]bool{}
-	for _, host := range before.Hosts {
-		has[host.ProblemKind] = true
-	}
-
-	switch {
-	case has[harness.ProblemVolatile], has[harness.ProblemManifests]:
-		d.reviseChecks(harmedByReboot)
-		d.recorder.AddAssumption("no reboot after the recovery")
-	case has[harness.ProblemRestartPolicy]:
-		d.reviseChecks(startedByHand)
-		d.recorder.AddAssumption("a manual start after each reboot")
-	}
-}
-
 // withNewMachines gives each machine with a new name the host settings of the host that it replaces, because it must protect etcd
 // as well. renamed has the new names by the old ones.
 func withNewMachines(s harness.Settings, renamed map[string]string) harness.Settings {

@@ -38,6 +38,7 @@ func (d *drill) runTrials(ctx context.Context) error {
 		return err
 	}
 
+	d.allowForManualStart(&ev)
 	specs := trialsOf(d.scenario)
 	for _, spec := range specs {
 		t, err := trial.For(spec, specs)
@@ -49,7 +50,7 @@ func (d *drill) runTrials(ctx context.Context) error {
 			t = kill
 		}
 
-		tried := harness.TrialRecord{Spec: spec, Reason: cmp.Or(whyTooBroken(spec, d.scenario.Promises, &ev), needless)}
+		tried := harness.TrialRecord{Spec: spec, Reason: cmp.Or(whyTooBroken(spec, d.scenario.Promises, &ev), needless, whyNoReboot(spec, &ev))}
 		if tried.Reason == "" {
 			tried.Reason = d.awaitUnchanged(ctx)
 		}

@@ -63,7 +63,6 @@ func (p *Provider) settingsOfHost(ctx context.Context, h harness.Host) *harness.
 	s.Supervision = append(s.Supervision, ofContainer...)
 	if etcd, err := h.Etcd(ctx); err == nil && slices.Contains(setupProblems, etcd.ProblemKind) {
 		s.Problem = etcd.Problem
-		s.ProblemKind = etcd.ProblemKind
 	}
 	if state.RestartPolicy != "" {
 		s.Supervision = append(s.Supervision, settings.OfPod(state.RestartPolicy, state.HasLivenessProbe)...)
