@@ -17,7 +17,7 @@ func testDataRejected(d *drill) *mistake {
 
 	const remedy = "If your own data passes this test, run the drill with --preload-from and one of your snapshots."
 	if read := d.rejectedRead(); read != nil {
-		return &mistake{"The runbook stopped after it looked for keys. The drill's data is intact, but it is generated and lacks your keys.", remedy, read}
+		return &mistake{"The runbook stopped after it looked for keys. The drill's data is intact, but it is generated, and may lack your keys.", remedy, read}
 	}
 	if d.Complication == nil && len(d.FilledDisks) == 0 && d.comparedSize() {
 		return &mistake{"The runbook stopped at a test of a size. The drill's generated data may be too small for it.", remedy, d.failure.line}
@@ -65,9 +65,10 @@ func (d *drill) rejectedRead() *line {
 	return l
 }
 
-// The parts of a test of a backup's size or number of keys, in a script or a playbook.
+// The parts of a test of a backup's size or number of keys, in a script or a playbook. A test of free space looks similar.
 var (
 	measuresSize   = lazyregexp.New(`\bstat\b.*%[sz]|\bwc -c|\.stat\.size|total(Key|Size)`)
+	measuresSpace  = lazyregexp.New(`(?i)\bdf\b|avail|free|space`)
 	comparesNumber = lazyregexp.New(` -[lg][te] |\(\(.*[<>]| [<>]=? \d`)
 )
 
@@ -95,5 +96,6 @@ func (d *drill) comparedSize() bool {
 			guard.WriteString(code + "\n")
 		}
 	}
-	return measuresSize.MatchString(guard.String()) && comparesNumber.MatchString(guard.String())
+	text := guard.String()
+	return measuresSize.MatchString(text) && comparesNumber.MatchString(text) && !measuresSpace.MatchString(text)
 }

@@ -23,6 +23,7 @@ func TestOnlyAGuardOnGeneratedDataGetsTheHint(t *testing.T) {
 		"a key":              {calls: get, data: harness.Held, want: true},
 		"a key of lost data": {calls: get, data: harness.Violated},
 		"another test":       {source: "stat -c %s a.db\n[ -d /srv ] || exit 1"},
+		"free space":         {source: "[ $room -gt $(stat -c %s a.db) ] || die no space"},
 		"a comment":          {source: "# wc -c\n[ $# -gt 1 ] || exit 1"},
 
 		"the user's snapshot": {source: ofSize, edit: func(ev *harness.Evidence) { ev.Inputs.OwnSnapshot = true }},

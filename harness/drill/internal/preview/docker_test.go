@@ -57,16 +57,16 @@ docker exec app its-own-program
 	}
 }
 
-func TestAProgramWhoseFailureIsIgnoredGetsNoWarning(t *testing.T) {
+func TestAnIgnoredCommandInEtcdsImageGetsNoWarning(t *testing.T) {
 	withoutEngine(t)
 	enter(t, `-- book/run.sh --
 docker exec etcd rm -f /tmp/scratch || true
-sudo restorecon -R "$(pwd)" || :
+sudo docker exec etcd ls "$(pwd)" || :
 docker exec etcd mv /a /b || exit 1
-unpack() { zstd -d a.zst; }
+unpack() { docker exec etcd zstd -d a.zst; }
 unpack || true
 `)
-	const want = "the hosts lack zstd: run.sh:4\netcd's image lacks mv: run.sh:3\n"
+	const want = "etcd's image lacks mv: run.sh:3\netcd's image lacks zstd: run.sh:4\n"
 	if got := warnings(t, container.Options{}, "docker", "book/run.sh", runbook.Options{On: "each"}); got != want {
 		t.Errorf("got:\n%swant:\n%s", got, want)
 	}

@@ -171,7 +171,7 @@ func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) 
 	var names []string
 	for _, c := range slices.Concat(r.found.Calls, r.found.Absent) {
 		name := requiredProgram(c)
-		if c.OnHost != m.isHost || c.Image != "" || name == "" || c.Guarded || c.Ignored || m.has[name] || r.runbookBrings(c) {
+		if c.OnHost != m.isHost || c.Image != "" || name == "" || c.Guarded || m.has[name] || r.runbookBrings(c) {
 			continue
 		}
 		if m.isHost && !m.image.Built && r.dockerfileNames(c.Program()) {

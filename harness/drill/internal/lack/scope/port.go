@@ -12,7 +12,7 @@ import (
 )
 
 // port reports whether the user's machines may serve a HOST:PORT that refused a connection, and returns the port as the dependency.
-// If the port was served before the disaster, or is meant for etcd, the runbook is responsible for it.
+// If the port has been served, or is meant for etcd, the runbook is responsible for it.
 func (s Scope) port(l harness.Lack) (_ harness.Lack, ok bool) {
 	host, port, err := net.SplitHostPort(l.Name)
 	if err != nil || !s.isOwnMachine(host) {

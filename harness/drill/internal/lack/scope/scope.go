@@ -27,7 +27,7 @@ type Scope struct {
 	Installed    bool // the runbook runs at its path on the user's nodes
 	// Calls are those of the runbook: see CallsIn.
 	Calls []shellscan.Call
-	// Listening has the TCP ports on which any machine listened before the disaster. It is nil if they are not known.
+	// Listening has the TCP ports on which any machine listens, or did before the disaster. It is nil if they are not known.
 	Listening []string
 }
 

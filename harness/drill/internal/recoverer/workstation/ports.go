@@ -2,15 +2,27 @@ package workstation
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // printSockets prints a machine's TCP sockets. A kernel may lack IPv6.
 const printSockets = `cat /proc/net/tcp && { [ ! -e /proc/net/tcp6 ] || cat /proc/net/tcp6; }`
+
+// servedPorts returns the ports that listened before the fault or listen now. It returns nil if the former are not known, or if no
+// sighting is of a port.
+func (r *runner) servedPorts(ctx context.Context, seen []harness.Sighting) []string {
+	isOfPort := func(s harness.Sighting) bool { return s.Missing.Kind == harness.LacksPort }
+	if r.listening == nil || !slices.ContainsFunc(seen, isOfPort) {
+		return nil
+	}
+	return slices.Concat(r.listening, r.workstation.listeningPorts(ctx))
+}
 
 // listeningPorts returns the TCP ports on which any machine listens, or nil if a machine cannot be asked.
 func (w *Workstation) listeningPorts(ctx context.Context) (ports []string) {

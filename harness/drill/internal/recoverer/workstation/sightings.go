@@ -153,7 +153,7 @@ func (r recorded) sighting() harness.Sighting {
 // scope returns the facts that distinguish a dependency missing from the drill from a mistake in the runbook.
 func (r *runner) scope() scope.Scope {
 	return scope.Scope{
-		Cluster: r.workstation.layout, Addresses: r.workstation.site.Hosts.Addresses(), Listening: r.listening,
+		Cluster: r.workstation.layout, Addresses: r.workstation.site.Hosts.Addresses(),
 		Files: r.runbook.Files, CopiedTo: runbookDir, Calls: scope.CallsIn(r.runbook.Source),
 		Workdir: r.runbook.Workdir, WorkdirGiven: r.runbook.Options.Workdir != "", Installed: r.runbook.Installed != "",
 	}
@@ -165,6 +165,7 @@ func (r *runner) confirm(ctx context.Context, seen []harness.Sighting) (all []ha
 		return nil
 	}
 	known := r.scope()
+	known.Listening = r.servedPorts(ctx, seen)
 	for _, s := range seen {
 		s.Source = linesAt(r.runbook, s.Line)
 		if l, ok := known.Confirm(s); ok && (l.Kind != harness.LacksProgram || !r.hasProgram(ctx, l.Host, l.Name)) {
