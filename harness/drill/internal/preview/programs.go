@@ -144,6 +144,9 @@ func (r *review) warnOfProgram(c calls.Call, m machine, hint string) {
 	if shellscan.Lookup(c.Argv).UsesDocker() {
 		hint = "Docker is installed only on the hosts, and only if etcd or the runbook uses a container there: see --on and --cluster docker"
 	}
+	if shellscan.IsSystemProgram(c.Program()) {
+		hint = "the drill's machines are containers with Debian, so make the runbook skip this step"
+	}
 	if m.image.Unseen != "" {
 		problem = "unless " + m.image.Unseen + " adds such programs, " + problem
 	}

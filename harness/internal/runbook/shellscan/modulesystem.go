@@ -30,3 +30,6 @@ func SystemProgramOf(module string) string {
 	}
 	return ""
 }
+
+// IsSystemProgram reports whether SystemProgramOf returns a program for some module.
+func IsSystemProgram(program string) bool { return systemPrograms[program] != "" }

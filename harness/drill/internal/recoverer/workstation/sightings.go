@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack/scope"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
@@ -168,7 +169,8 @@ func (r *runner) confirm(ctx context.Context, seen []harness.Sighting) (all []ha
 	known.Listening = r.servedPorts(ctx, seen)
 	for _, s := range seen {
 		s.Source = linesAt(r.runbook, s.Line)
-		if l, ok := known.Confirm(s); ok && (l.Kind != harness.LacksProgram || !r.hasProgram(ctx, l.Host, l.Name)) {
+		needsSystem := s.InTask && s.Probe && shellscan.IsSystemProgram(s.Missing.Name) // a stub does not satisfy a module
+		if l, ok := known.Confirm(s); ok && (l.Kind != harness.LacksProgram || needsSystem || !r.hasProgram(ctx, l.Host, l.Name)) {
 			s.Confirmed = &l
 		} else {
 			// No rule reads these fields.
