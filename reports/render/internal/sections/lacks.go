@@ -28,8 +28,8 @@ func explainLacks(result *Result, r reports.Report) {
 		}
 		lacks = lacks[1:]
 	}
-	names := lists.Map(lists.Distinct(lacks, func(l reports.Lack) string { return l.Name }), func(name string) string {
-		placed := lists.Filter(lacks, func(l reports.Lack) bool { return l.Name == name && l.Place != "" })
+	names := lists.Map(lists.Distinct(lacks, nameInList), func(name string) string {
+		placed := lists.Filter(lacks, func(l reports.Lack) bool { return nameInList(l) == name && l.Place != "" })
 		places := lists.Distinct(placed, func(l reports.Lack) string { return l.Place })
 		return strings.TrimSuffix(name+" ("+words.Few(places, maxLacks, len(places))+")", " ()")
 	})
@@ -45,4 +45,12 @@ func lacksOf(r reports.Report, header Result) Section {
 		s.List = lists.Map(r.Lacks, func(l reports.Lack) string { return strings.TrimPrefix(l.Place+": "+l.Text+" "+l.Remedy, ": ") })
 	}
 	return s
+}
+
+// nameInList returns the name of a missing dependency, with its kind if the name is only a number.
+func nameInList(l reports.Lack) string {
+	if l.Kind == harness.LacksPort {
+		return "port " + l.Name
+	}
+	return l.Name
 }
