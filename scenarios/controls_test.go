@@ -133,7 +133,8 @@ func TestEveryCheckHasAControl(t *testing.T) {
 		onNodes := slices.ContainsFunc(nodeDrills, func(d realDrill) bool { return d.catches == c.Name() })
 		byJob := slices.ContainsFunc(jobDrills, func(d jobDrill) bool { return d.catches == c.Name() })
 		byLostHosts := c == check.NoSplitBrain{}
-		if onNodes || byJob || byLostHosts || slices.Contains(applicationChecks, c.Name()) || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
+		bySetup := c == check.SetupSurvivesReboot{} // see blameCases
+		if onNodes || byJob || byLostHosts || bySetup || slices.Contains(applicationChecks, c.Name()) || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
 			continue
 		}
 		byRunbook := slices.ContainsFunc(runbooks.Slips(), func(r runbooks.Runbook) bool { return r.Catches == c.Name() })

@@ -167,7 +167,7 @@
       holds-if: No member is left with a faulty network or disk.
       remedy: Repair the fault, or replace the host. Moving the leadership away is not enough, because the member can be elected again.
     - check: manifests-sound
-      holds-if: 'Each host would start the same etcd after a reboot: from an enabled unit, a container''s restart policy, or one valid manifest, with the data on the host''s disk. A problem from before the disaster does not count.'
+      holds-if: 'Each host would start the same etcd after a reboot: from an enabled unit, a container''s restart policy, or one valid manifest, with the data on the host''s disk. Pre-existing problems do not count.'
       remedy: Keep copies of the manifest outside the kubelet's directory, and the data on a `hostPath` volume. With systemd, enable the unit, and restart it after the last edit. With Docker, keep the restart policy.
     - check: member-replaced
       holds-if: No member lists the lost member's ID. If the scenario expects a replacement, a new member has its name. After `member-unstartable`, the ID may stay if the whole cluster was restored.
