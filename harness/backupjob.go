@@ -105,6 +105,8 @@ type JobFailure struct {
 	Took  time.Duration `json:"took_ns,omitempty"`
 	// Unscheduled is true if the job's timer or cron would not start the job.
 	Unscheduled bool `json:"unscheduled,omitempty"`
+	// NoNewFile is true if the run wrote no file to one of the job's locations.
+	NoNewFile bool `json:"no_new_file,omitempty"`
 	// InOutage is true if etcd did not answer, and the job destroyed its newest good backup.
 	InOutage bool `json:"in_outage,omitempty"`
 	// AmongOldBackups is true if the job found many old backups, and removed the wrong ones.

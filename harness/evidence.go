@@ -41,6 +41,7 @@ const (
 // final inspection of the cluster, which follows the recovery and precedes the post-recovery tests.
 type Evidence struct {
 	Schema        int       `json:"schema"`
+	SchemaMinor   int       `json:"schema_minor,omitempty"` // raised when the absence of a new field has a meaning
 	Drill         string    `json:"drill"`
 	Scenario      string    `json:"scenario"`
 	Runtime       string    `json:"runtime"`
@@ -321,6 +322,8 @@ type StepRecord struct {
 	// ExitUnknown is true if the step started, but its exit was never reported. Error says why. Absent in evidence of older
 	// versions.
 	ExitUnknown bool `json:"exit_unknown,omitempty"`
+	// CopiesOut is true if the step copies a file or a snapshot from a host to the machine that runs the drill.
+	CopiesOut bool `json:"copies_out,omitempty"`
 }
 
 // Title returns the step's number and name, as messages quote them.
@@ -344,6 +347,8 @@ type ProcedureRecord struct {
 	Skipped   []string      `json:"skipped,omitempty"`      // names of steps that were left out on request
 	Left      []LeftRunning `json:"left_running,omitempty"` // processes still running when a manual recovery ended
 	Within    time.Duration `json:"within_ns"`              // its deadline
+	// LastOutput is the output that Failed quotes. Absent in evidence of older versions.
+	LastOutput string `json:"last_output,omitempty"`
 }
 
 // LeftRunning is a program that a manual recovery left running.
@@ -374,9 +379,10 @@ type SiteHost struct {
 	PeerURL   string `json:"peer_url"`
 	ClientURL string `json:"client_url"`
 	Problem   string `json:"problem,omitempty"` // see EtcdState.Problem
-	// ProblemKind and ByHand are copied from EtcdState. Absent in evidence of older versions.
-	ProblemKind ProblemKind `json:"problem_kind,omitempty"`
-	ByHand      string      `json:"by_hand,omitempty"`
+	// ProblemKind, NoDataVolume and ByHand are copied from EtcdState. Absent in evidence of older versions.
+	ProblemKind  ProblemKind `json:"problem_kind,omitempty"`
+	NoDataVolume bool        `json:"no_data_volume,omitempty"`
+	ByHand       string      `json:"by_hand,omitempty"`
 	// Impairments describes the faults of its network and of the disk with etcd's data, "" if none is in effect.
 	Impairments string `json:"impairments,omitempty"`
 	// DiskError says why the free space of a disk with a capacity could not be measured.

@@ -110,6 +110,8 @@ type EtcdState struct {
 	// in the manifest directory, or the systemd unit. It is empty if nothing is wrong.
 	Problem     string
 	ProblemKind ProblemKind
+	// NoDataVolume is true if the Problem is that etcd's static Pod has no volume for the data directory.
+	NoDataVolume bool
 	// Outdated is true if the manifest has just changed, and a real kubelet has not yet stopped the etcd that it started from
 	// the old manifest.
 	Outdated bool
@@ -119,6 +121,8 @@ type EtcdState struct {
 	LeftRunning string
 	// Unit is the state of etcd's unit, such as "etcd.service is failed", or of its container in Docker; "" if etcd has neither.
 	Unit string
+	// ContainerExited is true if etcd's container in Docker was started, and has exited.
+	ContainerExited bool
 	// DataDir and WALDir are the host's directories of the etcd that was started last, with links followed.
 	DataDir, WALDir string
 	// Settings lists the settings that this etcd was given by flags, variables or its configuration file: a line "name=value"

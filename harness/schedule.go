@@ -84,6 +84,8 @@ type PlayedEvent struct {
 	Missed string `json:"missed,omitempty"`
 	// Overlapped is true if the fault began before the previous operation had ended.
 	Overlapped bool `json:"overlapped,omitempty"`
+	// Stalled is true if the event did not finish, and so ended the schedule.
+	Stalled bool `json:"stalled,omitempty"`
 }
 
 // TookEffect counts the events that took effect.

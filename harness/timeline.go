@@ -18,6 +18,8 @@ type Event struct {
 	// Display replaces Host and Text where people read the event, because it has the user's own host names. It is empty if
 	// the hosts have no other names.
 	Display string `json:"-"`
+	// NoQuotation is true if the text after the first colon is firedrill's own, and not a command or its output.
+	NoQuotation bool `json:"-"`
 }
 
 // EventKind is the category of an Event.

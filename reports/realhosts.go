@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -103,8 +104,7 @@ func (r Report) userText() string {
 		lines = append(lines, c.Command, c.Output)
 	}
 
-	_, output, _ := strings.Cut(r.Procedure.Detail, "its last output was: ")
-	output, _, _ = strings.Cut(output, "\netcd on ") // firedrill's own description of the members follows
+	output := cmp.Or(r.Procedure.LastOutput, olderLastOutput(r.Procedure))
 	return strings.Join(append(lines, output), "\n")
 }
 

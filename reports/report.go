@@ -246,6 +246,8 @@ type Procedure struct {
 	Outcome string `json:"outcome"` // completed, refused, failed, or none if it never began
 	Detail  string `json:"detail,omitempty"`
 	Within  int64  `json:"within_ms,omitempty"` // its deadline
+	// LastOutput is the output that Detail quotes. Absent in reports of older versions.
+	LastOutput string `json:"last_output,omitempty"`
 }
 
 // Step is one step of the runbook as it went on one host.
@@ -399,6 +401,7 @@ func procedureOf(p harness.ProcedureRecord) Procedure {
 	case p.Failed != "":
 		out.Outcome = "failed"
 		out.Detail = p.Failed
+		out.LastOutput = p.LastOutput
 	case p.Refused != "":
 		out.Outcome = "refused"
 		out.Detail = p.Refused

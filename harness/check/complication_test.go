@@ -77,7 +77,7 @@ var complicationCases = []judged{
 		ev.CopiesBegan = append(ev.CopiesBegan, archive)
 	}), harness.Violated},
 	{stillThere, "complication: the runbook fetched a file", all(fullDisk, withoutService(), wipedByStep,
-		did(harness.StepRecord{Number: 2, Host: "m1", By: "restore.sh", Name: "copy /var/lib/etcd", Command: "firedrill host cp m1:/var/lib/etcd -"})), harness.Inconclusive},
+		did(harness.StepRecord{Number: 2, Host: "m1", By: "restore.sh", Name: "copy /var/lib/etcd", CopiesOut: true})), harness.Inconclusive},
 	{stillThere, "complication: quorum was kept, and another member has the data", all(fullDisk, withoutService(onM2), without(harness.QuorumLost)), harness.Held},
 	{stillThere, "complication: quorum was kept, and only the damaged member has data", all(fullDisk, withoutService(onM2), without(harness.QuorumLost),
 		func(ev *harness.Evidence, _ *book) { ev.Faults = []harness.FaultRecord{{Hosts: []string{"m2"}}} }), harness.Violated},

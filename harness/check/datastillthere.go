@@ -313,13 +313,5 @@ func isRestoredBackup(ev *harness.Evidence, is harness.DataCopy) bool {
 
 // mayCopyToThisMachine reports whether a step of a drill with a complication may have copied data to this machine.
 func mayCopyToThisMachine(ev *harness.Evidence, s harness.StepRecord) bool {
-	onRealHosts := ev.Cluster != ""
-	isSuccessfulManualStep := s.By != "" && s.Output.ExitCode == 0
-	if ev.Complication == nil || onRealHosts || !isSuccessfulManualStep {
-		return false
-	}
-
-	savesSnapshotHere := s.Host == "" && strings.Contains(s.Command, "snapshot save")
-	copiesFromHost := strings.HasPrefix(s.Command, "firedrill host cp "+s.Host+":")
-	return savesSnapshotHere || copiesFromHost
+	return ev.Complication != nil && s.CopiesOut && s.Output.ExitCode == 0
 }

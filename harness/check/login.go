@@ -43,20 +43,23 @@ func roleViolations(l *harness.LoginRecord, v harness.LoginView) (wrong, missing
 		return []string{"authentication is disabled: every request is accepted"}, nil
 	}
 
-	for _, c := range []struct {
+	type request struct {
 		what    string
 		answer  harness.Answer
 		allowed bool
-	}{
+	}
+	requests := []request{
 		{"a login", v.Login, true},
 		{"a read under " + l.Prefix, v.Below, true},
 		{"a read outside its role", v.Elsewhere, false},
 		{"a login with a wrong password", v.Mistyped, false},
-		{"a write under " + l.Prefix, v.Write, true},
-	} {
+	}
+	if l.Before.Write.Within != 0 { // older versions did not try a write
+		requests = append(requests, request{"a write under " + l.Prefix, v.Write, true})
+	}
+
+	for _, c := range requests {
 		switch {
-		case l.Before.Write.Within == 0 && strings.HasPrefix(c.what, "a write"):
-			// Older versions did not try a write.
 		case c.answer.Granted() && !c.allowed:
 			wrong = append(wrong, fmt.Sprintf("%s was granted %s", l.User, c.what))
 		case c.answer.Refused && c.allowed:

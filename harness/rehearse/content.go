@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -64,9 +63,6 @@ func (r *rehearsal) recordContent() {
 	c := &r.seen.content
 	r.report.OnlyEvents = c.events
 	for _, u := range c.encrypted.Uses() {
-		if r.o.NoKeys {
-			u.Problem, _, _ = strings.Cut(u.Problem, ", such as ") // omit the resource's name
-		}
 		r.report.Encryption = append(r.report.Encryption, reports.RehearsedEncryption(u))
 		if c.encrypted.Config == nil {
 			r.note("%s encrypted by Kubernetes with %s, key %s: keep the API server's encryption configuration with your backups, and check it with --encryption-config",

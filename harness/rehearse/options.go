@@ -138,7 +138,7 @@ func newPlan(o Options) (plan, error) {
 			}
 			configs = append(configs, config)
 		}
-		p.encryption = encryption.Check{Config: configs[0], More: configs[1:]}
+		p.encryption = encryption.Check{Config: configs[0], More: configs[1:], OmitResources: o.NoKeys}
 	}
 
 	if o.TokenFile != "" {

@@ -35,7 +35,9 @@ const (
 type Check struct {
 	Config *Config   // if nil, values are only counted
 	More   []*Config // the configurations of further API servers, each tested separately
-	uses   map[name]Use
+	// OmitResources keeps the names of resources, which are a part of their keys, out of Use.Problem.
+	OmitResources bool
+	uses          map[name]Use
 }
 
 type name struct{ provider, key, server string }
@@ -87,12 +89,20 @@ func (c *Check) read(by *name, key, value []byte) (plain []byte, problem string)
 		if config == nil || !config.servers[by.server] {
 			continue
 		}
-		plain, problem = config.read(by, key, value)
+		plain, problem = config.read(by, key, value, c.describeResource)
 		if problem != "" && problem != ByKMS && len(c.More) > 0 {
 			return nil, "with " + config.path + ", " + problem
 		}
 	}
 	return plain, problem
+}
+
+// describeResource refers to the resource of unreadable values, of which r is an example.
+func (c *Check) describeResource(r schema.GroupResource) string {
+	if c.OmitResources {
+		return "their resource"
+	}
+	return "their resource, such as " + r.String()
 }
 
 // Uses returns the counts, sorted by provider and key.
@@ -105,11 +115,11 @@ func (c *Check) Uses() []Use {
 // read decrypts the value that is stored at the etcd key at, or explains why the API server cannot
 // (pkg/storage/value/transformer.go). It tries the encryption keys of all resources, because the resource is known only after
 // decryption. It sets by.key to the full name of the matching key.
-func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string) {
+func (c *Config) read(by *name, at, value []byte, describe func(schema.GroupResource) string) (plain []byte, problem string) {
 	if by.provider == "identity" {
 		r, ok := object.Resource(string(at), value)
 		if identity, listed := c.identity[c.listed(r)]; ok && listed && !identity {
-			return nil, "the configuration has no identity provider for their resource, such as " + r.String()
+			return nil, "the configuration has no identity provider for " + describe(r)
 		}
 		return value, ""
 	}
@@ -134,7 +144,7 @@ func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string)
 		case slices.Contains(k.resources, c.listed(r)):
 			return plain, ""
 		default:
-			problem = "the configuration does not list this key for their resource, such as " + r.String()
+			problem = "the configuration does not list this key for " + describe(r)
 		}
 	}
 	return nil, cmp.Or(problem, "the configuration has no such key")

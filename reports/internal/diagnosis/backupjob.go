@@ -94,7 +94,7 @@ func jobLeavesNoBackup(d *drill) *mistake {
 
 // hostsWhereJobSkipped returns the hosts of the job if it succeeded on all of them without leaving a file, or else nil.
 func (d *drill) hostsWhereJobSkipped() (hosts []string) {
-	if d.BackupJob == nil || !strings.Contains(d.jobFailure().Problem, "no new file") {
+	if d.BackupJob == nil || !d.jobFailure().NoNewFile {
 		return nil
 	}
 	job := d.BackupJob

@@ -10,7 +10,7 @@ import (
 func TestAJobThatSkipsEveryHostNamesThemAll(t *testing.T) {
 	for status, want := range []bool{true, false} {
 		job := &harness.BackupJobRecord{
-			Failure: &harness.JobFailure{Host: "m1", Problem: "exited with status 0, and left no new file in /b"},
+			Failure: &harness.JobFailure{Host: "m1", NoNewFile: true},
 			Runs:    []harness.JobRun{{Host: "m1"}, {Host: "m2", ExitCode: status}},
 		}
 		got := jobLeavesNoBackup(&drill{Evidence: &harness.Evidence{BackupJob: job}}).text
@@ -26,7 +26,7 @@ func TestAJobThatTriedToSaveIsNotSaidToSkip(t *testing.T) {
 		"uploads nothing":  {Locations: []string{"/b", "s3://b"}},
 		"a command failed": {Trace: &harness.JobTrace{Line: harness.TracedCommand{Failed: true}}},
 	} {
-		job.Failure = &harness.JobFailure{Problem: "left no new file in s3://b"}
+		job.Failure = &harness.JobFailure{NoNewFile: true}
 		job.Runs = []harness.JobRun{{Host: "m1"}, {Host: "m2"}}
 		const want = "Correct the line"
 		if got := jobLeavesNoBackup(&drill{Evidence: &harness.Evidence{BackupJob: job}}).remedy; !strings.Contains(got, want) {

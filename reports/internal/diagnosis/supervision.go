@@ -47,7 +47,7 @@ func manifestWrong(d *drill) *mistake {
 			"Keep copies of a manifest outside the manifests directory.", d.lineOf(copied),
 		}
 	}
-	if e := d.edit(h.Host, "data-dir"); e != nil && d.edit(h.Host, "mountPath") == nil && strings.Contains(h.Problem, "no volume for the data directory") {
+	if e := d.edit(h.Host, "data-dir"); e != nil && d.edit(h.Host, "mountPath") == nil && h.NoDataVolume {
 		return &mistake{
 			problemText(h), "--data-dir must stay equal to the mountPath of etcd's volume: change only that volume's hostPath, or all three.",
 			d.editor(e, all(triesEdit, naming("data-dir"))),

@@ -108,6 +108,12 @@ func (c container) returnsAtBoot() bool {
 	return c.RestartPolicy.Name == "always" && c.HasBeenStartedBefore
 }
 
+// hasExited reports whether the container has run, and Docker is not about to start it again.
+func (c container) hasExited() bool {
+	isActive := c.State.Running || c.State.Paused || c.State.Restarting
+	return c.HasBeenStartedBefore && !isActive && c.State.Error == ""
+}
+
 // status returns the state in the words of `docker ps`.
 func (c container) status() string {
 	switch {

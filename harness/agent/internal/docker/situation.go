@@ -97,6 +97,8 @@ func (s *situation) isMeantToRun() bool {
 func (s *situation) describe(st *harness.EtcdState) {
 	st.Manifest = s.isMeantToRun()
 	st.Unit = s.status()
+	member, _ := s.member()
+	st.ContainerExited = s.dockerd.Busy && member.hasExited()
 	st.PID = 0
 	st.Paused = false
 	st.ByHand = ""

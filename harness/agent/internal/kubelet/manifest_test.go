@@ -32,7 +32,7 @@ func TestPathsAreTheContainers(t *testing.T) {
 			t.Errorf("%q, want %q", args, want)
 		}
 	}
-	if d := declaredBy([]manifestFile{{name: "etcd.yaml", text: []byte(text)}}); !strings.Contains(d.problem, "no volume for the data directory /restored") {
+	if d := declaredBy([]manifestFile{{name: "etcd.yaml", text: []byte(text)}}); !d.noDataVolume || !strings.Contains(d.problem, "no volume for the data directory /restored") {
 		t.Errorf("the problem is %q", d.problem)
 	}
 	if d := declaredBy([]manifestFile{{name: "etcd.yaml", text: []byte(moved)}}); d.problem != "" {

@@ -87,6 +87,8 @@ type declared struct {
 	invalid bool           // an etcd manifest exists that a kubelet would reject
 	unknown bool           // that manifest may be valid, but firedrill cannot interpret its script
 
+	noDataVolume bool // the problem is that pod has no volume for its data directory
+
 	file          string          // the name of pod's manifest
 	others        []staticpod.Pod // the Pods without etcd
 	valid, errors []string        // names of the valid manifests; names and errors of the invalid ones
@@ -133,6 +135,7 @@ func declaredBy(files []manifestFile) (d declared) {
 	if d.pod != nil && d.problem == "" {
 		if flaw := flawOf(*d.pod); flaw != "" {
 			d.problem = d.file + " " + flaw
+			d.noDataVolume = lacksDataVolume(*d.pod)
 		}
 	}
 	return d
@@ -146,6 +149,16 @@ func dirsOf(p staticpod.Pod) (data, wal string) {
 		return lifecycle.Resolve(data), lifecycle.Resolve(wal)
 	}
 	return "", ""
+}
+
+// lacksDataVolume reports whether a Pod's data directory is outside all of its volumes.
+func lacksDataVolume(p staticpod.Pod) bool {
+	config, err := p.Config(readFile)
+	if err != nil {
+		return false
+	}
+	_, mount := p.OnHost(config.Path("data-dir"))
+	return mount == nil
 }
 
 // flawOf explains why the Pod's etcd would fail or lose its data under a real kubelet. It returns "" if the Pod is sound.

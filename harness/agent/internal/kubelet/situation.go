@@ -22,6 +22,7 @@ func (s situation) describe(st *harness.EtcdState) {
 	st.Manifest = (s.declared.pod != nil || s.declared.invalid) && !s.held && (!gone || s.etcdRuns)
 	st.ProblemKind = ""
 	st.Problem = ""
+	st.NoDataVolume = s.declared.noDataVolume
 	st.Unit = ""
 	switch {
 	case s.declared.problem != "":

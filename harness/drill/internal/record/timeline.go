@@ -33,6 +33,12 @@ func (r *Recorder) Say(kind harness.EventKind, host, format string, args ...any)
 	r.SayEvent(harness.Event{Kind: kind, Host: host, Text: fmt.Sprintf(format, args...)})
 }
 
+// SayWithoutQuotation records an event that quotes no command and no output.
+func (r *Recorder) SayWithoutQuotation(kind harness.EventKind, host, format string, args ...any) {
+	r.Output.Learn(format)
+	r.SayEvent(harness.Event{Kind: kind, Host: host, Text: fmt.Sprintf(format, args...), NoQuotation: true})
+}
+
 // SayRoutine records an event that every drill has if it goes well.
 func (r *Recorder) SayRoutine(kind harness.EventKind, host, format string, args ...any) {
 	r.SayEvent(harness.Event{Kind: kind, Host: host, Text: fmt.Sprintf(format, args...), Routine: true})

@@ -19,15 +19,23 @@ type Failure struct {
 // linesBefore is how many lines a failure shows before the last line of the output.
 const linesBefore = 8
 
-// cause describes why a step failed, using its output.
-func (p *Procedure) cause(step harness.StepRecord) string {
+// lastOutput returns the end of what a failed step has printed, or "".
+func (p *Procedure) lastOutput(step harness.StepRecord) string {
 	printed := step.Output.Stdout + step.Output.Stderr
 	if p.Failure.Command != nil {
 		printed = p.masked(p.Failure.Command.Output)
 	}
+	if strings.TrimSpace(printed) == "" {
+		return ""
+	}
+	return lastLineFirst(printed)
+}
+
+// cause describes why a step failed, using its output.
+func (p *Procedure) cause(step harness.StepRecord) string {
 	cause := "it printed nothing"
-	if strings.TrimSpace(printed) != "" {
-		cause = "its last output was: " + lastLineFirst(printed)
+	if output := p.lastOutput(step); output != "" {
+		cause = "its last output was: " + output
 	}
 	if p.Failure.Said != "" {
 		cause = p.Failure.Said + "\n" + cause

@@ -48,6 +48,7 @@ func (p *Procedure) Recover(ctx context.Context) error {
 type outcome struct {
 	refused, failed string
 	failure         *harness.StepFailure // the structured form of failed
+	lastOutput      string               // the output that failed quotes
 	timedOut        bool                 // failed, because the deadline passed
 	cut             bool                 // the step was deliberately interrupted
 }
@@ -81,6 +82,7 @@ func (p *Procedure) Run(ctx, within context.Context) error {
 			record.Failed = ended.failed
 			record.TimedOut = ended.timedOut
 			record.Failure = ended.failure
+			record.LastOutput = ended.lastOutput
 			break
 		}
 	}
@@ -202,6 +204,11 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	_, runbook := step.Do.(harness.Executable)
 	which := cmp.Or(p.Failure.Where, describeStep(record))
 	failed := func(why string) outcome { return outcome{failed: which + why, failure: p.failureOf(record, runbook)} }
+	failedWithOutput := func(why string) outcome {
+		o := failed(why + "; " + p.cause(record))
+		o.lastOutput = p.lastOutput(record)
+		return o
+	}
 	failedBy := func(err error) outcome {
 		o := failed(": " + err.Error())
 		o.failure.Output = words.FirstLine(err.Error())
@@ -213,7 +220,7 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	case errors.Is(runErr, harness.ErrAgentLost), errors.Is(runErr, backups.ErrSilent):
 		return outcome{}, runErr
 	case runErr != nil && ctx.Err() != nil:
-		o := failed(fmt.Sprintf(" did not finish within the time limit of %v, after %s; %s", p.Within, words.Count(record.Attempts, "attempt"), p.cause(record)))
+		o := failedWithOutput(fmt.Sprintf(" did not finish within the time limit of %v, after %s", p.Within, words.Count(record.Attempts, "attempt")))
 		o.timedOut = true
 		return o, nil
 	case errors.Is(runErr, harness.ErrHostOff), errors.Is(runErr, harness.ErrHostGone), errors.Is(runErr, site.ErrMistake):
@@ -224,7 +231,7 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 		reason := words.LastLine(record.Output.Stdout) // the lines before it are in the transcript
 		return outcome{refused: which + ": " + cmp.Or(reason, lastLineFirst(record.Output.Stdout+record.Output.Stderr))}, nil
 	case record.Output.ExitCode != 0:
-		return failed(fmt.Sprintf(" exited with status %d; %s", record.Output.ExitCode, p.cause(record))), nil
+		return failedWithOutput(fmt.Sprintf(" exited with status %d", record.Output.ExitCode)), nil
 	}
 	if err := p.Site.Hosts.Learn(step.Learns, record.Output.Stdout); err != nil {
 		return failedBy(err), nil

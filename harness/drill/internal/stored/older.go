@@ -10,6 +10,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 )
 
+// SchemaMinor is the value of Evidence.SchemaMinor that a drill writes. Evidence with 0 lacks the fields that upgradeSentences
+// sets.
+const SchemaMinor = 1
+
 // Upgrade adds the fields that evidence of older versions lacks. Those versions recorded the same facts as free text, and
 // only this file may depend on its wording.
 func Upgrade(ev *harness.Evidence) {
@@ -25,6 +29,81 @@ func Upgrade(ev *harness.Evidence) {
 	if ev.Down == nil {
 		ev.Down = olderDown(ev)
 	}
+	if ev.SchemaMinor == 0 {
+		upgradeSentences(ev)
+	}
+}
+
+// upgradeSentences reads facts from the sentences of older versions. It changes only copies, because another copy of the evidence
+// may share its parts.
+func upgradeSentences(ev *harness.Evidence) {
+	ev.Site = upgradeSite(ev.Site)
+	if ev.GameDay != nil {
+		ev.GameDay = upgradeGameDay(*ev.GameDay)
+	}
+	if ev.Schedule != nil {
+		ev.Schedule = upgradeSchedule(*ev.Schedule)
+	}
+	if ev.BackupJob != nil {
+		ev.BackupJob = upgradeJob(*ev.BackupJob)
+	}
+	if ev.Complication != nil && ev.Cluster == "" { // no check asks for the copies of other drills
+		ev.Steps = upgradeCopies(ev.Steps)
+	}
+}
+
+func upgradeSite(hosts []harness.SiteHost) []harness.SiteHost {
+	hosts = slices.Clone(hosts)
+	for i, h := range hosts {
+		hosts[i].NoDataVolume = strings.Contains(h.Problem, "no volume for the data directory")
+	}
+	return hosts
+}
+
+func upgradeGameDay(day harness.GameDayRecord) *harness.GameDayRecord {
+	day.Checkpoints = slices.Clone(day.Checkpoints)
+	for i, c := range day.Checkpoints {
+		day.Checkpoints[i].Site = upgradeSite(c.Site)
+	}
+	return &day
+}
+
+func upgradeSchedule(s harness.ScheduleRecord) *harness.ScheduleRecord {
+	s.Played = slices.Clone(s.Played)
+	for i, e := range s.Played {
+		s.Played[i].Stalled = e.Missed != "" && strings.HasSuffix(s.Unfinished, e.Missed)
+	}
+	return &s
+}
+
+func upgradeJob(job harness.BackupJobRecord) *harness.BackupJobRecord {
+	job.Failure = upgradeJobFailure(job.Failure)
+	job.FailureAfter = upgradeJobFailure(job.FailureAfter)
+	if job.InDisaster != nil {
+		run := *job.InDisaster
+		run.Failure = upgradeJobFailure(run.Failure)
+		job.InDisaster = &run
+	}
+	return &job
+}
+
+func upgradeJobFailure(older *harness.JobFailure) *harness.JobFailure {
+	if older == nil {
+		return nil
+	}
+	f := *older
+	f.NoNewFile = strings.Contains(f.Problem, "no new file")
+	return &f
+}
+
+func upgradeCopies(steps []harness.StepRecord) []harness.StepRecord {
+	steps = slices.Clone(steps)
+	for i, s := range steps {
+		savesSnapshotHere := s.Host == "" && strings.Contains(s.Command, "snapshot save")
+		copiesFromHost := strings.HasPrefix(s.Command, "firedrill host cp "+s.Host+":")
+		steps[i].CopiesOut = s.By != "" && (savesSnapshotHere || copiesFromHost)
+	}
+	return steps
 }
 
 // olderOutcomes maps the first line of an Ansible task's output to its outcome.

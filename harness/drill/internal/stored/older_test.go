@@ -69,3 +69,28 @@ func TestOlderEvidenceGetsTheMembersThatStayedDown(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyOlderEvidenceIsReadFromItsSentences(t *testing.T) {
+	for minor, want := range map[int]bool{0: true, SchemaMinor: false} {
+		ev := &harness.Evidence{
+			SchemaMinor:  minor,
+			Complication: &harness.ComplicationRecord{},
+			Steps:        []harness.StepRecord{{By: "r.sh", Host: "m1", Command: "firedrill host cp m1:/a -"}, {By: "r.sh", Command: "etcdctl snapshot save a"}},
+			Site:         []harness.SiteHost{{Problem: "etcd.yaml has no volume for the data directory /a"}},
+			Schedule:     &harness.ScheduleRecord{Played: []harness.PlayedEvent{{Missed: "m2 is gone"}}, Unfinished: "it ended: m2 is gone"},
+			BackupJob:    &harness.BackupJobRecord{Failure: &harness.JobFailure{Problem: "left no new file in /b", Output: "No space left on device"}},
+		}
+		Upgrade(ev)
+		for fact, got := range map[string]bool{
+			"a copy":          ev.Steps[0].CopiesOut,
+			"a snapshot":      ev.Steps[1].CopiesOut,
+			"no volume":       ev.Site[0].NoDataVolume,
+			"a stalled event": ev.Schedule.Played[0].Stalled,
+			"no new file":     ev.BackupJob.Failure.NoNewFile,
+		} {
+			if got != want {
+				t.Errorf("%s, with the minor version %d: got %t, want %t", fact, minor, got, want)
+			}
+		}
+	}
+}

@@ -2,7 +2,6 @@ package stored
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
@@ -28,7 +27,7 @@ func DelayExplainsSchedule(ev *harness.Evidence) bool {
 // delayEndedSchedule reports whether a schedule ended between two events, in a wait for a member that a delay can explain.
 func delayEndedSchedule(ev *harness.Evidence) bool {
 	s := ev.Schedule
-	endedIt := func(e harness.PlayedEvent) bool { return e.Missed != "" && strings.HasSuffix(s.Unfinished, e.Missed) }
+	endedIt := func(e harness.PlayedEvent) bool { return e.Stalled }
 	if len(s.Played) >= s.Planned || slices.ContainsFunc(s.Played, endedIt) {
 		return false
 	}

@@ -103,6 +103,7 @@ func TestADelayEndsAScheduleOnlyInALongWait(t *testing.T) {
 		ev := succeeded(failedWith("", stalled(60, 80)))
 		ev.Marks[harness.ProcedureEnded] = time.Minute + c.wait
 		ev.Schedule = &harness.ScheduleRecord{Planned: 3, Played: []harness.PlayedEvent{{}, {Missed: c.missed}}, Unfinished: "it ended: m2 is gone"}
+		Upgrade(ev)
 		if got := DelayExplainsSchedule(ev); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}

@@ -43,8 +43,7 @@ func splitQuotation(e harness.Event) (own, quoted string) {
 		return "", e.Text
 	}
 	colon := strings.Index(e.Text, ": ")
-	isOwn := strings.HasPrefix(e.Text, "a wrong move by ") || strings.HasPrefix(e.Text, "wiped by ")
-	if colon < 0 || isOwn || e.Kind == harness.FaultEvent || e.Kind == harness.TrialEvent {
+	if colon < 0 || e.NoQuotation || e.Kind == harness.FaultEvent || e.Kind == harness.TrialEvent {
 		return e.Text, ""
 	}
 	return e.Text[:colon+1], e.Text[colon+1:]

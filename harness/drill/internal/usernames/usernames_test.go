@@ -12,6 +12,7 @@ func TestProgressRenamesHostsButNotTheUsersText(t *testing.T) {
 	for want, event := range map[string]harness.Event{
 		"fault: lose db-1, db-2":         {Kind: harness.FaultEvent, Text: "fault: lose m1, m2"},
 		"step 1 on db-1 by ann: ping m2": {Kind: harness.StepEvent, Text: "step 1 on m1 by ann: ping m2"},
+		"a mistake: db-1 lost its data":  {Kind: harness.WarningEvent, Text: "a mistake: m1 lost its data", NoQuotation: true},
 		"db-2: m1 is healthy":            {Kind: harness.RunbookEvent, Host: "m2", Text: "m1 is healthy"},
 		"":                               {Kind: harness.TeamEvent, Text: "a hint from the facilitator: look at m1"},
 	} {

@@ -28,7 +28,7 @@ func (p *Provider) confirmContainer(ctx context.Context, host string) error {
 	}
 	h := p.site.Hosts.Named(host)
 	state, err := h.AwaitEtcd(ctx, "the container starts etcd", func(now harness.EtcdState) bool {
-		return now.Starts > 0 || (!now.Manifest && strings.HasSuffix(now.Unit, "has exited"))
+		return now.Starts > 0 || (!now.Manifest && now.ContainerExited)
 	})
 	if err == nil && state.Starts == 0 {
 		err = fmt.Errorf("on %s, %s without starting etcd", m.Hostname, state.Unit)

@@ -206,7 +206,7 @@ func (a attempt) judgeLocation(location string, current int64) *harness.JobFailu
 	}
 	at := slices.IndexFunc(a.written, there)
 	if at < 0 {
-		return &harness.JobFailure{Problem: "left no new file in " + location}
+		return &harness.JobFailure{Problem: "left no new file in " + location, NoNewFile: true}
 	}
 	f := a.written[at]
 	problem := cmp.Or(f.content.problem, fmt.Sprintf("it has revision %d, but every member had reached %d before the job began", f.content.revision, current))

@@ -212,11 +212,11 @@ func (m *Detector) handleWipe(ctx context.Context, h harness.Host, had *dataCopy
 	case m.restoresBackup() && !m.isNewerSurvivor(host):
 		w.Text = fmt.Sprintf("the writes that only %s had are discarded, because this scenario restores a backup", host)
 		m.gameDay.GivesUp(w)
-		m.site.Recorder.Say(harness.TeamEvent, host, "wiped by %s, %s", w.By, w.Text)
+		m.site.Recorder.SayWithoutQuotation(harness.TeamEvent, host, "wiped by %s, %s", w.By, w.Text)
 	default:
 		w.Text += whileOthers(w.During)
 		m.gameDay.Wrong(w)
-		m.site.Recorder.Say(harness.WarningEvent, host, "a wrong move by %s: %s", w.By, w.Text)
+		m.site.Recorder.SayWithoutQuotation(harness.WarningEvent, host, "a wrong move by %s: %s", w.By, w.Text)
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
@@ -68,6 +69,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	step.Place = cmp.Or(reported.Place, toolPlace)
 	step.Change = change
 	step.Kind = kindOf(c)
+	step.CopiesOut = copiesOut(c)
 	if a.recovery.Observer != nil {
 		a.recovery.Observer.StepBegins(c, step)
 	}
@@ -136,6 +138,14 @@ func kindOf(c bastion.Call) harness.StepKind {
 		return harness.StepCommand
 	}
 	return harness.StepOperation
+}
+
+// copiesOut reports whether a call copies a file or a snapshot from a host to this machine.
+func copiesOut(c bastion.Call) bool {
+	if c.Verb == bastion.Tool {
+		return shellscan.Lookup(c.Args).Is(shellscan.SavesSnapshot)
+	}
+	return c.Verb == bastion.Get || c.Verb == bastion.GetTree
 }
 
 // tapped returns the streams of a call, changed so that its input and output are also recorded.

@@ -134,7 +134,7 @@ func (p *player) checkSound(ctx context.Context, next harness.ScheduleEvent) err
 
 // played returns the record of an outcome. first is the first of those that were played together.
 func played(o, first outcome) harness.PlayedEvent {
-	e := harness.PlayedEvent{Event: o.event.String(), Kind: o.event.Kind}
+	e := harness.PlayedEvent{Event: o.event.String(), Kind: o.event.Kind, Stalled: o.stalled()}
 	if o.err != nil {
 		e.Missed = o.err.Error()
 	} else {
