@@ -107,6 +107,8 @@ type JobFailure struct {
 	Unscheduled bool `json:"unscheduled,omitempty"`
 	// NoNewFile is true if the run wrote no file to one of the job's locations.
 	NoNewFile bool `json:"no_new_file,omitempty"`
+	// DiskFull is true if the drill measured too little space for a backup on Host after the run.
+	DiskFull bool `json:"disk_full,omitempty"`
 	// InOutage is true if etcd did not answer, and the job destroyed its newest good backup.
 	InOutage bool `json:"in_outage,omitempty"`
 	// AmongOldBackups is true if the job found many old backups, and removed the wrong ones.

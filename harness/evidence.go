@@ -166,6 +166,8 @@ type Evidence struct {
 	ReducedQuotas []ReducedQuota `json:"reduced_quotas,omitempty"`
 	// QuotaStruck is each member's status between the fault and the recovery. Absent unless the disaster fills the quota.
 	QuotaStruck []MemberView `json:"quota_struck,omitempty"`
+	// EngineDiskFull is true if a runbook failed, and the disk that all system containers share then had no room for a restore.
+	EngineDiskFull bool `json:"engine_disk_full,omitempty"`
 	// FilledDisks are the hosts on which etcd found no space left because of a fault, in order.
 	FilledDisks []string `json:"filled_disks,omitempty"`
 	// FullDisks are the hosts on which etcd found no space left during a manual recovery, in order, until collection.

@@ -68,23 +68,23 @@ func judgeJobFailure(f *harness.JobFailure, m harness.MachineRecord, d delay.Del
 		return notSeen("%s; %s", f.Doubt, text)
 	case starved != "" && delay.IsTimeout(f.ExitCode, f.Output):
 		return notSeen("%s: %s", starved, text)
-	case isDiskFull(text), f.Took == 0 && mayBeThisMachine(text, d):
+	case f.DiskFull && !f.Unscheduled:
+		return notSeen("%s had no room for a backup, perhaps because Docker's disk is full: %s", f.Host, text)
+	case f.Took == 0 && delayExplainsBackup(text, d):
 		return notSeen("the machine that runs the drill may have caused this failure: %s", text)
 	}
 	return violated(nil, "%s", text)
 }
 
-// mayBeThisMachine reports whether a full disk or the load of this machine can explain the problem of a backup. The time of
-// the failed run is not recorded, so a shortage of CPU counts only together with a stall.
-func mayBeThisMachine(problem string, d delay.Delay) bool {
+// delayExplainsBackup reports whether the load of this machine can explain the problem of a backup. The time of the failed run is
+// not recorded, so a shortage of CPU counts only together with a stall.
+func delayExplainsBackup(problem string, d delay.Delay) bool {
 	timedOut := strings.Contains(problem, "deadline exceeded")
-	delayExplains := d.MayHaveStalled() && d.ExplainsTimeout()
-	return isDiskFull(problem) || (timedOut && delayExplains)
+	return timedOut && d.MayHaveStalled() && d.ExplainsTimeout()
 }
 
-func isDiskFull(problem string) bool {
-	return strings.Contains(strings.ToLower(problem), "no space left")
-}
+// ranOutOfSpace reports whether the built-in job met a full disk. Its Problem is an error of the drill's own etcdctl.
+func ranOutOfSpace(b *harness.Backup) bool { return strings.Contains(b.Problem, "no space left") }
 
 // BackupSurvives holds when the disaster, and the job's own run in it, leave a usable file of the user's backup job.
 type BackupSurvives struct{ none }

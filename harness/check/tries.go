@@ -103,7 +103,7 @@ func (BackupJobWorks) Judge(ev *harness.Evidence) harness.Result {
 		return held("%s took a backup of %s on %s, which passed verification", job, words.Bytes(b.Bytes), b.Host)
 	case b.Problem == "":
 		return notSeen("the end of the backup job on %s was not recorded", b.Host)
-	case mayBeThisMachine(b.Problem, inCollection):
+	case ranOutOfSpace(b), delayExplainsBackup(b.Problem, inCollection):
 		return notSeen("the backup job failed on %s, perhaps because of this machine: %s", b.Host, b.Problem)
 	}
 	return violated(nil, "backups no longer work: the job fails on %s: %s", ev.BackupAfter.Host, ev.BackupAfter.Problem)

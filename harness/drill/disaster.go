@@ -423,7 +423,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 
 	err := errors.Join(d.recoverer.Recover(ctx), d.site.RevealAll())
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
-	if d.plan.mayLack && (stored.HasFatalLack(&ev) || stored.WasStarved(&ev)) {
+	if d.plan.mayLack && (stored.HasFatalLack(&ev) || stored.WasStarved(&ev) || ev.EngineDiskFull) {
 		d.reviseChecks(machinesLacked)
 	}
 	if ev.Schedule != nil && ev.Procedure.Refused != "" {

@@ -141,7 +141,8 @@ func (d *drill) runTrial(ctx context.Context, t harness.Trial) (tried harness.Tr
 
 	diskWasFull := d.noSpaceErrors.Load() > full || (d.mayFillDisks() && errors.Is(err, syscall.ENOSPC))
 	if ctx.Err() == nil && diskWasFull {
-		return harness.TrialRecord{Spec: t.Spec(), Reason: "a host's disk is full, and the recovery may have filled it"}, nil
+		const reason = "a host's disk is full: the recovery may have filled it, or the disk that all hosts share, such as Docker's, has no room"
+		return harness.TrialRecord{Spec: t.Spec(), Reason: reason}, nil
 	}
 	return tried, err
 }

@@ -281,6 +281,11 @@ func (r *Recorder) AddFilledDisk(host string) {
 	})
 }
 
+// SetEngineDiskFull records that Docker's disk had no room for a restore when the runbook failed.
+func (r *Recorder) SetEngineDiskFull() {
+	r.update(func(ev *harness.Evidence) { ev.EngineDiskFull = true })
+}
+
 // AddFullDisk records a disk that the recovery may have filled.
 func (r *Recorder) AddFullDisk(disk harness.FullDisk) {
 	r.update(func(ev *harness.Evidence) { ev.FullDisks = append(ev.FullDisks, disk) })

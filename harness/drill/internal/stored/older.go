@@ -93,6 +93,7 @@ func upgradeJobFailure(older *harness.JobFailure) *harness.JobFailure {
 	}
 	f := *older
 	f.NoNewFile = strings.Contains(f.Problem, "no new file")
+	f.DiskFull = strings.Contains(strings.ToLower(f.Problem+f.Output), "no space left")
 	return &f
 }
 

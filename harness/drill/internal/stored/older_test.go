@@ -87,6 +87,7 @@ func TestOnlyOlderEvidenceIsReadFromItsSentences(t *testing.T) {
 			"no volume":       ev.Site[0].NoDataVolume,
 			"a stalled event": ev.Schedule.Played[0].Stalled,
 			"no new file":     ev.BackupJob.Failure.NoNewFile,
+			"a full disk":     ev.BackupJob.Failure.DiskFull,
 		} {
 			if got != want {
 				t.Errorf("%s, with the minor version %d: got %t, want %t", fact, minor, got, want)

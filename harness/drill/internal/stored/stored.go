@@ -231,6 +231,7 @@ func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 			Accepted: stored.Accepted,
 		})
 	}
+	all = excuseEngineDisk(ev, all)
 	return excuseLacks(ev, excuseStarvation(ev, all)), loss, nil
 }
 

@@ -144,6 +144,7 @@ func (j *Job) tryNow(ctx context.Context, current int64) (a attempt, err error) 
 	if a.failure != nil {
 		a.failure.Begun = a.begun
 		a.failure.Took = a.took
+		a.failure.DiskFull = j.isDiskFull(ctx, a.failure.Host)
 	}
 	return a, nil
 }

@@ -106,6 +106,7 @@ func (j *Job) runInDisaster(ctx context.Context) (run harness.DisasterRun, err e
 	}
 	if (len(a.fresh) == 0 || seen.blocks(a)) && run.NotRun == "" {
 		run.Failure = failureInDisaster(a, seen)
+		run.Failure.DiskFull = j.isDiskFull(ctx, run.Failure.Host)
 		j.site.Recorder.Output.Learn(run.Failure.Problem, run.Failure.Doubt) // they are the drill's own words
 		j.site.Recorder.Say(harness.BackupEvent, run.Failure.Host, "in the disaster, the backup job %s", run.Failure.Problem)
 	}

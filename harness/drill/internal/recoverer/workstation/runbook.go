@@ -210,6 +210,7 @@ func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Outpu
 	err := errors.Join(errs...)
 	if first.failed() && !errors.Is(err, context.Canceled) {
 		r.procedure.Failure = r.failure(ctx, first)
+		r.recordEngineDisk(ctx)
 	}
 	if !errors.Is(err, context.Canceled) {
 		r.recordLacks(ctx, first, all)
