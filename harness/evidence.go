@@ -326,6 +326,8 @@ type StepRecord struct {
 	ExitUnknown bool `json:"exit_unknown,omitempty"`
 	// CopiesOut is true if the step copies a file or a snapshot from a host to the machine that runs the drill.
 	CopiesOut bool `json:"copies_out,omitempty"`
+	// Tolerated is true if a command of bash failed, but its line ended with status 0: behind "!", in a condition or in a pipeline.
+	Tolerated bool `json:"tolerated,omitempty"`
 }
 
 // Title returns the step's number and name, as messages quote them.

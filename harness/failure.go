@@ -24,8 +24,9 @@ type StepFailure struct {
 // FailedLine is a command on the workstation that failed.
 type FailedLine struct {
 	StepFailure
-	At    time.Duration `json:"at_ns"`
-	Looks bool          `json:"looks,omitempty"` // it is read-only
+	At        time.Duration `json:"at_ns"`
+	Looks     bool          `json:"looks,omitempty"`     // it is read-only
+	Tolerated bool          `json:"tolerated,omitempty"` // see StepRecord
 }
 
 // DownMember is a member whose etcd does not run, or does not answer since it last exited.

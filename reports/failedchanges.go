@@ -90,7 +90,7 @@ func failuresOf(ev *harness.Evidence) (all []failure) {
 		}, s.At)
 	}
 	for _, l := range ev.FailedLines {
-		if !l.Looks {
+		if !l.Looks && !l.Tolerated {
 			add(FailedChange{Place: l.Place, Command: cmp.Or(l.Expanded, l.Command), ExitCode: l.ExitCode, Output: l.Output}, l.At)
 		}
 	}
@@ -99,7 +99,8 @@ func failuresOf(ev *harness.Evidence) (all []failure) {
 }
 
 func isFailedChange(s harness.StepRecord) bool {
-	return s.By != "" && s.Kind != harness.StepBlock && !s.Looks && s.Error == "" && s.Output.ExitCode != 0
+	isChange := s.By != "" && s.Kind != harness.StepBlock && !s.Looks
+	return isChange && s.Error == "" && s.Output.ExitCode != 0 && !s.Tolerated
 }
 
 // lastingFailures returns the modifying steps that failed. It omits steps that were retried later, and steps that enclose

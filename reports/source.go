@@ -88,11 +88,11 @@ func sourcesOf(ev *harness.Evidence, r Report) (sources []Source) {
 func (all sourceLines) addExits(ev *harness.Evidence, r Report) {
 	for _, s := range ev.Steps {
 		if s.Kind != harness.StepBlock {
-			all.exit(s.Place, LineExit{r.WithHostNames(s.Host), s.Outcome, s.Output.ExitCode})
+			all.exit(s.Place, LineExit{r.WithHostNames(s.Host), shownOutcome(s.Outcome, s.Tolerated), s.Output.ExitCode})
 		}
 	}
 	for _, l := range ev.FailedLines {
-		all.exit(l.Place, LineExit{"", harness.StepFailed, l.ExitCode})
+		all.exit(l.Place, LineExit{"", shownOutcome(harness.StepFailed, l.Tolerated), l.ExitCode})
 	}
 	for _, f := range failuresOf(ev) { // a later success on the same line must not hide a failure
 		exit := LineExit{r.WithHostNames(f.Host), harness.StepFailed, f.ExitCode}
@@ -101,6 +101,14 @@ func (all sourceLines) addExits(ev *harness.Evidence, r Report) {
 		}
 		all.exit(f.Place, exit)
 	}
+}
+
+// shownOutcome shows a failure that the script tolerates like one that a playbook ignores.
+func shownOutcome(outcome harness.StepOutcome, tolerated bool) harness.StepOutcome {
+	if tolerated {
+		return harness.StepIgnored
+	}
+	return outcome
 }
 
 // addTimes gives each line the time during which one of its steps ran, or the time of the trace if that is longer.

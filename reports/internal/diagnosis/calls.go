@@ -70,6 +70,9 @@ func failed(l *line) bool {
 	return l.step.Outcome == harness.StepFailed || l.step.Outcome == harness.StepIgnored
 }
 
+// failedItsLine matches a failure that may have made a script give up.
+func failedItsLine(l *line) bool { return failed(l) && !l.step.Tolerated }
+
 func changes(l *line) bool {
 	return l.Writes != nil || !does(harness.ActionIdle, harness.ActionExit, harness.ActionRead, harness.ActionQuery)(l)
 }

@@ -136,7 +136,7 @@ func (d *drill) printerOf(message string, s *harness.StepRecord) *line {
 
 // idles matches calls that do no real work, such as counting, sleeping, showing a log or exiting.
 func idles(l *line) bool {
-	return !changes(l) && !queries(l) && (l.Action != harness.ActionRead || !failed(l))
+	return !changes(l) && !queries(l) && (l.Action != harness.ActionRead || !failedItsLine(l))
 }
 
 // lastBeforeFailure returns the last line that matches a test, among those of the script that failed; or nil.
@@ -155,13 +155,15 @@ func (d *drill) lastTry() *failure {
 		return !idles(l) && (queries(l) || !slices.Contains(d.IgnoredPlaces, l.step.Place))
 	}
 	work := d.lastBeforeFailure(counts)
-	if work == nil || (!failed(work) && !queries(work)) {
-		work = d.lastBeforeFailure(either(counts, all(failed, does(harness.ActionIdle))))
+	if work == nil || (!failedItsLine(work) && !queries(work)) {
+		work = d.lastBeforeFailure(either(counts, all(failedItsLine, does(harness.ActionIdle))))
 	}
-	local := last(d.FailedLines, func(f harness.FailedLine) bool { return f.Place != given.Place || f.Command != given.Command })
+	local := last(d.FailedLines, func(f harness.FailedLine) bool {
+		return !f.Tolerated && (f.Place != given.Place || f.Command != given.Command)
+	})
 	try := harness.StepFailure{Place: given.Place, Output: given.Output, ExitCode: given.ExitCode}
 	switch {
-	case work != nil && failed(work):
+	case work != nil && failedItsLine(work):
 		try.Step = work.Step
 		try.Host = work.Host
 		try.Output = cmp.Or(d.errorOf(work), given.Output)

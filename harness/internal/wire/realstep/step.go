@@ -90,6 +90,7 @@ type Result struct {
 	InputDropped, Dropped int64
 	Outcome               string // of a task: a harness.StepOutcome
 	Expanded              string // see harness.StepRecord
+	Tolerated             bool   // see harness.StepRecord
 }
 
 // Text returns the retained output of a step, and adds the number of omitted bytes to Dropped. Binary output is dropped

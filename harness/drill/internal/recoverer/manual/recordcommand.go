@@ -118,6 +118,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 		step.Error = a.recovery.redact(err.Error())
 		step.ExitUnknown = errors.Is(err, realstep.ErrExitUnknown)
 	}
+	step.Tolerated = result.Tolerated
 	step.Outcome = cmp.Or(harness.StepOutcome(result.Outcome), derived.Outcome(step))
 	if a.recovery.Observer != nil {
 		a.recovery.Observer.StepEnds(c, step, int64(len(stdout))+dropped+result.Dropped)

@@ -35,11 +35,20 @@ func (f *failedLines) begin(step realstep.Step) (end func(*realstep.Result)) {
 		f.lines = slices.DeleteFunc(f.lines, func(l harness.FailedLine) bool {
 			return l.Place == line.Place && l.Command == line.Command && l.Expanded == line.Expanded
 		})
-		if r.Code != 0 && len(f.lines) < maxFailedLines {
+		if r.Code != 0 && len(f.lines) < limitFor(r) {
+			line.Tolerated = r.Tolerated
 			line.Looks = !command.Changes(step.Call(""))
 			f.lines = append(f.lines, line)
 		}
 	}
+}
+
+// limitFor returns the number of kept lines at which a failure is dropped. Tolerated failures leave room for the others.
+func limitFor(r *realstep.Result) int {
+	if r.Tolerated {
+		return maxFailedLines / 2
+	}
+	return maxFailedLines
 }
 
 // withoutSteps returns the failed commands, except those that only passed on the exit status of a step, as ssh does.

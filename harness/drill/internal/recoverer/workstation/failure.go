@@ -54,7 +54,7 @@ func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 	r.changed = r.changed || (this.isTask() && record.Outcome == harness.StepSucceeded)
 	switch {
 	case record.Kind == harness.StepBlock, record.Outcome == harness.StepIgnored:
-	case record.Output.ExitCode != 0:
+	case record.Output.ExitCode != 0 && !record.Tolerated:
 		r.failed = this
 		r.beforeFailed = before
 	case record.Host == r.failed.record.Host:

@@ -151,7 +151,7 @@ func (t *trace) timeLine(e event) {
 		return
 	}
 	a := activity{stack: e.place}
-	if program, _, _ := strings.Cut(e.text, " "); program == "wait" {
+	if isWait(e.text) {
 		a.kind = waitForJobs
 	}
 	t.leave = t.profile.enter(a)

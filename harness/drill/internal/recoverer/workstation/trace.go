@@ -60,20 +60,14 @@ type trace struct {
 	trapped         time.Duration // when the last command ended, and a trap began
 	pending         []byte        // the beginning of an event
 	running         []runningStep
-	last            event  // see blame
-	recent          recent // ends with last
+	pipelines       map[process]pipeline // the current one of each process
+	lastJob         string               // the job of the last event
+	last            event                // see blame
+	recent          recent               // ends with last
 	inTrap, exiting bool
 	lastChange      string         // the last command that may change something
 	rounds          map[string]int // how often each such command ran
 	secrets         secrets
-}
-
-type runningStep struct {
-	level    int
-	job      string
-	expanded string
-	printed  *relay.Clip
-	end      func(*realstep.Result)
 }
 
 func (t *trace) Write(p []byte) (int, error) {
@@ -160,8 +154,8 @@ func (t *trace) event(fields []string) {
 		t.seen.add(s)
 		return
 	}
-	whole, parts, _ := strings.Cut(fields[1], " ") // bash adds PIPESTATUS
-	status, _ := strconv.Atoi(whole)
+	before := parseStatuses(fields[1])
+	status := before.line
 	flags, unset := cutUnset(fields[4])
 	text, known := t.secrets.cutValues(strings.ReplaceAll(fields[5], newline, "\n"))
 	e := event{
@@ -170,11 +164,14 @@ func (t *trace) event(fields []string) {
 	}
 	e.level, _ = strconv.Atoi(fields[2])
 	e.job = strings.TrimFunc(flags, unicode.IsLetter)
-	if !e.piped {
-		t.forgetOtherJobs(e)
-		t.endSucceeded(e.level, status, strings.Fields(parts))
-		t.ended(e.level, status)
+	if kind == "exit" {
+		t.noteExit(e.process(), before)
+		return
 	}
+	if !e.piped {
+		t.ended(e.process(), before)
+	}
+	t.lastJob = e.job
 	if !t.inTrap && !t.exiting {
 		t.trapped = t.seen.now()
 	}
@@ -186,6 +183,7 @@ func (t *trace) event(fields []string) {
 	case "again":
 		t.inTrap = t.inTrap || (status != 0 && !t.last.function)
 	case "command":
+		t.addToPipeline(e, before)
 		background := strings.Contains(flags, "b")
 		if t.profile != nil {
 			t.profile.addCommand(e)
@@ -246,62 +244,15 @@ func (t *trace) command(e event) bool {
 		}
 		t.lastChange = line
 		step.Key = fmt.Sprint(t.rounds[line], " ", line)
-	} else if len(t.running) > 0 && e.level > t.last.level && e.place == t.last.place {
+	} else if t.hasRunningStep(e.job) && e.level > t.last.level && e.place == t.last.place {
 		return true // it only computes an argument of the step that runs
 	}
 	end := t.begin(step)
 	if end != nil {
-		t.running = append(t.running, runningStep{e.level, e.job, e.expanded, &relay.Clip{Most: maxEvent}, end})
+		position := len(t.pipelines[e.process()].commands) - 1
+		t.running = append(t.running, runningStep{event: e, position: position, printed: &relay.Clip{Most: maxEvent}, end: end})
 	}
 	return end != nil
-}
-
-// forgetOtherJobs keeps an event's exit status from the commands of other background jobs. On the workstation, their ssh sessions
-// are steps with their own status.
-func (t *trace) forgetOtherJobs(e event) {
-	if t.host != "" || e.job == "" {
-		return
-	}
-	t.running = slices.DeleteFunc(t.running, func(s runningStep) bool {
-		return s.job != "" && s.job != e.job && s.level >= e.level
-	})
-}
-
-// endSucceeded ends the commands that have succeeded although their line has failed: in a pipeline, or after a "!". parts are
-// their own statuses.
-func (t *trace) endSucceeded(level, status int, parts []string) {
-	first := slices.IndexFunc(t.running, func(s runningStep) bool { return s.level >= level })
-	if status == 0 || first < 0 || len(t.running)-first != len(parts) ||
-		slices.ContainsFunc(t.running[first:], func(s runningStep) bool { return s.level != level }) {
-		return
-	}
-	steps := slices.Clone(t.running[first:])
-	t.running = t.running[:first]
-	for i, step := range steps {
-		if parts[i] == "0" {
-			step.finish(0)
-		} else {
-			step.printed = steps[len(steps)-1].printed // the last step holds the whole pipeline's output
-			t.running = append(t.running, step)
-		}
-	}
-}
-
-func (s runningStep) finish(status int) {
-	result := realstep.Result{Code: status, Expanded: s.expanded}
-	result.Stdout = result.Text(s.printed)
-	s.end(&result)
-}
-
-// ended finishes the running steps at the given nesting level or deeper.
-func (t *trace) ended(level, status int) {
-	if status != 0 && t.last.onInput && traced.Asks(t.last.text) {
-		t.seen.add(t.sighting(harness.LacksAnswer, quote(t.last.text)))
-	}
-	for n := len(t.running) - 1; n >= 0 && t.running[n].level >= level; n-- {
-		t.running[n].finish(status)
-		t.running = t.running[:n]
-	}
 }
 
 // end is called when the runbook has ended: with this status, or by force.
@@ -312,7 +263,7 @@ func (t *trace) end(status int, exited bool) {
 		status = 0
 	}
 	if exited {
-		t.ended(0, status)
+		t.ended(process{}, statuses{line: status})
 	}
 	for _, step := range t.running {
 		step.end(nil)

@@ -43,7 +43,14 @@ func runScript(t *testing.T, interpreter, script string) (steps []string, tr *tr
 	defer reply.Close()
 	tr = &trace{out: &got, seen: newSightings(), reply: reply, rounds: map[string]int{}, begin: func(s realstep.Step) func(*realstep.Result) {
 		return func(r *realstep.Result) {
-			steps = append(steps, fmt.Sprintf("%s %s=%d", placeOf(s.Place), s.Command, r.Code))
+			if r == nil {
+				return // the last command of a job
+			}
+			step := fmt.Sprintf("%s %s=%d", placeOf(s.Place), s.Command, r.Code)
+			if r.Tolerated {
+				step += ", tolerated"
+			}
+			steps = append(steps, step)
 		}
 	}}
 	tr.secrets.passwords = &password.Masker{}
@@ -75,6 +82,10 @@ func TestTracingChangesNothingThatAScriptSees(t *testing.T) {
 		`echo a b; echo "$_"; false | true; echo "${PIPESTATUS[*]}"; [[ abc =~ (b) ]]; echo "${BASH_REMATCH[1]}"`,
 		`h() { :; }; g() { trap 'echo returned' RETURN; h; echo after h; }; g`,
 		`absent-tool a; echo $?; f() { absent-tool; }; f`,
+		`trap -p EXIT; trap 'echo bye' EXIT; echo "$(trap -p EXIT)"`,
+		`old=$(trap -p EXIT); echo "[$old]"`,
+		`set -eux; f() { exit 3; }; f`,
+		`kill $$; echo not reached`,
 		`set -x; echo traced; set +x; read <<<kept; echo "$REPLY"`,
 		`set -E; trap 'echo line $LINENO: $BASH_COMMAND' ERR; f() { false; }; f`,
 		`printf() { echo own; }; read() { echo own; }; printf; read`,

@@ -12,9 +12,10 @@ __firedrill_send() {
     builtin printf '\036firedrill\037%s\037%s\037%s\037%s\037%s\037%s\n' "$1" "$2" $((SHLVL * 100 + BASH_SUBSHELL)) "$3" "$4" "${text//$'\n'/$'\035'}" >&251
 }
 
-# __firedrill_trace STATUSES "$1" "${@:1:32}" "$_"
+# __firedrill_trace STATUS "$1" "${@:1:32}" "$_"
 __firedrill_trace() {
-    local - __firedrill_values=''
+    # shellcheck disable=SC2124 # unlike [*], this joins with spaces whatever IFS is
+    local - __firedrill_values='' __firedrill_statuses="$1 ${PIPESTATUS[@]-}&${!-}"
     builtin set -f +eux
     [[ -z ${__firedrill_job-} || $__firedrill_jobs == *" $!" ]] || __firedrill_jobs+=" $!" # for "page": bash forgets a job that has ended
     [[ ${FUNCNAME[1]} == __firedrill_* || ${FUNCNAME[1]} == command_not_found_handle || ${BASH_SOURCE[1]} == /usr/local/lib/firedrill/page ]] && return 0
@@ -29,13 +30,14 @@ __firedrill_trace() {
     place+=${FIREDRILL_CALLER:+$'\035'$FIREDRILL_CALLER}
     # A trap, and the entry to a function, repeat the last command.
     if [[ $BASH_COMMAND == "$__firedrill_command" && $place != "$__firedrill_place" ]]; then
-        __firedrill_send again "$1" '' "${FIREDRILL_JOB:+b$BASHPID}" ''
+        __firedrill_send again "$__firedrill_statuses" '' "${FIREDRILL_JOB:+b$BASHPID}" ''
         return 0
     fi
     __firedrill_command=$BASH_COMMAND __firedrill_place=$place
     builtin export FIREDRILL_AT="$place"
     # Functions would inherit a RETURN trap together with ours.
     [[ $BASH_COMMAND == trap*RETURN ]] && __firedrill_untrace=1
+    [[ $BASH_COMMAND != *'trap -p'* || $(builtin trap -p EXIT) != *__firedrill_exit* ]] || builtin trap - EXIT # see __firedrill_exit
 
     # shellcheck disable=SC2206 # it is to be split, and set -f stops globbing
     words=(${BASH_COMMAND:0:200})
@@ -50,7 +52,7 @@ __firedrill_trace() {
     case $BASH_COMMAND in
         *\$[[:upper:]]* | *\$\{[[:upper:]!]*) __firedrill_unset "$2" ;;
     esac
-    __firedrill_send command "$1" "$place" "$flags" "$BASH_COMMAND" "$__firedrill_values" && [[ -z $FIREDRILL_BASTION$FIREDRILL_JOB ]] && builtin read -r -u 250 frame
+    __firedrill_send command "$__firedrill_statuses" "$place" "$flags" "$BASH_COMMAND" "$__firedrill_values" && [[ -z $FIREDRILL_BASTION$FIREDRILL_JOB ]] && builtin read -r -u 250 frame
     case ${words[*]:0:3} in
         'command -'[vV]* | 'type -'*) __firedrill_needs probe program "${words[2]}" "$2" ;;
         'type '* | 'hash '* | 'which '*) __firedrill_needs probe program "${words[1]}" "$2" ;;
@@ -61,6 +63,13 @@ __firedrill_trace() {
         [/\"$]*) __firedrill_needs lack program "${words[0]}" "$2" ;; # bash has no hook for a path
     esac
     return 0
+}
+
+# __firedrill_exit STATUS PIPESTATUS... reports the statuses of the script's last pipeline. It is the EXIT trap until the script sets
+# its own, whose first command reports them too, or asks for it. The trap moves descriptor 251 to 252, so that it is not traced.
+__firedrill_exit() {
+    local IFS=' '
+    __firedrill_send exit "$*&${!-}" '' "${FIREDRILL_JOB:+b$BASHPID}" '' 251>&252 || return 0
 }
 
 # __firedrill_name FILE finds the name that a script has in places. It is kept, because the script may change its directory.
@@ -181,6 +190,7 @@ if [[ -e /dev/fd/251 && -z ${BASH_EXECUTION_STRING-} && -f $0 && (-n ${__firedri
     if [[ -n ${FIREDRILL_AT-} && /dev/stdin -ef /dev/null ]]; then # a script that the runbook starts in the background
         builtin export FIREDRILL_JOB=1
     fi
+    builtin trap '{ __firedrill_exit "$?" "${PIPESTATUS[@]-}"; } 2>/dev/null 252>&251 251>/dev/null 250</dev/null || builtin :' EXIT
     builtin set -T
-    builtin trap '{ __firedrill_trace "$? ${PIPESTATUS[0]-} ${PIPESTATUS[1]-} ${PIPESTATUS[2]-} ${PIPESTATUS[3]-}" "${1-}" "${@:1:32}" "$_"; [[ -z $__firedrill_untrace ]] || { __firedrill_untrace=$_; builtin set +T; builtin : "$__firedrill_untrace"; __firedrill_untrace=; }; } 2>/dev/null' DEBUG
+    builtin trap '{ __firedrill_trace "$?" "${1-}" "${@:1:32}" "$_"; [[ -z $__firedrill_untrace ]] || { __firedrill_untrace=$_; builtin set +T; builtin : "$__firedrill_untrace"; __firedrill_untrace=; }; } 2>/dev/null' DEBUG
 fi
