@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -38,7 +39,9 @@ func (s *Script) read(r *Runbook, _ *layout.Cluster) (err error) {
 // prose.
 var otherDocuments = strings.Fields(".adoc .asciidoc .docx .htm .html .ipynb .mdown .mkd .odt .org .pdf .rst .rtf .textile .wiki")
 
-func (*Script) code(source string) string { return comments.ReplaceAllString(source, "") }
+func (*Script) code(source string) string {
+	return comments.ReplaceAllString(shellscan.WithoutComments(source), "") // the script may be in another language
+}
 
 func (*Script) usesAnsible(source string) bool { return strings.Contains(source, "ansible") }
 

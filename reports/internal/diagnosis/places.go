@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -105,11 +106,14 @@ func (d *drill) source(frame harness.PlaceFrame) string {
 	return command
 }
 
-// sourceFile returns the text of one of the runbook's files; "" if it is not known.
+// comment matches a comment in a shell script, in Python and in YAML.
+var comment = lazyregexp.New(`(?m)(^|[ \t])#.*`)
+
+// sourceFile returns the text of one of the runbook's files, without comments; "" if it is not known.
 func (d *drill) sourceFile(name string) string {
 	file := lists.Find(d.RunbookFile.Sources, func(s harness.RunbookSource) bool { return s.Name == name })
 	if file == nil {
 		return ""
 	}
-	return file.Text
+	return comment.ReplaceAllString(file.Text, "")
 }

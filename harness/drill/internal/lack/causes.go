@@ -89,7 +89,7 @@ func reportsMissing(message string, s harness.Sighting) bool {
 // scriptFailedFor reports whether a script has failed because something was missing.
 func scriptFailedFor(script traced.Script, s harness.Sighting) bool {
 	return slices.ContainsFunc(script.Decisive(), func(c harness.TracedCommand) bool {
-		return Missed(script, c, s) && Explains(s, c.Text, c.Output)
+		return Missed(script, c, s) && failedFor(s, c.Text, c.Output)
 	})
 }
 
@@ -102,7 +102,7 @@ func stepFailedFor(step harness.TracedStep, s harness.Sighting) bool {
 		return true
 	}
 	inStep := s.Missing.Step == step.Number || (step.Task && s.Missing.Place == step.Place)
-	return s.Missing.Step != 0 && inStep && Explains(s, step.Command, step.Output)
+	return s.Missing.Step != 0 && inStep && failedFor(s, step.Command, step.Output)
 }
 
 // onlyDecides reports whether a task can fail only because of the results of other tasks, or of the answer to a prompt.

@@ -76,6 +76,9 @@ func Explains(s harness.Sighting, command, output string) bool {
 	}
 
 	for _, line := range slices.Backward(strings.Split(output, "\n")) {
+		if isOwnMessage(line, calls) {
+			continue
+		}
 		l, _ := In(line)
 		isFailedPull := l.Name == fromRegistry && s.Missing.Kind == harness.LacksImage
 		if IsNamedIn(s, line) || l.Name == s.Missing.Name || isFailedPull {
@@ -86,4 +89,41 @@ func Explains(s harness.Sighting, command, output string) bool {
 		}
 	}
 	return true
+}
+
+// isOwnMessage reports whether a line of output begins like a message that one of the calls prints.
+func isOwnMessage(line string, calls []shellscan.Call) bool {
+	return slices.ContainsFunc(calls, func(c shellscan.Call) bool {
+		message := strings.Join(c.Operands(), " ")
+		if variable := strings.IndexAny(message, "$`%\\"); variable >= 0 {
+			message = message[:variable]
+		}
+		return c.Is(shellscan.Prints) && message != "" && strings.HasPrefix(line, message)
+	})
+}
+
+// failedFor reports whether a command has failed because a dependency was missing.
+func failedFor(s harness.Sighting, command, output string) bool {
+	return !wentOnWithout(s, command) && Explains(s, command, output)
+}
+
+// wentOnWithout reports whether a script cannot have failed for a missing dependency, whatever it has printed. That is so if the
+// affected calls are harmless, and the script goes on after each without a look at its status.
+func wentOnWithout(s harness.Sighting, script string) bool {
+	if !slices.Contains([]harness.LackKind{harness.LacksProgram, harness.LacksNetwork, harness.LacksUnit}, s.Missing.Kind) {
+		return false
+	}
+	calls := shellscan.Calls(script)
+	found := false
+	for i, c := range calls {
+		if !isAbout(c, s) {
+			continue
+		}
+		isTested := c.Condition || c.Substituted || slices.ContainsFunc(calls[i+1:], shellscan.Call.ReadsStatus)
+		if isTested || !c.Followed || c.Function != "" {
+			return false
+		}
+		found = true
+	}
+	return found && !mayBeNeeded(s, script)
 }

@@ -1,6 +1,7 @@
 package lack
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -56,6 +57,27 @@ func TestALackExplainsAScriptUnlessALaterErrorFollows(t *testing.T) {
 	} {
 		if got := Explains(c.seen, c.command, c.output); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAScriptsOwnMessageDoesNotDecideWhyItFailed(t *testing.T) {
+	for script, want := range map[string]bool{
+		"ssh m1 'sendmail a; test -d b || FAIL'":             false,
+		"ssh m1 'if true; then echo a | sendmail; fi; FAIL'": false,
+		"ssh m1 'cd /; sendmail a || FAIL; ls'":              true,
+		"ssh m1 'sendmail a; [ $? = 0 ] || FAIL'":            true,
+		"ssh m1 'id=$(sendmail a); [ $id ] || FAIL'":         true,
+		"ssh m1 'set -e; sendmail a; FAIL'":                  true,
+		"sudo bash -ec 'sendmail a; FAIL'":                   true,
+		"ssh m1 'if true; then sendmail a; else FAIL; fi'":   true,
+	} {
+		for _, message := range []string{"Error: wrong host", "ERROR: wrong host", "restore: see sendmail", ""} {
+			command := strings.Replace(script, "FAIL", `{ echo "`+message+`" >&2; exit 1; }`, 1)
+			output := "bash: line 1: sendmail: command not found\n" + message
+			if got := failedFor(missing(harness.LacksProgram, "sendmail"), command, output); got != want {
+				t.Errorf("%s: got %t, want %t", command, got, want)
+			}
 		}
 	}
 }

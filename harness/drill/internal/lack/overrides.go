@@ -2,7 +2,6 @@ package lack
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -31,28 +30,16 @@ func isOverride(l harness.Lack, sources []harness.RunbookSource) bool {
 	return l.Kind == harness.LacksVariable && isOnlyTested(l.Name, sources)
 }
 
-// isOnlyTested reports whether a runbook reads a variable in tests, and elsewhere only to give it a default.
+// isOnlyTested reports whether a runbook tests a variable, and passes its value to no command.
 func isOnlyTested(variable string, sources []harness.RunbookSource) bool {
-	name := regexp.QuoteMeta(variable)
-	expansion := `\$\{?` + name + `\b`
-	anyUse := lazyregexp.New(expansion)
-	caseOrDefault := lazyregexp.New(`\b(case\s+|` + name + `=)"?` + expansion)
-
-	var uses, harmless int
+	use := shellscan.Unused
 	for _, source := range sources {
 		if source.Cut {
 			return false
 		}
-		uses += len(anyUse.FindAllString(source.Text, -1))
-		harmless += len(caseOrDefault.FindAllString(source.Text, -1))
-		for _, call := range shellscan.Calls(source.Text) {
-			runsCommand := strings.Contains(call.Text, "$(") || strings.Contains(call.Text, "`")
-			if slices.Contains([]string{"[", "[[", "test"}, call.Program) && !runsCommand {
-				harmless += len(anyUse.FindAllString(call.Text, -1))
-			}
-		}
+		use = max(use, shellscan.UseOf(variable, source.Text))
 	}
-	return uses > 0 && harmless == uses
+	return use == shellscan.Tested
 }
 
 // stoppedAtComplication reports whether a runbook stopped, and did no more work after a command that failed at the complication.
@@ -64,6 +51,8 @@ func stoppedAtComplication(ev *harness.Evidence) bool {
 		switch {
 		case step.By == "":
 			continue // the runbook as a whole
+		case step.Output.ExitCode == 0 && traced.OnlyPrints(step.Command):
+			continue // the runbook's own message
 		case metComplication(*ev.Complication, step):
 			return true
 		case traced.Works(harness.TracedCommand{Text: step.Command}) && !traced.Asks(step.Command):
@@ -79,23 +68,20 @@ const newestBackup = "latest."
 // sshConnectFailed is the status with which ssh exits if it cannot connect.
 const sshConnectFailed = 255
 
-// failureMessage matches the errors of etcd's tools, sha256sum, ssh and the file system. They are the only sign that a command
-// after `!` has failed, because a script's trace has the negated status.
-var failureMessage = lazyregexp.New(`(?m)^Error: |: FAILED|^ssh: connect to host|(?i:no such file|no space left)`)
-
 // damageMessage matches what etcd's tools, sha256sum and gzip say about a damaged file.
 var damageMessage = lazyregexp.New(`expected sha256|missing hash|integrity check failed|invalid database|SIGBUS|: FAILED|unexpected (EOF|end of file)`)
 
-// metComplication reports whether a step failed in a way that the complication explains.
+// metComplication reports whether a step failed in a way that the complication explains. Its error counts even with status 0,
+// because sh reports only the status of a whole line.
 func metComplication(c harness.ComplicationRecord, step harness.StepRecord) bool {
-	printed := step.Output.Stdout + "\n" + step.Output.Stderr
-	if step.Output.ExitCode == 0 && !failureMessage.MatchString(printed) {
+	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
+	if step.Output.ExitCode == 0 && printed == "" {
 		return false
 	}
 	text := strings.Join([]string{step.Command, step.Expanded, step.Input, printed}, "\n")
 	switch c.Name {
 	case harness.HostDiskFull:
-		return strings.Contains(strings.ToLower(text), "no space left")
+		return strings.Contains(strings.ToLower(printed), "no space left")
 	case harness.HostUnreachable:
 		return step.Output.ExitCode == sshConnectFailed || strings.Contains(printed, "ssh: connect to host")
 	}
@@ -105,7 +91,7 @@ func metComplication(c harness.ComplicationRecord, step harness.StepRecord) bool
 // failedAtBackup reports whether a failed step's error is about the backup. text has its command and all that it printed.
 func failedAtBackup(backup, text, printed string) bool {
 	namesBackup := func(s string) bool { return strings.Contains(s, newestBackup) || strings.Contains(s, backup) }
-	if strings.TrimSpace(printed) == "" {
+	if printed == "" {
 		return namesBackup(text)
 	}
 

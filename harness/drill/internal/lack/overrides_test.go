@@ -27,6 +27,7 @@ func TestAnOverrideOfARefusalAtAComplicationIsNoLack(t *testing.T) {
 		"a wrong flag":          {harness.BackupDamaged, harness.LacksVariable, []harness.StepRecord{step("etcdutl snapshot restore latest.db -x", 1, "Error: unknown flag")}, true},
 		"a missing backup":      {harness.BackupMissing, harness.LacksVariable, []harness.StepRecord{step("cp $f .", 1, "cp: latest.db: No such file")}, false},
 		"another missing file":  {harness.BackupMissing, harness.LacksVariable, []harness.StepRecord{step(restore.Command, 1, "Error: open : no such file")}, true},
+		"only a message":        {harness.HostDiskFull, harness.LacksVariable, []harness.StepRecord{step("echo no space left", 0, "no space left")}, true},
 		"a gate at the start":   {harness.BackupDamaged, harness.LacksVariable, nil, true},
 		"an unrelated failure":  {harness.BackupDamaged, harness.LacksVariable, []harness.StepRecord{step("systemctl is-active etcd", 3, "")}, true},
 		"a gate after a remedy": {harness.BackupDamaged, harness.LacksVariable, []harness.StepRecord{restore, step("etcdutl snapshot restore older.db", 0, "")}, true},

@@ -44,6 +44,12 @@ func Exits(command string) bool { return first(command).Is(shellscan.Exits) }
 // Prints reports whether a command prints a message.
 func Prints(command string) bool { return first(command).Is(shellscan.Prints) }
 
+// OnlyPrints is like Prints, but false if the command also runs a program, as in a pipeline or a substitution.
+func OnlyPrints(command string) bool {
+	runsMore := func(c shellscan.Call) bool { return !c.Is(shellscan.Prints) && c.Program != ">" }
+	return Prints(command) && !has(command, runsMore)
+}
+
 // Sleeps reports whether a command is `sleep`.
 func Sleeps(command string) bool { return first(command).Is(shellscan.Sleeps) }
 

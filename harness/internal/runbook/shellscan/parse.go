@@ -49,11 +49,12 @@ func Incomplete(text string) bool {
 
 // Variable is one expansion of a variable.
 type Variable struct {
-	Name       string // also 1, @ or #
-	HasDefault bool   // as in ${A:-b}, but not in ${A:-}
-	Indirect   bool   // as in ${!A}
-	Optional   bool   // it may be unset, as in ${A:-b}, ${A:-} and ${A:+b}
-	Line       int    // from 1
+	Name        string // also 1, @ or #
+	HasDefault  bool   // as in ${A:-b}, but not in ${A:-}
+	Indirect    bool   // as in ${!A}
+	TrimsSuffix bool   // as in ${A%/*}
+	Optional    bool   // it may be unset, as in ${A:-b}, ${A:-} and ${A:+b}
+	Line        int    // from 1
 }
 
 // Variables returns the variables that the shell expands in a text, in order. The text may be the head of a loop.
@@ -70,7 +71,10 @@ func Variables(text string) (found []Variable) {
 		if p, ok := node.(*syntax.ParamExp); ok && p.Param != nil {
 			hasDefault := p.Exp != nil && p.Exp.Word != nil && strings.ContainsAny(p.Exp.Op.String(), "-=")
 			optional := p.Exp != nil && strings.ContainsAny(p.Exp.Op.String(), "-=+")
-			found = append(found, Variable{Name: p.Param.Value, HasDefault: hasDefault, Indirect: p.Excl, Optional: optional, Line: int(p.Pos().Line())})
+			trimsSuffix := p.Exp != nil && (p.Exp.Op == syntax.RemSmallSuffix || p.Exp.Op == syntax.RemLargeSuffix)
+			found = append(found, Variable{
+				Name: p.Param.Value, HasDefault: hasDefault, Indirect: p.Excl, TrimsSuffix: trimsSuffix, Optional: optional, Line: int(p.Pos().Line()),
+			})
 		}
 	}
 	return found

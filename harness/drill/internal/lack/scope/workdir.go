@@ -8,7 +8,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // inOtherDirectory reports whether a runbook may have missed a file only because the drill started it in the wrong directory,
@@ -43,12 +42,9 @@ func (s Scope) absolute(name string) string {
 	return path.Join(s.Workdir, name)
 }
 
-// ownPath matches the ways in which a script asks for its own path.
-var ownPath = lazyregexp.New(`dirname.*\$\{?0|\$\{0%|BASH_SOURCE`)
-
 // mayStartElsewhere reports whether the runbook's directory on the user's nodes may differ from that in the drill.
 func (s Scope) mayStartElsewhere(missed string) bool {
-	usesOwnPath := slices.ContainsFunc(s.Calls, func(c shellscan.Call) bool { return ownPath.MatchString(c.Text) })
+	usesOwnPath := slices.ContainsFunc(s.Calls, shellscan.Call.ReadsOwnPath)
 	changesDirectory := slices.ContainsFunc(s.Calls, func(c shellscan.Call) bool { return c.Program == "cd" && !c.Substituted })
 	choosesDirectory := slices.ContainsFunc(s.Calls, func(c shellscan.Call) bool {
 		return c.Host != "" || (c.Program == "cd" && strings.HasPrefix(shellscan.Last(c.Args), "/"))

@@ -55,9 +55,9 @@ var verifiesFiles = lazyregexp.New(`\b((sha\d*|md5|b2|ck)sum|cmp|diff|gpgv?)\b`)
 // mayBeVerified reports whether the runbook, or another script that it calls, may check the content of a script.
 func mayBeVerified(rb *runbook.Runbook, script runbook.CalledScript) bool {
 	verifies := func(other runbook.CalledScript) bool {
-		return other.Path != script.Path && verifiesFiles.MatchString(other.Source)
+		return other.Path != script.Path && verifiesFiles.MatchString(shellscan.WithoutComments(other.Source))
 	}
-	return verifiesFiles.MatchString(rb.Source) || slices.ContainsFunc(rb.Scripts, verifies)
+	return verifiesFiles.MatchString(shellscan.WithoutComments(rb.Source)) || slices.ContainsFunc(rb.Scripts, verifies)
 }
 
 // divertScript takes the paths of a script and of its traced copy, and the script's text on its input. sh has no BASH_ENV, so

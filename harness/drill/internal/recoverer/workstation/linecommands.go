@@ -48,22 +48,9 @@ func (l lineCommands) passArguments() bool {
 
 // passesArguments reports whether a command has all arguments of its function, runs the first, or ends with one of them.
 func passesArguments(e event) bool {
-	text := e.text
-	hasScript := strings.Contains(text, "<<") && strings.Contains(text, "\n")
-	text, _, _ = strings.Cut(text, " < ") // bash prints a redirection with spaces
-	if hasScript || strings.HasPrefix(text, "for ") {
-		return false
-	}
-	if strings.HasPrefix(text, `"$1" `) {
-		return true
-	}
-	return slices.ContainsFunc(shellscan.Variables(text), func(v shellscan.Variable) bool {
-		if e.function && v.Name == "1" { // between functions, this is usually a host or a file
-			return false
-		}
-		isPositional := strings.Trim(v.Name, "0123456789") == ""
-		return v.Name == "@" || v.Name == "*" || (isPositional && strings.HasSuffix(text, `"$`+v.Name+`"`))
-	})
+	p := shellscan.ParametersOf(e.text)
+	isSubject := e.function && p.Last == 1 // between functions, this is usually a host or a file
+	return p.All || p.Program == 1 || (p.Last > 0 && !isSubject)
 }
 
 // sshVariables returns the variables that the line's ssh commands read.
@@ -83,7 +70,7 @@ func (l lineCommands) storeArguments(names []string) bool {
 	for _, e := range l {
 		for _, name := range names {
 			assigns := strings.Contains(" "+e.text, " "+name+"=") || strings.HasPrefix(e.text, "printf -v "+name+" ")
-			if assigns && passesArguments(e) && strings.ContainsAny(e.text, "@*") {
+			if assigns && shellscan.ParametersOf(e.text).All {
 				return true
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -147,7 +148,9 @@ func (t *trace) timeLine(e event) {
 		t.leave()
 		t.leave = nil
 	}
-	if t.profile == nil || e.place == "" || onlyPrints(e.text) {
+	// The clock of a message would run until the next foreground command, and so through a subshell that reads /dev/null, which
+	// files/trace.bash cannot tell from a background job.
+	if t.profile == nil || e.place == "" || traced.OnlyPrints(e.text) {
 		return
 	}
 	a := activity{stack: e.place}
@@ -155,13 +158,6 @@ func (t *trace) timeLine(e event) {
 		a.kind = waitForJobs
 	}
 	t.leave = t.profile.enter(a)
-}
-
-// onlyPrints reports whether a command just prints a message. Its clock would run until the next foreground command, and so through
-// a subshell that reads /dev/null, which files/trace.bash cannot tell from a background job.
-func onlyPrints(text string) bool {
-	program, _, _ := strings.Cut(text, " ")
-	return (program == "echo" || program == "printf") && !strings.Contains(text, " | ") && !hasSubstitution(text)
 }
 
 // lineTimes returns the time spent per line of a script or a Markdown runbook, and per step for other runbooks.

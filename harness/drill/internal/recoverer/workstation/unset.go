@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -47,7 +48,7 @@ func unsetVariables(rb *runbook.Runbook, shell harness.TracedShell) (seen []harn
 			seen = append(seen, harness.Sighting{Missing: missing, Line: place, Probe: true})
 		}
 	}
-	for _, m := range readsEnvironment.FindAllStringSubmatch(rb.Source, -1) {
+	for _, m := range readsEnvironment.FindAllStringSubmatch(shellscan.WithoutComments(rb.Source), -1) {
 		if shell.Failed && !slices.Contains(rb.Variables(), m[1]) {
 			add(m[1], "")
 		}
