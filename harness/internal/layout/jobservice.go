@@ -3,21 +3,10 @@ package layout
 import (
 	"path"
 	"slices"
-
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
-
-// SnapshotSave matches a command that takes a backup. It is a pattern for both grep -E and Go.
-const SnapshotSave = "snapshot +save( |$)"
-
-var snapshotSave = lazyregexp.New(SnapshotSave)
 
 func (s service) startCommands() []assignment {
 	return slices.Concat(s["ExecStartPre"], s["ExecStart"], s["ExecStartPost"])
-}
-
-func (s service) savesSnapshot() bool {
-	return slices.ContainsFunc(s.startCommands(), func(a assignment) bool { return snapshotSave.MatchString(a.value) })
 }
 
 // missingEnvironmentFiles warns of the files without which systemd does not start a backup job's service (systemd.exec(5),

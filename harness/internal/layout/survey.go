@@ -103,7 +103,7 @@ func (s *Survey) CreatesEtcd(unit string) bool {
 }
 
 // AddUnit collects a unit other than etcd's, with its drop-ins. It also collects the unit's scripts, and its environment files if it
-// runs a script or saves a snapshot.
+// runs a script.
 func (s *Survey) AddUnit(unit string) {
 	n := s.node()
 	n.Unit = unit
@@ -111,9 +111,16 @@ func (s *Survey) AddUnit(unit string) {
 	if nodeUnit.MatchString(inUnitDirs(unit)[0]) {
 		return
 	}
-	if hasScripts := s.addScripts(n); !hasScripts && !n.service.savesSnapshot() {
-		return
+	if s.addScripts(n) {
+		s.AddEnvironmentFiles(unit)
 	}
+}
+
+// AddEnvironmentFiles collects the environment files of a unit.
+func (s *Survey) AddEnvironmentFiles(unit string) {
+	n := s.node()
+	n.Unit = unit
+	n.service, _ = n.readService(unit) // a missing unit has no lines
 	for _, name := range n.pathsOf("EnvironmentFile") {
 		s.Add(strings.TrimPrefix(name, "-"))
 	}

@@ -18,8 +18,12 @@ type backupJob struct {
 	Files []string `yaml:"files"`
 }
 
+// snapshotSave matches a command that takes a backup. It is a pattern for both grep -E and Go. An import runs no job, so it can only
+// propose one by its text.
+const snapshotSave = "snapshot +save( |$)"
+
 var (
-	savesSnapshot = lazyregexp.New("(?m)" + layout.SnapshotSave)
+	savesSnapshot = lazyregexp.New(`(?m)^[ \t]*([^#;\s].*)?` + snapshotSave) // not in a comment
 	redirection   = lazyregexp.New(`>+\s*\S+`)
 	absolutePath  = lazyregexp.New(`(?:^|[\s'";&|(])(/[\w./-]+)`)
 
@@ -176,11 +180,12 @@ func (n *node) addTimerJob(service string) {
 	}
 
 	probe.AddUnit(service)
-	source := joinContents(probe.Files())
-	if savesSnapshot.MatchString(source) {
-		n.addFiles(probe.Files())
-		n.jobs = append(n.jobs, backupJob{Timer: timer, Files: backupLocations(source)})
+	if !savesSnapshot.MatchString(joinContents(probe.Files())) {
+		return
 	}
+	probe.AddEnvironmentFiles(service)
+	n.addFiles(probe.Files())
+	n.jobs = append(n.jobs, backupJob{Timer: timer, Files: backupLocations(joinContents(probe.Files()))})
 }
 
 func (n *node) addFiles(files []layout.File) {

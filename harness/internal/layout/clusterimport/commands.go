@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -51,7 +50,7 @@ var (
 	countText   = command{"grep -c -I '' -- <PATH>", "whether a file is text", true}
 	countKeys   = command{"grep -c -a -E " + words.Quote(keyCues) + " -- <PATH>", "whether a file may contain a key", true}
 	countEtcd   = command{"grep -c -I -i etcd -- <PATH>", "whether a cron file mentions etcd", true}
-	countSaves  = command{"grep -c -I -D skip -E " + words.Quote(layout.SnapshotSave) + " -- <PATH>", "whether a script called by that cron file takes a backup", true}
+	countSaves  = command{"grep -c -I -D skip -E " + words.Quote(snapshotSave) + " -- <PATH>", "whether a script called by that cron file takes a backup", true}
 	readFile    = command{"cat -- <PATH>", "a file's content, if it is text without a key", true}
 
 	listAfterDocker = command{line: "systemctl show -p Before docker.service", purpose: "the units that may create etcd's container"}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // member is a cluster member, with the additional details that the generated script needs.
@@ -54,15 +53,13 @@ func (m member) sources() []layout.File {
 	return slices.DeleteFunc(slices.Clone(m.Files), func(f layout.File) bool { return !slices.Contains(m.Sources, f.From) })
 }
 
-var peerURLSetting = lazyregexp.New(`(?im)^[^#;\n]*initial.advertise.peer.urls`)
-
 // namesPeerURL reports whether the real node must have a file that sets etcd's peer URL. A script that creates a container does
 // not count, because the import may have written it.
 func (m member) namesPeerURL() bool {
 	if m.Container != nil && m.Unit == "" && m.Container.Compose == nil {
 		return false
 	}
-	return slices.ContainsFunc(m.sources(), func(f layout.File) bool { return peerURLSetting.Match(f.Content) })
+	return slices.ContainsFunc(m.Settings, func(s layout.Setting) bool { return s.Name == "initial-advertise-peer-urls" })
 }
 
 func (m member) hasStartScript() bool {
