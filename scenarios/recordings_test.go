@@ -39,6 +39,7 @@ func (c drillCase) replay() {
 	report := judge(r)
 	c.expectCurrentFormat(r, report)
 	c.verify(report)
+	expectCommentsToChangeNothing(report)
 	if report.Verdict != harness.Held {
 		expectFactsOnAScreen(report)
 	}
