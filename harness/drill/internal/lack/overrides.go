@@ -51,9 +51,7 @@ func stoppedAtComplication(ev *harness.Evidence) bool {
 		switch {
 		case step.By == "":
 			continue // the runbook as a whole
-		case step.Output.ExitCode == 0 && traced.OnlyPrints(step.Command):
-			continue // the runbook's own message
-		case metComplication(*ev.Complication, step):
+		case mayHaveFailed(ev, step) && metComplication(*ev.Complication, step):
 			return true
 		case traced.Works(harness.TracedCommand{Text: step.Command}) && !traced.Asks(step.Command):
 			return false
@@ -71,13 +69,25 @@ const sshConnectFailed = 255
 // damageMessage matches what etcd's tools, sha256sum and gzip say about a damaged file.
 var damageMessage = lazyregexp.New(`expected sha256|missing hash|integrity check failed|invalid database|SIGBUS|: FAILED|unexpected (EOF|end of file)`)
 
-// metComplication reports whether a step failed in a way that the complication explains. Its error counts even with status 0,
-// because sh reports only the status of a whole line.
-func metComplication(c harness.ComplicationRecord, step harness.StepRecord) bool {
-	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
-	if step.Output.ExitCode == 0 && printed == "" {
-		return false
+// mayHaveFailed reports whether a step has failed, or its output may be the only sign of a failure. sh and older versions report
+// only the status of a whole line, which "!" inverts.
+func mayHaveFailed(ev *harness.Evidence, step harness.StepRecord) bool {
+	if step.Output.ExitCode != 0 {
+		return true
 	}
+	hasStatusOfLine := ev.SchemaMinor == 0 || slices.ContainsFunc(ev.RunbookFile.Sources, func(s harness.RunbookSource) bool {
+		return slices.Contains([]string{"sh", "dash"}, shellscan.Interpreter(s.Text))
+	})
+	return hasStatusOfLine && printedBy(step) != "" && !traced.OnlyPrints(step.Command)
+}
+
+func printedBy(step harness.StepRecord) string {
+	return strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
+}
+
+// metComplication reports whether the complication explains the failure of a step.
+func metComplication(c harness.ComplicationRecord, step harness.StepRecord) bool {
+	printed := printedBy(step)
 	text := strings.Join([]string{step.Command, step.Expanded, step.Input, printed}, "\n")
 	switch c.Name {
 	case harness.HostDiskFull:

@@ -104,3 +104,12 @@ func TestAStepMetADamagedBackupOnlyIfItsErrorSaysSo(t *testing.T) {
 		}
 	}
 }
+
+func TestOutputShowsAFailureOnlyIfTheStatusCannot(t *testing.T) {
+	step := harness.StepRecord{Command: "cat notes", Output: harness.Output{Stdout: "Error: no space left"}}
+	for script, want := range map[string]bool{"#!/bin/bash\n": false, "#!/bin/sh\n": true} {
+		if got := mayHaveFailed(&harness.Evidence{SchemaMinor: 1, RunbookFile: source(script)}, step); got != want {
+			t.Errorf("%q: got %t, want %t", script, got, want)
+		}
+	}
+}

@@ -34,7 +34,7 @@ type Scope struct {
 // CallsIn returns the calls in a runbook of any kind. It parses each line separately, because Markdown runbooks and playbooks
 // are not shell scripts.
 func CallsIn(source string) (calls []shellscan.Call) {
-	for line := range strings.Lines(shellscan.WithoutComments(source)) {
+	for line := range strings.Lines(source) {
 		calls = append(calls, shellscan.Calls(line)...)
 	}
 	return calls

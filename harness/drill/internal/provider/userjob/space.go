@@ -10,10 +10,19 @@ import (
 
 // isDiskFull reports whether a host has too little space for a backup, on Docker's disk or in a directory of the job.
 func (j *Job) isDiskFull(ctx context.Context, host string) bool {
-	isBucket := func(location string) bool { return !path.IsAbs(location) }
-	dirs := slices.DeleteFunc(slices.Clone(j.cluster.Job.Files), isBucket)
-	needed := site.SpaceForBackup(j.site.Recorder.Evidence().Before)
-	return slices.ContainsFunc(j.hosts(ctx), func(h jobHost) bool {
-		return h.machine.Name() == host && site.LacksSpace(ctx, h.machine, needed, append(dirs, "/tmp")...)
-	})
+	hosts := j.hosts(ctx)
+	at := slices.IndexFunc(hosts, func(h jobHost) bool { return h.machine.Name() == host })
+	if at < 0 {
+		return false
+	}
+	machine := hosts[at].machine
+
+	dirs := []string{"/tmp"}
+	for _, location := range j.cluster.Job.Files {
+		// A disk that the disaster has filled would be full in production too.
+		if path.IsAbs(location) && !site.FilledByFault(machine) {
+			dirs = append(dirs, location)
+		}
+	}
+	return site.LacksSpace(ctx, machine, site.SpaceForBackup(j.site.Recorder.Evidence().Before), dirs...)
 }

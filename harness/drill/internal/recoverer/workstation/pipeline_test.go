@@ -21,6 +21,7 @@ func TestABashCommandHasItsOwnStatus(t *testing.T) {
 		"true\n! (ls /none)\n:":                           {"true=0", tolerated, ":=0"},
 		"ls /none | cat\n:":                               {tolerated, "cat=0", ":=0"},
 		"ls /none | cat":                                  {tolerated, "cat=0"},
+		"yes | head -1":                                   {"yes=0", "head -1=0"},
 		"ls /none | grep a\n:":                            {failed, "grep a=1", ":=0"},
 		"set -euo pipefail\nls /none | cat\n:":            {"set -euo pipefail=0", failed, "cat=0"},
 		"f() { ls /none; }\nf | cat\n:":                   {tolerated, "cat=0", ":=0"},

@@ -2,6 +2,7 @@ package workstation
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,8 +27,14 @@ type runningStep struct {
 // status, because bash also runs its EXIT trap when a signal interrupts the command.
 type exitStatus struct{ script, own int }
 
+// exitBrokenPipe is the exit status after SIGPIPE.
+const exitBrokenPipe = 128 + 13
+
 // finish reports the command's own status. line is the status with which its shell went on.
 func (s runningStep) finish(own, line int) {
+	if own == exitBrokenPipe && line == 0 { // its reader has had enough, as in `yes | head`
+		own = 0
+	}
 	result := realstep.Result{Code: own, Tolerated: own != 0 && line == 0, Expanded: s.event.expanded}
 	result.Stdout = result.Text(s.printed)
 	s.end(&result)
@@ -40,7 +47,7 @@ func (t *trace) ended(p process, reported statuses) {
 	}
 	steps := t.takeEnded(p, reported.line)
 	own := t.pipelines[p].ownStatuses(steps, reported)
-	delete(t.pipelines, p)
+	maps.DeleteFunc(t.pipelines, func(other process, _ pipeline) bool { return other.job == p.job && other.level >= p.level })
 
 	// Failures are reported last, and that of the first command at the very end, because the last failure is blamed.
 	for i, step := range slices.Backward(steps) {

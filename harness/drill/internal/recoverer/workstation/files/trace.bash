@@ -37,7 +37,9 @@ __firedrill_trace() {
     builtin export FIREDRILL_AT="$place"
     # Functions would inherit a RETURN trap together with ours.
     [[ $BASH_COMMAND == trap*RETURN ]] && __firedrill_untrace=1
-    [[ $BASH_COMMAND != *'trap -p'* || $(builtin trap -p EXIT) != *__firedrill_exit* ]] || builtin trap - EXIT # see __firedrill_exit
+    case $BASH_COMMAND in # see __firedrill_exit
+        trap | *'(trap)'* | *'trap -p'*) [[ $(builtin trap -p EXIT) != *__firedrill_exit* ]] || builtin trap - EXIT ;;
+    esac
 
     # shellcheck disable=SC2206 # it is to be split, and set -f stops globbing
     words=(${BASH_COMMAND:0:200})
