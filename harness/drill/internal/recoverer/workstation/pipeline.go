@@ -40,26 +40,34 @@ const levelsPerScript = 100
 
 // pipeline is a single command, or the simple commands of a pipeline. bash does not report a loop or a group as a part of one.
 type pipeline struct {
-	commands []event
-	before   statuses
+	commands    []event
+	before      statuses
+	hasCompound bool // a command has run in a subshell that none of the simple commands has started
 }
 
 func (t *trace) addToPipeline(e event, before statuses) {
 	if t.pipelines == nil {
 		t.pipelines = map[process]pipeline{}
 	}
-	commands := t.pipelines[e.process()].commands
-	t.pipelines[e.process()] = pipeline{append(commands, e), before}
+	own := t.pipelines[e.process()]
+	own.commands = append(own.commands, e)
+	own.before = before
+	t.pipelines[e.process()] = own
+
+	parent := process{e.level - 1, e.job}
+	if outer, ok := t.pipelines[parent]; ok && outer.callerOf(e) < 0 {
+		outer.hasCompound = true
+		t.pipelines[parent] = outer
+	}
 }
 
 // ownStatuses returns the status of each step after the pipeline. A step whose own status is not known gets that of the line.
 func (p pipeline) ownStatuses(steps []runningStep, after statuses) (own []int) {
 	isKnown := p.hasSetParts(after)
-	hasCompound := isKnown && slices.ContainsFunc(steps, p.isInCompound)
 	for _, step := range steps {
 		status := after.line
 		if isKnown {
-			if at := p.partOf(step, len(after.parts), hasCompound); at >= 0 {
+			if at := p.partOf(step, len(after.parts)); at >= 0 {
 				status = after.parts[at]
 			}
 		}
@@ -84,30 +92,24 @@ func (p pipeline) hasSetParts(after statuses) bool {
 }
 
 // partOf returns the index of a step's status in PIPESTATUS, or -1.
-func (p pipeline) partOf(step runningStep, parts int, hasCompound bool) int {
+func (p pipeline) partOf(step runningStep, parts int) int {
 	first := p.commands[0]
 	isSimple := step.event.level == first.level
 	switch {
 	case step.event.job != first.job:
 		return -1
-	case hasCompound && parts == 1 && p.isInCompound(step): // ( a )
+	case p.hasCompound && parts == 1 && !isSimple: // ( a )
 		return 0
-	case hasCompound && isSimple && parts == len(p.commands)+1: // a | while read
+	case p.hasCompound && isSimple && parts == len(p.commands)+1: // a | while read
 		return step.position
 	case parts != len(p.commands):
 		return -1
 	case !isSimple:
 		return p.callerOf(step.event)
-	case hasCompound && step.position == 0: // in `a; { b; } | c`, a only seems to begin the pipeline
+	case p.hasCompound && step.position == 0: // in `a; { b; } | c`, a only seems to begin the pipeline
 		return -1
 	}
 	return step.position
-}
-
-// isInCompound reports whether a step runs in a subshell that none of the simple commands has started.
-func (p pipeline) isInCompound(step runningStep) bool {
-	first := p.commands[0]
-	return step.event.job == first.job && step.event.level > first.level && p.callerOf(step.event) < 0
 }
 
 // callerOf returns the index of the first command that may have run a deeper one, or -1. That is a function, a command with a

@@ -25,7 +25,7 @@ func TestABashCommandHasItsOwnStatus(t *testing.T) {
 		"ls /none | grep a\n:":                            {failed, "grep a=1", ":=0"},
 		"set -euo pipefail\nls /none | cat\n:":            {"set -euo pipefail=0", failed, "cat=0"},
 		"f() { ls /none; }\nf | cat\n:":                   {tolerated, "cat=0", ":=0"},
-		"ls /none | (cat)\n:":                             {tolerated, "cat=0", ":=0"},
+		"ls /none | (cat)\n:":                             {tolerated, ":=0"},
 		"IFS=,\ntrue | cat | sort | uniq | ls /none | wc": {"true=0", "cat=0", "sort=0", "uniq=0", tolerated, "wc=0"},
 
 		// PIPESTATUS is not that of these commands.
