@@ -102,7 +102,7 @@ var complicationCases = []judged{
 	{stillThere, "complication: the runbook saved a snapshot on its machine", all(wiped, did(savedOnTheDesk)), harness.Inconclusive},
 	{stillThere, "complication: the same, on real hosts", all(wiped, did(savedOnTheDesk), func(ev *harness.Evidence, _ *book) { ev.Cluster = "systemd" }), harness.Violated},
 	{stillThere, "complication: the same, but it failed", all(wiped, did(savedOnTheDesk), func(ev *harness.Evidence, _ *book) { ev.Steps[2].Output.ExitCode = 1 }), harness.Violated},
-	{stillThere, "complication: the runbook saved a snapshot on a host", all(wiped, did(savedOnTheDesk), func(ev *harness.Evidence, _ *book) { ev.Steps[2].Host = "m1" }), harness.Violated},
+	{stillThere, "complication: the runbook saved a snapshot on a host", all(wiped, did(savedOnTheDesk), func(ev *harness.Evidence, _ *book) { ev.Steps[2].CopiesOut = false }), harness.Violated},
 	{stillThere, "complication: a documented step saved a snapshot", all(wiped, did(savedOnTheDesk), func(ev *harness.Evidence, _ *book) { ev.Steps[2].By = "" }), harness.Violated},
 	{stillThere, "complication: the runbook saved nothing", all(wiped, typed), harness.Violated},
 
@@ -122,7 +122,7 @@ var complicationCases = []judged{
 var (
 	wiped               = all(fullDisk, withoutService())
 	quorumKeptAndM2Left = all(fullDisk, withoutService(onM2), without(harness.QuorumLost))
-	savedOnTheDesk      = harness.StepRecord{Number: 3, By: "restore.sh", Name: "save", Command: "etcdctl snapshot save a.db"}
+	savedOnTheDesk      = harness.StepRecord{Number: 3, By: "restore.sh", Name: "save", Command: "etcdctl snapshot save a.db", CopiesOut: true}
 )
 
 func noCopyLeft(ev *harness.Evidence, _ *book) { ev.CopiesAfter = []harness.DataCopy{} }

@@ -151,19 +151,23 @@ func (d *drill) lastBeforeFailure(t test) *line {
 // queried etcd's state. Otherwise it is a shell test that failed afterwards.
 func (d *drill) lastTry() *failure {
 	given := d.Procedure.Failure
+	// A tolerated failure counts only directly before the exit, as in `if ! restore; then exit 1; fi`.
+	ledToExit := func(l *line) bool { return failedItsLine(l) || (failed(l) && l.step.Place == given.After) }
 	counts := func(l *line) bool {
-		return !idles(l) && (queries(l) || !slices.Contains(d.IgnoredPlaces, l.step.Place))
+		works := !idles(l) || (l.Action == harness.ActionRead && ledToExit(l))
+		return works && (queries(l) || !slices.Contains(d.IgnoredPlaces, l.step.Place))
 	}
 	work := d.lastBeforeFailure(counts)
-	if work == nil || (!failedItsLine(work) && !queries(work)) {
-		work = d.lastBeforeFailure(either(counts, all(failedItsLine, does(harness.ActionIdle))))
+	if work == nil || (!ledToExit(work) && !queries(work)) {
+		work = d.lastBeforeFailure(either(counts, all(ledToExit, does(harness.ActionIdle))))
 	}
 	local := last(d.FailedLines, func(f harness.FailedLine) bool {
-		return !f.Tolerated && (f.Place != given.Place || f.Command != given.Command)
+		isExit := f.Place == given.Place && f.Command == given.Command
+		return !isExit && (!f.Tolerated || f.Place == given.After)
 	})
 	try := harness.StepFailure{Place: given.Place, Output: given.Output, ExitCode: given.ExitCode}
 	switch {
-	case work != nil && failedItsLine(work):
+	case work != nil && ledToExit(work):
 		try.Step = work.Step
 		try.Host = work.Host
 		try.Output = cmp.Or(d.errorOf(work), given.Output)

@@ -38,6 +38,8 @@ func TestARunbookAndAJobNameTheSameFault(t *testing.T) {
 		"set -e":           {"set -e\n" + save + "\necho done", fault{"s.sh:3", 5, refused}},
 		"or":               {`etcdctl snapshot save "$(date +%s).db" || { echo "backup failed" >&2; exit 1; }`, fault{"s.sh:2", 5, refused}},
 		"or die":           {die + save + " || die sorry", fault{"s.sh:3", 5, refused}},
+		"if not":           {die + "if ! " + save + "; then\n  die sorry\nfi", fault{"s.sh:3", 5, refused}},
+		"a later test":     {die + "if ! rmdir none; then echo gone; fi\n[ -f none ] || die 'no file'", fault{"s.sh:4", 1, "error: no file"}},
 		"a saved status":   {save + "\nrc=$?\nif [ $rc != 0 ]; then\n  exit 1\nfi", fault{"s.sh:2", 5, refused}},
 		"a pipeline":       {"set -eo pipefail\n" + save + " | cat\necho done", fault{"s.sh:3", 5, refused}},
 		"after a pipeline": {"set -e\necho began | env A=b cat\nenv A=b " + save, fault{"s.sh:4", 5, refused}},
@@ -97,7 +99,8 @@ func faultOfRunbook(t *testing.T, files map[string]string) fault {
 			step.Expanded = r.Expanded
 			step.Output = harness.Output{ExitCode: r.Code, Stdout: r.Stdout}
 			step.Outcome = derived.Outcome(*step)
-			if r.Code != 0 {
+			step.Tolerated = r.Tolerated
+			if r.Code != 0 && !r.Tolerated {
 				failed = recorded{s, *step}
 			}
 		}
