@@ -314,5 +314,6 @@ func isRestoredBackup(ev *harness.Evidence, is harness.DataCopy) bool {
 // mayCopyToThisMachine reports whether a step of a drill with a complication may have copied data to this machine.
 func mayCopyToThisMachine(ev *harness.Evidence, s harness.StepRecord) bool {
 	onRealHosts := ev.Cluster != ""
-	return ev.Complication != nil && !onRealHosts && s.CopiesOut && s.Output.ExitCode == 0
+	isSuccessfulManualStep := s.By != "" && s.Output.ExitCode == 0
+	return ev.Complication != nil && !onRealHosts && isSuccessfulManualStep && s.CopiesOut
 }

@@ -39,7 +39,6 @@ func TestARunbookAndAJobNameTheSameFault(t *testing.T) {
 		"or":               {`etcdctl snapshot save "$(date +%s).db" || { echo "backup failed" >&2; exit 1; }`, fault{"s.sh:2", 5, refused}},
 		"or die":           {die + save + " || die sorry", fault{"s.sh:3", 5, refused}},
 		"if not":           {die + "if ! " + save + "; then\n  die sorry\nfi", fault{"s.sh:3", 5, refused}},
-		"a later test":     {die + "if ! rmdir none; then echo gone; fi\n[ -f none ] || die 'no file'", fault{"s.sh:4", 1, "error: no file"}},
 		"a saved status":   {save + "\nrc=$?\nif [ $rc != 0 ]; then\n  exit 1\nfi", fault{"s.sh:2", 5, refused}},
 		"a pipeline":       {"set -eo pipefail\n" + save + " | cat\necho done", fault{"s.sh:3", 5, refused}},
 		"after a pipeline": {"set -e\necho began | env A=b cat\nenv A=b " + save, fault{"s.sh:4", 5, refused}},
@@ -65,6 +64,13 @@ func TestARunbookAndAJobNameTheSameFault(t *testing.T) {
 				t.Errorf("as a job: got %+v, want %+v", got, c.want)
 			}
 		})
+	}
+}
+
+func TestARunbookIsNotBlamedForAFailureThatItHandles(t *testing.T) {
+	const script = "#!/bin/bash\nif ! rmdir none; then echo gone; fi\n[ -f none ] || { echo 'no file'; exit 1; }\n"
+	if got, want := faultOfRunbook(t, map[string]string{"s.sh": script}), (fault{"s.sh:3", 1, "no file"}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
 
