@@ -221,7 +221,7 @@ func drillExercise(r reports.Report, written string) exercise {
 	}
 	if (Outcome{Report: r}).stoppedSafely() {
 		e.RTO.Reached = "not recovered: the procedure stopped safely"
-		e.RPO.Reached = "the remaining data is intact"
+		e.RPO.Reached = "not reached: the recovery stopped"
 	}
 	if s := r.BackupSchedule; s != nil {
 		e.RPO.Reached += "; the backup schedule can lose " + scheduleLoss(*s)
