@@ -25,7 +25,7 @@ func UseOf(name, script string) (use Use) {
 	for _, c := range Calls(script) {
 		inOwnShell := expansionsOf(name, c.Text) + expansionsOf(name, c.Document)
 		inQuotedScript := expansionsOf(name, strings.Join(c.Args, " ")) // as that of a trap
-		isShown := c.Output == Shown && c.Function == "" // a caller may capture the output of a function
+		isShown := c.Output == Shown && c.Function == ""                // a caller may capture the output of a function
 		isMessage := c.Is(Prints) && isShown && !slices.Contains(c.Args, "-v")
 		setsDefault := c.Program == ":" || (c.Is(Assigns) && slices.Equal(c.Sets, []string{name}))
 		switch {

@@ -30,7 +30,7 @@ func TestAShellKeepsCommandsButNoUnknownWords(t *testing.T) {
 	shell.Dir = home
 	shell.Env = []string{"HOME=" + home, "PATH=" + os.Getenv("PATH"), "FIREDRILL_BY=ann"}
 	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // an interactive shell would take over the test's terminal
-	const comment = "#Straypw\n" // it runs nothing, so it is no step
+	const comment = "#Straypw\n"                           // it runs nothing, so it is no step
 	typedCommands := strings.Join(commands, "\n") + "\n"
 	shell.Stdin = strings.NewReader(comment + strings.Join(unknown, "\n") + "\n" + typedCommands)
 	printed, err := shell.CombinedOutput()
