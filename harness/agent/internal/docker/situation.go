@@ -142,30 +142,38 @@ func (s *situation) status() string {
 func (s *situation) problem(p *process) (harness.ProblemKind, string) {
 	c := s.containerOf(p)
 	inContainer := func(dir string) bool { return strings.HasPrefix(dir, staticpod.ContainerRoot) }
+	kind, problem := s.restartProblem(p, c)
 	switch {
 	case c.ID == "":
 		return harness.ProblemByHand, fmt.Sprintf("etcd (pid %d) runs outside Docker, so it does not come back after a crash or a reboot", p.pid)
 	case !s.isSupervised(c):
 		return harness.ProblemByHand, fmt.Sprintf("etcd runs in %s, which neither a unit nor a restart policy starts after a reboot", c)
 	case inContainer(p.dataDir), inContainer(p.wal.Dir):
-		return harness.ProblemVolatile, fmt.Sprintf("etcd would lose data if %s were removed: the data directory %s or the write-ahead log is not in a volume",
+		noVolume := fmt.Sprintf("etcd would lose data if %s were removed: the data directory %s or the write-ahead log is not in a volume",
 			c, p.settings.Path("data-dir"))
+		return harness.ProblemVolatile, lifecycle.JoinProblems(noVolume, problem)
 	case lifecycle.IsVolatile(p.dataDir), lifecycle.IsVolatile(p.wal.Dir):
-		return harness.ProblemVolatile, lifecycle.VolatileProblem(p.dataDir, p.wal.Dir)
+		return harness.ProblemVolatile, lifecycle.JoinProblems(lifecycle.VolatileProblem(p.dataDir, p.wal.Dir), problem)
 	}
+	return kind, problem
+}
+
+// restartProblem says why the etcd in c would not start again with the same settings, "" if it would.
+func (s *situation) restartProblem(p *process, c container) (harness.ProblemKind, string) {
+	drift := s.drift(p)
 	// Report drift first if the configuration has no restart policy, so that this existing flaw does not hide a mistake in the
 	// recovery.
 	lacksPolicy := s.unit.Name == "" && s.files.err == nil && !shellscan.StartsAtBoot(s.files.restartPolicy)
-	if drift := s.drift(p); drift != "" && lacksPolicy {
+	if drift != "" && lacksPolicy {
 		return harness.ProblemUnitDiffers, drift
 	}
 	if kind, problem := s.bootProblem(c); problem != "" {
-		return kind, problem
+		return kind, lifecycle.JoinProblems(problem, drift)
 	}
 	if unitWatches := s.unit.Busy && !s.unit.Exited; !unitWatches && restartsAfterCrash(s.files.restartPolicy) && !restartsAfterCrash(c.RestartPolicy.Name) {
 		return harness.ProblemRestartPolicy, fmt.Sprintf("%s has lost the restart policy %s, so etcd stays down after a crash", c, s.files.restartPolicy)
 	}
-	return harness.ProblemUnitDiffers, s.drift(p)
+	return harness.ProblemUnitDiffers, drift
 }
 
 // bootProblem explains why the next boot would not start c, or would also start a second etcd. It returns "" if there is no
@@ -180,10 +188,10 @@ func (s *situation) bootProblem(c container) (harness.ProblemKind, string) {
 	switch {
 	case s.isOfUnit(c):
 		return s.unit.ProblemKind, s.unit.Problem
+	case s.dockerd.ProblemKind == harness.ProblemNotEnabled: // before the policy, which may always have been missing
+		return s.dockerd.ProblemKind, s.dockerd.Problem
 	case !c.startsAtBoot():
 		return harness.ProblemRestartPolicy, fmt.Sprintf("%s has the restart policy %q, so etcd does not start at the next boot", c, cmp.Or(c.RestartPolicy.Name, "no"))
-	case s.dockerd.ProblemKind == harness.ProblemNotEnabled:
-		return s.dockerd.ProblemKind, s.dockerd.Problem
 	}
 	return "", ""
 }

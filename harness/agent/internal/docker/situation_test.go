@@ -66,3 +66,20 @@ func TestAContainerThatWouldNotComeBackHasAProblem(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOldProblemDoesNotHideANewOne(t *testing.T) {
+	for name, weaken := range map[string]func(*situation){
+		"volatile data":     func(s *situation) { s.running[0].dataDir, s.files.dataDir = "/tmp/data", "/tmp/data" },
+		"no restart policy": func(s *situation) { s.unit.Name, s.unit.Busy, s.declared.Compose = "", false, &layout.ComposeService{} },
+	} {
+		s := underUnit()
+		weaken(s)
+		var before, after harness.EtcdState
+		s.describe(&before)
+		s.files.err, s.understood = errors.New("broken"), time.Now()
+		s.describe(&after)
+		if before.Problem == "" || after.Problem == before.Problem {
+			t.Errorf("%s: the problem was %q, and is %q with broken files", name, before.Problem, after.Problem)
+		}
+	}
+}

@@ -73,6 +73,8 @@ func TestManifestsThatAKubeletWouldRunDifferentlyAreFound(t *testing.T) {
 		{"of type DirectoryOrCreate", []string{"  volumes:\n", configured("DirectoryOrCreate")[5], "    volumeMounts:\n", configured("")[3]}},
 		{"lacks hostNetwork", []string{"  hostNetwork: true\n", ""}},
 		{"", []string{"  hostNetwork: true\n", "", end, last + "ports: [{containerPort: 2379, hostPort: 2379}]\n"}},
+		{"address; has restartPolicy: Never", []string{"  hostNetwork: true\n", "  restartPolicy: Never\n"}},
+		{"/tmp/old; has a probe", []string{volume, "      path: /tmp/old\n", end, last + "livenessProbe: {httpGet: {port: 1}}\n"}},
 		{"restartPolicy: Never", []string{"spec:\n", "spec:\n  restartPolicy: Never\n"}},
 		{"", []string{end, last + named + "livenessProbe: {httpGet: {host: 127.0.0.1, port: probe-port, scheme: HTTP}}\n    startupProbe: {httpGet: {host: localhost, port: 2379}}\n"}},
 		{"a probe for http://:2381, where etcd does not listen", []string{end, last + "livenessProbe: {httpGet: {port: 2381}}\n"}},
@@ -125,5 +127,13 @@ func TestOnlyTheScriptOfEtcdsPodMustBeFollowed(t *testing.T) {
 		if d := declaredBy([]manifestFile{{name: c.file, text: fmt.Appendf(nil, manifest, c.pod, c.script)}}); d.unknown != c.unknown {
 			t.Errorf("%+v: %+v", c, d)
 		}
+	}
+}
+
+func TestAFlawDoesNotHideAStoppedKubelet(t *testing.T) {
+	s := situation{node: &Node{}, unitRuns: func(string) bool { return false }, declared: declared{problem: "an old flaw"}}
+	var got harness.EtcdState
+	if s.describe(&got); !strings.Contains(got.Problem, "is not running") {
+		t.Errorf("the problem is %q", got.Problem)
 	}
 }

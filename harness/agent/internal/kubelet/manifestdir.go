@@ -3,7 +3,6 @@
 package kubelet
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -132,9 +131,9 @@ func declaredBy(files []manifestFile) (d declared) {
 	case len(running) == 1 && !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(running[0])):
 		d.problem = fmt.Sprintf("%s runs etcd: %s", running[0], every)
 	}
-	if d.pod != nil && d.problem == "" {
+	if d.pod != nil {
 		if flaw := flawOf(*d.pod); flaw != "" {
-			d.problem = d.file + " " + flaw
+			d.problem = lifecycle.JoinProblems(d.problem, d.file+" "+flaw)
 			d.noDataVolume = lacksDataVolume(*d.pod)
 		}
 	}
@@ -161,7 +160,7 @@ func lacksDataVolume(p staticpod.Pod) bool {
 	return mount == nil
 }
 
-// flawOf explains why the Pod's etcd would fail or lose its data under a real kubelet. It returns "" if the Pod is sound.
+// flawOf lists all reasons why the Pod's etcd would fail or lose its data under a real kubelet. It returns "" if the Pod is sound.
 func flawOf(p staticpod.Pod) string {
 	config, err := p.Config(readFile)
 	if refused, ok := errors.AsType[*etcdconfig.Error](err); ok {
@@ -169,9 +168,12 @@ func flawOf(p staticpod.Pod) string {
 	} else if err != nil {
 		return "" // etcd will report it
 	}
-	data := config.Path("data-dir")
-	wal := config.WALDir()
-	flaws := []string{volumeFlaw(p, "the data directory", data, true), volumeFlaw(p, "the directory of the write-ahead log,", wal, true), hostPathFlaw(p), p.Flaw}
+	dataFlaw := volumeFlaw(p, "the data directory", config.Path("data-dir"), true)
+	walFlaw := volumeFlaw(p, "the directory of the write-ahead log,", config.WALDir(), true)
+	if dataFlaw != "" && config.Get("wal-dir") == "" {
+		walFlaw = "" // the log is in the data directory
+	}
+	flaws := append([]string{dataFlaw, walFlaw, hostPathFlaw(p)}, p.Flaws...)
 	for _, flag := range config.Flags() {
 		if name, _, _ := strings.Cut(flag, "="); strings.HasSuffix(name, "-file") {
 			flaws = append(flaws, volumeFlaw(p, "the "+name, config.Path(name), false))
@@ -180,7 +182,7 @@ func flawOf(p staticpod.Pod) string {
 	for _, probe := range p.Probes {
 		flaws = append(flaws, probeFlaw(probe, config))
 	}
-	return cmp.Or(flaws...)
+	return lifecycle.JoinProblems(flaws...)
 }
 
 // probeFlaw says why a probe fails, "" if it does not. A kubelet has no client certificate (kubernetes pkg/probe/http).

@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/lifecycle"
 )
 
 // situation has the facts that decide whether a host keeps etcd's Pod running.
@@ -27,7 +28,7 @@ func (s situation) describe(st *harness.EtcdState) {
 	switch {
 	case s.declared.problem != "":
 		st.ProblemKind = harness.ProblemManifests
-		st.Problem = s.declared.problem
+		st.Problem = lifecycle.JoinProblems(s.declared.problem, problem)
 	case problem != "":
 		st.ProblemKind = harness.ProblemKubelet
 		st.Problem = problem

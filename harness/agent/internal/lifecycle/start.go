@@ -48,6 +48,13 @@ func VolatileProblem(dataDir, walDir string) string {
 	return fmt.Sprintf("etcd has data in a place that a reboot empties: its data directory is %s, and its write-ahead log is in %s", dataDir, walDir)
 }
 
+// JoinProblems returns one text for all problems that are not "". A drill excuses a text that it saw before the disaster, so an
+// old problem must not hide a new one.
+func JoinProblems(problems ...string) string {
+	found := slices.DeleteFunc(slices.Clone(problems), func(problem string) bool { return problem == "" })
+	return strings.Join(slices.Compact(found), "; ")
+}
+
 // Data determines whether etcd starts with the data that it last used on this host, or with other data such as a restored
 // snapshot. The zero value remembers no data.
 type Data struct{ last *dataset.Log }

@@ -300,12 +300,13 @@ func (w *Watcher) describeProcess(st *harness.EtcdState) {
 func (w *Watcher) problem() (kind harness.ProblemKind, problem string) {
 	name := "the unit " + w.config.Unit
 	kind, problem = w.unit.problem()
+	var volatile string
 	for _, p := range w.running {
 		if p.invocation == "" {
 			return harness.ProblemByHand, fmt.Sprintf("etcd (pid %d) was not started by %s, so it does not come back after a crash or a reboot", p.pid, name)
 		}
 		if lifecycle.IsVolatile(p.dataDir) || lifecycle.IsVolatile(p.wal.Dir) {
-			return harness.ProblemVolatile, lifecycle.VolatileProblem(p.dataDir, p.wal.Dir)
+			volatile = lifecycle.VolatileProblem(p.dataDir, p.wal.Dir)
 		}
 		if p.settings == nil || problem != "" {
 			continue
@@ -317,6 +318,9 @@ func (w *Watcher) problem() (kind harness.ProblemKind, problem string) {
 			kind = harness.ProblemUnitDiffers
 			problem = name + " would start etcd " + how
 		}
+	}
+	if volatile != "" {
+		return harness.ProblemVolatile, lifecycle.JoinProblems(volatile, problem)
 	}
 	return kind, problem
 }

@@ -22,7 +22,7 @@ func (p *Pod) follow(readFile ReadFile) error {
 	p.Argv = start.Etcd.Args
 	p.Env = start.Etcd.Env
 	if start.Detached {
-		p.Flaw = "starts etcd in the background, so its container exits immediately"
+		p.Flaws = append(p.Flaws, "starts etcd in the background, so its container exits immediately")
 	}
 	return nil
 }

@@ -45,8 +45,8 @@ func TestAnEtcdInTheBackgroundEndsItsContainer(t *testing.T) {
 	const manifest = "{apiVersion: v1, kind: Pod, metadata: {name: etcd}, spec: {hostNetwork: true, containers: [{name: etcd, image: etcd, command: [sh, -c, %q]}]}}"
 	for script, ends := range map[string]bool{"etcd --name=m1 &": true, "etcd --name=m1 & wait": false} {
 		p, err := Parse(fmt.Appendf(nil, manifest, script))
-		if err != nil || strings.Contains(p.Flaw, "background") != ends {
-			t.Errorf("%s: flaw %q, %v", script, p.Flaw, err)
+		if err != nil || strings.Contains(strings.Join(p.Flaws, " "), "background") != ends {
+			t.Errorf("%s: flaw %q, %v", script, p.Flaws, err)
 		}
 	}
 }

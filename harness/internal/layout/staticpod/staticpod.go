@@ -37,7 +37,7 @@ type Pod struct {
 	Dir       string   // its working directory
 	Mounts    []Mount
 	Probes    []url.URL // the HTTP liveness and startup probes; an empty host means the Pod's address
-	Flaw      string    // why the Pod would fail under a real kubelet, such as "lacks hostNetwork: true, …", or ""
+	Flaws []string    // why the Pod would fail under a real kubelet, such as "lacks hostNetwork: true, …", or ""
 }
 
 // Mount is a directory of the host that the container sees.
@@ -153,14 +153,14 @@ func ParseOnHost(text []byte, readFile ReadFile) (Pod, error) {
 		return p, fmt.Errorf("%w, and firedrill cannot analyze the script of %s: %w", ErrNoEtcd, c.Name, err)
 	}
 	p.HasLivenessProbe = c.LivenessProbe.isSet()
-	probes, flaw := m.probesAndFlaw(c)
+	probes, flaws := m.probesAndFlaws(c)
 	p.Probes = probes
-	p.Flaw = cmp.Or(p.Flaw, flaw)
+	p.Flaws = append(p.Flaws, flaws...)
 	return p, nil
 }
 
-// probesAndFlaw returns a container's HTTP liveness and startup probes, and why it would fail under a real kubelet, or "".
-func (m manifest) probesAndFlaw(c container) (probes []url.URL, flaw string) {
+// probesAndFlaws returns a container's HTTP liveness and startup probes, and why it would fail under a real kubelet.
+func (m manifest) probesAndFlaws(c container) (probes []url.URL, flaws []string) {
 	named := map[string]any{}
 	reached := m.Spec.HostNetwork
 	for _, port := range c.Ports {
@@ -174,11 +174,12 @@ func (m manifest) probesAndFlaw(c container) (probes []url.URL, flaw string) {
 		}
 	}
 	if !reached {
-		flaw = "lacks hostNetwork: true, so under a kubelet etcd is unreachable at the host's address"
-	} else if m.Spec.RestartPolicy == "Never" {
-		flaw = "has restartPolicy: Never, so a kubelet does not restart etcd when it exits"
+		flaws = append(flaws, "lacks hostNetwork: true, so under a kubelet etcd is unreachable at the host's address")
 	}
-	return probes, flaw
+	if m.Spec.RestartPolicy == "Never" {
+		flaws = append(flaws, "has restartPolicy: Never, so a kubelet does not restart etcd when it exits")
+	}
+	return probes, flaws
 }
 
 var reference = lazyregexp.New(`\$\$|\$\([^)]*\)`)
