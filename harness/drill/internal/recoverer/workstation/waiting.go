@@ -65,6 +65,9 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 			timeout, waits = s.waitsInside(script, one, steps)
 		}
 		if one.Missing.Kind == harness.LacksPort { // the runbook may have just started the service
+			if overdue && !isKubernetesAddress(one.Missing.Name) {
+				continue
+			}
 			timeout = countingTimeout
 		}
 		if waits && (!overdue || one.Last-one.Missing.At >= timeout) {
@@ -88,6 +91,12 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 		}
 	}
 	return found
+}
+
+// isKubernetesAddress reports whether HOST:PORT has a port of the API server, the kubelet, the controller manager or the scheduler.
+func isKubernetesAddress(address string) bool {
+	port := address[strings.LastIndex(address, ":")+1:]
+	return slices.Contains([]string{"6443", "10248", "10250", "10257", "10259"}, port)
 }
 
 // isStillRetried reports whether the runbook appears to be retrying a missing dependency: the time since the last attempt is
