@@ -21,9 +21,10 @@ func TestAShellKeepsCommandsButNoUnknownWords(t *testing.T) {
 	home := t.TempDir()
 	g.Expect(os.WriteFile(filepath.Join(home, "rc"), []byte(fakeRecorder+bashrc), 0o600)).To(Succeed())
 	unknown := []string{"Straypw-444", "  Stray horse battery", "true;Straypw", "$Straypw", "Straypw4==", "'Straypw'", "Straypw*", "true|Straypw", "(Straypw)"}
+	unknown = append(unknown, "$Stray horse", "Stray=1 $horse", "Stray true")
 	commands := []string{
 		"true", "E=echo", `"$E" a`, `\ls|cat`, "(cd /; true)", "f() { true; }", "f", "for i in 1; do true; done",
-		"/bin/true", "~/rc", "$(echo true) a", "[ -e rc ]", "true | gerp", "history",
+		"/bin/true", "~/rc", "$(echo true) a", "[ -e rc ]", "true | gerp", "dataDir=/a; echo $dataDir", "$SUDO ls rc", "history",
 	}
 
 	shell := osexec.CommandContext(t.Context(), "bash", "--noediting", "--rcfile", "rc", "-i")
