@@ -39,6 +39,8 @@ type Container struct {
 	// Networks must exist before the container is created, because the user's files refer to them without creating them.
 	Networks []string
 	Images   []string // the images of all containers that are needed to start it
+	// ScriptNetworks are the external networks of the Compose project that the user's start command creates.
+	ScriptNetworks []string
 	// Siblings has the names of the other containers that the drill starts for its Compose project.
 	Siblings []string
 	// DataMount is the host's directory that is mounted at or above etcd's data directory, if the image configures etcd.

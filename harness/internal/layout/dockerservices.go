@@ -60,6 +60,7 @@ func (d *inDocker) planServices() error {
 	networks := "" // commands that create the networks, because the user's script that normally does so is bypassed
 	for _, name := range d.External {
 		if !slices.Contains(c.Networks, name) {
+			c.ScriptNetworks = append(c.ScriptNetworks, name)
 			networks += "docker network create " + quoted(name) + "; "
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -29,6 +30,8 @@ const (
 	setupTime = 30 * time.Second
 	// maxSetupExits is how many temporary etcds an entrypoint may start. More are a crash loop.
 	maxSetupExits = 3
+	// firstStartLabel marks the networks that exist only for the start on an empty volume.
+	firstStartLabel = "firedrill.first-start"
 )
 
 // RunEntrypoints implements site.Installer. Many images create users only if their volume is empty.
@@ -79,12 +82,22 @@ func (p *Provider) startEmpty(ctx context.Context, h harness.Host, start func(co
 	if c.Siblings == nil {
 		err = p.startWithStubs(ctx, h.Name(), start)
 	} else if err = supervisor.Override(ctx, h, m.Birth); err == nil {
-		err = runBash(ctx, h, c.ComposeCommand+" up -d "+words.Quote(c.Compose.Service))
+		err = runBash(ctx, h, startAloneScript(c))
 	}
 	if err != nil {
 		return err
 	}
 	return p.awaitEntrypoint(ctx, h)
+}
+
+// startAloneScript returns a script that starts only etcd's service. It goes on if a network exists already.
+func startAloneScript(c *layout.Container) string {
+	var lines []string
+	for _, name := range c.ScriptNetworks {
+		lines = append(lines, fmt.Sprintf("%s network create --label %s %s", dockerProgram, firstStartLabel, words.Quote(name)))
+	}
+	lines = append(lines, c.ComposeCommand+" up -d "+words.Quote(c.Compose.Service))
+	return strings.Join(lines, "\n")
 }
 
 // awaitEntrypoint waits until etcd serves requests, and nothing else happens in its container.
@@ -168,7 +181,7 @@ func (p *Provider) collectFirstStart(ctx context.Context) (*site.FirstStart, err
 }
 
 // undoFirstStart stops a host's etcd and removes its data. The entrypoint's other files stay. If the user's start command has
-// not succeeded yet, the containers are removed too, so that the next start runs that command.
+// not succeeded yet, the containers and temporary networks are removed too, so that the next start runs that command.
 func (p *Provider) undoFirstStart(ctx context.Context, h harness.Host, failed bool) error {
 	if err := supervisor.Stop(ctx, h); err != nil {
 		return err
@@ -176,7 +189,9 @@ func (p *Provider) undoFirstStart(ctx context.Context, h harness.Host, failed bo
 	m := p.layoutOf(h.Name())
 	script := fmt.Sprintf("rm -f %s/member/snap/* %s/*.{wal,tmp}", words.Quote(m.DataDir), words.Quote(m.LogDir()))
 	if failed || m.Container.Siblings != nil {
-		script = fmt.Sprintf("%[1]s ps --all --quiet | xargs -r %[1]s rm --force; %s", dockerProgram, script)
+		containers := fmt.Sprintf("%[1]s ps --all --quiet | xargs -r %[1]s rm --force", dockerProgram)
+		networks := fmt.Sprintf("%[1]s network ls --quiet --filter label=%[2]s | xargs -r %[1]s network rm", dockerProgram, firstStartLabel)
+		script = containers + "; " + networks + "; " + script
 	}
 	if err := runBash(ctx, h, script); err != nil {
 		return fmt.Errorf("remove the data of the first start: %w", err)
