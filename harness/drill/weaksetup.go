@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 	"github.com/etcd-firedrill/firedrill/harness/trial"
 )
 
@@ -27,10 +28,16 @@ func (d *drill) allowForManualStart(ev *harness.Evidence) {
 
 // whyNoReboot returns why a post-recovery test might fail after any recovery, or "".
 func whyNoReboot(spec harness.TrialSpec, ev *harness.Evidence) string {
-	if spec == (trial.RestartEveryHost{}).Spec() && hasOldProblem(ev, harness.ProblemVolatile) {
+	if spec == (trial.RestartEveryHost{}).Spec() && wasAlwaysVolatile(ev) {
 		return "etcd's data was not on a persistent disk even before the disaster"
 	}
 	return ""
+}
+
+// wasAlwaysVolatile reports whether a reboot would have lost a host's data even before the disaster.
+func wasAlwaysVolatile(ev *harness.Evidence) bool {
+	inPod := func(h harness.SiteHost) bool { return staticpod.LosesData(h.Problem) && ev.Settings.HadProblem(h) }
+	return hasOldProblem(ev, harness.ProblemVolatile) || slices.ContainsFunc(ev.Site, inPod)
 }
 
 // hasOldProblem reports whether a host still has a problem of this kind from before the disaster.

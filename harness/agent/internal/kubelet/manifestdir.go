@@ -212,13 +212,13 @@ func probeFlaw(to url.URL, config *etcdconfig.Config) string {
 func volumeFlaw(p staticpod.Pod, noun, inside string, data bool) string {
 	switch onHost, mount := p.OnHost(inside); {
 	case mount == nil && data:
-		return fmt.Sprintf("has no volume for %s %s, so etcd starts without data and loses new data when its container restarts", noun, inside)
+		return fmt.Sprintf("has no volume for %s %s, so etcd %s", noun, inside, staticpod.WithoutVolume)
 	case mount == nil && inside != "":
 		return fmt.Sprintf("has no volume for %s %s, so etcd cannot read it", noun, inside)
 	case data && mount.ReadOnly:
 		return fmt.Sprintf("mounts %s %s read-only, so etcd cannot start under a kubelet", noun, inside)
 	case data && lifecycle.IsVolatile(lifecycle.Resolve(onHost)):
-		return fmt.Sprintf("has %s %s in a directory that a reboot empties: %s", noun, inside, lifecycle.Resolve(onHost))
+		return fmt.Sprintf("has %s %s %s: %s", noun, inside, staticpod.InVolatileDir, lifecycle.Resolve(onHost))
 	}
 	return ""
 }
