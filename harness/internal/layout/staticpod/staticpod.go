@@ -37,7 +37,7 @@ type Pod struct {
 	Dir       string   // its working directory
 	Mounts    []Mount
 	Probes    []url.URL // the HTTP liveness and startup probes; an empty host means the Pod's address
-	Flaws []string    // why the Pod would fail under a real kubelet, such as "lacks hostNetwork: true, …", or ""
+	Flaws     []string  // why the Pod would fail under a real kubelet, such as "lacks hostNetwork: true, …"
 }
 
 // Mount is a directory of the host that the container sees.
