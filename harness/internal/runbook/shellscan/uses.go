@@ -27,7 +27,7 @@ func UseOf(name, script string) (use Use) {
 		inQuotedScript := expansionsOf(name, strings.Join(c.Args, " ")) // as that of a trap
 		isShown := c.Output == Shown && c.Function == ""                // a caller may capture the output of a function
 		isMessage := c.Is(Prints) && isShown && !slices.Contains(c.Args, "-v")
-		setsDefault := c.Program == ":" || (c.Is(Assigns) && slices.Equal(c.Sets, []string{name}))
+		setsDefault := (c.Program == ":" && !isDefaultOfAnother(name, c.Text)) || (c.Is(Assigns) && slices.Equal(c.Sets, []string{name}))
 		switch {
 		case inOwnShell+inQuotedScript == 0, isMessage, setsDefault:
 		case c.Is(Tests), c.Program == "case":
@@ -41,6 +41,25 @@ func UseOf(name, script string) (use Use) {
 		return Passed
 	}
 	return use
+}
+
+// isDefaultOfAnother reports whether a command may assign a variable's value to another variable, as in ${OTHER:=$NAME}.
+func isDefaultOfAnother(name, command string) bool {
+	file, err := Parse("", command)
+	if err != nil {
+		return false
+	}
+	for node := range syntax.Preorder(file) {
+		p, ok := node.(*syntax.ParamExp)
+		if !ok || p.Param == nil || p.Exp == nil {
+			continue
+		}
+		assigns := p.Exp.Op == syntax.AssignUnset || p.Exp.Op == syntax.AssignUnsetOrNull
+		if assigns && p.Param.Value != name && expansionsOf(name, source{text: command}.of(p)) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func expansionsOf(name, text string) (count int) {

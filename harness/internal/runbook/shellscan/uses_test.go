@@ -14,6 +14,9 @@ func TestUseOfAVariable(t *testing.T) {
 		`[ $V ] && restore <$V`:                Passed,
 		`[ $V ] && ssh $V 'restore a'`:         Passed,
 		`[ $V ] && trap 'fetch $V' EXIT`:       Passed,
+		`: "${SRC:=$V}"`:                       Passed,
+		`: ${SRC=s3://$V/a}`:                   Passed,
+		`: "${V:=$A}" "${B:=b}"`:               Unused,
 		`[ $V ] && url=$V`:                     Passed,
 	} {
 		if got := UseOf("V", script); got != want {
