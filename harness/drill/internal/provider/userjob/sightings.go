@@ -16,7 +16,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // maxSightings limits the reports of missing dependencies of one kind, because a job may fail to find thousands of files.
@@ -46,9 +48,21 @@ func (r reportsOf) Do(_ context.Context, c bastion.Call, _ harness.Streams) (int
 		missing := harness.Lack{Kind: harness.LacksNetwork, Name: report.Title, Host: r.host}
 		r.to.mu.Lock()
 		defer r.to.mu.Unlock()
-		r.to.seen = append(r.to.seen, harness.Sighting{Missing: missing, Program: report.Key, Args: report.Command})
+		r.to.seen = append(r.to.seen, harness.Sighting{Missing: missing, Program: report.Key, Args: withoutURLPaths(report.Key, report.Command)})
 	}
 	return 0, nil
+}
+
+// webURL matches a URL, and captures the part before its path and its query.
+var webURL = lazyregexp.New(`(https?://(?:[^\s/?]*:[^\s@]*@)?[^\s/?]*)\S*`)
+
+// withoutURLPaths cuts each URL in a program's arguments after its host, because the rest may be the secret of a webhook. A
+// health check stays whole, since only its path identifies it.
+func withoutURLPaths(program, args string) string {
+	if shellscan.Lookup(append([]string{path.Base(program)}, strings.Fields(args)...)).Is(shellscan.TestsHealth) {
+		return args
+	}
+	return webURL.ReplaceAllString(args, "$1")
 }
 
 func (u *unreached) all() []harness.Sighting {

@@ -127,6 +127,8 @@ func TestATraceOmitsLiteralsThatExplainNothing(t *testing.T) {
 	run, status := trace(t, "cron", `export A=sesame; declare -x B=sesame; readonly C=sesame; D="sesame$A"; E=$(echo sesame); F=(sesame)
 notify() { etcdctl "$1"; }
 notify https://hook/sesame; G=sesame etcdctl "${H:-sesame}"; [[ $A == sesame ]]; for i in sesame; do :; done
+etcdctl https://hook/sesame/bad || true
+notify https://hook/sesame/bad || true
 etcdctl bad <<END
 sesame
 END`)

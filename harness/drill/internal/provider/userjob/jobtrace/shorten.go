@@ -30,7 +30,7 @@ func withoutRepeats(all []harness.TracedCommand) (kept []harness.TracedCommand) 
 // dropLiterals removes here-documents, and the literal arguments and values of the commands that cannot be at fault. A job's files
 // may have secrets that masking would not recognize, such as the URL of a webhook.
 func dropLiterals(all []harness.TracedCommand) {
-	suspects := slices.DeleteFunc(slices.Clone(all), func(c harness.TracedCommand) bool { return !c.Failed && !traced.Removes(c.Text) })
+	suspects := suspectsIn(all)
 	for i, c := range all {
 		isSuspect := slices.ContainsFunc(suspects, func(s harness.TracedCommand) bool {
 			return s.Text == c.Text || (c.Function && location.Parse(s.Place).IsWithin(c.Place))
@@ -43,6 +43,25 @@ func dropLiterals(all []harness.TracedCommand) {
 			all[i].Text = head
 		}
 	}
+}
+
+// suspectsIn returns the commands that the evaluation needs in full: the one at fault, the removals, and the failed questions
+// whose outline would look like an error.
+func suspectsIn(script traced.Script) (suspects []harness.TracedCommand) {
+	if fault, ok := script.Fault(false); ok {
+		suspects = append(suspects, fault.Command)
+	}
+	for _, c := range script {
+		asksByArguments := c.Failed && answers(c.Text) && !answers(outline(c.Text))
+		if asksByArguments || traced.Removes(c.Text) {
+			suspects = append(suspects, c)
+		}
+	}
+	return suspects
+}
+
+func answers(command string) bool {
+	return slices.ContainsFunc(shellscan.Calls(command), shellscan.Call.Answers)
 }
 
 // outline returns a command with only its programs, their subcommands, and the names of its variables.
