@@ -166,13 +166,14 @@ func (j *Job) judgeMissedBackup(ctx context.Context, h *history, a attempt, s sc
 	return f, j.locatePruning(ctx, h, s, f)
 }
 
-// failureAmongOldBackups returns a failure with the run's timing and last output, which the check needs to rule out an
-// overloaded machine or a full disk. It prefers a host on which the job exited with an error.
+// failureAmongOldBackups returns a failure with the run's timing, last output and disk state, which the check needs to rule out
+// an overloaded machine or a full disk. It prefers a host on which the job exited with an error.
 func (a attempt) failureAmongOldBackups(problem string) *harness.JobFailure {
 	failed := slices.IndexFunc(a.results, func(r result) bool { return r.code != 0 })
 	r := a.results[max(failed, 0)]
 	return &harness.JobFailure{
 		Host: r.host, AmongOldBackups: true, Problem: problem, Begun: a.begun, Took: a.took, ExitCode: r.code, Output: r.message,
+		DiskFull: a.failure != nil && a.failure.DiskFull,
 	}
 }
 

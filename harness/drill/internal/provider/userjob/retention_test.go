@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 func TestPruningByNameIsToldFromThinningOnEveryDay(t *testing.T) {
@@ -30,6 +32,15 @@ func TestPruningByNameIsToldFromThinningOnEveryDay(t *testing.T) {
 		slices.SortFunc(ages, func(a, b int) int { return strings.Compare(names[b], names[a]) })
 		if keepsNew := slices.Contains(ages[:30], 0); keepsNew && !prunesByName(ages[:30], ages[30:], nameOf) {
 			t.Errorf("%s, a job that keeps the last 30 names: got no pruning by name, want it", names[0])
+		}
+	}
+}
+
+func TestAFailureAmongOldBackupsKeepsAFullDisk(t *testing.T) {
+	for failure, want := range map[*harness.JobFailure]bool{nil: false, {}: false, {DiskFull: true}: true} {
+		a := attempt{results: []result{{host: "m1", code: 1}}, failure: failure}
+		if got := a.failureAmongOldBackups("fails").DiskFull; got != want {
+			t.Errorf("%+v: got %v, want %v", failure, got, want)
 		}
 	}
 }
