@@ -60,6 +60,8 @@ func Missed(script traced.Script, c harness.TracedCommand, s harness.Sighting) b
 var (
 	// toolError matches the usual form of a program's error message, as opposed to a runbook's own message.
 	toolError = lazyregexp.New(`^(([a-z/][\w./-]*|[\w.]*Error): |Job for |Failed to )`)
+	// errorLabel matches a prefix that a runbook's messages share with the errors of many programs.
+	errorLabel = lazyregexp.New(`(?i)^(error|fatal):? *$`)
 	// followUpError matches the errors of programs that fail when the program that feeds them has failed.
 	followUpError = lazyregexp.New(`^(scp|rsync|curl|jq|tar|gzip): `)
 )
@@ -98,7 +100,8 @@ func isOwnMessage(line string, calls []shellscan.Call) bool {
 		if variable := strings.IndexAny(message, "$`%\\"); variable >= 0 {
 			message = message[:variable]
 		}
-		return c.Is(shellscan.Prints) && message != "" && strings.HasPrefix(line, message)
+		isDistinctive := message != "" && !errorLabel.MatchString(message)
+		return c.Is(shellscan.Prints) && isDistinctive && strings.HasPrefix(line, message)
 	})
 }
 

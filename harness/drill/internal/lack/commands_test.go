@@ -48,6 +48,7 @@ func TestALackExplainsAScriptUnlessALaterErrorFollows(t *testing.T) {
 		"another command may fail":      {aws, "mkdir a || true; aws s3 ls", "", true},
 		"a message may fail":            {aws, "echo aws || true; aws s3 ls", "", true},
 		"a later error":                 {aws, "aws s3 ls; mv a b", mistake, false},
+		"an error with the same label":  {aws, `aws s3 ls || echo "Error: $?"; etcdutl snapshot restore --bad`, "Error: 127\nError: unknown flag", false},
 		"the last error names it":       {aws, "./fetch", mistake + "fetch: aws failed", true},
 		"an error of the pipe's reader": {aws, "./fetch", "gzip: unexpected end of file", true},
 		"an error of apt":               {missing(harness.LacksNetwork, Repository), "./fetch", mistake + "E: Unable to locate package awscli", true},

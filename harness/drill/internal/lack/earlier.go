@@ -105,7 +105,8 @@ func restoreFailedBefore(ev *harness.Evidence, moment time.Duration) bool {
 		restoredLater[step.Host] = true
 
 		refused := step.Outcome == harness.StepFailed && strings.Contains(step.Output.Stdout+step.Output.Stderr, "Error: ")
-		if refused && step.At+step.Took < moment && !derived.HandlesFailure(ev, step) {
+		mayBeHandled := step.Tolerated || derived.HandlesFailure(ev, step) // the next line may read PIPESTATUS
+		if refused && step.At+step.Took < moment && !mayBeHandled {
 			return true
 		}
 	}

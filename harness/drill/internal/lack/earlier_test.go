@@ -174,6 +174,7 @@ func TestOnlyALastRestoreThatEtcdRefusedDecidesTheData(t *testing.T) {
 			ev.Calls = append(ev.Calls, harness.StepCall{Step: 2, Host: "m1", Subcommand: "snapshot restore"})
 		}, false},
 		"its failure was ignored": {func(ev *harness.Evidence) { ev.Steps[0].Outcome = harness.StepIgnored }, false},
+		"it failed in a pipeline": {func(ev *harness.Evidence) { ev.Steps[0].Tolerated = true }, false},
 		"it was killed":           {func(ev *harness.Evidence) { ev.Steps[0].Output.Stderr = "Killed" }, false},
 	} {
 		ev := lateLack()

@@ -42,7 +42,7 @@ func OfJob(job harness.BackupJobRecord) (doubt, offPath string) {
 	switch notAFile := cmp.Or(trace.NotAFile, usedAsFile(trace.Created, trace.Output)); {
 	case notAFile != "":
 		return "the drill has created " + notAFile + " as a directory: if it is a file on your nodes, copy it into the cluster's directory", ""
-	case trace.TestsMount, notMounted.MatchString(trace.Output), slices.ContainsFunc(failed, testsMount):
+	case trace.TestsMount, notMounted.MatchString(trace.Output), slices.ContainsFunc(failed, testsMount), lineMissedMount(trace):
 		return "the drill's hosts lack your mounts", ""
 	case f.ExitCode != 0 && inaccessible.MatchString(f.Output):
 		return "the job may depend on a file or a file owner that your nodes have, but the cluster's directory lacks", ""
@@ -53,6 +53,13 @@ func OfJob(job harness.BackupJobRecord) (doubt, offPath string) {
 }
 
 func testsMount(c shellscan.Call) bool { return c.Program == "mountpoint" || c.Program == "findmnt" }
+
+// lineMissedMount reports whether a test for a mount failed on the line of the command at fault.
+func lineMissedMount(trace *harness.JobTrace) bool {
+	return slices.ContainsFunc(trace.Commands, func(c harness.TracedCommand) bool {
+		return c.Failed && c.Place == trace.Line.Place && slices.ContainsFunc(shellscan.Calls(c.Text), testsMount)
+	})
+}
 
 // usedAsFile returns the first of these directories for which a job's output has the message of EISDIR, or "".
 func usedAsFile(dirs []string, output string) string {

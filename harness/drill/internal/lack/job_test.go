@@ -77,3 +77,18 @@ func TestAJobIsNotDoubtedForATestOrAFileThatDidNotEndIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobIsDoubtedForAMountThatItsFailedLineMissed(t *testing.T) {
+	mount := harness.TracedCommand{Place: "job:3", Text: "mount /backup", Output: "can't find in /etc/fstab", Failed: true}
+	for test, want := range map[harness.TracedCommand]bool{
+		{Place: "job:3", Text: "mountpoint", Failed: true}: true,
+		{Place: "job:2", Text: "mountpoint", Failed: true}: false,
+		{Place: "job:3", Text: "mountpoint"}:               false,
+	} {
+		trace := &harness.JobTrace{Commands: []harness.TracedCommand{test, mount}, Line: mount}
+		doubt, _ := OfJob(harness.BackupJobRecord{Trace: trace, Failure: &harness.JobFailure{ExitCode: 1, Command: mount.Text}})
+		if got := strings.Contains(doubt, "your mounts"); got != want {
+			t.Errorf("%+v: got %v, want %v", test, got, want)
+		}
+	}
+}
