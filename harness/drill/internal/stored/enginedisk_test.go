@@ -24,3 +24,11 @@ func TestAFullEngineDiskExcusesOnlyAFailedRunbookThatDidNoHarm(t *testing.T) {
 		}
 	}
 }
+
+func TestAFullEngineDiskLeavesAHeldFindingAlone(t *testing.T) {
+	ev := &harness.Evidence{EngineDiskFull: true, Procedure: harness.ProcedureRecord{Failed: "line 3"}}
+	findings := excuseEngineDisk(ev, []harness.Finding{{Check: "service-restored", Kind: harness.Promise, Verdict: harness.Held}})
+	if got := findings[len(findings)-1]; got.Verdict != harness.Held {
+		t.Errorf("got %+v, want it held", got)
+	}
+}

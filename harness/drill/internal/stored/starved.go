@@ -104,7 +104,8 @@ func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 
 		isManual := step.By != ""
 		isFinalFailure := !succeeded[c]
-		if !isManual || !isFinalFailure {
+		isToleratedRead := step.Tolerated && step.Looks
+		if !isManual || !isFinalFailure || isToleratedRead {
 			continue
 		}
 		if !mayHaveTimedOut(step) || lackedQuorum(ev, step.At) || askedOnlyLostMembers(ev, step) {

@@ -147,6 +147,12 @@ func TestAStarvedRecoveryThatStopsDoesNotHold(t *testing.T) {
 func TestARunbookThatGoesOnAfterAStarvedCommandIsNotBlamed(t *testing.T) {
 	repeated := failedWith(deadline, stalled(50, 60))
 	repeated.Steps = append(repeated.Steps, harness.StepRecord{Number: 3, By: "r.sh", Command: repeated.Steps[0].Command, At: 61 * time.Second})
+	tolerated := func(looks bool) *harness.Evidence {
+		ev := failedWith(deadline, stalled(50, 60))
+		ev.Steps[0].Tolerated = true
+		ev.Steps[0].Looks = looks
+		return ev
+	}
 	withoutQuorum, restarted := failedWith(deadline, stalled(50, 60)), failedWith(deadline, stalled(50, 60))
 	withoutQuorum.Marks[harness.QuorumLost] = 0
 	restarted.Marks[harness.QuorumLost] = 0
@@ -156,6 +162,8 @@ func TestARunbookThatGoesOnAfterAStarvedCommandIsNotBlamed(t *testing.T) {
 		members, want harness.Verdict
 	}{
 		"a starved timeout":           {failedWith(deadline, stalled(50, 60)), harness.Violated, harness.Inconclusive},
+		"one in a tolerated read":     {tolerated(true), harness.Violated, harness.Violated},
+		"one in a tolerated change":   {tolerated(false), harness.Violated, harness.Inconclusive},
 		"one without a quorum":        {withoutQuorum, harness.Violated, harness.Violated},
 		"one after etcd's restart":    {restarted, harness.Violated, harness.Inconclusive},
 		"one that did no harm":        {failedWith(deadline, stalled(50, 60)), harness.Held, harness.Held},
