@@ -43,10 +43,17 @@ func TestRealHostsDriftAndAreUpdated(t *testing.T) {
 		}
 		wantClusterDiff(t, exitHeld, "--update --prefer nodes", `UPDATED`)
 		wantClusterDiff(t, exitHeld, "", `\Anotes:\n.*timer is disabled\n\nUNCHANGED  ./cluster matches its nodes\n\z`)
+		wantStatus(t, `(?m)^passed .* cluster diff: .*etcd-backup.timer is disabled`)
 	})
 	if isUpdated {
 		t.Chdir(dir)
 		wantOutput(t, `(?m)^HELD `, []string{"test", "--victim", "db-2", "--replacement", "prepared"})
+		output := wantStatus(t, `(?m)^passed .*  data-lost`)
+		for _, row := range regexp.MustCompile(`.*  data-lost.*`).FindAllString(output, -1) {
+			if !strings.HasPrefix(row, "passed ") {
+				t.Errorf("got the row %q, want passed", row)
+			}
+		}
 	}
 }
 
@@ -127,6 +134,16 @@ func wantClusterDiff(t *testing.T, code int, args string, patterns ...string) st
 		if !regexp.MustCompile(pattern).Match(output) {
 			t.Errorf("cluster diff %s did not print %s", args, pattern)
 		}
+	}
+	return string(output)
+}
+
+// wantStatus runs `firedrill status`, and returns its output.
+func wantStatus(t *testing.T, pattern string) string {
+	t.Helper()
+	output, _ := exec.Command("firedrill", "status").CombinedOutput() // not all planned drills have run
+	if !regexp.MustCompile(pattern).Match(output) {
+		t.Errorf("status did not print %s:\n%s", pattern, output)
 	}
 	return string(output)
 }

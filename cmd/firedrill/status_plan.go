@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -23,9 +24,13 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		return nil, err
 	}
 
-	p := &status.Plan{Path: file, Cluster: plan.Top.Value("cluster"), Backups: plan.Top.Value(planfile.Backups), WithoutRunbook: names(a.disasters)}
+	p := &status.Plan{Path: file, Cluster: plan.Top.Value("cluster"), WithoutRunbook: names(a.disasters)}
+	p.Backups = snapshot.Redacted(plan.Top.Value(planfile.Backups)) // as a rehearsal stores it
 	p.HasNodes = !slices.Contains(builtInClusters, p.Cluster) && !planfile.IsSampleBackup(p.Backups)
 	if err := setLimits(p, plan); err != nil {
+		return nil, err
+	}
+	if err := a.forParsing().setRehearsalLimits(p, plan); err != nil {
 		return nil, err
 	}
 
@@ -80,6 +85,18 @@ func setLimits(p *status.Plan, plan planfile.Plan) error {
 		parse(ofRehearsal, "max-age", &p.MaxAge),
 		parse(ofRehearsal, "max-restore-time", &p.MaxRestoreTime),
 	)
+}
+
+// setRehearsalLimits sets the limits that `firedrill rehearse` would store without any flag.
+func (a *app) setRehearsalLimits(p *status.Plan, plan planfile.Plan) error {
+	var o rehearseOptions
+	if err := a.applyPlan(a.rehearseCommand(&o), plan.Rehearse); err != nil {
+		return err
+	}
+	o.options.MaxAge = p.MaxAge
+	o.options.RTO = p.MaxRestoreTime
+	p.RehearsalLimits = *o.options.Limits()
+	return nil
 }
 
 // addPlannedDrills adds the drills that test would run for a disaster. Unlike expand, it neither parses the runbook nor asks what

@@ -13,11 +13,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -127,6 +129,9 @@ func TestStatusOfTheOtherChecks(t *testing.T) {
 	s.call("status", exitHeld, "never run cluster diff")
 	saveDiff("cluster", clusterdiff.Unchanged)
 	s.call("status", exitHeld, "passed 2d ago cluster diff")
+	notes := []clusterdiff.Finding{{Text: "another note"}, {Host: "m1", Text: "the backup job etcd-backup.timer is disabled"}}
+	s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: clusterdiff.Unchanged, Notes: notes, Checksum: checksum}))
+	s.call("status", exitHeld, "no difference; m1: the backup job etcd-backup.timer is disabled, another note")
 	checksum = "of other files"
 	saveDiff("cluster", clusterdiff.Unchanged)
 	s.call("status", exitHeld, "changed since 2d ago cluster diff", "not checked: rehearsal, cluster diff")
@@ -243,6 +248,80 @@ func TestStatusComparesTheRestoreTimeWithThePlan(t *testing.T) {
 	s.call("status held.json --json", exitInconclusive, `"restore time","state":"changed since"`, "another runbook")
 	s.edit("[1MiB]", "[4GiB]")
 	s.call("status held.json --json", exitInconclusive, `"changes":["size"]`)
+
+	storeEarlierFailure := func() {
+		measurement.Started = measurement.Started.Add(-time.Hour)
+		measurement.Targets[0].Verdict = harness.Violated
+		text, err := json.Marshal(measurement)
+		s.must(err)
+		writeInput(t, "violated.json", string(text))
+	}
+	storeEarlierFailure()
+	s.call("status violated.json held.json --json", exitInconclusive, `"changes":["size"]`)
+	measurement.Sweep.Sizes = []policy.Size{4 << 30}
+	storeEarlierFailure()
+	s.call("status violated.json held.json", exitViolated, "restore time failed")
+
 	s.edit("rto: 5m", "rto: 1s")
 	s.call("status held.json --json", exitViolated, "the RTO is 1 s")
+}
+
+func TestStatusKeepsAFailedRehearsal(t *testing.T) {
+	s := newStatusApp(t)
+	s.edit("backups: sample-backup.db", "rehearse: {min-keys: 100}\nbackups: 'rclone::sftp,host=backup.invalid:/srv/x.db'")
+	s.call("test", exitHeld)
+	keys := int64(50)
+	s.rehearse = func(_ context.Context, _ harness.Runtime, o rehearse.Options) (reports.Rehearsal, error) {
+		verdict := harness.Held
+		if keys < o.MinKeys {
+			verdict = harness.Violated
+		}
+		return reports.Rehearsal{
+			Schema: 1, Kind: reports.RehearsalKind, ID: s.nextID(), Started: time.Now(), Verdict: verdict, Limits: o.Limits(),
+			Source:   reports.RehearsedSource{Location: "rclone::sftp:/srv/x.db"},
+			Findings: []harness.Finding{{Check: "enough-keys", Kind: harness.Promise, Verdict: verdict}},
+		}, nil
+	}
+	s.call("rehearse", exitViolated)
+	s.call("status", exitViolated, "rehearsal: enough-keys")
+	s.call("rehearse --min-keys 1", exitHeld)
+	s.call("status", exitViolated, "easier limit")
+	s.call("report record firedrill-runs", exitHeld, "<td>open</td>")
+
+	s.edit("min-keys: 100", "min-keys: 10")
+	s.call("status", exitHeld)
+	s.edit("min-keys: 10", "min-keys: 100")
+	keys = 100
+	s.call("rehearse", exitHeld)
+	s.call("rehearse --min-keys 1", exitHeld)
+	s.call("status", exitHeld)
+	s.expectRecord("Open 0")
+}
+
+func TestStatusOfANewerDrillWithoutAResult(t *testing.T) {
+	s := newStatusApp(t)
+	s.call("test", exitHeld)
+	id := s.nextID()
+	dir := filepath.Join(defaultRunsDir, s.now.Format(batch.StampLayout)+"-data-lost-"+id)
+	writeInput(t, dir+"/timeline.jsonl", "")
+	s.call("status", exitHeld, "unfinished: "+dir)
+	writeInput(t, dir+"/evidence.json", "{")
+	s.call("status", exitInconclusive, "data-lost: a newer run is unreadable", "next: firedrill test data-lost")
+	s.call("test data-lost", exitHeld)
+	s.call("status", exitHeld, "unreadable: "+dir)
+}
+
+func TestRecordKeepsADeletedFailureOpenUntilItIsRepeated(t *testing.T) {
+	s := newStatusApp(t)
+	s.must(os.RemoveAll(s.failRestore()))
+	writeInput(t, "runbooks/restore.sh", restoreScript)
+	s.must(os.Rename(planfile.Name, "other.yaml"))
+	repeat := func(want string, change func(*reports.Report)) {
+		s.change = change
+		s.call("test data-lost --plan other.yaml", exitHeld)
+		s.expectRecord(want)
+	}
+	repeat("Open 1", func(r *reports.Report) { r.Cluster = "staging" })
+	repeat("Open 1", func(r *reports.Report) { r.Inputs = &harness.Inputs{Runbook: "other.sh"} })
+	repeat("Open 0", func(*reports.Report) {})
 }

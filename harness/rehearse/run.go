@@ -72,7 +72,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 	r.report = reports.Rehearsal{
 		Schema: reports.RehearsalSchemaVersion, Kind: reports.RehearsalKind, ID: fmt.Sprintf("%08x", rand.Uint32()), Started: r.start, Firedrill: o.Version,
 		Runtime: rt.Name(), Members: len(p.hosts), Source: reports.RehearsedSource{Location: snapshot.Redacted(o.Snapshot)}, Hosts: []reports.RehearsedHost{},
-		Limits: o.limits(),
+		Limits: o.Limits(),
 	}
 	r.seen.evidence = harness.Evidence{
 		Hosts: p.hosts, BornHosts: p.hosts, ElectionTimeout: harness.ElectionTimeoutOf(p.args),

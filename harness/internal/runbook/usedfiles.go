@@ -32,7 +32,8 @@ var (
 func (r *Runbook) usedFiles() (map[string]bool, error) {
 	o := r.Options
 	options := slices.Concat(o.Args, o.Env, o.Input, slices.Collect(maps.Values(o.Set)))
-	texts := []string{r.Source, strings.Join(options, "\n")}
+	_, isPage := r.Kind.(*Page)
+	texts := []string{searchedPart(r.Source, isPage), strings.Join(options, "\n")}
 	used := map[string]bool{}
 
 	for len(texts) > 0 {
@@ -54,7 +55,7 @@ func (r *Runbook) usedFiles() (map[string]bool, error) {
 					return nil, err
 				}
 				if !bytes.Contains(content, []byte{0}) { // a binary file has arbitrary words
-					texts = append(texts, string(content))
+					texts = append(texts, searchedPart(string(content), false))
 				}
 			}
 		}
@@ -70,16 +71,19 @@ type mentions struct {
 	patterns map[string]bool
 }
 
-func mentionsIn(texts []string) mentions {
-	var code strings.Builder
-	for _, text := range texts {
-		if starter.IsGenerated(text) {
-			text = starterAdvice.ReplaceAllString(text, "")
-		}
-		code.WriteString(comments.ReplaceAllString(text, "") + "\n")
+// searchedPart returns a text without advice and comments. In a page, # can be root's prompt, so those lines stay.
+func searchedPart(text string, isPage bool) string {
+	if starter.IsGenerated(text) {
+		text = starterAdvice.ReplaceAllString(text, "")
 	}
+	if isPage {
+		return text
+	}
+	return comments.ReplaceAllString(text, "")
+}
 
-	m := mentions{text: code.String(), words: map[string]bool{}, modules: map[string]bool{}, patterns: map[string]bool{}}
+func mentionsIn(texts []string) mentions {
+	m := mentions{text: strings.Join(texts, "\n") + "\n", words: map[string]bool{}, modules: map[string]bool{}, patterns: map[string]bool{}}
 	unquoted := strings.NewReplacer(`"`, "", `'`, "").Replace(computedPart.ReplaceAllString(m.text, "*"))
 	for _, word := range pathWord.FindAllString(m.text+unquoted, -1) {
 		m.add(word)

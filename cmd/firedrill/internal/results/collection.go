@@ -30,6 +30,7 @@ type Collection struct {
 	Runs       []*Run // the oldest first, each only once
 	Diffs      []clusterdiff.Result
 	Unreadable []string // the paths that were skipped
+	Unfinished []string // the directories of drills that have only a timeline
 
 	files     []foundFile
 	history   []historyEntry
@@ -105,7 +106,9 @@ func (c *Collection) addPath(f foundFile, depth int) error {
 		}
 		c.history = append(c.history, entries...)
 		return err
-	case name != Timeline: // a drill with only a timeline has no result
+	case name == Timeline:
+		c.Unfinished = append(c.Unfinished, filepath.Dir(f.shown))
+	default:
 		c.files = append(c.files, f)
 	}
 	return nil

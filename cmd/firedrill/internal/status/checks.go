@@ -51,7 +51,25 @@ func describeMatch(diff clusterdiff.Result) string {
 	if len(diff.Regenerate) > 0 {
 		text += "; it asked to regenerate " + words.And(diff.Regenerate)
 	}
+	if len(diff.Notes) > 0 {
+		text += "; " + describeNotes(diff.Notes)
+	}
 	return text
+}
+
+const maxDiffNotes = 3
+
+// describeNotes lists the first notes of a cluster diff, beginning with the states of backup jobs.
+func describeNotes(notes []clusterdiff.Finding) string {
+	var jobs, others []string
+	for _, f := range notes {
+		if line := words.FirstLine(f.String()); strings.HasPrefix(f.Text, "the backup job ") {
+			jobs = append(jobs, line)
+		} else {
+			others = append(others, line)
+		}
+	}
+	return words.Few(append(jobs, others...), maxDiffNotes, len(notes))
 }
 
 func firstOf(findings []clusterdiff.Finding) string {

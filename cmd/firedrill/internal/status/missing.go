@@ -2,9 +2,11 @@ package status
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
@@ -77,4 +79,27 @@ func missingRuns(runs []*results.Run, gaps []gap) (rows []Row) {
 	}
 	slices.SortStableFunc(rows, func(a, b Row) int { return a.Time.Compare(b.Time) })
 	return rows
+}
+
+// addSkippedDrills accounts for the directories without a readable result that may hold the last run of a planned drill.
+func (s *Status) addSkippedDrills() {
+	for _, dir := range s.stored.Unfinished {
+		if slices.ContainsFunc(s.Drills, func(row Row) bool { return row.mayBeReplacedBy(dir) }) {
+			s.Unfinished = append(s.Unfinished, dir)
+		}
+	}
+	for i := range s.Drills {
+		if row := &s.Drills[i]; row.State == Passed && slices.ContainsFunc(s.Unreadable, row.mayBeReplacedBy) {
+			row.State = Inconclusive
+			row.Detail = "a newer run is unreadable"
+			row.RecoveryTime = 0
+		}
+	}
+}
+
+// mayBeReplacedBy reports whether a directory has the name of a later drill of the row's disaster.
+func (r Row) mayBeReplacedBy(dir string) bool {
+	stamp, _, isOfDisaster := strings.Cut(filepath.Base(dir), "-"+r.Disaster+"-")
+	started, err := time.ParseInLocation(batch.StampLayout, stamp, time.Local)
+	return isOfDisaster && err == nil && started.After(r.Time)
 }

@@ -7,14 +7,46 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 // restoreTimeRow shows the last sweep of the plan's cluster. Without one, it shows the time of a drill that restored a backup.
 func (s *Status) restoreTimeRow() Row {
-	row := rowOf("restore time", s.lastOrFailed(func(run *results.Run) bool {
+	isOfPlan := func(run *results.Run) bool {
 		return run.Sweep != nil && isSamePath(s.plan.Cluster, run.Sweep.Sweep.Runbook.Cluster)
-	}))
+	}
+	failed := s.last(func(run *results.Run) bool { return isOfPlan(run) && run.Verdict() == harness.Violated })
+	isSettled := func(run *results.Run) bool { return isOfPlan(run) && s.settlesSweep(run, failed) }
+	if failed != nil && !slices.ContainsFunc(s.stored.Runs, isSettled) {
+		return s.sweepRow(failed)
+	}
+	return s.sweepRow(s.last(isOfPlan))
+}
+
+// settlesSweep reports whether a sweep replaces a failed one. A pass that is not current must have repeated the failure, so that
+// an easier sweep does not hide it, and a later edit does not bring it back.
+func (s *Status) settlesSweep(run, failed *results.Run) bool {
+	if run.Verdict() != harness.Held || run.Started().Before(failed.Started()) {
+		return false
+	}
+	if s.sweepRow(run).State != Changed {
+		return true
+	}
+	avoidsRunbook := s.hasCurrentRunbook(failed.Sweep) && !s.hasCurrentRunbook(run.Sweep)
+	return !avoidsRunbook && largestSize(run.Sweep) >= largestSize(failed.Sweep)
+}
+
+func (s *Status) hasCurrentRunbook(measurement *policy.Result) bool {
+	return slices.ContainsFunc(s.Drills, func(d Row) bool { return d.RunbookSHA256 == measurement.RunbookSHA256 })
+}
+
+func largestSize(measurement *policy.Result) policy.Size {
+	return slices.Max(append([]policy.Size{0}, measurement.Sweep.Sizes...))
+}
+
+func (s *Status) sweepRow(sweep *results.Run) Row {
+	row := rowOf("restore time", sweep)
 	if row.run == nil {
 		return s.withDrillTime(row)
 	}
@@ -40,8 +72,7 @@ func (s *Status) restoreTimeRow() Row {
 func (s *Status) compareSweep(row *Row) {
 	measurement := row.run.Sweep
 	hadRTO := time.Duration(measurement.Policy.Targets.RTO) == s.plan.RTO
-	largest := slices.Max(append([]policy.Size{0}, measurement.Sweep.Sizes...))
-	isMeasured := func(d Row) bool { return d.RunbookSHA256 == measurement.RunbookSHA256 }
+	largest := largestSize(measurement)
 	switch {
 	case !hadRTO && exceeds(duration(row.RecoveryTime), s.plan.RTO):
 		row.State = Failed
@@ -53,7 +84,7 @@ func (s *Status) compareSweep(row *Row) {
 		row.State = Changed
 		row.Changes = []string{"size"}
 		row.Detail = "the plan needs " + s.plan.Size.String()
-	case !slices.ContainsFunc(s.Drills, isMeasured):
+	case !s.hasCurrentRunbook(measurement):
 		row.State = Changed
 		row.Changes = []string{"runbook"}
 		row.Detail = "another runbook"

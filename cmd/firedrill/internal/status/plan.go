@@ -33,6 +33,8 @@ type Plan struct {
 	RTO, RPO               time.Duration
 	MaxAge, MaxRestoreTime time.Duration // of a rehearsal
 	Interval               time.Duration // between backups, as the plan states it
+
+	RehearsalLimits reports.RehearsalLimits
 }
 
 // Starter is a generated runbook, with a disaster for which it can be generated again.

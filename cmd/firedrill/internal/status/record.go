@@ -86,11 +86,22 @@ func (s *Status) isUnrepeatedFailure(missing *results.Run) bool {
 	}
 	last := s.last(func(run *results.Run) bool {
 		if run.Drill != nil && missing.Drill != nil {
-			return keyOf(run.Drill) == keyOf(missing.Drill)
+			return isSameDrill(run.Drill, missing.Drill)
 		}
 		return run.Rehearsal != nil && missing.Rehearsal != nil
 	})
 	return last.Absence != ""
+}
+
+func isSameDrill(a, b *reports.Report) bool {
+	return keyOf(a) == keyOf(b) && isSamePath(a.Cluster, b.Cluster) && isSamePath(runbookOf(a), runbookOf(b))
+}
+
+func runbookOf(r *reports.Report) string {
+	if r.Inputs == nil {
+		return ""
+	}
+	return r.Inputs.Runbook
 }
 
 func (s *Status) recordRow(row Row) render.RecordRow {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -40,6 +41,7 @@ func (s *Status) rehearsalRow() Row {
 	row.RecoveryTime = r.Phases.Recovered
 	age, _ := r.Age()
 	hadAgeLimit := r.Limits != nil && r.Limits.MaxAge > 0 && duration(r.Limits.MaxAge) <= s.plan.MaxAge
+	unsettled := s.unsettledRehearsal()
 	switch {
 	case s.failedForAgeBefore(r):
 		row.State = Failed
@@ -50,10 +52,35 @@ func (s *Status) rehearsalRow() Row {
 	case exceeds(duration(row.RecoveryTime), s.plan.MaxRestoreTime):
 		row.State = Failed
 		row.Detail = fmt.Sprintf("it took %s; the limit is %s", measured(row.RecoveryTime), exactly(s.plan.MaxRestoreTime))
+	case unsettled != nil:
+		row = rowOf(row.Name, unsettled)
+		row.Detail += "; the later pass had an easier limit"
 	default:
 		row.Detail = measured(row.RecoveryTime) + " for " + r.Source.Location
 	}
 	return row
+}
+
+// unsettledRehearsal returns the last rehearsal that missed a limit which the plan still has, and which all later passes relaxed.
+func (s *Status) unsettledRehearsal() *results.Run {
+	var passes []reports.RehearsalLimits
+	for _, run := range slices.Backward(s.stored.Runs) {
+		r := run.Rehearsal
+		if r == nil || r.Limits == nil || !s.plan.hasBackupsOf(r) {
+			continue
+		}
+		if r.Verdict == harness.Held {
+			passes = append(passes, *r.Limits)
+			continue
+		}
+		for _, f := range r.Findings {
+			keepsLimit := func(l reports.RehearsalLimits) bool { return !l.Relaxes(*r.Limits, f.Check) }
+			if f.Verdict == harness.Violated && keepsLimit(s.plan.RehearsalLimits) && !slices.ContainsFunc(passes, keepsLimit) {
+				return run
+			}
+		}
+	}
+	return nil
 }
 
 // failedForAgeBefore reports whether an earlier rehearsal found the same backup too old, and today's limit does not allow its age.

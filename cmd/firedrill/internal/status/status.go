@@ -66,6 +66,7 @@ type Status struct {
 	WithoutRunbook   []string  `json:"without_runbook,omitempty"`
 	OutdatedStarters []Starter `json:"outdated_starters,omitempty"`
 	Unreadable       []string  `json:"unreadable,omitempty"` // files and directories that were skipped
+	Unfinished       []string  `json:"unfinished,omitempty"` // directories of newer drills that have only a timeline
 	Next             string    `json:"next"`
 
 	plan   *Plan
@@ -103,6 +104,7 @@ func Compute(ctx context.Context, plan *Plan, stored *results.Collection, now ti
 	for _, planned := range plan.Drills {
 		s.Drills = append(s.Drills, s.drillRow(planned, latest[keyOf(&planned)], gaps))
 	}
+	s.addSkippedDrills()
 	s.Rehearsal = s.rehearsalRow()
 	s.RestoreTime = s.restoreTimeRow()
 	s.RecoveryPoint = s.recoveryPointRow()

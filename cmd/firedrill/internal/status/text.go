@@ -63,7 +63,9 @@ func (s *Status) answer() string {
 
 func (s *Status) line(row Row, style render.Style) string {
 	text := fmt.Sprintf("%-13s %7s  %s", row.State, s.age(row), oneLine(row.Name))
-	if row.Detail != "" {
+	if row.Name == s.ClusterDiff.Name && row.State == Passed { // its notes limit the pass, so they are not cut
+		text += ": " + oneLine(row.Detail)
+	} else if row.Detail != "" {
 		width := max(cmp.Or(style.Width, render.Width), minLineWidth, len(text)+len(": 100.00 s"))
 		text = words.Clip(text+": "+oneLine(row.Detail), width)
 	}
@@ -107,6 +109,9 @@ func (s *Status) notes() (notes []note) {
 
 	if len(s.Unreadable) > 0 {
 		notes = append(notes, note{"unreadable", strings.Join(s.Unreadable, ", ")})
+	}
+	if len(s.Unfinished) > 0 {
+		notes = append(notes, note{"unfinished", strings.Join(s.Unfinished, ", ")})
 	}
 	if n := len(s.MissingRuns); n > 0 {
 		notes = append(notes, note{"missing results", words.Count(n, "run") + ", which the record lists"})

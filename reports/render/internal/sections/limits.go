@@ -88,27 +88,10 @@ func relaxesRehearsal(earlier, later reports.Rehearsal, failed harness.Finding) 
 		return false // the restore failed, so this limit was not missed
 	}
 
-	before := rehearsalLimits(earlier)
-	after := rehearsalLimits(later)
-	switch failed.Check {
-	case "snapshot-whole":
-		return after.SkipHashCheck && !before.SkipHashCheck
-	case "within-rto":
-		return isRaised(before.MaxRestoreTime, after.MaxRestoreTime)
-	case "young-enough":
-		return isRaised(before.MaxAge, after.MaxAge) || later.RepeatsOldBackup(earlier)
-	case "enough-keys":
-		return after.MinKeys < before.MinKeys
-	case "revision-reached":
-		return after.MinRevision < before.MinRevision
-	case "right-cluster":
-		return before.Member != "" && after.Member != before.Member
-	case "verified-by-program":
-		return before.Verify != "" && after.Verify != before.Verify
-	case "keys-expected":
-		return slices.ContainsFunc(before.KeyChecksums, func(sum string) bool { return !slices.Contains(after.KeyChecksums, sum) })
+	if failed.Check == "young-enough" && later.RepeatsOldBackup(earlier) {
+		return true
 	}
-	return false
+	return rehearsalLimits(later).Relaxes(rehearsalLimits(earlier), failed.Check)
 }
 
 func rehearsalLimits(r reports.Rehearsal) reports.RehearsalLimits {
