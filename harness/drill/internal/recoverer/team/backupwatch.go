@@ -33,11 +33,8 @@ type backupCopies struct {
 
 // findBackupCopies inspects the backup locations of all system containers.
 func (g *GameDay) findBackupCopies(ctx context.Context) []*backupCopies {
-	if g.plan.Layout == nil {
-		return nil
-	}
 	var all []*backupCopies
-	for _, location := range g.plan.Layout.BackupLocations() {
+	for _, location := range g.seat.backupLocations() {
 		all = append(all, &backupCopies{location: location})
 		if harness.InS3(location) {
 			continue

@@ -147,3 +147,5 @@ func (w *atWorkstation) guide() guide {
 	g.etcdctl = strings.Split(line, "\n")
 	return g
 }
+
+func (w *atWorkstation) backupLocations() []string { return w.layout.BackupLocations() }

@@ -23,6 +23,8 @@ type seat interface {
 	admit(c bastion.Call) error
 	// equipNewHost is called after the team has ordered a host.
 	equipNewHost(ctx context.Context) error
+	// backupLocations returns the directories and buckets in which the team finds backups on the hosts.
+	backupLocations() []string
 	// guide returns the instructions for players.
 	guide() guide
 	// kit returns the settings for a player's shell.
@@ -54,6 +56,7 @@ func (d atDesk) prepare(ctx context.Context) error        { return d.recovery.Pr
 func (atDesk) needsPreparing(bastion.Call) bool           { return false }
 func (atDesk) admit(bastion.Call) error                   { return nil }
 func (atDesk) equipNewHost(context.Context) error         { return nil }
+func (atDesk) backupLocations() []string                  { return nil }
 func (atDesk) close(context.Context) error                { return nil }
 
 func (atDesk) kit(ctx context.Context, api manual.HostAPI, by string) (operator.Kit, error) {
