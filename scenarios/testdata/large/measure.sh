@@ -85,6 +85,7 @@ sweep() {
         | "unreliable-runs \(map(select(.unfit)) | length)",
           "backup-s \(median(.phases_ms | .snapshot + .verify_taken + .upload) / 1000)",
           "restore-s \(median(.phases_ms.first_ack) / 1000)",
+          "recovery-time-s \(median(.recovery_time_ms // 0) / 1000)",
           "drill-s \(median(.took_ms) / 1000)",
           "drill/restore \(median(.took_ms / .phases_ms.first_ack))"' "$results/runs.jsonl"
 }
