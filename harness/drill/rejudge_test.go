@@ -105,5 +105,6 @@ func TestRejudgeNamesTheLine(t *testing.T) {
 	if err == nil {
 		t.Fatal("no error")
 	}
-	says(t, err.Error(), path+":3: ")
+	line := 1 + bytes.Count(text[:at], []byte("\n"))
+	says(t, err.Error(), fmt.Sprintf("%s:%d: ", path, line))
 }
