@@ -8,6 +8,7 @@
 #   overhead   the runbook in a drill, and then on the same hosts without traffic and recording
 #
 # VALUE_SIZE sets the bytes per value. RESULTS names a directory for the evidence. SNAPSHOT is a build of ./snapshot.
+# RATE sets the writes per second of the step overhead.
 set -euo pipefail
 firedrill=$(realpath "$1") step=$2 mib=$3 members=$4
 value_size=${VALUE_SIZE:-512}
