@@ -64,7 +64,7 @@ func Save(dir string, r Result) error {
 	return files.Replace(filepath.Join(dir, File), 0o600, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) })
 }
 
-// Load returns the result in a directory of results. If there is none, the error matches fs.ErrNotExist.
+// Load reads the result that Save wrote to dir. If the file does not exist, the error matches fs.ErrNotExist.
 func Load(dir string) (Result, error) {
 	name := filepath.Join(dir, File)
 	text, err := os.ReadFile(name)

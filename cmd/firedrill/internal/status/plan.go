@@ -25,8 +25,8 @@ type Plan struct {
 	WithoutRunbook []string
 	Outdated       []Starter
 
-	Backups  string      // their location; "": the plan has none
-	Measured string      // the disaster whose runbook `firedrill policy` measures; "": there is none
+	Backups  string      // the location of the backups; empty if the plan does not set it
+	Measured string      // the disaster whose runbook `firedrill policy` measures; empty if no disaster qualifies
 	Size     policy.Size // of the largest database that it measures; 0: unknown
 
 	// A duration that the plan does not set is zero.

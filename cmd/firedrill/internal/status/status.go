@@ -44,7 +44,7 @@ type Row struct {
 	// Ignored is set for a check that is shown, but does not affect the verdict.
 	Ignored bool `json:"ignored,omitempty"`
 
-	run *results.Run // nil: it has none
+	run *results.Run // the run that determines the state, if any
 }
 
 // Status says whether a plan's recovery is proven. Its JSON form is the output of `firedrill status --json`.
