@@ -47,6 +47,12 @@ mv /tmp/etcd /tmp/etcd.old
 etcdutl snapshot restore /var/backups/etcd/latest.db --data-dir /tmp/etcd --name db-1 --initial-cluster db-1=http://localhost:2380
 systemctl start etcd
 `
+	withMissingImageAndCPULimit = `-- h1/opt/kv/docker-compose.yml --
+  app: {image: example.org/missing}
+-- restore.sh --
+echo 'services: {tool: {image: "localhost/etcd:v3.7.3", network_mode: none, cpus: 1}}' >/tmp/tool.yml
+docker compose -f /tmp/tool.yml run --rm -T tool etcdutl version
+`
 	checksSize = `-- run.sh --
 size=$(stat -Lc %s /var/backups/etcd/latest.db)
 if [ "$size" -lt 50000000 ]; then
@@ -79,7 +85,7 @@ func blameCases() (cases []drillCase) {
 		},
 		{
 			realDrill{name: "no-restart-policy", scenario: "data-lost", cluster: composeProjects + "beside-app", runbook: "restore.sh", flags: "--on h1",
-				added: "-- h1/opt/kv/docker-compose.yml --\n  app: {image: example.org/missing}\n"},
+				added: withMissingImageAndCPULimit},
 			expectHazardOfRestartPolicy,
 		},
 		{

@@ -42,6 +42,15 @@ skip_build() {
     done
 }
 
+# may_limit_cpus reports whether the cluster's files, or a Compose file that the runbook has brought, may have a CPU limit.
+may_limit_cpus() {
+    local file
+    for file in ./*compose*.y*ml "${args[@]#--file=}"; do
+        [[ $file == *.y*ml && -f $file ]] && grep -qs cpus -- "$file" && return
+    done
+    [[ -e /usr/lib/firedrill-cpu-limits ]]
+}
+
 # ignore_cpu_limits sends the requests through the agent, which removes the limits that dockerd would refuse. If dockerd cannot
 # be reached, the command fails as usual.
 ignore_cpu_limits() {
@@ -54,7 +63,7 @@ ignore_cpu_limits() {
 case "${0##*/} $* " in
     *" --cpus"*) ignore_cpu_limits ;;
     docker?compose*" up "* | docker?compose*" create "* | docker?compose*" run "*)
-        [[ ! -e /usr/lib/firedrill-cpu-limits ]] || ignore_cpu_limits
+        ! may_limit_cpus || ignore_cpu_limits
         ;;
 esac
 [[ "${0##*/} $* " != docker?compose* ]] || skip_build
