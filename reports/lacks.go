@@ -28,7 +28,7 @@ type Lack struct {
 
 // lacksOf returns the missing dependencies of a drill, fatal ones first. Entries for different hosts are merged. The
 // workstation gets a separate entry, because its remedy differs.
-func lacksOf(r Report, runbook harness.RunbookFile) []Lack {
+func lacksOf(r Report, ev *harness.Evidence) []Lack {
 	var all, fatal, tolerated []Lack
 	for _, seen := range r.Runbook.Lacks {
 		at := slices.IndexFunc(all, func(l Lack) bool {
@@ -49,8 +49,8 @@ func lacksOf(r Report, runbook harness.RunbookFile) []Lack {
 	for _, l := range all {
 		slices.Sort(l.Hosts)
 		l.Text = l.text()
-		l.Remedy = l.remedy()
-		l.File, l.Line = diagnosis.FileAndLine(runbook, l.Place)
+		l.Remedy = l.remedy(ev.Kubernetes != nil)
+		l.File, l.Line = diagnosis.FileAndLine(ev.RunbookFile, l.Place)
 		if l.Fatal {
 			fatal = append(fatal, l)
 		} else {
@@ -118,7 +118,7 @@ var editors = []string{"vi", "nano", "systemctl edit"}
 // hostPrograms are on every host, and not on the workstation.
 var hostPrograms = []string{"systemctl", "journalctl", "iptables", "nft"}
 
-func (l Lack) remedy() string {
+func (l Lack) remedy(hasKubernetes bool) string {
 	if len(l.Hosts) == 0 && slices.Contains(hostPrograms, l.Name) {
 		return "It exists only on the hosts: use ssh, or pass --on HOST or --on each."
 	}
@@ -157,7 +157,11 @@ func (l Lack) remedy() string {
 		if namesS3.MatchString(l.Name) {
 			return "If the name is right, list it in cluster.yaml under `s3`, which accepts buckets, region, endpoints and profiles."
 		}
-		return "If it is one of your nodes, list it as a host or an alias in cluster.yaml. Otherwise " + skip + ", or put its files in " + image + "."
+		declare := "If it is one of your nodes, list it as a host or an alias in cluster.yaml. "
+		if hasKubernetes {
+			declare += "If it is the API servers' load balancer, set `control-plane-endpoint` there. "
+		}
+		return declare + "Otherwise " + skip + ", or put its files in " + image + "."
 	case harness.LacksPrivilege:
 		return "Either " + skip + ", or put a script of that name in " + image + "."
 	case harness.LacksFile:

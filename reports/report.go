@@ -312,7 +312,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	r.Cluster = ev.Cluster
 	r.RealHosts = realHostsOf(ev)
 	r.StoppedAt = stopOf(ev, r)
-	r.Lacks = lacksOf(r, ev.RunbookFile)
+	r.Lacks = lacksOf(r, ev)
 	if ev.GameDay != nil {
 		r.Rerun = fmt.Sprintf("firedrill gameday %s --runtime %s --seed %d", ev.Scenario, ev.Runtime, ev.Seed)
 	}

@@ -110,19 +110,31 @@ func onNode(config kubelet.Config, of realhost.Boot) kubelet.Config {
 }
 
 // balanceAPIServers makes this machine the control-plane endpoint of the Kubernetes nodes, if there are any.
-func balanceAPIServers(ctx context.Context, nodes []string) error {
-	if nodes == nil {
+func balanceAPIServers(ctx context.Context, of realhost.Boot) error {
+	if of.Nodes == nil {
 		return nil
 	}
-	listener, err := net.Listen("tcp4", ":"+layout.APIServerPort)
-	if err != nil {
-		return err
-	}
 	var servers []string
-	for _, node := range nodes {
+	for _, node := range of.Nodes {
 		servers = append(servers, net.JoinHostPort(node, layout.APIServerPort))
 	}
-	go balancer.Serve(ctx, listener, servers)
+
+	onlyWhileReady := map[string]bool{layout.APIServerPort: false} // by port
+	if e := of.ControlPlane; e != nil {
+		onlyWhileReady[e.Port] = e.OnlyWhileReady
+	}
+	for port := range onlyWhileReady {
+		listener, err := net.Listen("tcp4", ":"+port)
+		if err != nil {
+			return err
+		}
+		if onlyWhileReady[port] {
+			_ = listener.Close() // it has shown that the port is free
+			go balancer.ServeWhileReady(ctx, ":"+port, servers)
+		} else {
+			go balancer.Serve(ctx, listener, servers)
+		}
+	}
 	return nil
 }
 

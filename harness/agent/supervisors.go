@@ -29,7 +29,7 @@ func (a *Agent) superviseReal(of realhost.Boot) error {
 	}
 	a.supervisor = noEtcd{}
 	a.history = lifecycle.NewHistory()
-	return balanceAPIServers(a.power, of.Nodes)
+	return balanceAPIServers(a.power, of)
 }
 
 // setSupervisor installs s, and starts scanning for etcd processes that s does not know.

@@ -52,7 +52,7 @@ func (k *realRack) Move(ctx context.Context, host string) error {
 			k.moved++
 			at.address = nth(newAddresses, k.moved)
 			taken = slices.ContainsFunc(k.machines, func(m layout.Member) bool { return m.Address == at.address }) ||
-				(k.cluster.S3 != nil && slices.Contains(k.cluster.S3.Addresses(), at.address))
+				k.cluster.Serves(at.address.String())
 		}
 		return at, k.runtime.engine.putFile(ctx, k.containerName(host), realhost.AddressPath, at.address.String())
 	})

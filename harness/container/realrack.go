@@ -93,9 +93,7 @@ func (r realRuntime) buildRack(ctx context.Context, drill string) (_ *realRack, 
 			k.nodes = append(k.nodes, m.Host)
 		}
 	}
-	if r.cluster.S3 != nil {
-		workstation.Aliases = append(workstation.Aliases, r.cluster.S3.Names()...)
-	}
+	workstation.Aliases = append(workstation.Aliases, r.cluster.ServedNames()...)
 	k.machines = append(r.cluster.Hosts(), workstation)
 	if k.backups, err = firstboot.NewBackups(r.cluster); err != nil {
 		return nil, err
@@ -218,6 +216,8 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	}
 	if m.Host == realhost.Workstation {
 		b.S3 = k.cluster.S3
+		b.ControlPlane = k.cluster.Endpoint()
+		b.Served = k.cluster.ServedAddresses()
 	}
 	if etcd, err := url.Parse(m.DialURL()); err == nil {
 		b.ClientAddress = etcd.Host

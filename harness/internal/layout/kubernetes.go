@@ -17,8 +17,10 @@ import (
 
 // Kubernetes describes the control plane of a cluster whose hosts are Kubernetes nodes.
 type Kubernetes struct {
-	Prefix        string // the prefix of Kubernetes' keys in etcd
-	ServiceSubnet string // "": kubeadm's default
+	Prefix        string    // the prefix of Kubernetes' keys in etcd
+	ServiceSubnet string    // "": kubeadm's default
+	Endpoint      *Endpoint // nil: cluster.yaml names none
+	hasKubeVIP    bool      // a static Pod runs kube-vip
 
 	// The following fields are set by the drill, not read from files.
 	Programs    string   // the directory of the Kubernetes binaries on this machine
@@ -107,6 +109,9 @@ func (n *node) readContainer(f File, c podContainer) error {
 	at := func(word string) string { return n.cluster.place(f, f.lineOf(word)) }
 	program := path.Base(cmp.Or(c.Command...))
 	isEtcd := f.Path == n.Manifest && c.Name == n.pod.Container
+	if strings.HasPrefix(path.Base(c.Image), KubeVIP) {
+		n.cluster.Kubernetes.hasKubeVIP = true
+	}
 	switch port := c.flag("secure-port"); {
 	case !isEtcd && !slices.Contains(Components, program):
 		n.notes = append(n.notes, fmt.Sprintf("the container %s will not run, because the nodes lack its image %s", c.Name, c.Image))

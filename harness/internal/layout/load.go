@@ -169,6 +169,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 		c.addOther(n, given)
 	}
 	obstacles.Add(c.readAuth(given, nodes[0]), c.readS3(given), c.readBackupJob(given, slices.Concat(nodes, others), files), c.readApplications(given))
+	obstacles.Add(c.readEndpoint(given))
 	for _, n := range slices.Concat(nodes, others) {
 		n.useDockerForServices()
 	}

@@ -94,7 +94,7 @@ func (c *Cluster) nameNewMachine(m *Member, lost Member) renaming {
 // freeAddressAfter returns the next address that the cluster does not use. It is usually in the same subnet, which firewall rules
 // may name.
 func (c *Cluster) freeAddressAfter(address netip.Addr) netip.Addr {
-	for c.HostNamed(address.String()) != "" || (c.S3 != nil && slices.Contains(c.S3.Addresses(), address)) {
+	for c.HostNamed(address.String()) != "" || c.Serves(address.String()) {
 		address = address.Next()
 	}
 	return address

@@ -32,6 +32,7 @@ type settings struct {
 	DatabaseSize           string `yaml:"database-size"`
 	Backup, Unit, Manifest string
 	DockerStart            string `yaml:"docker-start"`
+	Endpoint               string `yaml:"control-plane-endpoint"`
 	Replacement            string
 	Units                  []string
 	Auth                   string
@@ -216,6 +217,9 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 	if s.Job != nil {
 		check("files", isLocation, "the absolute path of a directory, or s3://BUCKET/PREFIX", s.Job.Files...)
 		check("user", userName.MatchString, "a valid user name", cmp.Or(s.Job.User, "root"))
+	}
+	if s.Endpoint != "" {
+		check(endpointKey, isControlPlaneEndpoint, "a host name or an IPv4 address with an optional port, such as 192.0.2.10:6443", s.Endpoint)
 	}
 	check("ssh-port", isPort, "a port", s.SSHPort)
 	check("database-size", isDatabaseSize, "a size, such as 600MiB or 1.5GiB", s.DatabaseSize)

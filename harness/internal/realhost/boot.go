@@ -50,8 +50,11 @@ type Boot struct {
 	// Nodes lists the names of the cluster's hosts if they are Kubernetes nodes.
 	Nodes []string
 	S3    *layout.S3 // the buckets that it serves; nil: none
+	// ControlPlane is the user's endpoint for the API servers, if the machine serves one.
+	ControlPlane *layout.Endpoint
 
 	Address netip.Addr   // the address of eth0
+	Served  []netip.Addr // further addresses of eth0, for S3 and ControlPlane
 	IPv6    []netip.Addr // the IPv6 addresses of eth0
 	SSHPort uint16
 	// Clients is the address from which the drill connects to etcd's ClientAddress, if the machine has a user namespace.

@@ -32,15 +32,44 @@ type backend struct {
 // some server is ready, connections to unready servers are closed. Serve returns when ctx is done.
 func Serve(ctx context.Context, listener net.Listener, servers []string) {
 	defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
-	var backends []*backend
+	backends, checks := startChecks(ctx, servers)
+	defer checks.Wait()
+	proxy(listener, backends)
+}
+
+// ServeWhileReady is like Serve, but listens only while a server is ready.
+func ServeWhileReady(ctx context.Context, address string, servers []string) {
+	backends, checks := startChecks(ctx, servers)
+	defer checks.Wait()
+	wait.Repeat(ctx, wait.Often, func(ctx context.Context) {
+		if !anyReady(backends) {
+			return
+		}
+		listener, err := net.Listen("tcp4", address)
+		if err != nil {
+			return // the next round tries again
+		}
+		defer listener.Close()
+
+		go proxy(listener, backends)
+		_ = wait.Until(ctx, wait.Often, "no server is ready", func(context.Context) (bool, string) { return !anyReady(backends), "" })
+	})
+}
+
+// startChecks returns a backend for each server. Their health checks run until ctx is done.
+func startChecks(ctx context.Context, servers []string) (backends []*backend, checks *sync.WaitGroup) {
 	for _, address := range servers {
 		backends = append(backends, &backend{address: address})
 	}
-	var checks sync.WaitGroup
-	defer checks.Wait()
+	checks = &sync.WaitGroup{}
 	for _, b := range backends {
 		checks.Go(func() { b.check(ctx, backends) })
 	}
+	return backends, checks
+}
+
+// proxy returns when the listener is closed.
+func proxy(listener net.Listener, backends []*backend) {
 	realhost.Serve(listener, func(client net.Conn) {
 		for _, ready := range []bool{true, false} {
 			for _, b := range backends {
@@ -53,6 +82,8 @@ func Serve(ctx context.Context, listener net.Listener, servers []string) {
 }
 
 func (b *backend) isReady() bool { return b.ready.Load() }
+
+func anyReady(backends []*backend) bool { return slices.ContainsFunc(backends, (*backend).isReady) }
 
 // serve proxies client to the server until the connection closes. It returns false if it cannot connect.
 func (b *backend) serve(client net.Conn) bool {
@@ -79,7 +110,7 @@ func (b *backend) check(ctx context.Context, all []*backend) {
 		}
 		// With --anonymous-auth=false the server returns 401 regardless of its state, so treat that as ready.
 		b.ready.Store(err == nil && (response.StatusCode == http.StatusOK || response.StatusCode == http.StatusUnauthorized))
-		if !b.isReady() && slices.ContainsFunc(all, (*backend).isReady) {
+		if !b.isReady() && anyReady(all) {
 			for client := range b.clients.Range {
 				_ = client.(net.Conn).Close()
 			}

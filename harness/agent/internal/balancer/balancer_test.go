@@ -1,3 +1,5 @@
+//go:build linux
+
 package balancer
 
 import (
@@ -11,6 +13,8 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 )
 
 func TestAConnectedClientMovesToTheServerThatIsReady(t *testing.T) {
@@ -44,4 +48,29 @@ func TestAConnectedClientMovesToTheServerThatIsReady(t *testing.T) {
 	g.Eventually(answer, time.Minute).Should(Equal("1"))
 	servers[1].Close()
 	g.Eventually(answer, time.Minute).Should(Equal("0"), "one that is not ready is better than none")
+}
+
+func TestThePortOfAVirtualAddressIsOpenOnlyWhileAServerIsReady(t *testing.T) {
+	g := NewWithT(t)
+	var ready atomic.Bool
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if !ready.Load() {
+			w.WriteHeader(http.StatusInternalServerError)
+		}
+	}))
+	defer server.Close()
+	reserved, err := port.Reserve()
+	g.Expect(err).NotTo(HaveOccurred())
+	t.Cleanup(func() { _ = reserved.Release() })
+	address := fmt.Sprint("127.0.0.1:", reserved.Number)
+	go ServeWhileReady(t.Context(), address, []string{server.Listener.Addr().String()})
+
+	isOpen := func() bool {
+		conn, err := net.Dial("tcp4", address)
+		return err == nil && conn.Close() == nil
+	}
+	for _, want := range []bool{true, false, true} {
+		ready.Store(want)
+		g.Eventually(isOpen, time.Minute).Should(Equal(want))
+	}
 }

@@ -41,12 +41,12 @@ func enterTunnel(b realhost.Boot) error {
 	if err := netlink.LinkSetHardwareAddr(t.link, hardwareAddress(b.Endpoint)); err != nil {
 		return err
 	}
-	if err := configure(t.link.Attrs().Name, b.Address, b.IPv6...); err != nil || b.S3 == nil {
+	if err := configure(t.link.Attrs().Name, b.Address, b.IPv6...); err != nil {
 		return err
 	}
-	for _, address := range b.S3.Addresses() {
+	for _, address := range b.Served {
 		if err := netlink.AddrReplace(t.link, &netlink.Addr{IPNet: netlink.NewIPNet(address.AsSlice())}); err != nil {
-			return fmt.Errorf("add the address %s of the S3 server: %w", address, err)
+			return fmt.Errorf("add the address %s: %w", address, err)
 		}
 	}
 	return nil

@@ -63,6 +63,9 @@ func (r *review) summarizeCluster() {
 	if c.Kubernetes != nil {
 		r.summarize("Kubernetes", "the hosts are Kubernetes nodes, with containerd, the kubelet, kubeadm and kubectl")
 	}
+	if e := c.Endpoint(); e != nil {
+		r.summarize("load balancer", e.String()+", inside the drill")
+	}
 	r.summarizeDocker()
 	r.summarize("note", slices.DeleteFunc(slices.Clone(c.Notes), r.isAboutFirstStart)...)
 }

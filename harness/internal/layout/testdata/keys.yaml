@@ -22,6 +22,8 @@
     - key: docker-start
       meaning: the command that creates [etcd's container](../17-drill-etcd-in-docker.md)
       default: a unit or a Compose file creates it
+    - key: control-plane-endpoint
+      meaning: "[the virtual IP address or load balancer of the API servers](../19-drill-kubernetes-nodes.md#a-virtual-ip-address-or-load-balancer), as `HOST` or `HOST:PORT`. Only `--kubernetes` uses it."
     - key: replacement
       meaning: "[what becomes of a lost host](../29-replace-lost-hosts.md), unless the drill chooses: `prepared`, `booted`, `empty`, `new` or `none`"
       default: "`prepared`"

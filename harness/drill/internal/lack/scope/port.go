@@ -15,6 +15,10 @@ import (
 // If the port has been served, or is meant for etcd, the runbook is responsible for it.
 func (s Scope) port(l harness.Lack) (_ harness.Lack, ok bool) {
 	host, port, err := net.SplitHostPort(l.Name)
+	if e := s.Cluster.Endpoint(); e != nil && host == e.Host { // the user's address may lead to a node, and so to any of its services
+		l.Name = port
+		return l, port != e.Port
+	}
 	if err != nil || !s.isOwnMachine(host) {
 		return l, false
 	}

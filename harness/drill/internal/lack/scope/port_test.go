@@ -9,6 +9,7 @@ import (
 
 func TestAPortIsMissingOnlyIfTheDrillNeverServedIt(t *testing.T) {
 	node := layout.Member{Host: "m1", Hostname: "db-1", ClientURL: "http://db-1:4001"}
+	kubernetes := &layout.Kubernetes{Endpoint: &layout.Endpoint{Host: "api", Port: "6443"}}
 	listening := []string{"22", "5432"}
 	for name, c := range map[string]struct {
 		address, runbook string
@@ -27,11 +28,13 @@ func TestAPortIsMissingOnlyIfTheDrillNeverServedIt(t *testing.T) {
 		"etcd's default":           {"db-1:2379", "", listening, false},
 		"swapped digits":           {"db-1:2397", "", listening, false},
 		"one more digit":           {"db-1:12379", "", listening, false},
+		"the load balancer":        {"api:6443", "", listening, false},
+		"etcd at its address":      {"api:2379", "", listening, true},
 		"a temporary etcd":         {"db-1:8008", "etcd --data-dir /tmp/a &", listening, false},
 		"the API server after one": {"db-1:6443", "etcd --data-dir /tmp/a &", listening, true},
 	} {
 		s := Scope{
-			Cluster: &layout.Cluster{Members: []layout.Member{node}}, Addresses: []string{"192.0.2.11"},
+			Cluster: &layout.Cluster{Members: []layout.Member{node}, Kubernetes: kubernetes}, Addresses: []string{"192.0.2.11"},
 			Calls: CallsIn(c.runbook), Listening: c.listening,
 		}
 		if _, got := s.Confirm(harness.Sighting{Missing: harness.Lack{Kind: harness.LacksPort, Name: c.address}}); got != c.want {

@@ -24,6 +24,11 @@ func (p *Provider) recordDepartures() {
 	if p.layout.Members[0].Manifest != "" && p.layout.Kubernetes == nil {
 		recorder.AddAssumption("a simulated kubelet")
 	}
+	if e := p.layout.Endpoint(); e != nil && e.OnlyWhileReady {
+		recorder.AddAssumption("a kube-vip that serves %s whenever an API server is ready", e)
+	} else if e != nil {
+		recorder.AddAssumption("a load balancer at %s that always accepts connections", e)
+	}
 	for _, m := range p.layout.Members {
 		for _, name := range m.OtherEtcds {
 			recorder.AddAssumption("no second etcd (%s was ignored)", name)

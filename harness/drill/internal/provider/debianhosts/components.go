@@ -4,12 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
@@ -42,6 +44,9 @@ func (p *Provider) notePods(ctx context.Context, runs bool) error {
 			if err != nil {
 				return false, err.Error(), nil
 			}
+			if p.wouldRunKubeVIP(ctx, h) {
+				names = append(names, layout.KubeVIP)
+			}
 			for _, name := range names {
 				p.site.Recorder.SetHostComponent(name, h.Name(), runs)
 			}
@@ -54,6 +59,14 @@ func (p *Provider) notePods(ctx context.Context, runs bool) error {
 			return true, "", nil
 		})
 	})
+}
+
+// wouldRunKubeVIP reports whether the drill's load balancer replaces kube-vip, and a host has a manifest for it.
+func (p *Provider) wouldRunKubeVIP(ctx context.Context, h harness.Host) bool {
+	if e := p.layout.Endpoint(); e == nil || !e.OnlyWhileReady {
+		return false
+	}
+	return runBash(ctx, h, fmt.Sprintf("grep -qs 'image.*%s' %s/*", layout.KubeVIP, path.Dir(harness.ManifestPath))) == nil
 }
 
 // crictl returns the command with which the drill lists containers. A simulated kubelet answers even if the host lacks crictl.

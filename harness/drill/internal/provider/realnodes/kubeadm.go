@@ -54,6 +54,10 @@ func (p *Provider) writeConfig(ctx context.Context, h harness.Host, s *shared) e
 	for _, m := range slices.Concat(p.layout.Members, p.layout.NewMachines) {
 		aliases = append(aliases, m.Aliases...)
 	}
+	var apiServerNames []string
+	if e := p.layout.Endpoint(); e != nil {
+		apiServerNames = []string{e.Host}
+	}
 	asJSON := func(value any) (string, error) {
 		text, err := json.Marshal(value)
 		return string(text), err
@@ -63,6 +67,7 @@ func (p *Provider) writeConfig(ctx context.Context, h harness.Host, s *shared) e
 		"Name": p.nodeName(h), "Address": h.PeerAddress(), "DataDir": p.layoutOf(h).DataDir, "EtcdNames": aliases,
 		"Version": s.version, "EtcdTag": s.etcdTag, "Endpoint": net.JoinHostPort(realhost.ControlPlaneEndpoint, layout.APIServerPort),
 		"ServiceSubnet": p.layout.Kubernetes.ServiceSubnet, "APIServerArgs": apiServerArgs, "ManagerArgs": managerArgs,
+		"APIServerNames": apiServerNames,
 	})
 	if err != nil {
 		return err

@@ -12,7 +12,7 @@ controlPlaneEndpoint: {{json .Endpoint}}
 networking: {serviceSubnet: {{json .ServiceSubnet}}}
 dns: {disabled: true}
 proxy: {disabled: true}
-apiServer: {extraArgs: {{json .APIServerArgs}}}
+apiServer: {extraArgs: {{json .APIServerArgs}}, certSANs: {{json .APIServerNames}}}
 controllerManager: {extraArgs: {{json .ManagerArgs}}}
 etcd:
   local:
