@@ -84,6 +84,7 @@ func (r *review) checkCalls(ctx context.Context, found calls.Found) {
 	r.checkEtcdCommands(ctx)
 	r.checkPrograms(ctx)
 	r.checkContainers(ctx)
+	r.checkTargets()
 	r.checkTerminal()
 	for _, name := range found.Unread {
 		if !slices.Contains(r.unread, name) {

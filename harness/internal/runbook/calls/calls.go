@@ -27,9 +27,10 @@ type Start struct {
 
 // Found is the result of reading a runbook or a backup job.
 type Found struct {
-	Calls  []Call
-	Images []Image
-	Files  []File // the files that it starts, sources or includes
+	Calls   []Call
+	Images  []Image
+	Targets []Target
+	Files   []File // the files that it starts, sources or includes
 	// Misplaced lists the files that the runbook expects near its own directory, but that are elsewhere on the hosts.
 	Misplaced []Misplaced
 	Installs  map[string][]string // where the runbook copies or writes files, by their base names

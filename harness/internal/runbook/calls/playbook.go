@@ -21,6 +21,8 @@ type playbook struct {
 	seen      map[string]bool // files, by name
 	skipped   tags
 	tasks     []task
+	// withInventories also has variables that the playbook may not get, so it serves only for warnings.
+	withInventories variables
 }
 
 // scope is the context in which a task is defined.
@@ -29,6 +31,8 @@ type scope struct {
 	dir    string // the directory of file
 	base   string // the directory of the role, or else of the play
 	onHost bool
+	// optional is true if the task may be skipped, or may fail.
+	optional bool
 }
 
 // task is a call of a module.
@@ -49,6 +53,7 @@ func OfPlaybook(start Start, c *layout.Cluster) Found {
 		}
 	}
 	p.variables.override(r.start.Args)
+	p.withInventories = p.readInventories()
 	for _, t := range p.tasks { // now all variables are known
 		p.read(t)
 	}
@@ -104,12 +109,19 @@ func (p *playbook) plays(name string) {
 
 func isLocal(host string) bool { return host == "localhost" || host == "127.0.0.1" }
 
+// isOptional reports whether a task or a role has a condition, or handles its own failure.
+func isOptional(node *yaml.Node) bool {
+	has := func(key string) bool { return field(node, key).Kind != 0 }
+	return has("when") || has("ignore_errors") || has("failed_when") || has("rescue")
+}
+
 // role follows an entry of roles or dependencies, or the arguments of include_role.
 func (p *playbook) role(s scope, entry *yaml.Node) {
 	s.base = p.roleDir(cmp.Or(argument(entry, "role"), argument(entry, "name"), entry.Value))
 	if s.base == "" {
 		return
 	}
+	s.optional = s.optional || isOptional(entry)
 	names := func(dir, name string) []string {
 		name = path.Join(s.base, dir, name)
 		return []string{name + ".yml", name + ".yaml", name}
@@ -159,6 +171,7 @@ func (p *playbook) list(outer scope, tasks *yaml.Node) {
 			continue
 		}
 		s := outer
+		s.optional = s.optional || isOptional(node)
 		if to := field(node, "delegate_to").Value; to != "" {
 			s.onHost = !isLocal(to)
 		}
@@ -196,6 +209,7 @@ func (p *playbook) keyword(t task) {
 // read records the calls of a task, or the file that it installs.
 func (p *playbook) read(t task) {
 	r := p.reader
+	r.inOptionalTask = t.scope.optional
 	switch t.module {
 	case "copy", "template", "file":
 		to := p.variables.expand(argument(t.args, "dest"))
@@ -213,6 +227,7 @@ func (p *playbook) read(t task) {
 		r.task = t.spans()
 		r.inShell(t.scope.onHost, func() { r.shell.Remote(p.commandLine(t)) })
 	default:
+		p.noteTarget(t)
 		isConditional := field(t.node, "when").Kind != 0 // usually on the operating system
 		if program := shellscan.SystemProgramOf(t.module); program != "" && !isConditional {
 			r.task = t.spans()

@@ -3,13 +3,14 @@ package calls
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"io/fs"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
@@ -31,15 +32,17 @@ type reader struct {
 	cluster   *layout.Cluster
 	ofJob     bool // it reads the backup job rather than a runbook
 	start     Start
-	hostFiles map[string]layout.File // of all hosts, by path
-	shown     map[string]string      // the user's name of each file that was read, by path
-	defaulted map[string]bool        // see Inherited
+	hostFiles map[string]layout.File        // of all hosts, by path
+	shown     map[string]string             // the user's name of each file that was read, by path
+	defaulted map[string]bool               // see Inherited
+	checked   map[harness.LackKind][]string // see noteChecked
 
-	shell     *shellscan.Shell
-	onHost    bool
-	block     *shellscan.Script // the current block of a Markdown runbook
-	blockLine int
-	task      []shellscan.Span // the current task of a playbook
+	shell          *shellscan.Shell
+	onHost         bool
+	block          *shellscan.Script // the current block of a Markdown runbook
+	blockLine      int
+	task           []shellscan.Span // the current task of a playbook
+	inOptionalTask bool             // see scope.optional
 }
 
 var _ shellscan.Observer = (*reader)(nil)
@@ -48,6 +51,7 @@ func newReader(start Start, c *layout.Cluster) *reader {
 	r := &reader{
 		found: Found{Installs: map[string][]string{}}, cluster: c, start: start,
 		hostFiles: map[string]layout.File{}, shown: map[string]string{}, defaulted: map[string]bool{},
+		checked: map[harness.LackKind][]string{},
 	}
 	r.shown[path.Join(r.start.Dir, r.start.Name)] = r.start.Name
 	for _, m := range slices.Backward(c.Hosts()) {
@@ -193,7 +197,7 @@ func (r *reader) installs(file, to string) {
 // Skips records a script that cannot be read.
 func (r *reader) Skips(file *shellscan.Script) {
 	if file == r.block {
-		r.unread(fmt.Sprintf("the block at %s:%d", r.start.Name, r.blockLine))
+		r.unread("the block at " + location.Format(r.start.Name, r.blockLine))
 	} else {
 		r.unread(r.shown[file.Path])
 	}
@@ -210,7 +214,9 @@ func (r *reader) Runs(argv []string) (follow bool) {
 	spans := append(r.shell.Spans(), r.task...)
 	r.add(argv, spans...)
 	args := argv[1:]
-	switch call := shellscan.Lookup(argv); {
+	call := shellscan.Lookup(argv)
+	r.noteTargets(call, argv)
+	switch {
 	case call.Program == "ssh":
 		r.ssh(argv)
 		return false

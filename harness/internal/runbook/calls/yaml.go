@@ -66,12 +66,19 @@ type variables map[string]string
 
 func (v variables) define(mapping *yaml.Node) {
 	for name, node := range fields(mapping) {
-		if old, defined := v[name]; (defined && old != node.Value) || node.Value == "" || node.Tag == "!vault" {
+		if node.Tag == "!vault" {
 			v[name] = shellscan.Unknown
 		} else {
-			v[name] = node.Value
+			v.set(name, node.Value)
 		}
 	}
+}
+
+func (v variables) set(name, value string) {
+	if old, defined := v[name]; (defined && old != value) || value == "" {
+		value = shellscan.Unknown
+	}
+	v[name] = value
 }
 
 var (
