@@ -35,6 +35,8 @@ func mistakeCases() (cases []drillCase) {
 		{name: "forced-with-quorum", scenario: "member-lost", cluster: "systemd"},
 		{name: "other-cluster", scenario: "quorum-lost", cluster: "systemd"},
 		{name: "two-clusters-served", cluster: "systemd", flags: alone},
+		{name: "unit-not-found", cluster: "kubeadm", flags: "--members 1", says: "static Pod"},
+		{name: "container-not-found", cluster: "docker", flags: alone, says: "ectd"},
 		{name: "backup-harmed", added: restores + "ssh db-1 sudo rm '/var/backups/etcd/*.db'\nsudo rm /var/backups/etcd/*.db"},
 		{name: "firewall-rule-lost", added: withFirewallRule + restores + "ssh db-1 sudo iptables -F"},
 		{name: "unit-not-reloaded", added: restores + "ssh db-1 sudo sed -i s,/var/lib/etcd,/srv/etcd, /etc/systemd/system/etcd.service"},

@@ -352,6 +352,12 @@
       ruled-out-by: [every-member-serves]
       mistake: '`docker exec` cannot enter a container that is stopped, or whose etcd keeps crashing.'
       remedy: Run the command in a new container with the same volumes, with `docker run` or `docker compose run`.
+    - cause: unit-not-found
+      mistake: The runbook names a unit that the node does not have, such as `etcd.service` for a static Pod.
+      remedy: Correct the name. Stop a static Pod by moving its manifest away, and a container with `docker stop`.
+    - cause: container-not-found
+      mistake: The runbook names a container that does not exist at that point.
+      remedy: Use the name that `docker ps --all` shows, which may differ from the Compose service. On a new machine, create the container first.
     - cause: test-data-rejected
       mistake: The runbook stopped at its own test of a key or a size. It may be sound, because the drill's data is small and generated.
       remedy: Run the drill with `--preload-from` and one of your snapshots.

@@ -146,8 +146,7 @@ func (d *drill) runnerInContainer(program string) *line {
 // neverStartedAtBoot reports whether a host had neither a unit nor a restart policy for etcd's container before the disaster.
 func (d *drill) neverStartedAtBoot(host string) bool {
 	before := d.Settings.Before.Hosts[host].Supervision
-	hasUnit := slices.ContainsFunc(before, func(s string) bool { return strings.HasPrefix(s, "unit:") })
-	return !hasUnit && (slices.Contains(before, "container:restart=no") || slices.Contains(before, "container:restart=on-failure"))
+	return !d.wasSupervisedBy(host, "unit") && (slices.Contains(before, "container:restart=no") || slices.Contains(before, "container:restart=on-failure"))
 }
 
 // containerKeys matches the lines of a Compose file or a unit that decide each setting of a container.

@@ -75,6 +75,8 @@ var table = []row{
 	{"test-data-rejected", anyStage, "procedure-completed", testDataRejected},
 
 	{"replacement-not-configured", anyStage, broken + "procedure-completed", replacementNotConfigured},
+	{"unit-not-found", anyStage, "procedure-completed", unitNotFound},
+	{"container-not-found", anyStage, "procedure-completed", containerNotFound},
 	{"empty-majority", anyStage, broken + "procedure-completed linearizable", emptyMajority},
 	{"survivor-mistaken", anyStage, "procedure-completed", survivorMistaken},
 	{"started-during-restore", anyStage, broken + "procedure-completed", startedDuringRestore},
