@@ -151,13 +151,17 @@ func (d *drill) lastBeforeFailure(t test) *line {
 // queried etcd's state. Otherwise it is a shell test that failed afterwards.
 func (d *drill) lastTry() *failure {
 	given := d.Procedure.Failure
-	// A tolerated failure counts only directly before the exit, as in `if ! restore; then exit 1; fi`.
-	ledToExit := func(l *line) bool { return failedItsLine(l) || (failed(l) && l.step.Place == given.After) }
+	isAtExitCause := func(l *line) bool { return given.After != "" && l.step.Place == given.After }
+	// A tolerated failure counts only if it led to the exit, as in `if ! restore; then exit 1; fi`.
+	ledToExit := either(failedItsLine, all(failed, isAtExitCause))
 	counts := func(l *line) bool {
 		works := !idles(l) || (l.Action == harness.ActionRead && ledToExit(l))
 		return works && (queries(l) || !slices.Contains(d.IgnoredPlaces, l.step.Place))
 	}
 	work := d.lastBeforeFailure(counts)
+	if work != nil && !failed(work) && !queries(work) { // it may have cleaned up after the failure
+		work = cmp.Or(d.lastBeforeFailure(all(counts, failed, isAtExitCause)), work)
+	}
 	if work == nil || (!ledToExit(work) && !queries(work)) {
 		work = d.lastBeforeFailure(either(counts, all(ledToExit, does(harness.ActionIdle))))
 	}
@@ -172,7 +176,7 @@ func (d *drill) lastTry() *failure {
 		try.Host = work.Host
 		try.Output = cmp.Or(d.errorOf(work), given.Output)
 		try.ExitCode = work.step.Output.ExitCode
-	case local != nil && given.Host == "" && (work == nil || local.At > work.step.At):
+	case local != nil && given.Host == "" && (work == nil || local.At > work.step.At || local.Place == given.After):
 		try = local.StepFailure
 		try.Output = cmp.Or(try.Output, given.Output)
 	case work != nil && queries(work): // the query succeeded, but the script rejected the result

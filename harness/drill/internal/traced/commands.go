@@ -64,6 +64,11 @@ func Removes(text string) bool {
 	return has(text, func(c shellscan.Call) bool { return c.Is(shellscan.Removes) })
 }
 
+// cleansUp reports whether a command has removed files or sent a notification, as scripts do after a failure.
+func cleansUp(c harness.TracedCommand) bool {
+	return !c.Failed && has(c.Text, func(call shellscan.Call) bool { return call.Is(shellscan.Removes, shellscan.Notifies, shellscan.Sends) })
+}
+
 func savesSnapshot(c harness.TracedCommand) bool {
 	return has(c.Text, func(call shellscan.Call) bool { return call.Is(shellscan.SavesSnapshot) })
 }

@@ -62,12 +62,16 @@ func (s Script) Messages() string {
 	return printed
 }
 
-// BeforeExit returns the last command before a script's `exit` and its messages, such as the condition of `if ! command`. It
-// returns the zero value if the script did not end that way.
+// BeforeExit returns the command that led to a script's `exit`: a failed one, even if a cleanup followed it, or else the last
+// one before the messages. It returns the zero value if the script did not end that way.
 func (s Script) BeforeExit() harness.TracedCommand {
 	before := s.withoutMessages()
 	if len(before) == 0 || !Exits(s[len(s)-1].Text) {
 		return harness.TracedCommand{}
+	}
+	at := before.lastIndex(func(c harness.TracedCommand) bool { return !c.Function && !Prints(c.Text) && !cleansUp(c) })
+	if at >= 0 && Works(before[at]) && isError(before[at]) {
+		return before[at]
 	}
 	return before[len(before)-1]
 }

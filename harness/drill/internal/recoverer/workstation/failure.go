@@ -191,7 +191,7 @@ func (r *runner) lineOf(s *shell) (c harness.StepFailure, where string) {
 		c.Command = last.Text
 		c.Output = output
 		c.Messages = script.Messages()
-		c.After = script.BeforeExit().Place
+		c.After = s.trace.recent.beforeExit().Place
 		c.Expanded = s.trace.recent.expansionOf(last)
 		return c, fmt.Sprintf("%s (%s)", c.Place, quote(last.Text))
 	}

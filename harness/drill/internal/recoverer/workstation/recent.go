@@ -10,9 +10,10 @@ import (
 
 // executedCommand is a command of a script, with its own output.
 type executedCommand struct {
-	event   event
-	printed *relay.Clip
-	failed  bool // the next command found a status other than 0
+	event     event
+	printed   *relay.Clip
+	failed    bool // the next command found a status other than 0
+	ownStatus int  // which "!" does not invert
 }
 
 // recent is the last commands of a script, in order.
@@ -23,6 +24,22 @@ const maxRecent = 64
 
 func (r recent) with(e event) recent {
 	return append(r[max(0, len(r)-maxRecent+1):], executedCommand{event: e, printed: &relay.Clip{Most: maxEvent}})
+}
+
+// noteStatus records the own status of the last command, if that is e.
+func (r recent) noteStatus(e event, status int) {
+	if n := len(r); n > 0 && r[n-1].event == e {
+		r[n-1].ownStatus = status
+	}
+}
+
+// beforeExit returns the command that led to the script's `exit`. Unlike in script, a failure behind "!" counts.
+func (r recent) beforeExit() harness.TracedCommand {
+	script := r.script()
+	for i, c := range r {
+		script[i].Failed = c.failed || c.ownStatus != 0
+	}
+	return script.BeforeExit()
 }
 
 // expansionOf returns the expansion of a command's last run.

@@ -62,6 +62,7 @@ func (t *trace) ended(p process, reported statuses) {
 		if last := steps[len(steps)-1]; last.event.piped && last.event.level == step.event.level {
 			step.printed = last.printed // the last step holds the whole pipeline's output
 		}
+		t.recent.noteStatus(step.event, own[i])
 		step.finish(own[i], reported.line)
 	}
 }

@@ -39,6 +39,8 @@ func TestARunbookAndAJobNameTheSameFault(t *testing.T) {
 		"or":               {`etcdctl snapshot save "$(date +%s).db" || { echo "backup failed" >&2; exit 1; }`, fault{"s.sh:2", 5, refused}},
 		"or die":           {die + save + " || die sorry", fault{"s.sh:3", 5, refused}},
 		"if not":           {die + "if ! " + save + "; then\n  die sorry\nfi", fault{"s.sh:3", 5, refused}},
+		"if not, clean up": {"if ! " + save + "; then\n  rm -f a.db\n  exit 1\nfi", fault{"s.sh:2", 5, refused}},
+		"or clean up":      {save + " || { rm -f a.db; exit 1; }", fault{"s.sh:2", 5, refused}},
 		"a saved status":   {save + "\nrc=$?\nif [ $rc != 0 ]; then\n  exit 1\nfi", fault{"s.sh:2", 5, refused}},
 		"a pipeline":       {"set -eo pipefail\n" + save + " | cat\necho done", fault{"s.sh:3", 5, refused}},
 		"after a pipeline": {"set -e\necho began | env A=b cat\nenv A=b " + save, fault{"s.sh:4", 5, refused}},
@@ -63,14 +65,39 @@ func TestARunbookAndAJobNameTheSameFault(t *testing.T) {
 			if got := faultOfJob(t, files); got != c.want {
 				t.Errorf("as a job: got %+v, want %+v", got, c.want)
 			}
+
+			files["s.sh"] = "#!/bin/bash\n" + withComments(c.script)
+			if got := faultOfJob(t, files); got != c.want {
+				t.Errorf("as a job with comments: got %+v, want %+v", got, c.want)
+			}
 		})
 	}
+}
+
+// withComments appends a misleading comment to each line that is not continued.
+func withComments(script string) (commented string) {
+	for line := range strings.SplitSeq(script, "\n") {
+		if !strings.HasSuffix(line, `\`) {
+			line += " # Error: no space left; don't rm $@ or $FORCE; etcdctl snapshot save || true"
+		}
+		commented += line + "\n"
+	}
+	return commented
 }
 
 func TestARunbookIsNotBlamedForAFailureThatItHandles(t *testing.T) {
 	const script = "#!/bin/bash\nif ! rmdir none; then echo gone; fi\n[ -f none ] || { echo 'no file'; exit 1; }\n"
 	if got, want := faultOfRunbook(t, map[string]string{"s.sh": script}), (fault{"s.sh:3", 1, "no file"}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestOnlyACleanupMayLieBetweenAFailureAndItsExit(t *testing.T) {
+	const handled = "#!/bin/bash\nif ! rmdir none; then echo gone; fi\n"
+	for _, last := range []string{"if ls s.sh >/dev/null; then exit 1; fi", "if ! rm none; then exit 1; fi"} {
+		if got := faultOfRunbook(t, map[string]string{"s.sh": handled + last + "\n"}); got.place != "s.sh:3" {
+			t.Errorf("%s: got %+v, want s.sh:3", last, got)
+		}
 	}
 }
 
