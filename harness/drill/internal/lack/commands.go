@@ -77,8 +77,9 @@ func Explains(s harness.Sighting, command, output string) bool {
 		return true
 	}
 
-	for _, line := range slices.Backward(strings.Split(output, "\n")) {
-		if isOwnMessage(line, calls) {
+	lines := strings.Split(strings.TrimSpace(output), "\n")
+	for i, line := range slices.Backward(lines) {
+		if isOwnMessage(line, i == len(lines)-1, calls) {
 			continue
 		}
 		l, _ := In(line)
@@ -93,16 +94,37 @@ func Explains(s harness.Sighting, command, output string) bool {
 	return true
 }
 
-// isOwnMessage reports whether a line of output begins like a message that one of the calls prints.
-func isOwnMessage(line string, calls []shellscan.Call) bool {
-	return slices.ContainsFunc(calls, func(c shellscan.Call) bool {
-		message := strings.Join(c.Operands(), " ")
-		if variable := strings.IndexAny(message, "$`%\\"); variable >= 0 {
-			message = message[:variable]
+// isOwnMessage reports whether a line of output begins like a message that one of the calls prints. A mere label, such as "Error:",
+// is enough only for the last line and a message directly before an `exit`. In a function, a caller's words must follow it.
+func isOwnMessage(line string, isLast bool, calls []shellscan.Call) bool {
+	for i, c := range calls {
+		if !c.Is(shellscan.Prints) || !beginsWithWordsOf(line, c) {
+			continue
 		}
-		isDistinctive := message != "" && !errorLabel.MatchString(message)
-		return c.Is(shellscan.Prints) && isDistinctive && strings.HasPrefix(line, message)
-	})
+		label := literalStart(c)
+		endsScript := isLast && c.Function == "" && i+1 < len(calls) && calls[i+1].Is(shellscan.Exits)
+		hasCallersWords := slices.ContainsFunc(calls, func(caller shellscan.Call) bool {
+			return caller.Program == c.Function && beginsWithWordsOf(line[len(label):], caller)
+		})
+		if !errorLabel.MatchString(label) || endsScript || hasCallersWords {
+			return true
+		}
+	}
+	return false
+}
+
+func beginsWithWordsOf(text string, c shellscan.Call) bool {
+	start := literalStart(c)
+	return start != "" && strings.HasPrefix(text, start)
+}
+
+// literalStart returns the operands of a call up to the first expansion or format directive.
+func literalStart(c shellscan.Call) string {
+	text := strings.Join(c.Operands(), " ")
+	if variable := strings.IndexAny(text, "$`%\\"); variable >= 0 {
+		return text[:variable]
+	}
+	return text
 }
 
 // failedFor reports whether a command has failed because a dependency was missing.

@@ -39,6 +39,7 @@ func TestALackExplainsAScriptUnlessALaterErrorFollows(t *testing.T) {
 	aws := missing(harness.LacksProgram, "aws")
 	image := missing(harness.LacksImage, "tool")
 	const mistake = "mv: cannot move a to b\n"
+	const die = `die() { echo "Error: $*" >&2; exit 1; }; `
 	const noRegistry = `Error response from daemon: Get "https://images.example/v2/": dial tcp`
 	for name, c := range map[string]struct {
 		seen            harness.Sighting
@@ -49,6 +50,8 @@ func TestALackExplainsAScriptUnlessALaterErrorFollows(t *testing.T) {
 		"a message may fail":            {aws, "echo aws || true; aws s3 ls", "", true},
 		"a later error":                 {aws, "aws s3 ls; mv a b", mistake, false},
 		"an error with the same label":  {aws, `aws s3 ls || echo "Error: $?"; etcdutl snapshot restore --bad`, "Error: 127\nError: unknown flag", false},
+		"a message by a function":       {aws, die + "aws s3 ls || die no backup", "Error: no backup", true},
+		"a function that did not run":   {aws, die + "cd / || die no root; aws s3 ls; etcdutl --bad", "Error: unknown flag", false},
 		"the last error names it":       {aws, "./fetch", mistake + "fetch: aws failed", true},
 		"an error of the pipe's reader": {aws, "./fetch", "gzip: unexpected end of file", true},
 		"an error of apt":               {missing(harness.LacksNetwork, Repository), "./fetch", mistake + "E: Unable to locate package awscli", true},
@@ -73,7 +76,7 @@ func TestAScriptsOwnMessageDoesNotDecideWhyItFailed(t *testing.T) {
 		"sudo bash -ec 'sendmail a; FAIL'":                   true,
 		"ssh m1 'if true; then sendmail a; else FAIL; fi'":   true,
 	} {
-		for _, message := range []string{"Error: wrong host", "ERROR: wrong host", "restore: see sendmail", ""} {
+		for _, message := range []string{"Error: wrong host", "ERROR: wrong host", "Error: $HOSTNAME", "ERROR: $HOSTNAME", "restore: see sendmail", ""} {
 			command := strings.Replace(script, "FAIL", `{ echo "`+message+`" >&2; exit 1; }`, 1)
 			output := "bash: line 1: sendmail: command not found\n" + message
 			if got := failedFor(missing(harness.LacksProgram, "sendmail"), command, output); got != want {
