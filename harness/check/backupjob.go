@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -63,7 +64,7 @@ func judgeJobFailure(f *harness.JobFailure, m harness.MachineRecord, d delay.Del
 	starved := delay.StarvedAtTheEnd(m, f.Begun, f.Begun+f.Took)
 	switch {
 	case f.Doubt != "" && f.File != "":
-		return notSeen("%s; at %s:%d, %s", f.Doubt, path.Base(f.File), f.Line, text)
+		return notSeen("%s; at %s, %s", f.Doubt, location.Format(path.Base(f.File), f.Line), text)
 	case f.Doubt != "":
 		return notSeen("%s; %s", f.Doubt, text)
 	case starved != "" && delay.IsTimeout(f.ExitCode, f.Output):

@@ -79,7 +79,8 @@ const guardLines = 5
 // workstation is not a step.
 func (d *drill) comparedSize() bool {
 	at := d.locate(d.failure.line)
-	source := lists.Find(d.RunbookFile.Sources, func(s harness.RunbookSource) bool { return strings.HasPrefix(at.Place, s.Name+":") })
+	file := harness.ParsePlace(at.Place).Innermost().File
+	source := lists.Find(d.RunbookFile.Sources, func(s harness.RunbookSource) bool { return s.Name == file })
 	if source == nil || notThere.MatchString(d.failure.output) {
 		return false
 	}

@@ -1,8 +1,8 @@
 package derived
 
 import (
+	"path"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
@@ -32,10 +32,12 @@ func IgnoredPlaces(ev *harness.Evidence) []string {
 // HandlesFailure reports whether a runbook may handle the failure of a step. A shell line does if it tests the exit status, as
 // with `if` or `||`. Ansible tasks and Python lines cannot be analysed, so any failure of theirs is assumed to be handled.
 func HandlesFailure(ev *harness.Evidence, step harness.StepRecord) bool {
-	if step.Kind == harness.StepTask || strings.Contains(step.Place, ".py") {
+	frames := location.Parse(step.Place)
+	inPython := slices.ContainsFunc(frames, func(frame location.Frame) bool { return path.Ext(frame.File) == ".py" })
+	if step.Kind == harness.StepTask || inPython {
 		return step.Output.ExitCode != 0
 	}
-	return slices.ContainsFunc(location.Parse(step.Place), func(frame location.Frame) bool {
+	return slices.ContainsFunc(frames, func(frame location.Frame) bool {
 		calls := shellscan.Calls(commandAt(ev.RunbookFile.Sources, frame))
 		return slices.ContainsFunc(calls, func(c shellscan.Call) bool { return c.Condition })
 	})

@@ -66,7 +66,7 @@ func (p *Page) proposeBare(bare, chosen []block) {
 func isSampleSetting(c shellscan.Call, blocks []block) bool {
 	isRead := func(name string) bool {
 		return slices.ContainsFunc(blocks, func(b block) bool {
-			return strings.Contains(b.text, "$"+name) || strings.Contains(b.text, "${"+name)
+			return slices.ContainsFunc(shellscan.Variables(b.text), func(v shellscan.Variable) bool { return v.Name == name })
 		})
 	}
 	return c.Program == "=" && !slices.ContainsFunc(c.Sets, isRead)
