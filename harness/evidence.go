@@ -353,6 +353,8 @@ type ProcedureRecord struct {
 	Within    time.Duration `json:"within_ns"`              // its deadline
 	// LastOutput is the output that Failed quotes. Absent in evidence of older versions.
 	LastOutput string `json:"last_output,omitempty"`
+	// OtherLoad describes the other programs that competed for the CPUs until a missed deadline. Absent in evidence of older versions.
+	OtherLoad string `json:"other_load,omitempty"`
 }
 
 // LeftRunning is a program that a manual recovery left running.
@@ -383,9 +385,10 @@ type SiteHost struct {
 	PeerURL   string `json:"peer_url"`
 	ClientURL string `json:"client_url"`
 	Problem   string `json:"problem,omitempty"` // see EtcdState.Problem
-	// ProblemKind, NoDataVolume and ByHand are copied from EtcdState. Absent in evidence of older versions.
+	// ProblemKind, NoDataVolume, VolatileData and ByHand are copied from EtcdState. Absent in evidence of older versions.
 	ProblemKind  ProblemKind `json:"problem_kind,omitempty"`
 	NoDataVolume bool        `json:"no_data_volume,omitempty"`
+	VolatileData bool        `json:"volatile_data,omitempty"`
 	ByHand       string      `json:"by_hand,omitempty"`
 	// Impairments describes the faults of its network and of the disk with etcd's data, "" if none is in effect.
 	Impairments string `json:"impairments,omitempty"`

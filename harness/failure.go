@@ -17,7 +17,7 @@ type StepFailure struct {
 	Output string `json:"output,omitempty"`
 	// Messages is what a script printed directly before its `exit`, if that is more than one line.
 	Messages string `json:"messages,omitempty"`
-	// After is the location of the last command before a script's `exit` and its messages.
+	// After is the location of the command that led to a script's `exit`.
 	After string `json:"after,omitempty"`
 }
 

@@ -107,11 +107,13 @@ type EtcdState struct {
 	Exits    int       // how often it exited since then
 	LastExit *EtcdExit // nil if it never exited
 	// Problem explains why a restart or reboot might start etcd with different settings, or not at all. It concerns the files
-	// in the manifest directory, or the systemd unit. It is empty if nothing is wrong.
+	// in the manifest directory, or the systemd unit. It is empty if nothing is wrong, and "; " separates several problems.
 	Problem     string
 	ProblemKind ProblemKind
 	// NoDataVolume is true if the Problem is that etcd's static Pod has no volume for the data directory.
 	NoDataVolume bool
+	// VolatileData is true if a reboot would lose the data or the write-ahead log of etcd's static Pod.
+	VolatileData bool
 	// Outdated is true if the manifest has just changed, and a real kubelet has not yet stopped the etcd that it started from
 	// the old manifest.
 	Outdated bool

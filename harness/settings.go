@@ -1,5 +1,10 @@
 package harness
 
+import (
+	"slices"
+	"strings"
+)
+
 // SettingsRecord is how the cluster was configured. It is zero in evidence of older versions.
 type SettingsRecord struct {
 	Before    Settings `json:"before"`             // before the disaster
@@ -7,9 +12,12 @@ type SettingsRecord struct {
 	Restarted Settings `json:"restarted,omitzero"` // after the post-recovery tests, when etcd has read its files again; without Auth
 }
 
-// HadProblem reports whether a host already had its problem before the disaster, so that the recovery is not at fault.
+// HadProblem reports whether a host already had each of its problems before the disaster, so that the recovery is not at fault.
 func (r SettingsRecord) HadProblem(h SiteHost) bool {
-	return h.Problem != "" && h.Problem == r.Before.Hosts[h.Host].Problem
+	const separator = "; " // see EtcdState.Problem
+	old := strings.Split(r.Before.Hosts[h.Host].Problem, separator)
+	isNew := func(problem string) bool { return !slices.Contains(old, problem) }
+	return h.Problem != "" && !slices.ContainsFunc(strings.Split(h.Problem, separator), isNew)
 }
 
 // Settings are the settings of a cluster at one moment, each as "name=value".

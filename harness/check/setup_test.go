@@ -24,6 +24,8 @@ var setupCases = []judged{
 	{check.ManifestsSound{}, "a new restart policy", problemsOnM1("", harness.ProblemRestartPolicy), harness.Violated},
 	{check.ManifestsSound{}, "another kind of problem", problemsOnM1(harness.ProblemRestartPolicy, harness.ProblemVolatile), harness.Violated},
 	{check.ManifestsSound{}, "an old flaw", problemsOnM1(harness.ProblemManifests, harness.ProblemManifests), harness.Held},
+	{check.ManifestsSound{}, "one of two old flaws", problemsOnM1("no volume; no policy", "no policy"), harness.Held},
+	{check.ManifestsSound{}, "an old and a new flaw", problemsOnM1("no policy", "no volume; no policy"), harness.Violated},
 	{check.ManifestsSound{}, "another flaw", all(problemsOnM1(harness.ProblemManifests, harness.ProblemManifests), func(ev *harness.Evidence, _ *book) {
 		ev.Site[0].Problem = "there are two manifests"
 	}), harness.Violated},

@@ -422,6 +422,9 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	})()
 
 	err := errors.Join(d.recoverer.Recover(ctx), d.site.RevealAll())
+	if d.recorder.Evidence().Procedure.TimedOut {
+		d.recorder.SetLoadAtDeadline(d.otherLoad.Load().Warning())
+	}
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
 	if d.plan.mayLack && (stored.HasFatalLack(&ev) || stored.WasStarved(&ev) || ev.EngineDiskFull) {
 		d.reviseChecks(machinesLacked)

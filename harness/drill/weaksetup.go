@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 	"github.com/etcd-firedrill/firedrill/harness/trial"
 )
 
@@ -36,7 +35,7 @@ func whyNoReboot(spec harness.TrialSpec, ev *harness.Evidence) string {
 
 // wasAlwaysVolatile reports whether a reboot would have lost a host's data even before the disaster.
 func wasAlwaysVolatile(ev *harness.Evidence) bool {
-	inPod := func(h harness.SiteHost) bool { return staticpod.LosesData(h.Problem) && ev.Settings.HadProblem(h) }
+	inPod := func(h harness.SiteHost) bool { return h.VolatileData && ev.Settings.HadProblem(h) }
 	return hasOldProblem(ev, harness.ProblemVolatile) || slices.ContainsFunc(ev.Site, inPod)
 }
 

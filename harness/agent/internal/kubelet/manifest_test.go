@@ -32,10 +32,11 @@ func TestPathsAreTheContainers(t *testing.T) {
 			t.Errorf("%q, want %q", args, want)
 		}
 	}
-	if d := declaredBy([]manifestFile{{name: "etcd.yaml", text: []byte(text)}}); !d.noDataVolume || !strings.Contains(d.problem, "no volume for the data directory /restored") {
+	if d := declaredBy([]manifestFile{{name: "etcd.yaml", text: []byte(text)}}); !d.noDataVolume || !d.volatileData ||
+		!strings.Contains(d.problem, "no volume for the data directory /restored") {
 		t.Errorf("the problem is %q", d.problem)
 	}
-	if d := declaredBy([]manifestFile{{name: "etcd.yaml", text: []byte(moved)}}); d.problem != "" {
+	if d := declaredBy([]manifestFile{{name: "etcd.yaml", text: []byte(moved)}}); d.problem != "" || d.volatileData {
 		t.Errorf("the problem is %q", d.problem)
 	}
 }
@@ -73,8 +74,8 @@ func TestManifestsThatAKubeletWouldRunDifferentlyAreFound(t *testing.T) {
 		{"of type DirectoryOrCreate", []string{"  volumes:\n", configured("DirectoryOrCreate")[5], "    volumeMounts:\n", configured("")[3]}},
 		{"lacks hostNetwork", []string{"  hostNetwork: true\n", ""}},
 		{"", []string{"  hostNetwork: true\n", "", end, last + "ports: [{containerPort: 2379, hostPort: 2379}]\n"}},
-		{"address; has restartPolicy: Never", []string{"  hostNetwork: true\n", "  restartPolicy: Never\n"}},
-		{"/tmp/old; has a probe", []string{volume, "      path: /tmp/old\n", end, last + "livenessProbe: {httpGet: {port: 1}}\n"}},
+		{"address; etcd.yaml has restartPolicy: Never", []string{"  hostNetwork: true\n", "  restartPolicy: Never\n"}},
+		{"/tmp/old; etcd.yaml has a probe", []string{volume, "      path: /tmp/old\n", end, last + "livenessProbe: {httpGet: {port: 1}}\n"}},
 		{"restartPolicy: Never", []string{"spec:\n", "spec:\n  restartPolicy: Never\n"}},
 		{"", []string{end, last + named + "livenessProbe: {httpGet: {host: 127.0.0.1, port: probe-port, scheme: HTTP}}\n    startupProbe: {httpGet: {host: localhost, port: 2379}}\n"}},
 		{"a probe for http://:2381, where etcd does not listen", []string{end, last + "livenessProbe: {httpGet: {port: 2381}}\n"}},

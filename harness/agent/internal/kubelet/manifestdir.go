@@ -87,6 +87,7 @@ type declared struct {
 	unknown bool           // that manifest may be valid, but firedrill cannot interpret its script
 
 	noDataVolume bool // the problem is that pod has no volume for its data directory
+	volatileData bool // a reboot would lose pod's data or its write-ahead log
 
 	file          string          // the name of pod's manifest
 	others        []staticpod.Pod // the Pods without etcd
@@ -132,10 +133,13 @@ func declaredBy(files []manifestFile) (d declared) {
 		d.problem = fmt.Sprintf("%s runs etcd: %s", running[0], every)
 	}
 	if d.pod != nil {
-		if flaw := flawOf(*d.pod); flaw != "" {
-			d.problem = lifecycle.JoinProblems(d.problem, d.file+" "+flaw)
-			d.noDataVolume = lacksDataVolume(*d.pod)
+		for _, flaw := range slices.Compact(flawsOf(*d.pod)) {
+			if flaw != "" {
+				d.problem = lifecycle.JoinProblems(d.problem, d.file+" "+flaw)
+			}
 		}
+		d.noDataVolume = lacksDataVolume(*d.pod)
+		d.volatileData = hasVolatileData(*d.pod)
 	}
 	return d
 }
@@ -160,13 +164,22 @@ func lacksDataVolume(p staticpod.Pod) bool {
 	return mount == nil
 }
 
-// flawOf lists all reasons why the Pod's etcd would fail or lose its data under a real kubelet. It returns "" if the Pod is sound.
-func flawOf(p staticpod.Pod) string {
+// hasVolatileData reports whether a Pod's data or write-ahead log is outside its volumes, or in a directory that a reboot empties.
+func hasVolatileData(p staticpod.Pod) bool {
+	config, err := p.Config(readFile)
+	return err == nil && slices.ContainsFunc([]string{config.Path("data-dir"), config.WALDir()}, func(dir string) bool {
+		onHost, mount := p.OnHost(dir)
+		return mount == nil || lifecycle.IsVolatile(lifecycle.Resolve(onHost))
+	})
+}
+
+// flawsOf lists all reasons why the Pod's etcd would fail or lose its data under a real kubelet. Entries may be "".
+func flawsOf(p staticpod.Pod) []string {
 	config, err := p.Config(readFile)
 	if refused, ok := errors.AsType[*etcdconfig.Error](err); ok {
-		return volumeFlaw(p, "the configuration file", refused.File, false)
+		return []string{volumeFlaw(p, "the configuration file", refused.File, false)}
 	} else if err != nil {
-		return "" // etcd will report it
+		return nil // etcd will report it
 	}
 	dataFlaw := volumeFlaw(p, "the data directory", config.Path("data-dir"), true)
 	walFlaw := volumeFlaw(p, "the directory of the write-ahead log,", config.WALDir(), true)
@@ -182,7 +195,7 @@ func flawOf(p staticpod.Pod) string {
 	for _, probe := range p.Probes {
 		flaws = append(flaws, probeFlaw(probe, config))
 	}
-	return lifecycle.JoinProblems(flaws...)
+	return flaws
 }
 
 // probeFlaw says why a probe fails, "" if it does not. A kubelet has no client certificate (kubernetes pkg/probe/http).
@@ -212,13 +225,13 @@ func probeFlaw(to url.URL, config *etcdconfig.Config) string {
 func volumeFlaw(p staticpod.Pod, noun, inside string, data bool) string {
 	switch onHost, mount := p.OnHost(inside); {
 	case mount == nil && data:
-		return fmt.Sprintf("has no volume for %s %s, so etcd %s", noun, inside, staticpod.WithoutVolume)
+		return fmt.Sprintf("has no volume for %s %s, so etcd starts without data and loses new data when its container restarts", noun, inside)
 	case mount == nil && inside != "":
 		return fmt.Sprintf("has no volume for %s %s, so etcd cannot read it", noun, inside)
 	case data && mount.ReadOnly:
 		return fmt.Sprintf("mounts %s %s read-only, so etcd cannot start under a kubelet", noun, inside)
 	case data && lifecycle.IsVolatile(lifecycle.Resolve(onHost)):
-		return fmt.Sprintf("has %s %s %s: %s", noun, inside, staticpod.InVolatileDir, lifecycle.Resolve(onHost))
+		return fmt.Sprintf("has %s %s in a directory that a reboot empties: %s", noun, inside, lifecycle.Resolve(onHost))
 	}
 	return ""
 }

@@ -24,6 +24,7 @@ func (s situation) describe(st *harness.EtcdState) {
 	st.ProblemKind = ""
 	st.Problem = ""
 	st.NoDataVolume = s.declared.noDataVolume
+	st.VolatileData = s.declared.volatileData
 	st.Unit = ""
 	switch {
 	case s.declared.problem != "":

@@ -281,6 +281,11 @@ func (r *Recorder) AddFilledDisk(host string) {
 	})
 }
 
+// SetLoadAtDeadline records the load of other programs during a recovery that has missed its deadline.
+func (r *Recorder) SetLoadAtDeadline(description string) {
+	r.update(func(ev *harness.Evidence) { ev.Procedure.OtherLoad = description })
+}
+
 // SetEngineDiskFull records that Docker's disk had no room for a restore when the runbook failed.
 func (r *Recorder) SetEngineDiskFull() {
 	r.update(func(ev *harness.Evidence) { ev.EngineDiskFull = true })

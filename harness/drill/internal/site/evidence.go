@@ -31,6 +31,7 @@ func (s *Site) HostEvidence(ctx context.Context) []harness.SiteHost {
 			is.Problem = state.Problem
 			is.ProblemKind = state.ProblemKind
 			is.NoDataVolume = state.NoDataVolume
+			is.VolatileData = state.VolatileData
 			is.ByHand = state.ByHand
 			s.recordDurableDirs(name, state)
 			if h, ok := h.(harness.Impairable); ok {

@@ -140,7 +140,8 @@ func starvedFailure(ev *harness.Evidence) string {
 
 	machine := machineInRecovery(ev)
 	if ev.Procedure.TimedOut {
-		return delay.StarvedDuring(machine, max(began, ended-ev.Procedure.Within), ended)
+		overload := delay.StarvedDuring(machine, max(began, ended-ev.Procedure.Within), ended)
+		return cmp.Or(overload, slowedUntilDeadline(ev))
 	}
 
 	failure := *ev.Procedure.Failure
