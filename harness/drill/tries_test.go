@@ -158,7 +158,7 @@ func TestAScriptThatCannotBeFollowedIsInconclusive(t *testing.T) {
 	if err != nil || report.Verdict != harness.Inconclusive {
 		t.Fatalf("got %s, %v, want the verdict inconclusive", report.Verdict, err)
 	}
-	says(t, resultOf(t, report, check.EtcdWasObserved{}), "cannot analyze the script of etcd: it runs .")
+	says(t, resultOf(t, report, check.EtcdWasObserved{}), "cannot analyze the script of etcd: it reads /etc/default/etcd")
 	says(t, resultOf(t, report, check.ComponentsRunning{}), "held")
 }
 
