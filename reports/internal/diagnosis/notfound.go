@@ -1,32 +1,35 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// missedAtFailure returns the name of something that the failed command did not find, and that the user's nodes lack too; or "".
-func (d *drill) missedAtFailure(kind harness.LackKind) string {
-	f := d.failure
-	if f == nil || f.Host == "" || d.RunbookTrace == nil {
+// Messages of systemctl, Ansible and Docker. The runbook's trace has these names too, but a drill of a user's data stores no trace.
+var (
+	noSuchUnit      = lazyregexp.New(`Unit (?:file )?(\S+) (?:not found|not loaded|does not exist)|find the requested service ([^\s:]+)`)
+	noSuchContainer = lazyregexp.New(`No such container: (\S+)`)
+)
+
+// missedAtFailure returns the name that a pattern captures in the error of the command that failed on a host, or "".
+func (d *drill) missedAtFailure(message *lazyregexp.Regexp) string {
+	if d.failure == nil || d.failure.Host == "" {
 		return ""
 	}
-	for _, s := range d.RunbookTrace.Sightings {
-		isMistake := s.Missing.Kind == kind && s.Confirmed == nil && !s.Probe
-		isAtFailure := s.Missing.Host == f.Host && s.Missing.Place == f.step.Place
-		if isMistake && isAtFailure && strings.Contains(f.output, s.Missing.Name) { // a script behind ssh may have gone on
-			return s.Missing.Name
-		}
+	match := message.FindStringSubmatch(d.failure.output)
+	if match == nil {
+		return ""
 	}
-	return ""
+	return cmp.Or(match[1:]...)
 }
 
 // unitNotFound detects a recovery that ends at a wrong name for a unit.
 func unitNotFound(d *drill) *mistake {
-	name := d.missedAtFailure(harness.LacksUnit)
+	name := d.missedAtFailure(noSuchUnit)
 	if name == "" {
 		return nil
 	}
@@ -46,7 +49,7 @@ func unitNotFound(d *drill) *mistake {
 
 // containerNotFound detects a recovery that ends at a wrong name for a container, or at one that does not exist at that point.
 func containerNotFound(d *drill) *mistake {
-	name := d.missedAtFailure(harness.LacksContainer)
+	name := d.missedAtFailure(noSuchContainer)
 	if name == "" {
 		return nil
 	}

@@ -39,7 +39,7 @@ var ownFields = map[string]string{
 	"NodesView":         "Unsettled",
 	"NodeView":          "Host",
 	"PagePart":          "Host Place Reason",
-	"ProcedureRecord":   "Announced Skipped",
+	"ProcedureRecord":   "Announced Skipped OtherLoad",
 	"RunbookNote":       "Hosts Place",
 	"StepCall":          "Host Place",
 	"StepEffect":        "Host Name Before After",
