@@ -78,8 +78,11 @@ func Explains(s harness.Sighting, command, output string) bool {
 	}
 
 	lines := strings.Split(strings.TrimSpace(output), "\n")
-	for i, line := range slices.Backward(lines) {
-		if isOwnMessage(line, i == len(lines)-1, calls) {
+	if last := len(lines) - 1; isExitMessage(lines[last], s, calls) {
+		lines = lines[:last]
+	}
+	for _, line := range slices.Backward(lines) {
+		if isOwnMessage(line, calls) {
 			continue
 		}
 		l, _ := In(line)
@@ -95,22 +98,28 @@ func Explains(s harness.Sighting, command, output string) bool {
 }
 
 // isOwnMessage reports whether a line of output begins like a message that one of the calls prints. A mere label, such as "Error:",
-// is enough only for the last line and a message directly before an `exit`. In a function, a caller's words must follow it.
-func isOwnMessage(line string, isLast bool, calls []shellscan.Call) bool {
-	for i, c := range calls {
+// counts only if a function prints it, and a caller's words follow.
+func isOwnMessage(line string, calls []shellscan.Call) bool {
+	return slices.ContainsFunc(calls, func(c shellscan.Call) bool {
 		if !c.Is(shellscan.Prints) || !beginsWithWordsOf(line, c) {
-			continue
+			return false
 		}
-		label := literalStart(c)
-		endsScript := isLast && c.Function == "" && i+1 < len(calls) && calls[i+1].Is(shellscan.Exits)
-		hasCallersWords := slices.ContainsFunc(calls, func(caller shellscan.Call) bool {
-			return caller.Program == c.Function && beginsWithWordsOf(line[len(label):], caller)
+		start := literalStart(c)
+		return !errorLabel.MatchString(start) || slices.ContainsFunc(calls, func(caller shellscan.Call) bool {
+			return caller.Program == c.Function && beginsWithWordsOf(line[len(start):], caller)
 		})
-		if !errorLabel.MatchString(label) || endsScript || hasCallersWords {
-			return true
-		}
+	})
+}
+
+// isExitMessage reports whether a line may be the message of the first `exit` after the call that lacked a dependency.
+func isExitMessage(line string, s harness.Sighting, calls []shellscan.Call) bool {
+	at := slices.IndexFunc(calls, func(c shellscan.Call) bool { return isAbout(c, s) })
+	if at < 0 {
+		return false
 	}
-	return false
+	later := calls[at:]
+	exit := slices.IndexFunc(later, func(c shellscan.Call) bool { return c.Is(shellscan.Exits) })
+	return exit > 0 && later[exit-1].Is(shellscan.Prints) && beginsWithWordsOf(line, later[exit-1])
 }
 
 func beginsWithWordsOf(text string, c shellscan.Call) bool {

@@ -52,6 +52,7 @@ func TestALackExplainsAScriptUnlessALaterErrorFollows(t *testing.T) {
 		"an error with the same label":  {aws, `aws s3 ls || echo "Error: $?"; etcdutl snapshot restore --bad`, "Error: 127\nError: unknown flag", false},
 		"a message by a function":       {aws, die + "aws s3 ls || die no backup", "Error: no backup", true},
 		"a function that did not run":   {aws, die + "cd / || die no root; aws s3 ls; etcdutl --bad", "Error: unknown flag", false},
+		"a guard that did not run":      {aws, `cd $d || { echo "Error: $d"; exit 1; }; aws s3 ls; etcdutl --bad`, "Error: unknown flag", false},
 		"the last error names it":       {aws, "./fetch", mistake + "fetch: aws failed", true},
 		"an error of the pipe's reader": {aws, "./fetch", "gzip: unexpected end of file", true},
 		"an error of apt":               {missing(harness.LacksNetwork, Repository), "./fetch", mistake + "E: Unable to locate package awscli", true},
