@@ -66,7 +66,7 @@ func (p *Provider) wouldRunKubeVIP(ctx context.Context, h harness.Host) bool {
 	if e := p.layout.Endpoint(); e == nil || !e.OnlyWhileReady {
 		return false
 	}
-	return runBash(ctx, h, fmt.Sprintf("grep -qs 'image.*%s' %s/*", layout.KubeVIP, path.Dir(harness.ManifestPath))) == nil
+	return runBash(ctx, h, fmt.Sprintf("grep -qs '^[^#]*image.*%s' %s/*", layout.KubeVIP, path.Dir(harness.ManifestPath))) == nil
 }
 
 // crictl returns the command with which the drill lists containers. A simulated kubelet answers even if the host lacks crictl.
