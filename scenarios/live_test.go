@@ -153,6 +153,7 @@ var liveCases = map[string]liveCase{
 	"kubernetes.all-objects-kept":                {},
 	"nodes.restore-of-one-node":                  {holds: true},
 	"nodes.empty-node-joins":                     {holds: true},
+	"nodes.virtual-address":                      {holds: true},
 	"nodes.empty-etcd":                           {},
 	"cronjob.prunes-first":                       {},
 	"nodes.wrong-port-for-etcd":                  {violates: "api-servers-ready"},
