@@ -10,14 +10,19 @@ import (
 )
 
 func TestProgramListsMatchTheDockerfiles(t *testing.T) {
+	common, err := dockerfiles.ReadFile("dockerfiles/common.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ofServers := regexp.MustCompile(`server_packages="(.*)"`).FindStringSubmatch(string(common))[1]
 	for _, role := range []string{"host", "workstation"} {
 		dockerfile, readErr := dockerfiles.ReadFile("dockerfiles/" + role + ".Dockerfile")
 		list, listErr := programLists.ReadFile("dockerfiles/" + role + ".programs")
 		if err := errors.Join(readErr, listErr); err != nil {
 			t.Fatal(err)
 		}
-		packages := regexp.MustCompile(`ARG PACKAGES="(.*)"`).FindSubmatch(dockerfile)[1]
-		if !strings.Contains(string(list), "\n# "+string(packages)+"\n") {
+		packages := regexp.MustCompile(`ARG PACKAGES="(.*)"`).FindStringSubmatch(string(dockerfile))[1] + " " + ofServers
+		if !strings.Contains(string(list), "\n# "+packages+"\n") {
 			t.Errorf("%s.programs is not for the packages %s: run fixtures/debian/programs.sh", role, packages)
 		}
 	}

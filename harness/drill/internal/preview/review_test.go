@@ -111,12 +111,12 @@ func TestSkippedTagsGetNoWarning(t *testing.T) {
   roles: [{role: fetch, tags: "early, download"}]
   tasks:
     - {block: [command: dnf upgrade], tags: os}
-    - {command: zstd -d a.zst, tags: restore}
+    - {command: lzop -d a.lzo, tags: restore}
 -- book/roles/fetch/tasks/main.yml --
 - command: aws s3 ls
 `)
 	o := runbook.Options{Args: []string{"--skip-tags=apps,download", "--skip-tags", "os"}}
-	if got, want := warnings(t, container.Options{}, "./cluster", "book/run.yml", o), "the hosts lack zstd: run.yml:6\n"; got != want {
+	if got, want := warnings(t, container.Options{}, "./cluster", "book/run.yml", o), "the hosts lack lzop: run.yml:6\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
