@@ -45,7 +45,11 @@ func (BumpCoversInterval) Judge(ev *harness.Evidence) harness.Result {
 	case h.firstNew == math.MaxInt64:
 		return notSeen("the recovered cluster acknowledged no write")
 	}
+	return h.judgeBothWays(func(h *histories) harness.Result { return judgeRestoredBump(ev, h) })
+}
 
+// judgeRestoredBump finds the backup that was restored, and evaluates its bump.
+func judgeRestoredBump(ev *harness.Evidence, h *histories) harness.Result {
 	c, err := findCut(ev, h, interval{0, math.MaxInt64})
 	switch {
 	case err != nil:

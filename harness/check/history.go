@@ -25,6 +25,7 @@ type histories struct {
 	replaced   bool
 	replacedAt time.Duration
 	clusters   []uint64 // IDs of the recovered cluster, as its members report it
+	original   uint64   // ID of the cluster before the fault, or 0 if it is unknown
 
 	acked             int64         // number of acknowledged changes by writers and probes in the old history
 	greatest          int64         // the greatest revision of those changes
@@ -64,6 +65,17 @@ func (h *histories) eraOf(o *harness.Operation) era {
 	return unknownEra
 }
 
+// mayBelongTo reports whether a write of unknown outcome can have reached the history e.
+func (h *histories) mayBelongTo(o *harness.Operation, e era) bool {
+	return h.eraOf(o) == e || h.eraOf(o) == unknownEra
+}
+
+// isOfInterimCluster reports whether an operation was answered by a cluster that the recovery started, and later replaced.
+func (h *histories) isOfInterimCluster(o *harness.Operation) bool {
+	isOfAnotherCluster := o.Outcome == harness.Acked && h.original != 0 && o.ClusterID != h.original
+	return h.replaced && isOfAnotherCluster && h.eraOf(o) == oldEra
+}
+
 // spansReplacement reports whether an operation was sent before history was replaced, and acknowledged afterwards. Most such
 // operations belong to the new history, because their client waited for any server. But an old answer that was read
 // late looks the same.
@@ -74,7 +86,7 @@ func (h *histories) spansReplacement(o *harness.Operation) bool {
 
 // readHistories reads the operation log, and reads it again if the history of some operations is not clear.
 func readHistories(ev *harness.Evidence) (*histories, error) {
-	h := &histories{firstNew: math.MaxInt64, clusters: ev.Clusters()}
+	h := &histories{firstNew: math.MaxInt64, clusters: ev.Clusters(), original: originalClusterID(ev)}
 	h.replacedAt, h.replaced = ev.At(harness.HistoryReplaced)
 	struck, _ := ev.At(harness.Struck)
 

@@ -2,6 +2,7 @@ package check
 
 import (
 	"cmp"
+	"math"
 	"slices"
 )
 
@@ -43,12 +44,24 @@ func (a revisionSet) union(b revisionSet) revisionSet {
 	return out
 }
 
+// without returns the revisions that are not in b.
+func (a revisionSet) without(b revisionSet) revisionSet {
+	for _, i := range b {
+		outside := revisionSet{}.add(0, i.from-1)
+		if i.to < math.MaxInt64 {
+			outside = outside.add(i.to+1, math.MaxInt64)
+		}
+		a = a.intersect(outside)
+	}
+	return a
+}
+
 // add appends an interval, which must not begin before the last one does.
 func (a revisionSet) add(from, to int64) revisionSet {
 	if from > to {
 		return a
 	}
-	if n := len(a); n > 0 && from <= a[n-1].to+1 {
+	if n := len(a); n > 0 && from-1 <= a[n-1].to {
 		a[n-1].to = max(a[n-1].to, to)
 		return a
 	}

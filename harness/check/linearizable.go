@@ -34,18 +34,26 @@ func (c Linearizable) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("the operation log cannot be read: %v", err)
 	}
 	return h.judgeBothWays(func(h *histories) harness.Result {
-		l := &linearization{ev: ev, h: h, untilOutage: c.UntilOutage}
-		if err := l.judge(); err != nil {
+		l, err := c.linearize(ev, h)
+		if err != nil {
 			return notSeen("%v", err)
 		}
 		return l.result()
 	})
 }
 
+func (c Linearizable) linearize(ev *harness.Evidence, h *histories) (*linearization, error) {
+	if c.UntilOutage {
+		l := newLinearization(&unanswered{ev: ev, h: h})
+		return l, l.judgeUntilOutage()
+	}
+	return linearizeAtAnyCut(ev, h)
+}
+
 func (l *linearization) result() harness.Result {
 	switch {
 	case l.failedPart != nil && len(l.suspects) > 0:
-		return notSeen("cannot linearize %s; however, this operation may have taken effect without being observed: %s", l.misfit, l.suspects[0])
+		return notSeen("cannot linearize %s; however, this operation may have taken effect without being observed: %s", l.misfit, l.suspects[0].write)
 	case l.failedPart != nil:
 		return violated([]string{l.misfit.String()}, "cannot linearize %s", l.misfit)
 	case l.operations < minSamples:
@@ -64,8 +72,8 @@ func (c Linearizable) Picture(ev *harness.Evidence, page io.Writer) (drawn bool,
 	if err != nil {
 		return false, err
 	}
-	l := &linearization{ev: ev, h: h.assuming(oldEra), untilOutage: c.UntilOutage}
-	if err := l.judge(); err != nil || l.failedPart == nil {
+	l, err := c.linearize(ev, h.assuming(oldEra))
+	if err != nil || l.failedPart == nil {
 		return false, err
 	}
 	return true, l.failedPart.draw(page)

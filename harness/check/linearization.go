@@ -20,6 +20,8 @@ const (
 	maxWaiting = 1 << 20
 	// maxRevisionGap is the longest run of revisions that may belong to other clients.
 	maxRevisionGap = 1 << 16
+	// emptyRevision is the revision of a store before its first write.
+	emptyRevision = 1
 )
 
 // linearization checks an operation log against etcd's model. Each change has its own revision, so there is only one order in
@@ -37,40 +39,23 @@ type linearization struct {
 	sent       time.Duration // the latest time at which one of the operations so far was sent
 	operations int           // number of acknowledged operations that the model has checked
 
-	begun   bool        // the model has checked a part of this history
-	covered revisionSet // revisions for which a watcher would have reported any write
-	gaps    revisionSet // revisions of this history so far that belong to no operation
-	hidden  bool        // a revision so far belongs to no operation, and may belong to an unseen write
+	era era // the history that is being evaluated
+	// free has the revisions of each history so far that an unseen write may have: they belong to no operation, and no watcher
+	// covers them.
+	free map[era]revisionSet
 
-	failedPart *part                // the first part that is not linearizable
-	misfit     modelOp              // the first operation of that part that cannot be linearized
-	suspects   []*harness.Operation // the unseen writes that might explain the misfit
+	failedPart *part     // the first part that is not linearizable
+	misfit     modelOp   // the first operation of that part that cannot be linearized
+	suspects   []suspect // the unseen writes that might explain the misfit
+}
+
+func newLinearization(u *unanswered) *linearization {
+	return &linearization{ev: u.ev, h: u.h, unanswered: u, revision: emptyRevision, values: values{}, free: map[era]revisionSet{}}
 }
 
 // judge stops at the first part that is not linearizable. An error says why the operation log cannot be evaluated.
-func (l *linearization) judge() (err error) {
-	if l.untilOutage {
-		return l.judgeUntilOutage()
-	}
-
-	cut := int64(math.MaxInt64)
-	if l.h.replaced {
-		c, err := findCut(l.ev, l.h, interval{0, math.MaxInt64})
-		if err != nil {
-			return fmt.Errorf("the recovered data cannot be read: %w", err)
-		}
-		cut, err = keptUpTo(l.ev, c)
-		if err != nil {
-			return fmt.Errorf("the recovered data cannot be read: %w", err)
-		}
-	}
-	l.unanswered, err = findUnanswered(l.ev, l.h, cut)
-	if err != nil {
-		return fmt.Errorf("the recovered data cannot be read: %w", err)
-	}
-
-	l.values = values{}
-	if err := l.judgeOldHistory(); err != nil || l.failedPart != nil {
+func (l *linearization) judge() error {
+	if err := l.judgeHistory(oldEra); err != nil || l.failedPart != nil {
 		return err
 	}
 
@@ -78,7 +63,8 @@ func (l *linearization) judge() (err error) {
 		if l.kept != nil {
 			l.values = l.kept
 		}
-		l.revision = min(l.revision, cut)
+		l.recordGap(l.revision+1, l.cut)
+		l.revision = l.cut
 		l.sent = 0
 		before := l.operations
 		if err := l.judgeHistory(newEra); err != nil || l.failedPart != nil {
@@ -104,8 +90,7 @@ func (l *linearization) judgeUntilOutage() error {
 		}
 	}
 
-	l.unanswered = &unanswered{ev: l.ev, h: l.h}
-	l.values = values{}
+	l.untilOutage = true
 	for o, err := range l.ev.Ledger.Operations() {
 		if err != nil {
 			return fmt.Errorf("the operation log cannot be read: %w", err)
@@ -117,46 +102,9 @@ func (l *linearization) judgeUntilOutage() error {
 	return l.judgeHistory(oldEra)
 }
 
-// keptUpTo returns the last revision of the old history that the new one has kept. If several revisions explain the final
-// data, it prefers a backup's revision, and then the last revision that the recovered cluster still replays.
-func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
-	if len(c.revisions) == 0 {
-		return min(c.surviving, c.greatest), nil
-	}
-
-	for _, b := range ev.Backups {
-		if c.revisions.has(b.Revision) {
-			revision = max(revision, b.Revision)
-		}
-	}
-	if revision > 0 {
-		return revision, nil
-	}
-
-	revision = c.revisions[len(c.revisions)-1].from
-	for k, err := range ev.Ledger.Keys() {
-		if err != nil {
-			return 0, err
-		}
-		for i := range k.Ops {
-			o := &k.Ops[i]
-			e, _ := o.EffectOn(k.Key)
-			isItsEvent := func(r harness.WatchEvent) bool {
-				return r.Revision == o.Revision && r.Delete == e.Delete && r.Value == e.Value
-			}
-			if isAckedChange(o) && c.eraOf(o) == oldEra && slices.ContainsFunc(k.Replayed, isItsEvent) {
-				revision = max(revision, o.Revision)
-			}
-		}
-	}
-	return revision, nil
-}
-
 // judgeHistory evaluates one history. The operation log has its operations nearly in order of revision.
 func (l *linearization) judgeHistory(e era) error {
-	l.begun = false
-	l.covered = l.unanswered.covered(e)
-	l.gaps = nil
+	l.era = e
 	greatest := int64(0)
 	maxLag := int64(0) // the most revisions by which an operation is out of order in the operation log
 	for t, err := range l.opsOf(e) {
@@ -242,12 +190,9 @@ func (l *linearization) judgePart(list []modelOp) error {
 		first--
 	}
 	if first > l.revision {
-		if l.begun {
-			l.recordGap(l.revision+1, first)
-		}
+		l.recordGap(l.revision+1, first)
 		l.revision = first
 	}
-	l.begun = true
 
 	p := &part{revision: l.revision, values: l.values}
 	for _, t := range list {
@@ -284,9 +229,9 @@ func (l *linearization) judgePart(list []modelOp) error {
 
 // recordGap records revisions that belong to no operation.
 func (l *linearization) recordGap(from, to int64) {
-	l.gaps = l.gaps.add(from, to)
-	gap := revisionSet{}.add(from, to)
-	l.hidden = l.hidden || !slices.Equal(gap.intersect(l.covered), gap)
+	for _, gap := range (revisionSet{}).add(from, to).without(l.covered(l.era)) {
+		l.free[l.era] = l.free[l.era].add(gap.from, gap.to)
+	}
 }
 
 // linearize asks the model for an order of the part.
@@ -297,16 +242,16 @@ func (l *linearization) linearize(p *part) error {
 	}
 	l.failedPart = p
 	l.misfit = p.misfit()
-	if l.hidden {
-		for _, e := range l.misfit.Effects {
-			l.suspects = append(l.suspects, l.unseen[e.Key]...)
-		}
-	}
-	return nil
+	return l.findSuspects()
 }
 
 // judgeFinalState checks the final state of every key as one more read. It skips leased keys, because they may expire.
 func (l *linearization) judgeFinalState() error {
+	if l.ev.Replay == nil { // the last revision is not known
+		l.recordGap(l.revision+1, l.revision+maxRevisionGap)
+		l.revision += maxRevisionGap
+	}
+
 	p := &part{revision: l.revision, values: l.values}
 	at := l.sent
 	for k, err := range l.ev.Ledger.Keys() {
@@ -335,8 +280,6 @@ func (l *linearization) judgeFinalState() error {
 // included only if it compared each of its keys, because otherwise the model cannot explain it. Answers of a cluster that was
 // neither the first nor the recovered one are left out: that cluster had a history of its own.
 func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
-	originalID := originalClusterID(l.ev)
-	onlyOriginalCluster := l.h.replaced && e == oldEra && originalID != 0
 	mayDoNothing := func(f harness.Effect) bool { return !f.Guarded || (f.Delete && f.Guard == 0) }
 
 	return func(yield func(modelOp, error) bool) {
@@ -348,7 +291,6 @@ func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
 
 			t := modelOp{Operation: o, revision: o.Revision, changes: o.Effective, answeredAt: o.Return}
 			isSerializableRead := o.Read != nil && o.Read.Serializable
-			fromOtherCluster := onlyOriginalCluster && o.ClusterID != originalID
 			switch at := l.applied[o.ID].in(e); {
 			case l.untilOutage && o.Revision > l.cut:
 				continue
@@ -356,7 +298,7 @@ func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
 				t.revision = at
 				t.changes = true
 				t.answeredAt = math.MaxInt64
-			case o.Outcome != harness.Acked || l.h.eraOf(&o) != e || fromOtherCluster:
+			case o.Outcome != harness.Acked || l.h.eraOf(&o) != e || l.h.isOfInterimCluster(&o):
 				continue
 			case isSerializableRead && e == newEra && o.Revision <= l.cut:
 				continue // a new member that has not caught up answers from the old history

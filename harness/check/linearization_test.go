@@ -103,11 +103,11 @@ func TestTheNewHistoryBeginsAfterTheLastWriteThatItReplays(t *testing.T) {
 		"a failed delete":    {withoutEffect(acked(inOld, 12, del)), harness.WatchEvent{Revision: 12, Delete: true}, 10},
 	} {
 		ev := evidenceOf(harness.KeyHistory{Key: "x", Ops: ops{c.write}, Replayed: []harness.WatchEvent{c.replayed}})
-		kept, err := keptUpTo(ev, &cut{histories: twoHistories(), revisions: revisionSet{{10, 15}}})
+		kept, err := cutsToTry(ev, &cut{histories: twoHistories(), revisions: revisionSet{{10, 15}}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := kept; got != c.want {
+		if got := slices.Min(kept); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
@@ -119,18 +119,24 @@ func TestAnUnseenWriteIsTriedOnlyAtRevisionsThatItCanHave(t *testing.T) {
 		want  string
 	}{
 		"every free revision":          {func(*linearization) {}, "[11 12]"},
-		"a watcher covers one":         {func(l *linearization) { l.covered = revisionSet{{11, 11}} }, "[12]"},
+		"a watcher covers one":         {func(l *linearization) { l.ev.Watcher.Opened, l.lastWatched = true, 11 }, "[12]"},
 		"it is placed already":         {func(l *linearization) { l.applied = map[uint64]revisions{0: {inOld: 11}} }, "[]"},
-		"it was sent too late":         {func(l *linearization) { l.suspects[0].Call = 50 }, "[]"},
+		"it was sent too late":         {func(l *linearization) { l.unseen["x"][0].Call = 50 }, "[]"},
 		"a compare names its revision": {func(l *linearization) { l.misfit.Effects[0].Guard = 12 }, "[12]"},
-		"a compare of another key":     {func(l *linearization) { l.misfit.Effects[0] = harness.Effect{Key: "y", Guard: 12} }, "[11 12]"},
+		"a compare of another key": {func(l *linearization) {
+			l.misfit.Effects = append(l.misfit.Effects, harness.Effect{Key: "y", Guard: 12})
+		}, "[11 12]"},
 	} {
-		l := &linearization{
-			ev: evidenceOf(harness.KeyHistory{}), h: twoHistories(), unanswered: &unanswered{cut: 10}, gaps: revisionSet{{11, 12}},
-			suspects: []*harness.Operation{new(timedOut(inOld, put(1)))},
-			misfit:   modelOp{Operation: acked(20, 13, put(2)), revision: 13, changes: true},
-		}
+		l := newLinearization(&unanswered{
+			ev: evidenceOf(harness.KeyHistory{}), h: twoHistories(), cut: 10,
+			unseen: map[string][]*harness.Operation{"x": {new(timedOut(inOld, put(1)))}},
+		})
+		l.misfit = modelOp{Operation: acked(20, 13, ifAt(0, put(2))), revision: 13, changes: true, answeredAt: 21}
 		c.alter(l)
+		l.recordGap(11, 12)
+		if err := l.findSuspects(); err != nil {
+			t.Fatal(err)
+		}
 
 		var tried []int64
 		for _, revision := range l.placements() {
@@ -154,8 +160,9 @@ func TestAPlacementIsPursuedOnlyIfItLeadsToALaterMisfit(t *testing.T) {
 		"the same operation":   {misfit, 13, false},
 		"the placed write":     {write, 13, false},
 	} {
+		before := &linearization{misfit: modelOp{Operation: harness.Operation{ID: misfit}, revision: 13}}
 		l := &linearization{failedPart: &part{}, misfit: modelOp{Operation: harness.Operation{ID: c.id}, revision: c.revision}}
-		if got := l.gotBeyond(modelOp{Operation: harness.Operation{ID: misfit}, revision: 13}, &harness.Operation{ID: write}); got != c.want {
+		if got := l.gotBeyond(before, &harness.Operation{ID: write}); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

@@ -37,6 +37,7 @@ type modelOp struct {
 	answeredAt time.Duration // when the client got the response, or MaxInt64 if it got none
 	read       bool          // the operation is a read, and found is its result
 	found      *harness.KeyState
+	foreign    bool // the operation stands for a write of another client
 }
 
 func (t modelOp) String() string {
@@ -93,7 +94,7 @@ func (p *part) addForeignWrites(upTo int64) {
 	}
 	for revision := p.lastRevision() + 1; revision <= upTo; revision++ {
 		o := harness.Operation{Client: "another client", Call: sent, Effects: []harness.Effect{{Key: otherKeys}}}
-		p.ops = append(p.ops, modelOp{Operation: o, revision: revision, changes: true, answeredAt: math.MaxInt64})
+		p.ops = append(p.ops, modelOp{Operation: o, revision: revision, changes: true, answeredAt: math.MaxInt64, foreign: true})
 	}
 }
 
@@ -202,6 +203,9 @@ func (p *part) history() []porcupine.Operation {
 		sent = max(sent, t.SentAt())
 		o := porcupine.Operation{ClientId: client, Return: moment(t.answeredAt, 1<<orderBits-1)}
 		o.Call = min(moment(sent, i), o.Return)
+		if t.foreign {
+			o.Return = o.Call // its revision fixes its place, so no other place is worth trying
+		}
 		if t.read {
 			o.Input, o.Output = modelRead(t, now[t.Effects[0].Key].Version)
 		} else {

@@ -53,11 +53,11 @@ func TestUnseenWritesBeyondTheCut(t *testing.T) {
 			unknown(deletion), unknown(put(created, 0)), absent(lastOld + 1), succeeded(lastOld+2, put(created, lastOld+1)),
 		}, harness.Inconclusive},
 		{"its own compare cannot have succeeded", ops{unknown(put(kept, 5)), succeeded(lastOld+2, put(kept, lastOld+1))}, harness.Inconclusive},
-		{"a put explains no absence", ops{unknown(put(kept, lastOld)), absent(lastOld + 200)}, harness.Inconclusive},
+
+		{"a put explains no absence", ops{unknown(put(kept, lastOld)), absent(lastOld + 200)}, harness.Violated},
 		{"it was sent after a later revision was acknowledged", ops{
 			succeeded(lastOld+2, put(created, 0)), unknown(put(kept, lastOld)), succeeded(lastOld+3, put(kept, lastOld+1)),
-		}, harness.Inconclusive},
-
+		}, harness.Violated},
 		{"no revision is free", ops{unknown(deletion), succeeded(lastOld+1, put(kept, 0))}, harness.Violated},
 		{"it changed another key", ops{unknown(put(created, 0)), absent(lastOld + 1)}, harness.Violated},
 	} {
@@ -81,6 +81,7 @@ func TestUnseenDeletionThatWasKeptIsNoViolation(t *testing.T) {
 	ev, b := honest()
 	bumped(10)(ev, b)
 	ev.Backups, ev.Replay = nil, nil
+	b.seen = slices.DeleteFunc(b.seen, func(e harness.WatchEvent) bool { return e.Revision > lastOld })
 	b.add(harness.Operation{
 		Client: "writer-0", Call: struckAt, Return: struckAt + time.Millisecond,
 		Effects: []harness.Effect{{Key: key, Delete: true, Guarded: true, Guard: b.final[key].ModRevision}},
@@ -89,8 +90,8 @@ func TestUnseenDeletionThatWasKeptIsNoViolation(t *testing.T) {
 	read.Read.Key = key
 	b.add(read)
 	delete(b.final, key)
-	if r := (check.Linearizable{}).Judge(ev); r.Verdict == harness.Violated {
-		t.Errorf("got the violation %q, want none in a true history", r.Detail)
+	if r := (check.Linearizable{}).Judge(ev); r.Verdict != harness.Held {
+		t.Errorf("got %v (%s), want held", r.Verdict, r.Detail)
 	}
 }
 

@@ -27,15 +27,7 @@ func TestReleasedEvidence(t *testing.T) {
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
-			stored, err := zip.OpenReader(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer stored.Close()
-			dir := t.TempDir()
-			if err := os.CopyFS(dir, stored); err != nil {
-				t.Fatal(err)
-			}
+			dir := unzipEvidence(t, file)
 			var then reports.Report
 			if err := json.Unmarshal([]byte(read(t, filepath.Join(dir, "report.json"))), &then); err != nil {
 				t.Fatal(err)
@@ -53,6 +45,32 @@ func TestReleasedEvidence(t *testing.T) {
 			secondJudge(t, dir)
 		})
 	}
+}
+
+// In this drill of a sound runbook, an unanswered delete took effect at the survivor's last revision. 34ccbfc1 called it violated.
+func TestUnansweredDeleteAtTheRecoveryPointHolds(t *testing.T) {
+	t.Parallel()
+	report, err := drill.Rejudge(unzipEvidence(t, "testdata/released/corrected/34ccbfc1-unanswered-delete.zip"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := verdicts(report)["promise linearizable"]; got != harness.Held || report.Verdict != harness.Held {
+		t.Errorf("got a drill that is %s and linearizable %s, want both held", report.Verdict, got)
+	}
+}
+
+func unzipEvidence(t *testing.T, file string) string {
+	t.Helper()
+	stored, err := zip.OpenReader(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer stored.Close()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, stored); err != nil {
+		t.Fatal(err)
+	}
+	return dir
 }
 
 // secondJudge has etcd's own model judge the evidence, which for 84e0520 has no such check. In all of it clients were
