@@ -149,7 +149,7 @@ func (n *node) search(c command, name string) string {
 	if a.ok() {
 		return a.text()
 	}
-	if strings.HasPrefix(line, sudo) && a.text() == "" && !absent.MatchString(a.complaint) {
+	if strings.HasPrefix(line, sudo) && a.text() == "" && !n.shell.isAbsent(c, name, a) {
 		n.note("%s is not readable, so it was not searched for a backup job", name)
 	}
 	return ""

@@ -33,6 +33,7 @@ type hostBaseline struct {
 	Destination string                 `json:"destination"`
 	Port        uint16                 `json:"port,omitempty"`
 	User        string                 `json:"user"` // whose PATH and permissions Facts describes
+	Aliases     []string               `json:"aliases,omitempty"`
 	HasSize     bool                   `json:"has_size,omitempty"`
 	Facts       map[string][]string    `json:"facts"`
 	Files       map[string]fingerprint `json:"files"`
@@ -88,7 +89,7 @@ func baselineOf(nodes, members []*node, add, proposals []string) baseline {
 
 func (n *node) baseline(facts map[string]observed) hostBaseline {
 	h := hostBaseline{
-		Destination: n.sshHost, Port: n.login.Port, User: n.user, HasSize: n.databaseBytes > 0,
+		Destination: n.sshHost, Port: n.login.Port, User: n.user, Aliases: n.aliases, HasSize: n.databaseBytes > 0,
 		Facts: map[string][]string{}, Files: map[string]fingerprint{}, Jobs: maps.Clone(n.jobStates),
 	}
 	if user, _, _ := splitDestination(n.shell.host); user != "" || n.login.User != "" {

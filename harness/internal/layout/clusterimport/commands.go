@@ -32,9 +32,9 @@ var (
 	listUnits      = command{line: "systemctl list-units --all --full --plain --no-legend --type=service", purpose: "the units of etcd and Kubernetes"}
 	showUnit       = command{line: "systemctl show -p LoadState,NeedDaemonReload,DropInPaths,RequiredBy,BoundBy,ConsistsOf -- <UNIT>",
 		purpose: "etcd's unit, and the units that stop with it"}
-	showTimer    = command{line: "systemctl show -p ActiveState,UnitFileState -- <UNIT>", purpose: "whether the timer of a backup job is started and enabled"}
-	listReadable = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
-	showVersion  = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if the server does not respond"}
+	showUnitState = command{line: "systemctl show -p ActiveState,UnitFileState -- <UNIT>", purpose: "whether etcd starts at boot, and a backup job's timer runs"}
+	listReadable  = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
+	showVersion   = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if the server does not respond"}
 
 	listUsers       = command{line: "cut -d: -f1 /etc/passwd", purpose: "the names of the local users"}
 	listMounts      = command{line: "findmnt -n -r -o TARGET,FSTYPE,FSROOT", purpose: "the mount points of etcd's data and write-ahead log"}
@@ -55,6 +55,7 @@ var (
 
 	listAfterDocker = command{line: "systemctl show -p Before docker.service", purpose: "the units that may create etcd's container"}
 	showLabels      = command{"docker inspect -f '{{.Name}} {{json .Config.Labels}}' -- <ID>", "the name and the Compose files of etcd's container", true}
+	showRestart     = command{"docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' -- <ID>", "whether Docker starts etcd's container at boot", true}
 	showContainer   = command{"docker inspect -- <ID>", "the container's settings, if no unit or Compose file has them", true}
 
 	askVersion    = command{line: curl + " <URL>/version", purpose: "the version of the running etcd"}
@@ -68,9 +69,9 @@ var (
 
 	commands = []command{
 		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, askMembers, showVersion,
-		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker, showTimer, askPeers,
+		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker, showUnitState, askPeers,
 		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS,
-		askPeersTLS, showLabels, showContainer,
+		askPeersTLS, showLabels, showRestart, showContainer,
 	}
 
 	// keyCues is a grep pattern for files that may contain a key, including the keys with which an API server encrypts Secrets.

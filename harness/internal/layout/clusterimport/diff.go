@@ -150,6 +150,7 @@ func (c *comparison) compare() {
 		}
 		host := hostComparison{all: c, node: n, copied: h, base: c.base.Hosts[n.hostname], next: c.update.baseline.Hosts[n.hostname]}
 		host.compareRole()
+		host.compareMember()
 		host.compareFacts()
 		host.compareFiles()
 		host.compareJobs()

@@ -139,6 +139,7 @@ func (c *comparison) addHost(n *node) {
 		}
 	}
 	c.inheritGlobalFacts(n)
+	hostComparison{all: c, node: n, next: c.update.baseline.Hosts[n.hostname]}.compareMember()
 	for _, f := range n.survey.Files() {
 		c.copyFile(n, f, n.inspected(f.Path).suspect)
 	}
@@ -166,7 +167,7 @@ func (c *comparison) inheritGlobalFacts(n *node) {
 	}
 }
 
-// removeHost removes a former member. That is a conflict if the user has edited or added one of its files.
+// removeHost removes a former member. That is a conflict if the user has edited or added one of its files or settings.
 func (c *comparison) removeHost(h layout.DirectoryHost) {
 	hostname := h.Member.Hostname
 	base := c.base.Hosts[hostname]
@@ -175,6 +176,15 @@ func (c *comparison) removeHost(h layout.DirectoryHost) {
 		if !f.IsShared() && !base.Files[name].hasSum(splitLines(f.Content)) {
 			o = byUnknown
 		}
+	}
+	conflict := "its directory may have your own edits"
+	if keys := c.ownSettings(h); len(keys) > 0 {
+		own := fmt.Sprintf("you may have set %s under hosts.%s in %s", words.And(keys), hostname, settingsFile)
+		if o == byUnknown {
+			own += ", and " + conflict
+		}
+		conflict = own
+		o = byUnknown
 	}
 	var irreplaceable []string // such as private keys, which are not in version control
 	for _, omitted := range c.dir.Omitted {
@@ -187,8 +197,8 @@ func (c *comparison) removeHost(h layout.DirectoryHost) {
 	if len(irreplaceable) > 0 {
 		c.differ(f, "move "+words.And(irreplaceable)+" away, so that --update can remove the former member's directory")
 	} else if o == byUnknown && c.options.Prefer != sideOfNodes {
-		f.Text += " (conflict: its directory may have your own edits)"
-		c.differ(f, "remove a former member's directory with `--update --prefer nodes`, or set `etcd: false` for it in "+settingsFile)
+		f.Text += " (conflict: " + conflict + ")"
+		c.differ(f, "remove a former member's directory and settings with `--update --prefer nodes`, or set `etcd: false` for it in "+settingsFile)
 	} else if c.decide(o, f) == takeNode {
 		c.update.set("", "hosts", hostname)
 		c.update.removed = append(c.update.removed, hostname)

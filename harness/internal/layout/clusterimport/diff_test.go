@@ -127,7 +127,7 @@ func prefixed(prefix string, texts ...string) (all []string) {
 
 func disableTimer(t *testing.T) {
 	t.Helper()
-	edit(t, "a/says/show", "=enabled", "=disabled")
+	edit(t, "a/says/show-etcd-backup.timer", "", "ActiveState=active\nUnitFileState=disabled\n")
 	edit(t, "a/says/list-units", "etcd-backup.service loaded inactive dead", "")
 }
 

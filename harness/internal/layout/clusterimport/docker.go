@@ -47,6 +47,7 @@ func (n *node) inDocker(ids []string, units map[string]string) []supervised {
 	if len(found) != 1 {
 		return nil
 	}
+	n.containerID = found[0].id
 	start := n.composeCommand(found[0])
 	if unit := n.unitOfContainer(units); unit != "" {
 		return []supervised{{unit: unit}}

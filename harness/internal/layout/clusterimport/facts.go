@@ -95,6 +95,12 @@ func (n *node) memberFacts(members []*node) map[string]observed {
 	if n.version != "" {
 		facts[versionKey] = scalar(n.version)
 	}
+	for _, f := range entryFields {
+		facts[f.flag] = observed{items: f.listed(n.entryIn(n.peers))}
+	}
+	if n.knowsBoot {
+		facts[bootKey] = scalar(n.bootObstacle)
+	}
 	if n.knowsAuth {
 		facts[authKey] = scalar(n.auth)
 	}

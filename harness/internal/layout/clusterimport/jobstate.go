@@ -49,11 +49,11 @@ func (n *node) hasScheduledJob() bool {
 
 // timerState counts a running timer as disabled if it would not return after a reboot: see is-enabled in systemctl(1).
 func (n *node) timerState(timer string) jobState {
-	properties := parseProperties(n.shell.ask(showTimer, timer))
+	properties := parseProperties(n.shell.ask(showUnitState, timer))
 	switch {
 	case properties["ActiveState"] == "":
 		return jobUnknown
-	case slices.Contains([]string{"disabled", "enabled-runtime", "linked", "linked-runtime", "masked", "masked-runtime"}, properties["UnitFileState"]):
+	case slices.Contains(disabledStates, properties["UnitFileState"]):
 		return jobDisabled
 	case properties["ActiveState"] == "active":
 		return jobScheduled

@@ -15,8 +15,10 @@ import (
 
 // peer is an entry of etcd's member list. A member that has never started has no name.
 type peer struct {
-	Name     string
-	PeerURLs []string
+	Name       string
+	PeerURLs   []string
+	ClientURLs []string
+	IsLearner  bool
 }
 
 // findPeers asks etcd for its members, because kubeadm's manifests name only those that joined earlier.

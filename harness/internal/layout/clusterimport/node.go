@@ -43,6 +43,10 @@ type node struct {
 	peers    []peer   // the members that its etcd reports
 	readable []string // the files beside etcd's certificate that the ssh user can read
 
+	containerID  string // of etcd's container in Docker
+	bootObstacle string // why etcd does not start at boot, or ""
+	knowsBoot    bool
+
 	databaseBytes int64 // 0: unknown
 
 	knowsAuth, knowsMounts, knowsMissing bool // these settings were observed, even if they are empty

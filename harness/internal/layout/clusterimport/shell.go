@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path"
 	"slices"
 	"strings"
 	"syscall"
@@ -40,6 +41,8 @@ type shell struct {
 	mark    string
 	count   int
 	err     error
+
+	absentMessages map[command][]string // what each command says about a path that does not exist
 }
 
 // answer is the result of a command.
@@ -73,7 +76,7 @@ func (say messages) Write(text []byte) (int, error) {
 
 // login starts ssh, and waits for the node's shell.
 func login(ctx context.Context, host string, o Options) (*shell, error) {
-	s := &shell{host: host, options: o, mark: rand.Text()}
+	s := &shell{host: host, options: o, mark: rand.Text(), absentMessages: map[command][]string{}}
 	if err := s.start(ctx); err != nil {
 		return nil, hint.Add(fmt.Errorf("start ssh: %w", err), "the import uses the ssh on your PATH")
 	}
@@ -174,11 +177,8 @@ func (s *shell) send(line string) answer {
 	return a
 }
 
-var (
-	// denied also matches curl's errors for a certificate or a key that it cannot read.
-	denied = lazyregexp.New(`[Pp]ermission denied|^curl: \((2|43|58|77)\)|^curl: .*does not exist`)
-	absent = lazyregexp.New(`: (No such file or directory|Not a directory)$`)
-)
+// denied also matches curl's errors for a certificate or a key that it cannot read.
+var denied = lazyregexp.New(`[Pp]ermission denied|^curl: \((2|43|58|77)\)|^curl: .*does not exist`)
 
 // try runs a command that may fail. It also returns the line that ran last.
 func (s *shell) try(c command, values ...string) (_ answer, line string) {
@@ -203,7 +203,8 @@ func (s *shell) ask(c command, values ...string) string {
 // need runs a required command. A failure ends the session, unless the file does not exist or grep found no match.
 func (s *shell) need(c command, values ...string) answer {
 	a, line := s.try(c, values...)
-	if a.ok() || absent.MatchString(a.complaint) || (a.status == "1" && a.text() == "0") {
+	hasPath := len(values) == 1 && path.IsAbs(values[0])
+	if a.ok() || (a.status == "1" && a.text() == "0") || (hasPath && s.isAbsent(c, values[0], a)) {
 		return a
 	}
 	err := fmt.Errorf("`%s` failed with exit status %s: %s", line, a.status, words.LastLine(a.complaint))

@@ -24,10 +24,10 @@ id) says id || echo admin ;;
 hostname) says hostname ;;
 printenv) if [ "$1" = PATH ]; then says "path${is_root:+-of-root}" || echo; else says printenv; fi ;;
 pgrep) if [ "$1" = -a ]; then says cron; else says pgrep; fi ;;
-systemctl) says "$1" ;;
+systemctl) says "$1-${5-}" || says "$1" ;;
 docker)
     [ -n "${is_root-}" ] || { echo 'permission denied while trying to connect to the Docker daemon socket' >&2; exit 1; }
-    if [ "$2" = -f ]; then says labels; else says inspect; fi
+    case "$2 $3" in *RestartPolicy*) says restart ;; -f*) says labels ;; *) says inspect ;; esac
     ;;
 findmnt) says mounts ;;
 curl)
@@ -35,6 +35,11 @@ curl)
     says "${1##*/}"
     ;;
 *)
+    if [ -e "$root/says/wording" ] && [ -z "${is_reworded-}" ]; then # a sed script for the error messages
+        { message=$(is_reworded=1 "$0" "$@" 2>&1 >&3); } 3>&1 && exit
+        echo "$message" | sed -f "$root/says/wording" >&2
+        exit 1
+    fi
     for arg; do
         shift
         case $arg in /*closed*) [ -n "${is_root-}" ] || { echo "$program: $arg: Permission denied" >&2; exit 1; } ;; esac
