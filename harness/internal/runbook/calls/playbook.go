@@ -243,7 +243,8 @@ func (t task) spans() []shellscan.Span {
 
 // commandLine returns a task's command for a shell.
 func (p *playbook) commandLine(t task) string {
-	line := p.variables.expand(cmp.Or(t.args.Value, field(t.args, "cmd").Value, argument(field(t.node, "args"), "cmd")))
+	text := cmp.Or(t.args.Value, field(t.args, "cmd").Value, argument(field(t.node, "args"), "cmd"))
+	line := p.variables.expand(withoutStatements(text))
 	for _, arg := range field(t.args, "argv").Content {
 		line += " " + words.Quote(p.variables.expand(arg.Value))
 	}
