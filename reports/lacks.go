@@ -60,6 +60,9 @@ func lacksOf(r Report, ev *harness.Evidence) []Lack {
 	return append(fatal, tolerated...)
 }
 
+// isLocalEtcd reports whether a missing port is etcd's, on the workstation. Only its name includes an address.
+func (l Lack) isLocalEtcd() bool { return strings.Contains(l.Name, ":") }
+
 func (l Lack) text() string {
 	where := "the workstation"
 	if len(l.Hosts) > 0 {
@@ -83,6 +86,9 @@ func (l Lack) text() string {
 	case harness.LacksSSHPort:
 		return fmt.Sprintf("The drill's hosts have no sshd on port %s.", l.Name)
 	case harness.LacksPort:
+		if l.isLocalEtcd() {
+			return fmt.Sprintf("The workstation has no etcd, so nothing listens at %s there.", l.Name)
+		}
 		return fmt.Sprintf("The drill starts no service on port %s.", l.Name)
 	case harness.LacksManifestPart:
 		return fmt.Sprintf("The kubelet on %s is simulated, and ignores %s.", where, l.Name)
@@ -111,6 +117,9 @@ var kubernetesPorts = []string{"6443", "10248", "10250", "10257", "10259"}
 
 // otherSystemPrograms belong to other Linux distributions, so installing them does not help.
 var otherSystemPrograms = []string{"yum", "dnf", "rpm", "subscription-manager", "zypper", "apk", "pacman", "getenforce"}
+
+// utilities are on every host, unless system.utilities in cluster.yaml omits them.
+var utilities = strings.Fields("bc bzip2 bunzip2 bzcat cpio dig host lsb_release lz4 unlz4 nslookup time unzip uuidgen zip zstd unzstd zstdcat")
 
 // editors need a person at a terminal.
 var editors = []string{"vi", "nano", "systemctl edit"}
@@ -186,6 +195,9 @@ func (l Lack) remedy(hasKubernetes bool) string {
 	case harness.LacksSSHPort:
 		return "If your nodes use this port, set `ssh-port: " + l.Name + "` in cluster.yaml."
 	case harness.LacksPort:
+		if l.isLocalEtcd() {
+			return "If this command is meant for a member, use ssh or pass --on HOST. Otherwise give it a member's address, or " + skip + "."
+		}
 		if slices.Contains(kubernetesPorts, l.Name) {
 			return "This port belongs to Kubernetes, which --kubernetes starts on kubeadm hosts. Otherwise " + skip + "."
 		}
@@ -209,6 +221,9 @@ func (l Lack) remedy(hasKubernetes bool) string {
 		}
 		if slices.Contains(otherSystemPrograms, l.Name) {
 			return "The drill's machines run Debian, so " + skip + ". Install the packages that it needs in " + image + "."
+		}
+		if slices.Contains(utilities, path.Base(l.Name)) && len(l.Hosts) > 0 {
+			return "If `system.utilities` in cluster.yaml omits it, install it on your nodes and add it there. Otherwise install it in " + image + "."
 		}
 		if slices.Contains(s3Clients, l.Name) {
 			return "The program is installed if cluster.yaml names a bucket, as in `backup: s3://BUCKET/KEY`. Otherwise install it in " + image + "."

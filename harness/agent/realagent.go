@@ -28,8 +28,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/unreached"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/utilities"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // runReal is the agent's main function in a system container (a host or the workstation). It runs until the host is powered
@@ -73,8 +75,11 @@ func runReal(of realhost.Boot) error {
 			return err
 		}
 	}
-	if err := unreached.Start(a.power); err != nil {
+	if err := unreached.Start(a.power, of.ShortNames, reportToDrill); err != nil {
 		fmt.Fprintln(os.Stderr, "firedrill: failed look-ups are not recorded:", err)
+	}
+	if err := utilities.Watch(a.power, "/", of.GuessedUtilities, reportToDrill); err != nil {
+		return err
 	}
 	sessions, err := listen(realhost.AgentSocket)
 	if err != nil {
@@ -84,6 +89,21 @@ func runReal(of realhost.Boot) error {
 	go a.runUntilShutdown(signals)
 	go a.stopIfAbandoned(stopRealHost)
 	return accept(a.power, handover.Listener{Listener: sessions}, a)
+}
+
+// reportTimeout is shorter than the 5 s timeout of a DNS lookup.
+const reportTimeout = 4 * time.Second
+
+// reportToDrill sends a notification, and waits until it is recorded.
+func reportToDrill(step realstep.Step) {
+	conn, err := net.Dial("unix", realhost.BastionSocket)
+	if err != nil {
+		return // the machine shuts down
+	}
+	_ = conn.SetDeadline(time.Now().Add(reportTimeout)) // it fails only on a closed connection
+	if end, _ := realstep.Begin(conn, "", step); end != nil {
+		end(realstep.Result{})
+	}
 }
 
 // kubeletSocket is the simulated kubelet's socket. The agent's umask restricts it to root, like containerd's socket.

@@ -4,9 +4,13 @@ package container
 
 import (
 	"errors"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 func TestProgramListsMatchTheDockerfiles(t *testing.T) {
@@ -24,6 +28,21 @@ func TestProgramListsMatchTheDockerfiles(t *testing.T) {
 		packages := regexp.MustCompile(`ARG PACKAGES="(.*)"`).FindStringSubmatch(string(dockerfile))[1] + " " + ofServers
 		if !strings.Contains(string(list), "\n# "+packages+"\n") {
 			t.Errorf("%s.programs is not for the packages %s: run fixtures/debian/programs.sh", role, packages)
+		}
+	}
+}
+
+func TestTheImagesHaveEveryUtility(t *testing.T) {
+	list, err := programLists.ReadFile("dockerfiles/host.programs")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, programs, _ := strings.Cut(string(list), "\n\n")
+	for _, utility := range layout.Utilities() {
+		for _, file := range layout.UtilityPaths(utility) {
+			if utility != layout.TimeZones && !slices.Contains(strings.Fields(programs), path.Base(file)) {
+				t.Errorf("the hosts lack %s: add its package to common.sh", file)
+			}
 		}
 	}
 }

@@ -20,9 +20,9 @@ type kubernetesLayer []string
 
 var (
 	workstationLayer = kubernetesLayer{"/usr/bin/kubectl"}
-	// kubeadm is outside PATH, because package firstboot installs a wrapper script for it.
+	// crictl and kubeadm are outside PATH, because package firstboot installs wrapper scripts for them.
 	nodeLayer = kubernetesLayer{
-		"/usr/bin/kubectl", "/usr/bin/kubelet", "/usr/bin/crictl", realhost.ControlPlaneDir + "/kubeadm",
+		"/usr/bin/kubectl", "/usr/bin/kubelet", realhost.ControlPlaneDir + "/crictl", realhost.ControlPlaneDir + "/kubeadm",
 		realhost.ControlPlaneDir + "/kube-apiserver", realhost.ControlPlaneDir + "/kube-controller-manager", realhost.ControlPlaneDir + "/kube-scheduler",
 	}
 )

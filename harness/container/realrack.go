@@ -87,6 +87,7 @@ func (r realRuntime) Build(ctx context.Context, drill string) (harness.Rack, err
 func (r realRuntime) buildRack(ctx context.Context, drill string) (_ *realRack, err error) {
 	k := &realRack{cluster: r.cluster, images: r.images}
 	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation, Files: r.cluster.Workstation.Files}
+	workstation.Dirs = r.cluster.Workstation.Dirs
 	if r.cluster.Kubernetes != nil {
 		workstation.Aliases = []string{realhost.ControlPlaneEndpoint}
 		for _, m := range slices.Concat(r.cluster.Members, r.cluster.NewMachines) {
@@ -210,6 +211,8 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	b.Clients = nth(clientAddresses, 1+i)
 	b.IPv6 = m.IPv6
 	b.MountPoints = m.MountPaths()
+	b.ShortNames = k.cluster.ShortNames()
+	b.GuessedUtilities = m.GuessedUtilities()
 	b.SSHPort = k.cluster.SSHPort
 	if m.Host == realhost.Workstation || slices.Contains(k.nodes, m.Host) {
 		b.Nodes = k.nodes

@@ -28,6 +28,10 @@ func Checksum(name string) (string, error) {
 		return "", err
 	}
 
+	for _, empty := range dir.EmptyDirs() { // the hosts get them
+		ofFiles += "\n" + empty
+	}
+
 	text, err := os.ReadFile(filepath.Join(name, settingsFile)) // it may be a link that List omits
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err

@@ -62,6 +62,7 @@ type Cluster struct {
 	Engine Engine // copied from the Variant; used only during Load and Lose
 
 	given settings // the content of cluster.yaml
+	dirs  []string // the subdirectories of the cluster's directory
 }
 
 // Hosts returns the members, the hosts without etcd, and then the new machines.
@@ -102,6 +103,7 @@ type Member struct {
 	Address  netip.Addr   // zero: the files name none, and the runtime chooses it
 	IPv6     []netip.Addr // further addresses, at which etcd listens
 	Files    []File       // are copied to the host before its first boot
+	Dirs     []string     // are created then, unless they exist
 	System   System
 	Login    Login
 

@@ -93,6 +93,7 @@ var (
 
 // chooseFiles selects the files to copy to the host, and the units to replace with stubs.
 func (n *node) chooseFiles() {
+	n.chooseDirs()
 	for _, name := range slices.Sorted(maps.Keys(n.files)) {
 		f := n.files[name]
 		if why := n.whyLeftOut(f); why != "" {

@@ -17,7 +17,7 @@ func (c *Cluster) FilesOf(host string) []File {
 }
 
 // DirsWith returns the host directories from which a relative path resolves to a known path or one of its parents. Known paths
-// are the user's files, the data directories and the backup job's locations. Leading ".." elements are ignored.
+// are the user's tree, the data directories and the backup job's locations. Leading ".." elements are ignored.
 func (c *Cluster) DirsWith(relative string) (dirs []string) {
 	relative = path.Join("/", relative) + "/"
 	var known []string
@@ -26,6 +26,7 @@ func (c *Cluster) DirsWith(relative string) (dirs []string) {
 	}
 	for _, m := range c.Hosts() {
 		known = append(known, m.DataDir)
+		known = append(known, m.Dirs...)
 		for _, f := range m.Files {
 			known = append(known, f.Path)
 		}

@@ -77,6 +77,9 @@ func (c *Cluster) list() (files []File, err error) {
 	}
 	c.LeftOut = dir.Omitted
 	for _, f := range dir.Files {
+		if f.Mode.IsDir() {
+			c.dirs = append(c.dirs, f.Name)
+		}
 		if f.Mode.IsDir() || f.Name == BaselineFile {
 			continue
 		}

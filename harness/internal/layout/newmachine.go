@@ -45,6 +45,7 @@ func (c *Cluster) newMachineFor(lost Member) (Member, error) {
 
 	m := n.Member
 	m.Files = files
+	m.Dirs = lost.Dirs
 	m.MountPoints = lost.MountPoints // Files lacks /etc/fstab and the mount units
 	m.StandIns = lost.StandIns
 	m.Services = lost.Services

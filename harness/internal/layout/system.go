@@ -23,6 +23,8 @@ type System struct {
 	Sh       string // bash or dash
 	// Mounts has the type of the file system at each mount point with etcd's data or its write-ahead log.
 	Mounts map[string]string
+	// Utilities lists those of the package's Utilities that the node has. It is empty but not nil if it has none.
+	Utilities []string
 
 	// These fields do not change a drill's host.
 	Missing []string // the RequiredPrograms and PodPrograms that the node lacks
@@ -74,6 +76,7 @@ func (s System) validate(check func(key string, valid func(string) bool, noun st
 	check("cron-path", isSearchPath, searchPath, s.CronPath)
 	check("cron", oneOf(Cronie, DebianCron), "a supported cron implementation: use "+Cronie+" or "+DebianCron, s.Cron)
 	check("sh", oneOf("bash", "dash"), "a supported shell: use bash or dash", s.Sh)
+	check("utilities", isUtility, "one of "+strings.Join(Utilities(), ", "), s.Utilities...)
 	check("missing", isStarterProgram, "one of "+strings.Join(slices.Concat(RequiredPrograms, PodPrograms), ", "), s.Missing...)
 	check("sudo", isSudo, "one of passwordless, password, denied, missing", string(s.Sudo))
 	for _, dir := range slices.Sorted(maps.Keys(s.Mounts)) {
@@ -92,6 +95,9 @@ func (s System) or(all System) System {
 	}
 	if s.Mounts == nil {
 		s.Mounts = all.Mounts
+	}
+	if s.Utilities == nil {
+		s.Utilities = all.Utilities
 	}
 	if s.Missing == nil {
 		s.Missing = all.Missing

@@ -10,6 +10,7 @@ import (
 // Workstation describes what is added to firedrill's workstation image.
 type Workstation struct {
 	Files       []File
+	Dirs        []string
 	BuildDir    string // the directory of the user's Dockerfile for the workstation, or ""
 	Collections bool   // install the Ansible collections of Debian's ansible package
 }
@@ -19,6 +20,7 @@ const workstationDir = "workstation"
 
 // takeWorkstation moves the workstation's files to c, and returns the others. dir is the cluster's directory.
 func (c *Cluster) takeWorkstation(dir string, files []File) (others []File) {
+	c.Workstation.Dirs = c.dirsIn(workstationDir)
 	for _, f := range files {
 		below, ok := strings.CutPrefix(f.From, workstationDir+"/")
 		switch name := usrMerged("/" + below); {

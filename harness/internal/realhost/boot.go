@@ -53,6 +53,9 @@ type Boot struct {
 	// ControlPlane is the user's endpoint for the API servers, if the machine serves one.
 	ControlPlane *layout.Endpoint
 
+	ShortNames       layout.ShortNames
+	GuessedUtilities []string // see layout.Member.GuessedUtilities
+
 	Address netip.Addr   // the address of eth0
 	Served  []netip.Addr // further addresses of eth0, for S3 and ControlPlane
 	IPv6    []netip.Addr // the IPv6 addresses of eth0
@@ -73,4 +76,6 @@ type Setup struct {
 	// Script runs in sh, as root, after the files are written. Args are its arguments.
 	Script string
 	Args   []string
+	// Dirs are created last, so that Script chooses the owners of those that etcd and the backup job write to.
+	Dirs []string
 }

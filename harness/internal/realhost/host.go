@@ -42,8 +42,13 @@ const (
 	ToolCallsLog = "/dev/shm/firedrill-etcd-calls"
 )
 
-// NameServer is the address at which the agent answers each look-up with "no such host".
-const NameServer = "127.0.0.153"
+// The addresses of the agent's name server, which knows only the drill's machines.
+const (
+	NameServer = "127.0.0.153"
+	// ContainerNameServer is for Docker's containers, which have their own loopback interfaces. It is in the shared address space
+	// of RFC 6598, below the networks of Docker, the Pods and the clients.
+	ContainerNameServer = "100.125.255.153"
+)
 
 // Workstation is the name of the machine from which runbooks run.
 const Workstation = "workstation"

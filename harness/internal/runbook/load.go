@@ -52,6 +52,8 @@ type Runbook struct {
 
 	// StartHosts are the Hosts on which the runbook is started. A Markdown runbook may move on to the others in later steps.
 	StartHosts []string
+	// GuessedNames are the names under unknown domains by which a Markdown runbook logs in. No name server sees them.
+	GuessedNames []string
 	// Installed is the runbook's path if the cluster's files already install it on its machines. If it is empty, the copy in
 	// Dir runs.
 	Installed string
@@ -160,7 +162,7 @@ func hostsOf(c *layout.Cluster, on string) (hosts []string, err error) {
 		return all, nil
 	}
 	for name := range strings.SplitSeq(on, ",") {
-		host := c.HostNamed(strings.TrimSpace(name))
+		host := c.HostReachedBy(strings.TrimSpace(name))
 		if host == "" {
 			return nil, hint.Add(errors.New("the cluster has no host "+words.Quote(name)), "pass %s, or one of %s", page.Each, strings.Join(all, ", "))
 		}

@@ -28,7 +28,7 @@ func (p *Page) read(r *Runbook, c *layout.Cluster) (err error) {
 		Set: r.Options.Set, BareBlocks: r.Options.BareBlocks, FollowText: r.Options.FollowText, On: r.Options.On,
 		Variables: slices.Concat(r.Variables(), c.ProfileVariables()), SSHUser: c.SSHUser, Backup: newestBackup(c),
 		Sections: slices.DeleteFunc(append([]string{r.Options.Section}, r.Options.MoreSections...), func(s string) bool { return s == "" }),
-		Host:     func(name string) string { return c.HostNamed(strings.Fields(name)...) },
+		Host:     func(name string) string { return c.HostReachedBy(strings.Fields(name)...) },
 	}
 	for _, m := range c.Members {
 		o.Members = append(o.Members, memberOf(m))
@@ -44,6 +44,9 @@ func (p *Page) read(r *Runbook, c *layout.Cluster) (err error) {
 		hosts, err := hostsOf(c, step.Shell.On)
 		if err != nil {
 			return fmt.Errorf("%s:%d: %w", r.Name, step.Line, err)
+		}
+		if on := step.Shell.On; c.HostNamed(on) != c.HostReachedBy(on) {
+			r.GuessedNames = append(r.GuessedNames, on)
 		}
 		p.Hosts = append(p.Hosts, hosts)
 		r.Hosts = append(r.Hosts, hosts...)

@@ -144,7 +144,24 @@ func apply(setup *realhost.Setup) error {
 	if err := runCommand(append([]string{"/bin/sh", "-c", setup.Script, "setup"}, setup.Args...)); err != nil {
 		return fmt.Errorf("set up the host: %w", err)
 	}
+	for _, dir := range setup.Dirs {
+		if err := addDir(dir); err != nil {
+			return fmt.Errorf("create the directory %s: %w", dir, err)
+		}
+	}
 	return write(realhost.FirstBootPath, nil, 0o644)
+}
+
+// addDir creates a directory with the owner of its parent, unless the path exists.
+func addDir(dir string) error {
+	if _, err := os.Lstat(dir); err == nil {
+		return nil
+	}
+	var parent unix.Stat_t
+	if err := errors.Join(os.MkdirAll(dir, 0o755), unix.Stat(path.Dir(dir), &parent)); err != nil {
+		return err
+	}
+	return os.Chown(dir, int(parent.Uid), int(parent.Gid))
 }
 
 func runCommand(argv []string) error {

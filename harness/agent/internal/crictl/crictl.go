@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	commands = "the drill's crictl has ps, pods, inspect, stop, rm, stopp, rmp, logs, exec and version"
+	commands = "the drill's crictl has ps, pods, inspect, stop, rm, stopp, rmp, logs, exec, pull and version"
 	lacks    = "the drill's crictl is an imitation, and lacks this call, which a real one may have"
 )
 

@@ -220,7 +220,7 @@ func TestRemovalAndBadCommands(t *testing.T) {
 	n := newNode(t, false)
 	etcd, pod := n.crictl(0, "ps -q --name etcd"), n.crictl(0, "pods -q --name etcd")
 	for args, want := range map[string]string{
-		"": "has ps, pods", "pull x": `unknown command "pull"`, "ps --wide": "lacks this call", "inspect -o yaml": "lacks this call", "ps --state up": "should be one of", "ps --name (": "regexp",
+		"": "has ps, pods", "rmi x": `unknown command "rmi"`, "ps --wide": "lacks this call", "inspect -o yaml": "lacks this call", "ps --state up": "should be one of", "ps --name (": "regexp",
 		"stop": "at least one", "stop nothing": "not found", "rm " + etcd: "stop it first", "rmp " + pod: "stop it first", "logs": "not found",
 	} {
 		n.Expect(n.crictl(1, args)).To(ContainSubstring(want))

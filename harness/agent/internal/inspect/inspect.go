@@ -11,12 +11,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/certfile"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
@@ -180,13 +182,24 @@ func (in *inspection) describe(f *etcdfiles.File) {
 		return
 	}
 	content, _ := readSmall(f.Path) // an unreadable, large or special file counts as empty
-	f.Identity = fmt.Sprintf("%.8x", sha256.Sum256(content))
+	f.Identity = contentIdentity(content)
 	switch {
 	case f.Object == harness.ObjectKey:
 		f.Readers, f.Writers = in.accounts.access(f.Path)
 	case f.Object == harness.ObjectConfiguration && bytes.IndexByte(content, 0) < 0 && !userdir.HasPrivateKey(content):
 		f.Text = string(content)
 	}
+}
+
+// contentIdentity returns a hash of a file. It ignores the alternative names of the first certificate, because the drill adds those
+// that it guesses. A certificate that a runbook issues differs in its serial number or its validity.
+func contentIdentity(content []byte) string {
+	if file, err := certfile.Parse(content); err == nil {
+		c := file.Leaf
+		content = fmt.Appendln(slices.Concat(file.Before, bytes.TrimSpace(file.After)),
+			c.SerialNumber, c.NotBefore, c.NotAfter, c.RawIssuer, c.RawSubject, c.RawSubjectPublicKeyInfo)
+	}
+	return fmt.Sprintf("%.8x", sha256.Sum256(content))
 }
 
 // dataParts returns etcdfiles.File.Parts. It does not name single snapshots or log files, because etcd itself purges them.

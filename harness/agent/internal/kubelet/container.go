@@ -15,10 +15,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/lifecycle"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-const crictl = "/usr/bin/crictl"
+const crictl = realhost.ControlPlaneDir + "/crictl"
 
 // container is one run of etcd under containerd.
 type container struct {

@@ -9,13 +9,15 @@ import (
 	"strings"
 
 	"github.com/vishvananda/netlink"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // addressWatcher finds processes that are trying to reach an IP address at which no machine responds.
 type addressWatcher struct {
 	unanswered func() []netip.Addr
 	own        []netip.Addr // the drill's addresses; skipped to save work, because etcd keeps dialling a lost peer
-	report     func(process, string)
+	report     func(realstep.Step)
 	reported   map[attempt]bool // as of the last poll
 }
 
@@ -40,7 +42,7 @@ func (w *addressWatcher) poll() {
 			}
 			this := attempt{s.inode, address}
 			if !before[this] && !w.reported[this] {
-				w.report(s.owner, address.String())
+				w.report(s.owner.unreached(address.String()))
 			}
 			w.reported[this] = true
 		}

@@ -5,67 +5,127 @@ package unreached
 import (
 	"errors"
 	"net"
+	"net/netip"
 	"os"
+	"path"
+	"slices"
 	"strings"
 
 	"golang.org/x/net/dns/dnsmessage"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // maxQuery is the largest message over UDP, by RFC 1035.
 const maxQuery = 512
 
-// serveNames answers each DNS query with NXDOMAIN until conn is closed. It calls report before it answers, while the querying
-// process and its runbook step are still running.
-func serveNames(conn *net.UDPConn, report func(process, string)) {
+// nameServer answers the DNS queries for the drill's machines, and all others with NXDOMAIN.
+type nameServer struct {
+	hostsFile  string // has the machines' current addresses
+	shortNames layout.ShortNames
+	// onlyGuesses hides the names in hostsFile. A container has its own copy, without the names that Docker resolves.
+	onlyGuesses bool
+	// report is called before the answer, while the querying process and its runbook step are still running.
+	report func(realstep.Step)
+}
+
+// serve answers queries until conn is closed.
+func (s nameServer) serve(conn *net.UDPConn) {
 	for {
-		query := make([]byte, maxQuery)
-		n, from, err := conn.ReadFromUDPAddrPort(query)
+		packet := make([]byte, maxQuery)
+		n, from, err := conn.ReadFromUDPAddrPort(packet)
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
-		q, answer, err := buildNXDomain(query[:n])
-		if err != nil {
+		var query dnsmessage.Message
+		if query.Unpack(packet[:n]) != nil || len(query.Questions) == 0 {
 			continue
 		}
 		go func() {
-			if name := soughtHost(q); name != "" {
-				for _, s := range socketsOfRunbooks("udp") {
-					if s.local.Port() == from.Port() {
-						report(s.owner, name)
-						break
-					}
-				}
+			address := s.lookUp(query.Questions[0], from.Port())
+			if answer, err := buildAnswer(query, address); err == nil {
+				_, _ = conn.WriteToUDPAddrPort(answer, from) // the process may have ended
 			}
-			_, _ = conn.WriteToUDPAddrPort(answer, from) // the process may have ended
 		}()
 	}
 }
 
-// buildNXDomain returns the first question of a DNS query, and an NXDOMAIN response.
-func buildNXDomain(query []byte) (q dnsmessage.Question, answer []byte, err error) {
-	var parser dnsmessage.Parser
-	header, err := parser.Start(query)
-	if err != nil {
-		return q, nil, err
+// lookUp returns the address for a query from a local port, or the zero address. It reports a guess, and a runbook's failure.
+func (s nameServer) lookUp(q dnsmessage.Question, port uint16) netip.Addr {
+	name := strings.TrimSuffix(q.Name.String(), ".")
+	hosts, _ := os.ReadFile(s.hostsFile) // an unreadable file has no addresses
+	if address := addressOf(name, string(hosts)); address.IsValid() {
+		if s.onlyGuesses {
+			return netip.Addr{}
+		}
+		return address
 	}
-	if q, err = parser.Question(); err != nil {
-		return q, nil, err
+
+	address := addressOf(s.shortNames.Host(name), string(hosts))
+	if q.Type == dnsmessage.TypeAAAA { // it accompanies an A query
+		return address
 	}
-	header = dnsmessage.Header{
-		ID: header.ID, Response: true, RCode: dnsmessage.RCodeNameError,
-		RecursionDesired: header.RecursionDesired, RecursionAvailable: true,
+	step, byRunbook := describeQuery(name, port)
+	switch {
+	case address.IsValid():
+		step.Kind = realstep.GuessedName
+		s.report(step)
+	case byRunbook && isNeeded(q.Type, step):
+		s.report(step)
 	}
-	answer, err = (&dnsmessage.Message{Header: header, Questions: []dnsmessage.Question{q}}).Pack()
-	return q, answer, err
+	return address
 }
 
-// soughtHost returns the host name that a process is trying to reach, or "". Only A queries count, because other types either
-// accompany an A query or are optional. The machine's own name is ignored, because sudo looks it up.
-func soughtHost(q dnsmessage.Question) string {
-	name := strings.TrimSuffix(q.Name.String(), ".")
-	own, _ := os.Hostname() // on error, no name is ignored
-	if q.Type != dnsmessage.TypeA || strings.EqualFold(name, own) {
-		return ""
+// addressOf returns the IPv4 address of a name in a text in the format of hosts(5), or the zero address.
+func addressOf(name, hosts string) netip.Addr {
+	for line := range strings.Lines(strings.ToLower(hosts)) {
+		entry, _, _ := strings.Cut(line, "#")
+		fields := strings.Fields(entry)
+		if len(fields) < 2 || !slices.Contains(fields[1:], strings.ToLower(name)) {
+			continue
+		}
+		if address, _ := netip.ParseAddr(fields[0]); address.Is4() {
+			return address
+		}
 	}
-	return name
+	return netip.Addr{}
+}
+
+// describeQuery returns the report of a query from a local port. It names the process only if that belongs to a runbook or a job.
+func describeQuery(name string, port uint16) (_ realstep.Step, byRunbook bool) {
+	for _, s := range socketsOfRunbooks("udp") {
+		if s.local.Port() == port {
+			return s.owner.unreached(name), true
+		}
+	}
+	return realstep.Step{Title: name}, false
+}
+
+// dnsClients send only the queries that their caller has asked for.
+var dnsClients = []string{"delv", "dig", "host", "mdig", "nslookup", "nsupdate"}
+
+// isNeeded reports whether a program depends on the answer to a query. Most can do without other types than A. The machine's own
+// name is ignored, because sudo looks it up.
+func isNeeded(kind dnsmessage.Type, query realstep.Step) bool {
+	own, _ := os.Hostname() // on error, no name is ignored
+	return !strings.EqualFold(query.Title, own) && (kind == dnsmessage.TypeA || slices.Contains(dnsClients, path.Base(query.Key)))
+}
+
+// buildAnswer answers the first question of a query. Without an address, the answer is NXDOMAIN.
+func buildAnswer(query dnsmessage.Message, address netip.Addr) ([]byte, error) {
+	q := query.Questions[0]
+	answer := dnsmessage.Message{
+		Header:    dnsmessage.Header{ID: query.ID, Response: true, RecursionDesired: query.RecursionDesired, RecursionAvailable: true},
+		Questions: []dnsmessage.Question{q},
+	}
+	if !address.IsValid() {
+		answer.RCode = dnsmessage.RCodeNameError
+	} else if q.Type == dnsmessage.TypeA {
+		answer.Answers = []dnsmessage.Resource{{
+			Header: dnsmessage.ResourceHeader{Name: q.Name, Class: dnsmessage.ClassINET},
+			Body:   &dnsmessage.AResource{A: address.As4()},
+		}}
+	}
+	return answer.Pack()
 }

@@ -4,11 +4,13 @@ package unreached
 
 import (
 	"context"
+	"errors"
 	"net"
-	"net/netip"
 	"strings"
+	"syscall"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
@@ -18,36 +20,39 @@ import (
 const (
 	// pollInterval is much shorter than the kernel's 3 s of ARP retries, and than the usual timeouts of programs.
 	pollInterval = 200 * time.Millisecond
-	// reportTimeout is shorter than the 5 s timeout of a DNS lookup.
-	reportTimeout = 3 * time.Second
 	// maxArgs is how many characters of a program's arguments are reported.
 	maxArgs = 16000
 )
 
 // Start begins reporting unreachable names and addresses to the drill, until ctx is done. If it returns an error, the DNS
 // server is not running: names are not reported, but lookups still fail at once.
-func Start(ctx context.Context) error {
-	w := addressWatcher{unanswered: unanswered, own: addressesIn("/etc/hosts"), report: report}
+func Start(ctx context.Context, shortNames layout.ShortNames, report func(realstep.Step)) error {
+	const hostsFile = "/etc/hosts"
+	w := addressWatcher{unanswered: unanswered, own: addressesIn(hostsFile), report: report}
 	go wait.Repeat(ctx, pollInterval, func(context.Context) { w.poll() })
-	conn, err := net.ListenUDP("udp4", net.UDPAddrFromAddrPort(netip.MustParseAddrPort(realhost.NameServer+":53")))
-	if err != nil {
-		return err
+
+	config := net.ListenConfig{Control: allowAbsentAddress}
+	for _, address := range []string{realhost.NameServer, realhost.ContainerNameServer} {
+		conn, err := config.ListenPacket(ctx, "udp4", address+":53")
+		if err != nil {
+			return err
+		}
+		context.AfterFunc(ctx, func() { _ = conn.Close() })
+		server := nameServer{hostsFile: hostsFile, shortNames: shortNames, onlyGuesses: address == realhost.ContainerNameServer, report: report}
+		go server.serve(conn.(*net.UDPConn))
 	}
-	context.AfterFunc(ctx, func() { _ = conn.Close() })
-	go serveNames(conn, report)
 	return nil
 }
 
-// report tells the drill that a process cannot reach a name or an address, and waits until that is recorded.
-func report(p process, name string) {
-	conn, err := net.Dial("unix", realhost.BastionSocket)
-	if err != nil {
-		return // the machine shuts down
-	}
-	_ = conn.SetDeadline(time.Now().Add(reportTimeout)) // it fails only on a closed connection
+// allowAbsentAddress lets a socket listen at an address that the machine gets only when Docker starts: see ip(7).
+func allowAbsentAddress(_, _ string, conn syscall.RawConn) error {
+	var optionErr error
+	err := conn.Control(func(fd uintptr) { optionErr = syscall.SetsockoptInt(int(fd), syscall.SOL_IP, syscall.IP_FREEBIND, 1) })
+	return errors.Join(err, optionErr)
+}
+
+// unreached returns the report that a process cannot reach a name or an address.
+func (p process) unreached(name string) realstep.Step {
 	program, args := p.command()
-	step := realstep.Step{Kind: realstep.Unreached, Place: p.place, Title: name, Key: program, Command: words.Clip(strings.Join(args, " "), maxArgs)}
-	if end, _ := realstep.Begin(conn, "", step); end != nil {
-		end(realstep.Result{})
-	}
+	return realstep.Step{Kind: realstep.Unreached, Place: p.place, Title: name, Key: program, Command: words.Clip(strings.Join(args, " "), maxArgs)}
 }

@@ -24,9 +24,8 @@ var runbookVariables = []string{realstep.ByVariable + "=r.sh", realstep.PlaceVar
 // reports collects the reports as texts.
 type reports chan string
 
-func (r reports) add(p process, name string) {
-	program, args := p.command()
-	r <- fmt.Sprint(p.place, " ", filepath.Base(program), " ", args, " ", name)
+func (r reports) add(s realstep.Step) {
+	r <- fmt.Sprintf("%s %s [%s] %s", s.Place, filepath.Base(s.Key), s.Command, s.Title)
 }
 
 func (r reports) taken() (all []string) {
@@ -83,7 +82,7 @@ func dialAs(t *testing.T, server *net.UDPConn, variables []string) *net.UDPConn 
 
 func TestOnlyARunbooksLookUpOfAnotherMachineIsReported(t *testing.T) {
 	server, got := listen(t), make(reports, 9)
-	go serveNames(server, got.add)
+	go nameServer{report: got.add}.serve(server)
 	own, _ := os.Hostname()
 	const headerSize = 12
 	const typeA, typePTR, typeAAAA = 1, 12, 28
@@ -119,15 +118,29 @@ func TestOnlyARunbooksLookUpOfAnotherMachineIsReported(t *testing.T) {
 	}
 }
 
-func TestALookUpFindsNoSuchHost(t *testing.T) {
-	server := listen(t)
-	go serveNames(server, func(process, string) {})
+func TestALookUpFindsOnlyTheDrillsMachines(t *testing.T) {
+	server, got := listen(t), make(reports, 9)
+	hosts := filepath.Join(t.TempDir(), "hosts")
+	if err := os.WriteFile(hosts, []byte("# 192.0.2.9 m1\n192.0.2.1 db-1.known.invalid m1\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	report := func(s realstep.Step) { got <- fmt.Sprint(s.Kind, " ", s.Title) }
+	go nameServer{hostsFile: hosts, shortNames: map[string]string{"db-1": "m1"}, report: report}.serve(server)
 	resolver := net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
 		return net.Dial("udp4", server.LocalAddr().String())
 	}}
 	_, err := resolver.LookupHost(t.Context(), "vault.invalid.")
 	if dns := new(net.DNSError); !errors.As(err, &dns) || !dns.IsNotFound {
 		t.Errorf("got %v, want no such host", err)
+	}
+
+	for _, name := range []string{"db-1.known.invalid.", "db-1.other.invalid."} {
+		if found, err := resolver.LookupHost(t.Context(), name); !slices.Equal(found, []string{"192.0.2.1"}) {
+			t.Errorf("%s: got %v and %v, want 192.0.2.1", name, found, err)
+		}
+	}
+	if reported, want := got.taken(), []string{"guessed-name db-1.other.invalid"}; !slices.Equal(reported, want) {
+		t.Errorf("got the reports %q, want %q", reported, want)
 	}
 }
 

@@ -14,7 +14,7 @@ func init() {
 		return
 	}
 	switch kind := realstep.Kind(os.Args[2]); kind {
-	case realstep.Lack, realstep.Probe, realstep.Call: // each systemctl of a runbook waits for such a report
+	case realstep.Lack, realstep.Probe, realstep.Call, realstep.GuessedImage: // each systemctl of a runbook waits for such a report
 		report := realstep.Step{Kind: kind, Key: os.Args[3], Title: os.Args[4], Command: strings.Join(os.Args[5:], " ")}
 		os.Exit(Step(report, func() realstep.Result { return realstep.Result{} }))
 	}

@@ -69,9 +69,15 @@ esac
 [[ "${0##*/} $* " != docker?compose* ]] || skip_build
 case "${0##*/} $* " in
     "docker pull "* | "docker image pull "*)
-        $program image inspect -- "${args[-1]}" >/dev/null 2>&1 && exec echo "Status: Image is up to date for ${args[-1]}"
+        if $program image inspect -- "${args[-1]}" >/dev/null 2>&1; then
+            /.firedrill/firedrill record guessed-image '' "${args[-1]}"
+            exec echo "Status: Image is up to date for ${args[-1]}"
+        fi
         ;;
     *" exec "* | *" run "*) ! lacks_terminal || drop_input ;;
-    docker?compose*" pull "*) args+=(--ignore-pull-failures) ;; # a missing image fails when a container needs it
+    docker?compose*" pull "*)
+        /.firedrill/firedrill record guessed-image '' 'the images of Compose'
+        args+=(--ignore-pull-failures) # a missing image fails when a container needs it
+        ;;
 esac
 exec -a "${0##*/}" $program "${args[@]}"

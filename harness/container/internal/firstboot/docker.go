@@ -44,7 +44,7 @@ func AddDocker(s *realhost.Setup, of *layout.Cluster, m layout.Member) {
 	if slices.ContainsFunc(m.Files, func(f layout.File) bool { return bytes.Contains(f.Content, []byte("cpus")) }) {
 		s.Files = append(s.Files, layout.File{Path: cpuLimitsPath, Mode: 0o644})
 	}
-	variables := fmt.Sprintf("name_server=%s has_pods=%t\n", realhost.NameServer, m.HasKubelet())
+	variables := fmt.Sprintf("name_server=%s has_pods=%t\n", realhost.ContainerNameServer, m.HasKubelet())
 	s.Script += variables + dockerScript + runcScript
 }
 

@@ -111,7 +111,7 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 	}
 	add("/etc/hostname", 0o644, m.Hostname+"\n")
 	add("/etc/hosts", 0o644, hosts)
-	add("/etc/resolv.conf", 0o644, "# This name server knows no name.\nnameserver "+realhost.NameServer+"\nsearch .\noptions attempts:1\n")
+	add("/etc/resolv.conf", 0o644, "# This name server knows only the drill's machines.\nnameserver "+realhost.NameServer+"\nsearch .\noptions attempts:1\n")
 	add("/etc/ssh/ssh_known_hosts", 0o644, known+" "+key.public)
 	add("/etc/ssh/ssh_config.d/firedrill-port.conf", 0o644, fmt.Sprintln("Port", login.Port))
 	add("/root/.ssh/known_hosts", 0o644, known+" "+key.public)
@@ -124,6 +124,9 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 	}
 	if len(m.Unenforced) > 0 {
 		add("/usr/lib/systemd/system/"+m.Unit+".d/zz-unenforced.conf", 0o644, overrides+writableBinds(m.BindTargets))
+	}
+	if m.HasKubelet() {
+		add("/usr/bin/crictl", 0o755, crictlCommand(m))
 	}
 	args := []string{strings.Join(login.users(m), " "), m.Unit, cmp.Or(m.User, "root"), m.Group}
 	script := firstBootScript + mountPoints(m) + system(m, machines, login.User)
@@ -140,7 +143,7 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 		add("/usr/lib/tmpfiles.d/zz-sandbox.conf", 0o644, atEachBoot)
 	}
 	script += standIns(m)
-	return realhost.Setup{Files: files, Script: script, Args: append(args, ownedBy(m)...)}, nil
+	return realhost.Setup{Files: files, Script: script, Args: append(args, ownedBy(m)...), Dirs: m.Dirs}, nil
 }
 
 // fullNameFirst returns the names of a machine. The first is what `hostname -f` prints.

@@ -1,4 +1,4 @@
-# kubelet.sh follows firstboot.sh on a host whose etcd is a static Pod. It installs crictl, and the units that switch the
+# kubelet.sh follows firstboot.sh on a host whose etcd is a static Pod. It installs the units that switch the
 # agent's kubelet on and off. They restart as those of the Kubernetes and containerd packages do.
 add_unit() {
     cat >"/usr/lib/systemd/system/$1.service" <<UNIT
@@ -23,10 +23,7 @@ UNIT
 add_unit kubelet "kubelet: The Kubernetes Node Agent" 10
 add_unit containerd "containerd container runtime" 5
 
-rm -f /usr/bin/crictl /usr/local/bin/crictl
-printf '%s\n' '#!/bin/sh' 'exec /.firedrill/firedrill agent crictl "$@"' >/usr/bin/crictl
-chmod 755 /usr/bin/crictl
-ln -s /usr/bin/crictl /usr/local/bin
+ln -sf /usr/bin/crictl /usr/local/bin
 
 # A node without etcd's tools finds them in the unpacked image.
 unpacked=/var/lib/containerd/io.containerd.snapshotter.v1.overlayfs/snapshots/1/fs/usr/local/bin

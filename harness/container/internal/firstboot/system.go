@@ -26,6 +26,9 @@ func system(m layout.Member, machines []layout.Member, sshUser string) string {
 	for _, name := range m.Tools() {
 		script += call("add_tool", name)
 	}
+	if absent := m.AbsentUtilityPaths(); len(absent) > 0 {
+		script += call("remove_utilities", absent...)
+	}
 	for _, user := range imageUsers {
 		if facts.Users != nil && !slices.Contains(slices.Concat(facts.Users, []string{sshUser, m.Login.User, m.User, m.Group}), user) {
 			script += call("remove_user", user)

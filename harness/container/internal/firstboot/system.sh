@@ -19,6 +19,13 @@ add_tool() {
     esac
 }
 
+# remove_utilities PATH... keeps /etc/localtime, which containers mount.
+remove_utilities() {
+    zone=$(realpath -eq /etc/localtime) || zone=
+    case " $* :$zone" in *" /usr/share/zoneinfo "*:/usr/share/zoneinfo/*) cp --remove-destination "$zone" /etc/localtime ;; esac
+    rm -rf "$@"
+}
+
 remove_user() { is_missing passwd "$1" || userdel -- "$1"; }
 
 add_system_user() { ! is_missing passwd "$1" || add_user "$1" --system --shell /bin/bash --password '*'; }

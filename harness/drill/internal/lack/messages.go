@@ -73,6 +73,8 @@ var messages = []message{
 	fixed(harness.LacksNetwork, "python3-apt must be installed", Repository),
 	fixed(harness.LacksNetwork, "No package matching", Repository),
 	capturing(harness.LacksNetwork, "failed to do request", `dial tcp: lookup ([\w.-]+)`), // containerd, which pulls an image for the runbook
+	// Paramiko supports no wildcards, so it knows a host's key only under the names in the cluster's files.
+	capturing(harness.LacksNetwork, "not found in known_hosts", `Server '\[?([\w.-]+)`),
 	fixed(harness.LacksNetwork, "NoSuchBucket", "an S3 bucket that cluster.yaml does not list"),
 	fixed(harness.LacksNetwork, "The config profile (", unlistedProfile),               // aws
 	fixed(harness.LacksNetwork, "didn't find section in config file", unlistedProfile), // rclone
@@ -135,6 +137,9 @@ func Describe(l harness.Lack) string {
 	case harness.LacksNetwork:
 		return "access to " + l.Name
 	case harness.LacksPort:
+		if strings.Contains(l.Name, ":") {
+			return "an etcd on the workstation"
+		}
 		return "a service on port " + l.Name
 	case harness.LacksAnswer:
 		return "an answer for " + l.Name

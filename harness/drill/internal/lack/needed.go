@@ -66,6 +66,8 @@ func programOf(s harness.Sighting, calls []shellscan.Call) string {
 		return path.Base(cmp.Or(s.Program, l.Name))
 	case l.Kind == harness.LacksImage, l.Kind == harness.LacksContainer:
 		return "docker"
+	case l.Kind == harness.LacksPort: // only the sighting of etcdctl on the workstation has a program
+		return s.Program
 	case l.Kind != harness.LacksNetwork, l.Name == Repository: // a missing package is seen again when its program is called
 		return ""
 	case s.Program != "":

@@ -21,6 +21,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
+// nodePrograms are in /usr/bin of a Kubernetes node.
+var nodePrograms = []string{"kubeadm", "kubelet", "containerd", "ctr"}
+
 // machine lists the programs that are available on either the hosts or the workstation.
 type machine struct {
 	isHost bool
@@ -57,7 +60,7 @@ func (r *review) newMachine(image realhost.Image, isHost bool) machine {
 		m.add("/usr/local/bin", "crictl")
 	}
 	if r.cluster.Kubernetes != nil {
-		m.add("/usr/bin", "kubeadm", "kubelet", "containerd", "ctr")
+		m.add("/usr/bin", nodePrograms...)
 		m.add("/usr/sbin", "runc")
 	}
 	if r.cluster.Dockerd != nil {
@@ -127,7 +130,8 @@ func (r *review) howToAdd(m machine) string {
 
 // isOfRealNodes reports whether --kubernetes would install a call's program.
 func (r *review) isOfRealNodes(c calls.Call) bool {
-	return r.cluster.HasKubelets() && (requiredProgram(c) == "kubectl" || (requiredProgram(c) == "kubeadm" && c.OnHost))
+	name := strings.TrimPrefix(requiredProgram(c), "/usr/bin/")
+	return r.cluster.HasKubelets() && (name == "kubectl" || (c.OnHost && slices.Contains(nodePrograms, name)))
 }
 
 func (r *review) warnOfProgram(c calls.Call, m machine, hint string) {
@@ -140,6 +144,9 @@ func (r *review) warnOfProgram(c calls.Call, m machine, hint string) {
 	}
 	if m.isHost && layout.IsToolPath("/bin/"+c.Program()) && r.cluster.Members[0].System.Tools != nil {
 		hint = "if your nodes have this program, add its path to tools in cluster.yaml"
+	}
+	if r.isAbsentUtility(c) {
+		hint = "install it on your nodes, and add it to system.utilities in cluster.yaml"
 	}
 	if shellscan.Lookup(c.Argv).UsesDocker() {
 		hint = "Docker is installed only on the hosts, and only if etcd or the runbook uses a container there: see --on and --cluster docker"
@@ -174,17 +181,30 @@ func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) 
 	var names []string
 	for _, c := range slices.Concat(r.found.Calls, r.found.Absent) {
 		name := requiredProgram(c)
-		if c.OnHost != m.isHost || c.Image != "" || name == "" || c.Guarded || m.has[name] || r.runbookBrings(c) {
+		if c.OnHost != m.isHost || c.Image != "" || name == "" || c.Guarded || r.runbookBrings(c) {
 			continue
 		}
-		if m.isHost && !m.image.Built && r.dockerfileNames(c.Program()) {
+		if r.isAbsentUtility(c) {
+			missing = append(missing, c)
+			continue
+		}
+		if m.has[name] || (m.isHost && !m.image.Built && r.dockerfileNames(c.Program())) {
 			continue
 		}
 		missing = append(missing, c)
 		names = append(names, name)
 	}
 	absent := r.absentFrom(ctx, m.image, names)
-	return slices.DeleteFunc(missing, func(c calls.Call) bool { return !slices.Contains(absent, requiredProgram(c)) })
+	return slices.DeleteFunc(missing, func(c calls.Call) bool { return !slices.Contains(absent, requiredProgram(c)) && !r.isAbsentUtility(c) })
+}
+
+// isAbsentUtility reports whether cluster.yaml removes a call's program from every host.
+func (r *review) isAbsentUtility(c calls.Call) bool {
+	hasIt := func(m layout.Member) bool {
+		return !slices.Contains(m.AbsentUtilityPaths(), "/usr/bin/"+c.Program()) ||
+			slices.ContainsFunc(m.Files, func(f layout.File) bool { return path.Base(f.Path) == c.Program() })
+	}
+	return c.OnHost && !slices.ContainsFunc(r.cluster.Hosts(), hasIt)
 }
 
 // absentFrom returns the programs in names that an image does not contain. If the image is not available to run, it returns all

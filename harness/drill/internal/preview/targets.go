@@ -22,7 +22,7 @@ func (r *review) checkTargets() {
 
 		w := reports.PlanWarning{Kind: string(t.Kind)}
 		switch {
-		case t.Kind == harness.LacksNetwork && userMayHaveIt && !r.cluster.Serves(t.Name):
+		case t.Kind == harness.LacksNetwork && userMayHaveIt && !r.cluster.Serves(t.Name) && r.cluster.HostReachedBy(t.Name) == "":
 			w.Problem = "the drill cannot reach"
 			w.Hint = r.howToReach()
 		case t.Kind == harness.LacksUnit && !userMayHaveIt && !r.hasUnit(t.Name+".service"):

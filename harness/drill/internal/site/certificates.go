@@ -12,6 +12,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
@@ -27,6 +28,8 @@ type Certificates struct {
 	Authority *pki.Authority // nil: no host has certificates
 	TLS       *tls.Config    // for firedrill's clients; nil: clients do not use TLS
 	AppTLS    *tls.Config    // for the client that logs in with a password; nil: no authentication
+	// Issued has the host of each certificate that the drill has issued to a system container, by its serial number.
+	Issued *sync.Map
 }
 
 // CommonName returns the common name of our own certificate and of an operator's.

@@ -24,6 +24,7 @@ func (s *Site) WithListedMembers(ctx context.Context, hosts []harness.SiteHost, 
 		if s.Cluster.isNewMachine(host.Host) && member.Name != "" {
 			host.Member = member.Name
 		}
+		s.addGuessedAliases(host, member)
 		if len(member.PeerURLs) == 1 {
 			host.PeerURL = s.withListedPort(ctx, *host, member.PeerURLs[0])
 		}

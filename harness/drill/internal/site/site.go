@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
@@ -61,7 +62,8 @@ type Cluster struct {
 	Pace      pace.Pace         // the members' timing settings
 	Keep      bool              // the hosts run on if the harness dies
 
-	KeyOwners observe.KeyOwners
+	KeyOwners  observe.KeyOwners
+	ShortNames layout.ShortNames // nil unless the hosts are system containers
 }
 
 // IsSpare reports whether a host is neither one of the initial hosts nor the replacement of one.

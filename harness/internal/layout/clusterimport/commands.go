@@ -43,7 +43,7 @@ var (
 	showCron        = command{line: "pgrep -a -P 1 -x 'crond?'", purpose: "the cron implementation, and whether it sets a PATH"}
 	showServicePath = command{line: "systemctl show-environment", purpose: "the PATH that cron inherits, if it sets none"}
 
-	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods, scripts, cron files and programs", true}
+	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods, scripts, cron files, programs and time zones", true}
 	resolvePath = command{"realpath -e -- <PATH>", "whether a file exists, and its path with symlinks resolved", true}
 	showStatus  = command{"stat -L -c '%f %s' -- <PATH>", "a file's mode and size", true}
 	showOwner   = command{"stat -c %U -- <DIR>", "the owner of the data directory", true}

@@ -52,7 +52,7 @@ func (h hostComparison) compareFact(f fact, stated []string) decision {
 		stated = h.relevantUsers(stated)
 		now.items = h.relevantUsers(now.items)
 	}
-	assumesAllTools := f.key == toolsKey && stated == nil && !isRecorded
+	assumesAllTools := (f.key == toolsKey || f.key == utilitiesKey) && stated == nil && !isRecorded
 	if slices.Equal(stated, now.items) && !assumesAllTools {
 		return keepDirectory
 	}

@@ -26,11 +26,12 @@ type fact struct {
 }
 
 const (
-	versionKey = "etcd-version"
-	authKey    = "auth"
-	usersKey   = "system.users"
-	toolsKey   = "system.tools"
-	clientsKey = "client-certificates"
+	versionKey   = "etcd-version"
+	authKey      = "auth"
+	usersKey     = "system.users"
+	toolsKey     = "system.tools"
+	utilitiesKey = "system.utilities"
+	clientsKey   = "client-certificates"
 )
 
 var comparedFacts = []fact{
@@ -43,6 +44,7 @@ var comparedFacts = []fact{
 	{key: "ssh-port", noun: "the port of sshd", isGlobal: true, isOptional: true},
 	{key: "address", noun: "the address", isOptional: true},
 	{key: toolsKey, noun: "etcd's programs", isList: true},
+	{key: utilitiesKey, noun: "utilities", isList: true, ofLogin: true, isOptional: true},
 	{key: "system.missing", noun: "the list of missing programs", ofMember: true},
 	{key: "system.mounts", noun: "mount points", ofMember: true, isList: true},
 	{key: usersKey, noun: "users", isList: true},
@@ -80,6 +82,9 @@ func (n *node) facts(nodes, members []*node) map[string]observed {
 	}
 	if s.Tools != nil {
 		facts[toolsKey] = observed{items(*s.Tools...), *s.Tools}
+	}
+	if s.Utilities != nil {
+		facts[utilitiesKey] = observed{items(*s.Utilities...), *s.Utilities}
 	}
 	if len(s.Users) > 0 {
 		facts[usersKey] = observed{items(s.Users...), s.Users}
@@ -134,7 +139,7 @@ func statedFacts(d *layout.Directory, h layout.DirectoryHost) map[string][]strin
 	release, _, _ := strings.Cut(d.EtcdVersion, "-")
 	return map[string][]string{
 		"ssh-port": items(d.SSHPort), "address": items(h.Address),
-		toolsKey: statedList(s.Tools), usersKey: statedList(s.Users),
+		toolsKey: statedList(s.Tools), usersKey: statedList(s.Users), utilitiesKey: statedList(s.Utilities),
 		"system.path": items(s.Path), "system.sudo": sudoItems(s.Sudo), "system.sudo-path": items(s.SudoPath),
 		"system.cron": items(s.Cron), "system.cron-path": items(s.CronPath), "system.sh": items(s.Sh),
 		versionKey: items(release), authKey: items(d.Auth), clientsKey: items(d.ClientCerts...),

@@ -53,3 +53,8 @@ func TestImportRecordsWhySudoFails(t *testing.T) {
 		})
 	}
 }
+
+func TestImportRecordsTheUtilities(t *testing.T) {
+	fakeNodes(t, podNode+"-- a/usr/bin/unzip --\n-- a/bin/bzip2 --\n-- a/usr/share/zoneinfo/UTC --\n")
+	NewWithT(t).Expect(importedSystem(t).Utilities).To(ConsistOf("bzip2", "tzdata", "unzip"))
+}

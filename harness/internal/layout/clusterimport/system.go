@@ -19,7 +19,8 @@ type system struct {
 	CronPath string    `yaml:"cron-path,omitempty"`
 	Sh       string    `yaml:"sh,omitempty"`
 
-	Mounts map[string]string `yaml:"mounts,omitempty,flow"`
+	Mounts    map[string]string `yaml:"mounts,omitempty,flow"`
+	Utilities *[]string         `yaml:"utilities,omitempty,flow"`
 
 	Missing []string    `yaml:"missing,omitempty,flow"`
 	Sudo    layout.Sudo `yaml:"sudo,omitempty"`
@@ -42,6 +43,7 @@ func (n *node) readSystem() {
 	}
 	n.findTools()
 	n.findMissingPrograms()
+	n.findUtilities()
 }
 
 // searchPath returns a PATH without the entries that are invalid on a drill's host.
@@ -153,6 +155,7 @@ func commonSystem(nodes []*node) (all system) {
 	share(nodes, &all, func(s *system) *string { return &s.CronPath })
 	share(nodes, &all, func(s *system) *string { return &s.Sh })
 	share(nodes, &all, func(s *system) *map[string]string { return &s.Mounts })
+	share(nodes, &all, func(s *system) **[]string { return &s.Utilities })
 	share(nodes, &all, func(s *system) *[]string { return &s.Missing })
 	share(nodes, &all, func(s *system) *layout.Sudo { return &s.Sudo })
 	return all

@@ -56,9 +56,11 @@ a password is required
 	g.Expect(c.Members[0].System).To(Equal(layout.System{
 		Tools: []string{"/home/admin/bin/etcdutl", "/srv/tools/etcdctl"}, Users: []string{"root"}, Path: "/home/admin/bin:/usr/local/bin:/usr/bin",
 		SudoPath: "/sbin:/bin:/usr/sbin:/usr/bin", Cron: layout.Cronie, Sh: "bash", Missing: []string{"curl", "flock", "timeout", "crictl", "ctr"},
+		Utilities: []string{},
 	}))
 	g.Expect(c.Others[0].System).To(Equal(layout.System{
 		Tools: []string{}, Users: []string{"root"}, Cron: layout.DebianCron, CronPath: "/usr/local/bin:/usr/bin:/snap/bin", Sudo: layout.SudoPassword,
+		Utilities: []string{},
 	}))
 }
 

@@ -93,6 +93,9 @@
       default: "`passwordless`"
     - key: system.missing
       meaning: which of `bash`, `curl`, `flock`, `timeout`, `crictl` and `ctr` the nodes lack. The drill's hosts keep them, and the result says so under `assumed`.
+    - key: system.utilities
+      meaning: which of `bc`, `bzip2`, `cpio`, `dig`, `host`, `lsb_release`, `lz4`, `nslookup`, `time`, `tzdata`, `unzip`, `uuidgen`, `zip` and `zstd` the nodes have. The hosts lose the others.
+      default: all, and the result lists the used ones under `assumed`
     - key: system.cron
       meaning: "`debian` or `cronie`, which also sets `USER`"
       default: "`debian`"

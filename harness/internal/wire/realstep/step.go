@@ -61,6 +61,11 @@ const (
 	// Unreached reports a failed connection. Key is the program, Command its arguments, and Title the host name or address.
 	Unreached Kind = "unreached"
 
+	// These kinds report the use of something that the drill supplies, and that the user's machines may lack. Title names it.
+	GuessedName    Kind = "guessed-name" // a host's name under another domain; the other fields are as for Unreached
+	GuessedUtility Kind = "guessed-utility"
+	GuessedImage   Kind = "guessed-image" // a pull has succeeded without a registry
+
 	// Call reports that a program that can stop etcd is about to run. Key is its name, and Command its arguments.
 	Call Kind = "call"
 

@@ -49,6 +49,9 @@ func lacksOf(r reports.Report, header Result) Section {
 
 // nameInList returns the name of a missing dependency, with its kind if the name is only a number.
 func nameInList(l reports.Lack) string {
+	if l.Kind == harness.LacksPort && strings.Contains(l.Name, ":") {
+		return "an etcd on the workstation"
+	}
 	if l.Kind == harness.LacksPort {
 		return "port " + l.Name
 	}

@@ -12,7 +12,8 @@ import (
 )
 
 // port reports whether the user's machines may serve a HOST:PORT that refused a connection, and returns the port as the dependency.
-// If the port has been served, or is meant for etcd, the runbook is responsible for it.
+// If the port has been served, or is meant for etcd, the runbook is responsible for it. The exception is etcd's port on the
+// workstation itself, which keeps its HOST.
 func (s Scope) port(l harness.Lack) (_ harness.Lack, ok bool) {
 	host, port, err := net.SplitHostPort(l.Name)
 	if e := s.Cluster.Endpoint(); e != nil && host == e.Host { // the user's address may lead to a node, and so to any of its services
@@ -22,35 +23,45 @@ func (s Scope) port(l harness.Lack) (_ harness.Lack, ok bool) {
 	if err != nil || !s.isOwnMachine(host) {
 		return l, false
 	}
+	if l.Host == "" && isLoopback(host) && slices.Contains(s.etcdPorts(), port) { // the runbook's author may work on a member
+		return l, true
+	}
 	l.Name = port
 
 	wasUnserved := s.Listening != nil && !slices.Contains(s.Listening, port)
 	return l, wasUnserved && !s.mayBeEtcdPort(port)
 }
 
-// isOwnMachine reports whether a name or an address leads to one of the drill's machines.
-func (s Scope) isOwnMachine(host string) bool {
-	if address, err := netip.ParseAddr(host); err == nil {
-		return address.IsLoopback() || address.IsUnspecified() || s.isOwnAddress(address)
-	}
-	return host == "localhost" || slices.ContainsFunc(s.Cluster.Hosts(), func(m layout.Member) bool { return slices.Contains(m.Names(), host) })
+func isLoopback(host string) bool {
+	address, _ := netip.ParseAddr(host) // a name gives the zero address
+	return host == "localhost" || address.IsLoopback() || address.IsUnspecified()
 }
 
-// usualEtcdPorts are the ports for clients, peers and kubeadm's metrics.
-var usualEtcdPorts = []string{"2379", "2380", "2381"}
+// isOwnMachine reports whether a name or an address leads to one of the drill's machines.
+func (s Scope) isOwnMachine(host string) bool {
+	address, err := netip.ParseAddr(host)
+	return isLoopback(host) || (err == nil && s.isOwnAddress(address)) || s.Cluster.HostReachedBy(host) != ""
+}
 
-// mayBeEtcdPort reports whether a port resembles one of etcd's, or may belong to an etcd that the runbook starts by hand.
-func (s Scope) mayBeEtcdPort(port string) bool {
-	ports := slices.Clone(usualEtcdPorts)
+// etcdPorts returns the members' ports, and the usual ones for clients, peers and kubeadm's metrics.
+func (s Scope) etcdPorts() []string {
+	ports := []string{"2379", "2380", "2381"}
 	for _, m := range s.Cluster.Members {
 		for _, url := range []string{m.ClientURL, m.PeerURL} {
 			ports = append(ports, url[strings.LastIndex(url, ":")+1:])
 		}
 	}
-	if slices.ContainsFunc(ports, func(own string) bool { return isWithinOneEdit(port, own) }) {
+	return ports
+}
+
+func (s Scope) startsEtcd() bool {
+	return slices.ContainsFunc(s.Calls, func(c shellscan.Call) bool { return c.Is(shellscan.RunsEtcd) })
+}
+
+// mayBeEtcdPort reports whether a port resembles one of etcd's, or may belong to an etcd that the runbook starts by hand.
+func (s Scope) mayBeEtcdPort(port string) bool {
+	if slices.ContainsFunc(s.etcdPorts(), func(own string) bool { return isWithinOneEdit(port, own) }) {
 		return true
 	}
-
-	startsEtcd := slices.ContainsFunc(s.Calls, func(c shellscan.Call) bool { return c.Is(shellscan.RunsEtcd) })
-	return startsEtcd && port != layout.APIServerPort
+	return s.startsEtcd() && port != layout.APIServerPort
 }

@@ -42,3 +42,14 @@ func TestAPortIsMissingOnlyIfTheDrillNeverServedIt(t *testing.T) {
 		}
 	}
 }
+
+func TestALocalEtcdIsMissingOnlyOnTheWorkstation(t *testing.T) {
+	s := Scope{Cluster: &layout.Cluster{Members: []layout.Member{{Host: "m1", ClientURL: "http://m1:4001"}}}}
+	for _, address := range []string{"127.0.0.1:2379", "localhost:4001", "[::1]:2381"} {
+		for host, want := range map[string]bool{"": true, "m1": false} {
+			if _, got := s.Confirm(harness.Sighting{Missing: harness.Lack{Kind: harness.LacksPort, Name: address, Host: host}}); got != want {
+				t.Errorf("%s on %q: got missing %t, want %t", address, host, got, want)
+			}
+		}
+	}
+}

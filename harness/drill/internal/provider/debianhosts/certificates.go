@@ -9,11 +9,13 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/certfile"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 )
@@ -24,6 +26,7 @@ var ownTLS = harness.TLSFiles{CA: "/etc/firedrill/ca.crt", ClientCert: "/etc/fir
 // CreateAuthority creates a single CA for etcd's clients and peers, and issues the drill's client certificate.
 func (p *Provider) CreateAuthority(_ context.Context, drillID string) (err error) {
 	c := p.site.Certificates
+	c.Issued = &sync.Map{}
 	if c.Authority, err = pki.New("etcd of "+drillID, time.Now()); err != nil {
 		return err
 	}
@@ -115,6 +118,12 @@ func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Membe
 	if err != nil {
 		return nil, err
 	}
+	issued, err := certfile.Parse(pair.CertPEM())
+	if err != nil {
+		return nil, err
+	}
+	p.site.Certificates.Issued.Store(issued.Leaf.SerialNumber.String(), h.Name())
+
 	authority := p.site.Certificates.Authority
 	files := map[string][]byte{}
 	add := func(content []byte, paths ...string) {

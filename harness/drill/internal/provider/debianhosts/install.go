@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/guess"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
@@ -35,6 +36,9 @@ func (p *Provider) Install(ctx context.Context, rack harness.Rack) (site.Install
 	}
 	if err := onEach(ctx, p.site.Hosts.Present(), p.confirmMountPoints); err != nil {
 		return installed, err
+	}
+	for _, h := range p.site.Hosts.WithOthers() {
+		guess.Recorder{Site: p.site, Cluster: p.layout, Host: h.Name()}.Listen(ctx, h.(realhost.Host))
 	}
 	p.startWorkstation(ctx, machines)
 	return installed, onEach(ctx, p.site.Hosts.Others(), p.issueToOther)

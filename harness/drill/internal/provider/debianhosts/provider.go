@@ -50,6 +50,7 @@ func New(s *site.Site, cluster *layout.Cluster) *Provider {
 	for _, m := range cluster.Others {
 		s.Cluster.Others = append(s.Cluster.Others, m.Host)
 	}
+	s.Cluster.ShortNames = cluster.ShortNames()
 	s.Cluster.Renamed = map[string]string{}
 	for i, m := range cluster.NewMachines {
 		s.Cluster.Renamed[cluster.Lost[i]] = m.Host

@@ -51,6 +51,7 @@ func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 	if isStep && step.Kind != realstep.Line { // the trace has read the output of a line, and of a tool
 		r.sightings.read(record.Output.Stdout+"\n"+record.Output.Stderr, this.sighting())
 	}
+	r.noteRefusedTool(this)
 	r.changed = r.changed || (this.isTask() && record.Outcome == harness.StepSucceeded)
 	switch {
 	case record.Kind == harness.StepBlock, record.Outcome == harness.StepIgnored:

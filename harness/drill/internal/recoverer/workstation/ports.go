@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // printSockets prints a machine's TCP sockets. A kernel may lack IPv6.
@@ -55,4 +56,22 @@ func listeningIn(table string) (ports []string) {
 		}
 	}
 	return ports
+}
+
+// refusedLocally captures the address in etcdctl's error for a connection to its own machine.
+var refusedLocally = lazyregexp.New(`dial tcp ((?:127\.[\d.]+|\[::1\]):\d+): connect: connection refused`)
+
+// noteRefusedTool adds a sighting if etcdctl has failed because it expected etcd on the workstation.
+func (r *runner) noteRefusedTool(step recorded) {
+	record := step.record
+	if record.Host != "" || record.Output.ExitCode == 0 || record.Kind == harness.StepBlock { // a block has the output of ssh too
+		return
+	}
+	if found := refusedLocally.FindStringSubmatch(record.Output.Stderr); found != nil {
+		s := step.sighting()
+		s.Missing.Kind = harness.LacksPort
+		s.Missing.Name = found[1]
+		s.Program = "etcdctl"
+		r.sightings.add(s)
+	}
 }

@@ -114,6 +114,9 @@ func (r *runner) prepare(ctx context.Context) error {
 	r.procedure.Recorder.SetRunbookFile(rb.File)
 	r.procedure.Recorder.LearnRunbook(filepath.Join(rb.Files.Dir, rb.Name), rb.Options.Args)
 	r.procedure.Recorder.Passwords.LearnVariables(rb.Options.Env) // again, because the runbook shows which are passwords
+	for _, name := range rb.GuessedNames {
+		r.workstation.site.AssumeName(name, r.workstation.layout.HostReachedBy(name))
+	}
 	if rb.Workdir != runbookDir {
 		r.procedure.Recorder.Say(harness.DrillEvent, "", "%s starts in %s", cmp.Or(rb.Installed, rb.Name), rb.Workdir)
 	} else if rb.File.InProject != "" {

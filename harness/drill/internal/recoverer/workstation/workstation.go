@@ -16,6 +16,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/guess"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
@@ -197,7 +198,11 @@ type machineHandler struct {
 
 func (l machineHandler) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
 	if step, ok := realstep.Of(c); ok {
-		step.Host = cmp.Or(l.w.layout.HostNamed(strings.Fields(step.Host)...), l.host)
+		step, done := guess.Recorder{Site: l.w.site, Cluster: l.w.layout, Host: l.host}.Take(ctx, step)
+		if done {
+			return 0, nil
+		}
+		step.Host = cmp.Or(l.w.layout.HostReachedBy(strings.Fields(step.Host)...), l.host)
 		if step.Kind == realstep.SSH && l.w.profile != nil {
 			defer l.w.profile.enter(activity{stack: step.Place, kind: sshSession})()
 		}

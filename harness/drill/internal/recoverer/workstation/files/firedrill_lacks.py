@@ -10,7 +10,7 @@ import socket
 import sys
 
 FIREDRILL = "/.firedrill/firedrill"
-ETCD_PORTS = (2379, 2380)  # they are never missing, and are polled often
+ETCD_PORTS = (2379, 2380)  # they are polled often, and are missing only on the workstation itself
 real_connect = socket.socket.connect
 real_which, real_exit, real_excepthook = shutil.which, sys.exit, sys.excepthook
 missed = None  # the last thing that was missing, until another program is started
@@ -46,6 +46,14 @@ def is_known(host):
         return host in hosts.read().split()
 
 
+def resolves(host):
+    """The name server knows a host's name under any domain."""
+    try:
+        return bool(socket.gethostbyname(host))
+    except (OSError, ValueError):
+        return False
+
+
 def audit(event, args):
     global missed
     if event not in ("subprocess.Popen", "os.system", "socket.getaddrinfo"):
@@ -69,12 +77,16 @@ def which(cmd, *args, **kwargs):
     return found
 
 
+def is_workstation(host):
+    return host in ("localhost", "127.0.0.1", "::1") and socket.gethostname() == "workstation"
+
+
 def connect(self, address):
     global missed
     try:
         real_connect(self, address)
     except ConnectionRefusedError:
-        if self.family in (socket.AF_INET, socket.AF_INET6) and address[1] not in ETCD_PORTS:
+        if self.family in (socket.AF_INET, socket.AF_INET6) and (address[1] not in ETCD_PORTS or is_workstation(address[0])):
             missed = ("port", ("[%s]:%d" if self.family == socket.AF_INET6 else "%s:%d") % address[:2])
             report("lack", *missed)
         raise
@@ -85,7 +97,8 @@ def gives_up(error):
     if isinstance(error, ModuleNotFoundError) and error.name:
         report("probe", "python-module", error.name)
     elif missed and (error is None or missed[1] in str(error) or missed[0] in ("network", "port") and isinstance(error, OSError) and not error.filename):
-        report("probe", *missed)
+        if missed[0] != "network" or not resolves(missed[1]):
+            report("probe", *missed)
 
 
 def exit(status=None):

@@ -1,0 +1,77 @@
+package guess
+
+import (
+	"context"
+	"net"
+	"path"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
+)
+
+// Recorder takes the reports of one machine.
+type Recorder struct {
+	Site    *site.Site
+	Cluster *layout.Cluster
+	Host    string // "": the workstation
+}
+
+// Listen records a host's guesses, such as those of the backup job, until a recovery takes over its calls.
+func (r Recorder) Listen(ctx context.Context, h realhost.Host) {
+	ctx = context.WithoutCancel(ctx)
+	h.HandleCalls(func(conn net.Conn) {
+		_ = bastion.Answer(ctx, conn, r) // Do does not fail
+	})
+}
+
+// Do implements bastion.Estate. It sends no reply, which lets the caller continue.
+func (r Recorder) Do(ctx context.Context, c bastion.Call, _ harness.Streams) (int, error) {
+	report, _ := realstep.Of(c)
+	r.Take(ctx, report)
+	return 0, nil
+}
+
+// Take records a report of a guess. Any other report is returned with done unset. So is that of a name at which TLS may fail, as
+// realstep.Unreached, because the runbook is not to blame for that.
+func (r Recorder) Take(ctx context.Context, report realstep.Step) (rest realstep.Step, done bool) {
+	recorder := r.Site.Recorder
+	switch report.Kind {
+	case realstep.GuessedUtility:
+		if r.Host == "" {
+			recorder.AddAssumption("your workstation has %s", report.Title)
+		} else {
+			recorder.AddAssumption("your nodes have %s", report.Title)
+		}
+	case realstep.GuessedImage:
+		recorder.AddAssumption("your nodes can pull %s", recorder.Output.Text(report.Title))
+	case realstep.GuessedName:
+		if !r.takeName(ctx, report.Title, path.Base(report.Key)) && report.Key != "" {
+			report.Kind = realstep.Unreached
+			return report, false
+		}
+	default:
+		return report, false
+	}
+	return realstep.Step{}, true
+}
+
+var (
+	withoutTLS = []string{"dig", "getent", "host", "nc", "nslookup", "ping", "ssh", "ssh-keyscan"}
+	// apiClients expect the name in the certificate of an API server, which kubeadm has issued.
+	apiClients = []string{"kubeadm", "kubectl"}
+)
+
+// takeName records that a program has resolved a name, and reports whether the host's certificates let it use that name.
+func (r Recorder) takeName(ctx context.Context, name, program string) bool {
+	host := r.Cluster.HostReachedBy(name)
+	if host == "" {
+		return false
+	}
+	r.Site.AssumeName(name, host)
+	return slices.Contains(withoutTLS, program) || (!slices.Contains(apiClients, program) && r.Site.CertifyName(ctx, name, host))
+}

@@ -1,0 +1,67 @@
+//go:build linux
+
+package site
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/pki"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+)
+
+// localHost has the files and the programs of this machine.
+type localHost struct{ harness.Host }
+
+func (localHost) Name() string { return "m1" }
+
+func (localHost) Download(_ context.Context, path string, w io.Writer) error {
+	content, readErr := os.ReadFile(path)
+	_, err := w.Write(content)
+	return errors.Join(readErr, err)
+}
+
+func (localHost) Exec(ctx context.Context, argv []string, s harness.Streams) (int, error) {
+	command := exec.CommandContext(ctx, argv[0], argv[1:]...)
+	command.Stdin = s.In
+	return 0, command.Run()
+}
+
+func TestOnlyTheDrillsOwnCertificateGetsAGuessedName(t *testing.T) {
+	g := NewWithT(t)
+	authority, err := pki.New("test", time.Now())
+	g.Expect(err).NotTo(HaveOccurred())
+	pair, err := authority.Issue("m1", time.Now())
+	g.Expect(err).NotTo(HaveOccurred())
+	expired, err := authority.Expire(slices.Concat(pair.CertPEM(), pair.KeyPEM()), time.Now())
+	g.Expect(err).NotTo(HaveOccurred())
+	path := filepath.Join(t.TempDir(), "both.pem")
+	g.Expect(os.WriteFile(path, expired, 0o600)).To(Succeed())
+	before, err := tls.LoadX509KeyPair(path, path)
+	g.Expect(err).NotTo(HaveOccurred())
+	s := &Site{Recorder: &record.Recorder{}, Certificates: &Certificates{Authority: authority, Issued: &sync.Map{}}}
+
+	g.Expect(s.addName(t.Context(), localHost{}, path, "m1.lan")).To(BeFalse(), "a runbook has issued it")
+	s.Certificates.Issued.Store(before.Leaf.SerialNumber.String(), "m2")
+	g.Expect(s.addName(t.Context(), localHost{}, path, "m1.lan")).To(BeFalse(), "a runbook has copied it from m2")
+	g.Expect(os.ReadFile(path)).To(Equal(expired))
+
+	s.Certificates.Issued.Store(before.Leaf.SerialNumber.String(), "m1")
+	g.Expect(s.addName(t.Context(), localHost{}, path, "m1.lan")).To(BeTrue())
+	after, err := tls.LoadX509KeyPair(path, path)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(after.Leaf.DNSNames).To(ConsistOf("m1", "localhost", "m1.lan"))
+	g.Expect(after.Leaf.NotAfter).To(Equal(before.Leaf.NotAfter))
+}
