@@ -153,6 +153,7 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	var runbooks runbookReview
 	if unusable == nil {
 		runbooks = reviewRunbooks(o, before, after, len(diff.Updated) > 0)
+		a.reviewVictims(o, &diff)
 	} else if len(diff.Updated) > 0 {
 		unusable = hint.Add(fmt.Errorf("%s was updated, but a drill cannot use it yet: %w", o.diff.Dir, unusable),
 			"fix the files, and run `firedrill cluster diff` again to see which runbooks to regenerate")

@@ -18,7 +18,7 @@ var plannedReplacements = map[string][]harness.Replacement{
 }
 
 // plannedVictims has the disasters that get only one choice of victims, so that a new plan stays short. Every cluster accepts
-// these names for its first three hosts.
+// these names for its first three hosts, so they stay valid when a host is replaced.
 var plannedVictims = map[string]string{"quorum-lost": "m1", "member-corrupt": "m2", "member-unstartable": "m3"}
 
 // chooseDrills sets the victim and the replacements with which a new plan tests a runbook.
@@ -36,8 +36,8 @@ func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) erro
 		return err
 	}
 	choices, hostnames, err := drill.VictimChoices(sc, optionsOfDraft(draft))
-	if err == nil && len(choices) > 1 { // omitRefused reports the error
-		runbook.Victim = hostnames[victim]
+	if err == nil && len(choices) > 1 && hostnames[victim] != "" { // omitRefused reports the error
+		runbook.Victim = victim
 	}
 	return nil
 }

@@ -217,4 +217,6 @@ func (r Reader) entries(n *yaml.Node) (entries []entry, err error) {
 	return entries, nil
 }
 
-func (r Reader) place(n *yaml.Node) string { return fmt.Sprintf("%s, line %d", r.Path, n.Line) }
+func (r Reader) place(n *yaml.Node) string { return placeOf(r.Path, n.Line) }
+
+func placeOf(file string, line int) string { return fmt.Sprintf("%s, line %d", file, line) }
