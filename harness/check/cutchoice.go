@@ -54,7 +54,14 @@ func linearizeAt(ev *harness.Evidence, h *histories, cut int64, tries *int) (*li
 		return nil, fmt.Errorf("the recovered data cannot be read: %w", err)
 	}
 	l := newLinearization(u)
-	if err := l.judge(); err != nil {
+	err = l.judge()
+	failsInLostPart := l.era == oldEra && (err != nil || l.misfit.revision > cut)
+	if failsInLostPart && h.mayHaveServedInterim(ev) {
+		u.omitsLost = true
+		l = newLinearization(u)
+		err = l.judge()
+	}
+	if err != nil {
 		return nil, err
 	}
 	return cmp.Or(l.placeUnseen(tries), l), nil

@@ -76,6 +76,15 @@ func (h *histories) isOfInterimCluster(o *harness.Operation) bool {
 	return h.replaced && isOfAnotherCluster && h.eraOf(o) == oldEra
 }
 
+// mayHaveServedInterim reports whether a write was acknowledged between an earlier restore or forced start and the last one.
+// Such a cluster can have the original ID, and uses the lost revisions again.
+func (h *histories) mayHaveServedInterim(ev *harness.Evidence) bool {
+	struck, _ := ev.At(harness.Struck)
+	return slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
+		return s.EtcdStart != nil && s.BeginsAnew() && struck < s.At && s.At < h.lastOld
+	})
+}
+
 // spansReplacement reports whether an operation was sent before history was replaced, and acknowledged afterwards. Most such
 // operations belong to the new history, because their client waited for any server. But an old answer that was read
 // late looks the same.

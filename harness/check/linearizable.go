@@ -60,6 +60,9 @@ func (l *linearization) result() harness.Result {
 		return notSeen("only %d reads and writes were acknowledged", l.operations)
 	case l.untilOutage:
 		return held("all %d reads and writes until the outage are linearizable", l.operations)
+	case l.omitsLost:
+		return held("all %d reads and writes up to the recovery point and after the recovery are linearizable, and match the final data; "+
+			"the lost ones were not evaluated, because the recovery started several clusters", l.operations)
 	case l.h.replaced:
 		return held("all %d reads and writes before and after the recovery are linearizable, and match the final data", l.operations)
 	}

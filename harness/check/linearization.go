@@ -294,6 +294,8 @@ func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
 			switch at := l.applied[o.ID].in(e); {
 			case l.untilOutage && o.Revision > l.cut:
 				continue
+			case l.omitsLost && e == oldEra && max(at, o.Revision) > l.cut:
+				continue
 			case o.Outcome == harness.Unknown && at > 0:
 				t.revision = at
 				t.changes = true

@@ -95,6 +95,10 @@ func (h *histories) assignByRevision(ev *harness.Evidence, unclear []harness.Ope
 		}
 	}
 
+	if h.mayHaveServedInterim(ev) {
+		clear(notOld) // the earlier operations are not of one history
+	}
+
 	for i, o := range unclear {
 		switch {
 		case notOld[i] && !notNew[i]:

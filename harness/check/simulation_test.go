@@ -38,6 +38,7 @@ var recoveryKinds = []recoveryKind{
 	{name: "backup with a bump", source: fromBackup, bump: 1e9},
 	{name: "backup with the old token", source: fromBackup, oldToken: true},
 	{name: "backup restored twice", source: fromBackup, twice: true},
+	{name: "backup restored twice with the old token", source: fromBackup, twice: true, oldToken: true},
 }
 
 const (
@@ -302,6 +303,7 @@ func (s *simulation) start(old *simulatedEtcd) {
 	case !s.oldToken:
 		next.id = s.etcd.id + 1
 	}
+	s.ev.Starts = append(s.ev.Starts, harness.HostStart{Host: "m1", At: s.now, EtcdStart: &harness.EtcdStart{Data: harness.OtherData}})
 	s.etcd = next
 	s.proposals = nil
 	s.generation++

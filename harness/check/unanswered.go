@@ -19,6 +19,8 @@ type unanswered struct {
 	ev  *harness.Evidence
 	h   *histories
 	cut int64 // the last revision that was kept; MaxInt64 if history was never replaced
+	// omitsLost is true if the revisions after the cut are not evaluated, because several replaced clusters have used them.
+	omitsLost bool
 
 	applied     map[uint64]revisions            // the writes that took effect, or that placeUnseen assumes did, by ID
 	unseen      map[string][]*harness.Operation // the writes whose effect was not observed, by key
