@@ -65,6 +65,13 @@ type app struct {
 func (a *app) execute(ctx context.Context, args []string) int {
 	root := a.command()
 	root.SetArgs(args)
+	root.PersistentPreRunE = func(c *cobra.Command, operands []string) error {
+		_, ofCommand, _ := root.Find(args) // it has found c before
+		if err := config.CheckRepeated(c, ofCommand, a.console.Say); err != nil {
+			return err
+		}
+		return a.defaults(c, operands)
+	}
 	root.SetOut(a.console.Out)
 	root.SetErr(a.console.Err)
 	var err error
@@ -93,11 +100,10 @@ func (a *app) command() *cobra.Command {
 			"`firedrill help manual` lists the pages of the manual, and `firedrill help TOPIC` prints one.\n\n" +
 			"Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 internal or usage error.\n\n" +
 			config.Help,
-		Example:           "  firedrill init       # write a plan and runbooks: an example, or yours with --from HOSTS\n" + planCommands,
-		Version:           version(),
-		PersistentPreRunE: a.defaults,
-		SilenceErrors:     true,
-		SilenceUsage:      true,
+		Example:       "  firedrill init       # write a plan and runbooks: an example, or yours with --from HOSTS\n" + planCommands,
+		Version:       version(),
+		SilenceErrors: true,
+		SilenceUsage:  true,
 	}
 	root.SetFlagErrorFunc(usage.FlagError)
 	root.SetHelpFunc(printHelp)

@@ -12,7 +12,7 @@ import (
 )
 
 func (a *app) listCommand() *cobra.Command {
-	var label string
+	var wanted []string
 	c := &cobra.Command{
 		Use:   "list",
 		Short: "list the scenarios",
@@ -25,12 +25,12 @@ func (a *app) listCommand() *cobra.Command {
   firedrill list -o wide`,
 		Args: usage.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			all, err := labelled(a.everyScenario(), label)
+			all, err := labelled(a.everyScenario(), wanted)
 			if err != nil {
 				return err
 			}
 			// People see the disasters first, because a plan consists of them. JSON has the order of the catalogue.
-			shown, err := labelled(slices.Concat(a.disasters, a.scenarios(), a.upgrades), label)
+			shown, err := labelled(slices.Concat(a.disasters, a.scenarios(), a.upgrades), wanted)
 			if err != nil {
 				return err
 			}
@@ -42,7 +42,7 @@ func (a *app) listCommand() *cobra.Command {
 		},
 	}
 	a.console.AddFormatFlags(c, console.Wide)
-	c.Flags().StringVar(&label, "label", "", "list only the scenarios that have this `label`")
+	c.Flags().StringArrayVar(&wanted, "label", nil, "list only the scenarios that have this `label`; may be repeated, to add more")
 	usage.Complete(c, "label", labels(a.scenarios())...)
 	return c
 }

@@ -72,7 +72,7 @@ func (a *app) manifestRehearseCommand() *cobra.Command {
   firedrill manifest rehearse -- --max-age 26h --max-restore-time 15m >rehearse.yaml`,
 		RunE: func(_ *cobra.Command, args []string) error {
 			var o rehearseOptions
-			names, err := parsed(a.forParsing().rehearseCommand(&o), args)
+			names, err := a.parsed(a.forParsing().rehearseCommand(&o), args)
 			if err != nil {
 				return err
 			}
@@ -110,7 +110,7 @@ func (a *app) manifestRunCommand() *cobra.Command {
 		ValidArgsFunction: a.completeNames,
 		RunE: func(c *cobra.Command, args []string) error {
 			var o runOptions
-			names, err := parsed(a.forParsing().runCommand(&o), args)
+			names, err := a.parsed(a.forParsing().runCommand(&o), args)
 			if err != nil {
 				return err
 			}
@@ -122,7 +122,7 @@ func (a *app) manifestRunCommand() *cobra.Command {
 				return err
 			}
 			o.hosts.Upgrade = slices.ContainsFunc(chosen, func(sc harness.Scenario) bool { return sc.TwoVersions })
-			if len(names) == 0 && !o.all && o.label == "" {
+			if len(names) == 0 && !o.all && len(o.labels) == 0 {
 				return hint.Add(errors.New("no scenarios were specified"), "firedrill list shows the scenarios; -- --all selects all of them")
 			}
 			return a.printShardedJob(c, job, &o.hosts, args)
@@ -146,7 +146,7 @@ func (a *app) manifestChaosCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			var o chaosOptions
 			chaos := a.forParsing().chaosCommand(&o)
-			names, err := parsed(chaos, args)
+			names, err := a.parsed(chaos, args)
 			if err != nil {
 				return err
 			}
@@ -176,6 +176,9 @@ func (a *app) manifestChaosCommand() *cobra.Command {
 func (a *app) printShardedJob(c *cobra.Command, job cronJob, hosts *hostFlags, args []string) error {
 	if job.Pods < 1 {
 		return hint.Add(fmt.Errorf("--pods must be at least 1, got %d", job.Pods), "each pod runs a share of the drills")
+	}
+	if job.Pods > 1 && hosts.flags.Changed("shard") {
+		return hint.Add(errors.New("--shard cannot be combined with --pods"), "omit --shard: each pod gets its own")
 	}
 	const result = "$(RESULTS)/$(JOB)/$(JOB_UID)/$(JOB_COMPLETION_INDEX)"
 	job.Args = []string{job.Command, "--out=/tmp/firedrill-runs", "--report=" + result + ".json", "--html=" + result + ".html"}
@@ -254,9 +257,12 @@ func (a *app) addArguments(j *cronJob, hosts *hostFlags, args []string) error {
 func (a *app) forParsing() *app { return &app{scenarios: a.scenarios} }
 
 // parsed parses the flags of a command without running it, and returns the other arguments.
-func parsed(c *cobra.Command, args []string) ([]string, error) {
+func (a *app) parsed(c *cobra.Command, args []string) ([]string, error) {
 	if err := c.ParseFlags(args); err != nil {
 		return nil, usage.FlagError(c, err)
+	}
+	if err := config.CheckRepeated(c, args, a.console.Say); err != nil {
+		return nil, err
 	}
 	if c.Flags().Changed("plan") {
 		return nil, hint.Add(errors.New("--plan is not supported, because the plan file is not available in the job's pod"), "pass the plan's keys as flags")

@@ -49,3 +49,11 @@ func (o *drillFlags) replacementKinds() (kinds []harness.Replacement, err error)
 	}
 	return kinds, nil
 }
+
+// warnOfUnusedReplacement warns if --replacement of `firedrill test` applies to none of the requested disasters.
+func (a *app) warnOfUnusedReplacement(test *cobra.Command, requests []request) {
+	usesIt := func(r request) bool { return r.options.replacements != nil }
+	if test.Flags().Changed("replacement") && !slices.ContainsFunc(requests, usesIt) {
+		a.console.Say("warning: --replacement has no effect, because none of these disasters destroys a host")
+	}
+}

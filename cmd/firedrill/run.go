@@ -24,7 +24,7 @@ import (
 type runOptions struct {
 	drillFlags
 	all          bool
-	label        string
+	labels       []string
 	skip         []string // steps of the documented procedure
 	interrupt    string
 	complication string
@@ -84,7 +84,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	}
 	f := flagGroup(c, "Choosing drills")
 	f.BoolVar(&o.all, "all", false, "run every scenario")
-	f.StringVar(&o.label, "label", "", "run the scenarios that have this `label`")
+	f.StringArrayVar(&o.labels, "label", nil, "run the scenarios that have this `label`; may be repeated, to add more")
 	usage.Complete(c, "label", labels(a.scenarios())...)
 	o.victimFlag(c, "; \""+eachVictim+"\" runs one drill per choice. With this flag, "+
 		victimPlaceholder+" and "+survivorPlaceholder+" in the runbook's flags expand to host names", eachVictim)
@@ -261,14 +261,14 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 
 // choose returns the scenarios of the names, of --all or of --label.
 func (a *app) choose(ctx context.Context, o *runOptions, names []string) ([]harness.Scenario, error) {
-	ways := []bool{len(names) > 0, o.all, o.label != ""}
+	ways := []bool{len(names) > 0, o.all, len(o.labels) > 0}
 	if len(slices.DeleteFunc(ways, func(used bool) bool { return !used })) != 1 {
 		return nil, hint.Add(errors.New("run requires exactly one of: scenario names, --all or --label"), "firedrill list shows the scenarios")
 	}
 	if len(names) > 0 {
 		return a.allNamed(names)
 	}
-	chosen, err := labelled(a.scenarios(), o.label)
+	chosen, err := labelled(a.scenarios(), o.labels)
 	chosen = a.filterRunnable(ctx, chosen, o)
 	if err == nil && len(chosen) == 0 {
 		err = hint.Add(errors.New("none of these scenarios can run here"), "run one scenario by name to see its requirements")

@@ -38,16 +38,19 @@ func (a *app) allNamed(names []string) (all []harness.Scenario, err error) {
 	return all, nil
 }
 
-// labelled returns the scenarios with a label, all of them for "".
-func labelled(all []harness.Scenario, label string) ([]harness.Scenario, error) {
-	if label == "" {
+// labelled returns the scenarios that have one of the wanted labels. It ignores empty labels, and returns all scenarios if none
+// is left.
+func labelled(all []harness.Scenario, wanted []string) ([]harness.Scenario, error) {
+	wanted = except(wanted, []string{""})
+	if len(wanted) == 0 {
 		return all, nil
 	}
-	found := slices.DeleteFunc(slices.Clone(all), func(sc harness.Scenario) bool { return !slices.Contains(sc.Labels, label) })
-	if len(found) == 0 {
-		return nil, usage.Unknown("label", label, labels(all), fmt.Sprintf("the labels are %v", labels(all)))
+	known := labels(all)
+	if unknown := except(wanted, known); len(unknown) > 0 {
+		return nil, usage.Unknown("label", unknown[0], known, fmt.Sprintf("the labels are %v", known))
 	}
-	return found, nil
+	isWanted := func(label string) bool { return slices.Contains(wanted, label) }
+	return slices.DeleteFunc(slices.Clone(all), func(sc harness.Scenario) bool { return !slices.ContainsFunc(sc.Labels, isWanted) }), nil
 }
 
 func names(all []harness.Scenario) []string {

@@ -113,9 +113,7 @@ func (s setting) apply(c *cobra.Command, f *pflag.Flag) error {
 	if s.values == nil {
 		return nil
 	}
-	_, many := f.Value.(pflag.SliceValue)
-	many = many || f.Value.Type() == "list" || f.Value.Type() == "stringArray"
-	if len(s.values) != 1 && !many {
+	if len(s.values) != 1 && !isList(f) {
 		return fmt.Errorf("%s: --%s accepts one value, but got %d", s.from, f.Name, len(s.values))
 	}
 	for _, value := range s.values {
@@ -142,7 +140,7 @@ func Set(c *cobra.Command, flag string, values []string, from string) error {
 		return err
 	}
 	f := c.Flags().Lookup(flag)
-	if list, isList := f.Value.(replaceable); isList {
+	if list, ok := f.Value.(replaceable); ok {
 		if err := list.Replace(nil); err != nil {
 			return err
 		}

@@ -78,6 +78,9 @@ const (
 	// empty value: it may come from an unset shell variable, and the command would then pass without the intended check,
 	// runbook or etcd.
 	MayBeEmpty
+	// Selects options choose which drills run, and take one value. A second value is refused, because the command would
+	// otherwise pass without the drills of the first.
+	Selects
 
 	// NotRerun options are omitted from the printed command that reruns a single drill. Such an option is unnecessary there, is
 	// set per drill by the runner, or is a URL that may contain a password.

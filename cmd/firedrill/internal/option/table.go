@@ -5,7 +5,7 @@ var table = []Option{
 	// Choosing drills.
 	{Name: "all", Commands: Run, Usual: Run, Traits: TypedOnly | NotRerun},
 	{Name: "label", Commands: Run, Traits: TypedOnly | NotRerun},
-	{Name: "plan", Commands: starting &^ Run, Usual: Test | GameDay, Traits: NotRerun},
+	{Name: "plan", Commands: starting &^ Run, Usual: Test | GameDay, Traits: NotRerun | Selects},
 	{Name: "schema", Commands: Test},
 	{Name: "surprise", Commands: GameDay, Usual: GameDay, Traits: TypedOnly | NotRerun},
 	{Name: "victim", Commands: Run | Test | GameDay | Policy, Usual: Run | GameDay, Plan: anywhere, Policy: "sweep.runbook.victim", Traits: NotRerun},
@@ -14,13 +14,13 @@ var table = []Option{
 	{Name: "repeat", Commands: Run | Test | Chaos | Policy, Gained: Policy, Usual: Chaos | Policy, Plan: PolicySection, Policy: "sweep.runs", Traits: MayBeEmpty | NotRerun | OfSweep, Neutral: "1"},
 	{Name: "twice", Commands: Run | Test, Plan: anywhere, Traits: NotRerun},
 	{Name: "parallel", Commands: Run | Test | Chaos, Usual: Test, Traits: MayBeEmpty | NotRerun},
-	{Name: "shard", Commands: Run | Test | Chaos, Usual: Test | Chaos, Traits: OfSearch | TypedOnly | NotRerun},
+	{Name: "shard", Commands: Run | Test | Chaos, Usual: Test | Chaos, Traits: OfSearch | TypedOnly | NotRerun | Selects},
 	{Name: "dry-run", Commands: starting, Usual: Run | Test | Policy | Rehearse, Traits: TypedOnly | NotRerun | NotProposed},
 	{Name: "keep", Commands: Run | Test, Usual: Run | Test, Traits: TypedOnly | NotRerun},
 	{Name: "resume", Commands: Policy, Usual: Policy, Traits: TypedOnly},
 
 	// The recovery.
-	{Name: "runbook", Commands: Run | Policy, Usual: Run | Policy, Plan: Disaster, Policy: "sweep.runbook.file", Traits: Path},
+	{Name: "runbook", Commands: Run | Policy, Usual: Run | Policy, Plan: Disaster, Policy: "sweep.runbook.file", Traits: Path | Selects},
 	{Name: "allow-unsafe-runbook", Commands: Run, Traits: TypedOnly},
 	{Name: "arg", Commands: Run | Policy, Usual: Run | Policy, Plan: Disaster, Policy: "sweep.runbook.arg", Traits: OfRunbook | TypedOnly | MayBeEmpty},
 	{Name: "input", Commands: Run | Policy, Usual: Run, Plan: Disaster, Policy: "sweep.runbook.input", Traits: Masked | OfRunbook | TypedOnly | MayBeEmpty},
@@ -34,8 +34,8 @@ var table = []Option{
 	{Name: "bare-blocks", Commands: Run | Policy, Plan: Disaster, Policy: "sweep.runbook.bare_blocks", Traits: OfRunbook | OfPage | TypedOnly},
 	{Name: "follow-text", Commands: Run | Policy, Plan: Disaster, Policy: "sweep.runbook.follow_text", Traits: OfRunbook | OfPage | TypedOnly},
 	{Name: "skip-step", Commands: Run, Traits: TypedOnly},
-	{Name: "interrupt", Commands: Run, Traits: TypedOnly | NotRerun},
-	{Name: "complication", Commands: Run | GameDay, Plan: Disaster, SkipsPlan: GameDay, Traits: TypedOnly | NotRerun},
+	{Name: "interrupt", Commands: Run, Traits: TypedOnly | NotRerun | Selects},
+	{Name: "complication", Commands: Run | GameDay, Plan: Disaster, SkipsPlan: GameDay, Traits: TypedOnly | NotRerun | Selects},
 	{Name: "require-recovery", Commands: Run, Plan: Disaster, Traits: TypedOnly | NotRerun | Compared},
 
 	// Limits and expectations.
@@ -50,7 +50,7 @@ var table = []Option{
 	{Name: "expect-setting", Commands: Run | Test | GameDay | Policy, Plan: anywhere, Policy: "sweep.runbook.expect_setting", Traits: Expectation | Limit | OfTeam | MayBeEmpty},
 
 	// Hosts and their etcd.
-	{Name: "cluster", Commands: drilling | Policy, Usual: Run | GameDay | Chaos | Policy, Plan: Top, Policy: "sweep.runbook.cluster", Traits: Path},
+	{Name: "cluster", Commands: drilling | Policy, Usual: Run | GameDay | Chaos | Policy, Plan: Top, Policy: "sweep.runbook.cluster", Traits: Path | Selects},
 	{Name: "base-image", Commands: drilling | Policy | Doctor, Usual: Doctor, Plan: Top},
 	{Name: "no-user-namespace", Commands: drilling | Policy, Plan: Top},
 	{Name: "runtime", Commands: anyHosts, Usual: Doctor, Traits: MayBeEmpty | NotRerun},
@@ -130,7 +130,7 @@ var table = []Option{
 	{Name: "for", Commands: Chaos, Usual: Chaos, Traits: OfSearch | NotRerun},
 	{Name: "shrink-for", Commands: Chaos, Traits: OfSearch | NotRerun},
 	{Name: "without", Commands: Chaos, Usual: Chaos, Traits: OfSearch | MayBeEmpty | NotRerun},
-	{Name: "replay", Commands: Chaos, Usual: Chaos, Traits: TypedOnly | NotRerun},
+	{Name: "replay", Commands: Chaos, Usual: Chaos, Traits: TypedOnly | NotRerun | Selects},
 
 	// Policies.
 	{Name: "name", Commands: Policy, Plan: PolicySection, Policy: "policy.name", Traits: MayBeEmpty},
@@ -141,7 +141,7 @@ var table = []Option{
 	{Name: "value-sizes", Commands: Policy, Plan: PolicySection, Policy: "sweep.value_sizes", Traits: MayBeEmpty},
 	{Name: "procedures", Commands: Policy, Policy: "sweep.procedures", Traits: MayBeEmpty},
 	{Name: "time-scale", Commands: Policy, Plan: PolicySection, Policy: "sweep.time_scale", Traits: MayBeEmpty},
-	{Name: "disaster", Commands: Policy, Plan: PolicySection, Policy: "sweep.runbook.disaster"},
+	{Name: "disaster", Commands: Policy, Plan: PolicySection, Policy: "sweep.runbook.disaster", Traits: Selects},
 	{Name: "keep-backups", Commands: Policy, Traits: MayBeEmpty},
 
 	// Rehearsals.
