@@ -28,6 +28,8 @@ type BackupJobRecord struct {
 	Schedule *BackupSchedule `json:"schedule,omitempty"`
 	// InDisaster is nil for a documented procedure, on a game day, in the drills of a policy, and in evidence of older versions.
 	InDisaster *DisasterRun `json:"in_disaster,omitempty"`
+	// LostWith lists the job's hosts if all of them were lost, and no other host had the job after the recovery.
+	LostWith []string `json:"lost_with,omitempty"`
 }
 
 // Remaining returns the usable backup files that the recovery finds, newest first.
@@ -124,6 +126,8 @@ type JobFailure struct {
 	Output  string `json:"output,omitempty"`
 	InPipe  bool   `json:"in_pipe,omitempty"`  // a later command of its pipeline succeeded
 	OffPath string `json:"off_path,omitempty"` // a program that the host has, and that the job did not find
+	// FirstError is an error that was printed before Output. It is derived when the evidence is evaluated, and decides nothing.
+	FirstError string `json:"first_error,omitempty"`
 	// CommandExitCode is the status of Command, if the trace shows that it failed.
 	CommandExitCode int `json:"command_exit_code,omitempty"`
 }

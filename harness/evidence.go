@@ -105,6 +105,8 @@ type Evidence struct {
 	// FailedLines are the commands of a script on the workstation whose last run failed, in order. They are not steps.
 	// Absent in evidence of older versions.
 	FailedLines []FailedLine `json:"failed_lines,omitempty"`
+	// Rejections has the last rejection that each member logged until collection. Absent in evidence of older versions.
+	Rejections []Rejection `json:"rejections,omitempty"`
 	// IgnoredPlaces holds the file and line of each failed command whose failure the script ignores, for example with
 	// `|| true`. Absent in evidence of older versions.
 	IgnoredPlaces []string `json:"ignored_places,omitempty"`

@@ -15,18 +15,28 @@ type StepFailure struct {
 	ExitCode int `json:"exit_code,omitempty"`
 	// Output is the one or two lines of the command's own output that say what is wrong; "" means it printed nothing.
 	Output string `json:"output,omitempty"`
+	// FirstError is an earlier error in the command's output, if it has one. It is only shown, and decides nothing.
+	FirstError string `json:"first_error,omitempty"`
 	// Messages is what a script printed directly before its `exit`, if that is more than one line.
 	Messages string `json:"messages,omitempty"`
 	// After is the location of the command that led to a script's `exit`.
 	After string `json:"after,omitempty"`
 }
 
-// FailedLine is a command on the workstation that failed.
+// FailedLine is a command on the workstation that failed. If only its output shows that, it is Tolerated, and ExitCode is 0.
 type FailedLine struct {
 	StepFailure
 	At        time.Duration `json:"at_ns"`
 	Looks     bool          `json:"looks,omitempty"`     // it is read-only
 	Tolerated bool          `json:"tolerated,omitempty"` // see StepRecord
+}
+
+// Rejection is a log entry in which a member says why it did not carry out an administrative request. The client may get only a
+// timeout, or a general error.
+type Rejection struct {
+	Host    string        `json:"host"`
+	At      time.Duration `json:"at_ns"` // when the drill received the entry
+	Message string        `json:"message"`
 }
 
 // DownMember is a member whose etcd does not run, or does not answer since it last exited.

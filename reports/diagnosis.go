@@ -31,9 +31,10 @@ type Stop struct {
 	File    string `json:"file,omitempty"`    // the path of the file in Place
 	Line    int    `json:"line,omitempty"`
 
-	ExitCode int    `json:"exit_code,omitempty"` // 0: it did not run to its end
-	Output   string `json:"output,omitempty"`    // its error; "": it printed nothing
-	TimedOut bool   `json:"timed_out,omitempty"` // the recovery's deadline passed
+	ExitCode   int    `json:"exit_code,omitempty"`   // 0: it did not run to its end
+	Output     string `json:"output,omitempty"`      // its error; "": it printed nothing
+	FirstError string `json:"first_error,omitempty"` // an error that it printed before Output
+	TimedOut   bool   `json:"timed_out,omitempty"`   // the recovery's deadline passed
 }
 
 // stopOf returns Report.StoppedAt.

@@ -12,7 +12,11 @@ import (
 type Facts struct {
 	// FailedChange is the first change that failed before Report.StoppedAt. Failures that the runbook expects count last.
 	FailedChange *FailedChange `json:"failed_change,omitempty"`
-	Down         []Down        `json:"down,omitempty"`
+	// FailedBefore is a command that failed just before Report.StoppedAt. It may be read-only, or a part of a pipeline.
+	FailedBefore *FailedChange `json:"failed_before,omitempty"`
+	// Logged is what a member logged about a request that it rejected during Report.StoppedAt, as in "on db-1: MESSAGE".
+	Logged string `json:"logged,omitempty"`
+	Down   []Down `json:"down,omitempty"`
 }
 
 // Down is a member, or a program of Kubernetes' control plane, that did not run at the end of a drill.
@@ -52,8 +56,16 @@ func factsOf(ev *harness.Evidence, r Report) *Facts {
 		return nil
 	}
 	facts := Facts{FailedChange: firstFailedChange(ev, r.StoppedAt)}
-	if c := facts.FailedChange; c != nil {
-		c.Host = r.WithHostNames(c.Host)
+	if stop := r.StoppedAt; stop != nil {
+		facts.FailedBefore = failedJustBefore(ev, *stop, facts.FailedChange)
+		if rejection := rejectionDuring(ev, *stop); rejection != nil {
+			facts.Logged = "on " + r.hostname(rejection.Host) + ": " + rejection.Message
+		}
+	}
+	for _, c := range []*FailedChange{facts.FailedChange, facts.FailedBefore} {
+		if c != nil {
+			c.Host = r.WithHostNames(c.Host)
+		}
 	}
 	placeOf := diagnosis.EffectPlaces(ev)
 	for _, m := range ev.Down {
@@ -83,7 +95,7 @@ func factsOf(ev *harness.Evidence, r Report) *Facts {
 			}
 		}
 	}
-	if facts.FailedChange == nil && facts.Down == nil {
+	if facts.FailedChange == nil && facts.FailedBefore == nil && facts.Logged == "" && facts.Down == nil {
 		return nil
 	}
 	return &facts

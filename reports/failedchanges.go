@@ -15,15 +15,16 @@ import (
 
 // FailedChange is a modifying command that failed and was not retried successfully.
 type FailedChange struct {
-	Step     int    `json:"step"`            // 0: it is not a step
-	Place    string `json:"place,omitempty"` // its file and line in a runbook in system containers, or in a backup job
-	File     string `json:"file,omitempty"`  // the path of the file in Place
-	Line     int    `json:"line,omitempty"`
-	Host     string `json:"host,omitempty"` // "": the workstation
-	Command  string `json:"command"`        // with the values of its variables, if they were seen; a task begins with its name
-	ExitCode int    `json:"exit_code"`
-	Output   string `json:"output,omitempty"`  // its error, if it was recorded
-	Ignored  bool   `json:"ignored,omitempty"` // the runbook says that it may fail
+	Step       int    `json:"step"`            // 0: it is not a step
+	Place      string `json:"place,omitempty"` // its file and line in a runbook in system containers, or in a backup job
+	File       string `json:"file,omitempty"`  // the path of the file in Place
+	Line       int    `json:"line,omitempty"`
+	Host       string `json:"host,omitempty"` // "": the workstation
+	Command    string `json:"command"`        // with the values of its variables, if they were seen; a task begins with its name
+	ExitCode   int    `json:"exit_code"`
+	Output     string `json:"output,omitempty"`      // its error, if it was recorded
+	FirstError string `json:"first_error,omitempty"` // an error that it printed before Output
+	Ignored    bool   `json:"ignored,omitempty"`     // the runbook says that it may fail
 }
 
 // maxFailedCommand is the maximum length of a reported command, in characters.
@@ -73,29 +74,42 @@ func firstFailedChange(ev *harness.Evidence, stop *Stop) *FailedChange {
 // failuresOf returns the failed changes of a manual recovery, in order. A command that failed repeatedly is listed with its
 // last attempt.
 func failuresOf(ev *harness.Evidence) (all []failure) {
-	add := func(c FailedChange, at time.Duration) {
-		c.Command = oneLine(c.Command)
-		c.File, c.Line = diagnosis.FileAndLine(ev.RunbookFile, c.Place)
-		tolerated := func(p harness.PagePart) bool { return p.Place == c.Place && p.Host == c.Host }
-		c.Ignored = c.Ignored || slices.Contains(ev.IgnoredPlaces, c.Place) || slices.ContainsFunc(ev.Runbook.Tolerated, tolerated)
-		all = append(all, failure{c, at})
-	}
 	for _, s := range lastingFailures(ev.Steps) {
 		if ev.GameDay != nil && s.Output.ExitCode == diagnosis.ExitNotFound { // an unknown word is not an attempt to change something
 			continue
 		}
-		add(FailedChange{
-			Step: s.Number, Place: s.Place, Host: s.Host, Command: commandOf(s), ExitCode: s.Output.ExitCode,
-			Output: words.ErrorIn(s.Output.Stdout + "\n" + s.Output.Stderr), Ignored: s.Outcome == harness.StepIgnored,
-		}, s.At)
+		all = append(all, failureOfStep(ev, s))
 	}
 	for _, l := range ev.FailedLines {
 		if !l.Looks && !l.Tolerated {
-			add(FailedChange{Place: l.Place, Command: cmp.Or(l.Expanded, l.Command), ExitCode: l.ExitCode, Output: l.Output}, l.At)
+			all = append(all, failureOfLine(ev, l))
 		}
 	}
 	slices.SortStableFunc(all, func(a, b failure) int { return cmp.Compare(a.at, b.at) })
 	return all
+}
+
+func failureOfStep(ev *harness.Evidence, s harness.StepRecord) failure {
+	printed := s.Output.Stdout + "\n" + s.Output.Stderr
+	return newFailure(ev, s.At, FailedChange{
+		Step: s.Number, Place: s.Place, Host: s.Host, Command: commandOf(s), ExitCode: s.Output.ExitCode,
+		Output: words.ErrorIn(printed), FirstError: words.FirstError(printed), Ignored: s.Outcome == harness.StepIgnored,
+	})
+}
+
+func failureOfLine(ev *harness.Evidence, l harness.FailedLine) failure {
+	return newFailure(ev, l.At, FailedChange{
+		Place: l.Place, Command: cmp.Or(l.Expanded, l.Command), ExitCode: l.ExitCode, Output: l.Output, FirstError: l.FirstError,
+	})
+}
+
+// newFailure completes a failed command with its file, and with whether the runbook ignores it.
+func newFailure(ev *harness.Evidence, at time.Duration, c FailedChange) failure {
+	c.Command = oneLine(c.Command)
+	c.File, c.Line = diagnosis.FileAndLine(ev.RunbookFile, c.Place)
+	tolerated := func(p harness.PagePart) bool { return p.Place == c.Place && p.Host == c.Host }
+	c.Ignored = c.Ignored || slices.Contains(ev.IgnoredPlaces, c.Place) || slices.ContainsFunc(ev.Runbook.Tolerated, tolerated)
+	return failure{c, at}
 }
 
 func isFailedChange(s harness.StepRecord) bool {
@@ -171,6 +185,6 @@ func jobFailureOf(job *harness.BackupJobRecord) *FailedChange {
 	}
 	return &FailedChange{
 		Place: harness.PlaceFrame{File: path.Base(f.File), Line: f.Line}.String(), File: f.File, Line: f.Line, Host: f.Host,
-		Command: oneLine(f.Command), ExitCode: cmp.Or(f.CommandExitCode, f.ExitCode), Output: words.ErrorIn(f.Output),
+		Command: oneLine(f.Command), ExitCode: cmp.Or(f.CommandExitCode, f.ExitCode), Output: words.ErrorIn(f.Output), FirstError: f.FirstError,
 	}
 }

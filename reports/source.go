@@ -92,7 +92,9 @@ func (all sourceLines) addExits(ev *harness.Evidence, r Report) {
 		}
 	}
 	for _, l := range ev.FailedLines {
-		all.exit(l.Place, LineExit{"", shownOutcome(harness.StepFailed, l.Tolerated), l.ExitCode})
+		if l.ExitCode != 0 {
+			all.exit(l.Place, LineExit{"", shownOutcome(harness.StepFailed, l.Tolerated), l.ExitCode})
+		}
 	}
 	for _, f := range failuresOf(ev) { // a later success on the same line must not hide a failure
 		exit := LineExit{r.WithHostNames(f.Host), harness.StepFailed, f.ExitCode}

@@ -37,6 +37,7 @@ type Stop struct {
 	Command, Host, Place, File string
 	Line, ExitCode             int
 	Output                     string
+	FirstError                 string
 	TimedOut                   bool
 }
 
@@ -59,7 +60,21 @@ func StopOf(ev *harness.Evidence) *Stop {
 	if output == given.Output && strings.Contains(given.Messages, output) {
 		output = cmp.Or(given.Messages, output)
 	}
-	return &Stop{c.Step, c.Command, c.Host, c.Place, c.File, c.Line, d.failure.code, output, d.Procedure.TimedOut}
+	return &Stop{c.Step, c.Command, c.Host, c.Place, c.File, c.Line, d.failure.code, output, d.firstError(), d.Procedure.TimedOut}
+}
+
+// firstError returns the error that the failed command printed before its last one, or "".
+func (d *drill) firstError() string {
+	step := d.failure.step
+	isAtStop := func(l harness.FailedLine) bool { return l.Place == step.Place && l.Command == step.Command }
+	first := words.FirstError(printed(step))
+	if local := last(d.FailedLines, isAtStop); local != nil {
+		first = cmp.Or(first, local.FirstError)
+	}
+	if given := d.Procedure.Failure; given.Output == d.failure.output {
+		first = cmp.Or(first, given.FirstError)
+	}
+	return first
 }
 
 // readFailure returns the failed command. If a script gave up after a failed command, it is that command.
@@ -167,7 +182,7 @@ func (d *drill) lastTry() *failure {
 	}
 	local := last(d.FailedLines, func(f harness.FailedLine) bool {
 		isExit := f.Place == given.Place && f.Command == given.Command
-		return !isExit && (!f.Tolerated || f.Place == given.After)
+		return !isExit && f.ExitCode != 0 && (!f.Tolerated || f.Place == given.After)
 	})
 	try := harness.StepFailure{Place: given.Place, Output: given.Output, ExitCode: given.ExitCode}
 	switch {

@@ -447,11 +447,13 @@ func (r *Recorder) SetClients(watcher harness.WatcherRecord, caches []harness.Ca
 // SetRecovered records the recovered cluster's hosts, their members' views, and all hosts of the site.
 func (r *Recorder) SetRecovered(hosts []string, members []harness.MemberView, site []harness.SiteHost) {
 	peerings := r.Peerings()
+	rejections := r.rejections()
 	r.update(func(ev *harness.Evidence) {
 		ev.Hosts = hosts
 		ev.After = members
 		ev.Site = site
 		ev.Peerings = peerings
+		ev.Rejections = rejections
 	})
 }
 

@@ -35,7 +35,9 @@ type HostLog struct {
 	tail     []byte
 	// elections counts the elections that etcd has started.
 	elections int
+	partial   []byte // the beginning of a line
 	peers     peerLog
+	rejection lastRejection
 	more      chan struct{} // closed and replaced when something was logged
 }
 
@@ -82,7 +84,7 @@ func (l *HostLog) Write(p []byte) (int, error) {
 func (l *HostLog) keep(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.peers.add(p)
+	l.readLines(p)
 	l.tail = append(l.tail, p...)
 	// The message may be split between the previous write and this one.
 	l.elections += bytes.Count(l.tail[max(0, len(l.tail)-len(p)-len(startsElection)+1):], []byte(startsElection))
@@ -104,6 +106,20 @@ func (l *HostLog) keep(p []byte) (int, error) {
 	close(l.more)
 	l.more = make(chan struct{})
 	return n, err
+}
+
+// readLines passes each line that p completes to the readers of the log.
+func (l *HostLog) readLines(p []byte) {
+	for part := range bytes.Lines(p) {
+		if len(l.partial) < tailBytes { // the message comes early in a line
+			l.partial = append(l.partial, part...)
+		}
+		if part[len(part)-1] == '\n' {
+			l.peers.read(l.partial)
+			l.rejection.read(l.partial)
+			l.partial = l.partial[:0]
+		}
+	}
 }
 
 // Path returns the file that has the complete log.

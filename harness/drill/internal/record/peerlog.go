@@ -12,21 +12,8 @@ import (
 
 // peerLog follows etcd's messages about its peers (transport.go, http.go and stream.go in etcdserver/api/rafthttp).
 type peerLog struct {
-	partial      []byte              // the beginning of a line
 	urls         map[string][]string // by member ID
 	otherCluster bool
-}
-
-func (l *peerLog) add(p []byte) {
-	for part := range bytes.Lines(p) {
-		if len(l.partial) < tailBytes { // the message comes early in a line
-			l.partial = append(l.partial, part...)
-		}
-		if part[len(part)-1] == '\n' {
-			l.read(l.partial)
-			l.partial = l.partial[:0]
-		}
-	}
 }
 
 func (l *peerLog) read(line []byte) {

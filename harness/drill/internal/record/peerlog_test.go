@@ -15,11 +15,11 @@ func TestPeeringHasThePeersOfTheLastEtcd(t *testing.T) {
 {"msg":"updated remote peer","updated-remote-peer-id":"2","updated-remote-peer-urls":["http://new:2380"]}
 {"msg":"removed remote peer","removed-remote-peer-id":"3"}
 `
-	var peers peerLog
+	var l HostLog
 	for part := range slices.Chunk([]byte(log), 7) {
-		peers.add(part)
+		l.readLines(part)
 	}
-	if got := peers.peering("m1"); got.OtherCluster || !slices.Equal(got.URLs, []string{"http://new:2380"}) {
+	if got := l.peers.peering("m1"); got.OtherCluster || !slices.Equal(got.URLs, []string{"http://new:2380"}) {
 		t.Errorf("got %+v, want only http://new:2380, in the same cluster", got)
 	}
 }

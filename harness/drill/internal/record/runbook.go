@@ -50,13 +50,15 @@ func (r *Recorder) SetCalls(calls, failureCalls []harness.StepCall, ignoredPlace
 // maxMessages is how many characters of a script's last messages are kept.
 const maxMessages = 600
 
-// Shortened returns a failure without secrets, with its command on one line, and with only the error of its output.
+// Shortened returns a failure without secrets, with its command on one line, and with only the errors of its output.
 func (r *Recorder) Shortened(f harness.StepFailure, redact func(string) string) harness.StepFailure {
 	for _, command := range []*string{&f.Command, &f.Expanded} {
 		*command = words.Clip(strings.Join(strings.Fields(r.Passwords.Command(redact(*command))), " "), maxFailedCommand)
 	}
 	f.Task = r.Passwords.Text(redact(f.Task))
-	f.Output = words.ErrorIn(r.Passwords.Text(redact(f.Output)))
+	printed := r.Passwords.Text(redact(f.Output))
+	f.Output = words.ErrorIn(printed)
+	f.FirstError = words.FirstError(printed)
 	f.Messages = words.ClipMiddle(r.Passwords.Text(redact(f.Messages)), maxMessages)
 	return f
 }

@@ -22,7 +22,7 @@ var ownFields = map[string]string{
 		ComponentHosts Disabled Machine BackupHosts Assumptions`,
 
 	"ApplicationRecord": "Name Prefix Host",
-	"BackupJobRecord":   "Name Locations Files Schedule",
+	"BackupJobRecord":   "Name Locations Files Schedule LostWith",
 	"Dataset":           "Digest Damaged",
 	"DisasterRun":       "NotRun Files Left",
 	"DisturbedPod":      "By",
@@ -40,6 +40,7 @@ var ownFields = map[string]string{
 	"NodeView":          "Host",
 	"PagePart":          "Host Place Reason",
 	"ProcedureRecord":   "Announced Skipped OtherLoad",
+	"Rejection":         "Host",
 	"RunbookNote":       "Hosts Place",
 	"StepCall":          "Host Place",
 	"StepEffect":        "Host Name Before After",

@@ -31,8 +31,8 @@ func withheld(ev harness.Evidence) *harness.Evidence {
 
 func TestValueIsWithheldWhereverAProgramIsQuoted(t *testing.T) {
 	const v = "hunter2"
-	failure := harness.StepFailure{Task: v, Command: v, Expanded: v, Output: v}
-	jobFailure := &harness.JobFailure{Problem: v, Doubt: v, Command: v, Output: v, OffPath: v}
+	failure := harness.StepFailure{Task: v, Command: v, Expanded: v, Output: v, FirstError: v}
+	jobFailure := &harness.JobFailure{Problem: v, Doubt: v, Command: v, Output: v, FirstError: v, OffPath: v}
 	calls := []harness.StepCall{{Text: v, Program: v, Args: []string{v}, Operands: []string{v}, Writes: []string{v}, Input: v}}
 	ev := harness.Evidence{
 		Steps:        []harness.StepRecord{{By: "r.sh", Name: v, Command: v, Expanded: v, Input: v, Error: v, Output: harness.Output{Stdout: v, Stderr: v}}},
@@ -40,6 +40,7 @@ func TestValueIsWithheldWhereverAProgramIsQuoted(t *testing.T) {
 		FailureCalls: calls,
 		Procedure:    harness.ProcedureRecord{Refused: v, Failed: v, Failure: &failure, Left: []harness.LeftRunning{{Command: v}}},
 		FailedLines:  []harness.FailedLine{{StepFailure: failure}},
+		Rejections:   []harness.Rejection{{Message: v}},
 		Effects:      []harness.StepEffect{{Added: []string{v}, Removed: []string{v}}},
 		Down:         []harness.DownMember{{LastWords: v}},
 		RunbookTrace: &harness.RunbookTrace{Sightings: []harness.Sighting{{Args: v, Confirmed: &harness.Lack{Kind: harness.LacksProgram, Name: v}}}},

@@ -65,6 +65,9 @@ func reasonFacts(o Outcome) []Fact {
 	if c := header.Cause; c != nil {
 		s.addFact("cause", header.Sentence)
 		add(c.Line)
+		if first := lists.Find(header.Observations, func(o Observation) bool { return o.Name == nameFirst }); first != nil {
+			add(*first)
+		}
 		s.addFact("to do", c.Remedy)
 		return s.Facts
 	}

@@ -27,6 +27,9 @@ const (
 	nameWhere   = "where"
 	nameStopped = "stopped at"
 	nameFailed  = "failed"
+	nameBefore  = "just before"
+	nameFirst   = "first error"
+	nameLogged  = "etcd logged"
 	nameDown    = "down"
 	nameChanged = "changed"
 )
@@ -58,15 +61,24 @@ func observe(result *Result, r reports.Report) {
 		merged.Host = failed.Host
 		merged.Command = failed.Command
 		merged.Output = cmp.Or(failed.Output, stop.Output)
+		merged.FirstError = cmp.Or(failed.FirstError, stop.FirstError)
 		stop = &merged
 		failed = nil
 	}
 	if c := failed; c != nil {
 		result.point(c.File, c.Line)
 		h.addCommand(nameFailed, c.Place, c.Step, c.Host, c.Command, h.resultOf(failureWords(*c), c.Output))
+		h.addFirstError(c.FirstError)
 	}
 	if stop != nil {
 		h.addCommand(nameStopped, stop.Place, stop.Step, stop.Host, stop.Command, h.resultOf(stopWords(*stop), stop.Output))
+		h.addFirstError(stop.FirstError)
+	}
+	if c := facts.FailedBefore; c != nil {
+		h.addFailedBefore(*c)
+	}
+	if facts.Logged != "" {
+		h.Observations = append(h.Observations, Observation{Name: nameLogged, Result: facts.Logged})
 	}
 	down := slices.Clone(facts.Down)
 	slices.SortStableFunc(down, func(a, b reports.Down) int { return cmp.Compare(downRank(a), downRank(b)) })
@@ -128,6 +140,21 @@ func (h header) addCommand(name, place string, step int, host, command, result s
 		}
 	}
 	h.Observations = append(h.Observations, o)
+}
+
+// addFirstError adds the first error of the command above, unless the header has quoted it.
+func (h header) addFirstError(message string) {
+	if message = h.unsaid(message); message != "" {
+		h.Observations = append(h.Observations, Observation{Name: nameFirst, Result: message})
+	}
+}
+
+// addFailedBefore adds a command that failed just before the recovery stopped, unless the header has quoted its error.
+func (h header) addFailedBefore(c reports.FailedChange) {
+	if message := h.unsaid(cmp.Or(c.FirstError, c.Output)); message != "" {
+		o := Observation{Name: nameBefore, Subject: where(c.Place, c.Step, c.Host), Quote: c.Command, Result: withColon(failureWords(c), message)}
+		h.Observations = append(h.Observations, o)
+	}
 }
 
 func failureWords(c reports.FailedChange) string {

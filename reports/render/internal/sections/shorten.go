@@ -24,8 +24,13 @@ func (r Result) Shortened(room Room) Result {
 	}
 	all := r.Observations
 	r.Observations = nil
-	for _, name := range lists.Distinct(all, func(o Observation) string { return o.Name }) {
-		named := lists.Filter(all, func(o Observation) bool { return o.Name == name })
+	for len(all) > 0 {
+		name := all[0].Name
+		named := all
+		if next := slices.IndexFunc(all, func(o Observation) bool { return o.Name != name }); next >= 0 {
+			named = all[:next]
+		}
+		all = all[len(named):]
 		limit, more := room.Changes, "more changes on other hosts"
 		if name == nameDown {
 			limit = room.Down

@@ -1,6 +1,7 @@
 package workstation
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // maxFailedLines is how many failed commands of the workstation are kept. The first ones explain the others.
@@ -35,8 +37,9 @@ func (f *failedLines) begin(step realstep.Step) (end func(*realstep.Result)) {
 		f.lines = slices.DeleteFunc(f.lines, func(l harness.FailedLine) bool {
 			return l.Place == line.Place && l.Command == line.Command && l.Expanded == line.Expanded
 		})
-		if r.Code != 0 && len(f.lines) < limitFor(r) {
-			line.Tolerated = r.Tolerated
+		lostStatus := r.Code == 0 && words.OwnError(cmp.Or(r.Expanded, step.Command), r.Stdout) != ""
+		line.Tolerated = r.Tolerated || lostStatus
+		if (r.Code != 0 || lostStatus) && len(f.lines) < limitFor(line) {
 			line.Looks = !command.Changes(step.Call(""))
 			f.lines = append(f.lines, line)
 		}
@@ -44,8 +47,8 @@ func (f *failedLines) begin(step realstep.Step) (end func(*realstep.Result)) {
 }
 
 // limitFor returns the number of kept lines at which a failure is dropped. Tolerated failures leave room for the others.
-func limitFor(r *realstep.Result) int {
-	if r.Tolerated {
+func limitFor(line harness.FailedLine) int {
+	if line.Tolerated {
 		return maxFailedLines / 2
 	}
 	return maxFailedLines
