@@ -26,6 +26,9 @@ func assumedOf(ev *harness.Evidence, loss *harness.Loss) []string {
 }
 
 func assumedEtcdVersion(ev *harness.Evidence) string {
+	if ev.Cluster != "" && ev.EtcdVersion != "" && ev.NodesEtcdVersion == "" {
+		return fmt.Sprintf("etcd %s (your nodes' version is unknown)", ev.EtcdVersion)
+	}
 	if !ev.RanOtherEtcd() {
 		return ""
 	}

@@ -93,6 +93,7 @@ func TestAssumptionsFollowFromTheEvidence(t *testing.T) {
 			func(ev *harness.Evidence) { ev.EtcdVersion, ev.NodesEtcdVersion = "3.7.3", "3.5.21" },
 			[]string{"etcd 3.7.3, but your nodes run 3.5.21 (pass --etcd-version nodes)"},
 		},
+		"an unknown etcd": {func(ev *harness.Evidence) { ev.EtcdVersion = "3.7.3" }, []string{"etcd 3.7.3 (your nodes' version is unknown)"}},
 		"a job without hosts": {
 			func(ev *harness.Evidence) {
 				ev.BackupJob = &harness.BackupJobRecord{InDisaster: &harness.DisasterRun{Serves: true, NotRun: "the job has lost all its hosts"}}

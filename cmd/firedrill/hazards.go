@@ -16,7 +16,7 @@ func hazardNames() []string {
 		check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{}, check.LeaseTermsKept{}, check.OldTokensWork{},
 		check.RestartKeepsMembers{}, check.DeadStayOut{}, check.NoSplitBrain{}, check.PeerURLKept{}, check.EndpointsComplete{},
 		check.BackupsSpread{}, check.StoppedBeforeRestore{}, check.WipedMembersReplaced{},
-		check.BackupsContinue{}, check.BumpCoversInterval{}, check.SetupSurvivesReboot{},
+		check.BackupsContinue{}, check.BackupJobRemains{}, check.BumpCoversInterval{}, check.SetupSurvivesReboot{},
 	}, check.OfKubernetes()...)
 
 	names := make([]string, len(hazards))

@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -81,6 +84,10 @@ func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) 
 		for _, refused := range runbook.Refused {
 			warnings = append(warnings, fmt.Sprintf("the plan does not test %s with the replacement %q: %s", runbook.Disaster, refused.Replacement, refused.Reason))
 		}
+		if runbook.LosesBackupJob = a.losesBackupJob(*draft, runbook, disaster); runbook.LosesBackupJob {
+			warnings = append(warnings, runbook.Disaster+" can leave no host that takes backups, so the plan accepts the hazard backup-job-remains; "+
+				"run the backup job on every member to avoid it")
+		}
 		kept = append(kept, runbook)
 	}
 
@@ -107,4 +114,18 @@ func (a *app) whyRefused(draft planfile.Draft, disaster planfile.Disaster, kind 
 		return drill.WhyUnsuited(err)
 	}
 	return ""
+}
+
+// losesBackupJob reports whether a drill of a runbook, with any victim, ends without the hosts of the backup job.
+func (a *app) losesBackupJob(draft planfile.Draft, runbook planfile.Runbook, disaster planfile.Disaster) bool {
+	if !draft.HasBackupJob || !draft.HostsStayAway(runbook) {
+		return false
+	}
+	options := optionsOfDraft(draft)
+	options.Replacement = harness.ReplacementNone
+	jobs, _ := a.runbookJobs(disaster, options, []string{eachVictim}) // a refused drill has no hazards
+	return slices.ContainsFunc(jobs, func(j batch.Job) bool {
+		checks, _ := drill.Checks(j.Scenario, j.Options)
+		return slices.Contains(checks.Hazards, check.BackupJobRemains{}.Name())
+	})
 }

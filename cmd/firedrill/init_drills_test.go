@@ -48,6 +48,21 @@ WantedBy=multi-user.target
 	p.call("test --plan plan/firedrill.yaml", exitHeld)
 }
 
+func TestANewPlanAcceptsALostBackupJobOnlyIfADrillLosesIt(t *testing.T) {
+	for hosts, want := range map[string]string{"m3": "[lease-terms-kept backup-job-remains no-split-brain]", "all": "[lease-terms-kept no-split-brain]"} {
+		t.Run(hosts, func(t *testing.T) {
+			p := newPlanApp(t)
+			writeInput(t, "cluster/cluster.yaml", "backup-job: {cron: /etc/cron.d/backup, files: [/srv/backups]}\n")
+			writeInput(t, "cluster/"+hosts+"/etc/cron.d/backup", "0 * * * * root etcdctl snapshot save /srv/backups/etcd.db\n")
+			p.call("init plan --cluster cluster", exitHeld)
+			p.same("whether init warns", strings.Contains(p.stderr.String(), "backup-job-remains"), fmt.Sprint(hosts == "m3"))
+
+			p.call("test quorum-lost --replacement none --plan plan/firedrill.yaml", exitHeld)
+			p.same("the accepted hazards", p.jobs[0].Options.AcceptedHazards, want)
+		})
+	}
+}
+
 func TestANewPlanKeepsTheReplacementOfTheCluster(t *testing.T) {
 	p := newPlanApp(t)
 	writeInput(t, "cluster/cluster.yaml", "replacement: none\n")

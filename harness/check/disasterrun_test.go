@@ -67,6 +67,13 @@ func scheduled(every time.Duration) func(*harness.Evidence, *book) {
 }
 
 var disasterRunCases = []judged{
+	{check.BackupJobRemains{}, "its only host is lost", usersJob(harness.BackupJobRecord{LostWith: []string{"m3"}}), harness.Violated},
+	{check.BackupJobRemains{}, "it was moved, and fails", usersJob(harness.BackupJobRecord{FailureAfter: savedNothing}), harness.Violated},
+	{check.BackupJobRemains{}, "it was moved, and works", all(usersJob(harness.BackupJobRecord{}), func(ev *harness.Evidence, _ *book) {
+		ev.BackupAfter = &harness.Backup{Host: "m1", Bytes: 1 << 20, Verified: true}
+	}), harness.Held},
+	{check.BackupJobRemains{}, "nobody looked", func(ev *harness.Evidence, _ *book) { ev.BackupAfter = nil }, harness.Inconclusive},
+
 	{continues, "it saved a backup", ranInDisaster(harness.DisasterRun{Serves: true}), harness.Held},
 	{continues, "it saved nothing", ranInDisaster(harness.DisasterRun{Serves: true, Failure: savedNothing}), harness.Violated},
 	{continues, "the cluster is down", all(ranInDisaster(harness.DisasterRun{Failure: savedNothing}), mark(harness.Detected, struckAt+1)), harness.Held},

@@ -35,11 +35,7 @@ func (c checks) assignTo(s *harness.Scenario) {
 // checksOfPlan returns the checks of a plan. written is its scenario before the number of members was changed.
 func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	c := checksOf(&p.scenario)
-	for _, promise := range written.Promises {
-		if !hasCheck(c.promises, promise) {
-			c.leaveOut("the cluster has "+words.Count(len(p.hosts), "member"), promise)
-		}
-	}
+	c.leaveOut("the cluster has "+words.Count(len(p.hosts), "member"), c.missingFrom(&written)...)
 
 	if o.Kubernetes {
 		c.addForKubernetes(p.scenario.OnKubernetes)
@@ -109,6 +105,11 @@ func (c *checks) leaveOut(reason string, these ...harness.Check) {
 	for _, one := range these {
 		c.leftOut = append(c.leftOut, reports.LeftOutCheck{Name: one.Name(), Reason: reason})
 	}
+}
+
+// missingFrom returns the required checks and hazards of a scenario that c does not have.
+func (c checks) missingFrom(s *harness.Scenario) []harness.Check {
+	return without(slices.Concat(s.Promises, s.Hazards), slices.Concat(c.promises, c.hazards)...)
 }
 
 // addForKubernetes adds the Kubernetes checks. Those in promised are required, and the rest are hazards.
@@ -305,8 +306,8 @@ func (c *checks) adaptToAbsentHosts(p plan) {
 		remove("only one host is left", check.ReplicasAgree{})
 	}
 
-	runsJob := func(m layout.Member) bool { return m.Job != nil }
-	if slices.ContainsFunc(p.layout.Members, runsJob) && !slices.ContainsFunc(slices.Concat(left, p.layout.Others), runsJob) {
+	if p.layout.LosesBackupJob() && hasCheck(c.promises, check.BackupJobWorks{}) {
+		c.hazards = append(c.hazards, check.BackupJobRemains{})
 		remove("the backup job runs only on hosts that stay away", check.BackupJobWorks{})
 	}
 
@@ -391,6 +392,9 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 	case machineTooBusy:
 		c.premises = slices.Insert(c.premises, 0, harness.Check(check.MachineKeptUp{}))
 	}
+	if reason, mayPass := omissionReasons[o]; mayPass {
+		c.leaveOut(reason, c.missingFrom(s)...)
+	}
 	return c
 }
 
@@ -424,7 +428,11 @@ func promiseAboutData(promises []harness.Check) *harness.StoredCheck {
 }
 
 // reviseChecks gives the drill the checks that fit an outcome.
-func (d *drill) reviseChecks(o outcome) { checksAfter(&d.scenario, o).assignTo(&d.scenario) }
+func (d *drill) reviseChecks(o outcome) {
+	c := checksAfter(&d.scenario, o)
+	c.assignTo(&d.scenario)
+	d.leftOut = append(d.leftOut, c.leftOut...)
+}
 
 // without returns a copy of a list, without the given checks. It compares their names.
 func without(list []harness.Check, these ...harness.Check) []harness.Check {

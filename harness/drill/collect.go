@@ -103,7 +103,7 @@ func (d *drill) collect(ctx context.Context) error {
 		var backup *harness.Backup
 		var jobErr error
 		tryJob := sync.OnceFunc(func() {
-			if d.runsCheck(check.BackupJobWorks{}) {
+			if d.runsCheck(check.BackupJobWorks{}) || d.runsCheck(check.BackupJobRemains{}) {
 				backup, jobErr = d.site.Provider.TryBackup(ctx, living, source.Host)
 			}
 		})

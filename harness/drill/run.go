@@ -41,6 +41,7 @@ type drill struct {
 	scenario              harness.Scenario
 	opts                  Options
 	plan                  plan
+	leftOut               []reports.LeftOutCheck // the checks that were removed while the drill ran
 	machine               *hardware.Watch
 	otherLoad             *otherload.Meter
 	ledger                *ledger.Writer

@@ -76,6 +76,12 @@ type JobCommand struct {
 	Place string   // its file and line on the user's machine
 }
 
+// LosesBackupJob reports whether the backup job runs only on hosts that are lost, and get no replacement.
+func (c *Cluster) LosesBackupJob() bool {
+	runsJob := func(m Member) bool { return m.Job != nil }
+	return slices.ContainsFunc(c.Members, runsJob) && !slices.ContainsFunc(slices.Concat(c.MembersAfterLoss(), c.Others), runsJob)
+}
+
 // readBackupJob finds the job on each of its hosts. nodes are in the order of Hosts.
 func (c *Cluster) readBackupJob(given settings, nodes []*node, files []File) error {
 	job := given.Job

@@ -242,6 +242,9 @@
     - check: backups-continue
       holds-if: Your own job saves a backup between the disaster and the recovery, if the cluster still serves requests and has neither an alarm nor corrupt data.
       remedy: Make the job try each member in turn, with `--command-timeout`, or run it on every member.
+    - check: backup-job-remains
+      holds-if: All hosts of your own job were lost without a replacement, but another host has its cron file or timer after the recovery, and takes a backup.
+      remedy: Run the backup job on every member, or make the runbook install it on a remaining host.
     - check: bump-covers-interval
       holds-if: A revision bump exceeds the drill's write rate times the backup interval. That is your job's schedule, or else one hour. A restore without a bump is left to `revisions-unique`.
       remedy: Raise `--bump-revision` above your write rate times the age of your oldest backup, for example to 1000000000.

@@ -51,6 +51,8 @@ type Runbook struct {
 	Victim       string                // "": each host in turn
 	Replacements []harness.Replacement // nil: the cluster's default
 	Refused      []Refusal
+
+	LosesBackupJob bool // a drill can end without the hosts of the backup job
 }
 
 // Refusal is a replacement that cannot be drilled on the cluster.
@@ -61,8 +63,12 @@ type Refusal struct {
 
 // majorityReturns reports whether a drill of a runbook ends with the return of a lost majority, with its old disks.
 func (d Draft) majorityReturns(r Runbook) bool {
-	staysAway := d.Replacement == harness.ReplacementNone || slices.Contains(r.Replacements, harness.ReplacementNone)
-	return r.Disaster == "quorum-lost" && staysAway
+	return r.Disaster == "quorum-lost" && d.HostsStayAway(r)
+}
+
+// HostsStayAway reports whether lost hosts get no replacement in a drill of a runbook.
+func (d Draft) HostsStayAway(r Runbook) bool {
+	return d.Replacement == harness.ReplacementNone || slices.Contains(r.Replacements, harness.ReplacementNone)
 }
 
 // Path returns the path of the script from the plan's directory.

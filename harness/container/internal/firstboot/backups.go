@@ -92,17 +92,17 @@ func (b Backups) jobCommands(m layout.Member) (script string) {
 			script += call("make_backup_dir", location)
 		}
 	}
+	if job.Cron != "" { // on every host, because a recovery may move the job
+		script += call("enable_idle_cron")
+	}
 	if m.Job == nil {
 		return script
 	}
 	for _, file := range m.Job.Logs {
 		script += call("make_log", m.Job.Users[0], file)
 	}
-	switch {
-	case job.Timer != "":
+	if job.Timer != "" {
 		script += call("enable_idle_timer", job.Timer, m.Job.Service, m.Job.Group, overrides+writableBinds(m.Job.BindTargets)+"Environment="+realhost.JobVariable)
-	case job.Cron != "":
-		script += call("enable_idle_cron")
 	}
 	return script
 }

@@ -37,7 +37,7 @@ func TestACronJobGetsWarningsAboutItsImages(t *testing.T) {
 			got := ""
 			container.Options{}.Inspect(t.Context(), cluster, func(images realhost.Images) {
 				images.Lacks = func(context.Context, string) bool { return true }
-				for _, w := range preview.Review(t.Context(), cluster, nil, images).Warnings {
+				for _, w := range preview.Review(t.Context(), withVersion(cluster), nil, images).Warnings {
 					got += fmt.Sprintf("%s %s %s", w.Problem, w.Items[0].Name, w.Items[0].Places)
 				}
 			})

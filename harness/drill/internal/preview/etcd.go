@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -30,8 +31,14 @@ func (r *review) runsOtherEtcd() bool {
 	return (&harness.Evidence{EtcdVersion: r.etcd.Version, NodesEtcdVersion: r.cluster.EtcdVersion}).RanOtherEtcd()
 }
 
-// checkVersion warns if the nodes run another minor version of etcd, because commands and flags differ between those.
+// checkVersion warns if the nodes run another minor version of etcd, or may do so, because commands and flags differ between
+// those.
 func (r *review) checkVersion() {
+	isUnknown := r.cluster.EtcdVersion == "" && !slices.Contains(layout.Builtins, r.cluster.Name)
+	if isUnknown && !r.images.EtcdIsChosen && r.etcd.Version != "" {
+		r.warn(reports.PlanWarning{Kind: "etcd-unknown", Problem: "your nodes' etcd version is unknown, and the drill runs",
+			Hint: "set etcd-version in cluster.yaml"}, r.etcd.Version, "")
+	}
 	if r.runsOtherEtcd() {
 		r.warn(reports.PlanWarning{Kind: "etcd-version", Problem: "the drill runs etcd " + r.etcd.Version + ", but your nodes run",
 			Hint: r.etcdVersionHint()}, r.cluster.EtcdVersion, "")

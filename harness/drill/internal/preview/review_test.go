@@ -48,6 +48,14 @@ func enter(t *testing.T, archive string) {
 	must(t, txtar.Write(txtar.Parse([]byte(archive)), "."))
 }
 
+// withVersion gives the nodes the built-in etcd, unless the cluster states a version.
+func withVersion(c *layout.Cluster) *layout.Cluster {
+	if c.EtcdVersion == "" {
+		c.EtcdVersion = embedded.Version
+	}
+	return c
+}
+
 // warnings returns one line for each item of each warning.
 func warnings(t *testing.T, images container.Options, cluster, file string, o runbook.Options) (text string) {
 	t.Helper()
@@ -57,7 +65,7 @@ func warnings(t *testing.T, images container.Options, cluster, file string, o ru
 	must(t, err)
 	rb.UseDocker(c)
 	images.Inspect(t.Context(), c, func(found realhost.Images) {
-		for _, w := range preview.Review(t.Context(), c, rb, found).Warnings {
+		for _, w := range preview.Review(t.Context(), withVersion(c), rb, found).Warnings {
 			for _, item := range w.Items {
 				text += fmt.Sprintf("%s %s: %s\n", w.Problem, item.Name, strings.Join(item.Places, ", "))
 			}
@@ -95,7 +103,7 @@ func TestHintSaysWhereToAddAProgram(t *testing.T) {
 		rb, err := runbook.Load("book/run.sh", c, runbook.Options{On: test.on})
 		must(t, err)
 		container.Options{}.Inspect(t.Context(), c, func(found realhost.Images) {
-			got := preview.Review(t.Context(), c, rb, found).Warnings
+			got := preview.Review(t.Context(), withVersion(c), rb, found).Warnings
 			if len(got) != 1 || !strings.Contains(got[0].Hint, test.want) {
 				t.Errorf("%s, on %q: got %+v, want one warning whose hint has %q", test.cluster, test.on, got, test.want)
 			}

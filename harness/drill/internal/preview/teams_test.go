@@ -44,7 +44,7 @@ func dryRun(t *testing.T, cluster, file string, o runbook.Options) (text string)
 
 	rb.UseDocker(c)
 	container.Options{}.Inspect(t.Context(), c, func(found realhost.Images) {
-		review := preview.Review(t.Context(), c, rb, found)
+		review := preview.Review(t.Context(), withVersion(c), rb, found)
 		text += fmt.Sprintln(review.Summary, review.Unchecked, review.Proposal)
 		for _, w := range review.Warnings {
 			text += fmt.Sprintf("<%s> %s %v; %s\n", w.Kind, w.Problem, w.Items, w.Hint)

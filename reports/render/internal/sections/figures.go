@@ -22,7 +22,7 @@ func figuresOf(r reports.Report) []Figure {
 	if neverBooted(r) {
 		return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because the cluster did not start"}}}
 	}
-	figures := slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r.BackupSchedule))
+	figures := slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r))
 	if r.Schedule != nil { // a chaos drill has no single fault or recovery to measure from
 		return figures
 	}

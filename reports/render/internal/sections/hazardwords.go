@@ -25,6 +25,7 @@ var hazardSubjects = map[string]string{
 
 	"backups-spread":         "losing different hosts would destroy all backups",
 	"backups-continue":       "backups stop while the cluster is damaged",
+	"backup-job-remains":     "the recovered cluster gets no backups",
 	"bump-covers-interval":   "the revision bump is too small for a real backup",
 	"stopped-before-restore": "the restore does not stop etcd",
 	"wiped-members-replaced": "a wiped member has lost its Raft voting state",

@@ -12,7 +12,9 @@ import (
 )
 
 // luckHazards are the hazards with which a recovery holds only by luck, so the headline names them.
-var luckHazards = []string{"backups-spread", "stopped-before-restore", "wiped-members-replaced", "backups-continue", "bump-covers-interval"}
+var luckHazards = []string{
+	"backups-spread", "stopped-before-restore", "wiped-members-replaced", "backups-continue", "backup-job-remains", "bump-covers-interval",
+}
 
 // caveatsOf returns the sentences that qualify a passed result, each after a space.
 func caveatsOf(r reports.Report) (text string) {
@@ -87,7 +89,8 @@ func failedChangesOf(r reports.Report, out Output) Section {
 			break
 		}
 		o := Observation{Subject: where(c.Place, c.Step, r.WithHostNames(c.Host)), Quote: c.Command}.Shortened(reasonRoom)
-		s.List = append(s.List, withColon(fmt.Sprintf("%s exited with status %d", o.Head(), c.ExitCode), c.Output))
+		printed := strings.TrimPrefix(c.FirstError+" … "+c.Output, " … ")
+		s.List = append(s.List, withColon(fmt.Sprintf("%s exited with status %d", o.Head(), c.ExitCode), printed))
 	}
 	return s
 }
@@ -106,9 +109,13 @@ func scheduleLoss(s reports.BackupSchedule) string {
 }
 
 // scheduleFigures returns the loss that the job's schedule allows, if that is known.
-func scheduleFigures(s *reports.BackupSchedule) []Figure {
+func scheduleFigures(r reports.Report) []Figure {
+	s := r.BackupSchedule
 	if s == nil {
 		return nil
+	}
+	if remains := finding(r, "backup-job-remains"); remains != nil && remains.Verdict == harness.Violated {
+		return []Figure{{Name: "Schedule", Value: "none", Class: "none", Notes: []string{"until a host takes backups again, so all new writes can be lost"}}}
 	}
 	f := Figure{Name: "Schedule", Value: scheduleLoss(*s),
 		Notes: []string{"of writes can be lost between two runs of the backup job (" + strings.Join(s.Lines, "; ") + ")"}}

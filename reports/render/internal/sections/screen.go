@@ -66,7 +66,7 @@ func HeldOnScreen(report reports.Report) []Result {
 
 	isPhase := func(f Figure) bool { return slices.Contains([]string{"Detected", "Fetched", "Restored"}, f.Name) }
 	figures := Section{Figures: slices.DeleteFunc(figuresOf(r), isPhase)}
-	mainFigures := Section{Figures: slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r.BackupSchedule), kubernetesOf(r.Kubernetes))}
+	mainFigures := Section{Figures: slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r), kubernetesOf(r.Kubernetes))}
 	notes := Section{Sections: append([]Section{notesOf(r.Runbook), failedChangesOf(r, Screen), outputChangesOf(r)}, markdownDeviations(r.Runbook)...)}
 
 	evidence := evidenceOf(r, Screen)

@@ -24,6 +24,9 @@ func (j *Job) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 	if err := j.recordLostFiles(ctx); err != nil {
 		return err
 	}
+	if err := j.noteExcludedHosts(ctx); err != nil {
+		return err
+	}
 	switch {
 	case !r.Manual || !backups.RunsInDisaster(j.site.Backups.Job):
 	case r.GameDay: // the team is at work already, and the drill would rename its files and end its commands

@@ -26,6 +26,9 @@ type Job struct {
 
 	emptyDirs []entry  // the dated directories that the run in the disaster has left
 	cutOffOn  []string // the hosts on which the drill ended that run
+
+	// excluded are the hosts that had the schedule before the recovery, although cluster.yaml says that they do not run the job.
+	excluded []string
 }
 
 // New returns the cluster's backup job, and registers it as the source of the site's backups.
@@ -206,6 +209,9 @@ func (j *Job) TryBackup(ctx context.Context, _ []harness.Host, _ string) (*harne
 	defer j.catalog.release()
 	defer func() { j.site.Recorder.SetBackupJob(j.record) }()
 	j.removeEmptyDirs(ctx)
+	if err := j.followMove(ctx); err != nil || j.record.LostWith != nil {
+		return nil, err
+	}
 	a, err := j.deliver(ctx)
 	j.keepOutput(harness.JobAfterRecovery, a.results)
 	if err == nil && a.failure != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // locatePruning records in f the script line that removed the backup. To find it, it takes a new backup and repeats the scene
@@ -73,4 +74,54 @@ func pruningLine(lines []jobtrace.Line) (jobtrace.Line, bool) {
 		plain = l
 	}
 	return plain, plain.Text != ""
+}
+
+// pruning counts what a run did to the old backups in a location.
+type pruning struct {
+	location     string
+	old, removed int
+}
+
+// pruningIn counts the old backups of a scene in a place. One that the job has only packed, or moved to a subdirectory, is not
+// removed.
+func (h *history) pruningIn(p place, s scene) pruning {
+	count := pruning{location: p.location}
+	for _, d := range h.datedBackups() {
+		if d.file.place() != p {
+			continue
+		}
+		for _, age := range s.older[p] {
+			name := d.name.At(h.timeOf(age))
+			count.old++
+			if !slices.ContainsFunc(h.catalog.files, func(f file) bool { return f.place() == p && strings.Contains(f.path, name) }) {
+				count.removed++
+			}
+		}
+	}
+	return count
+}
+
+// describePruning says how many old backups of a scene the last run has removed. These are assumptions, because the drill does
+// not know how many backups the user wants to keep. Hosts with the same counts share one.
+func (h *history) describePruning(s scene) (assumptions []string) {
+	hosts := map[pruning][]string{}
+	for p := range s.older {
+		count := h.pruningIn(p, s)
+		hosts[count] = append(hosts[count], p.host)
+	}
+	for count, names := range hosts {
+		slices.Sort(names)
+		where := count.location
+		if names[0] != "" {
+			where += " on " + words.And(names)
+		}
+		old := words.Count(count.old, "old backup")
+		text := fmt.Sprintf("the intended retention in %s (the job removed %d of %s)", where, count.removed, old)
+		if count.removed == 0 {
+			text = fmt.Sprintf("unlimited space in %s (the job removed none of %s)", where, old)
+		}
+		assumptions = append(assumptions, text)
+	}
+	slices.Sort(assumptions)
+	return assumptions
 }

@@ -100,6 +100,9 @@ func (j *Job) tryAmongOldBackups(ctx context.Context, h *history) (map[place][]i
 			left[p] = append(left[p], age+1)
 		}
 	}
+	for _, text := range h.describePruning(full) {
+		j.site.Recorder.AddAssumption("%s", text)
+	}
 	h.adopt(a)
 	return left, nil, nil
 }
