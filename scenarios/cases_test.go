@@ -35,7 +35,7 @@ var allCases = sync.OnceValue(func() []drillCase {
 		teamRunbookCases(), debriefCases(),
 		ageCases(), applicationCases(), twiceCases(), luckCases(), victimCases(), lostHostCases(), scheduleCases(),
 		addressCases(), certificateCases(), strangerCases(), deletionCases(), diskFullCases(), dockerCases(),
-		bootCases(), quotaCases(), unstartableCases(), blameCases(), wordingCases(),
+		bootCases(), quotaCases(), unstartableCases(), blameCases(), wordingCases(), shownCases(),
 		casesOf(realDrills...), clusterCases(), oneNodeCases(), installerCases(), kubeletCases(), pageCases(), projectCases(),
 		safetyCases(), lackCases(), starvationCases(), backupJobCases(), cronJobCases(), otherEtcdCases(), mistakeCases(), lineAtFaultCases(), kubernetesCases(), nodeCases(),
 		mountCases(),

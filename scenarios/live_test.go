@@ -137,6 +137,10 @@ var liveCases = map[string]liveCase{
 	"luck.small-bump":            {violates: "bump-covers-interval"},
 	"luck.old-id":                {violates: "wiped-members-replaced"},
 
+	"shown.job-s-host-away": {violates: "backup-job-remains"},
+	"shown.job-moved":       {holds: true},
+	"shown.leader-s-error":  {},
+
 	"complication.node-systemd-sh-backup-damaged":    {violates: "data-still-there"},
 	"complication.leaves-the-flag-sh":                {},
 	"backup-job.uploads-a-tar-gz":                    {},
