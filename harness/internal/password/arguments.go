@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // argumentRule says where some programs take a password among their arguments.
@@ -142,6 +143,27 @@ func (r argumentRule) isFor(word string) bool {
 	return false
 }
 
+// namesProgram reports whether a word of a text begins like a program of the rules. It is much faster than parsing the text.
+func namesProgram(text string, rules []argumentRule) bool {
+	text = " " + strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return ' '
+	}, text)
+	for _, r := range rules {
+		for pattern := range strings.FieldsSeq(r.programs) {
+			if end := strings.IndexAny(pattern, "*[-"); end >= 0 {
+				pattern = pattern[:end]
+			}
+			if strings.Contains(text, " "+pattern) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // passwordsIn returns the passwords that a rule finds in one of the file's commands. To get their offsets, it searches the
 // source text for each parsed argument in turn. It skips an argument that is spelled differently in the source because of
 // embedded quotes or backslashes.
@@ -188,7 +210,7 @@ func (f file) passwordArguments() (spans []span) {
 // possibleArguments is like passwordArguments, but accepts a program's name in any position, such as inside a string or after a
 // shell function. Its results are uncertain, because the word may instead name a host, a container or a directory.
 func (f file) possibleArguments(rules []argumentRule) (spans []span) {
-	for _, c := range f.looseCommands() {
+	for _, c := range f.looseCommands(rules) {
 		for _, r := range rules {
 			if i := slices.IndexFunc(c.argv, r.isFor); i >= 0 {
 				spans = append(spans, f.passwordsIn(command{c.argv[i:], c.start, c.end}, r)...)

@@ -13,11 +13,10 @@ var (
 func (m *Masker) Code(command, earlier string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.learn(command)
 	var spans []span
-	for _, s := range m.find(command) {
+	for _, s := range m.learn(command) {
 		value := command[s.start:s.end]
-		if s.kind != whole || isSetIn(earlier, value) {
+		if isSetIn(earlier, value) {
 			continue
 		}
 		if inside := substitution.FindStringSubmatchIndex(value); inside != nil {

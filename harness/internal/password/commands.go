@@ -1,6 +1,7 @@
 package password
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
@@ -16,26 +17,41 @@ type command struct {
 var (
 	// logicalLine matches a line with the lines that continue it: after a backslash, or within a list.
 	logicalLine = lazyregexp.New(`(?:\\\n|[,(\[]\n|.)+`)
-	// beforeCommand matches the text before the command of a comment, a unit or a crontab.
-	beforeCommand = lazyregexp.New(`^\s*(#+|Exec\w+=[-+!:]*|(@\w+|[\d*]\S*(\s+\S+){4})(\s+root\b)?)`)
+	// beforeCommand matches the text before the command of a comment, a shell trace, a unit or a crontab.
+	beforeCommand = lazyregexp.New(`^\s*(#+|\++ |Exec\w+=[-+!:]*|(@\w+|[\d*]\S*(\s+\S+){4})(\s+root\b)?)`)
 )
 
-// commands returns the commands that a file runs, and those that it has in comments.
+// commands returns the commands that a file runs, and those that it has in comments. It may leave out those without a rule.
 func (f file) commands() (commands []command) {
+	if !namesProgram(f.text, argumentRules) {
+		return nil
+	}
 	switch f.language {
 	case shell:
 		commands = f.commandsBetween(0, len(f.text))
 	case program:
 		commands = f.commandsInLiterals()
+	case fragment:
+		f.text = strings.ReplaceAll(f.text, argQuote, "'")
 	case data:
 	}
-	for _, line := range logicalLine.FindAllStringIndex(f.text, -1) {
+	for _, line := range f.linesWithProgram(argumentRules) {
 		prefix := beforeCommand.FindString(f.text[line[0]:line[1]])
-		if prefix != "" || f.language == data {
+		if prefix != "" || f.language == data || f.language == fragment {
 			commands = append(commands, f.commandsBetween(line[0]+len(prefix), line[1])...)
 		}
 	}
 	return commands
+}
+
+// linesWithProgram returns the offsets of the logical lines that name a program of the rules.
+func (f file) linesWithProgram(rules []argumentRule) [][]int {
+	if !namesProgram(f.text, rules) {
+		return nil
+	}
+	return slices.DeleteFunc(logicalLine.FindAllStringIndex(f.text, -1), func(line []int) bool {
+		return !namesProgram(f.text[line[0]:line[1]], rules)
+	})
 }
 
 // commandsBetween reads a part of the file as a shell script.
@@ -110,9 +126,10 @@ func (f file) commandsInLiterals() (commands []command) {
 // punctuation removes the quotes of a command in any language, and separates the elements of a list.
 var punctuation = strings.NewReplacer(`",`, " ", `',`, " ", `\"`, "", `"`, "", `'`, "", "\\\n", " ", "`", " ", "(", " ", "[", " ", "]", " ", "=", " ")
 
-// looseCommands splits all text into commands and words without regard to quotes, because it may be in any language.
-func (f file) looseCommands() (commands []command) {
-	for _, line := range logicalLine.FindAllStringIndex(f.text, -1) {
+// looseCommands splits the lines that name a program of the rules into commands and words. It ignores quotes, because the text
+// may be in any language.
+func (f file) looseCommands(rules []argumentRule) (commands []command) {
+	for _, line := range f.linesWithProgram(rules) {
 		at := line[0]
 		for text := range strings.FieldsFuncSeq(f.text[line[0]:line[1]], func(r rune) bool { return strings.ContainsRune(";|&<>", r) }) {
 			at += strings.Index(f.text[at:], text)

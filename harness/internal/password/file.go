@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"mvdan.cc/sh/v3/syntax"
 
@@ -15,17 +16,23 @@ import (
 type language int
 
 const (
-	data    language = iota // settings, a unit, a crontab or a manifest
-	shell                   // a script of sh or bash
-	program                 // any other script, such as one in Python
+	data     language = iota // settings, a unit, a crontab or a manifest
+	shell                    // a script of sh or bash
+	program                  // any other script, such as one in Python
+	fragment                 // a command or its output, in any language
 )
 
 // file is a text file that is searched for secrets.
 type file struct {
 	path, text string
 	language   language
-	shape      string    // shell scripts only: the result of shapeOf
-	literals   []literal // programs only: their strings and comments
+	literals   []literal       // programs only: their strings and comments
+	variables  map[string]kind // those that other texts use as a password
+	meanings   meanings
+
+	// These are computed at their first use.
+	shape      func() string // the result of shapeOf
+	candidates func() candidates
 }
 
 var (
@@ -34,15 +41,22 @@ var (
 )
 
 func newFile(path, text string) file {
-	f := file{path: path, text: text}
 	switch {
 	case shellscan.IsShell(shellscan.Interpreter(text)), shellPath.MatchString(path):
-		f.language = shell
-		f.shape = shapeOf(text)
+		return newFileIn(shell, path, text)
 	case strings.HasPrefix(text, "#!"), programPath.MatchString(path):
-		f.language = program
+		return newFileIn(program, path, text)
+	}
+	return newFileIn(data, path, text)
+}
+
+func newFileIn(l language, path, text string) file {
+	f := file{path: path, text: text, language: l, meanings: meanings{}}
+	if l == program {
 		f.literals = literalsOf(text)
 	}
+	f.shape = sync.OnceValue(func() string { return shapeOf(text) })
+	f.candidates = sync.OnceValue(f.findCandidates)
 	return f
 }
 
@@ -92,6 +106,11 @@ func (f file) inSingleQuotes(s span) bool {
 
 // mayReplace reports whether the file still works if a span is replaced.
 func (f file) mayReplace(s span) bool {
+	return f.isValue(s) && (f.language != shell || f.shape() == shapeOf(f.text[:s.start]+Redacted+f.text[s.end:]))
+}
+
+// isValue reports whether a span has a secret itself, and not the code, the pattern or the name by which to get one.
+func (f file) isValue(s span) bool {
 	value := f.value(s)
 	before := f.before(s)
 	switch {
@@ -100,7 +119,7 @@ func (f file) mayReplace(s span) bool {
 	case substituted.MatchString(value) && !f.inSingleQuotes(s):
 		return false
 	case f.language == shell:
-		return !f.mayBeEmbeddedCode(s) && !f.namesSecretObject(s) && f.shape == shapeOf(f.text[:s.start]+Redacted+f.text[s.end:])
+		return !f.mayBeEmbeddedCode(s) && !f.namesSecretObject(s)
 	case f.language == program:
 		return !f.isCode(s) && !strings.ContainsAny(value, `"'`)
 	}

@@ -1,161 +1,154 @@
 package password
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// kind says which part of a value is a password.
-type kind int
-
-const (
-	none  kind = iota
-	login      // the part after the colon of NAME:PASSWORD
-	whole
-)
-
-// span is the byte range of a password in a text. If its kind is login, it covers a whole NAME:PASSWORD value that cannot be
-// split, such as a variable reference.
-type span struct {
-	start, end int
-	kind       kind
+// candidate is a value that a rule has matched. If the rule has no kind, its name decides whether it is a secret.
+type candidate struct {
+	span             // for a word, only the start is known
+	name      string // "" if the rule has a kind
+	nameStart int
 }
 
-// Parts of the patterns.
-const (
-	// gap separates two words of a command: in a script, or in a list of JSON, Python or YAML.
-	gap = `(?:[\\"'\x00]*(?:,\s*|(?:[ \t]|\\\n)+)|["']?\n[ \t]*- +)`
-	// flags are any flags between two words, each with its gap. A flag may have a value.
-	flags = `(?:[\\"'\x00]*-(?:[^\s=]+=\S*` + gap + `|[^\s=]+` + gap + `(?:[^\s-]\S*` + gap + `)?))*`
-	// userName is the beginning of NAME:PASSWORD. It does not match the UID:GID of a container, or a format of date.
-	userName = `(?:\$\([^)\x00]*\)|[\pL_$<][^\s:;|&\x00]*|\{\{[^}]*\}\}|\d+[\pL_][\w.@-]*)["']?:`
-	// asking matches a command that reads a password from its standard input. etcdctl does so if --user has no password.
-	asking = `(?:\buser\W+(?:add|passwd)\b|\bsudo\s+-\w*S|--password-stdin|--passphrase-fd[= ]0|\bchpasswd\b|` +
-		`(?:etcdctl|\$\{?\w*CTL)[^\n;|]*--user[= ]["']?[\w.@-]+["']?(?:\s|$))`
-	// rest matches further text within the same command.
-	rest = `(?:[^\n;|&]|\\\n)*?`
-)
+// candidates are the matches of all rules in a text.
+type candidates struct{ words, enclosed, settings []candidate }
 
-// A rule finds the start of a value. The last capture group of its pattern is empty, and marks that offset.
-type rule struct {
-	cues    []string // if set, the pattern is tried only on text that contains one of these, which is much faster
-	kind    kind     // if none, the kind is derived from the name in the first capture group
-	pattern *lazyregexp.Regexp
+func (f file) findCandidates() candidates {
+	all := candidates{words: f.match(rules...), enclosed: f.match(enclosed...), settings: f.match(settings...)}
+	if f.language == data {
+		lines := slices.DeleteFunc(f.match(lineSetting), func(c candidate) bool { return hasCommand.MatchString(f.value(c.span)) })
+		all.settings = append(all.settings, lines...)
+	}
+	return all
 }
 
-// matches returns the offsets of each match and its groups.
-func (r rule) matches(text string) [][]int {
-	if len(r.cues) > 0 && !slices.ContainsFunc(r.cues, func(cue string) bool { return strings.Contains(text, cue) }) {
-		return nil
-	}
-	return r.pattern.FindAllStringSubmatchIndex(text, -1)
-}
-
-var (
-	asks     = lazyregexp.New(asking)
-	asksCues = []string{"user", "sudo", "pass"}
-
-	rules = []rule{
-		{[]string{"="}, none, lazyregexp.New(`([\w-]+)(?:=| += +|["']\] *= *)()`)},
-		// The default of a variable in Python.
-		{[]string{"env"}, none, lazyregexp.New(`(?:getenv|environ\.\w+)\(["'](\w+)["'],\s*()["']`)},
-		{[]string{"--", "-u"}, none, lazyregexp.New(`\B(--[\w-]+|-u)` + gap + `()`)},
-		// A flag on a line of its own, in an array of bash or a folded text of YAML.
-		{[]string{"--"}, none, lazyregexp.New(`(?m)^[ \t]+(--[\w-]+)\n[ \t]+()[^\s-]`)},
-		{[]string{"curl"}, login, lazyregexp.New(`\bcurl\b` + rest + `\s\x00?-[fiksSLv]*u` + gap + `?()`)},
-		// Keys in JSON, Python and YAML. Words such as "Password:" and "PASS:" are excluded, because they usually start
-		// messages.
-		{[]string{`":`, `':`, ` :`}, none, lazyregexp.New(`["']([\w-]+)\\?["'] ?: *()\\?["']`)},
-		{[]string{": "}, none, lazyregexp.New(`(?m)^[ \t-]*([a-z][\w-]*|[A-Z]+_\w+):[ \t]+()`)},
-		{[]string{"PASSWORD: "}, whole, lazyregexp.New(`(?m)^[ \t]+PASSWORD: +()`)},
-		// `etcdctl user add`, in which both subcommands may be abbreviated.
-		{[]string{":"}, login, lazyregexp.New(`\b(?:user|use|us|u)` + gap + flags + `[\\"'\x00]*(?:add|ad|a)` + gap + flags + `()[\\"'\x00]*` + userName)},
-		{[]string{"user"}, login, lazyregexp.New(`\buser` + gap + `add` + gap + `()["']?\$`)},
-		{[]string{"sshpass"}, whole, lazyregexp.New(`\bsshpass` + gap + `[\\"'\x00]*-p` + gap + `?()`)},
-		{[]string{"pass:"}, login, lazyregexp.New(`-pass(?:in|out|word)?` + gap + `()[\\"'\x00]*pass:`)}, // openssl's syntax
-		{[]string{"aws_secret"}, whole, lazyregexp.New(`\bset` + gap + `\x00?aws_secret_access_key` + gap + `()`)},
-		// The input of a command that asks for a password: from a pipe, a here-string or a here-document.
-		{asksCues, whole, lazyregexp.New(`\bcat *<<[^<\n|]+\|` + rest + asking + `[^\n]*\n[ \t]*()`)},
-		{asksCues, whole, lazyregexp.New(`\b(?:echo(?: +-[neE]+)*|printf(?: +\S*%s\S*)?|yes) +()[^\n|;]*(?:\\\n\s*)?\|\s*` + rest + asking)},
-		{asksCues, whole, lazyregexp.New(asking + rest + `<<< *()`)},
-		{asksCues, whole, lazyregexp.New(asking + `(?:` + rest + `[^<])?<<[^<\n]+\n[ \t]*()`)},
-	}
-
-	// enclosed are the rules for values that do not end at a shell word boundary. Their last capture group is the whole value.
-	enclosed = []rule{
-		{[]string{"@"}, whole, lazyregexp.New(`://[^\s/:@\x00]*:([^\s/\x00]+)@`)},
-		// The credentials may follow a scheme, such as Bearer (RFC 9110, section 11.4).
-		{[]string{"uthorization:"}, whole, lazyregexp.New(`[Aa]uthorization: *(?:[A-Za-z-]{2,16} +|AWS4-\S+ +)?([^\s\\"'\x00]+)`)},
-		// The default of a variable in a shell, and a mapping of YAML on one line.
-		{[]string{"${"}, none, lazyregexp.New(`\$\{(\w+):?[-=]["']?([^{}"'\n\x00]+)`)},
-		{[]string{": "}, none, lazyregexp.New(`[{,] *(\w+_\w+): +["']?([^{},"'\s\x00]+)`)},
-	}
-
-	// These classify the names of flags, variables and keys by suffix. etcd's --initial-cluster-token is not a secret.
-	wholeName = lazyregexp.New(`(?i)(pass(word|wd|phrase)?|pwd?|secret|(secret|secret.access).key|(jwt|vault|bearer|api|access|session).token)` +
-		`(\d*|_(root|admin|etcd|old|new|prod))$`)
-	loginName = lazyregexp.New(`(?i)(user(name)?|auth|login|cred(ential)?s?|^-u)$`)
-	otherName = lazyregexp.New(`(?i)^(--(no|ask)-.*|(old)?pwd|.*bypass|update_password)$`)
-
-	loginStart = lazyregexp.New(`^` + userName)
-)
-
-// kindOf returns the kind of the value of a flag, a variable or a key, by its name or by its use.
-func (m *Masker) kindOf(name string) kind {
-	switch {
-	case m.skips(name):
-	case wholeName.MatchString(name) && !otherName.MatchString(name):
-		return whole
-	case loginName.MatchString(name):
-		return max(login, m.variables[name])
-	}
-	return m.variables[name]
-}
-
-// skips reports whether a name is too ambiguous to identify a secret by itself.
-func (m *Masker) skips(name string) bool { return m.skipsAmbiguous && ambiguousName.MatchString(name) }
-
-// find returns the passwords in a text that can be recognised by their context.
-func (m *Masker) find(text string) (spans []span) {
-	for _, r := range slices.Concat(rules, m.moreRules) {
-		for _, match := range r.matches(text) {
-			k, open := r.kind, ""
-			if k == none {
-				name := text[match[2]:match[3]]
-				k = max(m.kindOf(name), m.variables[strings.TrimPrefix(name, "-e")]) // Ansible's -eNAME=VALUE
-				if k != none && text[match[3]] == '=' {
-					open = quoteBefore(text[:match[2]], name)
-				}
+func (f file) match(rules ...rule) (found []candidate) {
+	for _, r := range rules {
+		for _, match := range r.matches(f.text) {
+			c := candidate{span: span{match[len(match)-2], match[len(match)-1], r.kind}}
+			if r.kind == none {
+				c.name = f.text[match[2]:match[3]]
+				c.nameStart = match[2]
 			}
-			if s, ok := passwordAt(text, match[len(match)-1], open, k); ok {
-				spans = append(spans, s)
-			}
+			found = append(found, c)
 		}
 	}
-	return append(spans, m.findEnclosed(text)...)
+	return found
 }
 
-// findEnclosed is like find, but applies the enclosed rules.
-func (m *Masker) findEnclosed(text string) (spans []span) {
-	for _, r := range slices.Concat(enclosed, m.moreEnclosed) {
-		for _, match := range r.matches(text) {
-			k := r.kind
-			start := match[len(match)-2]
-			end := match[len(match)-1]
-			if k == none {
-				name := text[match[2]:match[3]]
-				k = m.kindOf(name)
-			}
-			if k == whole {
-				spans = append(spans, span{start, end, whole})
-			} else if s, ok := passwordAt(text[:end], start, "", k); ok {
-				spans = append(spans, s)
-			}
+// search selects the secrets among the candidates of a file.
+type search struct {
+	file           file
+	arguments      []span             // the passwords among the arguments of programs
+	moreWords      []candidate        // in addition to the file's
+	accepts        func(meaning) bool // selects more names than those of passwords; may be nil
+	skipsAmbiguous bool
+
+	variables map[string]kind // those that the file uses as a secret; set by values
+}
+
+// all returns the result of values, and the settings with a secret.
+func (s search) all() []span {
+	spans := s.values()
+	for _, c := range s.file.candidates().settings {
+		if k := s.kindOf(c.name); k != none {
+			spans = append(spans, s.file.settingValue(c, k))
 		}
 	}
 	return spans
+}
+
+// values returns the secrets among the words and the enclosed values. It repeats the search whenever a secret refers to a new
+// variable, because the variable is assigned before the use that reveals its purpose.
+func (s *search) values() []span {
+	s.variables = map[string]kind{}
+	for {
+		before := maps.Clone(s.variables)
+		spans := append(s.once(), s.arguments...)
+		for _, found := range spans {
+			if name, _ := variableIn(s.file.value(found)); name != "" && len(s.variables) < maxVariables {
+				s.variables[name] = max(found.kind, s.variables[name])
+			}
+		}
+		if maps.Equal(before, s.variables) {
+			return spans
+		}
+	}
+}
+
+// once is like values, but follows no variable.
+func (s *search) once() (spans []span) {
+	text := s.file.text
+	for _, c := range slices.Concat(s.file.candidates().words, s.moreWords) {
+		open := ""
+		if c.name != "" {
+			c.kind = max(s.kindOf(c.name), s.kindByUse(strings.TrimPrefix(c.name, "-e"))) // Ansible's -eNAME=VALUE
+			if c.kind != none && text[c.nameStart+len(c.name)] == '=' {
+				open = quoteBefore(text[:c.nameStart], c.name)
+			}
+		}
+		if found, ok := passwordAt(text, c.end, open, c.kind); ok {
+			spans = append(spans, found)
+		}
+	}
+
+	for _, c := range s.file.candidates().enclosed {
+		if c.name != "" {
+			c.kind = s.kindOf(c.name)
+		}
+		if c.kind == whole {
+			spans = append(spans, c.span)
+		} else if found, ok := passwordAt(text[:c.end], c.start, "", c.kind); ok {
+			spans = append(spans, found)
+		}
+	}
+	return spans
+}
+
+// kindOf returns the kind of the value of a flag, a variable or a key, by its name or by its use.
+func (s *search) kindOf(name string) kind {
+	switch m := s.file.meanings.of(name); {
+	case s.skipsAmbiguous && m.isAmbiguous:
+		return s.kindByUse(name)
+	case s.accepts != nil && s.accepts(m):
+		return whole
+	default:
+		return max(m.kind, s.kindByUse(name))
+	}
+}
+
+func (s *search) kindByUse(name string) kind { return max(s.variables[name], s.file.variables[name]) }
+
+// maxVariables limits the variables that are known to hold a secret.
+const maxVariables = 1000
+
+// reference matches a value that comes from a variable of a shell or of Ansible, and the variable's default.
+var reference = lazyregexp.New(`^\\?(?:\$(\w+)|\$\{(\w+)(?::?[-=](.*)|:?\?.*)?\}|\{\{\s*(\w+)[^}]*\}\})$`)
+
+// variableIn returns the variable that a value refers to and its default, or "" for any other value.
+func variableIn(value string) (name, fallback string) {
+	parts := reference.FindStringSubmatch(value)
+	if parts == nil {
+		return "", ""
+	}
+	return cmp.Or(parts[1], parts[2], parts[4]), parts[3]
+}
+
+// settingValue returns the secret part of a setting, without its quotes.
+func (f file) settingValue(c candidate, k kind) span {
+	value := strings.TrimLeft(yamlBlock.ReplaceAllString(f.value(c.span), ""), `"'`)
+	if user := loginStart.FindString(value); k == login && user != "" && !strings.HasPrefix(value, "${") && !strings.HasPrefix(value, user+"//") {
+		k = whole
+		value = value[len(user):]
+	}
+	start := c.end - len(value)
+	return span{start, start + len(strings.TrimRight(value, "\"' \r")), k}
 }
 
 // passwordAt returns the password in the value that begins at an offset. open is the quote that is open there, if any.

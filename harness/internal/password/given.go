@@ -1,7 +1,6 @@
 package password
 
 import (
-	"encoding/json"
 	"regexp"
 	"strings"
 
@@ -24,14 +23,14 @@ func (m *Masker) LearnSecret(name, value string) {
 		isCommand := name != "" && isCommandPhrase(line)
 		switch {
 		case !affectsEvaluation(line) && !isCommand:
-			for _, spelling := range spellings(line) {
-				m.remember(spelling)
-			}
+			m.remember(secret{text: line})
 			if name != "" {
 				m.givenNames = append(m.givenNames, name)
 			}
 		case name != "" && line != "":
+			m.knownMu.Lock()
 			m.assignments = append(m.assignments, assignmentOf(name, line))
+			m.knownMu.Unlock()
 		}
 	}
 }
@@ -41,17 +40,6 @@ func assignmentOf(name, value string) rule {
 	literal := regexp.QuoteMeta(strings.ToValidUTF8(value, "\uFFFD")) // a pattern must be valid UTF-8
 	pattern := lazyregexp.New(`\b` + regexp.QuoteMeta(name) + `=\\?["']?(` + literal + `)(?:[\s\\"';,]|$)`)
 	return rule{[]string{name + "="}, whole, pattern}
-}
-
-// spellings returns a text as it is, as bash traces it between single quotes, and as Ansible prints it in JSON.
-func spellings(text string) []string {
-	var encoded strings.Builder
-	encoder := json.NewEncoder(&encoded)
-	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(text) // encoding a string into a strings.Builder cannot fail
-
-	inJSON := strings.TrimSuffix(strings.TrimPrefix(encoded.String(), `"`), "\"\n")
-	return []string{text, strings.ReplaceAll(text, "'", `'\''`), inJSON}
 }
 
 // LooksRandom reports whether a word looks like a generated token.

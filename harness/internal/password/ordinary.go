@@ -8,6 +8,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
+// minLearned is a length in bytes. A shorter password, such as "root" or "etcd", is an ordinary word elsewhere.
+const minLearned = 6
+
 // ordinaryWords are the words of at least minLearned bytes that firedrill looks for in commands and messages when it evaluates
 // a drill. They are never masked globally. If the password "restore" were masked everywhere, no step would appear to restore a
 // snapshot, and the verdict could change. Masking would not hide such a password either, because the context gives the word
@@ -16,7 +19,7 @@ var ordinaryWords = slices.Concat(commandWords, messageWords)
 
 var commandWords = strings.Fields(`
 	ansible apiserver containerd crictl docker etcdctl etcdutl firedrill iptables journalctl kubeadm kubectl kubelet kubernetes
-	python rclone systemctl systemd
+	python rclone sha256sum sha512sum systemctl systemd
 
 	assert backup cluster compose container defrag delete disable enable endpoint export members promote reboot
 	remove restart restore return service snapshot status timeout update version
@@ -24,8 +27,8 @@ var commandWords = strings.Fields(`
 
 var messageWords = strings.Fields(`
 	action authentication cannot command compacted connection couldn't deadline defined denied directory disaster exceeded
-	execute failed installed invalid loaded module package password permission permitted profile prompt provided quorum
-	recovered refused request required resolve response terminal unable unbound unhealthy unknown variable waiting
+	execute failed installed invalid loaded localhost module package password permission permitted profile prompt provided quorum
+	recovered redacted refused request required resolve response terminal unable unbound unhealthy unknown variable waiting
 `)
 
 // isOrdinary reports whether a password also occurs in ordinary words, so that it can be masked only where its context
@@ -69,4 +72,26 @@ func isCommandPhrase(value string) bool {
 		hasWord = true
 	}
 	return hasWord
+}
+
+func isDeepPath(value string) bool { return path.IsAbs(value) && strings.Count(value, "/") > 1 }
+
+var (
+	// messageStart matches the first word of messages that look like a setting, such as "password is required".
+	messageStart = lazyregexp.New(`^\s*(password|token:)[ \t]+$`)
+	// settingStart matches the text before the value of a setting that has a line of its own.
+	settingStart = lazyregexp.New(`^[\s#]*\w[\w-]*( *[:=])? +$`)
+	// lowerWords matches the beginning of a sentence or a passphrase.
+	lowerWords = lazyregexp.New(`^[a-z]+ [a-z]`)
+)
+
+// isInMessage reports whether a span is a word of a message about a secret.
+func (f file) isInMessage(s span) bool {
+	return messageStart.MatchString(f.before(s)) && (f.isFirstOfWords(s) || slices.Contains(messageWords, f.value(s)))
+}
+
+// isFirstOfWords reports whether a span has only the first of several plain words that follow a name.
+func (f file) isFirstOfWords(s span) bool {
+	withNext := f.text[s.start:min(len(f.text), s.end+len(" a"))]
+	return !strings.Contains(f.value(s), " ") && lowerWords.MatchString(withNext) && settingStart.MatchString(f.before(s))
 }

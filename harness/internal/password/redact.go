@@ -35,7 +35,7 @@ func Redact(path, text string) Redaction {
 	slices.SortFunc(spans, func(a, b span) int { return a.start - b.start })
 	var (
 		r       Redaction
-		removed Masker
+		removed []string
 		out     strings.Builder
 		done    int
 	)
@@ -44,12 +44,12 @@ func Redact(path, text string) Redaction {
 			out.WriteString(text[done:s.start] + f.replacementFor(s))
 			r.Replaced = append(r.Replaced, lineAt(out.String(), out.Len()))
 		}
-		removed.learnValue(f.value(s))
+		removed = append(removed, f.value(s))
 		done = max(done, s.end)
 	}
 	r.Text = out.String() + text[done:]
 	r.Replaced = slices.Compact(r.Replaced)
-	r.Suspect = newFile(path, r.Text).suspectLines(removed.values)
+	r.Suspect = newFile(path, r.Text).suspectLines(removed)
 	return r
 }
 

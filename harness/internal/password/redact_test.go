@@ -27,6 +27,7 @@ var (
 func checkRedaction(t *testing.T, path, marked string) {
 	t.Helper()
 	marked = madeUp.Replace(marked)
+	checkMasking(t, path, marked)
 	want := markedSecret.ReplaceAllString(marked, Redacted)
 	var suspect []int
 	for i, line := range strings.Split(want, "\n") {

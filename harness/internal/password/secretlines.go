@@ -14,15 +14,15 @@ func SecretLines(path, text string) []int {
 	}
 
 	var lines []int
-	var found Masker
+	var found []string
 	sure, _ := f.secrets()
 	for _, s := range f.replaceable(sure) {
 		if f.value(s) != f.replacementFor(s) {
 			lines = append(lines, lineAt(text, s.start))
-			found.learnValue(f.value(s))
+			found = append(found, f.value(s))
 		}
 	}
-	lines = append(lines, f.suspectLines(found.values)...)
+	lines = append(lines, f.suspectLines(found)...)
 	slices.Sort(lines)
 	return slices.Compact(lines)
 }

@@ -10,8 +10,8 @@ import (
 func (m *Masker) Source(path, text string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	f := newFile(path, text)
-	spans := slices.DeleteFunc(append(slices.Concat(f.secrets()), m.find(text)...), func(s span) bool {
+	f := m.withContext(newFile(path, text))
+	spans := slices.DeleteFunc(slices.Concat(f.secrets()), func(s span) bool {
 		return s.kind != whole || (reference.MatchString(f.value(s)) && !f.inSingleQuotes(s))
 	})
 	var masked strings.Builder
@@ -43,7 +43,7 @@ func (m *Masker) IsSecret(name, value string) bool {
 	case publicName.MatchString(name):
 		return false
 	}
-	return secretName.MatchString(name) || (keyName.MatchString(name) && isToken(value)) || hasToken(value)
+	return meaningOf(name).isSecret || (keyName.MatchString(name) && isToken(value)) || hasToken(value)
 }
 
 // hasToken reports whether a value is a token, or contains a URL with a token. Hexadecimal IDs and digests, paths and lists do

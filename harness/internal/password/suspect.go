@@ -61,6 +61,9 @@ var (
 
 // suspectLines returns the lines that look secret by their context or their words, or have one of the removed secrets.
 func (f file) suspectLines(removed []string) (lines []int) {
+	removed = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(removed))), func(secret string) bool {
+		return isOrdinary(secret) || isDeepPath(secret)
+	})
 	_, unsure := f.secrets()
 	for _, s := range f.replaceable(unsure) {
 		if !strings.Contains(f.value(s), Redacted) && strings.Trim(f.value(s), "0") != "" { // see replacementFor
@@ -68,7 +71,8 @@ func (f file) suspectLines(removed []string) (lines []int) {
 		}
 	}
 	arguments := f.possibleArguments(slices.Concat(argumentRules, doubtfulArguments))
-	for _, s := range append(f.find(&Masker{moreRules: doubtful}, arguments, isDoubtfulName), f.loginStrings()...) {
+	possible := search{file: f, arguments: arguments, moreWords: f.match(doubtful...), accepts: mayNameSecret}.all()
+	for _, s := range append(possible, f.loginStrings()...) {
 		if f.isSuspect(s) {
 			lines = append(lines, lineAt(f.text, s.start))
 		}

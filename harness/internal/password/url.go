@@ -9,7 +9,7 @@ import (
 
 var (
 	// webURL matches a URL, and any variable that it is assigned to. It captures the user, and the path with the query.
-	webURL  = lazyregexp.New(`(?:\w+=["']?)?https?://(?:([^\s/:@"']+)@)?[^\s/"']*([^\s"'\\;|<>()` + "`" + `]*)`)
+	webURL  = lazyregexp.New(`(?:\w+=["']?)?https?://(?:([^\s/:@"'\x00]+)@)?[^\s/"'\x00]*([^\s"'\x00\\;|<>()` + "`" + `]*)`)
 	urlPart = lazyregexp.New(`[^/?&={}]+`)
 	// notification matches words that identify the URL of a webhook or notification service.
 	notification = lazyregexp.New(`(?i)(^|[^a-z])((web)?hooks?|ping|push|heartbeat|bot|slack|discord|telegram)([^a-z]|$)`)
@@ -18,6 +18,9 @@ var (
 // inURLs returns the random-looking parts of each URL that contains a token. They are certainly secret in the user part and in
 // a notification URL. Elsewhere they are returned in unsure, because they may be IDs that the script needs.
 func (f file) inURLs() (sure, unsure []span) {
+	if !strings.Contains(f.text, "://") {
+		return nil, nil
+	}
 	for _, match := range webURL.FindAllStringSubmatchIndex(f.text, -1) {
 		if user := (span{match[2], match[3], whole}); user.start >= 0 && isToken(f.value(user)) {
 			sure = append(sure, user)

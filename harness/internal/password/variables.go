@@ -20,7 +20,7 @@ func (m *Masker) LearnVariables(env []string) {
 		if isSecret && m.replace(assignment) == assignment {
 			m.learnVariable(name, whole)
 		}
-		if m.kindOf(name) == whole {
+		if m.kindOf(name) == whole || (hasToken(value) && !publicName.MatchString(name)) {
 			m.learnValue(value)
 		}
 	}

@@ -1,0 +1,120 @@
+package password
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// kind says which part of a value is a password.
+type kind int
+
+const (
+	none  kind = iota
+	login      // the part after the colon of NAME:PASSWORD
+	whole
+)
+
+// span is the byte range of a password in a text. If its kind is login, it covers a whole NAME:PASSWORD value that cannot be
+// split, such as a variable reference.
+type span struct {
+	start, end int
+	kind       kind
+}
+
+// Parts of the patterns.
+const (
+	// gap separates two words of a command: in a script, or in a list of JSON, Python or YAML.
+	gap = `(?:[\\"'\x00]*(?:,\s*|(?:[ \t]|\\\n)+)|["']?\n[ \t]*- +)`
+	// flags are any flags between two words, each with its gap. A flag may have a value.
+	flags = `(?:[\\"'\x00]*-(?:[^\s=]+=\S*` + gap + `|[^\s=]+` + gap + `(?:[^\s-]\S*` + gap + `)?))*`
+	// userName is the beginning of NAME:PASSWORD. It does not match the UID:GID of a container, or a format of date.
+	userName = `(?:\$\([^)\x00]*\)|[\pL_$<][^\s:;|&\x00]*|\{\{[^}]*\}\}|\d+[\pL_][\w.@-]*)["']?:`
+	// asking matches a command that reads a password from its standard input. etcdctl does so if --user has no password.
+	asking = `(?:\buser\W+(?:add|passwd)\b|\bsudo\s+-\w*S|--password-stdin|--passphrase-fd[= ]0|\bchpasswd\b|` +
+		`(?:etcdctl|\$\{?\w*CTL)[^\n;|]*--user[= ]["']?[\w.@-]+["']?(?:\s|$))`
+	// quotedValue is a value in quotes, which may have several lines.
+	quotedValue = `"(?:\\.|[^"\\])*"|'[^']*'`
+	// rest matches further text within the same command.
+	rest = `(?:[^\n;|&]|\\\n)*?`
+)
+
+// A rule finds the start of a value. The last capture group of its pattern is empty, and marks that offset.
+type rule struct {
+	cues    []string // if set, the pattern is tried only on text that contains one of these, which is much faster
+	kind    kind     // if none, the kind is derived from the name in the first capture group
+	pattern *lazyregexp.Regexp
+}
+
+// matches returns the offsets of each match and its groups.
+func (r rule) matches(text string) [][]int {
+	if len(r.cues) > 0 && !slices.ContainsFunc(r.cues, func(cue string) bool { return strings.Contains(text, cue) }) {
+		return nil
+	}
+	return r.pattern.FindAllStringSubmatchIndex(text, -1)
+}
+
+var (
+	asks     = lazyregexp.New(asking)
+	asksCues = []string{"user", "sudo", "pass"}
+
+	rules = []rule{
+		{[]string{"="}, none, lazyregexp.New(`([\w-]+)(?:=| += +|["']\] *= *)()`)},
+		// The default of a variable in Python.
+		{[]string{"env"}, none, lazyregexp.New(`(?:getenv|environ\.\w+)\(["'](\w+)["'],\s*()["']`)},
+		{[]string{"--", "-u"}, none, lazyregexp.New(`\B(--[\w-]+|-u)` + gap + `()`)},
+		// A flag on a line of its own, in an array of bash or a folded text of YAML.
+		{[]string{"--"}, none, lazyregexp.New(`(?m)^[ \t]+(--[\w-]+)\n[ \t]+()[^\s-]`)},
+		{[]string{"curl"}, login, lazyregexp.New(`\bcurl\b` + rest + `\s\x00?-[fiksSLv]*u` + gap + `?()`)},
+		// Keys in JSON, Python and YAML. Words such as "Password:" and "PASS:" are excluded, because they usually start
+		// messages.
+		{[]string{`":`, `':`, ` :`}, none, lazyregexp.New(`["']([\w-]+)\\?["'] ?: *()\\?["']`)},
+		{[]string{": "}, none, lazyregexp.New(`(?m)^[ \t-]*([a-z][\w-]*|[A-Z]+_\w+):[ \t]+()`)},
+		{[]string{"PASSWORD: "}, whole, lazyregexp.New(`(?m)^[ \t]+PASSWORD: +()`)},
+		// `etcdctl user add`, in which both subcommands may be abbreviated.
+		{[]string{":"}, login, lazyregexp.New(`\b(?:user|use|us|u)` + gap + flags + `[\\"'\x00]*(?:add|ad|a)` + gap + flags + `()[\\"'\x00]*` + userName)},
+		{[]string{"user"}, login, lazyregexp.New(`\buser` + gap + `add` + gap + `()["']?\$`)},
+		{[]string{"sshpass"}, whole, lazyregexp.New(`\bsshpass` + gap + `[\\"'\x00]*-p` + gap + `?()`)},
+		{[]string{"pass:"}, login, lazyregexp.New(`-pass(?:in|out|word)?` + gap + `()[\\"'\x00]*pass:`)}, // openssl's syntax
+		{[]string{"aws_secret"}, whole, lazyregexp.New(`\bset` + gap + `\x00?aws_secret_access_key` + gap + `()`)},
+		{[]string{"stats "}, login, lazyregexp.New(`\bstats +auth +()`)}, // HAProxy's login
+		// The settings of keepalived, msmtp and .netrc.
+		{[]string{"auth_pass", "password"}, whole, lazyregexp.New(`(?m)(?:^[ \t]*(?:auth_pass|password)|\blogin +\S+ +password)[ \t]+()[^\s=]`)},
+		// The input of a command that asks for a password: from a pipe, a here-string or a here-document.
+		{asksCues, whole, lazyregexp.New(`\bcat *<<[^<\n|]+\|` + rest + asking + `[^\n]*\n[ \t]*()`)},
+		{asksCues, whole, lazyregexp.New(`\b(?:echo(?: +-[neE]+)*|printf(?: +\S*%s\S*)?|yes) +()[^\n|;]*(?:\\\n\s*)?\|\s*` + rest + asking)},
+		{asksCues, whole, lazyregexp.New(asking + rest + `<<< *()`)},
+		{asksCues, whole, lazyregexp.New(asking + `(?:` + rest + `[^<])?<<[^<\n]+\n[ \t]*()`)},
+	}
+
+	// enclosed are the rules for values that do not end at a shell word boundary. Their last capture group is the whole value.
+	enclosed = []rule{
+		{[]string{"@"}, whole, lazyregexp.New(`://[^\s/:@\x00]*:([^\s/\x00]+)@`)},
+		// The credentials may follow a scheme, such as Bearer (RFC 9110, section 11.4).
+		{[]string{"uthorization:"}, whole, lazyregexp.New(`[Aa]uthorization: *(?:[A-Za-z-]{2,16} +|AWS4-\S+ +)?([^\s\\"'\x00]+)`)},
+		// The default of a variable in a shell, and a mapping of YAML on one line.
+		{[]string{"${"}, none, lazyregexp.New(`\$\{(\w+):?[-=]["']?([^{}"'\n\x00]+)`)},
+		{[]string{": "}, none, lazyregexp.New(`[{,] *(\w+_\w+|[a-z]+): +["']?([^{},"'\s\x00]+)`)},
+		{[]string{"-H", "--header"}, none, lazyregexp.New(`(?:-H|--header)\x00?[= ]*\\?["'\x00]?([\w-]+): *([^\s\\"'\x00]+)`)},
+		{[]string{"sig=", "Signature="}, whole, lazyregexp.New(`[?&](?:sig|[\w-]*Signature)=([^\s&\\"'\x00]+)`)},
+		// The second argument of a login in a program.
+		{[]string{"login(", "auth=", "auth ", "Auth("}, whole, lazyregexp.New(`(?:[.>]login|\bauth *= *|(?:Basic|Digest)Auth)\(\s*[^,()\n]+,\s*["']([^"'\n]+)["']`)},
+		// A peer of kube-vip is ADDRESS:AS:PASSWORD:MULTIHOP.
+		{[]string{"bgp_peers", "bgppeers"}, whole, lazyregexp.New(`(?:\.\d+|\]):\d+:([^\s:,"']+)`)},
+	}
+
+	// settings are the rules for values that may have spaces. Their groups are the name and the value.
+	settings = []rule{
+		{[]string{`="`, `='`}, none, lazyregexp.New(`(?m)^[ \t#]*(?:export +)?(\w+)=(` + quotedValue + `)`)},
+		{[]string{`="`, ` "`}, none, lazyregexp.New(`(?m)(?:^Environment=|" +)"(\w+)=([^"\n]*)`)},
+		// An env entry of a Kubernetes container.
+		{[]string{`value:`, `value":`}, none, lazyregexp.New(`\bname"?: *["']?(\w+)["']?,?\s+"?value"?: *(` + quotedValue + `|[|>][+-]?\n.*|[^\n}]*)`)},
+	}
+	// lineSetting is like settings, for files other than scripts. There a value ends with its line, unless a command follows.
+	lineSetting = rule{[]string{"=", ": "}, none, lazyregexp.New(`(?m)^[ \t#]*(\w[\w-]*)(?:=| += +|: +)([|>][+-]?\n.*|[^"'\n](?:\\\n|.)*)`)}
+	hasCommand  = lazyregexp.New(`^\S+ .*(\s--?[a-zA-Z]|\s["']?[$/]\w|\s[|>])|; *export `)
+	yamlBlock   = lazyregexp.New(`^[|>][+-]?\n *`)
+
+	loginStart = lazyregexp.New(`^` + userName)
+)
