@@ -21,7 +21,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// standIn is a firedrill that leaves the files which upload-artifact cannot take: a name with colons, a sparse file and a link.
+// standIn is a firedrill that leaves a backup, which must not be uploaded, and a link, which upload-artifact would follow.
 // With HANG it runs until it gets a signal, and then notes its tear-down in the evidence.
 const standIn = `#!/bin/bash -e
 pwd >"$RUNNER_TEMP/directory"
@@ -36,7 +36,7 @@ mkdir -p "$out/drill/backups"
 truncate --size 64M "$out/drill/backups/etcd-15:45:35.db"
 ln -s drill "$out/latest"
 if [ -n "$HANG" ]; then
-    trap 'touch "$out/drill/torn-down"; exit 2' INT TERM
+    trap 'touch "$out/drill/torn-down.txt"; exit 2' INT TERM
     echo hanging
     while :; do sleep 0.05; done
 fi
@@ -207,14 +207,13 @@ func TestGitHubJobsUploadTheirEvidenceAfterEveryEnding(t *testing.T) {
 				readStored(t, filepath.Join(uploaded, "firedrill.xml"))
 
 				want := map[string]byte{
-					"evidence/":                               tar.TypeDir,
-					"evidence/latest":                         tar.TypeSymlink,
-					"evidence/drill/":                         tar.TypeDir,
-					"evidence/drill/backups/":                 tar.TypeDir,
-					"evidence/drill/backups/etcd-15:45:35.db": tar.TypeGNUSparse,
+					"evidence/":               tar.TypeDir,
+					"evidence/latest":         tar.TypeSymlink,
+					"evidence/drill/":         tar.TypeDir,
+					"evidence/drill/backups/": tar.TypeDir,
 				}
 				if ending == "cancelled" {
-					want["evidence/drill/torn-down"] = tar.TypeReg
+					want["evidence/drill/torn-down.txt"] = tar.TypeReg
 				}
 				if got := entriesOf(t, filepath.Join(uploaded, "evidence.tar.gz")); !maps.Equal(got, want) {
 					t.Errorf("the archive has the entries %q, want %q", got, want)

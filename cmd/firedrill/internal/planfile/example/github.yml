@@ -69,10 +69,15 @@ jobs:
           mkdir "$RUNNER_TEMP/evidence" "$RUNNER_TEMP/results"
           exec firedrill test --out "$RUNNER_TEMP/evidence" --markdown "$GITHUB_STEP_SUMMARY" \
             --junit "$RUNNER_TEMP/results/firedrill.xml" --html "$RUNNER_TEMP/results/firedrill.html"
-      # upload-artifact rejects a file with a colon in its name, follows links, and expands sparse files. The evidence can have all three.
+      # Only results are kept. Backups and data directories may contain secrets, and cannot be masked.
       - name: Archive the evidence
         if: always() && steps.drills.outcome != 'skipped'
-        run: tar --create --sparse --gzip --file "$RUNNER_TEMP/results/evidence.tar.gz" --directory "$RUNNER_TEMP" evidence
+        run: |
+          cd "$RUNNER_TEMP"
+          find evidence -type f \( -path '*/backups/*' -o ! \( -name '*.json' -o -name '*.jsonl' -o -name '*.txt' \
+            -o -name '*.log' -o -name '*.html' -o -name '*.md' -o -name '*.xml' -o -name schedule.yaml \
+            -o -name evidence.crc32c -o -name ledger.bin -o -name final.bin \) \) -delete
+          tar --create --gzip --file results/evidence.tar.gz evidence
       - uses: actions/upload-artifact@v7
         if: always() && steps.drills.outcome != 'skipped'
         with:
