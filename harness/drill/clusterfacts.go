@@ -24,7 +24,7 @@ type ClusterFacts struct {
 func ReadCluster(o Options) (ClusterFacts, error) {
 	cluster, err := loadUsableLayout(harness.Scenario{}, o)
 	if err != nil || cluster == nil {
-		return ClusterFacts{}, err
+		return ClusterFacts{}, new(plan).withoutSecrets(o, err)
 	}
 	facts := ClusterFacts{Members: len(cluster.Members), DatabaseBytes: cluster.DatabaseBytes, files: cluster}
 	if cluster.Job != nil {

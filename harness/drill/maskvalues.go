@@ -14,3 +14,14 @@ func MaskValues[T string | reports.Report](result T, o RunbookOptions) T {
 	runbook.LearnValues(&passwords, o.Env, o.Input)
 	return record.MaskTexts(result, &passwords)
 }
+
+// MaskArgs returns arguments without their secrets, so that they can be stored. path is the runbook that gets them, whose text
+// shows which of them are passwords. It may be empty.
+func MaskArgs(path string, args []string) []string {
+	if len(args) == 0 {
+		return args
+	}
+	var passwords password.Masker
+	runbook.Options{Args: args}.LearnSecrets(&passwords, textOf(path))
+	return passwords.Args(args)
+}

@@ -178,10 +178,10 @@ const sampleID = "00000000"
 func newPlan(s harness.Scenario, o Options) (plan, error) {
 	p, err := newDraftPlan(s, o)
 	if obstacles := p.obstacles(); obstacles != nil {
-		return plan{}, &unsuitedError{scenario: s.Name, reason: obstacles}
+		return plan{}, p.unsuited(s, o, obstacles)
 	}
 	if err == nil && p.runbook != nil && p.runbook.Refusal != nil {
-		return plan{}, &unsuitedError{scenario: s.Name, reason: refusal.Of(p.runbook.Refusal, "set", "runbook")}
+		return plan{}, p.unsuited(s, o, refusal.Of(p.runbook.Refusal, "set", "runbook"))
 	}
 	return p, err
 }
@@ -192,7 +192,7 @@ func newDraftPlan(s harness.Scenario, o Options) (plan, error) {
 	p := plan{scenario: s}
 	for _, stage := range []func(Options) error{p.load, p.validate, p.adapt, p.applyDefaults, p.checkQuota} {
 		if err := stage(o); err != nil {
-			return plan{}, &unsuitedError{scenario: s.Name, reason: p.withObstacles(err)}
+			return plan{}, p.unsuited(s, o, p.withObstacles(err))
 		}
 	}
 

@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/debianhosts"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/plain"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
@@ -36,7 +37,7 @@ func Preview(s harness.Scenario, o Options) ([]reports.PlanPart, error) {
 	if err != nil || p.layout == nil {
 		return nil, err
 	}
-	return preview.Of(p.layout, p.runbook), nil
+	return record.MaskTexts(preview.Of(p.layout, p.runbook), p.newMasker(o)), nil
 }
 
 // loadLayout reads the cluster that o.Cluster names, or returns nil if it names none. Problems that prevent a drill but allow a

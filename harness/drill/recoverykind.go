@@ -11,7 +11,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/player"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/team"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 )
 
@@ -101,16 +100,6 @@ func (p *plan) loadRunbook(file string, how RunbookOptions, o Options) (*runbook
 	}
 	loaded.UseDocker(p.layout)
 	return loaded, nil
-}
-
-// learnSecrets adds the secrets among the runbook's variables and input to a masker.
-func (p *plan) learnSecrets(masker *password.Masker) {
-	if p.runbook != nil {
-		p.runbook.LearnSecrets(masker)
-	}
-	for _, rb := range p.teamRunbooks {
-		rb.LearnSecrets(masker)
-	}
 }
 
 // newRecoverer returns the hooks for the drill's kind of recovery. It also logs the scenario's name, unless a game day keeps

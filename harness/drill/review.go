@@ -6,6 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -26,7 +27,7 @@ func Review(ctx context.Context, s harness.Scenario, o Options, images realhost.
 	if obstacles := p.obstacles(); obstacles != nil {
 		known, _ := errors.AsType[*layout.Obstacles](Validate(s, o))
 		if known == nil || len(known.List) < len(p.layout.Obstacles.List) {
-			return nil, review, &unsuitedError{scenario: s.Name, reason: obstacles}
+			return nil, review, p.unsuited(s, o, obstacles)
 		}
 	}
 
@@ -34,5 +35,6 @@ func Review(ctx context.Context, s harness.Scenario, o Options, images realhost.
 	if review.Proposal != nil {
 		review.Proposal.Command = preview.Command(p.runbook, append([]string{p.kind.command, s.Name}, o.Flags...), review.Proposal.Flags)
 	}
-	return preview.Of(p.layout, p.runbook), review, ctx.Err()
+	masker := p.newMasker(o)
+	return record.MaskTexts(preview.Of(p.layout, p.runbook), masker), record.MaskTexts(review, masker), ctx.Err()
 }

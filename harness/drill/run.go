@@ -119,7 +119,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 
 		d.recoverer.Judged(nil)
 		report = reports.Report{}
-		err = withhold.Error(err, d.recorder.Output.Exits)
+		err = withhold.Error(maskError(err, d.recorder.Passwords.Known), d.recorder.Output.Exits)
 		if diskfull.In(err.Error()) { // match the text, because the error may quote the output of any program
 			err = hint.Default(err, d.diskFullHint())
 		}
@@ -177,6 +177,7 @@ func mayHaveLostData(o reports.InterruptionOutcome) bool {
 
 // open creates the run directory and the other resources that must exist for as long as any host does.
 func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
+	d.plan.learnSecrets(&d.recorder.Passwords, d.opts)
 	started := time.Now()
 	progress := usernames.InProgress(d.plan.layout, d.opts.Progress)
 	if err := d.recorder.Open(d.opts.Out, d.opts.GameDay.shownName(d.scenario), started, progress); err != nil {
@@ -232,7 +233,6 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	d.plan.within += d.timeForRestore()
 	steps.Within = d.plan.within
 
-	d.plan.learnSecrets(&d.recorder.Passwords)
 	rerun, err := d.rerunCommand()
 	if err != nil {
 		return err

@@ -1,6 +1,9 @@
 package drill
 
-import "github.com/etcd-firedrill/firedrill/harness/internal/runbook/runbookscan"
+import (
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/runbookscan"
+)
 
 // RunbookScan says whether a runbook may run on this machine, as it does in a drill without Options.Cluster.
 type RunbookScan struct {
@@ -14,7 +17,7 @@ type RunbookScan struct {
 type RunbookRisk struct {
 	File    string
 	Line    int
-	Command string // as it is written
+	Command string // as it is written, without secrets
 	Reason  string
 }
 
@@ -26,7 +29,17 @@ func ScanRunbook(path string, environment []string) RunbookScan {
 	}
 	found := runbookscan.File(path, environment)
 	scan := RunbookScan{CallsFiredrill: found.CallsFiredrill, Unchecked: found.Unchecked}
+	if len(found.Risks) == 0 {
+		return scan
+	}
+
+	var masker password.Masker
+	for _, file := range found.Files {
+		masker.LearnFile(file.Path, file.Text)
+	}
 	for _, risk := range found.Risks {
+		risk.Command = masker.Source(risk.File, risk.Command)
+		risk.Reason = masker.Known(risk.Reason)
 		scan.Risks = append(scan.Risks, RunbookRisk(risk))
 	}
 	return scan

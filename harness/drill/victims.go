@@ -26,7 +26,7 @@ func VictimChoices(s harness.Scenario, o Options) (choices []harness.Victims, ho
 		err = notADisaster()
 	}
 	if err != nil {
-		return nil, nil, &unsuitedError{scenario: s.Name, reason: err}
+		return nil, nil, new(plan).unsuited(s, o, err)
 	}
 
 	if len(o.Victims) > 0 {

@@ -34,3 +34,29 @@ func (c *Cluster) SuspectLines() (places []string) {
 	}
 	return places
 }
+
+// LearnSecrets tells a masker the secrets that a file's text alone does not show: the passwords of etcd's users, Kubernetes
+// Secrets, and the variables that the profiles and the backup job use as passwords.
+func (c *Cluster) LearnSecrets(masker *password.Masker) {
+	if c.Auth != nil {
+		for _, value := range c.Auth.Passwords {
+			masker.LearnSetting("password", value)
+		}
+	}
+	if c.Job != nil && c.Job.InKubernetes != nil {
+		c.Job.InKubernetes.Manifests.TeachSecrets(masker)
+	}
+
+	for _, m := range c.Hosts() {
+		if m.Job == nil {
+			continue
+		}
+		masker.Learn(m.Job.Command)
+		for _, script := range m.Job.Scripts {
+			masker.Learn(script.text())
+		}
+	}
+	for _, f := range c.ProfileFiles() {
+		masker.Learn(f.text())
+	}
+}

@@ -81,13 +81,23 @@ func (r *Runbook) inheritVariables() error {
 	return nil
 }
 
-// LearnSecrets tells a masker the secrets among the runbook's variables and its input.
+// LearnSecrets tells a masker the secrets in the runbook's text and in its options.
 func (r *Runbook) LearnSecrets(m *password.Masker) {
-	m.LearnVariables(r.Options.Env)
-	if r.Options.MaskValues {
-		LearnValues(m, r.Options.Env, r.Options.Input)
-	} else {
-		LearnValues(m, r.inherited, nil)
+	r.Options.LearnSecrets(m, r.Source)
+	LearnValues(m, r.inherited, nil)
+}
+
+// LearnSecrets tells a masker the secrets in these options, and in the text of the runbook that gets them.
+func (o Options) LearnSecrets(m *password.Masker, source string) {
+	m.LearnScript(source, o.Args)
+	m.LearnVariables(o.Env)
+	m.LearnInput(o.Input)
+	for name, value := range o.Set {
+		m.LearnSetting(strings.Trim(name, "<>{}$"), value)
+		m.LearnArguments([]string{value})
+	}
+	if o.MaskValues {
+		LearnValues(m, o.Env, o.Input)
 	}
 }
 

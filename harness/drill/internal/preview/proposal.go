@@ -87,7 +87,7 @@ func withoutPasswords(rb *runbook.Runbook, typed []string) []string {
 	for _, step := range rb.Preview().Page.Proposed {
 		passwords.Learn(step.Text)
 	}
-	passwords.LearnVariables(rb.Options.Env)
+	rb.Options.LearnSecrets(&passwords, "")
 	var ofRunbook, ofDrill []int // masked separately, so that WORD in --arg --password --arg WORD is recognised
 	for i := range typed {
 		if i > 0 && typed[i-1] == "--arg" {

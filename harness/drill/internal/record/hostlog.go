@@ -24,6 +24,8 @@ type HostLog struct {
 	host  string
 	broke func(error) // called if the log cannot be written
 	full  func()      // called if etcd logs that the disk is full
+	// mask removes the known secrets from each write, because the log of a killed drill is not masked afterwards.
+	mask func(string) string
 
 	peering chan struct{} // closed when etcd first logs servesPeers
 	peered  sync.Once
@@ -60,7 +62,7 @@ func newHostLog(dir, host string, broke func(error), full func()) (*HostLog, err
 	if err != nil {
 		return nil, fmt.Errorf("open %s's log: %w", host, err)
 	}
-	return &HostLog{host: host, broke: broke, full: full, file: f, peering: make(chan struct{}), more: make(chan struct{})}, nil
+	return &HostLog{host: host, broke: broke, full: full, mask: unchanged, file: f, peering: make(chan struct{}), more: make(chan struct{})}, nil
 }
 
 // beginWithholding starts redacting the stored log, and writes the unredacted log to path.
@@ -98,8 +100,10 @@ func (l *HostLog) keep(p []byte) (int, error) {
 	if l.withheld != nil {
 		to = l.withheld
 	}
-	n, err := to.Write(p)
+	n := len(p)
+	_, err := io.WriteString(to, l.mask(string(p)))
 	if err != nil {
+		n = 0
 		err = fmt.Errorf("save the log of etcd on %s: %w", l.host, err)
 		l.broke(err)
 	}

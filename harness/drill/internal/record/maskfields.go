@@ -74,7 +74,8 @@ var searched = []string{"StepRecord", "StepEffect", "RunbookSource", "RunbookTra
 
 // reportKeys are the report fields that must not be masked, because firedrill generates them and uses them as lookup keys when
 // rendering.
-var reportKeys = strings.Fields("Report.Drill Report.Scenario Report.Runtime Report.EtcdVersion Report.Firedrill Report.Moments Finding.Check")
+var reportKeys = strings.Fields(`Report.Drill Report.Scenario Report.Runtime Report.EtcdVersion Report.Firedrill Report.Moments Finding.Check
+	PlanPart.Kind PlanFact.Name PlanWarning.Kind PlanFlag.Name`)
 
 // MaskTexts returns a copy of a report or of a text without the known passwords. It changes no enumeration.
 func MaskTexts[T any](value T, passwords *password.Masker) T {

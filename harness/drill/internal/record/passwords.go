@@ -19,11 +19,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// maxRunbook is how many bytes of a runbook are searched for passwords.
+// maxRunbook is how many bytes of a runbook LearnRunbook reads.
 const maxRunbook = 1 << 20
 
-// LearnRunbook registers a runbook's passwords for masking before it runs, because it may print one before using it. It also
-// adds the runbook's words to those that the output filter allows.
+// LearnRunbook adds the words of a runbook and of its arguments to those that the output filter allows.
 func (r *Recorder) LearnRunbook(path string, args []string) {
 	r.learnOwnWords()
 	f, err := os.Open(path)
@@ -38,7 +37,6 @@ func (r *Recorder) LearnRunbook(path string, args []string) {
 	for i, arg := range args { // as assignments to $1, $2, …
 		source = fmt.Appendf(source, "\n%d=%s", i+1, words.Quote(arg))
 	}
-	r.Passwords.Learn(string(source))
 	r.Output.Learn(string(source))
 }
 

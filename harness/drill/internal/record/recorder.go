@@ -69,6 +69,7 @@ func (r *Recorder) Log(host string) (*HostLog, error) {
 	if err != nil {
 		return nil, err
 	}
+	l.mask = r.Passwords.Known
 	if r.Output != nil {
 		if err := l.beginWithholding(r.Output, filepath.Join(r.DataDir, host+".log")); err != nil {
 			return nil, errors.Join(err, l.Close())

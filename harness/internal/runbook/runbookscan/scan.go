@@ -22,7 +22,8 @@ import (
 type Result struct {
 	Risks          []Risk // at most one for each line
 	CallsFiredrill bool
-	Unchecked      string // why some or all of the runbook was not read; "": all was
+	Unchecked      string             // why some or all of the runbook was not read; "": all was
+	Files          []shellscan.Script // the runbook, and the files that it sources or starts
 }
 
 // Risk is a command that acts outside the drill.
@@ -86,8 +87,15 @@ func (s *scanner) Read(path string) (string, error) {
 	case len(text) > maxBytes:
 		s.found.Unchecked = fmt.Sprintf("only the first %d MiB of %s were read", maxBytes>>20, filepath.Base(path))
 	}
-	return strings.ReplaceAll(strings.TrimPrefix(string(text), "\uFEFF"), "\r\n", "\n"), nil
+	plain := strings.ReplaceAll(strings.TrimPrefix(string(text), "\uFEFF"), "\r\n", "\n")
+	if !slices.ContainsFunc(s.found.Files, func(f shellscan.Script) bool { return f.Path == path }) {
+		s.found.Files = append(s.found.Files, shellscan.Script{Path: path, Text: plain})
+	}
+	return plain, nil
 }
+
+// Read returns the text that File would scan.
+func Read(path string) (string, error) { return new(scanner).Read(path) }
 
 // setByDrill matches the variables whose value in a runbook is not the caller's.
 var setByDrill = lazyregexp.New(`^(KUBECONFIG$|ETCDCTL_|FIREDRILL_(BASTION|BY|HOSTS|SPARES|BACKUPS|CLUSTER_TOKEN|PEER_URL|CLIENT_URL))`)
@@ -151,7 +159,7 @@ func (s *scanner) record(file *shellscan.Script, line int, reason string) {
 
 // Kind returns "a Markdown runbook" or "a playbook" if the file name or #! line identifies one, and otherwise "".
 func Kind(path string) string {
-	text, _ := new(scanner).Read(path) // if the file is unreadable, its name may still identify the kind
+	text, _ := Read(path) // if the file is unreadable, its name may still identify the kind
 	kind := runbook.KindOf(path)
 	if _, isPage := kind.(*runbook.Page); isPage {
 		return "a Markdown runbook"

@@ -23,10 +23,9 @@ type Runner struct {
 	origins   map[string]Origin // by image name
 }
 
-// New returns a runner, and has the drill mask the secrets of the manifests.
+// New returns a runner for the cluster's CronJob.
 func New(s *site.Site, cluster *layout.Cluster) *Runner {
 	m := cluster.Job.InKubernetes.Manifests
-	m.TeachSecrets(&s.Recorder.Passwords)
 	return &Runner{site: s, cluster: cluster, manifests: m, origins: map[string]Origin{}}
 }
 

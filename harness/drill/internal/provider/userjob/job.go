@@ -40,10 +40,8 @@ func New(s *site.Site, cluster *layout.Cluster) *Job {
 		if m.Job == nil {
 			continue
 		}
-		s.Recorder.Passwords.Learn(m.Job.Command)
 		s.Recorder.Output.Learn(m.Job.Command)
 		for _, script := range m.Job.Scripts {
-			s.Recorder.Passwords.Learn(string(script.Content))
 			s.Recorder.Output.Learn(string(script.Content))
 		}
 	}

@@ -42,12 +42,7 @@ func (s session) prints(text string) {
 }
 
 func (s session) runbook(source string, args ...string) {
-	s.Helper()
-	path := filepath.Join(s.TempDir(), "restore.sh")
-	if err := os.WriteFile(path, []byte(source), 0o600); err != nil {
-		s.Fatal(err)
-	}
-	s.site.Recorder.LearnRunbook(path, args)
+	s.site.Recorder.Passwords.LearnScript(source, args)
 }
 
 // records ends the drill, and returns all that it recorded, by name.
@@ -112,6 +107,10 @@ func TestPasswordsAreNotRecorded(t *testing.T) {
 				s.Fatal(err)
 			}
 			_, _ = io.WriteString(log, `{"variable-value":"sesame"}`)
+		}},
+		"a typed password with an equals sign": {run: func(s session) { s.step(realstep.Typed, "open=sesame", realstep.Result{}) }},
+		"a typed webhook": {run: func(s session) {
+			s.step(realstep.Typed, "curl https://hooks.example/sesa7Xk2Lp9Vd4mZr8T", realstep.Result{Stderr: "no hook sesa7Xk2Lp9Vd4mZr8T"})
 		}},
 		"a variable that a team uses later": {late: true, run: func(s session) {
 			s.step(realstep.Typed, "X=sesame", realstep.Result{})

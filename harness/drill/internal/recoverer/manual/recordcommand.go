@@ -115,7 +115,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	stderr, more := errOut.Kept()
 	step.Output = harness.Output{Stdout: string(stdout), Stderr: string(stderr), Dropped: dropped + more + result.Dropped, ExitCode: code, Duration: step.Took}
 	if err != nil {
-		step.Error = a.recovery.redact(err.Error())
+		step.Error = a.recorder.Passwords.Text(a.recovery.redact(err.Error())) // an observer shows it
 		step.ExitUnknown = errors.Is(err, realstep.ErrExitUnknown)
 	}
 	step.Tolerated = result.Tolerated
@@ -171,7 +171,11 @@ func (a HostAPI) shown(c bastion.Call) bastion.Call {
 	}
 	passwords := &a.recorder.Passwords
 	if step, ok := realstep.Of(c); ok {
-		step.Command = passwords.Command(step.Command)
+		if step.Kind == realstep.Typed {
+			step.Command = passwords.Typed(step.Command)
+		} else {
+			step.Command = passwords.Command(step.Command)
+		}
 		step.Title = passwords.Text(step.Title)
 		return step.Call(c.By)
 	}

@@ -19,14 +19,10 @@ const (
 
 const loginScript = ownDir + "/login"
 
-// useProfiles makes a runbook's shells read the user's login profiles, and has the passwords in them masked. Without any, the
-// shells save that time.
+// useProfiles makes a runbook's shells read the user's login profiles. Without any, the shells save that time.
 func (w *Workstation) useProfiles() {
 	if w.layout.MayHaveProfile() {
 		w.Files[loginScript] = embedded("login")
-	}
-	for _, f := range w.layout.ProfileFiles() {
-		w.site.Recorder.Passwords.Learn(string(f.Content))
 	}
 }
 

@@ -113,7 +113,6 @@ func (r *runner) prepare(ctx context.Context) error {
 	rb := r.runbook
 	r.procedure.Recorder.SetRunbookFile(rb.File)
 	r.procedure.Recorder.LearnRunbook(filepath.Join(rb.Files.Dir, rb.Name), rb.Options.Args)
-	r.procedure.Recorder.Passwords.LearnVariables(rb.Options.Env) // again, because the runbook shows which are passwords
 	for _, name := range rb.GuessedNames {
 		r.workstation.site.AssumeName(name, r.workstation.layout.HostReachedBy(name))
 	}

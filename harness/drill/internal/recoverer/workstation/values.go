@@ -33,7 +33,8 @@ type secrets struct {
 	seen      []string
 }
 
-// cutValues splits the last field of an event into its command and its variables, and leaves out those with a secret.
+// cutValues splits the last field of an event into its command and its variables, and leaves out those with a secret. It has
+// such a secret masked, because the command may print it or pass it to a program.
 func (s *secrets) cutValues(field string) (command string, known values) {
 	parts := strings.Split(field, valueEnd)
 	known = values{}
@@ -41,6 +42,8 @@ func (s *secrets) cutValues(field string) (command string, known values) {
 		name, elements, _ := strings.Cut(part, valueSeparator)
 		if v := variableOf(name, strings.Split(elements, valueSeparator)); !s.hides(name, v) {
 			known[name] = v
+		} else if !strings.Contains(parts[0], "cluster-token") { // a diagnosis compares those tokens
+			s.passwords.LearnSetting(name, v.Str)
 		}
 	}
 	return parts[0], known

@@ -1,0 +1,126 @@
+package drill
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/runbookscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+)
+
+// maxSearched is how many bytes of a file are searched for secrets. It is the size of the largest file that is imported.
+const maxSearched = 256 << 10
+
+// libraryDirs hold other people's code, whose examples would turn ordinary words into secrets.
+var libraryDirs = []string{"ansible_collections", "node_modules", "site-packages"}
+
+// learnSecrets tells a masker the secrets in all of the user's inputs. The plan may be incomplete. Scripts come before the
+// other files, because they show which variables hold passwords.
+func (p *plan) learnSecrets(masker *password.Masker, o Options) {
+	if p.layout != nil {
+		masker.KeepVisible(p.layout.SSHUser)
+		for _, m := range p.layout.Hosts() {
+			masker.KeepVisible(m.Hostname, m.Name, m.User, m.Unit, m.DataDir)
+			masker.KeepVisible(m.Aliases...)
+		}
+	}
+	masker.LearnArguments(o.EtcdArgs)
+
+	var dirs []userdir.Copy
+	for _, rb := range append([]*runbook.Runbook{p.runbook}, p.teamRunbooks...) {
+		if rb != nil {
+			rb.LearnSecrets(masker)
+			dirs = append(dirs, rb.Files)
+		}
+	}
+	for _, s := range p.steps {
+		if program, ok := s.Do.(harness.Executable); ok && p.runbook == nil {
+			runbook.Options(o.Runbook).LearnSecrets(masker, textOf(program.Path))
+			learnSurroundings(masker, program.Path)
+		}
+	}
+	if o.Cluster != "" {
+		if dir, err := userdir.List(o.Cluster); err == nil { // a built-in cluster has no directory
+			dirs = append(dirs, dir)
+		}
+	}
+	if p.layout != nil {
+		p.layout.LearnSecrets(masker)
+	}
+	learnFiles(masker, dirs)
+}
+
+// learnSurroundings tells a masker the secrets that a runbook finds on this machine: in the environment, and in the files that
+// it sources or starts.
+func learnSurroundings(masker *password.Masker, path string) {
+	for _, pair := range os.Environ() {
+		name, value, _ := strings.Cut(pair, "=")
+		masker.LearnSetting(name, value)
+	}
+	for _, file := range runbookscan.File(path, os.Environ()).Files {
+		masker.LearnFile(file.Path, file.Text)
+	}
+}
+
+// learnFiles tells a masker the secrets in the files of these directories, which may overlap.
+func learnFiles(masker *password.Masker, dirs []userdir.Copy) {
+	seen := map[string]bool{}
+	for _, dir := range dirs {
+		for _, f := range dir.Files {
+			path := filepath.Join(dir.Dir, f.Name)
+			inLibrary := slices.ContainsFunc(strings.Split(f.Name, "/"), func(part string) bool { return slices.Contains(libraryDirs, part) })
+			if seen[path] || inLibrary || !f.Mode.IsRegular() {
+				continue
+			}
+			seen[path] = true
+			if text, err := dir.ReadStart(f.Name, maxSearched); err == nil { // an unreadable file reaches no host
+				masker.LearnFile(f.Name, string(text))
+			}
+		}
+	}
+}
+
+// textOf returns the text of a runbook, or "" if it is a compiled program or cannot be read.
+func textOf(path string) string {
+	text, _ := runbookscan.Read(path)
+	return text
+}
+
+// newMasker returns a masker that knows the secrets of a plan.
+func (p *plan) newMasker(o Options) *password.Masker {
+	masker := new(password.Masker)
+	p.learnSecrets(masker, o)
+	return masker
+}
+
+// unsuited returns ErrUnsuited for a reason that may quote the user's inputs.
+func (p *plan) unsuited(s harness.Scenario, o Options, reason error) error {
+	return &unsuitedError{scenario: s.Name, reason: p.withoutSecrets(o, reason)}
+}
+
+// withoutSecrets masks the secrets of a plan in an error.
+func (p *plan) withoutSecrets(o Options, err error) error {
+	return maskError(err, func(text string) string { return p.newMasker(o).Known(text) })
+}
+
+// maskError returns an error whose message is masked when it is first read, or nil for nil.
+func maskError(err error, mask func(string) string) error {
+	if err == nil {
+		return nil
+	}
+	return &maskedError{cause: err, text: sync.OnceValue(func() string { return mask(err.Error()) })}
+}
+
+type maskedError struct {
+	cause error
+	text  func() string
+}
+
+func (e *maskedError) Error() string { return e.text() }
+func (e *maskedError) Unwrap() error { return e.cause }
