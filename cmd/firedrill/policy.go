@@ -145,7 +145,7 @@ func (a *app) runPolicy(c *cobra.Command, o *policyOptions) error {
 		Plan: plan, Snapshot: own, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, Version: version(),
 		Dir: cmp.Or(o.resume, o.out, newDir), Stored: stored, Console: &a.console, Validate: a.validate, Drill: a.run,
 	}
-	if err := checkValues(plan.Sweep.Runbook, stored); err != nil {
+	if err := errors.Join(checkValues(plan.Sweep.Runbook, stored), s.CheckArguments()); err != nil {
 		return err
 	}
 	finished := stored != nil && stored.Finished
@@ -181,7 +181,7 @@ func (a *app) runPolicy(c *cobra.Command, o *policyOptions) error {
 // forecastSweep prints the dry run.
 func (a *app) forecastSweep(ctx context.Context, o *policyOptions, s *sweeprun.Sweep) error {
 	forecast := s.Plan.Forecast(s.Untried)
-	forecast.Sweep.Runbook = sweeprun.PrintedRunbook(s.Plan.Sweep.Runbook)
+	forecast.Sweep.Runbook = sweeprun.PrintedRunbook(s.StoredPlan().Sweep.Runbook)
 	forecast.EtcdArgs = sweeprun.WithoutPasswords(o.hosts.etcdArgs)
 	forecast.Runtime = o.hosts.planned(ctx)
 

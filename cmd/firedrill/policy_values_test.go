@@ -134,6 +134,21 @@ func TestResumedSweepGetsItsValuesAgain(t *testing.T) {
 	th.expectRunbookGot(t, "CUSTOMER TICKET=4711 REGION")
 }
 
+func TestSweepStoresNoSecretAmongItsArguments(t *testing.T) {
+	th := newRunbookPolicyApp(t)
+	th.write(t, "restore.sh", "#!/bin/sh\nssh m1 sudo restore --password \"$2\"\n")
+	const arguments = " --arg m1 --arg marmalade --etcd-arg=--discovery-password=periwinkle"
+	th.expect(t, runbookSweep+"--dry-run --json"+arguments, exitHeld, `"arg":["m1","***"]`)
+	th.interrupt(t, runbookSweep+"--out out/s"+arguments)
+
+	th.expect(t, "--resume out/s", exitBroke, "those in --arg and --etcd-arg are missing", "--arg m1 --arg '***'")
+	th.expect(t, "--resume out/s"+arguments+everyFile, exitHeld)
+	if got, want := th.options[len(th.options)-1].Runbook.Args, []string{"m1", "marmalade"}; !slices.Equal(got, want) {
+		t.Errorf("got the arguments %q, want %q", got, want)
+	}
+	th.expect(t, "--resume out/s", exitHeld, "3 of 3 drills")
+}
+
 func TestResumedSweepGetsItsValuesFromThePolicyFile(t *testing.T) {
 	th := newRunbookPolicyApp(t)
 	t.Setenv("REGION", "springfield")

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -12,7 +11,7 @@ import (
 )
 
 // PrintedRunbook returns a copy of r that is safe to print. It masks the values of --env and --input, and the passwords in
-// arguments and placeholders. The stored sweep keeps arguments and placeholders unmasked, because --resume needs them.
+// arguments and placeholders.
 func PrintedRunbook(r policy.Runbook) policy.Runbook {
 	r = WithoutValues(r)
 	r.Arg = WithoutPasswords(r.Arg)
@@ -22,12 +21,7 @@ func PrintedRunbook(r policy.Runbook) policy.Runbook {
 }
 
 // WithoutPasswords masks the passwords in a list of arguments.
-func WithoutPasswords(args []string) []string {
-	if len(args) == 0 {
-		return args
-	}
-	return bastion.Masked(args)
-}
+func WithoutPasswords(args []string) []string { return drill.MaskArgs("", args) }
 
 // Printed returns a copy of a sweep's result with secrets masked. Earlier firedrill releases stored the values of --env and
 // --input, so those values are also masked wherever a run quotes them.

@@ -66,7 +66,8 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 	}
 	book, err := open(s.Dir, policy.Result{
 		Firedrill: s.versions(), Started: time.Now().UTC().Truncate(time.Second), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
-		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.EtcdArgs, Policy: s.Plan.Policy, Sweep: s.StoredPlan().Sweep, Untried: s.Untried,
+		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.storedArguments("--etcd-arg"),
+		Policy: s.Plan.Policy, Sweep: s.StoredPlan().Sweep, Untried: s.Untried,
 		EtcdRelease: s.Hosts.Etcd.Version, RunbookSHA256: checksum, OwnData: s.Snapshot.ownData(), LossSize: s.planned().LossSize,
 	})
 	if err != nil {
@@ -94,6 +95,9 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 func (s *Sweep) StoredPlan() policy.Plan {
 	plan := s.Plan
 	plan.Sweep.Runbook = WithoutValues(plan.Sweep.Runbook)
+	plan.Sweep.Runbook.Arg = s.storedArguments("--arg")
+	plan.Sweep.Runbook.Set = s.storedArguments("--set")
+	plan.Sweep.Runbook.ExpectSetting = s.storedArguments("--expect-setting")
 	if s.Stored != nil {
 		plan.Sweep.Runbook.Env = s.Stored.Sweep.Runbook.Env
 		plan.Sweep.Runbook.Input = s.Stored.Sweep.Runbook.Input

@@ -56,7 +56,7 @@ func (s *Sweep) ResumeFlags() (flags []string) {
 			flags = append(flags, "--input", words.Quote(line))
 		}
 	}
-	return flags
+	return append(flags, s.argumentsToResume()...)
 }
 
 // ResumedVariables returns the stored variables of a sweep with the values that the user has given again. A variable that was
