@@ -20,6 +20,10 @@ type Batch struct {
 	// such as "cluster" and "rto". Both are absent in evidence of older versions.
 	RunbookSHA256 string            `json:"runbook_sha256,omitempty"`
 	Checksums     map[string]string `json:"checksums,omitempty"`
+	// Cluster is the drill's cluster, relative to the plan. Files has a short checksum of each compared file, by its path from the
+	// plan. They only name the files that differ: Checksums decides. Both are absent in evidence of older versions.
+	Cluster string            `json:"cluster,omitempty"`
+	Files   map[string]string `json:"files,omitempty"`
 }
 
 // Drills is how many drills the command asked for, in all shards together.

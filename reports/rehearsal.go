@@ -39,7 +39,8 @@ type Rehearsal struct {
 	Members     int             `json:"members"`                // of the temporary cluster
 	Verdict     harness.Verdict `json:"verdict"`
 
-	Limits *RehearsalLimits `json:"limits,omitempty"` // absent in reports from older versions
+	Limits     *RehearsalLimits `json:"limits,omitempty"`      // absent in reports from older versions
+	PlanInputs *PlanInputs      `json:"plan_inputs,omitempty"` // nil: it belongs to no plan
 
 	Source   RehearsedSource `json:"source"`
 	Snapshot *RehearsedFile  `json:"snapshot,omitempty"` // nil if the file is not a snapshot

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -53,6 +54,7 @@ type app struct {
 	clean     func(ctx context.Context, warnings io.Writer) ([]string, error)
 	pages     func(context.Context, string, gameday.Exercise) (gamedayrun.Pages, error)
 	signals   *console.Interrupts // nil in tests
+	clock     func() time.Time    // for the age of results; nil: the system's
 
 	settings []string // flags set outside the command line, with their origin
 	hasPlan  bool     // the command has read a plan

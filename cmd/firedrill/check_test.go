@@ -173,12 +173,13 @@ func TestCheckShowsNoOlderResultIfTheRuntimeFails(t *testing.T) {
 
 func TestARehearsalWithoutAPlanStoresNothing(t *testing.T) {
 	p := newPlanApp(t)
-	p.call("rehearse sample-backup.db", exitHeld)
+	writeInput(t, "other.db", "not one of the plan's backups")
+	p.call("rehearse other.db", exitHeld)
 	if err := os.Mkdir(defaultRunsDir, 0o700); err != nil {
 		t.Fatal(err)
 	}
 
-	p.call("rehearse sample-backup.db", exitHeld)
+	p.call("rehearse other.db", exitHeld)
 	if entries, err := os.ReadDir(defaultRunsDir); err != nil || len(entries) > 0 {
 		t.Errorf("got the files %v and the error %v, want neither", entries, err)
 	}
@@ -188,9 +189,9 @@ func TestAPlansRehearsalsReachTheRecord(t *testing.T) {
 	const prefix = "/private-prefix/"
 	p := newPlanApp(t)
 	verdict := harness.Violated
-	p.rehearse = func(context.Context, harness.Runtime, rehearse.Options) (reports.Rehearsal, error) {
+	p.rehearse = func(_ context.Context, _ harness.Runtime, o rehearse.Options) (reports.Rehearsal, error) {
 		return reports.Rehearsal{
-			Schema: 1, Kind: reports.RehearsalKind, ID: verdict.String(), Started: time.Now(), Verdict: verdict,
+			Schema: 1, Kind: reports.RehearsalKind, ID: verdict.String(), Started: time.Now(), Verdict: verdict, Limits: o.Limits(),
 			Source: reports.RehearsedSource{Location: "night.db"}, Census: &reports.Census{Prefixes: []reports.CensusRow{{Prefix: prefix}}},
 		}, nil
 	}

@@ -1,76 +1,218 @@
 package main
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"maps"
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// addChecksums records the inputs of a plan's disaster in a batch. test stores them with each drill, and status compares them with
-// today's. It also reports whether the runbook is a starter with an outdated template.
-func addChecksums(b *harness.Batch, plan planfile.Plan, r request) (isOutdated bool, err error) {
-	o := r.options.drill
-	o.RunbookName = r.options.runbook.path
-	if o.Runbook, err = r.options.runbook.options(); err != nil {
-		return false, err
-	}
-	written, _ := plan.Disaster(r.scenario.Name)
-	o.Runbook.Env = written.Settings["env"].Values // a CI job passes its secrets with --env
+// planRun is a command that runs a part of a plan. The command stores its inputs with each result. status builds the same command
+// without flags, and compares the two.
+type planRun struct {
+	command  option.Commands // Test also stands for run
+	plan     planfile.Plan
+	settings planfile.Settings // the plan's keys for this command
+	flags    *pflag.FlagSet    // the values in use
+}
 
-	sums, err := drill.ReadChecksums(o, plan.Path)
+func drillRun(plan planfile.Plan, disaster string, flags *pflag.FlagSet) planRun {
+	d, _ := plan.Disaster(disaster)
+	return planRun{option.Test, plan, d.Settings, flags}
+}
+
+// runbookInputs are the inputs of a drill or a sweep.
+type runbookInputs struct {
+	reports.PlanInputs
+	isOutdatedStarter bool
+	obstacles         func(drill.ClusterFacts) []string
+}
+
+// addTo records the inputs of a drill in its batch.
+func (r planRun) addTo(b *harness.Batch) (runbookInputs, error) {
+	inputs, err := r.runbookInputs()
 	if err != nil {
-		return false, err
+		return inputs, err
 	}
-	ofCluster, err := drill.ClusterChecksum(o.Cluster)
+	b.Plan = r.plan.Digest()
+	b.Cluster = inputs.Subject
+	b.Files = inputs.Files
+	b.RunbookSHA256 = inputs.Checksums[status.RunbookKey]
+	b.Checksums = maps.Clone(inputs.Checksums)
+	delete(b.Checksums, status.RunbookKey)
+	return inputs, nil
+}
+
+// isOfPlan reports whether the command has the plan's cluster and runbook.
+func (r planRun) isOfPlan() bool {
+	return r.settings["cluster"].Names(r.value("cluster")) && r.settings["runbook"].Names(r.value("runbook"))
+}
+
+// runbookInputs reads the runbook's and the cluster's files.
+func (r planRun) runbookInputs() (inputs runbookInputs, err error) {
+	o, err := r.drillOptions()
 	if err != nil {
-		return false, err
+		return inputs, err
+	}
+	sums, err := drill.ReadChecksums(o, r.plan.Path)
+	if err != nil {
+		return inputs, err
+	}
+	var runbooks []string
+	for _, d := range r.plan.Disasters {
+		runbooks = append(runbooks, d.Settings.Value("runbook"))
+	}
+	project, err := sums.Compared(runbooks, results.IsOutput)
+	if err != nil {
+		return inputs, err
+	}
+	ofCluster, clusterFiles, err := drill.ClusterChecksums(o.Cluster)
+	if err != nil {
+		return inputs, err
 	}
 
-	b.RunbookSHA256 = sums.Runbook
-	b.Checksums = map[string]string{
-		status.UsedFilesKey: sums.UsedFiles,
-		status.ClusterKey:   ofCluster,
-		status.ArgumentsKey: checksumOf(runbookArguments(written.Settings)),
+	name := r.plan.Relative(r.settings["runbook"], o.RunbookName)
+	inputs.isOutdatedStarter = sums.IsOutdatedStarter
+	inputs.obstacles = func(cluster drill.ClusterFacts) []string { return cluster.Obstacles(project) }
+	inputs.Subject = r.plan.Relative(r.settings["cluster"], o.Cluster)
+	inputs.Checksums = r.checksumsOfKeys()
+	inputs.Checksums[status.RunbookKey] = sums.Runbook
+	inputs.Checksums[status.RunbookNameKey] = checksumOf([]string{name})
+	inputs.Checksums[status.UsedFilesKey] = project.Files.Total()
+	inputs.Checksums[status.ClusterKey] = ofCluster
+
+	inputs.Files = map[string]string{name: shortChecksum(sums.Runbook)}
+	projectDir := r.plan.Relative(planfile.Setting{}, project.Dir)
+	for _, f := range project.Files {
+		inputs.Files[filepath.Join(projectDir, f.Name)] = shortChecksum(f.Content)
 	}
-	for _, name := range option.With(option.Limit | option.ChoosesEtcd | option.Compared) {
-		if values := comparedValues(r.options.hosts.flags.Lookup(name)); len(values) > 0 {
-			b.Checksums[name] = checksumOf(values)
-		}
+	for _, f := range clusterFiles {
+		inputs.Files[filepath.Join(inputs.Subject, f.Name)] = shortChecksum(f.Content)
 	}
-	return sums.IsOutdatedStarter, nil
+	return inputs, nil
 }
 
-// runbookArguments returns the keys that say how a runbook is started, as the plan has them.
-func runbookArguments(settings planfile.Settings) (lines []string) {
-	for _, name := range slices.Sorted(slices.Values(option.With(option.OfRunbook))) {
-		if values := settings[name].Written(); len(values) > 0 {
-			lines = append(lines, fmt.Sprintf("%s %q", name, values))
-		}
-	}
-	return lines
+// drillOptions returns the options that decide which files are copied, and where the runbook runs.
+func (r planRun) drillOptions() (o drill.Options, err error) {
+	runbook := ownRunbook{set: r.values("set"), sections: r.values("section"), run: drill.RunbookOptions{
+		Args: r.values("arg"), Input: r.values("input"), Env: r.settings["env"].Values, On: r.value("on"), Root: r.value("project-root"),
+	}}
+	o.Runbook, err = runbook.options()
+	o.RunbookName = r.value("runbook")
+	o.Cluster = r.value("cluster")
+	o.Out = r.value("out")
+	o.NotCopied = slices.Concat(r.settings[planfile.Exclude].Values, r.values(planfile.Exclude))
+	return o, err
 }
 
-// comparedValues returns the values of a flag in a form that depends neither on their order nor on the working directory.
-func comparedValues(f *pflag.Flag) (values []string) {
-	for _, value := range effectiveValues(f) {
-		if option.Named(f.Name).Is(option.Path) {
-			value = filepath.Base(value)
+// checksumsOfKeys returns a checksum of each option that is set. Those that say how a runbook is started share one.
+func (r planRun) checksumsOfKeys() map[string]string {
+	checksums := map[string]string{}
+	var arguments []string
+	for _, name := range slices.Sorted(slices.Values(option.Recorded(r.command))) {
+		switch values := r.comparedValues(option.Named(name)); {
+		case len(values) == 0:
+		case option.Named(name).Is(option.OfRunbook):
+			arguments = append(arguments, fmt.Sprintf("%s %q", name, values))
+		default:
+			checksums[name] = checksumOf(values)
 		}
-		values = append(values, value)
 	}
-	slices.Sort(values)
-	return slices.Compact(values)
+	if r.command == option.Rehearse {
+		return checksums
+	}
+
+	checksums[status.ArgumentsKey] = checksumOf(arguments)
+	namesHost := func(line string) bool {
+		return strings.Contains(line, victimPlaceholder) || strings.Contains(line, survivorPlaceholder)
+	}
+	if r.value("victim") == "" && slices.ContainsFunc(arguments, namesHost) {
+		checksums[status.HostNamesKey] = checksumOf(nil)
+	}
+	return checksums
 }
+
+// comparedValues returns the values of an option in a form that is the same in every checkout, and has no secret from a flag.
+func (r planRun) comparedValues(o option.Option) []string {
+	setting, isInPlan := r.settings[o.Name]
+	values := r.values(o.Name)
+	switch {
+	case o.Is(option.OfMachine), o.Name == planfile.Exclude: // what a flag excludes shows in the files
+		return setting.Written()
+	case o.Is(option.Supplement) && r.command == option.Rehearse && !isInPlan, len(values) == 0:
+		return nil
+	case o.Name == "env":
+		return plannedVariables(values, setting.Values)
+	case o.Name == "user":
+		name, _, _ := strings.Cut(values[0], ":")
+		return []string{name}
+	case o.Name == "verify" && strings.Contains(values[0], "/"):
+		program, _ := os.ReadFile(values[0]) // the rehearsal reports a missing program
+		return []string{r.plan.Relative(setting, values[0]), string(program)}
+	case o.Is(option.Path):
+		for i, path := range values {
+			values[i] = r.plan.Relative(setting, path)
+		}
+	case o.Is(option.Limit):
+		slices.Sort(values)
+		return slices.Compact(values)
+	}
+	return values
+}
+
+// plannedVariables returns the entries of --env for the variables of a plan. A CI job passes its secrets as further variables, or
+// as the values that the plan leaves open.
+func plannedVariables(inUse, planned []string) (entries []string) {
+	for _, entry := range inUse {
+		name, _, _ := strings.Cut(entry, "=")
+		hasValue := slices.ContainsFunc(planned, func(other string) bool { return strings.HasPrefix(other, name+"=") })
+		switch {
+		case slices.Contains(planned, entry):
+		case hasValue:
+			entry = name + " is overridden"
+		case slices.Contains(planned, name):
+			entry = name
+		default:
+			continue
+		}
+		entries = append(slices.DeleteFunc(entries, func(other string) bool { return other == entry }), entry)
+	}
+	return entries
+}
+
+// values returns a copy of a flag's values, or nil if it has its default.
+func (r planRun) values(name string) []string {
+	f := r.flags.Lookup(name)
+	if len(effectiveValues(f)) == 0 {
+		return nil
+	}
+	values := config.Values(f)
+	if f.DefValue != "" && slices.Equal(values, []string{f.DefValue}) {
+		return nil
+	}
+	return slices.Clone(values)
+}
+
+func (r planRun) value(name string) string { return cmp.Or(r.values(name)...) }
 
 func checksumOf(values []string) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", values)))
 }
+
+// shortChecksum is long enough to name a changed file, and too short to confirm a guess of its content.
+func shortChecksum(text string) string { return fmt.Sprintf("%.2x", sha256.Sum256([]byte(text))) }

@@ -161,6 +161,7 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	}
 
 	result := diffResult(o.diff.Dir, diff)
+	result.Subject = locationOf(o.plan, "cluster").Subject
 	result.WasUpdate = o.diff.Update
 	result.Checksum, _ = drill.ClusterChecksum(o.diff.Dir) // without a checksum, the result is never current
 	result.Regenerate = runbooks.outdated
@@ -170,7 +171,8 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	case clusterdiff.Incomplete:
 		a.code = exitInconclusive
 	}
-	if !o.hasOtherPlan { // the result for the plan's cluster must stay
+	isAbandoned := ctx.Err() != nil && result.Verdict == clusterdiff.Incomplete
+	if !o.hasOtherPlan && !isAbandoned { // the last complete result for the plan's cluster must stay
 		if err := storeDiff(cmp.Or(o.out, defaultRunsDir), result); err != nil {
 			a.console.WarnOnce("this result could not be stored: " + err.Error())
 		}

@@ -43,14 +43,14 @@ func TestRealHostsDriftAndAreUpdated(t *testing.T) {
 		}
 		wantClusterDiff(t, exitHeld, "--update --prefer nodes", `UPDATED`)
 		wantClusterDiff(t, exitHeld, "", `\Anotes:\n.*timer is disabled\n\nUNCHANGED  ./cluster matches its nodes\n\z`)
-		wantStatus(t, `(?m)^passed .* cluster diff: .*etcd-backup.timer is disabled`)
+		wantStatus(t, `(?m)^  passed .* cluster diff: .*etcd-backup.timer is disabled`)
 	})
 	if isUpdated {
 		t.Chdir(dir)
 		wantOutput(t, `(?m)^HELD `, []string{"test", "--victim", "db-2", "--replacement", "prepared"})
-		output := wantStatus(t, `(?m)^passed .*  data-lost`)
+		output := wantStatus(t, `(?m)^  passed .*  data-lost`)
 		for _, row := range regexp.MustCompile(`.*  data-lost.*`).FindAllString(output, -1) {
-			if !strings.HasPrefix(row, "passed ") {
+			if !strings.HasPrefix(row, "  passed ") {
 				t.Errorf("got the row %q, want passed", row)
 			}
 		}

@@ -34,6 +34,8 @@ type expansion struct {
 	keepTakesFirst bool
 	// alwaysBatch says that even a single drill records its batch.
 	alwaysBatch bool
+	// choose returns the drills to run, out of those of one repetition. If it is nil, all run.
+	choose func([]batch.Job) ([]batch.Job, error)
 }
 
 // errKeepsSeveral is returned by expand. Each command adds its own hint.
@@ -56,6 +58,14 @@ func (a *app) expand(ctx context.Context, requests []request, e expansion) ([]ba
 			return nil, withPlanLocation(r.disaster, err)
 		}
 		round = append(round, jobs...)
+	}
+
+	if e.choose != nil {
+		chosen, err := e.choose(round)
+		if err != nil {
+			return nil, err
+		}
+		round = chosen
 	}
 
 	takesFirst := e.keep && e.keepTakesFirst && len(requests) == 1

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"path/filepath"
 	"time"
 
@@ -10,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-const defaultRunsDir = "firedrill-runs"
+const defaultRunsDir = results.DefaultDir
 
 // journal returns the journal from which `firedrill check DIR` shows this command's result.
 func (a *app) journal(dir string) *batch.Journal {
@@ -28,13 +29,14 @@ func (a *app) sweepJournal(sweepDir string) *batch.Journal {
 }
 
 // beginStoredRehearsal records the start of a plan's rehearsal. The returned function stores its report in firedrill-runs, for
-// `firedrill check`, `firedrill status` and `firedrill report record`. After an error, it records only the attempt.
-func (a *app) beginStoredRehearsal(location string) (store func(reports.Rehearsal, error)) {
+// `firedrill check`, `firedrill status` and `firedrill report record`. After an error, it records only the attempt, because the
+// backups may be unreachable. After Ctrl-C, it records nothing.
+func (a *app) beginStoredRehearsal(ctx context.Context, location string, inputs *reports.PlanInputs) (store func(reports.Rehearsal, error)) {
 	journal := a.journal(defaultRunsDir)
 	journal.Begin("rehearse")
 	journal.ExpectUnlistedRun()
 
-	attempt := reports.Rehearsal{Started: time.Now(), Source: reports.RehearsedSource{Location: location}}
+	attempt := reports.Rehearsal{Started: time.Now(), Source: reports.RehearsedSource{Location: location}, PlanInputs: inputs}
 	warn := func(err error) {
 		if err != nil {
 			a.console.Say("warning: this result could not be stored in %s: %v", defaultRunsDir, err)
@@ -42,6 +44,9 @@ func (a *app) beginStoredRehearsal(location string) (store func(reports.Rehearsa
 	}
 
 	return func(report reports.Rehearsal, broke error) {
+		if broke != nil && ctx.Err() != nil {
+			return
+		}
 		if broke != nil {
 			warn(results.AddRehearsal(defaultRunsDir, "", attempt))
 			return

@@ -51,6 +51,20 @@ func exists(file string) bool {
 
 func (a *app) readPlan(file string) (planfile.Plan, error) {
 	a.hasPlan = true
+	return a.parsePlan(file)
+}
+
+// nearbyPlan returns the plan for a command that takes no options from it, but whose result may count for it. A missing or invalid
+// plan is returned as empty, because the command works without one.
+func (a *app) nearbyPlan(file string) planfile.Plan {
+	plan, err := a.parsePlan(file)
+	if err != nil {
+		return planfile.Plan{}
+	}
+	return plan
+}
+
+func (a *app) parsePlan(file string) (planfile.Plan, error) {
 	return planfile.Reader{Path: file, Disasters: names(a.disasters), Clusters: builtInClusters, ValidateHazard: validateHazard}.Read()
 }
 

@@ -169,6 +169,9 @@ func (a *app) runPolicy(c *cobra.Command, o *policyOptions) error {
 		return err
 	}
 	if !finished {
+		if s.PlanInputs, err = a.sweepInputs(o, plan.Sweep, stored); err != nil {
+			return err
+		}
 		return a.runSweep(ctx, o, &s)
 	}
 	if lines := s.StoredPlan().Differences(policy.Plan{Policy: stored.Policy, Sweep: stored.Sweep}); len(lines) > 0 {

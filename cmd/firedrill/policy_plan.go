@@ -7,11 +7,14 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -60,6 +63,46 @@ func (a *app) applyPolicyPlan(c *cobra.Command, o *policyOptions, stored *policy
 		delete(settings, "sizes")
 	}
 	return a.applyPlan(c, settings)
+}
+
+func sweepRun(plan planfile.Plan, d planfile.Disaster, flags *pflag.FlagSet) planRun {
+	return planRun{option.Policy, plan, sweepSettings(plan, d), flags}
+}
+
+// sweepInputs returns what a sweep stores for status, or nil unless it measures the runbook of a plan.
+func (a *app) sweepInputs(o *policyOptions, sweep policy.Sweep, stored *policy.Result) (*reports.PlanInputs, error) {
+	if stored != nil {
+		return a.resumedInputs(o.planFile, stored.PlanInputs), nil
+	}
+	plan := a.nearbyPlan(o.planFile)
+	d, isPlanned := plan.Disaster(cmp.Or(sweep.Runbook.Disaster, "data-lost"))
+	if !isPlanned || o.plan.file != "" {
+		return nil, nil
+	}
+	run := sweepRun(plan, d, o.hosts.flags)
+	if !run.isOfPlan() {
+		return nil, nil
+	}
+	inputs, err := run.runbookInputs()
+	if err != nil {
+		return nil, err
+	}
+	inputs.Checksums["disaster"] = checksumOf([]string{d.Name}) // the flag is optional
+	return &inputs.PlanInputs, nil
+}
+
+// resumedInputs returns the inputs with which a sweep began, or nil unless the plan still has those files. A sweep that measured
+// two versions proves neither.
+func (a *app) resumedInputs(planFile string, began *reports.PlanInputs) *reports.PlanInputs {
+	if began == nil {
+		return nil
+	}
+	today, err := a.statusPlan(planFile)
+	differs := func(key string) bool { return today.SweepInputs.Checksums[key] != began.Checksums[key] }
+	if err != nil || differs(status.UsedFilesKey) || differs(status.ClusterKey) {
+		return nil
+	}
+	return began
 }
 
 // sweepSettings returns the keys of a plan as flags of policy. The keys below policy win over those of the disaster.

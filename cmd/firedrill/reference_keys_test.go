@@ -42,6 +42,7 @@ var keyMeanings = map[string]string{
 	"rehearse": "[flags of `rehearse`](flags.md#firedrill-rehearse): " + keysOfSection(option.RehearseSection),
 	"rto": "the recovery time objective: the longest outage, including the time to detect the disaster and excluding [harness overhead](glossary.md). " +
 		"A longer outage is inconclusive if a delay of the machine can explain it.",
+	"max-result-age": "how long a pass counts for [`status`](../31-follow-a-weekly-routine.md) (default: 35d)",
 
 	"sweep.sizes":   "database sizes to measure, such as `[256MiB, 1GiB, 4GiB]`",
 	"sweep.members": "cluster sizes to measure, such as `[1, 3, 5]` (default: set by the cluster, or 3)",

@@ -33,7 +33,7 @@ type rehearseOptions struct {
 	options     rehearse.Options
 	release     download.Release // the Kubernetes release to download
 	plan        string
-	hasPlan     bool // the plan file was read
+	planInputs  *reports.PlanInputs // nil: the rehearsal belongs to no plan
 	user        string
 	pick        string // newest or random
 	maxUnpacked string
@@ -228,13 +228,14 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	}
 
 	storeReport := func(reports.Rehearsal, error) {} // without a plan, only the files that the user names are written
-	if o.hasPlan {
-		storeReport = a.beginStoredRehearsal(snapshot.Redacted(o.options.Snapshot))
+	if o.planInputs != nil {
+		storeReport = a.beginStoredRehearsal(ctx, snapshot.Redacted(o.options.Snapshot), o.planInputs)
 	}
 
 	began := time.Now()
 	report, err := a.prepareAndRehearse(ctx, o)
 	took := time.Since(began)
+	report.PlanInputs = o.planInputs
 	written := errors.Join(
 		o.report.Write(func(w io.Writer) error {
 			if err != nil {

@@ -2,10 +2,14 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
@@ -13,19 +17,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 // chooseBackups sets the location of the backups from the argument, or from the plan together with its other options.
 func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string) error {
 	o.options.Snapshot = cmp.Or(args...)
 	if !a.usesPlan(c, o.plan, len(args) == 0) {
+		if plan := a.nearbyPlan(o.plan); o.hasBackupsOf(c.Context(), plan) {
+			o.planInputs = rehearsalInputs(plan, c.Flags(), plan.Top.Value(planfile.Backups))
+		}
 		return hint.Add(usage.OneArg(c, args), "pass a snapshot, or add the location of your backups to %s, as `backups: DIR`", o.plan)
 	}
 	plan, err := a.readPlan(o.plan)
 	if err != nil {
 		return err
 	}
-	o.hasPlan = true
 
 	if len(args) == 0 {
 		o.options.Snapshot = plan.Top.Value(planfile.Backups)
@@ -34,6 +42,53 @@ func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string)
 				"add `backups: DIR` or `backups: s3://BUCKET/PREFIX` at the top of the plan, or pass a snapshot")
 		}
 	}
+	if err := a.applyRehearsalPlan(c, o, plan); err != nil {
+		return err
+	}
+
+	location := o.options.Snapshot
+	if o.hasBackupsOf(c.Context(), plan) {
+		location = plan.Top.Value(planfile.Backups)
+	}
+	o.planInputs = rehearsalInputs(plan, c.Flags(), location)
+	return nil
+}
+
+// hasBackupsOf reports whether the rehearsal is of a plan's backups, or of the newest file in their directory.
+func (o *rehearseOptions) hasBackupsOf(ctx context.Context, plan planfile.Plan) bool {
+	backups := plan.Top[planfile.Backups]
+	given := o.options.Snapshot
+	if backups.Names(given) {
+		return true
+	}
+	if !backups.Names(filepath.Dir(given)) {
+		return false
+	}
+	newest, err := snapshot.Locate(ctx, filepath.Dir(given), o.options.Query())
+	if err != nil {
+		return false
+	}
+	defer newest.Close()
+	return newest.Object == filepath.Base(given)
+}
+
+// rehearsalInputs returns what a rehearsal of a location stores for status.
+func rehearsalInputs(plan planfile.Plan, flags *pflag.FlagSet, location string) *reports.PlanInputs {
+	return &reports.PlanInputs{
+		Subject:   snapshot.Redacted(plan.Relative(plan.Top[planfile.Backups], location)),
+		Directory: fromWorkingDir(filepath.Dir(plan.Path)),
+		Checksums: planRun{option.Rehearse, plan, rehearsalSettings(plan), flags}.checksumsOfKeys(),
+	}
+}
+
+func fromWorkingDir(path string) string {
+	dir, _ := os.Getwd()
+	relative, _ := filepath.Rel(dir, path) // empty if the path is relative already
+	return cmp.Or(relative, path)
+}
+
+// applyRehearsalPlan sets the options of a rehearsal that no flag has set.
+func (a *app) applyRehearsalPlan(c *cobra.Command, o *rehearseOptions, plan planfile.Plan) error {
 	if err := a.applyPlan(c, rehearsalSettings(plan)); err != nil {
 		return err
 	}

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"time"
-
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
@@ -59,7 +57,7 @@ func (a *app) readRecord(c *cobra.Command, planFile string, locations []string) 
 		return render.Record{}, results.ErrNone
 	}
 
-	s, err := status.Compute(c.Context(), plan, stored, time.Now())
+	s, err := status.Compute(c.Context(), plan, stored, a.today())
 	if err != nil {
 		return render.Record{}, err
 	}

@@ -15,6 +15,7 @@ import (
 
 func TestRecordShowsChangesAndDrillsThatNeverRan(t *testing.T) {
 	s := newStatusApp(t)
+	s.proveBackup()
 	s.call("test data-lost", exitHeld)
 	checksum := fmt.Sprintf("Runbook SHA-256 %x", sha256.Sum256([]byte(restoreScript)))
 	s.expectRecord(checksum, "data-lost passed", "quota-exceeded never run", "Open 12", "the backup interval that the plan states")
@@ -28,9 +29,9 @@ func TestRecordShowsChangesAndDrillsThatNeverRan(t *testing.T) {
 
 func TestRecordReportsADeletedRun(t *testing.T) {
 	s := newStatusApp(t)
+	s.proveBackup()
 	s.call("test", exitHeld)
 	dir := s.failRestore()
-	writeInput(t, "runbooks/restore.sh", restoreScript) // the earlier pass must not count again
 	s.must(os.RemoveAll(dir))
 	s.expectRecord("data-lost missing", "the failed run was deleted "+filepath.Base(dir), "1 missing", "Open 2")
 	s.call("status", exitInconclusive, "data-lost: the failed run was deleted")
@@ -42,8 +43,10 @@ func TestRecordReportsADeletedRun(t *testing.T) {
 	s.must(os.Remove(filepath.Join(defaultRunsDir, results.HistoryFile)))
 	s.expectRecord("data-lost missing", "no result from its command")
 
+	writeInput(t, "runbooks/restore.sh", restoreScript)
 	s.call("test data-lost", exitHeld)
-	s.call("status", exitHeld, "missing results: 1 run")
+	s.call("status", exitHeld)
+	s.same("a superseded run is missing", strings.Contains(s.stdout.String(), "missing"), "false")
 }
 
 // claimPass changes all verdicts in a file to held.
@@ -75,6 +78,7 @@ func TestRecordEvaluatesRealEvidence(t *testing.T) {
 func TestRecordKeepsAnOldBackupOpen(t *testing.T) {
 	const backup = "sample-backup.db"
 	s := newStatusApp(t)
+	s.edit("sizes: [32MiB]", "")
 	s.call("test", exitHeld)
 	s.must(os.Chtimes(backup, time.Time{}, time.Now().Add(-72*time.Hour)))
 	s.call("rehearse --max-age 100h", exitHeld)

@@ -50,7 +50,7 @@ func TestEveryRuleRefusesItsOptions(t *testing.T) {
 func expectRefusal(t *testing.T, rule option.Rule, term, relation, other string) {
 	t.Helper()
 	command := rule.Commands().Names()[0]
-	line := map[string]string{"run": "run etcd-snapshot-restore", "gameday": "gameday", "chaos": "chaos", "policy": pairsOfPolicy}[command]
+	line := map[string]string{"run": "run etcd-snapshot-restore", "test": "test", "gameday": "gameday", "chaos": "chaos", "policy": pairsOfPolicy}[command]
 	flags := []string{sampleFlag(term)}
 	if rule.Needs == "" {
 		flags = append(flags, sampleFlag(other))

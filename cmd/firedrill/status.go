@@ -26,13 +26,12 @@ func (a *app) statusCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "status [LOCATION…]",
 		Short: "show whether your plan's recovery is proven today",
-		Long: "Compare the stored results with your plan as it is now. Each planned drill has passed, has failed, has never run, or has\n" +
-			"changed since its last run. The last rehearsal, restore time, cluster diff and game day follow, and then the next command\n" +
+		Long: "Compare the stored results with your plan as it is now. READY needs recent evidence that the runbooks work, that there is\n" +
+			"a backup, that the restore is fast enough, and that the copy of your nodes is current. The last line is the next command\n" +
 			"to type. This command starts nothing and connects to nothing. `firedrill help follow-a-weekly-routine` has the details.\n\n" +
 			"A LOCATION is a directory of results, or a JSON file that firedrill wrote. The default is " + defaultRunsDir + ".\n" +
 			artifactHelp + "\n\n" +
-			"Exit codes: 0 every planned drill has passed and is current, 1 a drill or another check has failed, 2 something is not\n" +
-			"proven, 3 internal or usage error.",
+			"Exit codes: 0 ready, 1 a drill or a check has failed, 2 evidence is missing or outdated, 3 internal or usage error.",
 		Example: `  # Could we recover today?
   firedrill status
 
@@ -45,7 +44,7 @@ func (a *app) statusCommand() *cobra.Command {
 			if err := metrics.Check(); err != nil {
 				return err
 			}
-			s, err := a.computeStatus(c, planFile, args)
+			s, err := a.computeStatus(c, planFile, args, defaultRunsDir)
 			if err != nil { // the metrics of an earlier pass must not stay
 				unknown := &status.Status{Plan: planFile, Time: time.Now()}
 				return errors.Join(err, metrics.Write(unknown.WriteMetrics))
@@ -60,15 +59,16 @@ func (a *app) statusCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) computeStatus(c *cobra.Command, planFile string, locations []string) (*status.Status, error) {
+// computeStatus reads the results at the locations, or else in defaultDir, which need not exist.
+func (a *app) computeStatus(c *cobra.Command, planFile string, locations []string, defaultDir string) (*status.Status, error) {
 	plan, err := a.statusPlan(planFile)
 	if err != nil {
 		return nil, err
 	}
 
 	isDefault := len(locations) == 0
-	if isDefault && exists(defaultRunsDir) {
-		locations = []string{defaultRunsDir}
+	if isDefault && exists(defaultDir) {
+		locations = []string{defaultDir}
 	}
 	stored := a.collection(c, locations)
 	stored.MayBeEmpty = isDefault
@@ -76,9 +76,16 @@ func (a *app) computeStatus(c *cobra.Command, planFile string, locations []strin
 	if err := stored.Open(c.Context()); err != nil {
 		return nil, err
 	}
-	return status.Compute(c.Context(), plan, stored, time.Now())
+	return status.Compute(c.Context(), plan, stored, a.today())
 }
 
 func (a *app) collection(c *cobra.Command, locations []string) *results.Collection {
 	return &results.Collection{Locations: locations, Judge: a.rejudge, Stdin: c.InOrStdin(), Warn: a.console.WarnOnce}
+}
+
+func (a *app) today() time.Time {
+	if a.clock != nil {
+		return a.clock()
+	}
+	return time.Now()
 }

@@ -28,6 +28,8 @@ type statusApp struct {
 	*planApp
 	now    time.Time
 	change func(*reports.Report) // applies to each new drill
+
+	changeRehearsal func(*reports.Rehearsal)
 }
 
 const restoreScript = "#!/bin/bash\n. ./lib.sh\nssh m1 chown etcd /var/lib/etcd\n"
@@ -37,7 +39,16 @@ func newStatusApp(t *testing.T) *statusApp {
 	writeInput(t, "runbooks/restore.sh", restoreScript)
 	writeInput(t, "runbooks/lib.sh", "true\n")
 	s.validate = func(harness.Scenario, drill.Options) error { return nil }
-	s.run = s.storeDrills
+	s.changeRehearsal = func(*reports.Rehearsal) {}
+	drillOfPolicy := s.run
+	s.run = func(ctx context.Context, rt harness.Runtime, sc harness.Scenario, o drill.Options) (reports.Report, error) {
+		if o.BackupEvery == 0 {
+			return s.storeDrills(ctx, rt, sc, o)
+		}
+		r, err := drillOfPolicy(ctx, rt, sc, o)
+		r.Drill = s.nextID()
+		return r, err
+	}
 	s.rehearse = s.rehearseFile
 	s.rejudge = func(dir string) (reports.Report, error) { return readReport(filepath.Join(dir, "evidence.json")) }
 	return s
@@ -65,6 +76,9 @@ func (s *statusApp) storeDrills(_ context.Context, _ harness.Runtime, sc harness
 		r.Started = s.now
 		r.Cluster = o.Cluster
 		r.Phases.Outage = 12_340
+		r.Rerun = o.Rerun
+		r.Strict = o.Strict
+		r.RTO = rtoOf(batch.Job{Scenario: sc}).Milliseconds()
 		r.Directory = filepath.Join(o.Out, s.now.Format(batch.StampLayout)+"-"+sc.Name+"-"+r.Drill)
 		r.Verdict = harness.Held
 		if sc.Name == "data-lost" && o.Complication == "" && !strings.Contains(fileText(s.t, o.RunbookName), "chown") {
@@ -74,7 +88,11 @@ func (s *statusApp) storeDrills(_ context.Context, _ harness.Runtime, sc harness
 			r.Occurrence = cmp.Or(r.Occurrence, harness.FirstTime)
 		}
 		s.change(&r)
-		r.Findings = []harness.Finding{{Check: "members-serve", Kind: harness.Promise, Verdict: r.Verdict, Detail: "as observed"}}
+		r.Findings = append(r.Findings, promiseThat("members-serve", r.Verdict == harness.Held))
+		if r.RTO > 0 {
+			r.Findings = append(r.Findings, promiseThat("outage-within-limit", r.Phases.Outage <= r.RTO))
+		}
+		r.Verdict = harness.Judge(r.Findings, r.Strict)
 
 		var text strings.Builder
 		if err := r.Encode(&text); err != nil {
@@ -91,23 +109,64 @@ func (s *statusApp) storeDrills(_ context.Context, _ harness.Runtime, sc harness
 	return r, nil
 }
 
-// rehearseFile imitates a rehearsal that checks only the age of its file.
+func promiseThat(check string, holds bool) harness.Finding {
+	f := harness.Finding{Check: check, Kind: harness.Promise, Verdict: harness.Violated, Detail: "as observed"}
+	if holds {
+		f.Verdict = harness.Held
+	}
+	return f
+}
+
+// rehearseFile imitates the rehearsal of a file, or of newest.db in a directory. A damaged file has the text "truncated".
 func (s *statusApp) rehearseFile(_ context.Context, _ harness.Runtime, o rehearse.Options) (reports.Rehearsal, error) {
-	info, err := os.Stat(o.Snapshot)
+	file := o.Snapshot
+	if isDirectory(file) {
+		file = filepath.Join(file, "newest.db")
+	}
+	info, err := os.Stat(file)
 	if err != nil {
 		return reports.Rehearsal{}, err
 	}
-	verdict := harness.Held
-	if time.Since(info.ModTime()) > o.MaxAge {
-		verdict = harness.Violated
+	content := fileText(s.t, file)
+	r := reports.Rehearsal{
+		Schema: 1, Kind: reports.RehearsalKind, ID: s.nextID(), Started: time.Now(), Members: o.Members,
+		Source: reports.RehearsedSource{Location: o.Snapshot, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(content))), Taken: new(info.ModTime())},
+		Limits: o.Limits(), Phases: reports.RehearsalPhases{Recovered: 1500},
 	}
-	sum := fmt.Sprintf("%x", sha256.Sum256([]byte(fileText(s.t, o.Snapshot))))
-	return reports.Rehearsal{
-		Schema: 1, Kind: reports.RehearsalKind, ID: s.nextID(), Started: time.Now(), Verdict: verdict,
-		Source: reports.RehearsedSource{Location: o.Snapshot, SHA256: sum, Taken: new(info.ModTime())},
-		Limits: &reports.RehearsalLimits{MaxAge: o.MaxAge.Milliseconds()}, Phases: reports.RehearsalPhases{Recovered: 1500},
-		Findings: []harness.Finding{{Check: "young-enough", Kind: harness.Promise, Verdict: verdict}},
-	}, nil
+	s.changeRehearsal(&r)
+	r.Findings = []harness.Finding{
+		promiseThat("snapshot-whole", content != "truncated"),
+		promiseThat("young-enough", o.MaxAge == 0 || time.Since(info.ModTime()) <= o.MaxAge),
+		promiseThat("within-rto", o.RTO == 0 || r.Phases.Recovered <= o.RTO.Milliseconds()),
+	}
+	r.Verdict = harness.Judge(r.Findings, false)
+	return r, nil
+}
+
+// proveBackup supplies the evidence that the generated plan needs besides its drills. It removes the size, so that no sweep is needed.
+func (s *statusApp) proveBackup() {
+	s.t.Helper()
+	s.edit("sizes: [32MiB]", "")
+	s.call("rehearse", exitHeld)
+}
+
+// interrupt imitates Ctrl-C in the first drill or rehearsal of a command.
+func (s *statusApp) interrupt(command string) {
+	s.t.Helper()
+	run, rehearsal := s.run, s.rehearse
+	defer func() { s.run, s.rehearse = run, rehearsal }()
+	ctx, cancel := context.WithCancel(s.t.Context())
+	defer cancel()
+
+	s.run = func(context.Context, harness.Runtime, harness.Scenario, drill.Options) (reports.Report, error) {
+		cancel()
+		return reports.Report{}, ctx.Err()
+	}
+	s.rehearse = func(context.Context, harness.Runtime, rehearse.Options) (reports.Rehearsal, error) {
+		cancel()
+		return reports.Rehearsal{}, ctx.Err()
+	}
+	s.same("exit code of the interrupted "+command, s.execute(ctx, strings.Fields(command)...), fmt.Sprint(exitBroke))
 }
 
 var htmlTag = lazyregexp.New(`(?s)<style.*?</style>|<[^>]*>`)
@@ -123,7 +182,7 @@ func (s *statusApp) expectRecord(texts ...string) {
 func (s *statusApp) failRestore() string {
 	s.t.Helper()
 	writeInput(s.t, "runbooks/restore.sh", "#!/bin/bash\nssh m1 true\n")
-	s.call("test data-lost --within 1m", exitViolated)
+	s.call("test data-lost", exitViolated)
 	dirs, err := filepath.Glob("firedrill-runs/*-data-lost-*")
 	s.must(err)
 	return dirs[len(dirs)-2]

@@ -45,12 +45,12 @@ func BenchmarkStatus(b *testing.B) {
 		_, err := drill.Rejudge(sample)
 		return stored[dir], err
 	}
-	call := func(b *testing.B, name string) {
-		if code := a.execute(b.Context(), []string{name}); code != exitHeld {
-			b.Fatalf("%s: got exit %d, want 0:\n%s", name, code, &output)
+	call := func(b *testing.B, name string, want int) {
+		if code := a.execute(b.Context(), []string{name}); code != want {
+			b.Fatalf("%s: got exit %d, want %d:\n%s", name, code, want, &output)
 		}
 	}
-	call(b, "init")
+	call(b, "init", exitHeld)
 	plan, err := a.statusPlan(planfile.Name)
 	must(err)
 
@@ -78,7 +78,7 @@ func BenchmarkStatus(b *testing.B) {
 
 	measure := func(b *testing.B) {
 		for b.Loop() {
-			call(b, "status")
+			call(b, "status", exitInconclusive) // there is no rehearsal
 		}
 	}
 	b.Run("with history", measure)

@@ -10,8 +10,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -24,44 +26,46 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		return nil, err
 	}
 
-	p := &status.Plan{Path: file, Cluster: plan.Top.Value("cluster"), WithoutRunbook: names(a.disasters)}
-	p.Backups = snapshot.Redacted(plan.Top.Value(planfile.Backups)) // as a rehearsal stores it
-	p.HasNodes = !slices.Contains(builtInClusters, p.Cluster) && !planfile.IsSampleBackup(p.Backups)
-	if err := setLimits(p, plan); err != nil {
-		return nil, err
-	}
-	if err := a.forParsing().setRehearsalLimits(p, plan); err != nil {
+	p := &status.Plan{Path: file, Digest: plan.Digest(), WithoutRunbook: names(a.disasters), Limits: map[string]status.Limits{}}
+	p.Cluster = locationOf(plan, "cluster")
+	p.Backups = locationOf(plan, planfile.Backups)
+	if err := setObjectives(p, plan); err != nil {
 		return nil, err
 	}
 
-	var cluster drill.Options
+	var cluster drill.ClusterFacts
 	withoutFlags := a.forParsing().testCommand()
-	for _, d := range plan.Disasters {
+	for i, d := range plan.Disasters {
 		r, err := a.requestOf(withoutFlags, d)
+		if err == nil && i == 0 { // all disasters have the same cluster
+			cluster, err = drill.ReadCluster(r.options.drill)
+		}
 		if err != nil {
 			return nil, err
 		}
-		if err := a.addPlannedDrills(p, plan, r); err != nil {
+		if err := a.addPlannedDrills(p, plan, r, cluster); err != nil {
 			return nil, withPlanLocation(&d, err)
 		}
-		cluster = r.options.drill // all disasters have the same cluster
 		p.WithoutRunbook = except(p.WithoutRunbook, []string{d.Name})
 	}
-	p.Size, err = plannedSize(plan, cluster)
-	return p, err
-}
-
-// plannedSize returns the largest database that `firedrill policy` would measure, or 0 if it is not stated.
-func plannedSize(plan planfile.Plan, cluster drill.Options) (policy.Size, error) {
-	size, err := largestPlannedSize(plan)
-	if size == 0 && err == nil {
-		facts, _ := drill.ReadCluster(cluster) // test reports an unusable cluster
-		size = facts.DatabaseBytes
+	p.IsImported = cluster.IsImported()
+	p.MemberNames = cluster.MemberNames()
+	if err := a.forParsing().addPlannedRehearsal(p, plan); err != nil {
+		return nil, err
 	}
-	return policy.Size(size), err
+	if err := a.forParsing().addPlannedSweep(p, plan, cluster); err != nil {
+		return nil, err
+	}
+	return p, nil
 }
 
-func setLimits(p *status.Plan, plan planfile.Plan) error {
+// locationOf returns a top-level key as results store it: without credentials.
+func locationOf(plan planfile.Plan, key string) status.Location {
+	path := plan.Top.Value(key)
+	return status.Location{Path: snapshot.Redacted(path), Subject: snapshot.Redacted(plan.Relative(plan.Top[key], path))}
+}
+
+func setObjectives(p *status.Plan, plan planfile.Plan) error {
 	ofSweep := plan.Top
 	if d, err := measuredDisaster(plan, plan.Policy.Value("disaster")); err == nil {
 		p.Measured = d.Name
@@ -75,33 +79,60 @@ func setLimits(p *status.Plan, plan planfile.Plan) error {
 		if err := (*policy.Duration)(limit).UnmarshalText([]byte(settings.Value(key))); err != nil {
 			return fmt.Errorf("%s: %w", settings[key].Place, err)
 		}
+		if *limit <= 0 {
+			return hint.Add(fmt.Errorf("%s: %s must be positive, got %s", settings[key].Place, key, settings.Value(key)), "set a duration, or remove the key")
+		}
 		return nil
 	}
-	ofRehearsal := rehearsalSettings(plan)
+	p.MaxResultAge = status.DefaultMaxResultAge
 	return cmp.Or(
 		parse(ofSweep, "rto", &p.RTO),
 		parse(plan.Top, "rpo", &p.RPO),
 		parse(plan.Policy, "interval", &p.Interval),
-		parse(ofRehearsal, "max-age", &p.MaxAge),
-		parse(ofRehearsal, "max-restore-time", &p.MaxRestoreTime),
+		parse(plan.Top, planfile.MaxResultAge, &p.MaxResultAge),
 	)
 }
 
-// setRehearsalLimits sets the limits that `firedrill rehearse` would store without any flag.
-func (a *app) setRehearsalLimits(p *status.Plan, plan planfile.Plan) error {
+// addPlannedRehearsal adds what `firedrill rehearse` would use without any flag.
+func (a *app) addPlannedRehearsal(p *status.Plan, plan planfile.Plan) error {
 	var o rehearseOptions
-	if err := a.applyPlan(a.rehearseCommand(&o), plan.Rehearse); err != nil {
+	c := a.rehearseCommand(&o)
+	if err := a.applyRehearsalPlan(c, &o, plan); err != nil {
 		return err
 	}
-	o.options.MaxAge = p.MaxAge
-	o.options.RTO = p.MaxRestoreTime
-	p.RehearsalLimits = *o.options.Limits()
+	p.Rehearsal = status.Rehearsal{Inputs: *rehearsalInputs(plan, c.Flags(), p.Backups.Path), Limits: *o.options.Limits(), Members: o.options.Members}
+	if o.hosts.Image == "" && o.hosts.EtcdBin == "" {
+		p.Rehearsal.EtcdVersion = cmp.Or(o.hosts.etcdVersion, embedded.Version)
+	}
 	return nil
+}
+
+// addPlannedSweep adds what `firedrill policy` would measure without any flag.
+func (a *app) addPlannedSweep(p *status.Plan, plan planfile.Plan, cluster drill.ClusterFacts) error {
+	size, err := largestPlannedSize(plan)
+	p.Size = policy.Size(cmp.Or(size, cluster.DatabaseBytes))
+	d, isMeasured := plan.Disaster(p.Measured)
+	if err != nil || !isMeasured {
+		return err
+	}
+
+	c := a.policyCommand()
+	run := sweepRun(plan, d, c.Flags())
+	if err := a.applyPlan(c, run.settings); err != nil {
+		return err
+	}
+	p.HasOwnData = run.value("preload-from") != ""
+	if p.HasOwnData {
+		p.Size = 0 // the snapshot sets the size
+	}
+	inputs, err := run.runbookInputs()
+	p.SweepInputs = inputs.PlanInputs
+	return err
 }
 
 // addPlannedDrills adds the drills that test would run for a disaster. Unlike expand, it neither parses the runbook nor asks what
 // this machine supports.
-func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request) error {
+func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request, cluster drill.ClusterFacts) error {
 	jobs, err := a.victimJobs(r.options, r.scenario)
 	if err != nil {
 		return err
@@ -112,8 +143,8 @@ func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request) er
 		return option.Refuse(err, "complication")
 	}
 
-	today := &harness.Batch{RPO: p.RPO.Milliseconds()}
-	isOutdated, err := addChecksums(today, plan, r)
+	today := &harness.Batch{}
+	inputs, err := drillRun(plan, r.scenario.Name, r.options.hosts.flags).addTo(today)
 	if err != nil {
 		return err
 	}
@@ -123,8 +154,17 @@ func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request) er
 		p.Drills = append(p.Drills, planned)
 	}
 
+	o := r.options.drill
+	within := cmp.Or(o.Within, max(r.scenario.Within, drill.RunbookWithin))
+	p.Limits[r.scenario.Name] = status.Limits{RTO: r.options.rto, Within: within, Strict: o.Strict, AcceptedHazards: o.AcceptedHazards}
+
 	file := r.options.runbook.path
-	if isOutdated && !slices.ContainsFunc(p.Outdated, func(s status.Starter) bool { return s.Runbook == file }) {
+	for _, problem := range inputs.obstacles(cluster) {
+		if obstacle := (status.Obstacle{Runbook: file, Problem: problem}); !slices.Contains(p.Obstacles, obstacle) {
+			p.Obstacles = append(p.Obstacles, obstacle)
+		}
+	}
+	if inputs.isOutdatedStarter && !slices.ContainsFunc(p.Outdated, func(s status.Starter) bool { return s.Runbook == file }) {
 		p.Outdated = append(p.Outdated, status.Starter{Runbook: file, Disaster: r.scenario.Name})
 	}
 	return nil

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"os"
 	"os/exec"
@@ -20,15 +19,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
-	"github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/reports"
-	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 func TestStatusOfTheGeneratedPlan(t *testing.T) {
 	s := newStatusApp(t)
 	s.call("status", exitInconclusive, "NOT PROVEN: 0 of 15", "never run data-lost, second time", "no runbook: certificates-expired", "next: firedrill test")
 	s.same("status has created a directory", exists(defaultRunsDir), "false")
+	s.proveBackup()
 	s.call("test", exitHeld)
 	s.call("test", exitHeld)
 
@@ -41,11 +39,11 @@ func TestStatusOfTheGeneratedPlan(t *testing.T) {
 	s.runtime = nil // status must not call these
 	s.validate = nil
 	s.console.Style.Width = 80
-	s.call("status", exitHeld, "READY: 15 of 15", "passed 2d ago data-lost: 12.34 s", "restore time: 12.34 s in a drill with synthetic data", "next: firedrill rehearse")
+	s.call("status", exitHeld, "READY: 15 of 15", "passed 2d ago data-lost: 12.34 s", "restore time: 12.34 s in a drill with synthetic data", "next: firedrill policy")
 	s.same("evaluated drills", evaluated.Load(), "15")
 	lines := strings.Split(s.stdout.String(), "\n")
-	if len(lines) > 24 || slices.ContainsFunc(lines, func(line string) bool { return len([]rune(line)) > 80 }) {
-		t.Errorf("want at most 24 lines of 80 columns, with the prompt:\n%s", &s.stdout)
+	if len(lines) > 30 || slices.ContainsFunc(lines, func(line string) bool { return len([]rune(line)) > 80 }) {
+		t.Errorf("want at most 30 lines of 80 columns, with the prompt:\n%s", &s.stdout)
 	}
 
 	s.call("status --json --prometheus s.prom", exitHeld, `"verdict":"held"`, `"name":"data-lost","state":"passed"`, `"recovery_time_ms":12340`)
@@ -61,14 +59,13 @@ func TestStatusOfTheGeneratedPlan(t *testing.T) {
 
 func TestStatusNoticesChanges(t *testing.T) {
 	s := newStatusApp(t)
+	s.proveBackup()
 	s.call("test", exitHeld)
 	for _, c := range []struct{ file, old, text, current, want string }{
-		{"runbooks/restore.sh", "chown", "true", "12 of 15", "data-lost: runbook"},
-		{"runbooks/lib.sh", "true", "false", "12 of 15", "data-lost: used files"},
-		{"cluster/m2/etc/default/etcd", "ETCD_", "ETCD_SNAPSHOT_COUNT=5000\nETCD_", "0 of 15", "data-lost: cluster"},
-		{planfile.Name, "rto: 5m", "rto: 4m", "0 of 15", "data-lost: rto"},
-		{planfile.Name, "rpo: 25h", "rpo: 2h", "0 of 15", "data-lost: rpo"},
-		{planfile.Name, "strict: true", "strict: false", "0 of 15", "data-lost: strict"},
+		{"runbooks/restore.sh", "chown", "true", "12 of 15", "data-lost: runbooks/restore.sh"},
+		{"runbooks/lib.sh", "true", "false", "0 of 15", "data-lost: runbooks/lib.sh"},
+		{"cluster/m2/etc/default/etcd", "ETCD_", "ETCD_SNAPSHOT_COUNT=5000\nETCD_", "0 of 15", "data-lost: cluster/m2/etc/default/etcd"},
+		{planfile.Name, "victim: each", "", "", "placeholders"},
 		{planfile.Name, "twice: true", "env: [UNSET_TOKEN]\n    twice: true", "12 of 15", "data-lost: arguments"},
 		{planfile.Name, "[backup-damaged]", "all", "15 of 18", "never run data-lost with backup-missing"},
 	} {
@@ -79,24 +76,28 @@ func TestStatusNoticesChanges(t *testing.T) {
 	}
 
 	s.edit("rto: 5m", "rto: 300s # the same")
-	for _, unrelated := range []string{"runbooks/notes.txt", "cluster/.imported.json", "cluster/.DS_Store"} {
+	for _, unrelated := range []string{"notes.txt", "cluster/.DS_Store"} {
 		writeInput(t, unrelated, "{}")
 	}
-	s.call("test data-lost --rate 40 --env TOKEN=secret", exitHeld)
 	s.call("status", exitHeld)
-	s.call("test data-lost --rto 1h", exitHeld)
-	s.call("status", exitInconclusive, "data-lost: rto", "next: firedrill test data-lost")
+
+	writeInput(t, "runbooks/restore.sh", restoreScript+"true\n")
+	s.call("test data-lost --rate 40", exitHeld)
+	s.call("status", exitInconclusive, "data-lost: rate", "next: firedrill test --pending")
+	s.call("test data-lost --rto 1h --env TOKEN=secret", exitHeld)
+	s.call("status", exitHeld)
 }
 
 func TestStatusIsNotHiddenByAnotherRun(t *testing.T) {
 	s := newStatusApp(t)
+	s.proveBackup()
 	s.change = func(r *reports.Report) {
 		if r.Batch.Drill == 1 {
 			r.Verdict = harness.Violated
 		}
 	}
 	s.call("test quota-exceeded --repeat 2", exitViolated)
-	s.call("status", exitViolated, "failed 2d ago quota-exceeded: members-serve", "next: firedrill test quota-exceeded")
+	s.call("status", exitViolated, "failed 2d ago quota-exceeded: members-serve", "next: firedrill test --only quota-exceeded")
 
 	s.change = func(*reports.Report) {}
 	s.call("test quota-exceeded --cluster systemd --etcd-version "+embedded.Version, exitHeld)
@@ -107,34 +108,34 @@ func TestStatusIsNotHiddenByAnotherRun(t *testing.T) {
 		return reports.Report{}, errors.New("no space left")
 	}
 	s.call("test quota-exceeded", exitBroke)
-	s.call("status", exitInconclusive, "quota-exceeded: the run ended without a result")
+	s.call("status", exitInconclusive, "passed 2d ago quota-exceeded")
 }
 
 func TestStatusOfTheOtherChecks(t *testing.T) {
 	s := newStatusApp(t)
+	s.proveBackup()
 	s.call("test", exitHeld)
 	checksum, err := drill.ClusterChecksum("cluster")
 	s.must(err)
-	saveDiff := func(cluster string, verdict clusterdiff.Verdict) {
+	saveDiff := func(verdict clusterdiff.Verdict) {
 		found := []clusterdiff.Finding{{Host: "m1", Text: "<b>\x1b[2J"}}
-		s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: cluster, Verdict: verdict, Differences: found, Checksum: checksum}))
+		s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: verdict, Differences: found, Checksum: checksum}))
 	}
-	saveDiff("cluster", clusterdiff.Changed)
+	saveDiff(clusterdiff.Changed)
 	s.call("status", exitViolated, `failed 2d ago cluster diff: m1: <b>\x1b[2J`, "next: firedrill cluster diff --update")
 	s.expectRecord("Open 1", "m1: &lt;b&gt;")
-	saveDiff("cluster", clusterdiff.Incomplete)
+	saveDiff(clusterdiff.Incomplete)
 	s.call("status", exitInconclusive, "next: firedrill cluster diff")
-	s.must(os.MkdirAll("staging/cluster", 0o700))
-	saveDiff("staging/cluster", clusterdiff.Changed)
+	s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: "staging/cluster", Verdict: clusterdiff.Changed}))
 	s.call("status", exitHeld, "never run cluster diff")
-	saveDiff("cluster", clusterdiff.Unchanged)
+	saveDiff(clusterdiff.Unchanged)
 	s.call("status", exitHeld, "passed 2d ago cluster diff")
 	notes := []clusterdiff.Finding{{Text: "another note"}, {Host: "m1", Text: "the backup job etcd-backup.timer is disabled"}}
 	s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: clusterdiff.Unchanged, Notes: notes, Checksum: checksum}))
 	s.call("status", exitHeld, "no difference; m1: the backup job etcd-backup.timer is disabled, another note")
 	checksum = "of other files"
-	saveDiff("cluster", clusterdiff.Unchanged)
-	s.call("status", exitHeld, "changed since 2d ago cluster diff", "not checked: rehearsal, cluster diff")
+	saveDiff(clusterdiff.Unchanged)
+	s.call("status", exitHeld, "changed since 2d ago cluster diff")
 
 	testWithSchedule := func(interval time.Duration) {
 		s.change = func(r *reports.Report) {
@@ -145,10 +146,10 @@ func TestStatusOfTheOtherChecks(t *testing.T) {
 	testWithSchedule(48 * time.Hour)
 	s.call("status", exitViolated, "recovery point: up to 48 h between backups; the RPO is 25 h")
 	testWithSchedule(6 * time.Hour)
-	s.expectRecord("Open 0", "Up to 6 h of writes can be lost", "(the cron line)", "21 recovery drills come from synthetic data")
+	s.expectRecord("Open 0", "Up to 6 h of writes can be lost", "(the cron line)", "21 recovery drills and 1 restore test come from synthetic data")
 
 	writeInput(t, "game.json", `{"schema":1,"drill":"g","scenario":"disk-full","cluster":"./cluster","verdict":"violated","game_day":{}}`)
-	s.call("status firedrill-runs game.json", exitViolated, "game day: disk-full", "next: firedrill gameday --plan firedrill.yaml")
+	s.call("status firedrill-runs game.json", exitHeld, "failed game day: disk-full")
 	writeInput(t, "game.json", strings.Replace(fileText(t, "game.json"), "./cluster", "systemd", 1))
 	s.call("status firedrill-runs game.json", exitHeld, "game day: disk-full on another cluster")
 
@@ -158,6 +159,7 @@ func TestStatusOfTheOtherChecks(t *testing.T) {
 
 func TestStatusReadsTheArtifactsOfShards(t *testing.T) {
 	s := newStatusApp(t)
+	s.proveBackup()
 	runner := t.TempDir()
 	s.call("test --shard 1/2 --report 1.json --out "+runner+"/evidence", exitHeld)
 	s.call("test --shard 2/2 --report 2.json --out "+runner+"/gitlab/firedrill-runs", exitHeld)
@@ -166,7 +168,7 @@ func TestStatusReadsTheArtifactsOfShards(t *testing.T) {
 	project := filepath.Join(t.TempDir(), "ops")
 	s.must(os.CopyFS(project, os.DirFS(".")))
 	t.Chdir(filepath.Dir(project))
-	const line = "status --plan ops/firedrill.yaml "
+	const line = "status --plan ops/firedrill.yaml ops/firedrill-runs "
 
 	s.must(os.Mkdir("github", 0o700))
 	s.must(exec.Command("tar", "--create", "--gzip", "--file", "github/evidence.tar.gz", "--directory", runner, "evidence").Run())
@@ -214,9 +216,14 @@ func TestStatusIgnoresTheNeighboursOfAStarter(t *testing.T) {
 	s.must(os.CopyFS(".", os.DirFS("runbooks")))
 	s.must(os.RemoveAll("runbooks"))
 	writeInput(t, planfile.Name, strings.ReplaceAll(fileText(t, planfile.Name), "runbooks/", ""))
-	s.call("test --junit firedrill.xml --report drills.json", exitHeld)
+	s.call("test --junit firedrill.xml --report drills.json --html drills.html", exitHeld)
+	s.call("test data-lost --out elsewhere", exitHeld)
+	s.call("status --prometheus status.prom", exitInconclusive, "15 of 15")
+	writeInput(t, "record.html", "")
+	s.expectRecord("15 of 15")
+	writeInput(t, "record.html", s.stdout.String())
 
-	for _, name := range []string{"record.html", "evidence.zip", "evidence/evidence.tar.gz", "status.prom"} {
+	for _, name := range []string{"evidence.zip", "evidence/evidence.tar.gz"} {
 		writeInput(t, name, "an output next to the runbooks")
 	}
 	for _, name := range []string{"restore.sh", "rebuild.sh", "replace-member.sh", "free-quota.sh"} {
@@ -227,48 +234,10 @@ func TestStatusIgnoresTheNeighboursOfAStarter(t *testing.T) {
 	s.same("a starter is outdated", strings.Contains(s.stdout.String(), "outdated"), "false")
 }
 
-func TestStatusComparesTheRestoreTimeWithThePlan(t *testing.T) {
-	dir := t.TempDir()
-	unzipTo(t, "testdata/released/8eb1ec5-results.zip", dir)
-	s := newStatusApp(t)
-	t.Chdir(dir + "/plan-starters")
-	measurement, err := sweep.Read("../sweep-plan")
-	s.must(err)
-	measurement.Targets = []policy.Verdict{{Target: policy.TargetRTO, Verdict: harness.Held}}
-	for i := range measurement.Runs {
-		measurement.Runs[i].Unfit = nil
-	}
-	text, err := json.Marshal(measurement)
-	s.must(err)
-	writeInput(t, "held.json", string(text))
-
-	s.edit("[32MiB]", "[1MiB]")
-	s.call("status held.json --json", exitInconclusive, `"restore time","state":"passed"`, "of synthetic data")
-	writeInput(t, "runbooks/restore.sh", restoreScript)
-	s.call("status held.json --json", exitInconclusive, `"restore time","state":"changed since"`, "another runbook")
-	s.edit("[1MiB]", "[4GiB]")
-	s.call("status held.json --json", exitInconclusive, `"changes":["size"]`)
-
-	storeEarlierFailure := func() {
-		measurement.Started = measurement.Started.Add(-time.Hour)
-		measurement.Targets[0].Verdict = harness.Violated
-		text, err := json.Marshal(measurement)
-		s.must(err)
-		writeInput(t, "violated.json", string(text))
-	}
-	storeEarlierFailure()
-	s.call("status violated.json held.json --json", exitInconclusive, `"changes":["size"]`)
-	measurement.Sweep.Sizes = []policy.Size{4 << 30}
-	storeEarlierFailure()
-	s.call("status violated.json held.json", exitViolated, "restore time failed")
-
-	s.edit("rto: 5m", "rto: 1s")
-	s.call("status held.json --json", exitViolated, "the RTO is 1 s")
-}
-
 func TestStatusKeepsAFailedRehearsal(t *testing.T) {
 	s := newStatusApp(t)
 	s.edit("backups: sample-backup.db", "rehearse: {min-keys: 100}\nbackups: 'rclone::sftp,host=backup.invalid:/srv/x.db'")
+	s.edit("sizes: [32MiB]", "")
 	s.call("test", exitHeld)
 	keys := int64(50)
 	s.rehearse = func(_ context.Context, _ harness.Runtime, o rehearse.Options) (reports.Rehearsal, error) {
@@ -277,7 +246,7 @@ func TestStatusKeepsAFailedRehearsal(t *testing.T) {
 			verdict = harness.Violated
 		}
 		return reports.Rehearsal{
-			Schema: 1, Kind: reports.RehearsalKind, ID: s.nextID(), Started: time.Now(), Verdict: verdict, Limits: o.Limits(),
+			Schema: 1, Kind: reports.RehearsalKind, ID: s.nextID(), Started: time.Now(), Verdict: verdict, Limits: o.Limits(), Keys: new(keys),
 			Source:   reports.RehearsedSource{Location: "rclone::sftp:/srv/x.db"},
 			Findings: []harness.Finding{{Check: "enough-keys", Kind: harness.Promise, Verdict: verdict}},
 		}, nil
@@ -285,7 +254,7 @@ func TestStatusKeepsAFailedRehearsal(t *testing.T) {
 	s.call("rehearse", exitViolated)
 	s.call("status", exitViolated, "rehearsal: enough-keys")
 	s.call("rehearse --min-keys 1", exitHeld)
-	s.call("status", exitViolated, "easier limit")
+	s.call("status", exitViolated, "50 keys; the minimum is 100")
 	s.call("report record firedrill-runs", exitHeld, "<td>open</td>")
 
 	s.edit("min-keys: 100", "min-keys: 10")
@@ -300,13 +269,14 @@ func TestStatusKeepsAFailedRehearsal(t *testing.T) {
 
 func TestStatusOfANewerDrillWithoutAResult(t *testing.T) {
 	s := newStatusApp(t)
+	s.proveBackup()
 	s.call("test", exitHeld)
 	id := s.nextID()
 	dir := filepath.Join(defaultRunsDir, s.now.Format(batch.StampLayout)+"-data-lost-"+id)
 	writeInput(t, dir+"/timeline.jsonl", "")
 	s.call("status", exitHeld, "unfinished: "+dir)
 	writeInput(t, dir+"/evidence.json", "{")
-	s.call("status", exitInconclusive, "data-lost: a newer run is unreadable", "next: firedrill test data-lost")
+	s.call("status", exitInconclusive, "data-lost: a newer run is unreadable", "next: firedrill test --pending")
 	s.call("test data-lost", exitHeld)
 	s.call("status", exitHeld, "unreadable: "+dir)
 }

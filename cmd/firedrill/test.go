@@ -23,9 +23,11 @@ import (
 
 // testOptions are the flags of test. Most are those of run.
 type testOptions struct {
-	run    runOptions
-	plan   string
-	schema bool
+	run     runOptions
+	plan    string
+	schema  bool
+	only    []string // titles of drills
+	pending bool
 }
 
 func (a *app) testCommand() *cobra.Command {
@@ -47,6 +49,10 @@ Flags and environment variables override the plan. The exit codes are the same a
   firedrill test
   firedrill test quorum-lost
 
+  # Run the drills that have no current pass, or one row of the status
+  firedrill test --pending
+  firedrill test --only 'quorum-lost (m2 survives)'
+
   # Run the second of three shards in CI
   firedrill test --shard 2/3 --report shard-2.json`,
 		ValidArgsFunction: cobra.FixedCompletions(names(a.disasters), cobra.ShellCompDirectiveNoFileComp),
@@ -62,6 +68,8 @@ Flags and environment variables override the plan. The exit codes are the same a
 	config.AcceptFormerNames(c)
 	f := flagGroup(c, "The plan")
 	f.StringVar(&o.plan, "plan", planfile.Name, "read the plan from this `file`")
+	f.StringArrayVar(&o.only, "only", nil, "run only the drill with this `name`, as status shows it; may be repeated")
+	f.BoolVar(&o.pending, "pending", false, "run only the drills that have no current pass in the directory of --out")
 	f.BoolFunc("schema", "print the JSON Schema of a plan", func(value string) (err error) { // a BoolFunc flag cannot be set from the environment
 		o.schema, err = strconv.ParseBool(value)
 		return err
@@ -116,6 +124,10 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	if o.run.dryRun {
 		defer a.continueDryRun()()
 	}
+	selected, err := a.selectDrills(c, o)
+	if err != nil {
+		return err
+	}
 	plan, err := a.readPlan(o.plan)
 	if err != nil {
 		return err
@@ -125,7 +137,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	var requests []request
 	for _, d := range plan.Disasters {
 		listed = append(listed, d.Name)
-		if len(chosen) > 0 && !slices.Contains(chosen, d.Name) {
+		if (len(chosen) > 0 && !slices.Contains(chosen, d.Name)) || !selected.mayHave(d.Name) {
 			continue
 		}
 		r, err := a.requestOf(c, d)
@@ -141,8 +153,12 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 
 	jobs, err := a.expand(c.Context(), requests, expansion{
 		repeat: o.run.repeat, shard: o.run.shard, keep: o.run.drill.Keep,
-		complicationsAddDrills: true, keepTakesFirst: true, alwaysBatch: true,
+		complicationsAddDrills: true, keepTakesFirst: true, alwaysBatch: true, choose: selected.choose,
 	})
+	if errors.Is(err, errNonePending) {
+		a.console.Say("%v", err)
+		return nil
+	}
 	if errors.Is(err, errKeepsSeveral) {
 		return hint.Add(err, "specify one disaster, without --repeat: firedrill test %s --keep", requests[0].scenario.Name)
 	}
@@ -151,7 +167,8 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	}
 	var rpo policy.Duration
 	_ = rpo.UnmarshalText([]byte(plan.Top.Value("rpo"))) // policy and rehearse, which check the RPO, reject an invalid value
-	for _, j := range jobs {
+	for i, j := range jobs {
+		jobs[i].Options.Rerun = rerunOfTest(c.Flags(), j)
 		j.Options.Batch.Plan = plan.Digest()
 		j.Options.Batch.RPO = max(time.Duration(rpo).Milliseconds(), 0)
 		j.Options.Batch.WithoutRunbook = except(names(a.disasters), listed)
@@ -177,7 +194,7 @@ func (a *app) runPlan(ctx context.Context, plan planfile.Plan, requests []reques
 	runner.Parallel = o.parallel
 	runner.Prepare = func(j batch.Job) error { // for each drill, because a file may be edited while the others run
 		i := slices.IndexFunc(requests, func(r request) bool { return r.scenario.Name == j.Scenario.Name })
-		_, err := addChecksums(j.Options.Batch, plan, requests[i])
+		_, err := drillRun(plan, j.Scenario.Name, requests[i].options.hosts.flags).addTo(j.Options.Batch)
 		return err
 	}
 	outcomes := runner.Run(ctx, jobs...)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
@@ -53,4 +54,29 @@ func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, er
 		o.replacements = nil
 	}
 	return r, err
+}
+
+// countForPlan makes the drills of `firedrill run` record their inputs, if they have the cluster and the runbook of the plan in the
+// working directory. So status sees them as it sees those of test.
+func (a *app) countForPlan(o *runOptions, runner *batch.Runner, jobs []batch.Job) error {
+	if o.runbook.path == "" || o.interrupt != "" {
+		return nil
+	}
+	run := drillRun(a.nearbyPlan(planfile.Name), jobs[0].Scenario.Name, o.hosts.flags)
+	if !run.isOfPlan() {
+		return nil
+	}
+	runner.Prepare = func(j batch.Job) error {
+		if j.Options.Batch == nil {
+			return nil
+		}
+		_, err := run.addTo(j.Options.Batch)
+		return err
+	}
+	if jobs[0].Options.Batch != nil {
+		return nil
+	}
+	numbered, err := batch.Deal(jobs, 1, batch.Shard{}) // a single drill has no batch yet
+	copy(jobs, numbered)
+	return err
 }

@@ -1,12 +1,16 @@
 package drill
 
 import (
+	"slices"
+
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 )
 
-// ReadChecksums returns the checksums of the runbook in Options.RunbookName, and of the files that it uses. The
+// ReadChecksums returns the checksums of the runbook in Options.RunbookName, and of the files that are copied with it. The
 // plan's own file is left out. It is for firedrill's own use, and starts nothing.
 func ReadChecksums(o Options, planFile string) (runbook.Checksums, error) {
 	omit := append([]string{o.Out}, withMatches(o.NotCopied)...)
@@ -23,3 +27,34 @@ func ValidateWithoutRunbook(s harness.Scenario, o Options) error {
 
 // ClusterChecksum returns a checksum of the cluster that a value of Options.Cluster names. It is for firedrill's own use.
 func ClusterChecksum(cluster string) (string, error) { return layout.Checksum(cluster) }
+
+// ClusterChecksums is like ClusterChecksum, and also describes each file. It is for firedrill's own use.
+func ClusterChecksums(cluster string) (string, userdir.Sums, error) { return layout.Checksums(cluster) }
+
+// IsImported reports whether the cluster is a copy of real nodes. It is for firedrill's own use.
+func (c ClusterFacts) IsImported() bool {
+	return c.isDirectory() && clusterimport.IsImported(c.files.Name)
+}
+
+// MemberNames returns the names of the user's etcd members, or nil for a built-in cluster. It is for firedrill's own use.
+func (c ClusterFacts) MemberNames() (names []string) {
+	if !c.isDirectory() {
+		return nil
+	}
+	for _, m := range c.files.Members {
+		names = append(names, m.Name)
+	}
+	return names
+}
+
+// Obstacles returns the known facts about the nodes that stop a runbook. It is for firedrill's own use.
+func (c ClusterFacts) Obstacles(files runbook.Compared) []string {
+	if !c.isDirectory() {
+		return nil
+	}
+	return files.Obstacles(c.files)
+}
+
+func (c ClusterFacts) isDirectory() bool {
+	return c.files != nil && !slices.Contains(layout.Builtins, c.files.Name)
+}

@@ -83,6 +83,7 @@ func Resume(dir string, head policy.Result) (b *Book, err error) {
 		return b, hint.Add(fmt.Errorf("%w:\n  %s", ErrOtherPlan, strings.Join(lines, "\n  ")),
 			"resume with the original settings, or start a new sweep with --out DIR")
 	}
+	b.head.PlanInputs = head.PlanInputs // the caller drops them if a file has changed
 	if err := b.loadRuns(); err != nil || head.Firedrill == b.head.Firedrill {
 		return b, err
 	}

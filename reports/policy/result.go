@@ -36,6 +36,8 @@ type Result struct {
 	VersionMismatch *reports.VersionMismatch `json:"version_mismatch,omitempty"`
 	// RunbookSHA256 is the checksum of the runbook's file when the sweep began, in hex.
 	RunbookSHA256 string `json:"runbook_sha256,omitempty"`
+	// PlanInputs is nil unless the sweep measured the runbook of a plan.
+	PlanInputs *reports.PlanInputs `json:"plan_inputs,omitempty"`
 	// OwnData is nil if the drills started from synthetic data.
 	OwnData *OwnData `json:"own_data,omitempty"`
 	// DiskSpeed was measured when the sweep began. It is nil for hosts in pods, and in sweeps of older versions.

@@ -15,26 +15,35 @@ import (
 // Checksum returns a SHA-256 of the files in a cluster's directory, or of the name of a built-in cluster. It does not depend on
 // the directory's path.
 func Checksum(name string) (string, error) {
+	total, _, err := Checksums(name)
+	return total, err
+}
+
+// Checksums is like Checksum, and also describes each file.
+func Checksums(name string) (string, userdir.Sums, error) {
 	if slices.Contains(Builtins, name) {
-		return fmt.Sprintf("%x", sha256.Sum256([]byte(name))), nil
+		return fmt.Sprintf("%x", sha256.Sum256([]byte(name))), nil, nil
 	}
 
 	dir, err := userdir.List(name)
 	if err != nil {
-		return "", err
+		return "", nil, err
 	}
-	ofFiles, err := dir.Checksum(func(file string) bool { return file != BaselineFile && file != settingsFile })
+	sums, err := dir.Sums(func(file string) bool { return file != BaselineFile && file != settingsFile })
 	if err != nil {
-		return "", err
+		return "", nil, err
 	}
 
+	ofFiles := sums.Total()
 	for _, empty := range dir.EmptyDirs() { // the hosts get them
 		ofFiles += "\n" + empty
+		sums = append(sums, userdir.Sum{Name: empty})
 	}
 
 	text, err := os.ReadFile(filepath.Join(name, settingsFile)) // it may be a link that List omits
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return "", err
+		return "", nil, err
 	}
-	return fmt.Sprintf("%x", sha256.Sum256(append(text, ofFiles...))), nil
+	total := fmt.Sprintf("%x", sha256.Sum256(append(text, ofFiles...)))
+	return total, append(sums, userdir.Sum{Name: settingsFile, Content: fmt.Sprintf("%x", sha256.Sum256(text))}), nil
 }

@@ -1,9 +1,12 @@
 package runbook
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,14 +14,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Checksums identify the content of a runbook, and of the files that it uses. Each is a SHA-256 in hex.
+// Checksums identify the content of a runbook, and of the files that are copied with it. Each is a SHA-256 in hex.
 type Checksums struct {
 	Runbook   string
 	UsedFiles string
 
 	IsOutdatedStarter bool // the runbook was generated from an older template
+
+	source *checksumSource
+}
+
+type checksumSource struct {
+	runbook *Runbook
+	files   userdir.Sums
 }
 
 // ReadChecksums takes the arguments of Load, with the name of the cluster. It does not parse the runbook, and needs none of its
@@ -34,25 +45,119 @@ func ReadChecksums(file, cluster, plan string, o Options, omit ...string) (sums 
 	sums.Runbook = fmt.Sprintf("%x", sha256.Sum256([]byte(r.Source)))
 	sums.IsOutdatedStarter = starter.IsOutdated(r.Source)
 
-	r.dropFiles(plan)
+	elsewhere := r.namesOf(plan)
 	if !slices.Contains(layout.Builtins, cluster) {
-		r.dropFiles(cluster)
+		elsewhere = r.namesOf(plan, cluster)
 	}
-	used, err := r.usedFiles()
-	if err != nil {
-		return sums, err
-	}
-	sums.UsedFiles, err = r.Files.Checksum(func(name string) bool { return used[name] })
+	files, err := r.Files.Sums(func(name string) bool {
+		return name != r.Name && !slices.ContainsFunc(elsewhere, func(other string) bool { return strings.HasPrefix(name+"/", other+"/") })
+	})
+	sums.UsedFiles = files.Total()
+	sums.source = &checksumSource{r, files}
 	return sums, err
 }
 
-// dropFiles removes a file, or a directory with its content, from r.Files.
-func (r *Runbook) dropFiles(name string) {
-	resolved, err := userdir.Resolve(name)
-	if err != nil {
-		return // a missing file is not listed
+// namesOf converts paths to names in r.Files. A link to a file keeps its own name.
+func (r *Runbook) namesOf(paths ...string) (names []string) {
+	for _, file := range paths {
+		file = filepath.Clean(file)
+		dir, err := userdir.Resolve(filepath.Dir(file))
+		if err != nil {
+			continue // a missing file is not listed
+		}
+		if name, err := filepath.Rel(r.Files.Dir, filepath.Join(dir, filepath.Base(file))); err == nil {
+			names = append(names, name)
+		}
 	}
-	r.Files.Files = slices.DeleteFunc(r.Files.Files, func(f userdir.File) bool {
-		return strings.HasPrefix(filepath.Join(r.Files.Dir, f.Name)+"/", resolved+"/")
+	return names
+}
+
+// Compared are the files on which the result of a runbook may depend.
+type Compared struct {
+	Dir   string // absolute, without links
+	Files userdir.Sums
+
+	runbook *Runbook
+	code    string // of the runbook and Files, without comments
+}
+
+// maxSearched is how many bytes of a file are searched for the names of runbooks and programs.
+const maxSearched = 1 << 20
+
+// Compared returns all copied files, except for firedrill's results, and for those of the plan's runbooks that this one does not
+// call. isResult gets the name and the start of a file.
+func (c Checksums) Compared(runbooks []string, isResult func(name string, start []byte) bool) (Compared, error) {
+	r := c.source.runbook
+	o := r.Options
+	code := slices.Concat([]string{r.codeOf(r.Name, r.Source)}, o.Args, o.Env, o.Input, slices.Collect(maps.Values(o.Set)))
+
+	others := r.namesOf(runbooks...)
+	uncalled := map[string]string{}
+	var files userdir.Sums
+	for _, f := range c.source.files {
+		if f.Link != "" {
+			files = append(files, f)
+			continue
+		}
+		start, err := r.Files.ReadStart(f.Name, maxSearched)
+		switch {
+		case err != nil:
+			return Compared{}, err
+		case isResult(f.Name, start):
+			continue
+		case slices.Contains(others, f.Name):
+			uncalled[f.Name] = r.codeOf(f.Name, string(start))
+		case !isPage(f.Name) && !bytes.Contains(start, []byte{0}): // documents and binary files have arbitrary words
+			code = append(code, r.codeOf(f.Name, string(start)))
+		}
+		files = append(files, f)
+	}
+
+	for i := 0; i < len(code); i++ { // a called runbook may call another
+		for name, text := range uncalled {
+			if mayCall(code[i], name) {
+				code = append(code, text)
+				delete(uncalled, name)
+			}
+		}
+	}
+	files = slices.DeleteFunc(files, func(f userdir.Sum) bool {
+		_, isUncalled := uncalled[f.Name]
+		return isUncalled
 	})
+	return Compared{Dir: r.Files.Dir, Files: files, runbook: r, code: strings.Join(code, "\n")}, nil
+}
+
+var (
+	// starterAdvice matches the name of another starter in a message, such as "run: rebuild.sh".
+	starterAdvice = lazyregexp.New(`\b([Rr]un:?|use) (restore|rebuild|replace-member|free-quota)\.sh`)
+	// computedName matches a file name with a variable or a wildcard, such as "$step".sh. Its group is the extension.
+	computedName = lazyregexp.New(`(?:\$\w|%s|[*?})])["'\w-]*(\.\w+)`)
+)
+
+func isPage(name string) bool {
+	_, is := KindOf(name).(*Page)
+	return is
+}
+
+// codeOf returns a file of the project without comments, and without the advice of a starter. In a page, # can be root's prompt,
+// so those lines stay.
+func (r *Runbook) codeOf(name, text string) string {
+	if starter.IsGenerated(r.Source) {
+		text = starterAdvice.ReplaceAllString(text, "")
+	}
+	if isPage(name) {
+		return text
+	}
+	return comments.ReplaceAllString(text, "")
+}
+
+// mayCall reports whether code has the name of a runbook, or computes a name of that type. In doubt, it returns true.
+func mayCall(code, runbook string) bool {
+	extension := path.Ext(runbook)
+	if !slices.Contains([]string{".sh", ".bash", ".md", ".yml", ".yaml"}, extension) {
+		return true // other languages load a module without naming its file
+	}
+	return strings.Contains(strings.ReplaceAll(code, `\`, ""), path.Base(runbook)) ||
+		slices.ContainsFunc(computedName.FindAllStringSubmatch(code, -1), func(match []string) bool { return match[1] == extension })
 }

@@ -3,30 +3,49 @@ package userdir
 import (
 	"crypto/sha256"
 	"fmt"
+	"strconv"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Checksum returns a SHA-256 of the chosen files. It covers only what Git keeps: names, contents and whether a file is
-// executable. So two checkouts of one commit have the same checksum.
-func (c Copy) Checksum(chosen func(name string) bool) (string, error) {
-	sum := sha256.New()
+// Sum describes a file by what Git keeps: its name, its content and whether it is executable. So two checkouts of one commit have
+// the same sums.
+type Sum struct {
+	Name    string
+	Link    string // as in File
+	Content string // changes with the content, the link or the permission to execute
+}
+
+// Sums describe files, in the order of a Copy.
+type Sums []Sum
+
+// Sums describes the chosen files.
+func (c Copy) Sums(chosen func(name string) bool) (sums Sums, err error) {
 	for _, f := range c.Files {
 		isDirectory := f.Mode.IsDir() && f.Link == ""
 		if isDirectory || temporaryFile.MatchString(f.Name) || !chosen(f.Name) {
 			continue
 		}
 		if f.Link != "" {
-			fmt.Fprintf(sum, "%q %q\n", f.Name, f.Link)
+			sums = append(sums, Sum{Name: f.Name, Link: f.Link, Content: strconv.Quote(f.Link)})
 			continue
 		}
 		content, err := c.Read(f.Name)
 		if err != nil {
-			return "", err
+			return nil, err
 		}
-		fmt.Fprintf(sum, "%q %t %x\n", f.Name, f.Mode&0o100 != 0, sha256.Sum256(content))
+		sums = append(sums, Sum{Name: f.Name, Content: fmt.Sprintf("%t %x", f.Mode&0o100 != 0, sha256.Sum256(content))})
 	}
-	return fmt.Sprintf("%x", sum.Sum(nil)), nil
+	return sums, nil
+}
+
+// Total returns one SHA-256 of all files, in hex.
+func (s Sums) Total() string {
+	total := sha256.New()
+	for _, f := range s {
+		fmt.Fprintf(total, "%q %s\n", f.Name, f.Content)
+	}
+	return fmt.Sprintf("%x", total.Sum(nil))
 }
 
 // temporaryFile matches the files that editors, Python, Ansible and macOS leave in a directory.

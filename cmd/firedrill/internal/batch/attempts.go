@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -45,4 +46,11 @@ func (a *Attempt) Missing() []render.Outcome {
 		have[keyOf(*r)] = *r
 	}
 	return slices.DeleteFunc(withMissingDrills(have), func(o render.Outcome) bool { return o.Err == nil })
+}
+
+// StoppedBefore reports whether the process that was to run a drill has results, but none of a later drill, as after Ctrl-C.
+func (a *Attempt) StoppedBefore(missing *harness.Batch) bool {
+	isOfProcess := func(r *reports.Report) bool { return r.Batch.Shard == missing.Shard }
+	isLater := func(r *reports.Report) bool { return isOfProcess(r) && r.Batch.Drill > missing.Drill }
+	return slices.ContainsFunc(a.Drills, isOfProcess) && !slices.ContainsFunc(a.Drills, isLater)
 }

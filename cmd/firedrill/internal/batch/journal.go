@@ -22,7 +22,7 @@ import (
 )
 
 // journalFile is hidden, so that a pattern such as firedrill-runs/* matches only results.
-const journalFile = ".latest-command.json"
+const journalFile = results.Journal
 
 // StampLayout is the format of the timestamp that starts the name of each run directory.
 const StampLayout = "20060102-150405"

@@ -16,6 +16,15 @@ func (j Job) title(occurrence harness.Occurrence) string {
 	return render.Outcome{Scenario: j.Scenario.Name, Report: j.identified(reports.Report{Occurrence: occurrence})}.Title()
 }
 
+// Titles returns the title of the job's drill, and with --twice also that of the second.
+func (j Job) Titles() []string {
+	j.victims = victimsOf(j)
+	if j.Options.Twice {
+		return []string{j.title(harness.FirstTime), j.title(harness.SecondTime)}
+	}
+	return []string{j.title(harness.FirstTime)}
+}
+
 // identified adds the fields that identify a drill to an empty report. It is used before the drill has run, and after an
 // internal error.
 func (j Job) identified(r reports.Report) reports.Report {

@@ -38,6 +38,7 @@ type Result struct {
 	Notes       []Finding `json:"notes,omitempty"`
 	Regenerate  []string  `json:"regenerate,omitempty"` // the starter runbooks that do not fit the directory
 
+	Subject   string `json:"subject,omitempty"`    // the directory, relative to its plan; "": it has none
 	WasUpdate bool   `json:"was_update,omitempty"` // the command had --update
 	Checksum  string `json:"checksum,omitempty"`   // of the directory when the command ended
 }

@@ -108,8 +108,12 @@ const (
 	// ChoosesEtcd options select the etcd that the hosts run. Passing any of them on the command line overrides all of them in
 	// the plan.
 	ChoosesEtcd
-	// Compared options change what a drill proves. Like Limit and ChoosesEtcd options, `firedrill status` compares them with the plan.
+	// Compared options are no keys of a plan, but change what a drill proves. So a drill with one is no result for the plan.
 	Compared
+	// OfMachine options may differ between machines. `firedrill status` compares only the value in the plan.
+	OfMachine
+	// Supplement options add credentials or a check to a rehearsal. It still counts for a plan that lacks the key.
+	Supplement
 	// OfRunbook options control how a runbook runs in system containers.
 	OfRunbook
 	// OfPage options apply to Markdown runbooks.

@@ -62,6 +62,14 @@ func drillRules() []Rule {
 			Hint:   "specify a single complication, or use the two flags in separate commands",
 		},
 		{
+			Terms: []string{"pending"}, Excludes: []string{"shard"},
+			Reason: "each shard would find other drills pending",
+		},
+		{
+			Terms: []string{"pending"}, Excludes: []string{"victim", "replacement"},
+			Reason: "it chooses among the plan's own drills",
+		},
+		{
 			Terms: With(Message), Excludes: []string{"dry-run"},
 			Reason: "it acts on a running game day",
 		},

@@ -7,6 +7,8 @@ var table = []Option{
 	{Name: "label", Commands: Run, Traits: TypedOnly | NotRerun},
 	{Name: "plan", Commands: starting &^ Run, Usual: Test | GameDay, Traits: NotRerun | Selects},
 	{Name: "schema", Commands: Test},
+	{Name: "only", Commands: Test, Traits: TypedOnly | NotRerun},
+	{Name: "pending", Commands: Test, Traits: TypedOnly | NotRerun},
 	{Name: "surprise", Commands: GameDay, Usual: GameDay, Traits: TypedOnly | NotRerun},
 	{Name: "victim", Commands: Run | Test | GameDay | Policy, Usual: Run | GameDay, Plan: anywhere, Policy: "sweep.runbook.victim", Traits: NotRerun},
 	{Name: "replacement", Commands: Run | Test | GameDay, Plan: Disaster, Traits: TypedOnly | NotRerun},
@@ -36,13 +38,14 @@ var table = []Option{
 	{Name: "skip-step", Commands: Run, Traits: TypedOnly},
 	{Name: "interrupt", Commands: Run, Traits: TypedOnly | NotRerun | Selects},
 	{Name: "complication", Commands: Run | GameDay, Plan: Disaster, SkipsPlan: GameDay, Traits: TypedOnly | NotRerun | Selects},
-	{Name: "require-recovery", Commands: Run, Plan: Disaster, Traits: TypedOnly | NotRerun | Compared},
+	{Name: "require-recovery", Commands: Run, Plan: Disaster, Traits: TypedOnly | NotRerun},
 
 	// Limits and expectations.
 	{Name: "within", Commands: Run | Test | GameDay | Policy, Usual: GameDay, Plan: anywhere | PolicySection, SkipsPlan: GameDay | Policy, Policy: "sweep.within", Traits: Limit | OfTeam},
 	{Name: "rto", Commands: Run | Test | GameDay | Policy, Gained: Run | Test | GameDay, Usual: Policy, Plan: anywhere, Policy: "policy.targets.rto", Traits: Objective | Limit | OfTeam | OfSweep},
 	{Name: "rpo", Commands: Policy, Usual: Policy, Plan: Top, Policy: "policy.targets.rpo", Traits: Objective},
-	{Name: "strict", Commands: Run | Test | Rehearse | GameDay, Gained: GameDay, Usual: Test, Plan: anywhere | RehearseSection, SkipsPlan: Rehearse, Traits: Limit | OfTeam},
+	{Name: "max-result-age", Plan: Top},
+	{Name: "strict", Commands: Run | Test | Rehearse | GameDay, Gained: GameDay, Usual: Test, Plan: anywhere | RehearseSection, SkipsPlan: Rehearse, Traits: Limit | OfTeam | Supplement},
 	{Name: "accept-hazard", Commands: Run | Test | GameDay, Plan: anywhere, Traits: Limit | AddsUp | TypedOnly | MayBeEmpty | OfTeam},
 	{Name: "expect-members", Commands: Run | GameDay | Policy, Plan: Disaster, Policy: "sweep.runbook.expect_members", Traits: Expectation | Limit | OfTeam},
 	{Name: "expect-cluster-id", Commands: Run | GameDay | Policy, Plan: Disaster, Policy: "sweep.runbook.expect_cluster_id", Traits: Expectation | Limit | OfTeam},
@@ -51,14 +54,14 @@ var table = []Option{
 
 	// Hosts and their etcd.
 	{Name: "cluster", Commands: drilling | Policy, Usual: Run | GameDay | Chaos | Policy, Plan: Top, Policy: "sweep.runbook.cluster", Traits: Path | Selects},
-	{Name: "base-image", Commands: drilling | Policy | Doctor, Usual: Doctor, Plan: Top},
-	{Name: "no-user-namespace", Commands: drilling | Policy, Plan: Top},
+	{Name: "base-image", Commands: drilling | Policy | Doctor, Usual: Doctor, Plan: Top, Traits: OfMachine},
+	{Name: "no-user-namespace", Commands: drilling | Policy, Plan: Top, Traits: OfMachine},
 	{Name: "runtime", Commands: anyHosts, Usual: Doctor, Traits: MayBeEmpty | NotRerun},
 	{Name: "etcd-version", Commands: starting, Usual: drilling | Rehearse, Plan: Top, Traits: ChoosesEtcd},
 	{Name: "image", Commands: starting | Doctor, Usual: Doctor, Plan: Top, Traits: ChoosesEtcd},
 	{Name: "etcd-bin", Commands: starting | Doctor, Usual: Doctor, Plan: Top, Traits: ChoosesEtcd | Path},
 	{Name: "etcd-mirror", Commands: starting, Traits: NotRerun},
-	{Name: "faulty-disks", Commands: Run | GameDay | Chaos},
+	{Name: "faulty-disks", Commands: Run | GameDay | Chaos, Traits: Compared},
 	{Name: "faulty-network", Commands: GameDay, Traits: OfTeam},
 
 	// Hosts as pods. As for kubectl, an empty value means the default.
@@ -73,28 +76,28 @@ var table = []Option{
 	{Name: "node-selector", Commands: anyHosts, Traits: OfPods | MayBeEmpty},
 
 	// The cluster and its traffic.
-	{Name: "members", Commands: starting, Usual: GameDay | Chaos, Plan: anywhere | RehearseSection, Policy: "sweep.members", Traits: MayBeEmpty | Compared},
-	{Name: "etcd-arg", Commands: starting, Gained: GameDay, Usual: Chaos, Plan: anywhere, Traits: MayBeEmpty | Compared},
-	{Name: "preload-keys", Commands: drilling, Gained: GameDay, Plan: anywhere, Traits: MayBeEmpty | Compared},
-	{Name: "preload-from", Commands: Run | Test | Policy, Gained: Policy, Plan: anywhere | PolicySection, Policy: "sweep.preload_from", Traits: Path | Compared},
+	{Name: "members", Commands: starting, Usual: GameDay | Chaos, Plan: anywhere | RehearseSection, Policy: "sweep.members", Traits: MayBeEmpty},
+	{Name: "etcd-arg", Commands: starting, Gained: GameDay, Usual: Chaos, Plan: anywhere, Traits: MayBeEmpty},
+	{Name: "preload-keys", Commands: drilling, Gained: GameDay, Plan: anywhere, Traits: MayBeEmpty},
+	{Name: "preload-from", Commands: Run | Test | Policy, Gained: Policy, Plan: anywhere | PolicySection, Policy: "sweep.preload_from", Traits: Path},
 	{Name: "writers", Commands: drilling | Policy, Gained: GameDay, Plan: anywhere | PolicySection, Policy: "sweep.writers", Traits: MayBeEmpty},
 	{Name: "rate", Commands: drilling | Policy, Gained: GameDay, Plan: anywhere | PolicySection, Policy: "sweep.rate", Traits: MayBeEmpty},
 	{Name: "value-size", Commands: drilling, Gained: GameDay, Plan: anywhere, Traits: MayBeEmpty},
 	{Name: "maintenance", Commands: Run | Test, Plan: anywhere, Traits: MayBeEmpty},
 
 	// Kubernetes on the cluster.
-	{Name: "kubernetes", Commands: starting &^ Chaos, Usual: GameDay | Rehearse, Plan: Top | RehearseSection, SkipsPlan: Rehearse, Policy: "sweep.runbook.kubernetes", Traits: Compared},
-	{Name: "kubernetes-bin", Commands: (starting | Doctor) &^ Chaos, Usual: Doctor, Plan: Top | RehearseSection, SkipsPlan: Rehearse, Traits: Path},
-	{Name: "kubernetes-version", Commands: (starting | Doctor) &^ Chaos, Plan: Top | RehearseSection, SkipsPlan: Rehearse, Traits: Compared},
+	{Name: "kubernetes", Commands: starting &^ Chaos, Usual: GameDay | Rehearse, Plan: Top | RehearseSection, SkipsPlan: Rehearse, Policy: "sweep.runbook.kubernetes", Traits: Supplement},
+	{Name: "kubernetes-bin", Commands: (starting | Doctor) &^ Chaos, Usual: Doctor, Plan: Top | RehearseSection, SkipsPlan: Rehearse, Traits: Path | OfMachine},
+	{Name: "kubernetes-version", Commands: (starting | Doctor) &^ Chaos, Plan: Top | RehearseSection, SkipsPlan: Rehearse, Traits: Supplement},
 	{Name: "kubernetes-mirror", Commands: starting &^ Chaos, Traits: NotRerun},
 	{Name: "crictl-mirror", Commands: Run | Test | GameDay | Policy, Traits: NotRerun},
-	{Name: "kube-controller-manager-arg", Commands: Run | GameDay, Traits: MayBeEmpty},
+	{Name: "kube-controller-manager-arg", Commands: Run | GameDay, Traits: MayBeEmpty | Compared},
 
 	// Backups.
 	{Name: "backups", Plan: Top, Traits: Path},
-	{Name: "store", Commands: Run | Policy, Policy: "policy.store"},
+	{Name: "store", Commands: Run | Policy, Policy: "policy.store", Traits: Compared},
 	{Name: "s3-endpoint", Commands: Run | Policy | Rehearse, Usual: Rehearse, Plan: RehearseSection, Policy: "policy.s3_endpoint", Traits: MayBeEmpty},
-	{Name: "verify", Commands: Policy | Rehearse, Plan: RehearseSection, Policy: "policy.verify", Traits: Path},
+	{Name: "verify", Commands: Policy | Rehearse, Plan: RehearseSection, Policy: "policy.verify", Traits: Path | Supplement},
 
 	// Output.
 	{Name: "out", Commands: drilling | Policy, Traits: MayBeEmpty | NotRerun},
@@ -147,18 +150,18 @@ var table = []Option{
 	// Rehearsals.
 	{Name: "pick", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection, Traits: MayBeEmpty},
 	{Name: "expect-member", Commands: Rehearse, Plan: RehearseSection},
-	{Name: "age-identity", Commands: Rehearse, Plan: RehearseSection, Traits: MayBeEmpty | Path},
-	{Name: "decrypt-command", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection, Traits: MayBeEmpty},
-	{Name: "max-unpacked", Commands: Rehearse, Plan: RehearseSection, Traits: MayBeEmpty},
+	{Name: "age-identity", Commands: Rehearse, Plan: RehearseSection, Traits: MayBeEmpty | Path | Supplement},
+	{Name: "decrypt-command", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection, Traits: MayBeEmpty | Supplement},
+	{Name: "max-unpacked", Commands: Rehearse, Plan: RehearseSection, Traits: MayBeEmpty | Supplement},
 	{Name: "skip-hash-check", Commands: Rehearse, Plan: RehearseSection, Traits: MayBeEmpty},
-	{Name: "user", Commands: Rehearse, Plan: RehearseSection},
+	{Name: "user", Commands: Rehearse, Plan: RehearseSection, Traits: Supplement},
 	{Name: "max-age", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection, Traits: Objective},
 	{Name: "max-restore-time", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection, Traits: Objective},
 	{Name: "min-keys", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection},
 	{Name: "expect-revision-at-least", Commands: Rehearse},
 	{Name: "expect-key", Commands: Rehearse, Plan: RehearseSection},
-	{Name: "encryption-config", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection, Traits: Path},
-	{Name: "token-file", Commands: Rehearse, Plan: RehearseSection, Traits: Path},
+	{Name: "encryption-config", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection, Traits: Path | Supplement},
+	{Name: "token-file", Commands: Rehearse, Plan: RehearseSection, Traits: Path | Supplement},
 	{Name: "no-keys", Commands: Rehearse, Plan: RehearseSection},
 
 	// Flags of other commands that have a trait. Completion, whose only flag is --no-descriptions, must not need the

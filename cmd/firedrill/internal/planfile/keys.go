@@ -21,6 +21,9 @@ var sectionKeys = []string{disastersKey, policyKey, rehearseKey}
 // Backups is the key for the location of the real backups.
 const Backups = "backups"
 
+// MaxResultAge is the key for how long a pass counts.
+const MaxResultAge = "max-result-age"
+
 // Exclude is the key for files that are not copied with a runbook.
 const Exclude = "exclude"
 

@@ -80,7 +80,7 @@ func (p Plan) Restore() (Disaster, bool) {
 // excludeBackups adds the user's backups to the exclude list, so that they are not copied to the hosts with a runbook.
 func (s Settings) excludeBackups() {
 	location := s.Value(Backups)
-	if strings.TrimSpace(location) == "" || isRemote(location) {
+	if strings.TrimSpace(location) == "" || IsRemote(location) {
 		return
 	}
 	excluded := s[Exclude]
@@ -89,7 +89,8 @@ func (s Settings) excludeBackups() {
 	s[Exclude] = excluded
 }
 
-func isRemote(location string) bool {
+// IsRemote reports whether a location of backups is not a path.
+func IsRemote(location string) bool {
 	return strings.Contains(location, "://") || strings.HasPrefix(location, "rclone:")
 }
 

@@ -187,7 +187,7 @@ func (r Reader) resolve(key, value string) string {
 		return value
 	}
 	isInPATH := key == "verify" && !strings.Contains(value, "/")
-	if isInPATH || isRemote(value) {
+	if isInPATH || IsRemote(value) {
 		return value
 	}
 	value = filepath.Join(dir, value)

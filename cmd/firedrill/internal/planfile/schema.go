@@ -11,6 +11,8 @@ import (
 
 type object = map[string]any
 
+const durationPattern = `^([0-9.]+(d|h|m|s|ms))+$`
+
 // Flags are the flags of the commands whose options a plan has.
 type Flags struct{ Run, Policy, Rehearse *pflag.FlagSet }
 
@@ -19,6 +21,7 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 	top := properties(flags.Run, option.Top)
 	top["rpo"] = property(flags.Policy.Lookup("rpo"))
 	top[Backups] = object{"type": "string", "description": "the location of the real backups, for firedrill rehearse"}
+	top[MaxResultAge] = object{"type": "string", "pattern": durationPattern, "description": "how long a pass counts for firedrill status (default: 35d)"}
 	top[policyKey] = object{"type": "object", "properties": properties(flags.Policy, option.PolicySection), "additionalProperties": false}
 	top[rehearseKey] = object{"type": "object", "properties": properties(flags.Rehearse, option.RehearseSection), "additionalProperties": false}
 
@@ -72,7 +75,7 @@ func property(f *pflag.Flag) object {
 	case "factor":
 		return object{"description": usage, "type": []string{"number", "string"}}
 	case "duration":
-		return object{"description": usage, "type": "string", "pattern": `^([0-9.]+(d|h|m|s|ms))+$`}
+		return object{"description": usage, "type": "string", "pattern": durationPattern}
 	case "stringArray", "list":
 		return oneOrList(object{"type": []string{"string", "number", "boolean"}}, usage)
 	}

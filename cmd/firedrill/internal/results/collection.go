@@ -104,7 +104,10 @@ func (c *Collection) addPath(f foundFile, depth int) error {
 		for _, line := range damaged {
 			c.Warn(fmt.Sprintf("line %d of %s is damaged, so a deleted run may go unnoticed", line, f.shown))
 		}
-		c.history = append(c.history, entries...)
+		for _, e := range entries {
+			e.home = filepath.Dir(f.shown)
+			c.history = append(c.history, e)
+		}
 		return err
 	case name == Timeline:
 		c.Unfinished = append(c.Unfinished, filepath.Dir(f.shown))
@@ -220,7 +223,7 @@ func runsIn(files ...File) (runs []*Run, err error) {
 		return nil, nil
 	}
 	for _, d := range documents {
-		runs = append(runs, &Run{Document: d})
+		runs = append(runs, &Run{Document: d, Home: filepath.Dir(filepath.Dir(d.File))})
 	}
 	return runs, err
 }
@@ -229,7 +232,7 @@ func runsIn(files ...File) (runs []*Run, err error) {
 func (c *Collection) mergeHistory() {
 	all := c.Runs
 	for _, e := range c.history {
-		run := &Run{Document: document.Document{Drill: e.Drill, Rehearsal: e.Rehearsal, File: e.Directory}, Absence: Deleted}
+		run := &Run{Document: document.Document{Drill: e.Drill, Rehearsal: e.Rehearsal, File: e.Directory}, Absence: Deleted, Home: e.home}
 		if e.Directory == "" {
 			run.Absence = Unfinished
 		}

@@ -22,6 +22,8 @@ type historyEntry struct {
 	Directory string             `json:"directory,omitempty"` // its name; "": the run ended without a result
 	Drill     *reports.Report    `json:"drill,omitempty"`
 	Rehearsal *reports.Rehearsal `json:"rehearsal,omitempty"`
+
+	home string // the directory of its file
 }
 
 // AddDrill adds a drill to the history in dir. A drill without a result has no Directory.
@@ -30,6 +32,10 @@ func AddDrill(dir string, r reports.Report) error {
 		Drill: r.Drill, Scenario: r.Scenario, Runtime: r.Runtime, Started: r.Started, Verdict: r.Verdict, Cluster: r.Cluster,
 		Victims: r.Victims, Occurrence: r.Occurrence, Inputs: r.Inputs, Batch: r.Batch, RealHosts: r.RealHosts,
 	}}
+	if r.Batch != nil {
+		entry.Drill.Batch = new(*r.Batch)
+		entry.Drill.Batch.Files = nil // a project can have thousands
+	}
 	if c := r.Complication; c != nil {
 		entry.Drill.Complication = &reports.Complication{Name: c.Name, Outcome: c.Outcome}
 	}
@@ -44,7 +50,7 @@ func AddDrill(dir string, r reports.Report) error {
 
 // AddRehearsal adds a rehearsal to the history in dir. name is that of its directory, or "" if it has no result.
 func AddRehearsal(dir, name string, r reports.Rehearsal) error {
-	summary := &reports.Rehearsal{ID: r.ID, Started: r.Started, Verdict: r.Verdict, Source: r.Source}
+	summary := &reports.Rehearsal{ID: r.ID, Started: r.Started, Verdict: r.Verdict, Source: r.Source, PlanInputs: r.PlanInputs}
 	for _, f := range r.Findings {
 		if f.Verdict != harness.Held {
 			summary.Findings = append(summary.Findings, harness.Finding{Check: f.Check, Kind: f.Kind, Verdict: f.Verdict})

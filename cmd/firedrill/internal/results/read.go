@@ -26,6 +26,9 @@ const (
 	Timeline  = "timeline.jsonl" // created when a drill starts, whereas Report is written at the end
 )
 
+// DefaultDir is the directory of results, unless a flag names another.
+const DefaultDir = "firedrill-runs"
+
 // RehearsalInfix stands between the time and the ID in the name of a stored rehearsal's directory.
 const RehearsalInfix = "-rehearsal-"
 

@@ -21,7 +21,8 @@ const evidenceFile = "evidence.json"
 type Run struct {
 	document.Document
 	Absence Absence
-	Damage  error // why the evidence cannot be evaluated
+	Damage  error  // why the evidence cannot be evaluated
+	Home    string // the directory of results that has the run; set for rehearsals
 
 	dir         string // has the evidence of a drill; "": there is only its report
 	isEvaluated bool

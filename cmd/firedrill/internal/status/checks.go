@@ -2,6 +2,7 @@ package status
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
@@ -12,7 +13,8 @@ import (
 // lastDiff returns the last comparison of the plan's cluster with its nodes, or the zero value.
 func (s *Status) lastDiff() (last clusterdiff.Result) {
 	for _, diff := range s.stored.Diffs {
-		if isSamePath(s.plan.Cluster, diff.Cluster) && diff.Time.After(last.Time) {
+		isOfPlan := s.plan.Cluster.matches(diff.Subject, diff.Cluster) || diff.Checksum == s.plan.ClusterChecksum
+		if isOfPlan && diff.Time.After(last.Time) {
 			last = diff
 		}
 	}
@@ -25,13 +27,15 @@ func (s *Status) clusterDiffRow() Row {
 	switch last.Verdict {
 	case "":
 		row.State = NeverRun
+		if !s.plan.IsImported {
+			row.Detail = "the cluster was not imported"
+		}
 	case clusterdiff.Unchanged:
 		row.State = Passed
 		row.Detail = describeMatch(last)
 		if last.Checksum != s.plan.ClusterChecksum {
-			row.State = Changed
 			row.Changes = []string{ClusterKey}
-			row.Detail = ClusterKey
+			row.applyChanges()
 		}
 	case clusterdiff.Changed:
 		row.State = Failed
@@ -40,6 +44,8 @@ func (s *Status) clusterDiffRow() Row {
 		row.State = Inconclusive
 		row.Detail = firstOf(last.Unread)
 	}
+	row = s.withExpiry(row)
+	row.Ignored = !s.plan.IsImported && slices.Contains([]State{NeverRun, Changed, Expired}, row.State)
 	return row
 }
 
@@ -82,23 +88,29 @@ func firstOf(findings []clusterdiff.Finding) string {
 // lastGameDay returns the last game day on the plan's cluster, or else the last on any cluster.
 func (s *Status) lastGameDay() *results.Run {
 	isGameDay := func(run *results.Run) bool { return run.Drill != nil && run.Drill.GameDay != nil }
-	isOfPlan := func(run *results.Run) bool { return isGameDay(run) && s.plan.hasClusterOf(run.Drill) }
-	return cmp.Or(s.lastOrFailed(isOfPlan), s.last(isGameDay))
+	return cmp.Or(s.last(s.plan.hasGameDay), s.last(isGameDay))
 }
 
+// gameDayRow evaluates a game day with the plan's RTO. It is shown, but does not decide.
 func (s *Status) gameDayRow(run *results.Run) Row {
 	row := rowOf("game day", run)
-	if row.run == nil {
+	row.Ignored = true
+	if run == nil {
 		return row
+	}
+	if s.plan.hasGameDay(run) && row.hasFindings() {
+		limits, isPlanned := s.plan.Limits[run.Drill.Scenario]
+		if !isPlanned {
+			limits.RTO = s.plan.RTO
+		}
+		row.judge(withRTO(run.Drill.Findings, run.Drill, limits.RTO), run.Drill.Strict)
 	}
 	if row.State == Passed {
 		row.describePass()
 	}
 
-	row.Ignored = row.State == Inconclusive // as after an abandoned game day
 	subject := row.run.Drill.Scenario
-	if !s.plan.hasClusterOf(row.run.Drill) {
-		row.Ignored = true
+	if !s.plan.hasGameDay(run) {
 		subject += " on another cluster"
 	}
 	row.Detail = strings.TrimSuffix(subject+", "+row.Detail, ", ")

@@ -2,10 +2,12 @@ package status
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -41,46 +43,23 @@ func titleOf(r *reports.Report) string {
 	return render.Outcome{Scenario: r.Scenario, Report: *r}.Title()
 }
 
-// latestDrills returns the last run of each planned drill, followed by its other repetitions if the command had --repeat.
-func (s *Status) latestDrills() map[drillKey][]*results.Run {
-	latest := map[drillKey][]*results.Run{}
-	for _, planned := range s.plan.Drills {
-		latest[keyOf(&planned)] = nil
-	}
-
-	for _, run := range slices.Backward(s.stored.Runs) {
-		if !s.plan.owns(run.Drill) {
-			continue
-		}
+// drillRequirements returns a requirement for each planned drill. A drill that did not complete, as after Ctrl-C, is left out.
+func (s *Status) drillRequirements() (all []*requirement) {
+	runs := map[drillKey][]*results.Run{}
+	for _, run := range s.newestFirst(func(run *results.Run) bool { return s.plan.owns(run.Drill) && run.Absence != results.Unfinished }) {
 		key := keyOf(run.Drill)
-		if later, isPlanned := latest[key]; isPlanned && (later == nil || isOtherRepetition(run.Drill.Batch, later)) {
-			latest[key] = append(later, run)
-		}
+		runs[key] = append(runs[key], run)
 	}
-	return latest
+	for _, planned := range s.plan.Drills {
+		assess := func(run *results.Run) Row { return s.plan.assessDrill(planned, run) }
+		all = append(all, &requirement{runs: runs[keyOf(&planned)], assess: assess})
+	}
+	return all
 }
 
-// isOtherRepetition reports whether a run is of the same command as later ones, and none of them replaces it.
-func isOtherRepetition(b *harness.Batch, later []*results.Run) bool {
-	last := later[0].Drill.Batch
-	isOtherShard := b.Shards == last.Shards && b.Shard != last.Shard && b.Plan == last.Plan && b.Repeat == last.Repeat
-	isReplaced := slices.ContainsFunc(later, func(run *results.Run) bool { return run.Drill.Batch.Drill == b.Drill })
-	return len(later) < last.Repeat && !isReplaced && (b.ID == last.ID || isOtherShard)
-}
-
-// drillRow returns the row of a planned drill. The worst of its repetitions decides.
-func (s *Status) drillRow(planned reports.Report, runs []*results.Run, gaps []gap) Row {
-	row := Row{State: NeverRun}
-	for i, run := range runs {
-		other := comparedRow(planned, run)
-		if i == 0 || slices.Index(states, other.State) > slices.Index(states, row.State) {
-			row = other
-		}
-	}
-
-	possible := slices.DeleteFunc(slices.Clone(gaps), func(g gap) bool {
-		return g.drill.Scenario != planned.Scenario || !g.mayBeOf(runs) || !s.plan.owns(g.first)
-	})
+// drillRow completes the row of a planned drill, whose newest run may be one of the gaps.
+func (s *Status) drillRow(planned reports.Report, row Row, gaps []gap) Row {
+	possible := slices.DeleteFunc(slices.Clone(gaps), func(g gap) bool { return !s.mayDecide(g, planned.Scenario, row) })
 	if len(possible) > 0 && row.State != Failed && row.State != Missing {
 		row = gapRow(possible...)
 	}
@@ -92,34 +71,64 @@ func (s *Status) drillRow(planned reports.Report, runs []*results.Run, gaps []ga
 	return row
 }
 
-// comparedRow returns the row of a run, after comparing its inputs with today's. A failure stays a failure after a change.
-func comparedRow(planned reports.Report, run *results.Run) Row {
+func (p *Plan) assessDrill(planned reports.Report, run *results.Run) Row {
 	row := rowOf("", run)
-	stored := run.Drill.Batch
-	isComparable := stored != nil && stored.RunbookSHA256 != ""
-	if isComparable {
-		row.Changes = changes(stored, planned.Batch)
+	r := run.Drill
+	limits := p.Limits[planned.Scenario]
+	if r.Batch == nil || r.Batch.RunbookSHA256 == "" {
+		return row.withoutChecksums()
 	}
 
-	switch {
-	case row.State != Passed:
-	case !isComparable:
-		row.State = Changed
-		row.Detail = "unknown, because the run has no checksums"
-	case len(row.Changes) > 0:
-		row.State = Changed
-		row.Detail = strings.Join(row.Changes, ", ")
-	default:
+	stored := inputsOf(r.Batch)
+	today := inputsOf(planned.Batch)
+	isOlder := stored.Subject == "" // that version recorded fewer inputs, but a digest of the plan
+	if isOlder {
+		delete(today.Checksums, RunbookNameKey)
+	}
+	row.compare(option.Test, stored, today)
+	if isOlder && r.Batch.Plan != p.Digest {
+		row.Changes = append(row.Changes, "plan")
+	}
+
+	if row.hasFindings() {
+		row.applyDrillLimits(limits)
+		if stored.Checksums["within"] != today.Checksums["within"] && dependsOnDeadline(r, row.State, limits.Within) {
+			row.Changes = append(row.Changes, "within")
+		}
+		if row.State == Passed && r.Complication != nil && limits.Strict && !r.Strict { // it has not checked the hazards
+			row.Changes = append(row.Changes, "strict")
+		}
+	}
+	row.applyChanges()
+	if row.State == Passed {
 		row.describePass()
+	} else if row.State == Changed && isOlder {
+		row.Detail += " (an older version recorded fewer inputs)"
 	}
 	return row
+}
+
+func inputsOf(b *harness.Batch) reports.PlanInputs {
+	checksums := map[string]string{RunbookKey: b.RunbookSHA256}
+	maps.Copy(checksums, b.Checksums)
+	return reports.PlanInputs{Subject: b.Cluster, Checksums: checksums, Files: b.Files}
+}
+
+// Pending returns the names of the planned drills that have no current pass.
+func (s *Status) Pending() (names []string) {
+	for _, row := range s.Drills {
+		if row.isOpen() {
+			names = append(names, row.Name)
+		}
+	}
+	return names
 }
 
 // describePass sets the recovery time and the detail of a drill or a game day that passed.
 func (r *Row) describePass() {
 	report := r.run.Drill
 	switch ms, ok := report.RecoveryTime(); {
-	case report.Procedure.Outcome == "failed" || report.Procedure.Outcome == "refused":
+	case hasStopped(report):
 		r.Detail = "stopped safely"
 	case !ok:
 		r.Detail = "time not measured"

@@ -37,7 +37,7 @@ func (s *Status) WriteMetrics(w io.Writer) error {
 		}
 	}
 
-	set("ready", "1 if every planned drill has passed and is current, and no other check is open.", oneIf(s.Verdict == harness.Held))
+	set("ready", "1 if every planned drill and every required check has a current pass.", oneIf(s.Verdict == harness.Held))
 	set("timestamp_seconds", "When the status was computed.", float64(s.Time.Unix()))
 	if s.plan != nil {
 		setRows("drill", s.Drills)

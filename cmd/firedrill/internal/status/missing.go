@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// gap is a drill that a command planned, but that neither the results nor the history have. Only its scenario is known.
+// gap is a drill that a command ran, but that neither the results nor the history have. Only its scenario is known.
 type gap struct {
 	drill render.Outcome
 	first *reports.Report // the first known drill of that command
@@ -29,18 +29,24 @@ func findGaps(runs []*results.Run) (gaps []gap) {
 	}
 	for _, attempt := range batch.Attempts(drills) {
 		for _, outcome := range attempt.Missing() {
-			gaps = append(gaps, gap{outcome, attempt.Drills[0]})
+			if !attempt.StoppedBefore(outcome.Report.Batch) {
+				gaps = append(gaps, gap{outcome, attempt.Drills[0]})
+			}
 		}
 	}
 	return gaps
 }
 
-// mayBeOf reports whether the gap can be the newest run of a drill with these latest runs.
-func (g gap) mayBeOf(runs []*results.Run) bool {
-	if len(runs) == 0 || len(runs) < runs[0].Drill.Batch.Repeat {
-		return true
+// mayDecide reports whether a gap can be the newest run of a planned drill.
+func (s *Status) mayDecide(g gap, disaster string, row Row) bool {
+	if g.drill.Scenario != disaster || !s.plan.owns(g.first) {
+		return false
 	}
-	return runs[len(runs)-1].Started().Before(g.first.Started)
+	runs := row.repetitions
+	if len(runs) == 0 {
+		return !row.Time.After(g.first.Started)
+	}
+	return len(runs) < runs[0].Drill.Batch.Repeat || runs[len(runs)-1].Started().Before(g.first.Started)
 }
 
 // gapRow returns the row of a drill that is one of these gaps. Only those of the last command count.
@@ -61,11 +67,14 @@ func gapRow(gaps ...gap) Row {
 	return row
 }
 
-// missingRuns returns all runs that should have a result, but have none. The oldest is first.
-func missingRuns(runs []*results.Run, gaps []gap) (rows []Row) {
-	for _, run := range runs {
-		switch {
-		case run.Absence == "":
+// missingRuns returns the runs without a result that no other result has superseded. The oldest is first.
+func (s *Status) missingRuns(gaps []gap) (rows []Row) {
+	for _, run := range s.stored.Runs {
+		if run.Absence == "" || (run.Absence == results.Unfinished && run.Drill != nil) {
+			continue
+		}
+		switch settled, _ := s.settlement(run); {
+		case settled != "":
 		case run.Rehearsal != nil:
 			rows = append(rows, rowOf("rehearsal", run))
 		case run.Drill.GameDay != nil:
@@ -75,7 +84,10 @@ func missingRuns(runs []*results.Run, gaps []gap) (rows []Row) {
 		}
 	}
 	for _, g := range gaps {
-		rows = append(rows, gapRow(g))
+		isOpen := func(row Row) bool { return row.State == Missing && s.mayDecide(g, row.Disaster, row) }
+		if s.plan == nil || !s.plan.owns(g.first) || slices.ContainsFunc(s.Drills, isOpen) {
+			rows = append(rows, gapRow(g))
+		}
 	}
 	slices.SortStableFunc(rows, func(a, b Row) int { return a.Time.Compare(b.Time) })
 	return rows

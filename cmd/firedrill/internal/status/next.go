@@ -2,49 +2,43 @@ package status
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // nextCommand returns the most urgent command. The cluster comes before the drills, because its update outdates them.
 func (s *Status) nextCommand() string {
 	p := s.plan
-	gameDay := "firedrill gameday --plan " + words.Quote(p.Path)
-	rehearsal := p.command("rehearse")
-	if p.Backups == "" && s.Rehearsal.run != nil {
-		rehearsal = "firedrill rehearse " + words.Quote(s.Rehearsal.run.Rehearsal.Source.Location) + " --plan " + words.Quote(p.Path)
-	}
-
 	switch {
-	case s.ClusterDiff.State == Failed && !s.lastDiff().WasUpdate:
-		return p.command("cluster diff --update")
 	case s.ClusterDiff.isOpen(), s.awaitsRegeneration():
-		return p.command("cluster diff")
+		return s.diffCommand()
+	case len(s.Obstacles) > 0: // once the nodes are fixed, this corrects cluster.yaml
+		return p.command("cluster diff --update")
 	case slices.ContainsFunc(s.Drills, Row.isOpen):
 		return s.testCommand()
-	case s.Rehearsal.isOpen():
-		return rehearsal
-	case s.RestoreTime.isOpen(), s.RecoveryPoint.isOpen():
+	case s.Rehearsal.isOpen(), s.RecoveryPoint.isOpen():
+		return s.backupCommand()
+	case s.RestoreTime.isOpen():
 		return p.command("policy")
-	case s.GameDay.isOpen():
-		return gameDay
 	case len(p.Outdated) > 0:
 		first := p.Outdated[0]
-		return fmt.Sprintf("firedrill runbook new %s %s --cluster %s", first.Disaster, words.Quote(first.Runbook+".new"), words.Quote(p.Cluster))
-	case p.HasNodes && s.isDue(s.ClusterDiff):
+		return fmt.Sprintf("firedrill runbook new %s %s --cluster %s", first.Disaster, words.Quote(first.Runbook+".new"), words.Quote(p.Cluster.Path))
+	case p.IsImported && s.isDue(s.ClusterDiff):
 		return p.command("cluster diff")
-	case p.Backups != "" && s.isDue(s.Rehearsal):
-		return rehearsal
+	case s.isDue(s.Rehearsal):
+		return p.command("rehearse")
 	case slices.ContainsFunc(s.Drills, s.isDue):
 		return p.command("test")
 	case p.Measured != "" && (s.RestoreTime.run == nil || s.RestoreTime.State != Passed):
 		return p.command("policy")
-	case s.GameDay.State == NeverRun, s.GameDay.Ignored:
-		return gameDay
+	case s.GameDay.State != Passed, !p.hasGameDay(s.GameDay.run):
+		return "firedrill gameday --plan " + words.Quote(p.Path)
 	}
 	return p.command("report record "+s.quotedLocations()) + " >record.html"
 }
@@ -59,25 +53,43 @@ func (s *Status) awaitsRegeneration() bool {
 // isDue reports whether a row has not passed within the last week.
 func (s *Status) isDue(r Row) bool { return r.State != Passed || s.Time.Sub(r.Time) > 7*24*time.Hour }
 
-// testCommand returns the command for the disasters that failed, or else for all that are not proven.
+func (s *Status) diffCommand() string {
+	if s.ClusterDiff.State == Failed && !s.lastDiff().WasUpdate {
+		return s.plan.command("cluster diff --update")
+	}
+	return s.plan.command("cluster diff")
+}
+
+// backupCommand returns the rehearsal, or else the command that explains what is wrong with the schedule.
+func (s *Status) backupCommand() string {
+	if s.Rehearsal.isOpen() {
+		return s.plan.command("rehearse")
+	}
+	return s.plan.command("policy --dry-run")
+}
+
+// testCommand returns the command for the first drill that failed with today's inputs, or else for all that are pending. Without
+// any, it returns "".
 func (s *Status) testCommand() string {
-	disasters := func(matches func(Row) bool) (names []string) {
-		for _, row := range s.Drills {
-			if matches(row) {
-				names = append(names, row.Disaster)
-			}
-		}
-		return slices.Compact(names)
+	names := s.Pending()
+	failed := slices.IndexFunc(s.Drills, func(r Row) bool { return r.State == Failed && r.isCurrent })
+	hasDefaultResults := len(s.stored.Locations) == 1 && filepath.Clean(s.stored.Locations[0]) == results.DefaultDir
+	switch {
+	case len(names) == 0:
+		return ""
+	case failed >= 0:
+		names = []string{s.Drills[failed].Name}
+	case len(names) == len(s.Drills):
+		return s.plan.command("test")
+	case hasDefaultResults: // test reads no others
+		return s.plan.command("test --pending")
 	}
 
-	chosen := disasters(func(r Row) bool { return r.State == Failed })
-	if len(chosen) == 0 {
-		chosen = disasters(Row.isOpen)
+	arguments := []string{"test"}
+	for _, name := range names {
+		arguments = append(arguments, "--only", words.Quote(name))
 	}
-	if len(chosen) == len(disasters(func(Row) bool { return true })) {
-		return s.plan.command("test")
-	}
-	return s.plan.command("test " + strings.Join(chosen, " "))
+	return s.plan.command(strings.Join(arguments, " "))
 }
 
 func (s *Status) quotedLocations() string {

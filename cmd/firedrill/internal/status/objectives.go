@@ -1,107 +1,139 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// restoreTimeRow shows the last sweep of the plan's cluster. Without one, it shows the time of a drill that restored a backup.
-func (s *Status) restoreTimeRow() Row {
+// sweepRequirement has the sweeps of the plan's cluster. An interrupted sweep counts only if it has already failed.
+func (s *Status) sweepRequirement() *requirement {
 	isOfPlan := func(run *results.Run) bool {
-		return run.Sweep != nil && isSamePath(s.plan.Cluster, run.Sweep.Sweep.Runbook.Cluster)
+		r := run.Sweep
+		if r == nil || (!r.Finished && r.Verdict() != harness.Violated) {
+			return false
+		}
+		return s.plan.Cluster.matches(cmp.Or(r.PlanInputs, &reports.PlanInputs{}).Subject, r.Sweep.Runbook.Cluster)
 	}
-	failed := s.last(func(run *results.Run) bool { return isOfPlan(run) && run.Verdict() == harness.Violated })
-	isSettled := func(run *results.Run) bool { return isOfPlan(run) && s.settlesSweep(run, failed) }
-	if failed != nil && !slices.ContainsFunc(s.stored.Runs, isSettled) {
-		return s.sweepRow(failed)
-	}
-	return s.sweepRow(s.last(isOfPlan))
+	return &requirement{runs: s.newestFirst(isOfPlan), assess: s.plan.assessSweep}
 }
 
-// settlesSweep reports whether a sweep replaces a failed one. A pass that is not current must have repeated the failure, so that
-// an easier sweep does not hide it, and a later edit does not bring it back.
-func (s *Status) settlesSweep(run, failed *results.Run) bool {
-	if run.Verdict() != harness.Held || run.Started().Before(failed.Started()) {
-		return false
+func (p *Plan) needsRestoreTime() bool { return p.RTO > 0 && (p.Size > 0 || p.HasOwnData) }
+
+// isAsLarge allows for a snapshot that is not of exactly the stated size.
+func isAsLarge(size, wanted policy.Size) bool { return size+size/4 >= wanted }
+
+// restoreTimeRow shows the sweep that decides. If there is none, a drill that restored a backup may be large enough.
+func (s *Status) restoreTimeRow(q *requirement) Row {
+	row := q.decision
+	if row.State == NeverRun || row.State == Changed || row.State == Expired {
+		row = s.withDrillTime(row)
 	}
-	if s.sweepRow(run).State != Changed {
-		return true
+	row.Name = "restore time"
+	row.Ignored = !s.plan.needsRestoreTime() && row.State != Failed && row.State != Passed
+	switch {
+	case row.State != NeverRun:
+	case row.Ignored:
+		row.Detail = "not required without an rto and a size"
+	case s.plan.Measured == "":
+		row.Detail = "the plan has no runbook that restores a backup"
+	case s.plan.Size > 0:
+		row.Detail = "not measured at " + s.plan.Size.String()
 	}
-	avoidsRunbook := s.hasCurrentRunbook(failed.Sweep) && !s.hasCurrentRunbook(run.Sweep)
-	return !avoidsRunbook && largestSize(run.Sweep) >= largestSize(failed.Sweep)
+	return row
 }
 
-func (s *Status) hasCurrentRunbook(measurement *policy.Result) bool {
-	return slices.ContainsFunc(s.Drills, func(d Row) bool { return d.RunbookSHA256 == measurement.RunbookSHA256 })
-}
-
-func largestSize(measurement *policy.Result) policy.Size {
-	return slices.Max(append([]policy.Size{0}, measurement.Sweep.Sizes...))
-}
-
-func (s *Status) sweepRow(sweep *results.Run) Row {
-	row := rowOf("restore time", sweep)
-	if row.run == nil {
-		return s.withDrillTime(row)
-	}
-
-	measurement := row.run.Sweep
-	row.Ignored = row.State == Inconclusive // as after a sweep with too few runs
-	figure := "no restore was measured"
-	for _, run := range measurement.RequestedRuns() {
-		if run.Counts() && run.RecoveryTime() > row.RecoveryTime {
-			row.RecoveryTime = run.RecoveryTime()
-			figure = fmt.Sprintf("%s for %s of %s", measured(row.RecoveryTime), run.Size, dataOf(row.run))
+// withDrillTime returns the slowest drill that restored a database of the plan's size, or else row.
+func (s *Status) withDrillTime(row Row) Row {
+	var slowest int64
+	for _, d := range s.Drills {
+		if d.Disaster != s.plan.Measured || d.State != Passed || d.RecoveryTime <= slowest {
+			continue
+		}
+		isLarge := func(b reports.Backup) bool { return isAsLarge(policy.Size(b.Bytes), s.plan.Size) }
+		if !s.plan.HasOwnData && (s.plan.Size == 0 || slices.ContainsFunc(d.run.Drill.Backups, isLarge)) {
+			slowest = d.RecoveryTime
+			row = Row{State: Passed, Time: d.Time, Evidence: d.Evidence, RecoveryTime: slowest, Detail: d.Detail + " in a drill with " + dataOf(d.run)}
 		}
 	}
+	return row
+}
 
-	if row.State == Passed {
-		s.compareSweep(&row)
+func (p *Plan) assessSweep(run *results.Run) Row {
+	sweep := p.withTargets(*run.Sweep)
+	row := rowOf("", run)
+	row.State = stateOfVerdict[sweep.Verdict()]
+	row.Detail = firstReason(findingsOf(&sweep), sweep.Verdict(), false)
+	if row.State == Inconclusive && len(sweep.Runs) > 0 && !slices.ContainsFunc(sweep.RequestedRuns(), p.missesRTO) {
+		row.State = Passed // too few runs for statistics, or a busy machine, do not make a restore faster
+		row.Detail = ""
+	}
+
+	figure := "no restore was measured"
+	for _, one := range sweep.RequestedRuns() {
+		if one.RecoveryTime() > row.RecoveryTime {
+			row.RecoveryTime = one.RecoveryTime()
+			figure = fmt.Sprintf("%s for %s of %s", measured(row.RecoveryTime), one.Size, dataOf(run))
+		}
 	}
 	row.Detail = strings.TrimSuffix(figure+"; "+row.Detail, "; ")
-	return row
-}
 
-// compareSweep applies today's runbook, limits and size to the row of a sweep that passed.
-func (s *Status) compareSweep(row *Row) {
-	measurement := row.run.Sweep
-	hadRTO := time.Duration(measurement.Policy.Targets.RTO) == s.plan.RTO
-	largest := largestSize(measurement)
-	switch {
-	case !hadRTO && exceeds(duration(row.RecoveryTime), s.plan.RTO):
-		row.State = Failed
-		row.Detail = "the RTO is " + exactly(s.plan.RTO)
-	case exceeds(duration(measurement.PossibleLoss(0)), s.plan.RPO):
-		row.State = Failed
-		row.Detail = "the possible loss exceeds the RPO of " + exactly(s.plan.RPO)
-	case largest+largest/4 < s.plan.Size: // a snapshot is never of exactly the stated size
-		row.State = Changed
+	if !p.hasSizeOf(sweep, row.State) {
 		row.Changes = []string{"size"}
-		row.Detail = "the plan needs " + s.plan.Size.String()
-	case !s.hasCurrentRunbook(measurement):
-		row.State = Changed
-		row.Changes = []string{"runbook"}
-		row.Detail = "another runbook"
 	}
-}
-
-func (s *Status) withDrillTime(row Row) Row {
-	for _, d := range s.Drills {
-		if d.Disaster == s.plan.Measured && d.RecoveryTime > row.RecoveryTime {
-			row.State = d.State
-			row.Time = d.Time
-			row.Evidence = d.Evidence
-			row.RecoveryTime = d.RecoveryTime
-			row.Detail = d.Detail + " in a drill with " + dataOf(d.run)
-		}
+	if sweep.PlanInputs == nil {
+		row.isCurrent = row.State == Failed && row.Changes == nil && sweep.RunbookSHA256 == p.SweepInputs.Checksums[RunbookKey]
+		return row.withoutChecksums()
+	}
+	row.compare(option.Policy, *sweep.PlanInputs, p.SweepInputs)
+	if !p.HasOwnData { // a snapshot of the right size is as good as generated data
+		row.Changes = slices.DeleteFunc(row.Changes, func(key string) bool { return key == "preload-from" })
+	}
+	row.applyChanges()
+	if row.State == Changed && row.Changes[0] == "size" {
+		row.Detail += "; not measured at " + p.Size.String()
 	}
 	return row
+}
+
+// withTargets evaluates a sweep with the plan's RTO, RPO and interval.
+func (p *Plan) withTargets(sweep policy.Result) policy.Result {
+	had := sweep.Policy
+	sweep.Policy.Targets.RTO = policy.Duration(p.RTO)
+	sweep.Policy.Targets.RPO = policy.Duration(p.RPO)
+	if schedule := sweep.BackupSchedule(); p.Interval > 0 {
+		sweep.Policy.Interval = policy.Duration(p.Interval)
+	} else if schedule != nil {
+		sweep.Policy.Interval = policy.Duration(duration(schedule.RarestInterval))
+	}
+	if sweep.Policy.Targets == had.Targets && sweep.Policy.Interval == had.Interval {
+		return sweep
+	}
+	return sweep.Assemble(sweep.Runs)
+}
+
+// missesRTO reports whether a drill of a sweep was not seen to recover within the RTO.
+func (p *Plan) missesRTO(run policy.Run) bool {
+	took := duration(max(run.RecoveryTime(), run.Recovered-run.Own))
+	return run.Verdict != harness.Held || run.RecoveryTime() == 0 || exceeds(took, p.RTO)
+}
+
+// hasSizeOf reports whether the result of a sweep applies at the plan's size. A pass applies to smaller databases, and a failure
+// to larger ones.
+func (p *Plan) hasSizeOf(sweep policy.Result, state State) bool {
+	largest := slices.Max(append([]policy.Size{0}, sweep.Sweep.Sizes...))
+	if state != Failed {
+		return isAsLarge(largest, p.Size)
+	}
+	return p.Size == 0 || isAsLarge(p.Size, largest) ||
+		slices.ContainsFunc(sweep.Runs, func(run policy.Run) bool { return isAsLarge(p.Size, run.Size) && p.missesRTO(run) })
 }
 
 // hasOwnData reports whether a drill or a sweep started from a snapshot of the user's.
@@ -122,9 +154,29 @@ func dataOf(run *results.Run) string {
 	return "synthetic data"
 }
 
-// recoveryPointRow compares the schedule of the backup job with the RPO. Each drill reads that schedule from the cluster's files.
+// recoveryPointRow compares the time between two backups with the RPO: that of the backup job, and the one that the plan states.
 func (s *Status) recoveryPointRow() Row {
-	row := Row{Name: "recovery point", State: NeverRun, Detail: "no backup schedule was observed"}
+	p := s.plan
+	row := s.scheduleRow()
+	stated := "the plan states " + exactly(p.Interval) + " between backups"
+	switch {
+	case row.State != Failed && exceeds(p.Interval, p.RPO):
+		row.State = Failed
+		row.Detail = stated + "; the RPO is " + exactly(p.RPO)
+	case row.State != NeverRun:
+	case p.Interval > 0:
+		row.State = Passed
+		row.Detail = stated
+	case p.RPO == 0:
+		row.Detail = "not required without an rpo"
+	}
+	row.Ignored = p.RPO == 0 && row.State != Passed
+	return row
+}
+
+// scheduleRow shows the schedule of the backup job. Each drill reads it from the cluster's files.
+func (s *Status) scheduleRow() Row {
+	row := Row{Name: "recovery point", State: NeverRun, Detail: "no drill saw a backup job, and the plan has no policy.interval"}
 	for _, d := range s.Drills {
 		if d.run == nil || d.run.Drill.BackupSchedule == nil || !s.plan.hasCurrentCluster(d.run.Drill) || d.Time.Before(row.Time) {
 			continue

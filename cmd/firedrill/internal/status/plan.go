@@ -1,41 +1,73 @@
 package status
 
 import (
-	"maps"
-	"os"
-	"path"
+	"cmp"
+	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// Plan is what a plan requires today.
+// DefaultMaxResultAge is how long a pass counts, unless the plan says otherwise. It allows for a monthly routine.
+const DefaultMaxResultAge = 35 * 24 * time.Hour
+
+// Plan is what a plan requires today. A duration that it does not set is zero.
 type Plan struct {
-	Path            string
-	Cluster         string
+	Path         string
+	Digest       string // as in harness.Batch.Plan
+	MaxResultAge time.Duration
+
+	Cluster         Location
 	ClusterChecksum string
-	HasNodes        bool // the cluster is a copy of real nodes
+	IsImported      bool     // the cluster is a copy of real nodes
+	MemberNames     []string // nil for a built-in cluster
 
 	// Drills have the fields that identify each drill, and today's checksums in their Batch.
 	Drills         []reports.Report
+	Limits         map[string]Limits // by disaster
+	Obstacles      []Obstacle
 	WithoutRunbook []string
 	Outdated       []Starter
 
-	Backups  string      // the location of the backups; empty if the plan does not set it
-	Measured string      // the disaster whose runbook `firedrill policy` measures; empty if no disaster qualifies
-	Size     policy.Size // of the largest database that it measures; 0: unknown
+	Backups   Location // empty if the plan does not set it
+	Rehearsal Rehearsal
+	RPO       time.Duration
+	Interval  time.Duration // between backups, as the plan states it
 
-	// A duration that the plan does not set is zero.
-	RTO, RPO               time.Duration
-	MaxAge, MaxRestoreTime time.Duration // of a rehearsal
-	Interval               time.Duration // between backups, as the plan states it
-
-	RehearsalLimits reports.RehearsalLimits
+	Measured    string      // the disaster whose runbook `firedrill policy` measures; empty if no disaster qualifies
+	Size        policy.Size // of the largest database that it measures; 0: unknown
+	HasOwnData  bool        // it measures a snapshot of the user's
+	RTO         time.Duration
+	SweepInputs reports.PlanInputs
 }
+
+// Location is the cluster or the backups of a plan.
+type Location struct {
+	Path    string // from the working directory
+	Subject string // from the plan, as results store it
+}
+
+// Limits decide the verdict of a drill, but not what it does.
+type Limits struct {
+	RTO, Within     time.Duration
+	Strict          bool
+	AcceptedHazards []string
+}
+
+// Rehearsal is what `firedrill rehearse` would use without any flag.
+type Rehearsal struct {
+	Inputs      reports.PlanInputs
+	Limits      reports.RehearsalLimits
+	Members     int
+	EtcdVersion string // "": an image or a directory supplies etcd
+}
+
+// Obstacle is a known fact about the nodes that stops a runbook.
+type Obstacle struct{ Runbook, Problem string }
 
 // Starter is a generated runbook, with a disaster for which it can be generated again.
 type Starter struct {
@@ -43,55 +75,41 @@ type Starter struct {
 	Disaster string `json:"disaster"`
 }
 
-// The keys of harness.Batch.Checksums that are not options.
-const (
-	UsedFilesKey = "used files"
-	ClusterKey   = "cluster"
-	ArgumentsKey = "arguments"
-)
+// matches reports whether a result is of this location. One that ran without the plan has no subject, but only the path as it was
+// typed. No file is read, so it does not matter what exists today.
+func (l Location) matches(subject, typed string) bool {
+	if subject != "" {
+		return subject == l.Subject
+	}
+	return typed != "" && (filepath.Clean(typed) == filepath.Clean(l.Subject) || absolute(typed) == absolute(l.Path))
+}
 
-// hasClusterOf reports whether a drill ran on the plan's cluster, in any version. Several plans may share a directory of results.
-func (p *Plan) hasClusterOf(r *reports.Report) bool {
-	return isSamePath(p.Cluster, r.Cluster) || p.hasCurrentCluster(r)
+func absolute(path string) string {
+	abs, _ := filepath.Abs(path) // empty without a working directory
+	return cmp.Or(abs, path)
+}
+
+// owns reports whether a drill ran for a plan on this plan's cluster, in any version.
+func (p *Plan) owns(r *reports.Report) bool {
+	if r == nil || r.Batch == nil || r.Batch.Plan == "" {
+		return false
+	}
+	return p.Cluster.matches(r.Batch.Cluster, r.Cluster) || p.hasCurrentCluster(r)
 }
 
 func (p *Plan) hasCurrentCluster(r *reports.Report) bool {
 	return r.Batch != nil && r.Batch.Checksums[ClusterKey] == p.ClusterChecksum
 }
 
-// owns reports whether `firedrill test` ran a drill on the plan's cluster.
-func (p *Plan) owns(r *reports.Report) bool {
-	return r != nil && r.Batch != nil && r.Batch.Plan != "" && p.hasClusterOf(r)
+// hasDropped reports whether only an earlier version of the plan had a drill.
+func (p *Plan) hasDropped(r *reports.Report) bool {
+	isPlanned := func(planned reports.Report) bool { return keyOf(&planned) == keyOf(r) }
+	return p.owns(r) && r.Batch.Plan != p.Digest && !slices.ContainsFunc(p.Drills, isPlanned)
 }
 
-// isSamePath reports whether two paths name the same file. A path that does not exist here may be from another working directory,
-// so only its end is compared.
-func isSamePath(a, b string) bool {
-	first, errFirst := os.Stat(a)
-	second, errSecond := os.Stat(b)
-	if errFirst == nil && errSecond == nil {
-		return os.SameFile(first, second)
-	}
-
-	a = path.Join("/", a)
-	b = path.Join("/", b)
-	return strings.HasSuffix(a, b) || strings.HasSuffix(b, a)
+func (p *Plan) hasGameDay(run *results.Run) bool {
+	return run.Drill != nil && run.Drill.GameDay != nil && p.Cluster.matches("", run.Drill.Cluster)
 }
 
-// changes returns the names of the inputs that differ between a stored drill and a planned one.
-func changes(stored, planned *harness.Batch) (names []string) {
-	if stored.RunbookSHA256 != planned.RunbookSHA256 {
-		names = append(names, "runbook")
-	}
-	all := maps.Clone(planned.Checksums)
-	maps.Copy(all, stored.Checksums)
-	for _, key := range slices.Sorted(maps.Keys(all)) {
-		if stored.Checksums[key] != planned.Checksums[key] {
-			names = append(names, key)
-		}
-	}
-	if stored.RPO != planned.RPO {
-		names = append(names, "rpo")
-	}
-	return names
-}
+// isExample reports whether the plan still has the sample backup of `firedrill init`.
+func (p *Plan) isExample() bool { return planfile.IsSampleBackup(p.Backups.Path) }

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
@@ -25,6 +24,7 @@ func (s *Status) Record(ctx context.Context) (render.Record, error) {
 	var record render.Record
 	page := &record.Status
 	page.Notes = map[string]string{}
+	page.Closed = s.closedRuns()
 	for _, run := range s.stored.Runs {
 		if run.Absence != "" {
 			continue
@@ -52,7 +52,7 @@ func (s *Status) Record(ctx context.Context) (render.Record, error) {
 	for _, row := range s.Drills {
 		page.Drills = append(page.Drills, s.recordRow(row))
 	}
-	for _, row := range s.checks() {
+	for _, row := range slices.Concat(s.Obstacles, s.checks()) {
 		page.Checks = append(page.Checks, s.recordRow(row))
 	}
 	return record, nil
@@ -67,50 +67,36 @@ func (s *Status) missingRows() (rows []render.RecordRow) {
 			continue
 		}
 		shown := s.recordRow(row)
-		shown.IsOpen = s.plan == nil && s.isUnrepeatedFailure(row.run) // with a plan, its own rows are open instead
+		shown.IsOpen = s.plan == nil && row.run != nil && row.stateOfRun() == Failed // with a plan, its own rows are open instead
 		shown.Source = row.Evidence
 		rows = append(rows, shown)
 	}
 
 	if n := len(passes); n > 0 {
-		when := "until " + passes[n-1].Time.UTC().Format(time.DateOnly)
+		when := "until " + day(passes[n-1].Time)
 		rows = append(rows, render.RecordRow{Name: words.Count(n, "run") + " that passed", State: string(Missing), When: when, Detail: "deleted"})
 	}
 	return rows
 }
 
-// isUnrepeatedFailure reports whether a missing run failed, and no stored run of the same kind has followed it.
-func (s *Status) isUnrepeatedFailure(missing *results.Run) bool {
-	if missing == nil || missing.Verdict() != harness.Violated {
-		return false
-	}
-	last := s.last(func(run *results.Run) bool {
-		if run.Drill != nil && missing.Drill != nil {
-			return isSameDrill(run.Drill, missing.Drill)
+// closedRuns returns the settlement of each run of the plan that did not pass, by its ID.
+func (s *Status) closedRuns() map[string]string {
+	closed := map[string]string{}
+	for _, run := range s.stored.Runs {
+		if s.plan == nil || run.Absence != "" || run.Verdict() == harness.Held {
+			continue
 		}
-		return run.Rehearsal != nil && missing.Rehearsal != nil
-	})
-	return last.Absence != ""
-}
-
-func isSameDrill(a, b *reports.Report) bool {
-	return keyOf(a) == keyOf(b) && isSamePath(a.Cluster, b.Cluster) && isSamePath(runbookOf(a), runbookOf(b))
-}
-
-func runbookOf(r *reports.Report) string {
-	if r.Inputs == nil {
-		return ""
+		if reason, isOfPlan := s.settlement(run); isOfPlan {
+			closed[run.ID()] = reason
+		}
 	}
-	return r.Inputs.Runbook
+	return closed
 }
 
 func (s *Status) recordRow(row Row) render.RecordRow {
-	shown := render.RecordRow{Name: row.Name, State: string(row.State), Detail: row.Detail, IsOpen: row.isOpen()}
+	shown := render.RecordRow{Name: row.Name, State: string(row.State), Detail: row.fullDetail(), IsOpen: row.isOpen()}
 	if !row.Time.IsZero() {
-		shown.When = row.Time.UTC().Format(time.DateOnly) + ", " + s.age(row)
-	}
-	if row.State != Changed && len(row.Changes) > 0 {
-		shown.Detail += " (changed since: " + strings.Join(row.Changes, ", ") + ")"
+		shown.When = day(row.Time) + ", " + s.age(row)
 	}
 	if row.run != nil {
 		shown.Exercise = row.run.ID()
@@ -132,7 +118,7 @@ func (s *Status) recordFacts() []note {
 		}
 	}
 	return append(facts,
-		note{"Plan", fmt.Sprintf("%s with the cluster %s, as of %s", s.Plan, s.plan.Cluster, s.Time.UTC().Format("2006-01-02 15:04 UTC"))},
+		note{"Plan", fmt.Sprintf("%s with the cluster %s, as of %s", s.Plan, s.plan.Cluster.Path, s.Time.UTC().Format("2006-01-02 15:04 UTC"))},
 		note{"Runbooks today", strings.Join(runbooks, ", ")})
 }
 

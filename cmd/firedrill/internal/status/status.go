@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -10,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 // State is the state of a planned drill or of another check.
@@ -22,20 +24,22 @@ const (
 	Inconclusive State = "inconclusive"
 	NeverRun     State = "never run"
 	Changed      State = "changed since" // it passed with other inputs, or with inputs that were not recorded
+	Expired      State = "expired"       // it passed too long ago
 	Missing      State = "missing"       // its last run has no stored result
 )
 
 // states are ordered from best to worst.
-var states = []State{Passed, NeverRun, Changed, Inconclusive, Missing, Failed}
+var states = []State{Passed, Expired, NeverRun, Changed, Inconclusive, Missing, Failed}
 
 // Row is the state of a planned drill or of another check.
 type Row struct {
-	Name     string    `json:"name"`
-	State    State     `json:"state"`
-	Time     time.Time `json:"time,omitzero"` // when its run began
-	Detail   string    `json:"detail,omitempty"`
-	Changes  []string  `json:"changes,omitempty"` // the inputs that differ from those of its run
-	Evidence string    `json:"evidence,omitempty"`
+	Name         string    `json:"name"`
+	State        State     `json:"state"`
+	Time         time.Time `json:"time,omitzero"` // when its run began
+	Detail       string    `json:"detail,omitempty"`
+	Changes      []string  `json:"changes,omitempty"`       // the inputs that differ from those of its run
+	ChangedFiles []string  `json:"changed_files,omitempty"` // relative to the plan
+	Evidence     string    `json:"evidence,omitempty"`
 
 	Disaster      string `json:"disaster,omitempty"`
 	Runbook       string `json:"runbook,omitempty"`
@@ -44,7 +48,10 @@ type Row struct {
 	// Ignored is set for a check that is shown, but does not affect the verdict.
 	Ignored bool `json:"ignored,omitempty"`
 
-	run *results.Run // the run that determines the state, if any
+	run         *results.Run   // the run that determines the state, if any
+	repetitions []*results.Run // the runs of its command with today's inputs, the newest first
+	isCurrent   bool           // the run is a result for today's inputs
+	meetsLimits bool           // the run passes with today's limits, whatever its inputs and its age
 }
 
 // Status says whether a plan's recovery is proven. Its JSON form is the output of `firedrill status --json`.
@@ -56,6 +63,7 @@ type Status struct {
 	Verdict harness.Verdict `json:"verdict"`
 
 	Drills        []Row `json:"drills"`
+	Obstacles     []Row `json:"obstacles,omitempty"` // the runbooks that cannot run on the nodes
 	Rehearsal     Row   `json:"rehearsal"`
 	RestoreTime   Row   `json:"restore_time"`
 	RecoveryPoint Row   `json:"recovery_point"`
@@ -69,8 +77,9 @@ type Status struct {
 	Unfinished       []string  `json:"unfinished,omitempty"` // directories of newer drills that have only a timeline
 	Next             string    `json:"next"`
 
-	plan   *Plan
-	stored *results.Collection
+	plan          *Plan
+	stored        *results.Collection
+	requirementOf map[*results.Run]*requirement
 }
 
 // Compute returns the status of a plan. It evaluates only the evidence of the runs that decide it. If plan is nil, the status can
@@ -78,58 +87,71 @@ type Status struct {
 func Compute(ctx context.Context, plan *Plan, stored *results.Collection, now time.Time) (*Status, error) {
 	s := &Status{Schema: 1, Kind: "status", Time: now, Unreadable: stored.Unreadable, plan: plan, stored: stored}
 	gaps := findGaps(stored.Runs)
-	s.MissingRuns = missingRuns(stored.Runs, gaps)
 	if plan == nil {
+		s.MissingRuns = s.missingRuns(gaps)
 		return s, nil
 	}
 	s.Plan = plan.Path
 	s.WithoutRunbook = plan.WithoutRunbook
 	s.OutdatedStarters = plan.Outdated
 
-	latest := s.latestDrills()
-	deciding := slices.Concat(slices.Collect(maps.Values(latest))...)
-	for _, run := range stored.Runs {
-		if run.Rehearsal != nil {
-			deciding = append(deciding, run)
-		}
-	}
-	gameDay := s.lastGameDay()
-	if gameDay != nil {
-		deciding = append(deciding, gameDay)
-	}
-	if err := stored.Judge.Evaluate(ctx, deciding...); err != nil {
+	drills := s.drillRequirements()
+	rehearsal := s.rehearsalRequirement()
+	sweep := s.sweepRequirement()
+	if err := s.decideAll(ctx, append(slices.Clip(drills), rehearsal, sweep)); err != nil {
 		return nil, err
 	}
-
-	for _, planned := range plan.Drills {
-		s.Drills = append(s.Drills, s.drillRow(planned, latest[keyOf(&planned)], gaps))
+	for i, planned := range plan.Drills {
+		s.Drills = append(s.Drills, s.drillRow(planned, drills[i].decision, gaps))
 	}
 	s.addSkippedDrills()
-	s.Rehearsal = s.rehearsalRow()
-	s.RestoreTime = s.restoreTimeRow()
+	for _, o := range plan.Obstacles {
+		s.Obstacles = append(s.Obstacles, Row{Name: o.Runbook, State: Failed, Detail: o.Problem, Runbook: o.Runbook})
+	}
+	s.Rehearsal = s.rehearsalRow(rehearsal)
+	s.RestoreTime = s.restoreTimeRow(sweep)
 	s.RecoveryPoint = s.recoveryPointRow()
 	s.ClusterDiff = s.clusterDiffRow()
-	s.GameDay = s.gameDayRow(gameDay)
+	s.GameDay = s.gameDayRow(s.lastGameDay())
+	s.MissingRuns = s.missingRuns(gaps)
 	s.Verdict = s.verdict()
 	s.Next = s.nextCommand()
 	return s, nil
 }
 
-// checks returns the rows that are not drills.
-func (s *Status) checks() []Row {
-	return []Row{s.Rehearsal, s.RestoreTime, s.RecoveryPoint, s.ClusterDiff, s.GameDay}
+// decideAll first evaluates the evidence of the likely runs, and of the last game day, in parallel.
+func (s *Status) decideAll(ctx context.Context, all []*requirement) error {
+	s.requirementOf = map[*results.Run]*requirement{}
+	likely := map[*results.Run]bool{s.lastGameDay(): true}
+	for _, q := range all {
+		likely[q.candidate()] = true
+		for _, run := range q.runs {
+			s.requirementOf[run] = q
+		}
+	}
+	delete(likely, nil)
+	if err := s.stored.Judge.Evaluate(ctx, slices.Collect(maps.Keys(likely))...); err != nil {
+		return err
+	}
+
+	for _, q := range all {
+		if err := s.decide(ctx, q); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// isOpen reports whether a row prevents a pass. The checks other than drills are optional, so they need not have run.
-func (r Row) isOpen() bool {
-	if r.State == NeverRun || r.State == Changed {
-		return r.Disaster != ""
-	}
-	return r.State != Passed && !r.Ignored
+// checks returns the rows that every plan has.
+func (s *Status) checks() []Row {
+	return []Row{s.Rehearsal, s.RecoveryPoint, s.RestoreTime, s.ClusterDiff, s.GameDay}
 }
+
+// isOpen reports whether a row prevents READY.
+func (r Row) isOpen() bool { return r.State != Passed && !r.Ignored }
 
 func (s *Status) verdict() harness.Verdict {
-	rows := slices.Concat(s.Drills, s.checks())
+	rows := slices.Concat(s.Drills, s.Obstacles, s.checks())
 	switch {
 	case slices.ContainsFunc(rows, func(r Row) bool { return r.State == Failed && r.isOpen() }):
 		return harness.Violated
@@ -139,23 +161,19 @@ func (s *Status) verdict() harness.Verdict {
 	return harness.Held
 }
 
-// last returns the newest run that matches, or nil.
-func (s *Status) last(matches func(*results.Run) bool) *results.Run {
+// newestFirst returns the runs that match.
+func (s *Status) newestFirst(matches func(*results.Run) bool) (runs []*results.Run) {
 	for _, run := range slices.Backward(s.stored.Runs) {
 		if matches(run) {
-			return run
+			runs = append(runs, run)
 		}
 	}
-	return nil
+	return runs
 }
 
-// lastOrFailed is like last, but does not let an inconclusive run hide the failure before it.
-func (s *Status) lastOrFailed(matches func(*results.Run) bool) *results.Run {
-	conclusive := s.last(func(run *results.Run) bool { return matches(run) && run.Verdict() != harness.Inconclusive })
-	if conclusive != nil && conclusive.Verdict() == harness.Violated {
-		return conclusive
-	}
-	return s.last(matches)
+// last returns the newest run that matches, or nil.
+func (s *Status) last(matches func(*results.Run) bool) *results.Run {
+	return cmp.Or(s.newestFirst(matches)...)
 }
 
 var stateOfVerdict = map[harness.Verdict]State{harness.Held: Passed, harness.Violated: Failed, harness.Inconclusive: Inconclusive}
@@ -187,25 +205,32 @@ func (r Row) stateOfRun() State { return stateOfVerdict[r.run.Verdict()] }
 
 // reasonOf says why a run did not pass.
 func reasonOf(run *results.Run) string {
-	var findings []harness.Finding
-	strict := false
 	switch {
 	case run.Rehearsal != nil:
-		findings = run.Rehearsal.Findings
+		return firstReason(run.Rehearsal.Findings, run.Verdict(), false)
 	case run.Sweep != nil:
-		for _, t := range run.Sweep.Targets {
-			findings = append(findings, harness.Finding{Check: t.Target, Kind: harness.Promise, Verdict: t.Verdict, Detail: t.Detail})
-		}
+		return firstReason(findingsOf(run.Sweep), run.Verdict(), false)
 	case run.Drill.Cause != nil:
 		return run.Drill.Cause.Text
-	default:
-		findings = run.Drill.Findings
-		strict = run.Drill.Strict
 	}
+	return firstReason(run.Drill.Findings, run.Verdict(), run.Drill.Strict)
+}
 
+func findingsOf(sweep *policy.Result) (findings []harness.Finding) {
+	for _, t := range sweep.Targets {
+		findings = append(findings, harness.Finding{Check: t.Target, Kind: harness.Promise, Verdict: t.Verdict, Detail: t.Detail})
+	}
+	return findings
+}
+
+// firstReason returns the first finding that explains a verdict, or "" for a pass.
+func firstReason(findings []harness.Finding, verdict harness.Verdict, strict bool) string {
+	if verdict == harness.Held {
+		return ""
+	}
 	for _, f := range findings {
 		isUnmetPremise := f.Kind == harness.Premise && f.Verdict != harness.Held
-		if isUnmetPremise || (f.CountsAsPromise(strict) && f.Verdict == run.Verdict()) {
+		if isUnmetPremise || (f.CountsAsPromise(strict) && f.Verdict == verdict) {
 			return f.Check + ": " + words.FirstLine(f.Detail)
 		}
 	}

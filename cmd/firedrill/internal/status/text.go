@@ -18,12 +18,24 @@ const minLineWidth = 80
 // The ANSI colours of the states. The others are yellow.
 var colours = map[State]string{Passed: "32", Failed: "31"}
 
-// Text returns the status with one line for each row, so that a generated plan fits on a screen.
+// Text returns the status with one line for each row, below the question that it answers.
 func (s *Status) Text(style render.Style) string {
 	lines := []string{s.answer()}
-	for _, row := range slices.Concat(s.Drills, s.checks()) {
-		lines = append(lines, s.line(row, style))
+	group := func(question, command string, rows ...Row) {
+		if command != "" && slices.ContainsFunc(rows, Row.isOpen) {
+			question += "  " + harness.Printable(command)
+		}
+		lines = append(lines, question)
+		for _, row := range rows {
+			lines = append(lines, s.line(row, style))
+		}
 	}
+	group("Do the runbooks work?", s.testCommand(), slices.Concat(s.Drills, s.Obstacles)...)
+	group("Is there a backup?", s.backupCommand(), s.Rehearsal, s.RecoveryPoint)
+	group("Is the restore fast enough?", s.plan.command("policy"), s.RestoreTime)
+	group("Is the copy current?", s.diffCommand(), s.ClusterDiff)
+	group("For information:", "", s.GameDay)
+
 	for _, note := range s.notes() {
 		lines = append(lines, oneLine(note.Name+": "+note.Value))
 	}
@@ -43,35 +55,40 @@ func (s *Status) answer() string {
 	}
 	word := map[harness.Verdict]string{harness.Held: "READY", harness.Violated: "NOT READY", harness.Inconclusive: "NOT PROVEN"}[s.Verdict]
 	text := fmt.Sprintf("%s: %d of %s passed and current", word, passed, words.Count(len(s.Drills), "drill"))
+	if len(s.Obstacles) > 0 {
+		text += "; a runbook cannot run on your nodes"
+	}
 	for _, row := range s.checks() {
 		if row.isOpen() {
 			text += "; " + row.Name + " " + string(row.State)
 		}
 	}
-
-	var unchecked []string
-	for _, row := range []Row{s.Rehearsal, s.ClusterDiff} { // only these look at production
-		if s.Verdict == harness.Held && row.State != Passed {
-			unchecked = append(unchecked, row.Name)
-		}
-	}
-	if len(unchecked) > 0 {
-		text += "; not checked: " + strings.Join(unchecked, ", ")
+	if s.Verdict == harness.Held && s.plan.isExample() {
+		text += ", for the example"
 	}
 	return text
 }
 
+// fullDetail also names the changes since a run that did not pass.
+func (r Row) fullDetail() string {
+	if r.State == Changed || r.isCurrent || len(r.Changes) == 0 {
+		return r.Detail
+	}
+	return "(changed since: " + r.describeChanges() + ") " + r.Detail
+}
+
 func (s *Status) line(row Row, style render.Style) string {
-	text := fmt.Sprintf("%-13s %7s  %s", row.State, s.age(row), oneLine(row.Name))
-	if row.Name == s.ClusterDiff.Name && row.State == Passed { // its notes limit the pass, so they are not cut
+	text := fmt.Sprintf("  %-13s %8s  %s", row.State, s.age(row), oneLine(row.Name))
+	isQuoted := row.run != nil && row.State != Changed // from a result, which has the whole text
+	if row.Detail != "" && !isQuoted {
 		text += ": " + oneLine(row.Detail)
 	} else if row.Detail != "" {
 		width := max(cmp.Or(style.Width, render.Width), minLineWidth, len(text)+len(": 100.00 s"))
-		text = words.Clip(text+": "+oneLine(row.Detail), width)
+		text = words.Clip(text+": "+oneLine(row.fullDetail()), width)
 	}
 	if style.Color {
 		word := string(row.State)
-		text = "\x1b[" + cmp.Or(colours[row.State], "33") + "m" + word + "\x1b[0m" + strings.TrimPrefix(text, word)
+		text = strings.Replace(text, word, "\x1b["+cmp.Or(colours[row.State], "33")+"m"+word+"\x1b[0m", 1)
 	}
 	return text
 }
@@ -95,6 +112,9 @@ type note = struct{ Name, Value string }
 
 // notes returns the facts that limit the status, but do not change its verdict.
 func (s *Status) notes() (notes []note) {
+	if s.plan != nil && s.plan.isExample() && !s.plan.IsImported {
+		notes = append(notes, note{"example", "this is not your cluster; `firedrill init --from HOSTS` imports yours"})
+	}
 	if len(s.WithoutRunbook) > 0 {
 		notes = append(notes, note{"no runbook", strings.Join(s.WithoutRunbook, ", ")})
 	}

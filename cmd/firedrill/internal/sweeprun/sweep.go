@@ -32,7 +32,8 @@ type Sweep struct {
 	KeepBackups bool   // leave the drills' backups in the policy's store
 	Version     string // firedrill's version
 	Dir         string
-	Stored      *policy.Result // the sweep in Dir that is being resumed; nil for a new sweep
+	Stored      *policy.Result      // the sweep in Dir that is being resumed; nil for a new sweep
+	PlanInputs  *reports.PlanInputs // nil: it does not measure the runbook of a plan
 
 	Console *console.Console
 	// Job builds a drill as `firedrill run` would, from a scenario and a plan with a single configuration.
@@ -69,6 +70,7 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.storedArguments("--etcd-arg"),
 		Policy: s.Plan.Policy, Sweep: s.StoredPlan().Sweep, Untried: s.Untried,
 		EtcdRelease: s.Hosts.Etcd.Version, RunbookSHA256: checksum, OwnData: s.Snapshot.ownData(), LossSize: s.planned().LossSize,
+		PlanInputs: s.PlanInputs,
 	})
 	if err != nil {
 		return nil, err

@@ -3,7 +3,6 @@ package sections
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,7 +11,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/document"
 	"github.com/etcd-firedrill/firedrill/reports/internal/identity"
+	"github.com/etcd-firedrill/firedrill/reports/internal/limits"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -21,14 +22,11 @@ import (
 type exercise struct {
 	ID         string // the HTML anchor
 	Document   string // the ID of its document
+	Source     document.Document
 	Kind       string
-	Subject    string             // the drill's title, the snapshot or the policy
-	Drill      *identity.Drill    // nil: it is neither a drill nor a game day
-	Report     *reports.Report    // of that drill
-	Sweep      *policy.Result     // nil: it is not a policy measurement
-	Rehearsal  *reports.Rehearsal // nil: it is not a rehearsal
-	Scope      string             // for a sweep: the sizes, cluster and version that a repeat must match
-	Reference  string             // ID of the drill or rehearsal
+	Subject    string          // the drill's title, the snapshot or the policy
+	Drill      *identity.Drill // nil: it is neither a drill nor a game day
+	Reference  string          // ID of the drill or rehearsal
 	Started    time.Time
 	Verdict    string
 	Operator   string
@@ -44,10 +42,12 @@ type exercise struct {
 	Strict     bool     // hazards count as required checks, unless they are accepted
 	Notes      []string // caveats of the measurements
 	Why        string   // the finding that decided
-	Repeated   string   // the date of a later successful repeat; "" if still open
+	Closed     string   // why a failure no longer counts; "" if it is open
+
+	IsOutsidePlan bool // there is a plan, and its status does not depend on this exercise
 }
 
-func (e exercise) isOpen() bool { return e.Verdict != harness.Held.String() && e.Repeated == "" }
+func (e exercise) isOpen() bool { return e.Verdict != harness.Held.String() && e.Closed == "" }
 
 // Unheld returns the findings that did not pass. Hazards are among them, because an auditor wants to know them.
 // After a violation, the checks that could not be evaluated share one entry.
@@ -70,48 +70,6 @@ func (e exercise) Unheld() (unheld []Finding) {
 		unheld = append(unheld, Finding{Word: "not evaluated", Check: words.Count(len(unjudged), "check"), Detail: strings.Join(unjudged, ", ")})
 	}
 	return unheld
-}
-
-// settledBy reports whether later repeats e and passed every check that e did not pass. A missed limit stays open if later
-// relaxed it.
-func (e exercise) settledBy(later exercise) bool {
-	if e.Started.IsZero() || later.Verdict != harness.Held.String() || !later.repeats(e) {
-		return false
-	}
-	for _, f := range e.Findings {
-		holds := func(l harness.Finding) bool {
-			return l.Check == f.Check && l.Verdict == harness.Held && !e.relaxedBy(later, f)
-		}
-		decides := f.Kind == harness.Premise || f.CountsAsPromise(e.Strict)
-		if f.Verdict != harness.Held && decides && !slices.ContainsFunc(later.Findings, holds) {
-			return false
-		}
-	}
-	return true
-}
-
-// relaxedBy reports whether a later exercise of the same kind made it easier to pass a check that did not pass in this one.
-func (e exercise) relaxedBy(later exercise, failed harness.Finding) bool {
-	switch {
-	case e.Rehearsal != nil:
-		return relaxesRehearsal(*e.Rehearsal, *later.Rehearsal, failed)
-	case e.Sweep != nil:
-		return relaxesSweep(*e.Sweep, *later.Sweep, failed)
-	}
-	return relaxesDrill(*e.Report, *later.Report, failed)
-}
-
-func (e exercise) repeats(earlier exercise) bool {
-	if e.Kind != earlier.Kind {
-		return false
-	}
-	if e.Drill != nil {
-		return e.Drill.Repeats(*earlier.Drill)
-	}
-	if e.Rehearsal != nil && !hasSameConditions(*earlier.Rehearsal, *e.Rehearsal) {
-		return false
-	}
-	return e.Subject == earlier.Subject && e.Followed == earlier.Followed && e.Scope == earlier.Scope
 }
 
 // fetchedBackup is the backup that an exercise was to restore.
@@ -165,7 +123,7 @@ const (
 
 func rehearsalExercise(r reports.Rehearsal) exercise {
 	e := exercise{
-		Kind: kindRehearsal, Rehearsal: &r, Subject: r.Source.Location, Reference: r.ID, Started: r.Started, Verdict: r.Verdict.String(),
+		Kind: kindRehearsal, Subject: r.Source.Location, Reference: r.ID, Started: r.Started, Verdict: r.Verdict.String(),
 		Followed: "firedrill rehearse: etcdutl snapshot restore on every member", Failure: "loss of all members: the backup is restored into a new cluster",
 		Backup: fetchedBackup{Name: snapshotName(r), Checksum: r.Source.SHA256},
 		Checks: checksHeld(r.Findings, false), Findings: r.Findings, Notes: r.Notes, Why: decisive(r.Verdict, r.Findings, false),
@@ -209,7 +167,7 @@ func rehearsalExercise(r reports.Rehearsal) exercise {
 func drillExercise(r reports.Report, written string) exercise {
 	r = withUserNames(r)
 	e := exercise{
-		Kind: kindDrill, Drill: new(identity.Of(r)), Report: &r, Reference: r.Drill, Started: r.Started, Verdict: r.Verdict.String(),
+		Kind: kindDrill, Drill: new(identity.Of(r)), Reference: r.Drill, Started: r.Started, Verdict: r.Verdict.String(),
 		Followed: written, Failure: strings.Join(faultsOf(r), "; "), Backup: drilledBackup(r),
 		RTO: objective{Reached: timeReached(r)}, RPO: objective{Reached: pointReached(r.Loss)},
 		Checks: checksHeld(r.Findings, r.Strict), Findings: r.Findings, Strict: r.Strict, Why: reasonOf(r),
@@ -278,10 +236,12 @@ func objectiveWords(ms int64) string {
 	return policy.Duration(time.Duration(ms) * time.Millisecond).Words()
 }
 
+const outageCheck = "outage-within-limit"
+
 // timeWanted returns the limit of a drill's outage, and its result.
 func timeWanted(r reports.Report) string {
 	if f := finding(r, outageCheck); f != nil {
-		limit := policy.Duration(rtoOf(r)).Words()
+		limit := policy.Duration(limits.RTO(r)).Words()
 		result := [...]string{harness.Held: "met", harness.Violated: "missed", harness.Inconclusive: "not evaluated"}[f.Verdict]
 		return "at most " + limit + " without service: " + result
 	}
@@ -355,18 +315,6 @@ func pointReached(l *reports.Loss) string {
 	return words.Count(l.LostWrites, "write") + " lost"
 }
 
-// sweepScope returns the settings that a repeat of the sweep must match. It omits the size of a user's snapshot, which changes
-// with each nightly backup.
-func sweepScope(r policy.Result) string {
-	data := fmt.Sprint(r.Sweep.Sizes, r.Sweep.ValueSizes)
-	if r.OwnData != nil {
-		data = "user-supplied snapshot"
-	}
-	runbook := r.Sweep.Runbook
-	return fmt.Sprintln(data, r.Sweep.Members, r.Etcd, path.Clean(runbook.Cluster), path.Clean(runbook.File), runbook.Disaster,
-		runbook.Section, runbook.Victim, runbook.Kubernetes)
-}
-
 // sweepFailure names what a sweep's procedures and its runbook recover from.
 func sweepFailure(s policy.Sweep) string {
 	const ofProcedures = "loss of members"
@@ -383,12 +331,11 @@ func sweepExercise(r policy.Result) exercise {
 	const noTarget = "not set in the policy"
 	e := exercise{
 		RTO: objective{restoreAnswer(r), noTarget}, RPO: objective{words.Capital(lossAnswer(r)), noTarget},
-		Kind: kindSweep, Sweep: &r, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
+		Kind: kindSweep, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
 		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: sweepFailure(r.Sweep),
 		Backup: fetchedBackup{Name: "the newest backup in each drill, taken according to the policy", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
 	}
-	e.Scope = sweepScope(r)
 	for _, condition := range sweepConditions(r) {
 		e.Conditions = append(e.Conditions, Fact{words.Capital(condition.Name), condition.Value})
 	}

@@ -39,6 +39,7 @@ func Record(exercises []document.Document, operator string, procedures map[strin
 		default:
 			e = drillExercise(*d.Drill, procedures[d.Drill.Scenario])
 		}
+		e.Source = d
 		e.Document = d.ID()
 		if note := status.Notes[e.Document]; note != "" {
 			e.Notes = append(e.Notes, note)
@@ -61,8 +62,12 @@ func Record(exercises []document.Document, operator string, procedures map[strin
 		if e.Verdict == harness.Held.String() {
 			continue
 		}
-		if later := slices.IndexFunc(all[i+1:], e.settledBy); later >= 0 {
-			e.Repeated = all[i+1+later].Day()
+		closed, isOfPlan := status.Closed[e.Document]
+		e.Closed = closed
+		e.IsOutsidePlan = status.Answer != "" && !isOfPlan
+		repeat := lists.Find(all[i+1:], func(later exercise) bool { return !isOfPlan && later.Source.Settles(e.Source) })
+		if repeat != nil {
+			e.Closed = "passed when repeated, " + repeat.Day()
 		}
 		view.Unheld = append(view.Unheld, *e)
 	}
@@ -115,7 +120,7 @@ func recordFigures(all []exercise, status RecordStatus) []Figure {
 	}
 	meaning := "not yet repeated successfully"
 	if status.Answer != "" {
-		meaning = "not passed, never run, changed or missing"
+		meaning = "not passed, never run, changed, expired or missing"
 	}
 	open := lists.Count(all, exercise.isOpen) + openRows(status, all)
 	class := ""

@@ -16,6 +16,8 @@ type RecordStatus struct {
 	MissingRuns             int // a row of Missing may stand for several
 
 	Notes map[string]string // about the evidence of exercises, by the IDs of their documents
+	// Closed has the exercises of the plan that did not pass, by the same IDs. Its value says why one no longer counts, or is "".
+	Closed map[string]string
 }
 
 // RecordRow is a planned drill, another check, or a missing run.

@@ -1,4 +1,4 @@
-package sections
+package limits
 
 import (
 	"strconv"
@@ -8,6 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Reports of older versions have their limits only in the text of their findings. These patterns match the wording of those
@@ -21,7 +22,7 @@ var (
 
 // parseRTO returns the duration at the end of the outage check's claim, or 0.
 func parseRTO(r reports.Report) time.Duration {
-	f := finding(r, outageCheck)
+	f := lists.Find(r.Findings, func(f harness.Finding) bool { return f.Check == outageCheck })
 	if f == nil {
 		return 0
 	}

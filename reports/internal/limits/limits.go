@@ -1,4 +1,4 @@
-package sections
+package limits
 
 import (
 	"slices"
@@ -18,17 +18,17 @@ const (
 // isRaised reports whether an upper limit was raised or removed. Zero means no limit.
 func isRaised[T ~int64](before, after T) bool { return before > 0 && (after == 0 || after > before) }
 
-// rtoOf returns a drill's RTO, or 0 if it had none.
-func rtoOf(r reports.Report) time.Duration {
+// RTO returns a drill's RTO, or 0 if it had none.
+func RTO(r reports.Report) time.Duration {
 	if r.RTO == 0 {
 		return parseRTO(r)
 	}
 	return time.Duration(r.RTO) * time.Millisecond
 }
 
-// relaxesDrill reports whether a later drill had an easier limit for a check that did not pass.
-func relaxesDrill(earlier, later reports.Report, failed harness.Finding) bool {
-	if failed.Check == outageCheck && isRaised(rtoOf(earlier), rtoOf(later)) {
+// RelaxesDrill reports whether a later drill had an easier limit for a check that did not pass.
+func RelaxesDrill(earlier, later reports.Report, failed harness.Finding) bool {
+	if failed.Check == outageCheck && isRaised(RTO(earlier), RTO(later)) {
 		return true
 	}
 	// Any check can fail if the deadline cuts the procedure short.
@@ -48,8 +48,8 @@ func endedWithin(r reports.Report, ms int64) bool {
 	return hasBegun && hasEnded && ended-began <= ms
 }
 
-// relaxesSweep reports whether a later sweep had an easier limit for a target that did not pass.
-func relaxesSweep(earlier, later policy.Result, failed harness.Finding) bool {
+// RelaxesSweep reports whether a later sweep had an easier limit for a target that did not pass.
+func RelaxesSweep(earlier, later policy.Result, failed harness.Finding) bool {
 	switch failed.Check {
 	case policy.TargetRTO:
 		return isRaised(earlier.Policy.Targets.RTO, later.Policy.Targets.RTO)
@@ -82,8 +82,8 @@ func metDeadlineOf(earlier policy.Run, later policy.Result) bool {
 	return len(repeats) > 0 && !slices.ContainsFunc(repeats, mayBeLate)
 }
 
-// relaxesRehearsal reports whether a later rehearsal had an easier limit, or another expectation, for a check that did not pass.
-func relaxesRehearsal(earlier, later reports.Rehearsal, failed harness.Finding) bool {
+// RelaxesRehearsal reports whether a later rehearsal had an easier limit, or another expectation, for a check that did not pass.
+func RelaxesRehearsal(earlier, later reports.Rehearsal, failed harness.Finding) bool {
 	if failed.Verdict == harness.Inconclusive && earlier.Phases.Recovered == 0 {
 		return false // the restore failed, so this limit was not missed
 	}
@@ -99,14 +99,4 @@ func rehearsalLimits(r reports.Rehearsal) reports.RehearsalLimits {
 		return parseRehearsalLimits(r.Findings)
 	}
 	return *r.Limits
-}
-
-// hasSameConditions reports whether a later rehearsal had the same etcd, and at least as many members. A rehearsal that failed
-// before its hosts started has no version.
-func hasSameConditions(earlier, later reports.Rehearsal) bool {
-	sameEtcd := earlier.EtcdVersion == "" || earlier.EtcdVersion == later.EtcdVersion
-	needsOtherEtcd := slices.ContainsFunc(earlier.Findings, func(f harness.Finding) bool {
-		return f.Check == "format-known" && f.Verdict != harness.Held
-	})
-	return (sameEtcd || needsOtherEtcd) && later.Members >= earlier.Members
 }

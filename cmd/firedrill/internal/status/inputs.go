@@ -1,0 +1,74 @@
+package status
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// The keys of checksums that are not options.
+const (
+	RunbookKey     = "runbook"
+	RunbookNameKey = "runbook name"
+	UsedFilesKey   = "used files"
+	ClusterKey     = "cluster"
+	ArgumentsKey   = "arguments"
+	HostNamesKey   = "placeholders" // present if {victim} or {survivor} stays literal text
+)
+
+// differingKeys returns the sorted keys whose values differ, or that only one map has.
+func differingKeys(a, b map[string]string) []string {
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
+	slices.Sort(keys)
+	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return a[key] == b[key] })
+}
+
+// compare records the inputs of a command's run that differ from today's.
+func (r *Row) compare(command option.Commands, stored, today reports.PlanInputs) {
+	for _, key := range differingKeys(stored.Checksums, today.Checksums) {
+		if isOfFiles(key) || option.Exemption(command, key) == "" {
+			r.Changes = append(r.Changes, key)
+		}
+	}
+	if stored.Files != nil && slices.ContainsFunc(r.Changes, isOfFiles) {
+		r.ChangedFiles = differingKeys(stored.Files, today.Files)
+	}
+}
+
+func isOfFiles(key string) bool {
+	return slices.Contains([]string{RunbookKey, RunbookNameKey, UsedFilesKey, ClusterKey}, key)
+}
+
+// applyChanges completes an assessment. A pass with other inputs proves nothing, but a failure stays a failure.
+func (r *Row) applyChanges() {
+	r.meetsLimits = r.State == Passed
+	r.isCurrent = len(r.Changes) == 0
+	if r.State == Passed && !r.isCurrent {
+		r.State = Changed
+		r.Detail = r.describeChanges()
+	}
+}
+
+// withoutChecksums returns the row of a run whose inputs are unknown.
+func (r Row) withoutChecksums() Row {
+	r.meetsLimits = r.State == Passed
+	if r.State == Passed {
+		r.State = Changed
+		r.Detail = "unknown, because the run has no checksums"
+	}
+	return r
+}
+
+const maxNamedChanges = 3
+
+// describeChanges names the changed files and keys.
+func (r Row) describeChanges() string {
+	names := r.Changes
+	if len(r.ChangedFiles) > 0 {
+		names = slices.Concat(r.ChangedFiles, slices.DeleteFunc(slices.Clone(r.Changes), isOfFiles))
+	}
+	return words.Few(names, maxNamedChanges, len(names))
+}

@@ -1,0 +1,103 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+const outageCheck = "outage-within-limit"
+
+// exceeds reports whether a value is above a limit. Zero means no limit.
+func exceeds(value, limit time.Duration) bool { return limit > 0 && value > limit }
+
+// outcomeOf returns the verdict of a check. One that was not run has not failed.
+func outcomeOf(findings []harness.Finding, check string) harness.Verdict {
+	if i := slices.IndexFunc(findings, func(f harness.Finding) bool { return f.Check == check }); i >= 0 {
+		return findings[i].Verdict
+	}
+	return harness.Held
+}
+
+// withOutcome returns a copy of the findings in which a required check has another result.
+func withOutcome(findings []harness.Finding, check string, verdict harness.Verdict, detail string) []harness.Finding {
+	others := slices.DeleteFunc(slices.Clone(findings), func(f harness.Finding) bool { return f.Check == check })
+	return append(others, harness.Finding{Check: check, Kind: harness.Promise, Verdict: verdict, Detail: detail})
+}
+
+func heldUnless(isMissed bool) harness.Verdict {
+	if isMissed {
+		return harness.Violated
+	}
+	return harness.Held
+}
+
+// judge sets the state that follows from findings with today's limits.
+func (r *Row) judge(findings []harness.Finding, strict bool) {
+	if verdict := harness.Judge(findings, strict); stateOfVerdict[verdict] != r.State {
+		r.State = stateOfVerdict[verdict]
+		r.Detail = firstReason(findings, verdict, strict)
+	}
+}
+
+// hasFindings reports whether the row's drill can be evaluated with other limits.
+func (r Row) hasFindings() bool { return r.run.Damage == nil && len(r.run.Drill.Findings) > 0 }
+
+// applyDrillLimits evaluates the row's drill with the RTO and the hazards of a plan.
+func (r *Row) applyDrillLimits(limits Limits) {
+	findings := slices.Clone(r.run.Drill.Findings)
+	for i, f := range findings {
+		findings[i].Accepted = f.Kind == harness.Hazard && slices.Contains(limits.AcceptedHazards, f.Check)
+	}
+	r.judge(withRTO(findings, r.run.Drill, limits.RTO), limits.Strict)
+}
+
+func withRTO(findings []harness.Finding, r *reports.Report, rto time.Duration) []harness.Finding {
+	had := duration(r.RTO)
+	isStillMet := had > 0 && had <= rto && outcomeOf(findings, outageCheck) == harness.Held
+	if r.RTO == rto.Milliseconds() || isStillMet || hasStopped(r) {
+		return findings
+	}
+
+	outage := r.Phases.Outage - r.Phases.OutageOwn
+	for _, gap := range r.Gaps {
+		if r.GameDay != nil {
+			outage -= r.GameDay.Paused(gap.From, gap.To)
+		}
+	}
+	verdict := heldUnless(exceeds(duration(outage), rto))
+	detail := fmt.Sprintf("%s; the RTO is %s", measured(outage), exactly(rto))
+	switch {
+	case rto > 0 && (r.OutageOpen || r.OutageUnmeasured != ""):
+		verdict = harness.Inconclusive
+		detail = "the outage was not measured"
+	case verdict == harness.Violated && len(r.Unfit) > 0 && outcomeOf(findings, outageCheck) != harness.Violated:
+		verdict = harness.Inconclusive
+		detail = detail + ", but the machine was busy"
+	}
+	return withOutcome(findings, outageCheck, verdict, detail)
+}
+
+// hasStopped reports whether a procedure did not complete, so that no RTO applies.
+func hasStopped(r *reports.Report) bool {
+	return r.Procedure.Outcome == "failed" || r.Procedure.Outcome == "refused"
+}
+
+// dependsOnDeadline reports whether a drill might have ended differently with today's deadline.
+func dependsOnDeadline(r *reports.Report, state State, today time.Duration) bool {
+	had := duration(r.Procedure.Within)
+	began, hasBegun := r.Moments[string(harness.ProcedureBegan)]
+	ended, hasEnded := r.Moments[string(harness.ProcedureEnded)]
+	took := had
+	if hasBegun && hasEnded {
+		took = duration(ended - began)
+	}
+
+	if state == Passed {
+		return took == 0 || took > today
+	}
+	return r.Procedure.Outcome == "failed" && had < today && took+time.Second >= had
+}
