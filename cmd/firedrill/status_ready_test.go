@@ -161,7 +161,8 @@ func TestReadyNeedsNodesThatCanRunTheRunbook(t *testing.T) {
 func TestReadyNeedsThePlansOwnBackup(t *testing.T) {
 	s := newReadyApp(t)
 	writeInput(t, "backups/newest.db", "truncated")
-	s.call("rehearse backups/ --max-age 26h --members 1", exitViolated)
+	s.must(os.Symlink("backups", "link"))
+	s.call("rehearse link/ --max-age 26h --members 1", exitViolated)
 	s.call("status", exitViolated, "rehearsal: snapshot-whole")
 
 	s.must(os.CopyFS("staging/cluster", os.DirFS("cluster")))
@@ -183,7 +184,7 @@ func TestReadyNeedsThePlansOwnBackup(t *testing.T) {
 	s.call("status", exitViolated, "another cluster's backup")
 	rehearseOf("m1", "m2", "m4")
 	s.must(os.RemoveAll("backups"))
-	s.expectRecord("Open 0")
+	s.expectRecord("Open 0", "passed when repeated")
 	t.Chdir("runbooks")
 	s.call("status --plan ../firedrill.yaml ../firedrill-runs", exitHeld)
 }
@@ -205,7 +206,7 @@ func TestReadyAfterARunbookIsRenamed(t *testing.T) {
 	s.must(os.Rename("runbooks/restore.conf", "runbooks/recover.conf"))
 	s.edit("restore.sh", "recover.sh")
 	s.call("test", exitHeld)
-	s.expectRecord("Open 0", "closed, because the plan was relaxed or changed")
+	s.expectRecord("Open 0", "closed, because a later run passed with relaxed limits or changed inputs")
 
 	s.must(os.Rename("runbooks/recover.sh", "runbooks/third.sh")) // it now reads third.conf
 	s.edit("recover.sh", "third.sh")
@@ -238,7 +239,7 @@ func TestReadyWithTodaysLimits(t *testing.T) {
 	s.call("test", exitViolated)
 	s.edit("rto: 10s", "rto: 13s")
 	s.call("status", exitHeld)
-	s.expectRecord("Open 0", "passes with the easier limits")
+	s.expectRecord("Open 0", "closed, because the plan was relaxed")
 
 	s.change = func(r *reports.Report) {
 		r.Findings = []harness.Finding{{Check: "lease-terms-kept", Kind: harness.Hazard, Verdict: harness.Violated}}
@@ -299,6 +300,7 @@ func TestReadyNeedsARestoreOfThePlansSize(t *testing.T) {
 	s.call("status", exitInconclusive, "restore time: runbooks/restore.conf")
 	s.call("policy --repeat 1 --out firedrill-runs/4", exitInconclusive)
 	s.call("status", exitHeld)
+	s.expectRecord("Open 0", "closed, because its measurements meet")
 }
 
 func TestReadyAfterCtrlC(t *testing.T) {

@@ -58,8 +58,7 @@ func (d Document) outcome() outcome {
 func (d Document) repeats(earlier Document) bool {
 	switch {
 	case d.Rehearsal != nil && earlier.Rehearsal != nil:
-		isSameLocation := path.Clean(d.Rehearsal.Source.Location) == path.Clean(earlier.Rehearsal.Source.Location)
-		return isSameLocation && hasSameConditions(*earlier.Rehearsal, *d.Rehearsal)
+		return hasSameBackups(*earlier.Rehearsal, *d.Rehearsal) && hasSameConditions(*earlier.Rehearsal, *d.Rehearsal)
 	case d.Sweep != nil && earlier.Sweep != nil:
 		return sweepScope(*d.Sweep) == sweepScope(*earlier.Sweep)
 	case d.Drill != nil && earlier.Drill != nil:
@@ -89,6 +88,13 @@ func sweepScope(r policy.Result) string {
 	runbook := r.Sweep.Runbook
 	return fmt.Sprintln(data, r.Sweep.Members, r.Etcd, path.Clean(runbook.Cluster), path.Clean(runbook.File), runbook.Disaster,
 		runbook.Section, runbook.Victim, runbook.Kubernetes, r.Policy.Name, r.Sweep.Recoveries())
+}
+
+func hasSameBackups(a, b reports.Rehearsal) bool {
+	if path.Clean(a.Source.Location) == path.Clean(b.Source.Location) {
+		return true
+	}
+	return a.PlanInputs != nil && b.PlanInputs != nil && a.PlanInputs.Subject == b.PlanInputs.Subject && a.PlanInputs.Directory == b.PlanInputs.Directory
 }
 
 // hasSameConditions reports whether a later rehearsal had the same etcd, and at least as many members. A rehearsal that failed

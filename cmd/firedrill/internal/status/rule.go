@@ -99,7 +99,7 @@ func (s *Status) settlement(run *results.Run) (reason string, isOfPlan bool) {
 		return "closed, because the plan no longer has this drill", true
 	}
 	if s.plan != nil && s.plan.hasGameDay(run) && s.gameDayRow(run).State == Passed {
-		return meetsPlan, true
+		return meetsPlan(run), true
 	}
 
 	for _, later := range slices.Backward(s.stored.Runs) {
@@ -113,12 +113,17 @@ func (s *Status) settlement(run *results.Run) (reason string, isOfPlan bool) {
 	return "", false
 }
 
-const meetsPlan = "closed, because it passes with the easier limits of today's plan"
+func meetsPlan(run *results.Run) string {
+	if run.Verdict() == harness.Inconclusive {
+		return "closed, because its measurements meet today's plan"
+	}
+	return "closed, because the plan was relaxed, or had easier limits than this run"
+}
 
 func (q *requirement) settlement(run *results.Run) string {
 	row := q.assess(run)
 	if row.meetsLimits && run.Absence == "" {
-		return meetsPlan
+		return meetsPlan(run)
 	}
 	if run == q.decision.run {
 		return ""
@@ -136,7 +141,7 @@ func (q *requirement) settlement(run *results.Run) string {
 		case later.Settles(run.Document):
 			return repeated(later)
 		default:
-			return "closed, because the plan was relaxed or changed, and then passed, " + day(later.Started())
+			return "closed, because a later run passed with relaxed limits or changed inputs, " + day(later.Started())
 		}
 	}
 	if q.decision.isCurrent && q.decision.meetsLimits && !row.isCurrent {
