@@ -168,6 +168,8 @@ type Evidence struct {
 	ReducedQuotas []ReducedQuota `json:"reduced_quotas,omitempty"`
 	// QuotaStruck is each member's status between the fault and the recovery. Absent unless the disaster fills the quota.
 	QuotaStruck []MemberView `json:"quota_struck,omitempty"`
+	// Limitations are the parts of the user's setup that the drill could not reproduce.
+	Limitations []Limitation `json:"limitations,omitempty"`
 	// EngineDiskFull is true if a runbook failed, and the disk that all system containers share then had no room for a restore.
 	EngineDiskFull bool `json:"engine_disk_full,omitempty"`
 	// FilledDisks are the hosts on which etcd found no space left because of a fault, in order.

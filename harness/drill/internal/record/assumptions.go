@@ -22,3 +22,12 @@ func (r *Recorder) AddAssumption(format string, args ...any) {
 func (r *Recorder) SetBackupHosts(hosts []string) {
 	r.update(func(ev *harness.Evidence) { ev.BackupHosts = slices.Clone(hosts) })
 }
+
+// AddLimitation records a part of the user's setup that the drill cannot reproduce.
+func (r *Recorder) AddLimitation(l harness.Limitation) {
+	r.update(func(ev *harness.Evidence) {
+		if !slices.ContainsFunc(ev.Limitations, func(known harness.Limitation) bool { return known.Reason == l.Reason }) {
+			ev.Limitations = append(slices.Clip(ev.Limitations), l)
+		}
+	})
+}

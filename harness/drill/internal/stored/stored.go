@@ -231,7 +231,7 @@ func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 			Accepted: stored.Accepted,
 		})
 	}
-	all = excuseEngineDisk(ev, all)
+	all = excuseEngineDisk(ev, excuseLimitations(ev, all))
 	return excuseLacks(ev, excuseStarvation(ev, all)), loss, nil
 }
 
