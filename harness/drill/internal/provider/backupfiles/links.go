@@ -2,8 +2,10 @@ package backupfiles
 
 import (
 	"context"
+	"fmt"
 	"path"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 )
@@ -21,13 +23,37 @@ func Links(ctx context.Context, h harness.Host, location string) (map[string]str
 	return targets, err
 }
 
+// findOutside begins a command that searches a host, except for the location "$1" and the places to which no job writes.
+const findOutside = `find / \( -path "$1" -o -path /proc -o -path /sys -o -path /dev -o -path /usr -o -path /var/lib/docker ` +
+	`-o -path '*/containerd' \) -prune -o `
+
+// RenameInTextsOutside corrects the small text files outside a location that were written since a time, and that have the full path
+// of a moved file or nothing but its name. A job may note its last backup in one. It leaves the drill's own files alone.
+func RenameInTextsOutside(ctx context.Context, h harness.Host, location string, moves []Move, since time.Time) error {
+	const rename = findOutside + `-type f -size -64k -newermt "$2" ! -path '*firedrill*' -exec grep -FIlZ -- "$3" {} + |
+	while IFS= read -rd '' file; do
+		before=$(<"$file") text=$before
+		while IFS= read -r from <&3 && IFS= read -r to <&4; do
+			[ "$text" != "$from" ] || text=$to
+			text=${text//"$1/$from"/"$1/$to"}
+		done 3<<<"$3" 4<<<"$4"
+		[ "$text" = "$before" ] || printf '%s\n' "$text" >"$file"
+	done`
+	var from, to []string
+	for _, m := range moves {
+		from = append(from, m.From)
+		to = append(to, m.To)
+	}
+	return run(ctx, h, harness.Streams{}, `bash -c "$5" bash "$@"`, "", strings.TrimSuffix(location, "/"),
+		fmt.Sprint("@", since.Unix()), strings.Join(from, "\n"), strings.Join(to, "\n"), rename)
+}
+
 // RelinkOutside corrects the symbolic links outside a location that point to a moved file, or to its directory. Rearrange corrects
 // those inside.
 func RelinkOutside(ctx context.Context, h harness.Host, location string, moves []Move) error {
 	const (
-		skipped = `-path "$1" -o -path /proc -o -path /sys -o -path /dev -o -path /usr -o -path /var/lib/docker -o -path '*/containerd'`
-		list    = `find / \( ` + skipped + ` \) -prune -o -type l -lname '*[0-9][0-9]*' -printf '%p\t%l\n' || true` // a file may vanish
-		relink  = `owner=$(stat -c %u:%g "$1"); ln -sfn -- "$2" "$1"; chown -h "$owner" "$1"`
+		list   = findOutside + `-type l -lname '*[0-9][0-9]*' -printf '%p\t%l\n' || true` // a file may vanish
+		relink = `owner=$(stat -c %u:%g "$1"); ln -sfn -- "$2" "$1"; chown -h "$owner" "$1"`
 	)
 	if harness.InS3(location) {
 		return nil

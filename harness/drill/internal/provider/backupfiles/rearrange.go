@@ -37,16 +37,20 @@ type Entry struct {
 	Modified time.Time
 }
 
+// edit runs a script in a location. For a bucket, it runs in a copy that then replaces the objects.
+func edit(ctx context.Context, h harness.Host, s harness.Streams, script, location string, args []string) error {
+	const (
+		// With this header, fixtures/s3server gives the object the file's modification time.
+		upload   = rclone + `sync --ignore-times --s3-upload-cutoff=5G --header-upload='X-Amz-Meta-Firedrill-Backdate: true' . "$bucket"`
+		download = `bucket=$1; copy=$(mktemp -dp /var/tmp); trap 'rm -r "$copy"' EXIT; cd "$copy"; ` +
+			rclone + `copy "$bucket" . </dev/null; `
+	)
+	return run(ctx, h, s, `mkdir -p "$1"; cd "$1"; `+script, download+script+"; "+upload, location, args...)
+}
+
 // Rearrange applies changes to a location, and removes its empty, dated directories.
 func Rearrange(ctx context.Context, h harness.Host, location string, c Changes) error {
-	const (
-		apply = `script=$2; shift 2; bash -c "$script" bash "$@"`
-		inDir = `mkdir -p "$1"; cd "$1"; ` + apply
-		// With this header, fixtures/s3server gives the object the file's modification time.
-		upload   = `sync --ignore-times --s3-upload-cutoff=5G --header-upload='X-Amz-Meta-Firedrill-Backdate: true' . "$bucket"`
-		inBucket = `bucket=$1; copy=$(mktemp -dp /var/tmp); trap 'rm -r "$copy"' EXIT; cd "$copy"; ` +
-			rclone + `copy "$bucket" . </dev/null; ` + apply + "; " + rclone + upload
-	)
+	const apply = `script=$2; shift 2; bash -c "$script" bash "$@"`
 	archive, err := c.archive()
 	if err != nil {
 		return err
@@ -59,7 +63,7 @@ func Rearrange(ctx context.Context, h harness.Host, location string, c Changes) 
 	for _, m := range c.Move {
 		args = append(args, "move", m.From, m.To, fmt.Sprint(m.Modified.Unix()))
 	}
-	return run(ctx, h, harness.Streams{In: archive}, inDir, inBucket, location, args...)
+	return edit(ctx, h, harness.Streams{In: archive}, apply, location, args)
 }
 
 // references returns the arguments that make rearrange.bash update references to the moved path, and to each path element that

@@ -167,6 +167,28 @@ func (n Name) At(t time.Time) string {
 	return path
 }
 
+// Stamp returns the timestamp in the path: its last whole date, and the time of day after that. It is "" if the path is not dated.
+func (n Name) Stamp() string { return n.stamp().path }
+
+// StampAt returns the Stamp of the path for another time.
+func (n Name) StampAt(t time.Time) string { return n.stamp().At(t) }
+
+func (n Name) stamp() Name {
+	part := Name{Zone: n.Zone}
+	begin := 0
+	for _, f := range n.fields {
+		if f.form.hasDate() {
+			begin = f.begin
+			part.fields = nil
+		} else if part.fields == nil || f.form.resolution == 0 {
+			continue
+		}
+		part.path = n.path[begin:f.end]
+		part.fields = append(part.fields, field{f.form, f.begin - begin, f.end - begin})
+	}
+	return part
+}
+
 // DirsAt returns those directories of the path for a time that depend on the time, the outermost first.
 func (n Name) DirsAt(t time.Time) (dirs []string) {
 	path := n.At(t)

@@ -2,6 +2,7 @@ package userjob
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -18,17 +19,51 @@ func (h *history) needsNewName(serves bool) bool {
 // backdateAll moves the dated files of every run since a time back by one step.
 func (h *history) backdateAll(ctx context.Context, since time.Time) error {
 	for p, moves := range h.movesBack(since, time.Now()) {
-		err := h.catalog.onEachMachine(ctx, p, func(machine harness.Host) error {
-			if err := backupfiles.Rearrange(ctx, machine, p.location, backupfiles.Changes{Move: moves}); err != nil {
+		for _, ofRun := range byRun(moves) {
+			if err := h.backdateRun(ctx, p, ofRun); err != nil {
 				return err
 			}
-			return backupfiles.RelinkOutside(ctx, machine, p.location, moves)
+		}
+		err := h.catalog.onEachMachine(ctx, p, func(machine harness.Host) error {
+			if err := backupfiles.RelinkOutside(ctx, machine, p.location, moves); err != nil {
+				return err
+			}
+			return backupfiles.RenameInTextsOutside(ctx, machine, p.location, moves, since)
 		})
 		if err != nil {
 			return err
 		}
 	}
 	return h.catalog.scan(ctx)
+}
+
+// byRun splits a list of moves wherever their time changes.
+func byRun(moves []backupfiles.Move) (runs [][]backupfiles.Move) {
+	for i, m := range moves {
+		if i == 0 || !m.Modified.Equal(moves[i-1].Modified) {
+			runs = append(runs, nil)
+		}
+		runs[len(runs)-1] = append(runs[len(runs)-1], m)
+	}
+	return runs
+}
+
+// backdateRun renames the files of one run, and changes the timestamps in them.
+func (h *history) backdateRun(ctx context.Context, p place, moves []backupfiles.Move) error {
+	err := h.catalog.onEachMachine(ctx, p, func(machine harness.Host) error {
+		return backupfiles.Rearrange(ctx, machine, p.location, backupfiles.Changes{Move: moves})
+	})
+	if err := errors.Join(err, h.catalog.scan(ctx)); err != nil {
+		return err
+	}
+	to := moves[0].Modified
+	for _, d := range h.datedBackups() {
+		wasMoved := slices.ContainsFunc(moves, func(m backupfiles.Move) bool { return m.To == d.name.At(to) })
+		if d.file.place() == p && wasMoved {
+			err = errors.Join(err, h.catalog.redate(ctx, redating{p, d.name.StampAt(to.Add(h.step)), d.name.StampAt(to)}))
+		}
+	}
+	return err
 }
 
 // movesBack returns the moves of backdateAll, the oldest file first, so that none is overwritten. The names have no seconds.

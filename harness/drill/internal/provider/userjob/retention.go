@@ -27,7 +27,7 @@ func (j *Job) backdateFirstRun(ctx context.Context) error {
 	for _, f := range j.catalog.files {
 		h.spared[f.path] = true
 	}
-	return h.arrange(ctx, scene{age: 1})
+	return h.backdateNewest(ctx)
 }
 
 // exemptFromRedaction registers text as firedrill's own wording, so that it is not redacted when program output is withheld, and returns
