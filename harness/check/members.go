@@ -34,7 +34,7 @@ func viewOf(views []harness.MemberView, host string) (v harness.MemberView, ok b
 }
 
 // MembersAre compares the member list, as each member reports it, with the hosts that should be members: all voters, all
-// started, each under its host's name and addresses.
+// started, each with a name of its own and at its host's addresses.
 type MembersAre struct {
 	none
 	// Who selects among the hosts that the cluster was created on, or names other hosts.
@@ -98,7 +98,7 @@ func membersAre(ev *harness.Evidence, who harness.Selector) harness.Result {
 	return conclude(nil, missing, "each member lists %s", strings.Join(want, ", "))
 }
 
-// memberOn returns the name of a host's member. It can differ from the host's name only in system containers.
+// memberOn returns the name of a host's member. It can differ from the host's name in system containers, or after a recovery.
 func memberOn(ev *harness.Evidence, host string) string {
 	is, _ := find(ev.Site, func(h harness.SiteHost) bool { return h.Host == host })
 	return cmp.Or(is.Member, host)
@@ -208,7 +208,7 @@ func (c ClusterID) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(wrong, missing, "the cluster ID was %x and is now %x", before, after)
 }
 
-// MemberReplaced holds when a host has a new member: no member lists the old ID, and each lists the host's name.
+// MemberReplaced holds when a host has a new member: no member lists the old ID, and each lists the new member.
 type MemberReplaced struct {
 	none
 	Host string
@@ -231,7 +231,7 @@ func (c MemberReplaced) Claim() string {
 	if c.Elsewhere {
 		return "the lost member on " + c.Host + " is removed"
 	}
-	return "the lost member on " + c.Host + " is replaced by a new member with the same name"
+	return "the lost member on " + c.Host + " is replaced by a new member"
 }
 
 // Judge compares the IDs before with every list after.

@@ -55,10 +55,16 @@ func hostOfMember(ev *harness.Evidence, name string) (host harness.SiteHost, ok 
 	return find(ev.Site, hasName)
 }
 
+// formerMember returns the member that a host had before the fault, perhaps under another name, or the zero value.
+func formerMember(ev *harness.Evidence, host string) harness.Member {
+	before, _ := viewOf(ev.Before, host)
+	m, _ := find(before.Members, func(m harness.Member) bool { return m.ID == before.MemberID })
+	return m
+}
+
 // newUnpublishedURL returns a client URL that a member has got in the recovery, and that does not lead into its container, or "".
 func newUnpublishedURL(ev *harness.Evidence, h harness.SiteHost, m harness.Member) string {
-	view, _ := viewOf(ev.Before, h.Host)
-	former, _ := find(view.Members, func(other harness.Member) bool { return other.Name == h.Member })
+	former := formerMember(ev, h.Host)
 	url, _ := find(m.ClientURLs, func(url string) bool {
 		isNew := url != h.ClientURL && !slices.Contains(former.ClientURLs, url)
 		return isNew && settings.IsUnpublished(ev.Settings.After.Hosts[h.Host].Supervision, url)
@@ -74,9 +80,8 @@ func equivalentURLs(ev *harness.Evidence, h harness.SiteHost, own string, of fun
 		urls = append(urls, scheme+"://"+name+rest[max(0, strings.LastIndex(rest, ":")):])
 	}
 
-	before, _ := viewOf(ev.Before, h.Host)
-	if m, ok := find(before.Members, func(m harness.Member) bool { return h.Member != "" && m.Name == h.Member }); ok {
-		urls = append(urls, of(m)...)
+	if h.Member != "" {
+		urls = append(urls, of(formerMember(ev, h.Host))...)
 	}
 	return slices.DeleteFunc(urls, func(url string) bool { return atFormerAddress(h, url) })
 }

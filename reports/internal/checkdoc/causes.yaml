@@ -199,7 +199,7 @@
       remedy: Replace the address in every listening and advertised URL, and restart etcd.
     - cause: member-misnamed
       ruled-out-by: [members-are]
-      mistake: A member's name differs from the name expected for its host.
+      mistake: A member has the name of another host's member.
       remedy: Give each member its own name in etcd's settings.
     - cause: endpoints-missing
       mistake: The cluster is healthy, but clients know only old endpoints, or too few.

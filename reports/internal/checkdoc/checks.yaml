@@ -170,10 +170,10 @@
       holds-if: 'Each host would start the same etcd after a reboot: from an enabled unit, a container''s restart policy, or one valid manifest, with the data on the host''s disk. Pre-existing problems do not count.'
       remedy: Keep copies of the manifest outside the kubelet's directory, and the data on a `hostPath` volume. With systemd, enable the unit, and restart it after the last edit. With Docker, keep the restart policy.
     - check: member-replaced
-      holds-if: No member lists the lost member's ID. If the scenario expects a replacement, a new member has its name. After `member-unstartable`, the ID may stay if the whole cluster was restored.
+      holds-if: No member lists the lost member's ID. If the scenario expects a replacement, its host has a new member. After `member-unstartable`, the ID may stay if the whole cluster was restored.
       remedy: Run `etcdctl member remove`, then `etcdctl member add`. Start the new member with an empty data directory and `--initial-cluster-state existing`.
     - check: members-are
-      holds-if: Each member lists exactly the expected hosts, as started voting members at their own addresses.
+      holds-if: Each member lists exactly the expected hosts, as started voting members at their own addresses. A member may have a new name, but not that of another host's member.
       remedy: Remove lost members, start added ones, promote learners, and correct peer URLs. If other members are intended, declare them with `--expect-members`.
     - check: no-alarms
       holds-if: No member reports an alarm. A restore brings back the alarms of its backup.

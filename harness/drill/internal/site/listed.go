@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"net/url"
@@ -11,7 +12,7 @@ import (
 )
 
 // WithListedMembers updates the hosts with the choices that a recovery is free to make: the port of a member's peer URL, provided
-// that peers reach etcd there, and the name of the member on a machine with a new name.
+// that peers reach etcd there, and the name of a member.
 func (s *Site) WithListedMembers(ctx context.Context, hosts []harness.SiteHost, views []harness.MemberView) []harness.SiteHost {
 	for _, view := range views {
 		at := slices.IndexFunc(hosts, func(h harness.SiteHost) bool { return h.Host == view.Host })
@@ -21,7 +22,7 @@ func (s *Site) WithListedMembers(ctx context.Context, hosts []harness.SiteHost, 
 		}
 
 		host, member := &hosts[at], view.Members[own]
-		if s.Cluster.isNewMachine(host.Host) && member.Name != "" {
+		if member.Name != "" && (s.Cluster.isNewMachine(host.Host) || s.isUnusedName(member.Name, hosts)) {
 			host.Member = member.Name
 		}
 		s.addGuessedAliases(host, member)
@@ -30,6 +31,14 @@ func (s *Site) WithListedMembers(ctx context.Context, hosts []harness.SiteHost, 
 		}
 	}
 	return hosts
+}
+
+// isUnusedName reports whether no host's member has a name, or had it before the recovery. Operators who look a member up by a reused
+// name would act on the wrong host.
+func (s *Site) isUnusedName(name string, hosts []harness.SiteHost) bool {
+	return !slices.ContainsFunc(hosts, func(h harness.SiteHost) bool {
+		return h.Member == name || cmp.Or(s.Provider.Member(h.Host).Name, h.Host) == name
+	})
 }
 
 // withListedPort returns a host's peer URL, with the port of the listed URL if that leads to its etcd.
