@@ -116,7 +116,7 @@ var (
 var kubernetesPorts = []string{"6443", "10248", "10250", "10257", "10259"}
 
 // otherSystemPrograms belong to other Linux distributions, so installing them does not help.
-var otherSystemPrograms = []string{"yum", "dnf", "rpm", "subscription-manager", "zypper", "apk", "pacman", "getenforce"}
+var otherSystemPrograms = []string{"yum", "dnf", "rpm", "subscription-manager", "zypper", "apk", "pacman", "emerge", "getenforce"}
 
 // utilities are on every host, unless system.utilities in cluster.yaml omits them.
 var utilities = strings.Fields("bc bzip2 bunzip2 bzcat cpio dig host lsb_release lz4 unlz4 nslookup time unzip uuidgen zip zstd unzstd zstdcat")

@@ -9,15 +9,16 @@ import (
 // shows whether a host has that part.
 var systemPrograms = map[string]string{
 	"yum":                  "yum yum_repository yum_versionlock",
-	"dnf":                  "dnf dnf5 dnf_versionlock",
-	"rpm":                  "rpm_key",
-	"subscription-manager": "redhat_subscription rhsm_repository",
+	"dnf":                  "dnf dnf5 dnf_config_manager dnf_versionlock copr",
+	"rpm":                  "rpm_key apt_rpm urpmi rhel_rpm_ostree rpm_ostree_pkg rpm_ostree_upgrade",
+	"subscription-manager": "redhat_subscription rhn_channel rhn_register rhsm_release rhsm_repository",
 	"zypper":               "zypper zypper_repository",
 	"apk":                  "apk",
-	"pacman":               "pacman",
-	"snap":                 "snap",
-	"getenforce":           "selinux seboolean sefcontext seport",
-	"firewall-cmd":         "firewalld",
+	"pacman":               "pacman pacman_key",
+	"emerge":               "portage",
+	"snap":                 "snap snap_alias",
+	"getenforce":           "selinux seboolean sefcontext selinux_permissive selogin seport",
+	"firewall-cmd":         "firewalld firewalld_info",
 }
 
 // SystemProgramOf returns the program that a host has if an Ansible module can work there, or "" if any host will do.

@@ -52,6 +52,9 @@ func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 		r.sightings.read(record.Output.Stdout+"\n"+record.Output.Stderr, this.sighting())
 	}
 	r.noteRefusedTool(this)
+	if this.failedForDistribution() {
+		r.recordOtherDistribution(record.Place)
+	}
 	r.changed = r.changed || (this.isTask() && record.Outcome == harness.StepSucceeded)
 	switch {
 	case record.Kind == harness.StepBlock, record.Outcome == harness.StepIgnored:

@@ -110,6 +110,10 @@ func (r *runner) reported(report realstep.Step) {
 		r.called(report)
 		return
 	}
+	if report.Kind == realstep.Lack && report.Key == lacksDistribution {
+		r.recordOtherDistribution(placeOf(report.Place))
+		return
+	}
 	r.mu.Lock()
 	during := r.running[report.Host]
 	if report.Key == string(harness.LacksPort) && report.Host == "" && r.last.isTask() && !during.isTask() {

@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import re
 import shlex
 import socket
 
@@ -16,6 +17,8 @@ SHOWN_ARGUMENTS = ("name", "state", "enabled", "src", "dest", "path", "owner", "
 DEFAULT_INVENTORY = "/usr/local/lib/firedrill/inventory"
 NO_REASON = "non-zero return code"  # follows the output of each command that failed
 EXCERPT = "\n\nThe error appears to be in "  # follows an error, and quotes the playbook
+DISTRIBUTION_FACT = re.compile(r"ansible_(facts\W+)?(distribution|os_family|pkg_mgr|selinux)")
+NO_VARIANT = re.compile(r"(has no attribute|Could not find or access) '[^']*\b(debian|bookworm)", re.IGNORECASE)
 
 
 def call(kind, host, place, command, title, key):
@@ -55,6 +58,23 @@ def expanded(task, said):
     return shlex.join([task.action] + shown) if shown else ""
 
 
+def needs_other_distribution(task, said):
+    """Reports whether a task has failed because of the host's distribution. shellscan lists the modules that always do."""
+    module = task.action.rsplit(".", 1)[-1]
+    message = " ".join(str(said.get(name, "")) for name in ("msg", "message", "reason"))
+    if module == "assert":
+        return DISTRIBUTION_FACT.search(str(said.get("assertion")))
+    if module == "fail":
+        return task.when and DISTRIBUTION_FACT.search(str(task.when[-1]))  # the conditions of its blocks come first
+    if module == "package":
+        return task.args.get("use", "auto").rsplit(".", 1)[-1] not in ("auto", "apt") or NO_VARIANT.search(message)
+    if module == "package_facts":
+        return "Could not detect a supported package manager" in message
+    if "first_found" in message:
+        return DISTRIBUTION_FACT.search(str(task.get_ds()))
+    return NO_VARIANT.search(message)
+
+
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
@@ -66,6 +86,7 @@ class CallbackModule(CallbackBase):
         os.environ["FIREDRILL_TASK"] = "1"  # the ssh commands of a task are no steps
         self.running = {}
         self.plays = 0
+        self.skipped_on_debian = False
         self.unmatched = []  # the patterns of plays without a host
 
     def v2_playbook_on_play_start(self, play):
@@ -122,10 +143,17 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_skipped(self, result):
         self.end(result, 0, "skipped")
+        if not self.skipped_on_debian and DISTRIBUTION_FACT.search(str(result._task.when)):
+            self.skipped_on_debian = True
+            note = "Ansible skipped a task whose condition depends on the distribution. The drill's hosts run Debian."
+            call("note", "", result._task.get_path() or "", "", note, "")
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
         code = result._result.get("rc")
         self.end(result, code if isinstance(code, int) and code else 1, "ignored" if ignore_errors else "failed")
+        outcomes = [result._result] + [item for item in result._result.get("results") or [] if isinstance(item, dict)]
+        if not ignore_errors and any(needs_other_distribution(result._task, said) for said in outcomes):
+            call("lack", "", result._task.get_path() or "", "", "", "distribution")
 
     def v2_runner_on_unreachable(self, result):
         self.end(result, 255, "failed")
