@@ -19,7 +19,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
-	"github.com/etcd-firedrill/firedrill/harness/agent/internal/lifecycle"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -27,7 +27,7 @@ import (
 // host's processes and returns nil. When ctx is done, it first stops etcd gracefully.
 func RunOnStdio(ctx context.Context, opt ServeOptions) error {
 	unix.Umask(0o022)
-	emptyVolatile(lifecycle.Volatile...)
+	emptyVolatile(realhost.Volatile...)
 	session, err := stdio()
 	if err != nil {
 		return fmt.Errorf("serve %s: %w", opt.Host, err)
@@ -85,7 +85,7 @@ func stdio() (stream, error) {
 // heartbeat for 20 seconds and has not asked to keep the host, it kills everything at once and returns.
 func RunOnSocket(ctx context.Context, path string, opt ServeOptions) error {
 	unix.Umask(0o022)
-	emptyVolatile(lifecycle.Volatile...)
+	emptyVolatile(realhost.Volatile...)
 	listener, err := listen(path)
 	if err != nil {
 		return fmt.Errorf("serve %s: %w", opt.Host, err)

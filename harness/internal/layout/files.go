@@ -84,6 +84,9 @@ func (n *node) glob(pattern string) (files []File) {
 var (
 	hostsOwn = lazyregexp.New(`^/(\.firedrill(-boot)?|proc|sys|dev|run|var/run|etc/ssh|etc/pam\.d)/|` +
 		`^/etc/(passwd|group|g?shadow|sudoers|hosts|hostname|resolv\.conf|nsswitch\.conf|machine-id|fstab)$`)
+	inRun = lazyregexp.New(`^/(run|var/run|dev/shm)/`)
+	// runtimeState matches the files in these directories that belong to running programs.
+	runtimeState = lazyregexp.New(`/(run|shm)/(containerd|dbus|docker|firedrill[^/]*|lock|log|mount|netns|sshd|sudo|systemd|udev|user|utmp)(/|$)|\.(lock|pid|sock)$`)
 	// nodeUnit matches the units of a Kubernetes node, and their drop-ins. It captures the unit name.
 	nodeUnit    = lazyregexp.New(`/systemd/system/((?:kubelet|containerd|crio)\.service)(?:\.d/|$)`)
 	nodeProgram = lazyregexp.New(`/s?bin/(kubelet|crictl)$`)
@@ -112,7 +115,7 @@ func (n *node) whyLeftOut(f File) string {
 	isUnit := nodeUnit.MatchString(f.Path)
 	isProgram := nodeProgram.MatchString(f.Path)
 	switch {
-	case hostsOwn.MatchString(f.Path):
+	case hostsOwn.MatchString(f.Path) && !isWrittenAtBoot(f.Path):
 		return "the drill's hosts have their own"
 	case n.cluster.Kubernetes != nil && (isUnit || kubernetesNodeFile.MatchString(f.Path) || f.isPlaceholder()):
 		return "the drill's nodes have their own"
@@ -141,4 +144,9 @@ func (n *node) whyLeftOut(f File) string {
 func (n *node) isData(f File) bool {
 	in := func(dir string) bool { return strings.HasPrefix(f.Path, dir+"/") }
 	return in(n.DataDir+"/member") || in(n.onHost(n.config.WALDir())) || (in(n.DataDir) && f.isBinary())
+}
+
+// isWrittenAtBoot reports whether a file is one that a node's own agents put into memory, such as its metadata or its secrets.
+func isWrittenAtBoot(name string) bool {
+	return inRun.MatchString(name) && !runtimeState.MatchString(name)
 }

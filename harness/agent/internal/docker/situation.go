@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
@@ -152,7 +153,7 @@ func (s *situation) problem(p *process) (harness.ProblemKind, string) {
 		noVolume := fmt.Sprintf("etcd would lose data if %s were removed: the data directory %s or the write-ahead log is not in a volume",
 			c, p.settings.Path("data-dir"))
 		return harness.ProblemVolatile, lifecycle.JoinProblems(noVolume, problem)
-	case lifecycle.IsVolatile(p.dataDir), lifecycle.IsVolatile(p.wal.Dir):
+	case realhost.IsVolatile(p.dataDir), realhost.IsVolatile(p.wal.Dir):
 		return harness.ProblemVolatile, lifecycle.JoinProblems(lifecycle.VolatileProblem(p.dataDir, p.wal.Dir), problem)
 	}
 	return kind, problem

@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // manifestFile is one file in the directory of manifests.
@@ -169,7 +170,7 @@ func hasVolatileData(p staticpod.Pod) bool {
 	config, err := p.Config(readFile)
 	return err == nil && slices.ContainsFunc([]string{config.Path("data-dir"), config.WALDir()}, func(dir string) bool {
 		onHost, mount := p.OnHost(dir)
-		return mount == nil || lifecycle.IsVolatile(lifecycle.Resolve(onHost))
+		return mount == nil || realhost.IsVolatile(lifecycle.Resolve(onHost))
 	})
 }
 
@@ -230,7 +231,7 @@ func volumeFlaw(p staticpod.Pod, noun, inside string, data bool) string {
 		return fmt.Sprintf("has no volume for %s %s, so etcd cannot read it", noun, inside)
 	case data && mount.ReadOnly:
 		return fmt.Sprintf("mounts %s %s read-only, so etcd cannot start under a kubelet", noun, inside)
-	case data && lifecycle.IsVolatile(lifecycle.Resolve(onHost)):
+	case data && realhost.IsVolatile(lifecycle.Resolve(onHost)):
 		return fmt.Sprintf("has %s %s in a directory that a reboot empties: %s", noun, inside, lifecycle.Resolve(onHost))
 	}
 	return ""

@@ -35,14 +35,6 @@ func Resolve(name string) string {
 	return filepath.Join(Resolve(filepath.Dir(name)), filepath.Base(name))
 }
 
-// Volatile lists the directories that a reboot empties.
-var Volatile = []string{"/tmp", "/run", "/var/run", "/dev/shm"}
-
-// IsVolatile reports whether a path is in a Volatile directory.
-func IsVolatile(name string) bool {
-	return slices.ContainsFunc(Volatile, func(dir string) bool { return strings.HasPrefix(name+"/", dir+"/") })
-}
-
 // VolatileProblem returns the text of harness.ProblemVolatile.
 func VolatileProblem(dataDir, walDir string) string {
 	return fmt.Sprintf("etcd has data in a place that a reboot empties: its data directory is %s, and its write-ahead log is in %s", dataDir, walDir)

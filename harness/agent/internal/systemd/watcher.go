@@ -305,7 +305,7 @@ func (w *Watcher) problem() (kind harness.ProblemKind, problem string) {
 		if p.invocation == "" {
 			return harness.ProblemByHand, fmt.Sprintf("etcd (pid %d) was not started by %s, so it does not come back after a crash or a reboot", p.pid, name)
 		}
-		if lifecycle.IsVolatile(p.dataDir) || lifecycle.IsVolatile(p.wal.Dir) {
+		if realhost.IsVolatile(p.dataDir) || realhost.IsVolatile(p.wal.Dir) {
 			volatile = lifecycle.VolatileProblem(p.dataDir, p.wal.Dir)
 		}
 		if p.settings == nil || problem != "" {

@@ -53,6 +53,9 @@ func (c *Cluster) Boot(ctx context.Context) error {
 	if err := c.confirmAge(ctx); err != nil {
 		return err
 	}
+	if err := c.recordDroppedKeys(ctx); err != nil {
+		return fmt.Errorf("look for the entrypoint's keys in the snapshot: %w", err)
+	}
 	return c.authenticate(ctx)
 }
 

@@ -3,12 +3,18 @@ package bootstrap
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -50,4 +56,47 @@ func (c *Cluster) uploadFirstStart(ctx context.Context, h harness.Host) (command
 	}
 	commands += "rm " + firstStartOnHost + "\n"
 	return commands, h.Upload(ctx, firstStartOnHost, 0o600, bytes.NewReader(c.first.Database))
+}
+
+// recordDroppedKeys records the keys of the first start that the user's snapshot lacks. The drill does not add them, because a restore
+// in production would not either. But the snapshot may be of another cluster.
+func (c *Cluster) recordDroppedKeys(ctx context.Context) error {
+	if c.first == nil || !c.Plan.isUsersSnapshot() {
+		return nil
+	}
+	keys, err := c.keysOfFirstStart()
+	if err != nil {
+		return err
+	}
+	to, err := client.New(site.Endpoints(c.Site.Hosts.Targets()), c.Site.Certificates.TLS)
+	if err != nil {
+		return err
+	}
+	defer to.Close()
+
+	var dropped []string
+	for _, key := range keys {
+		found, err := to.Get(ctx, key, clientv3.WithCountOnly(), clientv3.WithSerializable())
+		if err != nil {
+			return err
+		}
+		if found.Count == 0 {
+			dropped = append(dropped, key)
+		}
+	}
+	if len(dropped) > 0 {
+		what := words.Count(len(dropped), "key") + " from the entrypoint's first start"
+		c.Site.Recorder.AddAssumption("no need for %s, which your snapshot lacks", what)
+		c.Site.Recorder.AddLimitation(harness.Limitation{Reason: "the snapshot of --preload-from lacks " + what, Terms: dropped})
+	}
+	return nil
+}
+
+func (c *Cluster) keysOfFirstStart() ([]string, error) {
+	file := filepath.Join(c.Site.Recorder.DataDir, "first-start.db")
+	if err := os.WriteFile(file, c.first.Database, 0o600); err != nil {
+		return nil, err
+	}
+	keys, err := ageing.Keys(file)
+	return keys, errors.Join(err, os.Remove(file))
 }

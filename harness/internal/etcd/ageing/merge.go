@@ -19,7 +19,7 @@ import (
 func MergeAuth(memberDir, database string) error {
 	return merge(memberDir, database, func(to, from *bolt.Tx) error {
 		if users := from.Bucket(schema.AuthUsers.Name()); users == nil || users.Stats().KeyN == 0 {
-			return nil
+			return copyBuckets(to, from, schema.AuthRoles)
 		}
 		return copyBuckets(to, from, schema.Auth, schema.AuthUsers, schema.AuthRoles)
 	})
@@ -63,7 +63,24 @@ func AddAdmin(memberDir, name, hash string) error {
 	}})
 }
 
+// Keys returns the current keys of a database that have no lease, in order.
+func Keys(database string) (keys []string, err error) {
+	err = view(database, func(tx *bolt.Tx) error {
+		current, err := currentKeys(tx)
+		maps.DeleteFunc(current, func(_ string, kv *mvccpb.KeyValue) bool { return kv.Lease != 0 })
+		keys = slices.Sorted(maps.Keys(current))
+		return err
+	})
+	return keys, err
+}
+
 func merge(memberDir, database string, do func(to, from *bolt.Tx) error) error {
+	return view(database, func(from *bolt.Tx) error {
+		return update(memberDir, []change{func(to *bolt.Tx, _ *bolt.Bucket) error { return do(to, from) }})
+	})
+}
+
+func view(database string, read func(*bolt.Tx) error) error {
 	db, err := bolt.Open(database, 0, &bolt.Options{ReadOnly: true, Timeout: time.Second})
 	if err != nil {
 		return fmt.Errorf("open %s: %w", database, err)
@@ -73,7 +90,7 @@ func merge(memberDir, database string, do func(to, from *bolt.Tx) error) error {
 		if from.Bucket(schema.Key.Name()) == nil {
 			return fmt.Errorf("%s is not an etcd database", database)
 		}
-		return update(memberDir, []change{func(to *bolt.Tx, _ *bolt.Bucket) error { return do(to, from) }})
+		return read(from)
 	})
 }
 

@@ -13,8 +13,8 @@ import (
 func (p *Provider) recordDepartures() {
 	recorder := p.site.Recorder
 	p.recordWhatNodesLack()
-	if text := p.entrypointAssumption.Load(); text != nil {
-		recorder.AddAssumption("%s", *text)
+	for text := range p.setupAssumptions.Range {
+		recorder.AddAssumption("%s", text)
 	}
 	for _, w := range p.layout.DockerWarnings {
 		if w.Assumed != "" {
@@ -34,6 +34,12 @@ func (p *Provider) recordDepartures() {
 			recorder.AddAssumption("no second etcd (%s was ignored)", name)
 		}
 	}
+}
+
+// assumeOfSetup records an assumption that also applies to a second drill on these hosts.
+func (p *Provider) assumeOfSetup(text string) {
+	p.setupAssumptions.Store(text, true)
+	p.site.Recorder.AddAssumption("%s", text)
 }
 
 // recordWhatNodesLack records what a runbook can use on the hosts, but not on the user's nodes.

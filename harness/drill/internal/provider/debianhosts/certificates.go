@@ -89,6 +89,9 @@ func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 	if err := p.site.GiveToEtcd(ctx, h, paths...); err != nil {
 		return err
 	}
+	if err := p.supplyAtBoot(ctx, h, paths); err != nil {
+		return err
+	}
 	if err := p.nodes.SetUp(ctx, h); err != nil || !p.site.Recorder.Marked(harness.Booted) {
 		return err
 	}
@@ -99,8 +102,11 @@ func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 func (p *Provider) issueToOther(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
 	isPrivate := func(key string) bool { return !slices.Contains(m.OperatorKeys, key) }
-	_, err := p.placePair(ctx, h, p.layout.Members[0], namesOf(m, h), append(slices.Clone(m.Clients), p.layout.Operator), isPrivate)
-	return err
+	paths, err := p.placePair(ctx, h, p.layout.Members[0], namesOf(m, h), append(slices.Clone(m.Clients), p.layout.Operator), isPrivate)
+	if err != nil {
+		return err
+	}
+	return p.supplyAtBoot(ctx, h, paths)
 }
 
 func (p *Provider) issueToWorkstation(ctx context.Context, h harness.Host) error {

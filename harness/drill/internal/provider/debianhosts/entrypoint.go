@@ -45,6 +45,9 @@ func (p *Provider) RunEntrypoints(ctx context.Context, start func(context.Contex
 		return hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return p.startEmpty(ctx, h, start) })
 	})
 
+	if err := hosts.Everywhere(ctx, p.recordCrash); err != nil && startErr == nil {
+		return nil, err
+	}
 	switch {
 	case startErr == nil:
 		if first, err = p.collectFirstStart(ctx); err != nil {
@@ -52,18 +55,12 @@ func (p *Provider) RunEntrypoints(ctx context.Context, start func(context.Contex
 		}
 	case ctx.Err() != nil:
 		return nil, startErr
-	default: // the files may be those of a member that joins a cluster
+	default: // the drill goes on, because the start with data explains what keeps etcd from running
 		problem, _ := hint.Cut(startErr.Error())
 		p.site.Recorder.Say(harness.WarningEvent, "", "the start on an empty volume failed, so the drill tries again with data: %s", words.FirstLine(problem))
-		p.assumeOfEntrypoint("no setup by the entrypoint, whose start on an empty volume failed")
+		p.recordIncompleteSetup("the entrypoint did not finish its first start, on an empty volume")
 	}
 	return first, hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return p.undoFirstStart(ctx, h, startErr != nil) })
-}
-
-// assumeOfEntrypoint records an assumption that also applies to a second drill on these hosts.
-func (p *Provider) assumeOfEntrypoint(text string) {
-	p.entrypointAssumption.Store(&text)
-	p.site.Recorder.AddAssumption("%s", text)
 }
 
 // startEmpty starts a host's container without data, and waits for its entrypoint. The other services of its Compose project
@@ -127,7 +124,7 @@ func (p *Provider) awaitEntrypoint(ctx context.Context, h harness.Host) error {
 			lastBusy = time.Now()
 		}
 		if time.Since(started) > setupTime {
-			p.assumeOfEntrypoint(fmt.Sprintf("an entrypoint that sets etcd up within %v", setupTime))
+			p.assumeOfSetup(fmt.Sprintf("an entrypoint that sets etcd up within %v", setupTime))
 			return true, "", nil
 		}
 		return time.Since(lastBusy) > aloneTime, "the entrypoint is still running", nil
@@ -168,6 +165,11 @@ func (p *Provider) collectFirstStart(ctx context.Context) (*site.FirstStart, err
 	}
 	if hasAuth {
 		p.adoptAuth()
+	} else if len(p.site.Recorder.Evidence().Limitations) == 0 { // a script without `set -e` goes on after a failed step
+		p.assumeOfSetup("a complete setup by the entrypoint, which ran offline and left authentication off")
+	}
+	if p.hasV2Keys(ctx, h) {
+		p.recordIncompleteSetup("the drill cannot keep the v2 keys from the entrypoint's first start")
 	}
 
 	if err := supervisor.Stop(ctx, h); err != nil {

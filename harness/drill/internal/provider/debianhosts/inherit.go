@@ -18,7 +18,9 @@ func (p *Provider) Inherit(from site.Provider) {
 	for host, changes := range former.unitChanges.Range {
 		p.unitChanges.Store(host, changes)
 	}
-	p.entrypointAssumption.Store(former.entrypointAssumption.Load())
+	for text := range former.setupAssumptions.Range {
+		p.setupAssumptions.Store(text, true)
+	}
 	p.maskAdmins()
 	if job, ok := p.backups.(*userjob.Job); ok {
 		job.Inherit(former.backups.(*userjob.Job))

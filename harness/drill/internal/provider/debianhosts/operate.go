@@ -44,6 +44,9 @@ func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 		return err
 	}
 	p.recordFirewallsOfNewMachines(ctx)
+	for _, h := range p.site.Hosts.Present() {
+		p.recordOutdatedSupplies(ctx, h)
+	}
 	// The user's backup job comes first, because it may start etcd's unit, whose start limit prepareManual resets.
 	if err := p.backups.BeforeRecovery(ctx, r); err != nil || !r.Manual {
 		return err

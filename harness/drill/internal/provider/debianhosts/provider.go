@@ -31,7 +31,7 @@ type Provider struct {
 	unitChanges   sync.Map                    // has a []unitChange by host
 	nftWorks      atomic.Bool
 
-	entrypointAssumption atomic.Pointer[string] // nil: none
+	setupAssumptions sync.Map // has each text of assumeOfSetup
 
 	mu         sync.Mutex
 	background []func() // each function cancels one background task and waits for it

@@ -73,6 +73,9 @@ func (p *Provider) provisionEmpty(ctx context.Context, name string) error {
 			return err
 		}
 	}
+	if err := p.supplyAtBoot(ctx, h, nil); err != nil {
+		return err
+	}
 	if err := p.nodes.SetUpEmpty(ctx, h); err != nil {
 		return err
 	}
