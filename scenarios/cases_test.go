@@ -38,7 +38,7 @@ var allCases = sync.OnceValue(func() []drillCase {
 		bootCases(), quotaCases(), unstartableCases(), blameCases(), wordingCases(), shownCases(),
 		casesOf(realDrills...), clusterCases(), oneNodeCases(), installerCases(), kubeletCases(), pageCases(), projectCases(),
 		safetyCases(), lackCases(), starvationCases(), backupJobCases(), cronJobCases(), otherEtcdCases(), mistakeCases(), lineAtFaultCases(), kubernetesCases(), nodeCases(),
-		mountCases(),
+		mountCases(), limitationCases(),
 	)
 })
 

@@ -1,0 +1,120 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// Additions to the clusters of bootClusters.
+const (
+	notesItsArchive = `-- m1/usr/local/sbin/save --
+sha256sum "/srv/saved/$name.tar.gz" >"/srv/saved/$name.sha256"
+echo "/srv/saved/$name.tar.gz" >/var/lib/last-backup
+-- unpack.sh --
+test "$(cat /var/lib/last-backup)" = "$1"
+test "$(sha256sum -c /srv/saved/*.sha256 | grep -c OK)" = 2
+for file in /srv/saved/*.tar.gz; do tar -tzf "$file" "$(basename "$file" .tar.gz).db"; done
+`
+	signsItsArchive = `-- m1/usr/local/sbin/save --
+cksum <"/srv/saved/$name.tar.gz" >"/srv/saved/$name.tar.gz.sig"
+`
+	withSettingsInRun = `-- m1/run/meta data/etcd.env --
+ETCD_SNAPSHOT_COUNT=20000
+-- m1/etc/systemd/system/etcd.service.d/metadata.conf --
+[Service]
+EnvironmentFile=/run/meta data/etcd.env
+`
+	onlyRestarts = `-- run.sh --
+systemd-tmpfiles --create
+systemctl restart etcd
+`
+	// withSetup is a format for an entrypoint, with the command that it runs at its first start.
+	withSetup = `-- app-1/srv/kv/compose.yaml --
+    entrypoint: [sh, /setup]
+-- images/kv/Dockerfile --
+COPY setup /
+-- images/kv/setup --
+export ETCD_DATA_DIR=/data ETCD_ENABLE_V2=true
+[ ! -d /data/member ] || exec etcd
+etcd &
+until etcdctl put /setup/done yes; do kill -0 $! || exit; done
+%s
+kill $! && wait
+exec etcd
+-- forgets-password.sh --
+docker exec kv etcdctl get /setup/done | grep yes
+`
+)
+
+// limitationCases have setups that a drill changes. It must either keep their state, or be inconclusive.
+func limitationCases() (cases []drillCase) {
+	const onHost = "--on m1 --arg {backup}"
+	with := func(added string, d realDrill) realDrill {
+		d.added = added
+		return d
+	}
+	setup := func(name, command string) realDrill {
+		return with(fmt.Sprintf(withSetup, command), bootDrill(name, "first-start", "forgets-password.sh", "--on app-1"))
+	}
+	renames := realDrill{name: "members-renamed", scenario: "data-lost", cluster: "systemd", runbook: blameRunbooks + "renames.sh",
+		flags: "--rate 40 --arg a --arg b --arg c"}
+	expired := with(onlyRestarts, bootDrill("run-certs-expired", "run-certs", "run.sh", "--on m1"))
+	expired.scenario = "certificates-expired"
+	redHat := realDrill{name: "other-distribution", scenario: "data-lost", cluster: "systemd", runbook: blameRunbooks + "red-hat.yml", flags: "--rate 40 --members 1"}
+
+	cases = []drillCase{
+		with(notesItsArchive, bootDrill("dated-archive", "dated-archive", "unpack.sh", onHost)).asCase().expecting(expectHeld),
+		with(signsItsArchive, bootDrill("signed-archive", "dated-archive", "unpack.sh", onHost)).asCase().expecting(expectUntested("renamed a backup")),
+		with(withSettingsInRun, bootDrill("run-certs", "run-certs", "restore.sh", onHost)).asCase().expecting(func(report reports.Report) {
+			expectHeld(report)
+			expectAssumed(report, "each boot restores the files in /run/certs and /run/meta data")
+		}),
+		expired.asCase().expecting(expectUntested("after a certificate has expired")),
+		setup("first-start-fails", "exit 28").asCase().expecting(expectUntested("exited with status 28 at its first start")),
+		setup("first-start-v2", "ETCDCTL_API=2 etcdctl set /network 1").asCase().expecting(expectUntested("v2 keys")),
+		withOtherSnapshot(setup("first-start-and-snapshot", "")).expecting(expectUntested("lacks 1 key from the entrypoint's first start")),
+		renames.asCase().expecting(expectHeld),
+		redHat.asCase().expecting(expectTasksOfRedHat),
+	}
+	for i := range cases {
+		cases[i].kind = "limitation"
+	}
+	return cases
+}
+
+// withOtherSnapshot returns a case that preloads the snapshot of another cluster.
+func withOtherSnapshot(d realDrill) drillCase {
+	c := d.asCase()
+	c.run = func(ctx SpecContext, _ place) reports.Report {
+		snapshot := filepath.Join(GinkgoT().TempDir(), "other.db")
+		Expect(dataset.Write(ctx, snapshot, dataset.Spec{Keys: 10, ValueSize: 64})).Error().NotTo(HaveOccurred())
+		args := d.arguments()
+		at := slices.Index(args, "--preload-keys")
+		return drillAsUser(ctx, slices.Replace(args, at, at+2, "--preload-from", snapshot)...)
+	}
+	return c
+}
+
+func expectUntested(reason string) func(reports.Report) {
+	return func(report reports.Report) {
+		expectVerdict(report, harness.Inconclusive)
+		expectFinding(report, "procedure-completed", harness.Inconclusive, reason)
+	}
+}
+
+func expectTasksOfRedHat(report reports.Report) {
+	expectUntested("needs another distribution")(report)
+	var tasks []any
+	for _, line := range []int{6, 7, 8, 9, 10, 11, 12, 13, 14, 18} {
+		tasks = append(tasks, HaveField("Reason", ContainSubstring("at red-hat.yml:%d ", line)))
+	}
+	Expect(evidenceOf(GinkgoT(), report).Limitations).To(ConsistOf(tasks...))
+}
