@@ -5,7 +5,7 @@
     - {command: restorecon -R /var/lib/etcd, when: ansible_os_family == "RedHat"}
     - {block: [package_facts: {manager: rpm}], rescue: [debug: {}]}
     - {block: [package: {name: tar, use: dnf}], rescue: [debug: {}]}
-    - {block: [community.general.selinux_permissive: {domain: etcd_t, permissive: true}], rescue: [debug: {}]}
+    - {block: [yum_repository: {name: etcd, description: etcd, baseurl: "file:///srv/rpms"}], rescue: [debug: {}]}
     - {block: [assert: {that: "ansible_facts['os_family'] == 'RedHat'"}], rescue: [debug: {}]}
     - {block: [{fail: {}, when: ansible_distribution != "Rocky"}], rescue: [debug: {}]}
     - {block: [include_vars: "{{ ansible_os_family }}.yml"], rescue: [debug: {}]}

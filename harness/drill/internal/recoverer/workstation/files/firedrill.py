@@ -18,7 +18,7 @@ DEFAULT_INVENTORY = "/usr/local/lib/firedrill/inventory"
 NO_REASON = "non-zero return code"  # follows the output of each command that failed
 EXCERPT = "\n\nThe error appears to be in "  # follows an error, and quotes the playbook
 DISTRIBUTION_FACT = re.compile(r"ansible_(facts\W+)?(distribution|os_family|pkg_mgr|selinux)")
-NO_VARIANT = re.compile(r"(has no attribute|Could not find or access) '[^']*\b(debian|bookworm)", re.IGNORECASE)
+NO_VARIANT = re.compile(r"(has no attribute|Could not find or access) '[^']*\b(debian|bookworm)[^'/]*'", re.IGNORECASE)
 
 
 def call(kind, host, place, command, title, key):
