@@ -144,7 +144,8 @@ func TestRealHostsHaveNoWayOut(t *testing.T) {
 	r.Expect(r.bash(desk, fmt.Sprintf(probe, " m1", 22))).To(Equal("reached m1"), "the probe finds an open port")
 	for _, machine := range []harness.Host{m1, desk} {
 		r.Expect(r.bash(machine, fmt.Sprintf(probe, own, port))).To(BeEmpty())
-		r.Expect(r.bash(machine, "ss -Hlnu | grep -vF ' "+realhost.NameServer+":53 '; ip -br link | cut -d@ -f1 | cut -d' ' -f1")).
+		const ofAgent = "-e ' " + realhost.NameServer + ":53 ' -e ' " + realhost.ContainerNameServer + ":53 '"
+		r.Expect(r.bash(machine, "ss -Hlnu | grep -vF "+ofAgent+"; ip -br link | cut -d@ -f1 | cut -d' ' -f1")).
 			To(Equal("lo\neth0"), "no name server but the agent, and no other link")
 		r.Expect(r.bash(machine, "ls -d "+home+" 2>/dev/null; grep -rlsF "+secret+" /root /home /etc /tmp /run")).To(BeEmpty())
 	}
