@@ -78,9 +78,7 @@ func runReal(of realhost.Boot) error {
 	if err := unreached.Start(a.power, of.ShortNames, reportToDrill); err != nil {
 		fmt.Fprintln(os.Stderr, "firedrill: failed look-ups are not recorded:", err)
 	}
-	if err := utilities.Watch(a.power, "/", of.GuessedUtilities, reportToDrill); err != nil {
-		return err
-	}
+	utilities.Watch(a.power, "/", of.GuessedUtilities, reportToDrill)
 	sessions, err := listen(realhost.AgentSocket)
 	if err != nil {
 		return err

@@ -6,26 +6,34 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Watch calls report whenever a file of one of the utilities is opened or executed below root, until ctx is done.
-func Watch(ctx context.Context, root string, names []string, report func(realstep.Step)) error {
-	if len(names) == 0 {
-		return nil
+// Watch calls report whenever a file of one of the utilities is opened or executed below root, until ctx is done. If it cannot
+// watch them, as when the kernel has no inotify instance left, it reports them all. It repeats that, because the drill listens later.
+func Watch(ctx context.Context, root string, names []string, report func(realstep.Step)) {
+	if len(names) == 0 || startWatching(ctx, root, names, report) == nil {
+		return
 	}
+	all := realstep.Step{Kind: realstep.GuessedUtility, Title: words.And(names)}
+	go wait.Repeat(ctx, time.Second, func(context.Context) { report(all) })
+}
+
+func startWatching(ctx context.Context, root string, names []string, report func(realstep.Step)) error {
 	fd, err := unix.InotifyInit1(unix.IN_CLOEXEC | unix.IN_NONBLOCK)
 	if err != nil {
-		return fmt.Errorf("watch the utilities: %w; raise fs.inotify.max_user_instances with sysctl", err)
+		return err
 	}
 	events := os.NewFile(uintptr(fd), "inotify")
 
@@ -37,7 +45,7 @@ func Watch(ctx context.Context, root string, names []string, report func(realste
 				byWatch[watch] = name
 			} else if !errors.Is(err, fs.ErrNotExist) { // a base image may lack it
 				_ = events.Close()
-				return fmt.Errorf("watch %s: %w; raise fs.inotify.max_user_watches with sysctl", file, err)
+				return err
 			}
 		}
 	}

@@ -22,7 +22,7 @@ func TestOnlyTheUseOfAWatchedUtilityIsReported(t *testing.T) {
 		g.Expect(os.WriteFile(name, nil, 0o600)).To(Succeed())
 	}
 	used := make(chan string, 9)
-	g.Expect(Watch(t.Context(), ".", []string{"bzip2", "tzdata", "zstd"}, func(s realstep.Step) { used <- s.Title })).To(Succeed())
+	Watch(t.Context(), ".", []string{"bzip2", "tzdata", "zstd"}, func(s realstep.Step) { used <- s.Title })
 
 	firstReportAfter := func(names ...string) (utility string) {
 		for _, name := range names {
@@ -36,4 +36,11 @@ func TestOnlyTheUseOfAWatchedUtilityIsReported(t *testing.T) {
 	g.Expect(firstReportAfter("usr/bin/zip", zones+"Etc/UTC", zones+"Asia", "usr/bin/bzcat")).To(Equal("bzip2"))
 	g.Expect(firstReportAfter(zones + "Asia/Tokyo")).To(Equal("tzdata"))
 	g.Expect(firstReportAfter(zones + "Etc/GMT-3")).To(Equal("tzdata"))
+}
+
+func TestUtilitiesThatCannotBeWatchedAreAllReported(t *testing.T) {
+	used := make(chan string, 9)
+	const notADirectory = os.DevNull
+	Watch(t.Context(), notADirectory, []string{"zip", "zstd"}, func(s realstep.Step) { used <- s.Title })
+	NewWithT(t).Eventually(used, time.Minute).Should(Receive(Equal("zip and zstd")))
 }
