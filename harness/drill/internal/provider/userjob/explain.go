@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/guess"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/toolcalls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
@@ -46,7 +47,7 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	var reports unreached
 	if !struck {
 		for _, machine := range j.site.Hosts.WithOthers() {
-			reports.listen(ctx, machine)
+			reports.listen(ctx, machine, guess.Recorder{Site: j.site, Cluster: j.cluster, Host: machine.Name()})
 		}
 	}
 	run, err := j.scheduler.trace(ctx, h)

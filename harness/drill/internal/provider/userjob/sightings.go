@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/guess"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack/scope"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
@@ -31,21 +32,22 @@ type unreached struct {
 }
 
 // listen starts collecting a host's reports of unreachable addresses.
-func (u *unreached) listen(ctx context.Context, h harness.Host) {
+func (u *unreached) listen(ctx context.Context, h harness.Host, guesses guess.Recorder) {
 	h.(realhost.Host).HandleCalls(func(conn net.Conn) {
-		_ = bastion.Answer(ctx, conn, reportsOf{u, h.Name()}) // Do does not fail
+		_ = bastion.Answer(ctx, conn, reportsOf{u, guesses}) // Do does not fail
 	})
 }
 
 // reportsOf handles the reports from one host. It sends no reply, which lets the caller continue.
 type reportsOf struct {
-	to   *unreached
-	host string
+	to      *unreached
+	guesses guess.Recorder
 }
 
-func (r reportsOf) Do(_ context.Context, c bastion.Call, _ harness.Streams) (int, error) {
-	if report, _ := realstep.Of(c); report.Kind == realstep.Unreached {
-		missing := harness.Lack{Kind: harness.LacksNetwork, Name: report.Title, Host: r.host}
+func (r reportsOf) Do(ctx context.Context, c bastion.Call, _ harness.Streams) (int, error) {
+	report, _ := realstep.Of(c)
+	if report, _ = r.guesses.Take(ctx, report); report.Kind == realstep.Unreached {
+		missing := harness.Lack{Kind: harness.LacksNetwork, Name: report.Title, Host: r.guesses.Host}
 		r.to.mu.Lock()
 		defer r.to.mu.Unlock()
 		r.to.seen = append(r.to.seen, harness.Sighting{Missing: missing, Program: report.Key, Args: withoutURLPaths(report.Key, report.Command)})

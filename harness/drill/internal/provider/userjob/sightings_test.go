@@ -1,6 +1,15 @@
 package userjob
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/guess"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
+)
 
 func TestASightingOmitsThePathOfAWebhook(t *testing.T) {
 	for args, want := range map[string]string{
@@ -12,5 +21,19 @@ func TestASightingOmitsThePathOfAWebhook(t *testing.T) {
 		if got := withoutURLPaths("curl", args); got != want {
 			t.Errorf("%s: got %q, want %q", args, got, want)
 		}
+	}
+}
+
+func TestAGuessedNameThatACertificateLacksIsMissing(t *testing.T) {
+	cluster := &layout.Cluster{Members: []layout.Member{{Host: "m1", Hostname: "db-1"}}}
+	reports := reportsOf{&unreached{}, guess.Recorder{Site: &site.Site{Recorder: &record.Recorder{}}, Cluster: cluster, Host: "m1"}}
+	for _, program := range []string{"ssh", "kubectl"} {
+		lookUp := realstep.Step{Kind: realstep.GuessedName, Title: "db-1.corp.example", Key: program}
+		if _, err := reports.Do(t.Context(), lookUp.Call(""), harness.Streams{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := reports.to.all(); len(got) != 1 || got[0].Program != "kubectl" {
+		t.Errorf("got %+v, want one sighting by kubectl", got)
 	}
 }
