@@ -17,6 +17,18 @@ func etcHosts(ctx context.Context, h harness.Host) string {
 	return string(file.Bytes())
 }
 
+// isInHostsFile reports whether any host has a name in its /etc/hosts.
+func (s *Site) isInHostsFile(ctx context.Context, name string) bool {
+	for _, h := range s.Hosts.Present() {
+		for line := range strings.Lines(etcHosts(ctx, h)) {
+			if entry, _, _ := strings.Cut(line, "#"); slices.Contains(strings.Fields(entry), name) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // commonNames returns the names that all of the files assign to an address. files holds their contents, in the format of
 // hosts(5).
 func commonNames(files []string, address string) (common []string) {

@@ -20,14 +20,15 @@ func (s *Site) AssumeName(name, host string) {
 	s.Recorder.AddAssumption("%s resolves to %s", s.Recorder.Output.Text(strings.ToLower(name)), host)
 }
 
-// addGuessedAliases adds the names in a member's URLs that lead to its host under another domain.
-func (s *Site) addGuessedAliases(host *harness.SiteHost, member harness.Member) {
+// addGuessedAliases adds the names in a member's URLs that lead to its host under another domain. A name that the
+// recovery has added to /etc/hosts is no guess: it must be right on every host.
+func (s *Site) addGuessedAliases(ctx context.Context, host *harness.SiteHost, member harness.Member) {
 	for _, text := range slices.Concat(member.PeerURLs, member.ClientURLs) {
 		u, err := url.Parse(text)
 		if err != nil || slices.Contains(strings.Fields(host.Names+" "+host.Aliases), u.Hostname()) {
 			continue
 		}
-		if s.Cluster.ShortNames.Host(u.Hostname()) == host.Host {
+		if s.Cluster.ShortNames.Host(u.Hostname()) == host.Host && !s.isInHostsFile(ctx, u.Hostname()) {
 			host.Aliases = strings.TrimSpace(host.Aliases + " " + u.Hostname())
 			s.AssumeName(u.Hostname(), host.Host)
 		}
@@ -66,12 +67,18 @@ func (s *Site) addName(ctx context.Context, h harness.Host, path, name string) b
 		var content SmallFile
 		downloadErr := h.Download(ctx, path, &content)
 		file, err := certfile.Parse(content.Bytes())
-		if downloadErr != nil || err != nil || file.Leaf.VerifyHostname(name) == nil {
+		if downloadErr != nil || err != nil {
 			return true
 		}
+		hasName := file.Leaf.VerifyHostname(name) == nil
 		if owner, _ := s.Certificates.Issued.Load(file.Leaf.SerialNumber.String()); owner != h.Name() {
-			return false
+			return hasName
 		}
+		s.Recorder.AddAssumption("etcd's certificates are valid for %s", s.Recorder.Output.Text(strings.ToLower(name)))
+		if hasName { // perhaps from an earlier drill on these hosts
+			return true
+		}
+
 		extended, err := s.Certificates.withName(file, name)
 		if err != nil {
 			return false
@@ -80,7 +87,6 @@ func (s *Site) addName(ctx context.Context, h harness.Host, path, name string) b
 
 		argv := []string{"/bin/sh", "-c", overwriteIfUnchanged, path, fmt.Sprintf("%x", sha256.Sum256(content.Bytes()))}
 		if code, err := h.Exec(ctx, argv, harness.Streams{In: bytes.NewReader(append(extended, padding...))}); err == nil && code == 0 {
-			s.Recorder.AddAssumption("etcd's certificates are valid for %s", s.Recorder.Output.Text(strings.ToLower(name)))
 			return true
 		}
 	}

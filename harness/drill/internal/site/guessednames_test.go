@@ -64,4 +64,30 @@ func TestOnlyTheDrillsOwnCertificateGetsAGuessedName(t *testing.T) {
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(after.Leaf.DNSNames).To(ConsistOf("m1", "localhost", "m1.lan"))
 	g.Expect(after.Leaf.NotAfter).To(Equal(before.Leaf.NotAfter))
+
+	s.Recorder = &record.Recorder{}
+	g.Expect(s.addName(t.Context(), localHost{}, path, "m1.lan")).To(BeTrue())
+	g.Expect(s.Recorder.Evidence().Assumptions).To(ConsistOf("etcd's certificates are valid for m1.lan"), "in a second drill")
+}
+
+// hostWithNames has only an /etc/hosts.
+type hostWithNames struct {
+	harness.Host
+	entries string
+}
+
+func (h hostWithNames) Download(_ context.Context, _ string, w io.Writer) error {
+	_, err := io.WriteString(w, h.entries)
+	return err
+}
+
+func TestANameInAHostsFileIsNoGuess(t *testing.T) {
+	for entries, want := range map[string]string{"": "m1.lan", "# 192.0.2.9 m1.lan": "m1.lan", "192.0.2.9 m1.lan": ""} {
+		cluster := &Cluster{ShortNames: map[string]string{"m1": "m1"}}
+		hosts := &Hosts{cluster: cluster, byName: map[string]harness.Host{"m2": hostWithNames{entries: entries}}}
+		s := &Site{Recorder: &record.Recorder{}, Cluster: cluster, Hosts: hosts}
+		host := harness.SiteHost{Host: "m1"}
+		s.addGuessedAliases(t.Context(), &host, harness.Member{ClientURLs: []string{"http://m1.lan:2379"}})
+		NewWithT(t).Expect(host.Aliases).To(Equal(want), "with %q", entries)
+	}
 }

@@ -25,7 +25,7 @@ func (s *Site) WithListedMembers(ctx context.Context, hosts []harness.SiteHost, 
 		if member.Name != "" && (s.Cluster.isNewMachine(host.Host) || s.isUnusedName(member.Name, hosts)) {
 			host.Member = member.Name
 		}
-		s.addGuessedAliases(host, member)
+		s.addGuessedAliases(ctx, host, member)
 		if len(member.PeerURLs) == 1 {
 			host.PeerURL = s.withListedPort(ctx, *host, member.PeerURLs[0])
 		}
