@@ -59,9 +59,13 @@ func (s *simulation) trueClaims() []harness.Check {
 	return checks
 }
 
+func confusesClusters(r harness.Result) bool {
+	return strings.Contains(r.Detail, "either the old or the recovered cluster")
+}
+
 // mayBeInconclusive reports whether the drill lacks evidence that a check needs.
 func (s *simulation) mayBeInconclusive(c harness.Check, r harness.Result) bool {
-	if strings.Contains(r.Detail, "either the old or the recovered cluster") {
+	if confusesClusters(r) {
 		return s.oldToken
 	}
 	switch c.(type) {
@@ -191,6 +195,13 @@ func (s *simulation) mayHideInBump(r harness.Result) bool {
 	return s.bump > 0 && strings.Contains(r.Detail, "may have taken effect without being observed")
 }
 
+// isViolated reports whether the drill as a whole is violated.
+func (s *simulation) isViolated() bool {
+	return slices.ContainsFunc(s.trueClaims(), func(c harness.Check) bool { return c.Judge(s.ev).Verdict == harness.Violated })
+}
+
+// If a check lacks evidence, another one must find the loss. The exceptions are a check that is inconclusive without the loss too,
+// and two clusters that cannot be told apart.
 func TestPlantedLossesAreViolated(t *testing.T) {
 	for name, plant := range plantedLosses {
 		t.Run(name, func(t *testing.T) {
@@ -205,6 +216,9 @@ func TestPlantedLossesAreViolated(t *testing.T) {
 							violations++
 						case r.Verdict == harness.Inconclusive && (s.mayBeInconclusive(c, r) || s.mayHideInBump(r)):
 							inconclusive++
+							if !s.isViolated() && !confusesClusters(r) && c.Judge(simulate(seed, kind).ev).Verdict == harness.Held {
+								t.Errorf("%s, seed %d: no check is violated, and %s is inconclusive: %s", kind.name, seed, c.Name(), r.Detail)
+							}
 						default:
 							t.Errorf("%s, seed %d, cut %d: %s is %v, want violated: %s", kind.name, seed, s.cut, c.Name(), r.Verdict, r.Detail)
 						}
