@@ -42,7 +42,8 @@ func (a *app) diffClusterCommand() *cobra.Command {
 		Long: "Read the nodes again, and show what differs from the cluster directory: members, etcd's version, files, programs, mount\n" +
 			"points, the backup job, and a database that has outgrown the tested size. Like the import, this is read-only on the\n" +
 			"nodes, and replaces secrets. Name a host only if it is new, or if ssh must reach it in another way than at the import.\n\n" +
-			"--update copies the nodes' changes into the directory, keeps your own edits, and names the runbooks to regenerate.\n\n" +
+			"--update copies the nodes' changes into the directory, keeps your own edits, and names the runbooks to regenerate.\n" +
+			"It also edits a generated plan whose victim is no longer a member.\n\n" +
 			"Exit codes: 0 no difference remains, 1 a difference remains, 2 a node could not be read, 3 internal or usage error.",
 		Example: `  # Compare the plan's cluster with its nodes, and then refresh the copy
   firedrill cluster diff
