@@ -5,7 +5,7 @@ var table = []Option{
 	// Choosing drills.
 	{Name: "all", Commands: Run, Usual: Run, Traits: TypedOnly | NotRerun},
 	{Name: "label", Commands: Run, Traits: TypedOnly | NotRerun},
-	{Name: "plan", Commands: starting &^ Run, Usual: Test | GameDay, Traits: NotRerun | Selects},
+	{Name: "plan", Commands: starting &^ Run, Usual: Test | GameDay, Traits: NotRerun},
 	{Name: "schema", Commands: Test},
 	{Name: "only", Commands: Test, Traits: TypedOnly | NotRerun},
 	{Name: "pending", Commands: Test, Traits: TypedOnly | NotRerun},
@@ -22,7 +22,7 @@ var table = []Option{
 	{Name: "resume", Commands: Policy, Usual: Policy, Traits: TypedOnly},
 
 	// The recovery.
-	{Name: "runbook", Commands: Run | Policy, Usual: Run | Policy, Plan: Disaster, Policy: "sweep.runbook.file", Traits: Path | Selects},
+	{Name: "runbook", Commands: Run | Policy, Usual: Run | Policy, Plan: Disaster, Policy: "sweep.runbook.file", Traits: Path},
 	{Name: "allow-unsafe-runbook", Commands: Run, Traits: TypedOnly},
 	{Name: "arg", Commands: Run | Policy, Usual: Run | Policy, Plan: Disaster, Policy: "sweep.runbook.arg", Traits: OfRunbook | TypedOnly | MayBeEmpty},
 	{Name: "input", Commands: Run | Policy, Usual: Run, Plan: Disaster, Policy: "sweep.runbook.input", Traits: Masked | OfRunbook | TypedOnly | MayBeEmpty},
@@ -53,7 +53,7 @@ var table = []Option{
 	{Name: "expect-setting", Commands: Run | Test | GameDay | Policy, Plan: anywhere, Policy: "sweep.runbook.expect_setting", Traits: Expectation | Limit | OfTeam | MayBeEmpty},
 
 	// Hosts and their etcd.
-	{Name: "cluster", Commands: drilling | Policy, Usual: Run | GameDay | Chaos | Policy, Plan: Top, Policy: "sweep.runbook.cluster", Traits: Path | Selects},
+	{Name: "cluster", Commands: drilling | Policy, Usual: Run | GameDay | Chaos | Policy, Plan: Top, Policy: "sweep.runbook.cluster", Traits: Path},
 	{Name: "base-image", Commands: drilling | Policy | Doctor, Usual: Doctor, Plan: Top, Traits: OfMachine},
 	{Name: "no-user-namespace", Commands: drilling | Policy, Plan: Top, Traits: OfMachine},
 	{Name: "runtime", Commands: anyHosts, Usual: Doctor, Traits: MayBeEmpty | NotRerun},
