@@ -35,6 +35,7 @@ var ownFields = map[string]string{
 	"KubernetesRecord":  "Version LeaderElection Wrong Components",
 	"Lack":              "Host Place",
 	"LeftRunning":       "Host",
+	"Limitation":        "Reason",
 	"LineTime":          "Place",
 	"NodesView":         "Unsettled",
 	"NodeView":          "Host",

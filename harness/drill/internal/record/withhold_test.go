@@ -202,3 +202,11 @@ func openRecording(t *testing.T, path string) *harness.Evidence {
 	stored.Upgrade(ev)
 	return ev
 }
+
+func TestTheReasonForALimitationIsNotWithheld(t *testing.T) {
+	const reason = "the task at unusual.yml:7 needs another distribution"
+	ev := withheld(harness.Evidence{Limitations: []harness.Limitation{{Reason: reason, Terms: []string{"hunter2"}}}})
+	if l := ev.Limitations[0]; l.Reason != reason || l.Terms[0] == "hunter2" {
+		t.Errorf("got %+v, want the whole reason, and the term withheld", l)
+	}
+}
