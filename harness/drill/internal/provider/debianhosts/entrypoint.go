@@ -163,9 +163,14 @@ func (p *Provider) collectFirstStart(ctx context.Context) (*site.FirstStart, err
 	if err != nil {
 		return nil, fmt.Errorf("ask etcd on %s whether authentication is enabled: %w", h.Name(), err)
 	}
+	if !hasAuth && p.layout.Auth == nil { // with Auth, the drill enables authentication itself
+		for _, host := range p.site.Hosts.Present() {
+			p.recordFailedSetup(ctx, host)
+		}
+	}
 	if hasAuth {
 		p.adoptAuth()
-	} else if len(p.site.Recorder.Evidence().Limitations) == 0 { // a script without `set -e` goes on after a failed step
+	} else if len(p.site.Recorder.Evidence().Limitations) == 0 { // a step may fail silently
 		p.assumeOfSetup("a complete setup by the entrypoint, which ran offline and left authentication off")
 	}
 	if p.hasV2Keys(ctx, h) {
