@@ -114,6 +114,10 @@ func (r *runner) reported(report realstep.Step) {
 		r.recordOtherDistribution(placeOf(report.Place))
 		return
 	}
+	if report.Kind == realstep.Lack && report.Key == skippedOnDebian {
+		r.recordSkippedOnDebian(placeOf(report.Place), report.Command)
+		return
+	}
 	r.mu.Lock()
 	during := r.running[report.Host]
 	if report.Key == string(harness.LacksPort) && report.Host == "" && r.last.isTask() && !during.isTask() {

@@ -18,6 +18,7 @@ DEFAULT_INVENTORY = "/usr/local/lib/firedrill/inventory"
 NO_REASON = "non-zero return code"  # follows the output of each command that failed
 EXCERPT = "\n\nThe error appears to be in "  # follows an error, and quotes the playbook
 DISTRIBUTION_FACT = re.compile(r"ansible_(facts\W+)?(distribution|os_family|pkg_mgr|selinux)")
+DEBIAN = re.compile(r"\b(debian|bookworm|apt)\b", re.IGNORECASE)
 NO_VARIANT = re.compile(r"(has no attribute|Could not find or access) '[^']*\b(debian|bookworm)[^'/]*'", re.IGNORECASE)
 
 
@@ -87,6 +88,8 @@ class CallbackModule(CallbackBase):
         self.running = {}
         self.plays = 0
         self.skipped_on_debian = False
+        self.supports_debian = False
+        self.for_other_distribution = {}  # the modules of skipped tasks, by place
         self.unmatched = []  # the patterns of plays without a host
 
     def v2_playbook_on_play_start(self, play):
@@ -99,6 +102,20 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_stats(self, stats):
         self.note_unmatched("")
+        if not self.supports_debian:
+            for place, module in self.for_other_distribution.items():
+                call("lack", "", place, module, "", "skipped-on-debian")
+
+    def track_distribution(self, task, outcome):
+        """Collects the work that only another distribution gets, and finds out whether the playbook has a branch for Debian."""
+        conditions = str(task.when)
+        fact = DISTRIBUTION_FACT.search(conditions)
+        if not fact or fact[2] == "selinux":  # a host without SELinux needs no such task
+            return
+        if outcome != "skipped" or DEBIAN.search(conditions):
+            self.supports_debian = True
+        elif task.action.rsplit(".", 1)[-1] not in ("assert", "debug", "fail"):
+            self.for_other_distribution[task.get_path() or ""] = task.action
 
     def note_unmatched(self, advice):
         if self.unmatched:
@@ -116,6 +133,7 @@ class CallbackModule(CallbackBase):
 
     def end(self, result, code, outcome):
         """Ends a step. The outcome is a harness.StepOutcome."""
+        self.track_distribution(result._task, outcome)
         conn = self.running.pop((result._host.name, result._task._uuid), None)
         if conn is None:
             return

@@ -1,0 +1,46 @@
+package workstation
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// playTasks passes tasks to the callback plugin, without Ansible, and prints the keys of its reports. Its arguments are the plugin's
+// source, and "OUTCOME MODULE CONDITION" for each task.
+const playTasks = `
+import sys
+from unittest.mock import Mock
+sys.modules["ansible"] = sys.modules["ansible.plugins.callback"] = Mock(CallbackBase=object)
+exec(sys.argv[1])
+call = lambda *report: print(report[-1])
+plugin = CallbackModule()
+for task in sys.argv[2:]:
+    outcome, module, condition = task.split(" ", 2)
+    getattr(plugin, "v2_runner_on_" + outcome)(Mock(_task=Mock(action=module, when=[condition]), _result={}))
+plugin.v2_playbook_on_stats(None)
+`
+
+func TestSkippedTasksCountUnlessThePlaybookSupportsDebian(t *testing.T) {
+	if _, err := exec.LookPath("python3"); err != nil {
+		t.Skip("this machine has no Python")
+	}
+	const onRedHat = "skipped service ansible_os_family == 'RedHat'"
+	for tasks, want := range map[string]bool{
+		onRedHat:                         true,
+		onRedHat + ";ok command restore": true,
+		onRedHat + ";ok service ansible_os_family != 'RedHat'":     false,
+		onRedHat + ";failed service ansible_os_family == 'Debian'": false,
+		"skipped shell ansible_facts['distribution'] == 'Ubuntu'":  true,
+		"skipped shell ansible_os_family == 'Debian' and restore":  false,
+		"skipped command ansible_selinux.status == 'enabled'":      false,
+		"skipped fail ansible_os_family == 'Windows'":              false,
+		"skipped service restart":                                  false,
+	} {
+		args := append([]string{"-c", playTasks, embedded("firedrill.py")}, strings.Split(tasks, ";")...)
+		out, err := exec.CommandContext(t.Context(), "python3", args...).CombinedOutput()
+		if got := strings.Contains(string(out), skippedOnDebian); err != nil || got != want {
+			t.Errorf("%s: reported: %v, want %v: %v %s", tasks, got, want, err, out)
+		}
+	}
+}
