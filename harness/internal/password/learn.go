@@ -165,10 +165,11 @@ func (m *Masker) learnLiterals(f file, spans []span) {
 // command has failed.
 func (m *Masker) learnLiteral(value string) {
 	value = strings.TrimSpace(value)
-	if affectsEvaluation(value) || isCommandPhrase(value) || strings.Contains(value, mask) {
+	isShort := isShortButDistinct(value)
+	if (affectsEvaluation(value) && !isShort) || isCommandPhrase(value) || strings.Contains(value, mask) {
 		return
 	}
-	s := secret{text: value, isWord: wordOrNumber.MatchString(value)}
+	s := secret{text: value, isWord: isShort || wordOrNumber.MatchString(value)}
 	if start := server.FindString(value); start != value && randomLength(start) == 0 {
 		s.visible = len(start)
 	}
@@ -177,7 +178,7 @@ func (m *Masker) learnLiteral(value string) {
 
 // remember adds a value to those that are masked wherever they appear.
 func (m *Masker) remember(s secret) {
-	if !isOrdinary(s.text) && !m.isPublic(s.text) && !strings.Contains(s.text, argQuote) {
+	if s.isDistinct() && !m.isPublic(s.text) && !strings.Contains(s.text, argQuote) {
 		m.knownMu.Lock()
 		defer m.knownMu.Unlock()
 		m.values.add(s)

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 const (
@@ -27,6 +29,11 @@ type secret struct {
 	isWord  bool // it is not masked inside a longer word
 }
 
+// isDistinct reports whether the secret can be told from ordinary text without any context.
+func (s secret) isDistinct() bool {
+	return !isOrdinary(s.text) || (s.isWord && isShortButDistinct(s.text))
+}
+
 // valueSet finds secrets in a text, also if they are quoted or clipped. The zero value is empty.
 type valueSet struct {
 	all            map[secret]bool
@@ -45,7 +52,7 @@ func (v *valueSet) add(s secret) {
 	start := s.text[:s.visible]
 	for _, spelling := range spellings(s.text[s.visible:]) {
 		s.text = start + spelling
-		if v.all[s] || spelling == "" || isOrdinary(s.text) {
+		if v.all[s] || spelling == "" || !s.isDistinct() {
 			continue
 		}
 		v.all[s] = true
@@ -170,9 +177,13 @@ func isRevealing(part string, atEllipsis, atEdge bool) bool {
 	return randomLength(part) > 0 || (atEdge && chosen.MatchString(part) && strings.ToLower(part) != part)
 }
 
+// escapeAtEnd matches a text that ends with a terminal's colour code, or with an escaped character of a URL or of JSON.
+var escapeAtEnd = lazyregexp.New(`([\[;]\d+m|%[[:xdigit:]]{2}|\\u[[:xdigit:]]{4})$`)
+
 // isInsideWord reports whether a span is a part of a longer word or number. A single character before it does not count, because
 // it may belong to a flag or an escape sequence, as in -p and \n.
 func isInsideWord(text string, s span) bool {
 	isAlphanumeric := func(at int) bool { return at >= 0 && at < len(text) && letter.MatchString(text[at:at+1]) }
-	return isAlphanumeric(s.end) || (isAlphanumeric(s.start-1) && isAlphanumeric(s.start-2))
+	followsEscape := escapeAtEnd.MatchString(text[max(0, s.start-len(`\u0000`)):s.start])
+	return isAlphanumeric(s.end) || (isAlphanumeric(s.start-1) && isAlphanumeric(s.start-2) && !followsEscape)
 }
