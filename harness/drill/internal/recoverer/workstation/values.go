@@ -42,11 +42,18 @@ func (s *secrets) cutValues(field string) (command string, known values) {
 		name, elements, _ := strings.Cut(part, valueSeparator)
 		if v := variableOf(name, strings.Split(elements, valueSeparator)); !s.hides(name, v) {
 			known[name] = v
-		} else if !strings.Contains(parts[0], "cluster-token") { // a diagnosis compares those tokens
+		} else if !isClusterToken(name, parts[0]) { // a diagnosis compares those tokens
 			s.passwords.LearnSetting(name, v.Str)
 		}
 	}
 	return parts[0], known
+}
+
+// isClusterToken reports whether a command uses a variable in the value of --initial-cluster-token.
+func isClusterToken(name, command string) bool {
+	_, rest, _ := strings.Cut(command, "cluster-token")
+	value, _, _ := strings.Cut(strings.TrimLeft(rest, " \t\\\n"), " ")
+	return strings.Contains(value, "$"+name) || strings.Contains(value, "${"+name)
 }
 
 func (s *secrets) hides(name string, v expand.Variable) (hidden bool) {
