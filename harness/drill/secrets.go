@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,13 +13,27 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/runbookscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// maxSearched is how many bytes of a file are searched for secrets. It is the size of the largest file that is imported.
-const maxSearched = 256 << 10
+const (
+	// partSize is how many bytes of a file are searched at once. It is the size of the largest file that is imported.
+	partSize = 256 << 10
+	// partOverlap is how many bytes two parts share, so that one of them has both a secret and its name.
+	partOverlap = 8 << 10
+)
 
-// libraryDirs hold other people's code, whose examples would turn ordinary words into secrets.
-var libraryDirs = []string{"ansible_collections", "node_modules", "site-packages"}
+// records matches the name of a log or a dump. They set no variable, and searching all of a large one would take minutes.
+var records = lazyregexp.New(`\.(log|out|jsonl|ndjson|csv|tsv|sql|dump)([.-][\d-]+)?$`)
+
+// isLibrary reports whether a file is other people's code, whose examples would turn ordinary words into secrets. The roles and
+// playbooks of a collection may be the user's own.
+func isLibrary(name string) bool {
+	isIn := func(dirs ...string) bool {
+		return slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return slices.Contains(dirs, part) })
+	}
+	return isIn("node_modules", "site-packages") || (isIn("ansible_collections") && (isIn("tests") || !isIn("roles", "playbooks")))
+}
 
 // learnSecrets tells a masker the secrets in all of the user's inputs. The plan may be incomplete. Scripts come before the
 // other files, because they show which variables hold passwords.
@@ -74,16 +89,33 @@ func learnFiles(masker *password.Masker, dirs []userdir.Copy) {
 	for _, dir := range dirs {
 		for _, f := range dir.Files {
 			path := filepath.Join(dir.Dir, f.Name)
-			inLibrary := slices.ContainsFunc(strings.Split(f.Name, "/"), func(part string) bool { return slices.Contains(libraryDirs, part) })
-			if seen[path] || inLibrary || !f.Mode.IsRegular() {
+			if seen[path] || isLibrary(f.Name) || !f.Mode.IsRegular() {
 				continue
 			}
 			seen[path] = true
-			if text, err := dir.ReadStart(f.Name, maxSearched); err == nil { // an unreadable file reaches no host
-				masker.LearnFile(f.Name, string(text))
-			}
+			learnFile(masker, dir, f)
 		}
 	}
+}
+
+// learnFile searches a text file in parts, which limits the memory for matches. An unreadable file reaches no host.
+func learnFile(masker *password.Masker, dir userdir.Copy, f userdir.File) {
+	text, _ := dir.ReadStart(f.Name, partSize)
+	if f.Size > partSize && bytes.IndexByte(text, 0) < 0 && !records.MatchString(f.Name) {
+		text, _ = dir.Read(f.Name)
+	}
+	for len(text) > partSize {
+		end := lineStartNear(text, partSize)
+		masker.LearnFile(f.Name, string(text[:end]))
+		text = text[lineStartNear(text, end-partOverlap):]
+	}
+	masker.LearnFile(f.Name, string(text))
+}
+
+// lineStartNear returns the start of the line at an offset, but goes back at most partOverlap bytes.
+func lineStartNear(text []byte, offset int) int {
+	from := offset - partOverlap
+	return from + bytes.LastIndexByte(text[from:offset], '\n') + 1
 }
 
 // textOf returns the text of a runbook, or "" if it is a compiled program or cannot be read.
