@@ -101,6 +101,16 @@ func TestEveryCopiedFileIsCompared(t *testing.T) {
 		{`"$here/free.sh"`, "runbooks/free.sh", true},
 		{`"$here/$step".sh`, "runbooks/free.sh", true},
 		{`for f in ./*.sh; do "$f"; done`, "runbooks/free.sh", true},
+		{`for f in ./*; do "$f"; done`, "runbooks/free.sh", true},
+		{`sudo -u etcd "./$step.$ext"`, "runbooks/free.sh", true},
+		{`next=${0/restore/free}`, "runbooks/free.sh", true},
+		{`bash -e "$(ls | head -1)"`, "runbooks/free.sh", true},
+		{`ssh m1 'sudo bash -s' <"$next"`, "runbooks/free.sh", true},
+		{`cat "$next" | ssh m1 sh`, "runbooks/free.sh", true},
+		{`scp ./fr* m1:/tmp/next`, "runbooks/free.sh", true},
+		{`find . -name 'f*' -exec {} \;`, "runbooks/free.sh", true},
+		{`subprocess.run(["./" + step + ".sh"])`, "runbooks/free.sh", true},
+		{`[ -f "$1" ] && . "$here/lib.sh" && ssh "$host" rm -r "$dir"/*`, "runbooks/free.sh", false},
 	} {
 		writeInput(t, "runbooks/free.sh", "true\n")
 		writeInput(t, "runbooks/restore.conf", c.library+"\n")

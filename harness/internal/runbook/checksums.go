@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -89,7 +88,8 @@ const maxSearched = 1 << 20
 func (c Checksums) Compared(runbooks []string, isResult func(name string, start []byte) bool) (Compared, error) {
 	r := c.source.runbook
 	o := r.Options
-	code := slices.Concat([]string{r.codeOf(r.Name, r.Source)}, o.Args, o.Env, o.Input, slices.Collect(maps.Values(o.Set)))
+	values := slices.Concat(o.Args, o.Env, o.Input, slices.Sorted(maps.Values(o.Set)))
+	code := []string{r.codeOf(r.Name, r.Source), ": " + strings.Join(values, " ")} // the values are arguments, not commands
 
 	others := r.namesOf(runbooks...)
 	uncalled := map[string]string{}
@@ -114,11 +114,9 @@ func (c Checksums) Compared(runbooks []string, isResult func(name string, start 
 	}
 
 	for i := 0; i < len(code); i++ { // a called runbook may call another
-		for name, text := range uncalled {
-			if mayCall(code[i], name) {
-				code = append(code, text)
-				delete(uncalled, name)
-			}
+		for _, name := range r.calledBy(code[i], slices.Sorted(maps.Keys(uncalled))) {
+			code = append(code, uncalled[name])
+			delete(uncalled, name)
 		}
 	}
 	files = slices.DeleteFunc(files, func(f userdir.Sum) bool {
@@ -128,12 +126,8 @@ func (c Checksums) Compared(runbooks []string, isResult func(name string, start 
 	return Compared{Dir: r.Files.Dir, Files: files, runbook: r, code: strings.Join(code, "\n")}, nil
 }
 
-var (
-	// starterAdvice matches the name of another starter in a message, such as "run: rebuild.sh".
-	starterAdvice = lazyregexp.New(`\b([Rr]un:?|use) (restore|rebuild|replace-member|free-quota)\.sh`)
-	// computedName matches a file name with a variable or a wildcard, such as "$step".sh. Its group is the extension.
-	computedName = lazyregexp.New(`(?:\$\w|%s|[*?})])["'\w-]*(\.\w+)`)
-)
+// starterAdvice matches the name of another starter in a message, such as "run: rebuild.sh".
+var starterAdvice = lazyregexp.New(`\b([Rr]un:?|use) (restore|rebuild|replace-member|free-quota)\.sh`)
 
 func isPage(name string) bool {
 	_, is := KindOf(name).(*Page)
@@ -150,14 +144,4 @@ func (r *Runbook) codeOf(name, text string) string {
 		return text
 	}
 	return comments.ReplaceAllString(text, "")
-}
-
-// mayCall reports whether code has the name of a runbook, or computes a name of that type. In doubt, it returns true.
-func mayCall(code, runbook string) bool {
-	extension := path.Ext(runbook)
-	if !slices.Contains([]string{".sh", ".bash", ".md", ".yml", ".yaml"}, extension) {
-		return true // other languages load a module without naming its file
-	}
-	return strings.Contains(strings.ReplaceAll(code, `\`, ""), path.Base(runbook)) ||
-		slices.ContainsFunc(computedName.FindAllStringSubmatch(code, -1), func(match []string) bool { return match[1] == extension })
 }
