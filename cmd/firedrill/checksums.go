@@ -102,7 +102,11 @@ func (r planRun) runbookInputs() (inputs runbookInputs, err error) {
 		inputs.Files[filepath.Join(projectDir, f.Name)] = shortChecksum(f.Content)
 	}
 	for _, f := range clusterFiles {
-		inputs.Files[filepath.Join(inputs.Subject, f.Name)] = shortChecksum(f.Content)
+		checksum := shortChecksum(f.Content)
+		if f.Content == "" {
+			checksum = status.EmptyDir
+		}
+		inputs.Files[filepath.Join(inputs.Subject, f.Name)] = checksum
 	}
 	return inputs, nil
 }

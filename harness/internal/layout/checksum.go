@@ -19,7 +19,7 @@ func Checksum(name string) (string, error) {
 	return total, err
 }
 
-// Checksums is like Checksum, and also describes each file.
+// Checksums is like Checksum, and also describes each file. An empty directory has no Content.
 func Checksums(name string) (string, userdir.Sums, error) {
 	if slices.Contains(Builtins, name) {
 		return fmt.Sprintf("%x", sha256.Sum256([]byte(name))), nil, nil
@@ -35,8 +35,7 @@ func Checksums(name string) (string, userdir.Sums, error) {
 	}
 
 	ofFiles := sums.Total()
-	for _, empty := range dir.EmptyDirs() { // the hosts get them
-		ofFiles += "\n" + empty
+	for _, empty := range dir.EmptyDirs() { // Git drops them, so they are no part of the total
 		sums = append(sums, userdir.Sum{Name: empty})
 	}
 

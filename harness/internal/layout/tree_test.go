@@ -23,5 +23,5 @@ func TestMachinesGetEmptyDirectories(t *testing.T) {
 	g.Expect(c.Members[1].Dirs).To(And(ContainElement("/usr/lib/x"), Not(ContainElement("/srv"))))
 	g.Expect(c.NewMachines[0].Dirs).To(Equal(c.Members[0].Dirs))
 	g.Expect(c.Workstation.Dirs).To(Equal([]string{"/srv", "/srv/out"}))
-	g.Expect(Checksum("c")).NotTo(Equal(before))
+	g.Expect(Checksum("c")).To(Equal(before), "a checkout without these directories must have the same checksum")
 }

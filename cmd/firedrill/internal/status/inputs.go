@@ -19,6 +19,10 @@ const (
 	HostNamesKey   = "placeholders" // present if {victim} or {survivor} stays literal text
 )
 
+// EmptyDir takes the place of the checksum of an empty directory of the cluster. Git drops such a directory, so a run without it
+// counts. A run that had it may have needed it.
+const EmptyDir = "directory"
+
 // differingKeys returns the sorted keys whose values differ, or that only one map has.
 func differingKeys(a, b map[string]string) []string {
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
@@ -33,8 +37,15 @@ func (r *Row) compare(command option.Commands, stored, today reports.PlanInputs)
 			r.Changes = append(r.Changes, key)
 		}
 	}
+	for name, checksum := range stored.Files {
+		if checksum == EmptyDir && today.Files[name] != EmptyDir && !slices.Contains(r.Changes, ClusterKey) {
+			r.Changes = append(r.Changes, ClusterKey)
+		}
+	}
 	if stored.Files != nil && slices.ContainsFunc(r.Changes, isOfFiles) {
-		r.ChangedFiles = differingKeys(stored.Files, today.Files)
+		r.ChangedFiles = slices.DeleteFunc(differingKeys(stored.Files, today.Files), func(name string) bool {
+			return stored.Files[name] == "" && today.Files[name] == EmptyDir
+		})
 	}
 }
 
