@@ -172,6 +172,10 @@ func (a *app) runPolicy(c *cobra.Command, o *policyOptions) error {
 		if s.PlanInputs, err = a.sweepInputs(o, plan.Sweep, stored); err != nil {
 			return err
 		}
+		s.HasSameFiles = func() bool {
+			now, err := a.sweepInputs(o, plan.Sweep, stored)
+			return err == nil && now != nil && haveSameFiles(*s.PlanInputs, *now)
+		}
 		return a.runSweep(ctx, o, &s)
 	}
 	if lines := s.StoredPlan().Differences(policy.Plan{Policy: stored.Policy, Sweep: stored.Sweep}); len(lines) > 0 {

@@ -98,11 +98,15 @@ func (a *app) resumedInputs(planFile string, began *reports.PlanInputs) *reports
 		return nil
 	}
 	today, err := a.statusPlan(planFile)
-	differs := func(key string) bool { return today.SweepInputs.Checksums[key] != began.Checksums[key] }
-	if err != nil || differs(status.UsedFilesKey) || differs(status.ClusterKey) {
+	if err != nil || !haveSameFiles(*began, today.SweepInputs) {
 		return nil
 	}
 	return began
+}
+
+func haveSameFiles(a, b reports.PlanInputs) bool {
+	isSame := func(key string) bool { return a.Checksums[key] == b.Checksums[key] }
+	return isSame(status.RunbookKey) && isSame(status.UsedFilesKey) && isSame(status.ClusterKey)
 }
 
 // sweepSettings returns the keys of a plan as flags of policy. The keys below policy win over those of the disaster.

@@ -207,6 +207,12 @@ func (b *Book) SetDiskSpeed(speed reports.DiskSpeed) error {
 	return b.write(b.Result())
 }
 
+// DropPlanInputs records that the sweep has measured more than one version of a plan's files.
+func (b *Book) DropPlanInputs() error {
+	b.head.PlanInputs = nil
+	return b.write(b.Result())
+}
+
 // Result returns the sweep's result, based on the runs so far.
 func (b *Book) Result() policy.Result { return b.head.Assemble(b.runs) }
 

@@ -25,15 +25,16 @@ import (
 
 // Sweep runs the series of drills that measures one backup policy. Call Choose before any other method.
 type Sweep struct {
-	Plan        policy.Plan
-	Snapshot    *Snapshot // nil if the data is generated
-	Hosts       runtimes.Options
-	EtcdArgs    []string
-	KeepBackups bool   // leave the drills' backups in the policy's store
-	Version     string // firedrill's version
-	Dir         string
-	Stored      *policy.Result      // the sweep in Dir that is being resumed; nil for a new sweep
-	PlanInputs  *reports.PlanInputs // nil: it does not measure the runbook of a plan
+	Plan         policy.Plan
+	Snapshot     *Snapshot // nil if the data is generated
+	Hosts        runtimes.Options
+	EtcdArgs     []string
+	KeepBackups  bool   // leave the drills' backups in the policy's store
+	Version      string // firedrill's version
+	Dir          string
+	Stored       *policy.Result      // the sweep in Dir that is being resumed; nil for a new sweep
+	PlanInputs   *reports.PlanInputs // nil: it does not measure the runbook of a plan
+	HasSameFiles func() bool         // reports whether the files are still those of PlanInputs
 
 	Console *console.Console
 	// Job builds a drill as `firedrill run` would, from a scenario and a plan with a single configuration.
@@ -86,10 +87,23 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 		return nil, hint.Add(err, "%s resumes the sweep", resume)
 	}
 	result, err := book.Run(ctx, func(ctx context.Context, p policy.Point, _ int, seed int64) (reports.Report, error) {
+		if err := s.noteChangedFiles(book); err != nil {
+			return reports.Report{}, err
+		}
 		return s.runDrill(ctx, rt, p, seed)
 	}, s.say)
 	s.replaceLine("")
 	return &result, hint.Add(err, "the results so far are saved: %s resumes the sweep", resume)
+}
+
+// noteChangedFiles is called before each drill, which reads the files again. A sweep that measured two versions proves neither.
+func (s *Sweep) noteChangedFiles(book *sweep.Book) error {
+	if s.PlanInputs == nil || s.HasSameFiles() {
+		return nil
+	}
+	s.Console.Say("warning: a file of the runbook or the cluster has changed, so `firedrill status` will not count this sweep as a pass")
+	s.PlanInputs = nil
+	return book.DropPlanInputs()
 }
 
 // StoredPlan returns the plan as sweep.json has it. A resumed sweep keeps its stored variables and input, which CheckResumed
