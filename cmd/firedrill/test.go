@@ -157,7 +157,10 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	})
 	if errors.Is(err, errNonePending) {
 		a.console.Say("%v", err)
-		return nil
+		if o.run.dryRun {
+			return nil
+		}
+		return o.run.files.Write(nil) // CI expects the files, and those of an earlier command must not stay
 	}
 	if errors.Is(err, errKeepsSeveral) {
 		return hint.Add(err, "specify one disaster, without --repeat: firedrill test %s --keep", requests[0].scenario.Name)
