@@ -103,6 +103,7 @@ func TestReadyNeedsEvidence(t *testing.T) {
 		{"./backups", "./elsewhere", exitInconclusive, "never run rehearsal"},
 		{"{interval: 24h}", "{}", exitInconclusive, "the plan has no policy.interval"},
 		{"24h", "7d", exitViolated, "between backups; the RPO is 25 h"},
+		{"rpo: 25h", "rpo: 24h", exitViolated, "the RPO must be longer"},
 		{"rpo: 25h", "rpo: 1h", exitViolated, "24 h between backups; the RPO is 1 h"},
 		{"24h", "24h, sizes: [8GiB]", exitInconclusive, "never run restore time: not measured at 8"},
 		{"rate: 40", "rate: 4000", exitInconclusive, "changed since 2d ago data-lost: rate"},
@@ -294,12 +295,15 @@ func TestReadyNeedsARestoreOfThePlansSize(t *testing.T) {
 	s.edit("rto: 5m", "rto: 7m")
 	s.call("status", exitHeld, "restore time: 6 min 40 s")
 	s.expectRecord("Open 0")
+	s.edit("2MiB", "2400KiB")
+	s.call("status", exitInconclusive, "not measured at 2")
+	s.edit("2400KiB", "2MiB")
 
 	writeInput(t, "runbooks/restore.conf", "sleep 600\n")
 	s.call("test", exitHeld)
 	s.call("status", exitInconclusive, "restore time: runbooks/restore.conf")
 	s.call("policy --repeat 1 --out firedrill-runs/4", exitInconclusive)
-	s.call("status", exitHeld)
+	s.call("status", exitHeld, "assumed: the restore time of 1 run is typical", "assumes a backup every 24 h")
 	s.expectRecord("Open 0", "closed, because its measurements meet")
 }
 

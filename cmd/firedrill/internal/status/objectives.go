@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -26,6 +28,14 @@ func (s *Status) sweepRequirement() *requirement {
 }
 
 func (p *Plan) needsRestoreTime() bool { return p.RTO > 0 && (p.Size > 0 || p.HasOwnData) }
+
+// coversSize reports whether a restore that met the RTO applies at the plan's size. A slightly smaller one needs time to spare.
+func (p *Plan) coversSize(size policy.Size, tookMS int64) bool {
+	if size >= p.Size {
+		return true
+	}
+	return isAsLarge(size, p.Size) && !exceeds(duration(tookMS*int64(p.Size)/int64(size)), p.RTO)
+}
 
 // isAsLarge allows for a snapshot that is not of exactly the stated size.
 func isAsLarge(size, wanted policy.Size) bool { return size+size/4 >= wanted }
@@ -57,7 +67,7 @@ func (s *Status) withDrillTime(row Row) Row {
 		if d.Disaster != s.plan.Measured || d.State != Passed || d.RecoveryTime <= slowest {
 			continue
 		}
-		isLarge := func(b reports.Backup) bool { return isAsLarge(policy.Size(b.Bytes), s.plan.Size) }
+		isLarge := func(b reports.Backup) bool { return s.plan.coversSize(policy.Size(b.Bytes), d.RecoveryTime) }
 		if !s.plan.HasOwnData && (s.plan.Size == 0 || slices.ContainsFunc(d.run.Drill.Backups, isLarge)) {
 			slowest = d.RecoveryTime
 			row = Row{State: Passed, Time: d.Time, Evidence: d.Evidence, RecoveryTime: slowest, Detail: d.Detail + " in a drill with " + dataOf(d.run)}
@@ -71,9 +81,10 @@ func (p *Plan) assessSweep(run *results.Run) Row {
 	row := rowOf("", run)
 	row.State = stateOfVerdict[sweep.Verdict()]
 	row.Detail = firstReason(findingsOf(&sweep), sweep.Verdict(), false)
-	if row.State == Inconclusive && len(sweep.Runs) > 0 && !slices.ContainsFunc(sweep.RequestedRuns(), p.missesRTO) {
+	if row.State == Inconclusive && p.isMetByEachRun(sweep) {
 		row.State = Passed // too few runs for statistics, or a busy machine, do not make a restore faster
-		row.Detail = ""
+		row.assumption = "the restore time of " + words.Count(len(sweep.RequestedRuns()), "run") + " is typical; the sweep was inconclusive"
+		row.Detail = "assumed to be typical"
 	}
 
 	figure := "no restore was measured"
@@ -85,7 +96,7 @@ func (p *Plan) assessSweep(run *results.Run) Row {
 	}
 	row.Detail = strings.TrimSuffix(figure+"; "+row.Detail, "; ")
 
-	if !p.hasSizeOf(sweep, row.State) {
+	if !p.hasSizeOf(sweep, row) {
 		row.Changes = []string{"size"}
 	}
 	if sweep.PlanInputs == nil {
@@ -119,6 +130,31 @@ func (p *Plan) withTargets(sweep policy.Result) policy.Result {
 	return sweep.Assemble(sweep.Runs)
 }
 
+// isMetByEachRun reports whether all drills of a sweep passed, and none casts doubt on the RTO or the RPO.
+func (p *Plan) isMetByEachRun(sweep policy.Result) bool {
+	interval := time.Duration(sweep.Policy.Interval)
+	if schedule := sweep.BackupSchedule(); schedule != nil {
+		interval = duration(schedule.RarestInterval)
+	}
+	isInDoubt := func(run policy.Run) bool {
+		backup := duration(run.LongestBackup())
+		return run.Verdict != harness.Held || exceeds(max(interval, backup)+backup, p.RPO)
+	}
+	requested := sweep.RequestedRuns()
+	return len(requested) > 0 && len(sweep.Untried) == 0 && !slices.ContainsFunc(requested, p.missesRTO) && !slices.ContainsFunc(sweep.Runs, isInDoubt)
+}
+
+// missesRPO reports whether an interval between backups is too long. It must leave time for the backup itself.
+func (p *Plan) missesRPO(interval time.Duration) bool { return p.RPO > 0 && interval >= p.RPO }
+
+// describeRPO completes the detail of an interval that misses the RPO.
+func (p *Plan) describeRPO(interval time.Duration) string {
+	if interval == p.RPO {
+		return "; the RPO must be longer, because a backup takes time"
+	}
+	return "; the RPO is " + exactly(p.RPO)
+}
+
 // missesRTO reports whether a drill of a sweep was not seen to recover within the RTO.
 func (p *Plan) missesRTO(run policy.Run) bool {
 	took := duration(max(run.RecoveryTime(), run.Recovered-run.Own))
@@ -127,10 +163,10 @@ func (p *Plan) missesRTO(run policy.Run) bool {
 
 // hasSizeOf reports whether the result of a sweep applies at the plan's size. A pass applies to smaller databases, and a failure
 // to larger ones.
-func (p *Plan) hasSizeOf(sweep policy.Result, state State) bool {
+func (p *Plan) hasSizeOf(sweep policy.Result, row Row) bool {
 	largest := slices.Max(append([]policy.Size{0}, sweep.Sweep.Sizes...))
-	if state != Failed {
-		return isAsLarge(largest, p.Size)
+	if row.State != Failed {
+		return p.coversSize(largest, row.RecoveryTime)
 	}
 	return p.Size == 0 || isAsLarge(p.Size, largest) ||
 		slices.ContainsFunc(sweep.Runs, func(run policy.Run) bool { return isAsLarge(p.Size, run.Size) && p.missesRTO(run) })
@@ -158,15 +194,14 @@ func dataOf(run *results.Run) string {
 func (s *Status) recoveryPointRow() Row {
 	p := s.plan
 	row := s.scheduleRow()
-	stated := "the plan states " + exactly(p.Interval) + " between backups"
 	switch {
-	case row.State != Failed && exceeds(p.Interval, p.RPO):
+	case row.State != Failed && p.missesRPO(p.Interval):
 		row.State = Failed
-		row.Detail = stated + "; the RPO is " + exactly(p.RPO)
+		row.Detail = "the plan states " + exactly(p.Interval) + " between backups" + p.describeRPO(p.Interval)
 	case row.State != NeverRun:
 	case p.Interval > 0:
 		row.State = Passed
-		row.Detail = stated
+		row.Detail = "assumes a backup every " + exactly(p.Interval)
 	case p.RPO == 0:
 		row.Detail = "not required without an rpo"
 	}
@@ -184,11 +219,11 @@ func (s *Status) scheduleRow() Row {
 		interval := duration(d.run.Drill.BackupSchedule.RarestInterval)
 		row = Row{Name: row.Name, State: Passed, Time: d.Time, Evidence: d.Evidence, run: d.run}
 		row.Detail = "up to " + exactly(interval) + " between backups"
-		if exceeds(interval, s.plan.RPO) {
-			row.Detail += "; the RPO is " + exactly(s.plan.RPO)
+		if s.plan.missesRPO(interval) {
+			row.Detail += s.plan.describeRPO(interval)
 			row.State = Inconclusive // the job has several schedules, and the frequent one may not make backups
 		}
-		if exceeds(duration(d.run.Drill.BackupSchedule.Interval), s.plan.RPO) {
+		if s.plan.missesRPO(duration(d.run.Drill.BackupSchedule.Interval)) {
 			row.State = Failed
 		}
 	}

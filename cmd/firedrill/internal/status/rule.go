@@ -125,7 +125,7 @@ func (q *requirement) settlement(run *results.Run) string {
 	if row.meetsLimits && run.Absence == "" {
 		return meetsPlan(run)
 	}
-	if run == q.decision.run {
+	if run == q.decision.run || slices.Contains(q.decision.repetitions, run) { // repetitions do not settle each other
 		return ""
 	}
 

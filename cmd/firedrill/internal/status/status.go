@@ -50,6 +50,7 @@ type Row struct {
 
 	run         *results.Run   // the run that determines the state, if any
 	repetitions []*results.Run // the runs of its command with today's inputs, the newest first
+	assumption  string         // of a pass; it has its own line, because a long detail is cut
 	isCurrent   bool           // the run is a result for today's inputs
 	meetsLimits bool           // the run passes with today's limits, whatever its inputs and its age
 }

@@ -139,6 +139,9 @@ func (s *Status) notes() (notes []note) {
 	if slices.ContainsFunc(s.Drills, func(r Row) bool { return r.State == Passed && !r.run.HasEvidence() }) {
 		notes = append(notes, note{"assumed", "the reports that came without their evidence are unaltered"})
 	}
+	if row := s.RestoreTime; row.State == Passed && row.assumption != "" {
+		notes = append(notes, note{"assumed", row.assumption})
+	}
 	return notes
 }
 

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+func TestReadyNeedsASweepOfOneVersion(t *testing.T) {
+	s := newReadyApp(t)
+	s.edit("24h", "24h, sizes: [1MiB]")
+	next := "owner=other\n"
+	s.report = func(int, *reports.Report) error {
+		writeInput(t, "runbooks/restore.conf", next)
+		next = "owner=etcd\n"
+		return nil
+	}
+	s.call("policy", exitHeld, "will not count this sweep")
+	s.call("status", exitInconclusive, "1 of 1", "restore time changed since")
+}
+
+func TestReadyNeedsASweepWithoutSlowBackups(t *testing.T) {
+	s := newReadyApp(t)
+	s.edit("24h", "24h, sizes: [1MiB]")
+	s.report = func(_ int, r *reports.Report) error {
+		r.Unfit = []string{"the machine was busy"}
+		r.Backups[0].Upload = (2 * time.Hour).Milliseconds()
+		return nil
+	}
+	s.call("policy", exitInconclusive)
+	s.call("status", exitInconclusive, "restore time inconclusive")
+	s.edit("rpo: 25h", "rpo: 27h")
+	s.call("status", exitHeld)
+}
+
+func TestReadyWithEmptyDirectories(t *testing.T) {
+	s := newReadyApp(t)
+	s.must(os.Mkdir("cluster/m1/uploads", 0o755))
+	s.call("status", exitHeld)
+
+	writeInput(t, "runbooks/restore.conf", "ssh m1 touch /uploads/x\n")
+	s.call("test", exitHeld)
+	s.call("status", exitHeld)
+	s.must(os.Remove("cluster/m1/uploads"))
+	s.call("status", exitInconclusive, "data-lost: cluster/m1/uploads")
+}
+
+func TestStatusComparesARunbookBehindALink(t *testing.T) {
+	s := newReadyApp(t)
+	writeInput(t, planfile.Name, smallPlan+"  quota-exceeded: {runbook: runbooks/free.sh}\n")
+	writeInput(t, "runbooks/free.sh", "true\n")
+	writeInput(t, "runbooks/restore.conf", "./compact\n")
+	s.must(os.Symlink("free.sh", "runbooks/compact"))
+	s.call("test", exitHeld)
+	writeInput(t, "runbooks/free.sh", "false\n")
+	s.call("status", exitInconclusive, "data-lost: runbooks/compact")
+}
+
+func TestStatusKeepsStartersIndependent(t *testing.T) {
+	s := newStatusApp(t)
+	for _, cluster := range builtInClusters {
+		s.call("init "+cluster+"-plan --cluster "+cluster, exitHeld)
+		plan, err := s.statusPlan(cluster + "-plan/" + planfile.Name)
+		s.must(err)
+		for _, d := range plan.Drills {
+			for name := range d.Batch.Files {
+				if strings.HasPrefix(name, "runbooks/") && !strings.HasSuffix(d.Inputs.Runbook, name) {
+					t.Errorf("%s depends on %s, want only its own file", d.Inputs.Runbook, name)
+				}
+			}
+		}
+	}
+}
+
+func TestRecordKeepsFailedRepetitionsOpen(t *testing.T) {
+	s := newReadyApp(t)
+	s.change = func(r *reports.Report) {
+		if r.Batch.Drill < 3 {
+			r.Verdict = harness.Violated
+		}
+	}
+	s.call("test --repeat 3", exitViolated)
+	s.expectRecord("NOT READY", "Open 2")
+}
+
+func TestNothingPendingWritesTheReportFiles(t *testing.T) {
+	s := newReadyApp(t)
+	const line = "test --pending --report r.json --junit r.xml --html r.html --markdown r.md"
+	writeInput(t, "r.json", "older")
+	s.call(line+" --dry-run", exitHeld)
+	s.same("the report after a dry run", fileText(t, "r.json"), "older")
+
+	s.call(line, exitHeld, "no drill is pending")
+	s.same("the report", fileText(t, "r.json"), "")
+	expectTexts(t, fileText(t, "r.xml"), `tests="0"`)
+	expectTexts(t, fileText(t, "r.html"), "0 fire drills")
+	expectTexts(t, fileText(t, "r.md"), "0 fire drills")
+}
