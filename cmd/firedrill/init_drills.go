@@ -84,7 +84,8 @@ func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) 
 		for _, refused := range runbook.Refused {
 			warnings = append(warnings, fmt.Sprintf("the plan does not test %s with the replacement %q: %s", runbook.Disaster, refused.Replacement, refused.Reason))
 		}
-		if runbook.LosesBackupJob = a.losesBackupJob(*draft, runbook, disaster); runbook.LosesBackupJob {
+		runbook.LosesBackupJob = a.losesBackupJob(*draft, runbook, disaster)
+		if runbook.LosesBackupJob {
 			warnings = append(warnings, runbook.Disaster+" can leave no host that takes backups, so the plan accepts the hazard backup-job-remains; "+
 				"run the backup job on every member to avoid it")
 		}

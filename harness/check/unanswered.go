@@ -76,7 +76,8 @@ func (u *unanswered) readResponses() error {
 		if o.Read == nil || o.Read.Found == nil {
 			continue
 		}
-		switch found, e := o.Read.Found, u.h.eraOf(&o); {
+		found := o.Read.Found
+		switch e := u.h.eraOf(&o); {
 		case found.ModRevision <= u.cut || e == oldEra:
 			u.read[found.Value] = revisions{inOld: found.ModRevision}
 		case e == newEra:

@@ -144,7 +144,8 @@ func (h header) addCommand(name, place string, step int, host, command, result s
 
 // addFirstError adds the first error of the command above, unless the header has quoted it.
 func (h header) addFirstError(message string) {
-	if message = h.unsaid(message); message != "" {
+	message = h.unsaid(message)
+	if message != "" {
 		h.Observations = append(h.Observations, Observation{Name: nameFirst, Result: message})
 	}
 }
