@@ -120,6 +120,8 @@ type Member struct {
 	Program     string // the path by which the unit starts etcd. Systemd only
 	User, Group string // the owner of etcd's data and keys
 	Dir         string // etcd's working directory. Systemd only
+	// HasStartScript means that the unit starts etcd through a shell. Systemd only
+	HasStartScript bool
 	// Unenforced lists the lines of the unit and its drop-ins that a system container might not enforce, as "FILE:LINE: TEXT".
 	Unenforced []string
 	// Sandboxing lists, in the same format, the lines that are enforced only on a host with a user namespace.

@@ -28,6 +28,7 @@ func (n *node) follow(args, env []string) error {
 	n.process = start.Etcd
 	n.prefixes = start.Prefixes
 	n.writes = start.Writes
+	n.HasStartScript = start.ByScript
 	return err
 }
 

@@ -59,6 +59,18 @@ func TestUnitsAndPodsAreFollowedAlike(t *testing.T) {
 	}
 }
 
+func TestAStartScriptIsNoted(t *testing.T) {
+	for command, want := range map[string]bool{
+		"nice etcd":                            false,
+		"/bin/sh -c 'etcd'":                    true,
+		"/a\n-- n1/a --\n#!/bin/sh\nexec etcd": true,
+	} {
+		if got := loadArchive(t, unit("ExecStart="+command)).Members[0].HasStartScript; got != want {
+			t.Errorf("%q: got %t, want %t", command, got, want)
+		}
+	}
+}
+
 func TestScriptsOfUnitsAreFollowed(t *testing.T) {
 	const named = "ExecStart=/bin/sh -c 'exec etcd --x=$(/bin/hostname -f)"
 	for _, c := range []struct{ name, files, want string }{

@@ -46,6 +46,7 @@ type Start struct {
 	Etcd     etcdconfig.Process
 	Prefixes [][]string // the wrappers that run etcd, such as ionice, each with its options
 	Writes   []string   // the targets of the scripts' redirections. Lenient only
+	ByScript bool       // a shell runs before etcd
 	Detached bool       // a script does not wait for its background job. Strict only
 }
 
@@ -96,6 +97,7 @@ func follow(p etcdconfig.Process, host Host, mode Mode, depth int) (start Start,
 			host.Starts(p)
 			return Start{}, ErrNoEtcd
 		}
+		start.ByScript = true
 		reader := scriptReader{host: host, mode: mode, depth: depth, start: &start}
 		if p, err = reader.read(script, p); err != nil {
 			return Start{}, err
