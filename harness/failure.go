@@ -15,7 +15,7 @@ type StepFailure struct {
 	ExitCode int `json:"exit_code,omitempty"`
 	// Output is the one or two lines of the command's own output that say what is wrong; "" means it printed nothing.
 	Output string `json:"output,omitempty"`
-	// FirstError is an earlier error in the command's output, if it has one. It is only shown, and decides nothing.
+	// FirstError is an earlier error in the command's output, if it has one.
 	FirstError string `json:"first_error,omitempty"`
 	// Messages is what a script printed directly before its `exit`, if that is more than one line.
 	Messages string `json:"messages,omitempty"`

@@ -60,6 +60,8 @@ type drill struct {
 
 	occurrence  harness.Occurrence
 	leavesHosts bool // the hosts keep running for the second drill of --twice
+	// formerLimitations are those of the first drill on the same hosts.
+	formerLimitations []harness.Limitation
 
 	noSpaceErrors atomic.Int64 // how often etcd found no space after the recovery had begun
 }

@@ -61,6 +61,7 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 	second := newDrill(p, o)
 	second.occurrence = harness.SecondTime
 	second.recorder.DatabaseBytes = first.recorder.DatabaseBytes
+	second.formerLimitations = first.recorder.Evidence().Limitations
 	second.bootstrap.Inherit(first.bootstrap)
 	second.site.Inherit(first.site)
 	return second.run(ctx, rt)
@@ -69,6 +70,9 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 // takeOver starts the second drill on the recovered cluster, instead of creating a new one.
 func (d *drill) takeOver(ctx context.Context) error {
 	d.recorder.Say(harness.DrillEvent, "", "repeating the disaster on the hosts as the first recovery left them")
+	for _, l := range d.formerLimitations {
+		d.recorder.AddLimitation(l)
+	}
 	d.site.Hosts.Follow()
 	d.addChecksOfAdoptedAuth()
 	if err := d.site.Hosts.Everywhere(ctx, heal); err != nil {

@@ -32,11 +32,11 @@ func mayExplain(ev *harness.Evidence, l harness.Limitation) bool {
 func failureTexts(ev *harness.Evidence) string {
 	var texts []string
 	if f := ev.Procedure.Failure; f != nil {
-		texts = append(texts, f.Command, f.Expanded, f.Output, f.Messages)
+		texts = append(texts, f.Command, f.Expanded, f.FirstError, f.Output, f.Messages)
 	}
 	for _, f := range ev.FailedLines {
 		if !f.Tolerated {
-			texts = append(texts, f.Command, f.Expanded, f.Output)
+			texts = append(texts, f.Command, f.Expanded, f.FirstError, f.Output)
 		}
 	}
 	for _, s := range ev.Steps {

@@ -20,13 +20,14 @@ func TestALimitationExcusesOnlyWhatItCanExplain(t *testing.T) {
 		"permanent harm":           {harness.Limitation{PreventsPass: true}, "backups-kept", violated, violated},
 		"a failed step":            {naming("failed.db"), "members-are", violated, inconclusive},
 		"a failed line":            {naming("line.db"), "members-are", violated, inconclusive},
+		"its first error":          {naming("first.db"), "members-are", violated, inconclusive},
 		"a step that succeeded":    {naming("good.db"), "members-are", violated, violated},
 		"a failure in a test":      {naming("tested.db"), "members-are", violated, violated},
 		"a pass despite a failure": {naming("failed.db"), "members-are", held, held},
 	} {
 		ev := &harness.Evidence{
 			Limitations: []harness.Limitation{c.limitation},
-			FailedLines: []harness.FailedLine{{StepFailure: harness.StepFailure{Output: "no line.db"}}},
+			FailedLines: []harness.FailedLine{{StepFailure: harness.StepFailure{FirstError: "no first.db", Output: "no line.db"}}},
 			Steps: []harness.StepRecord{
 				{Command: "ls good.db", Outcome: harness.StepSucceeded},
 				{Command: "ls tested.db", Outcome: harness.StepFailed, Tolerated: true},
