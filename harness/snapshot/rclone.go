@@ -29,8 +29,12 @@ var (
 	quoted     = lazyregexp.New(`\B"(?:\\.|[^"\\])*[=@](?:\\.|[^"\\])*"`) // a connection string or a signed URL in an error
 )
 
-// Redacted returns a location without the parameters of rclone's connection string, so that it can be shown.
+// urlCredentials matches the start of a URL with a user and a password. The password may have a slash.
+var urlCredentials = lazyregexp.New(`^(\w+://)[^/:]*:.*@`)
+
+// Redacted returns a location without credentials or the parameters of rclone's connection string, so that it can be shown.
 func Redacted(location string) string {
+	location = urlCredentials.ReplaceAllString(location, "${1}…@")
 	if strings.HasPrefix(location, "rclone:") && !remotePath.MatchString(location) {
 		return "rclone:…"
 	}
