@@ -109,6 +109,8 @@ func TestEveryCopiedFileIsCompared(t *testing.T) {
 		{`cat "$next" | ssh m1 sh`, "runbooks/free.sh", true},
 		{`scp ./fr* m1:/tmp/next`, "runbooks/free.sh", true},
 		{`find . -name 'f*' -exec {} \;`, "runbooks/free.sh", true},
+		{`f=$(ls | tail -1); ssh m1 "$(cat $f)"`, "runbooks/free.sh", true},
+		{`f=$(ls /var/backups | tail -1)`, "runbooks/free.sh", false},
 		{`subprocess.run(["./" + step + ".sh"])`, "runbooks/free.sh", true},
 		{`[ -f "$1" ] && . "$here/lib.sh" && ssh "$host" rm -r "$dir"/*`, "runbooks/free.sh", false},
 	} {

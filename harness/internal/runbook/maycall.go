@@ -94,6 +94,9 @@ func programsOfScript(code string, file *syntax.File) (programs []string) {
 				programs = append(programs, "*")
 			}
 		case *syntax.Stmt:
+			if mayListProject(wordsOf(n)) { // its output can reach a shell in too many ways
+				programs = append(programs, "*")
+			}
 			programs = append(programs, programsOfCommand(wordsOf(n))...)
 			for _, redirect := range n.Redirs {
 				if redirect.Op == syntax.RdrIn && runsInput(n) {
@@ -103,6 +106,12 @@ func programsOfScript(code string, file *syntax.File) (programs []string) {
 		}
 	}
 	return programs
+}
+
+// mayListProject reports whether a command lists files, without an absolute path that leads out of the runbook's project.
+func mayListProject(words []string) bool {
+	isElsewhere := func(word string) bool { return strings.HasPrefix(word, "/") && !strings.HasPrefix(word, "/opt") }
+	return len(words) > 0 && (words[0] == "ls" || words[0] == "find") && !slices.ContainsFunc(words, isElsewhere)
 }
 
 // programsOfCommand returns the program of a command, and the scripts that it passes to a shell, to find or to Ansible.
