@@ -63,6 +63,15 @@ func (r planRun) isOfPlan() bool {
 	return r.settings["cluster"].Names(r.value("cluster")) && r.settings["runbook"].Names(r.value("runbook"))
 }
 
+// omitsPlannedKey reports whether the command lacks one of the keys that are recorded from the plan instead of from flags.
+func (r planRun) omitsPlannedKey() bool {
+	isCopied := func(pattern string) bool { return !slices.Contains(r.values(planfile.Exclude), pattern) }
+	isUnset := func(name string) bool {
+		return option.Named(name).Is(option.OfMachine) && len(r.settings[name].Written()) > 0 && len(r.values(name)) == 0
+	}
+	return slices.ContainsFunc(r.settings[planfile.Exclude].Written(), isCopied) || slices.ContainsFunc(option.Recorded(r.command), isUnset)
+}
+
 // runbookInputs reads the runbook's and the cluster's files.
 func (r planRun) runbookInputs() (inputs runbookInputs, err error) {
 	o, err := r.drillOptions()

@@ -200,7 +200,7 @@ func diffResult(dir string, diff drill.ClusterDiff) clusterdiff.Result {
 	return clusterdiff.Result{
 		Time: time.Now().UTC(), Cluster: filepath.Clean(dir), Verdict: diffVerdict(diff),
 		Differences: stored(diff.Differences), Unread: stored(diff.Unread), Updated: stored(diff.Updated),
-		Edits: stored(diff.Edits), Notes: stored(diff.Notes),
+		Edits: stored(diff.Edits), Notes: stored(diff.Notes), NoJobRuns: diff.NoJobRuns,
 	}
 }
 

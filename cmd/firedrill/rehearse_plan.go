@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"os"
@@ -25,9 +24,7 @@ import (
 func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string) error {
 	o.options.Snapshot = cmp.Or(args...)
 	if !a.usesPlan(c, o.plan, len(args) == 0) {
-		if plan := a.nearbyPlan(o.plan); o.hasBackupsOf(c.Context(), plan) {
-			o.planInputs = rehearsalInputs(plan, c.Flags(), plan.Top.Value(planfile.Backups))
-		}
+		o.planInputs = o.inputsForBackupsOf(c, a.nearbyPlan(o.plan))
 		return hint.Add(usage.OneArg(c, args), "pass a snapshot, or add the location of your backups to %s, as `backups: DIR`", o.plan)
 	}
 	plan, err := a.readPlan(o.plan)
@@ -46,30 +43,39 @@ func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string)
 		return err
 	}
 
-	location := o.options.Snapshot
-	if o.hasBackupsOf(c.Context(), plan) {
-		location = plan.Top.Value(planfile.Backups)
+	o.planInputs = o.inputsForBackupsOf(c, plan)
+	if o.planInputs == nil {
+		o.planInputs = rehearsalInputs(plan, c.Flags(), o.options.Snapshot)
 	}
-	o.planInputs = rehearsalInputs(plan, c.Flags(), location)
 	return nil
 }
 
-// hasBackupsOf reports whether the rehearsal is of a plan's backups, or of the newest file in their directory.
-func (o *rehearseOptions) hasBackupsOf(ctx context.Context, plan planfile.Plan) bool {
+// inputsForBackupsOf returns nil unless the rehearsal is of a plan's backups, or of the newest file in their directory.
+func (o *rehearseOptions) inputsForBackupsOf(c *cobra.Command, plan planfile.Plan) *reports.PlanInputs {
 	backups := plan.Top[planfile.Backups]
+	location := plan.Top.Value(planfile.Backups)
 	given := o.options.Snapshot
 	if backups.Names(given) {
-		return true
+		return rehearsalInputs(plan, c.Flags(), location)
 	}
 	if !backups.Names(filepath.Dir(given)) {
-		return false
+		return nil
 	}
-	newest, err := snapshot.Locate(ctx, filepath.Dir(given), o.options.Query())
+	newest, err := snapshot.Locate(c.Context(), filepath.Dir(given), o.options.Query())
 	if err != nil {
-		return false
+		return nil
 	}
 	defer newest.Close()
-	return newest.Object == filepath.Base(given)
+	if newest.Object != filepath.Base(given) {
+		return nil
+	}
+
+	inputs := rehearsalInputs(plan, c.Flags(), location)
+	if newest.Deltas > 0 || len(newest.OtherClusters) > 0 || len(newest.Unidentified) > 0 {
+		// A rehearsal of the directory checks these other files too. With other inputs, this one counts only if it fails.
+		inputs.Checksums[planfile.Backups] = checksumOf([]string{newest.Object})
+	}
+	return inputs
 }
 
 // rehearsalInputs returns what a rehearsal of a location stores for status.

@@ -8,6 +8,7 @@ import (
 
 	"mvdan.cc/sh/v3/shell"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -330,5 +331,40 @@ func TestReadyAfterASweepIsResumed(t *testing.T) {
 	s.call("status", exitInconclusive, "restore time changed since")
 	resume("firedrill-runs/2", "owner=etcd\n")
 	s.interrupt("policy --out firedrill-runs/3")
+	s.call("status", exitHeld)
+}
+
+func TestReadyNeedsARunWithoutTheExcludedFiles(t *testing.T) {
+	s := newReadyApp(t)
+	s.edit("rto:", "exclude: [runbooks/restore.conf]\nrto:")
+	s.failOnce("test")
+
+	const run = "run data-lost --cluster ./cluster --runbook runbooks/restore.sh --rate 40"
+	s.call(run, exitHeld)
+	s.call("status", exitViolated)
+	s.call(run+" --exclude runbooks/restore.conf", exitHeld)
+	s.call("status", exitHeld)
+}
+
+func TestReadyAssumesNoScheduleIfTheJobsAreOff(t *testing.T) {
+	s := newReadyApp(t)
+	s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: clusterdiff.Unchanged, NoJobRuns: true}))
+	s.call("status", exitInconclusive, "no backup job of the nodes is scheduled", "next: firedrill cluster diff")
+}
+
+func TestReadyNeedsTheDeltasOfTheNewestBackup(t *testing.T) {
+	s := newReadyApp(t)
+	writeInput(t, "backups/newest.db", "truncated")
+	s.call("rehearse", exitViolated)
+	s.must(os.Remove("backups/newest.db"))
+
+	const full, delta = "backups/Full-00000000-00000010-1700000000", "backups/Incr-00000011-00000020-1700000060"
+	writeInput(t, full, fileText(t, "sample-backup.db"))
+	writeInput(t, delta, "[]")
+	s.call("rehearse "+full+" --plan firedrill.yaml", exitHeld)
+	s.call("status", exitViolated)
+
+	s.must(os.Remove(delta))
+	s.call("rehearse "+full+" --plan firedrill.yaml", exitHeld)
 	s.call("status", exitHeld)
 }

@@ -63,7 +63,7 @@ func (a *app) countForPlan(o *runOptions, runner *batch.Runner, jobs []batch.Job
 		return nil
 	}
 	run := drillRun(a.nearbyPlan(planfile.Name), jobs[0].Scenario.Name, o.hosts.flags)
-	if !run.isOfPlan() {
+	if !run.isOfPlan() || run.omitsPlannedKey() {
 		return nil
 	}
 	runner.Prepare = func(j batch.Job) error {

@@ -38,9 +38,10 @@ type Result struct {
 	Notes       []Finding `json:"notes,omitempty"`
 	Regenerate  []string  `json:"regenerate,omitempty"` // the starter runbooks that do not fit the directory
 
-	Subject   string `json:"subject,omitempty"`    // the directory, relative to its plan; "": it has none
-	WasUpdate bool   `json:"was_update,omitempty"` // the command had --update
-	Checksum  string `json:"checksum,omitempty"`   // of the directory when the command ended
+	Subject   string `json:"subject,omitempty"`     // the directory, relative to its plan; "": it has none
+	WasUpdate bool   `json:"was_update,omitempty"`  // the command had --update
+	NoJobRuns bool   `json:"no_job_runs,omitempty"` // the nodes have backup jobs, but none is scheduled
+	Checksum  string `json:"checksum,omitempty"`    // of the directory when the command ended
 }
 
 // Finding is a difference, or the reason why something could not be compared.

@@ -65,6 +65,9 @@ func (s *Status) backupCommand() string {
 	if s.Rehearsal.isOpen() {
 		return s.plan.command("rehearse")
 	}
+	if s.lastDiff().NoJobRuns {
+		return s.plan.command("cluster diff")
+	}
 	return s.plan.command("policy --dry-run")
 }
 

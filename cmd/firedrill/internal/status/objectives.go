@@ -199,6 +199,9 @@ func (s *Status) recoveryPointRow() Row {
 		row.State = Failed
 		row.Detail = "the plan states " + exactly(p.Interval) + " between backups" + p.describeRPO(p.Interval)
 	case row.State != NeverRun:
+	case s.lastDiff().NoJobRuns:
+		row.State = Inconclusive
+		row.Detail = "no backup job of the nodes is scheduled; enable one, or remove those that you no longer use"
 	case p.Interval > 0:
 		row.State = Passed
 		row.Detail = "assumes a backup every " + exactly(p.Interval)

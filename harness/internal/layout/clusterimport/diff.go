@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -41,6 +42,8 @@ type Report struct {
 	Edits       []Finding // the user's own changes to the directory
 	Notes       []Finding
 
+	NoJobRuns bool // the nodes have backup jobs, but none is scheduled
+
 	Commands string // the text of a dry run
 }
 
@@ -73,6 +76,8 @@ func Diff(ctx context.Context, o DiffOptions) (Report, error) {
 	}
 
 	c.compare()
+	hasJob := func(n *node) bool { return len(n.jobs) > 0 }
+	c.report.NoJobRuns = slices.ContainsFunc(c.nodes, hasJob) && !slices.ContainsFunc(c.nodes, (*node).hasScheduledJob)
 	if !c.options.Update {
 		return c.report, nil
 	}

@@ -329,3 +329,17 @@ func TestAHandwrittenDirectoryNeedsItsHosts(t *testing.T) {
 	wantIn(t, content("out/a"+unit), "# theirs")
 	wantNotIn(t, content("out/all"+unit), "# theirs")
 }
+
+func TestDiffSaysIfNoBackupJobRuns(t *testing.T) {
+	importA(t, timerOnA)
+	for _, want := range []bool{false, true} {
+		if want {
+			disableTimer(t)
+		}
+		report, err := Diff(t.Context(), DiffOptions{Dir: "./out"})
+		must(t, err)
+		if report.NoJobRuns != want {
+			t.Errorf("got NoJobRuns %t, want %t", report.NoJobRuns, want)
+		}
+	}
+}
