@@ -26,8 +26,11 @@ var (
 	inputOption   = lazyregexp.New(`^-[a-z]*s`)
 )
 
-// starterCalls are the variables by which a starter calls its own functions, Compose and a decompressor.
-var starterCalls = []string{`"$1"`, `"$program"`, `"$reporter"`, `"${@:2}"`, `"$compose \"\$@\""`, `"${compose[$1]} \"\$@\""`}
+// starterCalls are the variables by which a starter calls its own functions, Compose and a decompressor, and its listing of a backup.
+var starterCalls = []string{
+	`"$1"`, `"$program"`, `"$reporter"`, `"${@:2}"`, `"$compose \"\$@\""`, `"${compose[$1]} \"\$@\""`,
+	`$(find "$scratch/.archive" -type f)`,
+}
 
 // calledBy returns those runbooks whose names the code has, or may compute. In doubt, a runbook counts as called.
 func (r *Runbook) calledBy(code string, runbooks []string) (called []string) {
@@ -94,8 +97,8 @@ func programsOfScript(code string, file *syntax.File) (programs []string) {
 				programs = append(programs, "*")
 			}
 		case *syntax.Stmt:
-			if mayListProject(wordsOf(n)) { // its output can reach a shell in too many ways
-				programs = append(programs, "*")
+			if words := wordsOf(n); mayListProject(words) { // its output can reach a shell in too many ways
+				programs = append(programs, "$("+strings.Join(words, " ")+")")
 			}
 			programs = append(programs, programsOfCommand(wordsOf(n))...)
 			for _, redirect := range n.Redirs {
