@@ -46,7 +46,8 @@ type reportsOf struct {
 
 func (r reportsOf) Do(ctx context.Context, c bastion.Call, _ harness.Streams) (int, error) {
 	report, _ := realstep.Of(c)
-	if report, _ = r.guesses.Take(ctx, report); report.Kind == realstep.Unreached {
+	report, _ = r.guesses.Take(ctx, report)
+	if report.Kind == realstep.Unreached {
 		missing := harness.Lack{Kind: harness.LacksNetwork, Name: report.Title, Host: r.guesses.Host}
 		r.to.mu.Lock()
 		defer r.to.mu.Unlock()
