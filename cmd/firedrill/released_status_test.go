@@ -54,7 +54,7 @@ func TestReleasedStatusKeepsItsKeysAndMetrics(t *testing.T) {
 	p := newReleasedImportApp(t)
 	status := func(code int) (keys map[string]json.RawMessage, metrics string) {
 		p.call("status --json --prometheus ../today.prom", code)
-		if err := json.Unmarshal([]byte(p.stdout.String()), &keys); err != nil {
+		if err := json.Unmarshal(p.stdout.Bytes(), &keys); err != nil {
 			t.Fatal(err)
 		}
 		return keys, fileText(t, "../today.prom")

@@ -122,7 +122,7 @@ func cutsToTry(ev *harness.Evidence, c *cut) ([]int64, error) {
 	for _, revision := range sources {
 		delete(candidates, revision)
 	}
-	cuts := append(sources, slices.Sorted(maps.Keys(candidates))...)
+	cuts := slices.Concat(sources, slices.Sorted(maps.Keys(candidates)))
 	return slices.DeleteFunc(cuts, func(revision int64) bool { return !possible.has(revision) }), nil
 }
 

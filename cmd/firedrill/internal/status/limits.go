@@ -76,7 +76,7 @@ func withRTO(findings []harness.Finding, r *reports.Report, rto time.Duration) [
 		detail = "the outage was not measured"
 	case verdict == harness.Violated && len(r.Unfit) > 0 && outcomeOf(findings, outageCheck) != harness.Violated:
 		verdict = harness.Inconclusive
-		detail = detail + ", but the machine was busy"
+		detail += ", but the machine was busy"
 	}
 	return withOutcome(findings, outageCheck, verdict, detail)
 }
