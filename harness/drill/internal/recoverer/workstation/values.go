@@ -9,6 +9,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // An event has the variables of its command after the command. Each is NAME, and then a KEY and a VALUE for each element. A
@@ -49,11 +50,13 @@ func (s *secrets) cutValues(field string) (command string, known values) {
 	return parts[0], known
 }
 
+var variableUse = lazyregexp.New(`\$\{?(\w+)`)
+
 // isClusterToken reports whether a command uses a variable in the value of --initial-cluster-token.
 func isClusterToken(name, command string) bool {
 	_, rest, _ := strings.Cut(command, "cluster-token")
 	value, _, _ := strings.Cut(strings.TrimLeft(rest, " \t\\\n"), " ")
-	return strings.Contains(value, "$"+name) || strings.Contains(value, "${"+name)
+	return slices.ContainsFunc(variableUse.FindAllStringSubmatch(value, -1), func(use []string) bool { return use[1] == name })
 }
 
 func (s *secrets) hides(name string, v expand.Variable) (hidden bool) {
