@@ -65,11 +65,16 @@ func (r planRun) isOfPlan() bool {
 
 // omitsPlannedKey reports whether the command lacks one of the keys that are recorded from the plan instead of from flags.
 func (r planRun) omitsPlannedKey() bool {
-	isCopied := func(pattern string) bool { return !slices.Contains(r.values(planfile.Exclude), pattern) }
-	isUnset := func(name string) bool {
-		return option.Named(name).Is(option.OfMachine) && len(r.settings[name].Written()) > 0 && len(r.values(name)) == 0
+	excluded := append(r.values(planfile.Exclude), r.plan.Top.Value(planfile.Backups)) // the plan adds its backups by itself
+	isCopied := func(planned string) bool {
+		return !slices.ContainsFunc(excluded, func(pattern string) bool { return fromWorkingDir(pattern) == fromWorkingDir(planned) })
 	}
-	return slices.ContainsFunc(r.settings[planfile.Exclude].Written(), isCopied) || slices.ContainsFunc(option.Recorded(r.command), isUnset)
+	isUnset := func(name string) bool {
+		f := r.flags.Lookup(name)
+		planned := r.settings.Value(name)
+		return option.Named(name).Is(option.OfMachine) && f != nil && planned != "" && planned != f.DefValue && len(r.values(name)) == 0
+	}
+	return slices.ContainsFunc(r.settings[planfile.Exclude].Values, isCopied) || slices.ContainsFunc(option.Recorded(r.command), isUnset)
 }
 
 // runbookInputs reads the runbook's and the cluster's files.

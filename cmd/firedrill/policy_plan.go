@@ -80,7 +80,7 @@ func (a *app) sweepInputs(o *policyOptions, sweep policy.Sweep, stored *policy.R
 		return nil, nil
 	}
 	run := sweepRun(plan, d, o.hosts.flags)
-	if !run.isOfPlan() {
+	if !run.isOfPlan() || (o.plan.teamPlan == "" && run.omitsPlannedKey()) {
 		return nil, nil
 	}
 	inputs, err := run.runbookInputs()

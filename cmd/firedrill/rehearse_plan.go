@@ -90,7 +90,7 @@ func rehearsalInputs(plan planfile.Plan, flags *pflag.FlagSet, location string) 
 func fromWorkingDir(path string) string {
 	dir, _ := os.Getwd()
 	relative, _ := filepath.Rel(dir, path) // empty if the path is relative already
-	return cmp.Or(relative, path)
+	return cmp.Or(relative, filepath.Clean(path))
 }
 
 // applyRehearsalPlan sets the options of a rehearsal that no flag has set.

@@ -336,13 +336,20 @@ func TestReadyAfterASweepIsResumed(t *testing.T) {
 
 func TestReadyNeedsARunWithoutTheExcludedFiles(t *testing.T) {
 	s := newReadyApp(t)
-	s.edit("rto:", "exclude: [runbooks/restore.conf]\nrto:")
+	s.edit("rto:", "exclude: [runbooks/restore.conf]\nno-user-namespace: false\nrto:")
 	s.failOnce("test")
 
 	const run = "run data-lost --cluster ./cluster --runbook runbooks/restore.sh --rate 40"
 	s.call(run, exitHeld)
 	s.call("status", exitViolated)
-	s.call(run+" --exclude runbooks/restore.conf", exitHeld)
+	s.call(run+" --exclude ./runbooks/restore.conf", exitHeld)
+	s.call("status", exitHeld)
+
+	s.edit("24h", "24h, sizes: [1MiB]")
+	const sweep = "policy --cluster ./cluster --runbook runbooks/restore.sh --rate 40 --sizes 1MiB --rto 5m --interval 24h --time-scale 100000 --out firedrill-runs/"
+	s.call(sweep+"1", exitHeld)
+	s.call("status", exitInconclusive)
+	s.call(sweep+"2 --exclude runbooks/restore.conf", exitHeld)
 	s.call("status", exitHeld)
 }
 

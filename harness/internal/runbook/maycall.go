@@ -111,10 +111,25 @@ func programsOfScript(code string, file *syntax.File) (programs []string) {
 	return programs
 }
 
-// mayListProject reports whether a command lists files, without an absolute path that leads out of the runbook's project.
+// mayListProject reports whether a command lists files, unless all of its paths lead out of the runbook's project.
 func mayListProject(words []string) bool {
-	isElsewhere := func(word string) bool { return strings.HasPrefix(word, "/") && !strings.HasPrefix(word, "/opt") }
-	return len(words) > 0 && (words[0] == "ls" || words[0] == "find") && !slices.ContainsFunc(words, isElsewhere)
+	at := slices.IndexFunc(words, func(word string) bool { return path.Base(word) == "ls" || path.Base(word) == "find" })
+	if at < 0 || (at > 0 && !commandPrefix.MatchString(words[0])) {
+		return false
+	}
+
+	var paths []string
+	for _, word := range words[at+1:] {
+		if !strings.HasPrefix(word, "-") {
+			paths = append(paths, word)
+		} else if path.Base(words[at]) == "find" {
+			break // its expression follows
+		}
+	}
+	mayBeInProject := func(name string) bool {
+		return !path.IsAbs(name) || name == "/" || strings.HasPrefix(name, path.Dir(Dir))
+	}
+	return len(paths) == 0 || slices.ContainsFunc(paths, mayBeInProject)
 }
 
 // programsOfCommand returns the program of a command, and the scripts that it passes to a shell, to find or to Ansible.

@@ -77,7 +77,7 @@ func Diff(ctx context.Context, o DiffOptions) (Report, error) {
 
 	c.compare()
 	hasJob := func(n *node) bool { return len(n.jobs) > 0 }
-	c.report.NoJobRuns = slices.ContainsFunc(c.nodes, hasJob) && !slices.ContainsFunc(c.nodes, (*node).hasScheduledJob)
+	c.report.NoJobRuns = len(c.report.Unread) == 0 && slices.ContainsFunc(c.nodes, hasJob) && !slices.ContainsFunc(c.nodes, (*node).hasScheduledJob)
 	if !c.options.Update {
 		return c.report, nil
 	}
