@@ -107,6 +107,7 @@ func (c Checksums) Compared(runbooks []string, isResult func(name string, start 
 			continue
 		case slices.Contains(others, f.Name):
 			uncalled[f.Name] = r.codeOf(f.Name, string(start))
+		case neverRun.MatchString(f.Name):
 		case !isPage(f.Name) && !bytes.Contains(start, []byte{0}): // documents and binary files have arbitrary words
 			code = append(code, r.codeOf(f.Name, string(start)))
 		}
@@ -125,6 +126,9 @@ func (c Checksums) Compared(runbooks []string, isResult func(name string, start 
 	})
 	return Compared{Dir: r.Files.Dir, Files: files, runbook: r, code: strings.Join(code, "\n")}, nil
 }
+
+// neverRun matches the files that `firedrill init` writes for other programs. They are compared, but call no runbook.
+var neverRun = lazyregexp.New(`(^|/)(\.github/workflows/[^/]+\.ya?ml|\.gitlab-ci\.yml|firedrill\.schema\.json)$`)
 
 // starterAdvice matches the name of another starter in a message, such as "run: rebuild.sh".
 var starterAdvice = lazyregexp.New(`\b([Rr]un:?|use) (restore|rebuild|replace-member|free-quota)\.sh`)
