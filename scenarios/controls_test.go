@@ -134,7 +134,8 @@ func TestEveryCheckHasAControl(t *testing.T) {
 		byJob := slices.ContainsFunc(jobDrills, func(d jobDrill) bool { return d.catches == c.Name() })
 		byLostHosts := c == check.NoSplitBrain{}
 		bySetup := c == check.SetupSurvivesReboot{} // see blameCases
-		if onNodes || byJob || byLostHosts || bySetup || slices.Contains(applicationChecks, c.Name()) || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
+		byLostJob := c == check.BackupJobRemains{}  // see shownCases
+		if onNodes || byJob || byLostJob || byLostHosts || bySetup || slices.Contains(applicationChecks, c.Name()) || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
 			continue
 		}
 		byRunbook := slices.ContainsFunc(runbooks.Slips(), func(r runbooks.Runbook) bool { return r.Catches == c.Name() })

@@ -323,7 +323,7 @@ func TestAHandwrittenDirectoryNeedsItsHosts(t *testing.T) {
 	wantNotIn(t, content("logins"), "a")
 
 	wantDiff(t, DiffOptions{Hosts: []string{"a"}, Update: true},
-		"updated a: etcd-version", "updated a: system.tools", "updated a: system.utilities", "updated a: system.users", "updated : database-size")
+		"updated a: etcd-version", "updated a: system.tools", "updated a: system.users", "updated : database-size")
 	edit(t, "a"+unit, "", "# theirs\n")
 	wantDiff(t, DiffOptions{Update: true}, "updated a: "+unit)
 	wantIn(t, content("out/a"+unit), "# theirs")
