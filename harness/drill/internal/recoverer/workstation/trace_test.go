@@ -86,7 +86,8 @@ func TestTracingChangesNothingThatAScriptSees(t *testing.T) {
 		`old=$(trap -p EXIT); echo "[$old]"`,
 		`set -eux; f() { exit 3; }; f`,
 		`kill $$; echo not reached`,
-		`sh -c 'kill $PPID; while kill -0 $PPID; do :; done' 2>/dev/null; echo not reached`,
+		// The signal is repeated, because a bash with an EXIT trap can miss one that arrives just as it begins to wait.
+		`sh -c 'while kill $PPID; do sleep 0.5; done' 2>/dev/null; echo not reached`,
 		`exec sh -c 'exit 4'`,
 		`set -eE; trap 'echo error' ERR; exec 251>&-; exit 3`,
 		`set -x; echo traced; set +x; read <<<kept; echo "$REPLY"`,
