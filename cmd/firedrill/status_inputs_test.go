@@ -112,6 +112,7 @@ func TestEveryCopiedFileIsCompared(t *testing.T) {
 		{`f=$(ls | tail -1); ssh m1 "$(cat $f)"`, "runbooks/free.sh", true},
 		{`f=$(ls /var/backups | tail -1)`, "runbooks/free.sh", false},
 		{`f=$(sudo /bin/find . -newer /tmp/stamp)`, "runbooks/free.sh", true},
+		{`ssh m1 "$(cat "$step.$ext")"`, "runbooks/free.sh", true},
 		{`subprocess.run(["./" + step + ".sh"])`, "runbooks/free.sh", true},
 		{`[ -f "$1" ] && . "$here/lib.sh" && ssh "$host" rm -r "$dir"/*`, "runbooks/free.sh", false},
 	} {

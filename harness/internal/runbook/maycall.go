@@ -15,8 +15,10 @@ import (
 var (
 	// computedName matches a name that ends with a literal extension, such as "$step".sh or step + ".sh". Its group is the extension.
 	computedName = lazyregexp.New(`(?:(?:\$\w|%s|[*?})\]` + "`" + `])["'\w-]*|["'=])(\.\w+)`)
-	// anyName matches the ways to get a name without any part of it: a list of files, the script's own name, or Ansible's variables.
+	// anyName matches the ways to get a name without any part of it: a list of files, the script's own name, $name.$extension,
+	// or Ansible's variables.
 	anyName = lazyregexp.New(`\b(run-parts|listdir|iterdir)\b|glob[(:'"]|\$\{(0|BASH_SOURCE\S*?)/|\s\./[\w.-]*\*[\s;)]|` +
+		`\$\{?\w+\}?"?\."?\$\{?[A-Za-z]|` +
 		`\b(import_\w+|include\w*|script|file): *["']?\S*\{\{[^}]*\}\}["']?\s`)
 	// computedPart matches a word of a shell up to the end of its last expansion or wildcard.
 	computedPart = lazyregexp.New(`(?s)^.*(\$[\w@]+|[*?})\]` + "`" + `])`)
