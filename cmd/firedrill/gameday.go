@@ -317,7 +317,7 @@ func (a *app) gameDayScenario(o *gameDayOptions, args []string) (harness.Scenari
 	})
 	if len(fit) == 0 {
 		return harness.Scenario{}, hint.Add(errors.Join(errors.New("no scenario is compatible with these flags"), why),
-			"firedrill gameday --help describes which scenarios can be chosen")
+			"firedrill help gameday describes which scenarios can be chosen")
 	}
 	return fit[rand.New(rand.NewPCG(uint64(o.drill.Seed), 0x73757270)).IntN(len(fit))], nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -44,13 +45,13 @@ func flagGroup(c *cobra.Command, title string) *pflag.FlagSet {
 // groupAt returns the key of the annotation that stores the heading before a command's n-th flag.
 func groupAt(n int) string { return fmt.Sprint("flag-group-", n) }
 
-// usualFlags returns the flags that -h shows. Only the commands with more than a dozen flags have any.
+// usualFlags returns the flags that --help shows. Only the commands with more than a dozen flags have any.
 func usualFlags(c *cobra.Command) []string {
 	return option.Names(func(o option.Option) bool { return o.Usual.Has(config.CommandOf(c)) })
 }
 
-// printShortHelp prints the purpose of a command, two examples, and its usual flags.
-func printShortHelp(c *cobra.Command, width int) {
+// printShortHelp prints the first paragraph of a command's description, three examples, and its usual flags.
+func printShortHelp(c *cobra.Command) {
 	usual := pflag.NewFlagSet("", pflag.ContinueOnError)
 	usual.SortFlags = false
 	names := usualFlags(c)
@@ -61,8 +62,11 @@ func printShortHelp(c *cobra.Command, width int) {
 		}
 	})
 	examples := strings.Split(c.Example, "\n\n")
-	fmt.Fprintf(c.OutOrStdout(), "%s.\n\nExamples:\n%s\n\nCommon flags:\n%s\nUsage:\n  %s\n\n%s --help shows all flags.\n",
-		words.Capital(c.Short), strings.Join(examples[:min(2, len(examples))], "\n\n"), usual.FlagUsagesWrapped(width), c.UseLine(), c.CommandPath())
+	description, _, _ := strings.Cut(c.Long, "\n\n")
+	w := c.OutOrStdout()
+	fmt.Fprintf(w, "%s\n\nExamples:\n%s\n\n", description, strings.Join(examples[:min(3, len(examples))], "\n\n"))
+	fmt.Fprintf(w, "Common flags:\n%s\nUsage:\n  %s\n\n", usual.FlagUsagesWrapped(flagsWidth(c)), c.UseLine())
+	fmt.Fprintf(w, "For all flags and details:\n  %s\n", usage.FullHelp(c))
 	printTopics(c)
 }
 
@@ -75,7 +79,7 @@ const (
 const moreHelp = `Usage:
   firedrill COMMAND --help   describe a command
   firedrill list             list the disasters and documented scenarios
-  firedrill help overview    learn how firedrill works
+  firedrill help WORD        search the manual, or read a page such as start
   firedrill help commands    list all commands, such as doctor
   firedrill help manual      list all pages: troubleshooting, configuration, …
 Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 error.
@@ -94,18 +98,27 @@ func printRootHelp(root *cobra.Command) {
 	fmt.Fprintf(w, "%s:\n%s\n%s", group, listCommands(root, group), moreHelp)
 }
 
-// printHelp prints the help of a command in kubectl's order: description, examples, commands, flags and usage.
-func printHelp(c *cobra.Command, args []string) {
+// printHelp answers -h and --help.
+func printHelp(c *cobra.Command, _ []string) {
+	if usualFlags(c) != nil {
+		printShortHelp(c)
+		return
+	}
+	printFullHelp(c)
+}
+
+// flagsWidth returns the width to which the descriptions of flags are wrapped.
+func flagsWidth(c *cobra.Command) int {
+	return min(cmp.Or(terminal.Style(c.OutOrStdout()).Width, helpWidth), helpWidth)
+}
+
+// printFullHelp prints the help of a command in kubectl's order: description, examples, commands, flags and usage.
+func printFullHelp(c *cobra.Command) {
 	if !c.HasParent() {
 		printRootHelp(c)
 		return
 	}
 	w := c.OutOrStdout()
-	width := min(cmp.Or(terminal.Style(w).Width, helpWidth), helpWidth)
-	if usualFlags(c) != nil && slices.Contains(args, "-h") && !slices.Contains(args, "--help") {
-		printShortHelp(c, width)
-		return
-	}
 	section := func(title, body string) {
 		if body != "" {
 			fmt.Fprintf(w, "\n%s:\n%s\n", title, strings.TrimRight(body, "\n"))
@@ -115,7 +128,7 @@ func printHelp(c *cobra.Command, args []string) {
 	section("Examples", c.Example)
 	section("Commands", listCommands(c, ""))
 	for _, group := range flagGroups(c) {
-		section(group.Name(), group.FlagUsagesWrapped(width))
+		section(group.Name(), group.FlagUsagesWrapped(flagsWidth(c)))
 	}
 	use := c.UseLine()
 	if c.HasSubCommands() {

@@ -54,48 +54,58 @@ func TestMainCommandsNameExistingPages(t *testing.T) {
 			t.Error(problem)
 		}
 		for _, topic := range topics {
-			if _, err := findPage(root, topic); err != nil {
+			if _, _, err := findHelp(root, embeddedPages(), strings.Fields(topic)); err != nil {
 				t.Errorf("%s: %v", command, err)
 			}
 		}
 	}
 }
 
-// The help of a command shows each of its commands and flags, and no heading has more than a dozen flags.
+// The full help of a command shows each of its commands and flags, and no heading has more than a dozen flags.
 func TestHelpShowsEverythingInSmallGroups(t *testing.T) {
 	t.Parallel()
 	for _, c := range allCommands(newHelpApp().command())[1:] { // the root has a page of the manual instead
 		var help strings.Builder
 		c.SetOut(&help)
-		printHelp(c, nil)
+		printFullHelp(c)
 		for _, sub := range c.Commands() {
 			if !strings.Contains(help.String(), "\n  "+sub.Name()+" ") {
-				t.Errorf("%s --help lacks the command %s", c.CommandPath(), sub.Name())
+				t.Errorf("the full help of %s lacks the command %s", c.CommandPath(), sub.Name())
 			}
 		}
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			if !regexp.MustCompile(`(?m)^  (-\w,|   ) --` + f.Name + ` `).MatchString(help.String()) {
-				t.Errorf("%s --help lacks the flag --%s", c.CommandPath(), f.Name)
+				t.Errorf("the full help of %s lacks the flag --%s", c.CommandPath(), f.Name)
 			}
 		})
 		for _, group := range flagGroups(c) {
 			n := 0
 			if group.VisitAll(func(*pflag.Flag) { n++ }); n > 12 {
-				t.Errorf("%s --help has %d flags under %q: begin another flagGroup", c.CommandPath(), n, group.Name())
+				t.Errorf("the full help of %s has %d flags under %q: begin another flagGroup", c.CommandPath(), n, group.Name())
 			}
 		}
 	}
 }
 
-func TestShortHelpHasAtMostADozenFlags(t *testing.T) {
+func TestShortHelpHasAtMostADozenFlagsAndFiftyLines(t *testing.T) {
 	flag := regexp.MustCompile(`(?m)^  (-\w,|   ) --`)
 	for _, c := range allCommands(newHelpApp().command()) {
-		var help strings.Builder
-		a := newHelpApp()
-		a.console.Out, a.console.Err = &help, &help
-		a.execute(t.Context(), append(strings.Fields(c.CommandPath())[1:], "-h"))
-		if n := len(flag.FindAllString(help.String(), -1)); n > 12 || !strings.Contains(help.String(), "Usage:") {
-			t.Errorf("%s -h shows %d flags, want a help with at most 12; see usualFlags:\n%s", c.CommandPath(), n, &help)
+		for _, helpFlag := range []string{"-h", "--help"} {
+			help := helpOutput(t, append(strings.Fields(c.CommandPath())[1:], helpFlag)...)
+			flags := len(flag.FindAllString(help, -1))
+			lines := strings.Count(help, "\n")
+			if flags > 12 || lines > 50 || !strings.Contains(help, "Usage:") {
+				t.Errorf("%s %s shows %d flags in %d lines; see usualFlags:\n%s", c.CommandPath(), helpFlag, flags, lines, help)
+			}
 		}
 	}
+}
+
+func helpOutput(t *testing.T, args ...string) string {
+	t.Helper()
+	var help strings.Builder
+	a := newHelpApp()
+	a.console.Out, a.console.Err = &help, &help
+	a.execute(t.Context(), args)
+	return help.String()
 }

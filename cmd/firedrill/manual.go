@@ -33,6 +33,11 @@ var commandTopics = map[string][]string{
 	"firedrill runbook new":    {"starter-runbooks", "host-commands"},
 	"firedrill manifest":       {"run-on-kubernetes"},
 	"firedrill check":          {"read-a-result"},
+	"firedrill status":         {"follow-a-weekly-routine"},
+	"firedrill backups":        {"your-backups"},
+	"firedrill cluster":        {"your-cluster"},
+	"firedrill report":         {"results reports"},
+	"firedrill clean":          {"start clean-up-and-remove-old-results"},
 	"firedrill host":           {"host-commands"},
 }
 
@@ -47,68 +52,84 @@ func printTopics(c *cobra.Command) {
 	}
 }
 
+// maxMatches is the number of search results that fit on a screen.
+const maxMatches = 8
+
 func (a *app) helpCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "help [TOPIC | COMMAND]",
-		Short: "print a page of the manual, or the help of a command",
-		Long:  "Print a page of the manual, or the help of a command.",
-		Example: `  # List the pages, and read one
+		Use:   "help [TOPIC | COMMAND | WORD...]",
+		Short: "read or search the manual, or show all flags of a command",
+		Long: "Print a page or a section of the manual, or the full help of a command. With any other words, such as tls or s3,\n" +
+			"search the manual. To search for a flag, leave out its leading dashes.",
+		Example: `  # List the pages, read one, and read one of its sections
   firedrill help manual
-  firedrill help read-a-result | less`,
+  firedrill help results | less
+  firedrill help results hazards`,
 		ValidArgsFunction: completeHelp,
-		RunE: func(c *cobra.Command, args []string) error {
-			command, page, err := findHelp(c.Root(), args)
-			if err != nil {
-				return err
-			}
-			if command != nil {
-				command.InitDefaultHelpFlag()
-				command.InitDefaultVersionFlag()
-				return command.Help()
-			}
-			a.console.Print(page.Text(min(cmp.Or(a.console.Style.Width, render.Width), helpWidth)))
-			return nil
-		},
+		RunE:              func(c *cobra.Command, args []string) error { return a.help(c.Root(), args) },
 	}
 }
 
-// findHelp returns the command that the arguments of `firedrill help` name, or else the page.
-func findHelp(root *cobra.Command, args []string) (*cobra.Command, manualpage.Page, error) {
-	command, rest, err := root.Find(args)
-	if command == root && len(args) > 0 {
-		page, err := findPage(root, strings.Join(args, "-"))
-		return nil, page, err
-	}
-	if err == nil && command.HasSubCommands() {
-		err = command.ValidateArgs(rest)
-	}
-	return command, manualpage.Page{}, err
-}
-
-// findPage returns the page of a topic. Its error suggests the topics that contain the word, or else similar names.
-func findPage(root *cobra.Command, topic string) (manualpage.Page, error) {
+func (a *app) help(root *cobra.Command, args []string) error {
 	pages, err := manualpage.Read(manualFiles)
 	if err != nil {
-		return manualpage.Page{}, err
+		return err
 	}
-	var known, related []string
-	for _, page := range pages {
-		if page.Topic() == topic {
-			return page, nil
-		}
-		known = append(known, page.Topic())
-		if topic != "" && strings.Contains("-"+page.Topic(), "-"+strings.ToLower(topic)) {
-			related = append(related, page.Topic())
-		}
+	width := min(cmp.Or(a.console.Style.Width, render.Width), helpWidth)
+	command, section, err := findHelp(root, pages, args)
+	switch {
+	case err != nil:
+		return a.searchManual(pages, strings.Join(args, " "), width, err)
+	case command != nil:
+		command.InitDefaultHelpFlag()
+		command.InitDefaultVersionFlag()
+		printFullHelp(command)
+	default:
+		a.console.Print(section.Text(width))
 	}
-	const kind = "topic or command"
-	if len(related) > 0 {
-		return manualpage.Page{}, usage.Unknown(kind, topic, nil, "did you mean "+strings.Join(related, " or ")+"?")
+	return nil
+}
+
+// searchManual prints the sections that match a query best. If there are none, it returns notFound.
+func (a *app) searchManual(pages []manualpage.Page, query string, width int, notFound error) error {
+	matches := manualpage.Search(pages, query)
+	if len(matches) == 0 {
+		return notFound
 	}
+	a.console.Print(fmt.Sprintf("The best matches for %q in the manual:\n\n", query))
+	for _, match := range matches[:min(maxMatches, len(matches))] {
+		a.console.Print(match.Text(width))
+	}
+	if len(matches) > maxMatches {
+		a.console.Print("\nMore sections match. Add a word to find others.\n")
+	}
+	return nil
+}
+
+// findHelp returns the command or the section that the arguments of `firedrill help` name. Its error suggests similar names.
+func findHelp(root *cobra.Command, pages []manualpage.Page, args []string) (*cobra.Command, manualpage.Section, error) {
+	command, rest, err := root.Find(args)
+	if err != nil || len(rest) == 0 {
+		return command, manualpage.Section{}, err
+	}
+	topic := strings.Join(args, " ")
+	if section, found := manualpage.Find(pages, topic); found {
+		return nil, section, nil
+	}
+	known := topicNames(pages)
 	for _, c := range root.Commands() {
 		known = append(known, c.Name())
 	}
-	return manualpage.Page{}, usage.Unknown(kind, topic, known, "firedrill help manual lists the topics, and firedrill explain describes a scenario or a check")
+	return nil, manualpage.Section{}, usage.Unknown("topic or command", topic, known,
+		"firedrill help manual lists the topics, and firedrill explain describes a scenario or a check")
+}
+
+// topicNames returns the topics of the pages, and the aliases of sections.
+func topicNames(pages []manualpage.Page) (names []string) {
+	for _, page := range pages {
+		names = append(names, page.Topic())
+	}
+	return append(names, manualpage.Aliases()...)
 }
 
 func completeHelp(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
@@ -127,8 +148,9 @@ func completeHelp(c *cobra.Command, args []string, typed string) ([]string, cobr
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveError
 		}
-		for _, page := range pages {
-			completions = append(completions, cobra.CompletionWithDesc(page.Topic(), page.Title()))
+		for _, topic := range topicNames(pages) {
+			section, _ := manualpage.Find(pages, topic)
+			completions = append(completions, cobra.CompletionWithDesc(topic, section.Heading))
 		}
 	}
 	completions = slices.DeleteFunc(completions, func(name string) bool { return !strings.HasPrefix(name, typed) })

@@ -138,7 +138,7 @@ func parseCall(line []string, complete bool) error {
 	}
 	switch strings.TrimPrefix(c.CommandPath(), "firedrill ") {
 	case "help":
-		_, _, err = findHelp(c.Root(), literal)
+		_, _, err = findHelp(c.Root(), embeddedPages(), literal)
 	case "run", "test", "gameday", "explain":
 		err = amongCompletions(c, c.ValidArgsFunction, literal...)
 	case "runbook new":

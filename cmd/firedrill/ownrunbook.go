@@ -146,7 +146,7 @@ func validateExpectation(e check.Expectation, promises []harness.Check) error {
 	}
 	for _, name := range option.With(option.Expectation) {
 		if _, err := parts[name].Of(promises); err != nil {
-			return option.Refuse(hint.Add(err, "firedrill run --help shows the valid values of each flag"), name)
+			return option.Refuse(hint.Add(err, "firedrill help run shows the valid values of each flag"), name)
 		}
 	}
 	_, err := e.Of(promises)

@@ -219,7 +219,7 @@ func (pf planFlags) explain(err error) error {
 	from := cmp.Or(pf.file, pf.teamPlan, "the flags")
 	var problems policy.Problems
 	if !errors.As(err, &problems) {
-		return hint.Add(fmt.Errorf("%s: %w", from, err), "firedrill policy --help lists the valid keys")
+		return hint.Add(fmt.Errorf("%s: %w", from, err), "firedrill help policy lists the valid keys")
 	}
 	if slices.ContainsFunc(problems, func(p policy.Problem) bool { return p.Key == "disasters" }) {
 		return hint.Add(fmt.Errorf("%s is a plan, not a policy file", from), "firedrill policy --plan %s", words.Quote(from))
@@ -238,7 +238,7 @@ func (pf planFlags) explain(err error) error {
 			text += ": valid keys are " + strings.Join(p.Known, ", ")
 		}
 	}
-	return hint.Add(errors.New(text), "firedrill policy --help shows the valid values of each setting")
+	return hint.Add(errors.New(text), "firedrill help policy shows the valid values of each setting")
 }
 
 // nameOfKey returns the name of a policy key for error messages, spelled as the user would set it.

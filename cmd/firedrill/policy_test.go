@@ -327,7 +327,7 @@ func TestSweepIsNotResumedWithAnEditedRunbook(t *testing.T) {
 
 func TestMisusedPoliciesStartNothing(t *testing.T) {
 	for line, want := range map[string][]string{
-		"":                                            {"policy.interval (--interval): missing", "sweep.sizes (--sizes)", "sweep.procedures (--procedures)", "hint: firedrill policy --help"},
+		"":                                            {"policy.interval (--interval): missing", "sweep.sizes (--sizes)", "sweep.procedures (--procedures)", "hint: firedrill help policy"},
 		"missing.yaml":                                {"missing.yaml", "hint: pass a YAML file"},
 		"a.yaml b.yaml":                               {"accepts at most one argument"},
 		"bad.yaml":                                    {"bad.yaml: the policy has errors", "sweep.sises: unknown key, did you mean sizes?", "policy.interval (--interval): \"soon\" is not a duration", "policy.zebra: unknown key: valid keys are name"},
@@ -335,7 +335,7 @@ func TestMisusedPoliciesStartNothing(t *testing.T) {
 		"small.yaml --procedures restore":             {`there is no procedure "restore"`, "did you mean restore-here or restore-there?"},
 		"small.yaml --procedures xyzzy":               {"these scenarios restore a backup: restore-here, restore-there"},
 		"small.yaml --procedures task-crash":          {"does not restore a backup", "these scenarios restore a backup: restore-here, restore-there"},
-		"small.yaml --interval soon":                  {`"soon" is not a duration`, "hint: firedrill policy --help"},
+		"small.yaml --interval soon":                  {`"soon" is not a duration`, "hint: firedrill help policy"},
 		"small.yaml --runs 0":                         {"sweep.repeat (--repeat): 0"},
 		"small.yaml --runs many":                      {`"many" is not a whole number`},
 		"small.yaml --intervall 1h":                   {"did you mean --interval?"},

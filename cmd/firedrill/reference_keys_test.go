@@ -26,8 +26,8 @@ func TestReferenceOfKeysIsCurrent(t *testing.T) {
 
 // keyMeanings describes the keys of plans and policies for which the help of a flag is wrong or not enough.
 var keyMeanings = map[string]string{
-	"disasters":    "the [disasters](../09-choose-a-disaster.md) to drill, by name. Each requires a `runbook`.",
-	"complication": "add a drill for each [complication](../10-add-complications.md) in this list, or for `all` that are possible",
+	"disasters":    "the [disasters](../07-choose-a-disaster.md) to drill, by name. Each requires a `runbook`.",
+	"complication": "add a drill for each [complication](../07-choose-a-disaster.md#add-complications) in this list, or for `all` that are possible",
 	"env":          "set these variables for the runbook, each as `NAME=VALUE`, or as `NAME` to read a secret from the environment. The top-level list, the disaster's list and `--env` are combined.",
 	"expect-loss":  "the writes that the runbook may lose: `none`, `snapshot` for those after the newest backup, or `survivor=HOST`",
 	"etcd-bin":     "run the etcd, etcdctl and etcdutl in this directory",
@@ -36,13 +36,13 @@ var keyMeanings = map[string]string{
 	"twice":        "if a drill without a complication passes, run it a second time on the recovered hosts",
 	"victim": "inject the fault on these hosts, such as `m1`. `each` adds one drill per choice; the first gets the complications. " +
 		"`{victim}` and `{survivor}` in runbook keys expand to host names (default: set by the disaster)",
-	"backups":  "the [location](../21-rehearse-a-backup.md) of your real backups. Only `rehearse` reads them.",
+	"backups":  "the [location](../08-your-backups.md#rehearse-a-backup) of your real backups. Only `rehearse` reads them.",
 	"rpo":      "the recovery point objective: the longest time span of writes that may be lost. `policy` checks it, and `rehearse` fails an older backup.",
 	"policy":   "[flags of `policy`](flags.md#firedrill-policy): " + keysOfSection(option.PolicySection),
 	"rehearse": "[flags of `rehearse`](flags.md#firedrill-rehearse): " + keysOfSection(option.RehearseSection),
 	"rto": "the recovery time objective: the longest outage, including the time to detect the disaster and excluding [harness overhead](glossary.md). " +
 		"A longer outage is inconclusive if a delay of the machine can explain it.",
-	"max-result-age": "how long a pass counts for [`status`](../31-follow-a-weekly-routine.md) (default: 35d)",
+	"max-result-age": "how long a pass counts for [`status`](../02-plan.md#read-the-status) (default: 35d)",
 
 	"sweep.sizes":   "database sizes to measure, such as `[256MiB, 1GiB, 4GiB]`",
 	"sweep.members": "cluster sizes to measure, such as `[1, 3, 5]` (default: set by the cluster, or 3)",

@@ -147,9 +147,9 @@ func (a *app) checkRunOptions(o *runOptions) error {
 func (o *runOptions) validate() (err error) {
 	switch {
 	case o.repeat < 1:
-		return hint.Add(fmt.Errorf("--repeat must be at least 1, got %d", o.repeat), "firedrill run --help lists the flags")
+		return hint.Add(fmt.Errorf("--repeat must be at least 1, got %d", o.repeat), "firedrill help run lists the flags")
 	case o.parallel < 1:
-		return hint.Add(fmt.Errorf("--parallel must be at least 1, got %d", o.parallel), "firedrill run --help lists the flags")
+		return hint.Add(fmt.Errorf("--parallel must be at least 1, got %d", o.parallel), "firedrill help run lists the flags")
 	}
 	if err := o.validateLimits(); err != nil {
 		return err

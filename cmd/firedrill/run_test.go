@@ -130,7 +130,7 @@ func TestMisuseStartsNothing(t *testing.T) {
 		"run held voilated":                         "did you mean violated?",
 		"run --label label-hled":                    "did you mean label-held?",
 		"run held --sede 4":                         "did you mean --seed or --set?",
-		"run held --seed four":                      "hint: firedrill run --help",
+		"run held --seed four":                      "hint: firedrill help run",
 		"run held --repeat 0":                       "--repeat must be at least 1",
 		"run held --parallel -1":                    "--parallel must be at least 1",
 		"run held --within -3s":                     "must be positive",

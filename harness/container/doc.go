@@ -24,4 +24,17 @@
 // project is built on. The engine's client does what the library does not offer.
 //
 // This is the only package through which the harness uses the user's container engine.
+//
+// # Images of system containers
+//
+// The first drill builds the images from Debian's mirror, or the user's own.
+//
+//   - Ansible's collections are fetched for the first runbook that uses Ansible. If that fails, the drill warns and continues.
+//   - Builds get the `proxies` of `~/.docker/config.json`, as with `docker build`, and not the shell's `HTTP_PROXY`. Pulls use
+//     the engine's own proxy, and hosts get none.
+//   - Images are kept for 30 days after their last use, and the shared volumes `firedrill-programs-…` and `firedrill-template-…`
+//     for an hour. `firedrill clean` and later drills remove older ones.
+//
+// If a unit's sandbox names a path that a host lacks, firedrill creates that path as an empty directory. User and group IDs must
+// be below 2²⁷.
 package container

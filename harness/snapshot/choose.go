@@ -36,7 +36,7 @@ func (c *choice) note(format string, args ...any) {
 	c.notes = append(c.notes, fmt.Sprintf(format, args...))
 }
 
-// chooseFrom returns the backup that the query selects, following the rules in the manual's backup-choice.md. If there is no
+// chooseFrom returns the backup that the query selects, following the rules in the package comment. If there is no
 // backup, the error is a *None. place names the folder in errors.
 func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*Source, error) {
 	parts := partsOfUploads(all)

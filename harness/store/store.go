@@ -87,7 +87,7 @@ type Options struct {
 	// a scheme it is https. Empty: that of the AWS variables or the profile, or Amazon's.
 	Endpoint string
 	// Credentials for the S3 server. If they are zero, they come from the AWS variables or
-	// the profile, in the order of the manual's stores.md. If they are given, the profile is not used at all.
+	// the profile, in the order of the package comment. If they are given, the profile is not used at all.
 	Credentials Credentials
 }
 

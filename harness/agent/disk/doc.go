@@ -7,4 +7,16 @@
 //
 // The server is a separate process because the agent also uses the disk, and a process that is blocked on a file system that it
 // serves cannot be killed.
+//
+// # Differences from a real disk
+//
+//   - Content becomes durable after `fsync` or `sync`, after 30 s, or when a file has 64 MiB of unsynced data. As on ext4, it
+//     also does when its file is renamed over another.
+//   - Files outside /var/lib lose nothing. In a system container, the data's own disk is used instead, or the parent directory of
+//     data outside /var/lib.
+//   - A full disk refuses every write, like a copy-on-write file system.
+//   - A disk with I/O errors can still be read.
+//
+// A disk fault affects only the data directory's own disk, unless that is /usr, /var or /var/lib/docker. If etcd has its log or
+// restored data elsewhere, the result lists that as an assumption.
 package disk

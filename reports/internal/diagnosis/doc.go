@@ -15,4 +15,27 @@
 //     already, name its cause in scenarios/causes_test.go instead.
 //  3. Describe it in ../checkdoc/causes.yaml, with the checks that rule it out, and run `make manual`.
 //  4. If a team can make and then correct the mistake, add its ID to a list in setbackstarts.go or setbackcommands.go.
+//
+// # Setbacks
+//
+// A setback is listed even if the team corrected it, with its command and its cost. It gets the same cause as a runbook would, or
+// else the observed error. It never names a command that began after it. The times of several setbacks can overlap.
+//
+//   - The only copy of some writes was deleted. The report also calls this a wrong move. Example: `rm -rf` on the only survivor.
+//   - Backups were removed or overwritten. This fails the game day only if `backups-kept` does. Example: `rm *.db` to free a
+//     disk.
+//   - A cluster that had kept its quorum, or was complete again, stopped accepting writes for longer than an election. Example:
+//     stopping a second member.
+//   - etcd exited after a start, or never served. Example: a restore without `chown`, or with different tokens.
+//   - A change had to be undone or repeated. Example: removing the wrong member, or restoring the wrong backup.
+//   - A command that changes something failed, with some exceptions. Example: `member add` before `member remove`.
+//   - A command ran for a minute or more, and did not succeed. Example: `snapshot save` from a member that is down.
+//   - A goal was missed at the end. Example: a data directory left with mode 777.
+//   - Only etcd's tools, `kubeadm`, file transfers, and starts and stops of services count as hung. Other programs may be waiting
+//     for a person.
+//   - A failure that the drill's containers could have caused is not a setback, even if it was a mistake, such as a forgotten
+//     `sudo`. This covers unknown commands (exit status 127), errors that suggest no internet access, such as
+//     `Temporary failure`, and `mount`, `umount`, `sysctl`, `modprobe`, `chattr`, `date`, `timedatectl`, `ip` and `tc`.
+//   - An outage is a setback only if it lasts three election timeouts. After a loss of quorum, all members (at least three) must
+//     also have been serving again, and no restore may follow.
 package diagnosis

@@ -1,2 +1,2 @@
-// Package manualpage finds the pages of the manual by their topics, and turns their Markdown into text for a terminal.
+// Package manualpage finds the sections of the manual by topic or by search, and turns their Markdown into text for a terminal.
 package manualpage

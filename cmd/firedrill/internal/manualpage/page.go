@@ -4,8 +4,6 @@ import (
 	"io/fs"
 	"path"
 	"strings"
-
-	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Dir is the manual's directory in the repository.
@@ -41,12 +39,6 @@ func (p Page) Topic() string {
 		return path.Base(path.Dir(p.Path))
 	}
 	return strings.TrimLeft(name, "0123456789-")
-}
-
-// Title returns the first heading.
-func (p Page) Title() string {
-	_, rest, _ := strings.Cut(p.Markdown, "# ")
-	return words.FirstLine(rest)
 }
 
 // Resolve returns the file and the anchor of a link on the page. The file is "" for a URL.

@@ -30,7 +30,8 @@ func (r renderer) table(paragraph string) table {
 		row := make([]string, columns)
 		copy(row, splitRow(line))
 		for i, markdown := range row {
-			cell := renderer{page: r.page, source: []byte(markdown)}
+			cell := r
+			cell.source = []byte(markdown)
 			row[i] = cell.inlines(cellParser.Parse(text.NewReader(cell.source)))
 		}
 		t = append(t, row)

@@ -18,17 +18,18 @@ const (
 	maxUnbroken = 30
 )
 
-// Text returns the page for a terminal with this number of columns. Code blocks are not wrapped, so that they can be copied.
-func (p Page) Text(width int) string {
-	r := renderer{page: p, source: []byte(p.Markdown)}
-	document := goldmark.DefaultParser().Parse(text.NewReader(r.source))
-	return strings.ReplaceAll(r.blocks(document, width, "\n"), noBreak, " ")
+// renderer turns a page, a section or a table cell into text.
+type renderer struct {
+	page       Page
+	source     []byte
+	isExcerpt  bool // the reader does not see the rest of the page
+	hidesLinks bool // links show only their text
 }
 
-// renderer turns the nodes of a page, or of one of its table cells, into text.
-type renderer struct {
-	page   Page
-	source []byte
+// text returns the source for a terminal with this number of columns. Code blocks are not wrapped, so that they can be copied.
+func (r renderer) text(width int) string {
+	document := goldmark.DefaultParser().Parse(text.NewReader(r.source))
+	return strings.ReplaceAll(r.blocks(document, width, "\n"), noBreak, " ")
 }
 
 // blocks returns the children of a node, with a separator between them. Each block ends with a line break.
@@ -115,15 +116,17 @@ func (r renderer) inline(n ast.Node) string {
 
 // reference returns the words that tell a reader without a browser how to follow a link.
 func (r renderer) reference(link string) string {
-	file, _ := r.page.Resolve(link)
+	file, anchor := r.page.Resolve(link)
 	topic := Page{Path: file}.Topic()
 	switch {
+	case r.hidesLinks:
+		return ""
 	case file == "":
 		return " (" + link + ")"
-	case file == r.page.Path:
+	case file == r.page.Path && !r.isExcerpt:
 		return ""
 	case topic != "":
-		return " " + unbroken("(firedrill help "+topic+")")
+		return " " + unbroken("(firedrill help "+address{page: topic, anchor: anchor}.topic()+")")
 	}
 	return " (" + file + " in firedrill's source)"
 }

@@ -12,7 +12,8 @@ func TestTextIsReadableInATerminal(t *testing.T) {
 		{"comments", "<!-- begin -->\n\na <!-- b --> c", "a c\n"},
 		{"lists", "2. " + long + "\n   - a\n3. b", "2. one two three four five six seven\n   eight nine\n   - a\n3. b\n"},
 		{"quote", "> a", "> a\n"},
-		{"link to a task", "[CI](../05-run-in-ci.md#limits).", "CI (firedrill help run-in-ci).\n"},
+		{"link to a section", "[CI](../02-plan.md#limits).", "CI (firedrill help plan limits).\n"},
+		{"link to an alias", "[CI](../02-plan.md#run-drills-in-ci).", "CI (firedrill help run-in-ci).\n"},
 		{"link to the index", "[all](../README.md)", "all (firedrill help manual)\n"},
 		{"link within the page", "[below](#limits)", "below\n"},
 		{"link to the source", "[a](../../../../README.md)", "a (README.md in firedrill's source)\n"},
@@ -21,8 +22,8 @@ func TestTextIsReadableInATerminal(t *testing.T) {
 		{"two wide columns", "|a|b|\n|-|-|\n|x|" + long + "|", "a / b:\n- x\n    one two three four five six seven\n    eight nine\n"},
 		{"three wide columns", "|a|b|c|\n|-|-|-|\n|x||" + long + "|", "- x\n  - c: one two three four five six seven\n    eight nine\n"},
 	} {
-		page := Page{Path: Dir + "/reference/hosts.md", Markdown: c.markdown}
-		if got := page.Text(40); got != c.want {
+		r := renderer{page: Page{Path: Dir + "/reference/hosts.md"}, source: []byte(c.markdown)}
+		if got := r.text(40); got != c.want {
 			t.Errorf("%s: got\n%swant\n%s", c.name, got, c.want)
 		}
 	}

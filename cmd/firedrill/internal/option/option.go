@@ -10,7 +10,7 @@ type Option struct {
 	// variable and the top-level configuration key, so that existing defaults do not start to affect them. The command's own
 	// section of the configuration file still applies.
 	Gained    Commands
-	Usual     Commands // commands that show the flag with -h
+	Usual     Commands // commands that show the flag with --help
 	Plan      Level    // levels of a plan that accept the key; 0 if none
 	SkipsPlan Commands // commands that ignore the drills' key, because their flag means something else
 	Policy    string   // the key in a policy file, if any

@@ -209,7 +209,7 @@ func (r Reader) entries(n *yaml.Node) (entries []entry, err error) {
 		return nil, nil
 	}
 	if n.Kind != yaml.MappingNode {
-		return nil, hint.Add(fmt.Errorf("%s: expected a mapping of keys to values", r.place(n)), "firedrill test --help shows an example")
+		return nil, hint.Add(fmt.Errorf("%s: expected a mapping of keys to values", r.place(n)), "firedrill help test shows an example")
 	}
 	for pair := range slices.Chunk(n.Content, 2) {
 		entries = append(entries, entry{key: pair[0].Value, place: r.place(pair[0]), value: pair[1]})

@@ -20,15 +20,21 @@ func Unknown(kind, name string, names []string, advice string) error {
 	return hint.Add(fmt.Errorf("there is no %s %q", kind, name), "%s", advice)
 }
 
+// FullHelp returns the command line that shows all flags of c.
+func FullHelp(c *cobra.Command) string {
+	program := c.Root().Name()
+	return program + " help" + strings.TrimPrefix(c.CommandPath(), program)
+}
+
 // FlagError adds a hint to cobra's errors about flags.
 func FlagError(c *cobra.Command, err error) error {
 	var missing *pflag.NotExistError
 	if errors.As(err, &missing) && missing.GetSpecifiedShortnames() == "" {
 		var names []string
 		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
-		return Unknown("flag", "--"+missing.GetSpecifiedName(), names, c.CommandPath()+" --help lists the flags")
+		return Unknown("flag", "--"+missing.GetSpecifiedName(), names, FullHelp(c)+" lists the flags")
 	}
-	return hint.Add(err, "%s --help shows the valid values of each flag", c.CommandPath())
+	return hint.Add(err, "%s shows the valid values of each flag", FullHelp(c))
 }
 
 // Args accepts from minArgs to maxArgs arguments. wants describes that range in the error, as in "requires one argument".

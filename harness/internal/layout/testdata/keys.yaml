@@ -20,12 +20,12 @@
       meaning: the static Pod of etcd
       default: "`/etc/kubernetes/manifests/etcd.yaml`"
     - key: docker-start
-      meaning: the command that creates [etcd's container](../17-drill-etcd-in-docker.md)
+      meaning: the command that creates [etcd's container](../12-docker-and-applications.md#drill-etcd-in-docker)
       default: a unit or a Compose file creates it
     - key: control-plane-endpoint
-      meaning: "[the virtual IP address or load balancer of the API servers](../19-drill-kubernetes-nodes.md#a-virtual-ip-address-or-load-balancer), as `HOST` or `HOST:PORT`. Only `--kubernetes` uses it."
+      meaning: "[the virtual IP address or load balancer of the API servers](../11-kubernetes.md#a-virtual-ip-address-or-load-balancer), as `HOST` or `HOST:PORT`. Only `--kubernetes` uses it."
     - key: replacement
-      meaning: "[what becomes of a lost host](../29-replace-lost-hosts.md), unless the drill chooses: `prepared`, `booted`, `empty`, `new` or `none`"
+      meaning: "[what becomes of a lost host](../07-choose-a-disaster.md#choose-what-replaces-a-lost-host), unless the drill chooses: `prepared`, `booted`, `empty`, `new` or `none`"
       default: "`prepared`"
     - key: units
       meaning: additional services that run on every node, even without a file. `[]` starts no service from the files.
@@ -60,7 +60,7 @@
     - key: hosts.NAME.aliases
       meaning: its additional names, which etcd's URLs do not have
     - key: hosts.NAME.ssh-host
-      meaning: the alias or address by which a [starter runbook](starter-runbooks.md) reaches it; the default is its host name
+      meaning: the alias or address by which a [starter runbook](../06-in-an-outage.md#the-starter-runbooks) reaches it; the default is its host name
     - key: hosts.NAME.ssh-login.user
       meaning: the user that a starter runbook passes to ssh; by default it passes none. In a drill, this user may use sudo on the host.
     - key: hosts.NAME.ssh-login.port
@@ -75,7 +75,7 @@
       meaning: the keys of `system`. Each overrides the top-level value for this node.
 
 - title: The nodes' system
-  text: The hosts are Debian 12. These keys say how your nodes differ, and [the import](../13-import-your-cluster.md) writes them.
+  text: The hosts are Debian 12. These keys say how your nodes differ, and [the import](../04-your-cluster.md#import-your-cluster) writes them.
   rows:
     - key: system.tools
       meaning: all paths of `etcdctl`, `etcdutl` and `etcd`. The host has the drill's version there, and nowhere else. A unit keeps its `etcd`.
@@ -110,7 +110,7 @@
       default: those that the node's files name
 
 - title: The backup job
-  text: Name [your backup job](../15-test-your-backup-job.md) by one of `cron`, `timer`, `script` and `cronjob`, and set its `files`.
+  text: Name [your backup job](../08-your-backups.md#test-your-backup-job) by one of `cron`, `timer`, `script` and `cronjob`, and set its `files`.
   rows:
     - key: backup-job.cron
       meaning: a file in `/etc/cron.d` or `/var/spool/cron`, `/etc/crontab`, a script in `/etc/cron.daily` and the like, or a CronJob's file on a node. Cron's commands run in order of their time of day.
@@ -135,7 +135,7 @@
     - key: backup-job.decrypt
       meaning: a command that turns an encrypted backup on its standard input into the plain one, as root on a node of the job. Private keys are never copied, so use a dummy key.
     - key: backup-job.cronjob
-      meaning: files or directories with [one CronJob](../16-test-a-backup-cronjob.md) and its objects, relative to `cluster.yaml`. The output of `kubectl get -o yaml` works.
+      meaning: files or directories with [one CronJob](../11-kubernetes.md#test-a-backup-cronjob) and its objects, relative to `cluster.yaml`. The output of `kubectl get -o yaml` works.
     - key: backup-job.volumes
       meaning: "a directory for each of the CronJob's volumes on network storage, by its name in the Pod: `{shelf: /mnt/backups}`"
     - key: backup-job.secrets
@@ -154,7 +154,7 @@
       meaning: the names of aws profiles and rclone remotes
 
 - title: Applications
-  text: NAME is the name of [the application](../18-check-your-application.md) in results. Only `before-strike` is optional.
+  text: NAME is the name of [the application](../12-docker-and-applications.md#check-your-application) in results. Only `before-strike` is optional.
   rows:
     - key: applications.NAME.prefix
       meaning: the prefix of its keys. `dataset-intact` leaves them out. The drill warns if there are none.
