@@ -16,7 +16,7 @@ type DcosRestore struct {
 	From harness.Source
 }
 
-const dcosDocument = "dcos-troubleshooting-etcd.md"
+const dcosDocument = "DC/OS: Troubleshooting etcd"
 
 // DcosScenario cites a section of the DC/OS etcd troubleshooting guide.
 func DcosScenario(section string) harness.Source {

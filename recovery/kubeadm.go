@@ -23,7 +23,7 @@ type KubeadmForceNewCluster struct {
 	Learners bool
 }
 
-const kubeadmDocument = "kubeadm-force-new-cluster.md"
+const kubeadmDocument = "Recovering from a major etcd failure"
 
 func kubeadm(section string) harness.Source {
 	return harness.Source{Document: kubeadmDocument, Section: section}

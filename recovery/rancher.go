@@ -23,7 +23,7 @@ type RancherDisaster struct {
 }
 
 func rancher(section string) harness.Source {
-	return harness.Source{Document: "rancher-1.5-disaster-recovery.md", Section: section}
+	return harness.Source{Document: "Rancher 1.5: Kubernetes - Disaster Recovery", Section: section}
 }
 
 const disasterSnapshot = "/root/disaster.db"

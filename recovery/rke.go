@@ -27,7 +27,7 @@ const (
 )
 
 func rke(section string) harness.Source {
-	return harness.Source{Document: "rke-ha-restore.md", Section: section}
+	return harness.Source{Document: "Rancher: Restoring Backups—High Availability Installs", Section: section}
 }
 
 // Steps returns the steps for any number of nodes.

@@ -30,7 +30,7 @@ const talosSnapshot = "/root/db.snapshot"
 const noToken = "''"
 
 func talos(section string) harness.Source {
-	return harness.Source{Document: "talos-disaster-recovery.md", Section: section}
+	return harness.Source{Document: "Talos: Disaster Recovery", Section: section}
 }
 
 // Steps returns the steps for any number of control plane nodes.

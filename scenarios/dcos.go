@@ -54,7 +54,7 @@ func dcosInstallFailure() harness.Scenario {
 func dcosTaskCrash() harness.Scenario {
 	return harness.Scenario{
 		Name:     "dcos-3-task-crash",
-		Source:   harness.Source{Document: "dcos-troubleshooting-etcd.md", Section: "Scenario 3, the task crashes but the agent remains healthy"},
+		Source:   harness.Source{Document: "DC/OS: Troubleshooting etcd", Section: "Scenario 3, the task crashes but the agent remains healthy"},
 		Summary:  "the only member's process crashes and is restarted in place",
 		Labels:   []string{"dcos", "crash"},
 		Given:    harness.ClusterSpec{Members: 1, OnlyBecause: "the document's scenario 3 is about a single member (kubernetes.high_availability is false)"},

@@ -17,7 +17,7 @@ import (
 func kubeadmForceNewCluster() harness.Scenario {
 	return harness.Scenario{
 		Name:     "kubeadm-force-new-cluster",
-		Source:   harness.Source{Document: "kubeadm-force-new-cluster.md", Section: "Recovering from a major etcd failure"},
+		Source:   harness.Source{Document: "Recovering from a major etcd failure", Section: "all steps"},
 		Summary:  "quorum permanently lost; rebuild from the only survivor with --force-new-cluster, then remove the flag",
 		Labels:   []string{"kubeadm", "survivor", "quorum-loss"},
 		Given:    harness.ClusterSpec{Members: 3, TLS: kubeadmTLS},

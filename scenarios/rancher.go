@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-var rancherSource = harness.Source{Document: "rancher-1.5-disaster-recovery.md", Section: "Kubernetes - Disaster Recovery"}
+var rancherSource = harness.Source{Document: "Rancher 1.5: Kubernetes - Disaster Recovery", Section: "all steps"}
 
 // rancherSoleSurvivor powers off two of three hosts and leaves their disks intact. The survivor becomes a single-member cluster,
 // which new hosts join. The cluster ID is unchanged, because the original cluster was bootstrapped on the survivor with the same

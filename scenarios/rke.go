@@ -18,7 +18,7 @@ import (
 func rkeRestoreNewNodes() harness.Scenario {
 	return harness.Scenario{
 		Name:     "rke-restore-new-nodes",
-		Source:   harness.Source{Document: "rke-ha-restore.md", Section: "Restoration Outline, new nodes"},
+		Source:   harness.Source{Document: "Rancher: Restoring Backups—High Availability Installs", Section: "Restoration Outline, new nodes"},
 		Summary:  "every host permanently down; pull the snapshot and certificates from S3 to new nodes, restore, restart the components",
 		Labels:   []string{"rke", "snapshot", "quorum-loss", "host-loss", "s3"},
 		Given:    harness.ClusterSpec{Members: 3, Token: recovery.RkeToken, TLS: rkeTLS},

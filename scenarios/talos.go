@@ -10,7 +10,7 @@ import (
 )
 
 func talosSource(section string) harness.Source {
-	return harness.Source{Document: "talos-disaster-recovery.md", Section: section}
+	return harness.Source{Document: "Talos: Disaster Recovery", Section: section}
 }
 
 // talosRecoverSnapshot destroys two of three control plane nodes. The recovery takes a snapshot of the survivor, wipes the node,

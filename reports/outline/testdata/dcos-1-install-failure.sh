@@ -2,7 +2,7 @@
 # dcos-1-install-failure: a member fails to start during the first installation; uninstall, check
 # the hosts, reinstall
 #
-# based on dcos-troubleshooting-etcd.md, Scenario 1
+# based on DC/OS: Troubleshooting etcd, Scenario 1
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -48,7 +48,7 @@ all_done() {
 }
 
 step '1. stop etcd on the remaining hosts'
-# from dcos-troubleshooting-etcd.md, Scenario 1
+# from DC/OS: Troubleshooting etcd, Scenario 1
 # simulates uninstalling the package, which stops the running members
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi' &
@@ -63,7 +63,7 @@ for host in m1 m2 m3; do
 done
 
 step "3. wipe the old cluster's data"
-# from dcos-troubleshooting-etcd.md, Scenario 1
+# from DC/OS: Troubleshooting etcd, Scenario 1
 # simulates uninstalling the package, which frees the disk
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- rm -rf /var/lib/etcd &
@@ -78,7 +78,7 @@ firedrill host exec m3 -- sh -c 'ls -ld /var/lib
 test -d /var/lib || { rm -f /var/lib && mkdir -p /var/lib; }'
 
 step '5. check that each agent is healthy'
-# from dcos-troubleshooting-etcd.md, Scenario 1
+# from DC/OS: Troubleshooting etcd, Scenario 1
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'f=/var/lib/agent-check
 echo written > $f && test "$(cat $f)" = written && rm $f || { echo "the disk takes no file in /var/lib"; exit 1; }
@@ -88,7 +88,7 @@ done
 all_done
 
 step '6. check that the agents reach each other'
-# from dcos-troubleshooting-etcd.md, Scenario 1
+# from DC/OS: Troubleshooting etcd, Scenario 1
 # simulates the DC/OS health checks; etcd is not running, so a refused connection proves that the
 # machine is reachable
 for host in m1 m2 m3; do
@@ -101,7 +101,7 @@ done
 all_done
 
 step '7. install etcd on every host'
-# from dcos-troubleshooting-etcd.md, Scenario 1
+# from DC/OS: Troubleshooting etcd, Scenario 1
 # simulates installing the package, which launches the tasks
 for host in m1 m2 m3; do
     firedrill host start "$host" \

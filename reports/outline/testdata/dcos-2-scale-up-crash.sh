@@ -2,7 +2,7 @@
 # dcos-2-scale-up-crash: a member added to a single-member cluster crashes before it connects;
 # restore the backup, scale up again
 #
-# based on dcos-troubleshooting-etcd.md, Scenario 2
+# based on DC/OS: Troubleshooting etcd, Scenario 2
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1. Adapt it, then test it:
 #
@@ -66,13 +66,13 @@ BACKUP=${BACKUP:-$(backup 1)}
 [ -n "$BACKUP" ] || { echo "no backup found in $FIREDRILL_BACKUPS" >&2; exit 1; }
 
 step '1. fetch the backup'
-# from dcos-troubleshooting-etcd.md, Scenario 2, perform a backup of the existing installation
+# from DC/OS: Troubleshooting etcd, Scenario 2, perform a backup of the existing installation
 # simulates Ark, which reads backups for the package's restore command; done before anything is
 # wiped, in case no backup is intact
 firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" m1:/root/snapshot.db
 
 step '2. stop etcd on the remaining hosts'
-# from dcos-troubleshooting-etcd.md, Scenario 2, perform a backup of the existing installation
+# from DC/OS: Troubleshooting etcd, Scenario 2, perform a backup of the existing installation
 # simulates uninstalling the package, which stops the running members
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
@@ -81,12 +81,12 @@ step '3. wait until etcd has stopped'
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step "4. wipe the old cluster's data"
-# from dcos-troubleshooting-etcd.md, Scenario 2, perform a backup of the existing installation
+# from DC/OS: Troubleshooting etcd, Scenario 2, perform a backup of the existing installation
 # simulates uninstalling the package, which frees the disk
 firedrill host exec m1 -- rm -rf /var/lib/etcd
 
 step '5. restore the backup to a new cluster'
-# from dcos-troubleshooting-etcd.md, Scenario 2, perform a backup of the existing installation
+# from DC/OS: Troubleshooting etcd, Scenario 2, perform a backup of the existing installation
 # from here on, members start from data that differs from what clients last saw
 firedrill host exec m1 -- etcdutl snapshot restore /root/snapshot.db --data-dir /var/lib/etcd \
     --name m1 --initial-advertise-peer-urls "$FIREDRILL_PEER_URL_m1" \
@@ -94,7 +94,7 @@ firedrill host exec m1 -- etcdutl snapshot restore /root/snapshot.db --data-dir 
     --initial-cluster-token "$FIREDRILL_CLUSTER_TOKEN"
 
 step '6. start etcd on m1'
-# from dcos-troubleshooting-etcd.md, Scenario 2, perform a backup of the existing installation
+# from DC/OS: Troubleshooting etcd, Scenario 2, perform a backup of the existing installation
 firedrill host start m1 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1" \
     --initial-cluster-state=new
 
@@ -108,45 +108,45 @@ step '8. point clients at m1'
 firedrill announce m1
 
 step '9. order host m2'
-# from dcos-troubleshooting-etcd.md, Scenario 2, retry the scale-up
+# from DC/OS: Troubleshooting etcd, Scenario 2, retry the scale-up
 # simulates the scheduler, which finds an agent for the task
 order m2
 
 step '10. add m2 to the members'
-# from dcos-troubleshooting-etcd.md, Scenario 2, retry the scale-up
+# from DC/OS: Troubleshooting etcd, Scenario 2, retry the scale-up
 # retried, because etcd rejects the change until all members have been connected for 5 s
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m2 \
     --peer-urls="$FIREDRILL_PEER_URL_m2"
 
 step '11. start etcd on m2'
-# from dcos-troubleshooting-etcd.md, Scenario 2, retry the scale-up
+# from DC/OS: Troubleshooting etcd, Scenario 2, retry the scale-up
 firedrill host start m2 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2" \
     --initial-cluster-state=existing
 
 step '12. verify that m2 has joined'
-# from dcos-troubleshooting-etcd.md, Scenario 2, retry the scale-up
+# from DC/OS: Troubleshooting etcd, Scenario 2, retry the scale-up
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
 case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 ;; esac'
 
 step '13. order host m3'
-# from dcos-troubleshooting-etcd.md, Scenario 2, retry the scale-up
+# from DC/OS: Troubleshooting etcd, Scenario 2, retry the scale-up
 # simulates the scheduler, which finds an agent for the task
 order m3
 
 step '14. add m3 to the members'
-# from dcos-troubleshooting-etcd.md, Scenario 2, retry the scale-up
+# from DC/OS: Troubleshooting etcd, Scenario 2, retry the scale-up
 # retried, because etcd rejects the change until all members have been connected for 5 s
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m3 \
     --peer-urls="$FIREDRILL_PEER_URL_m3"
 
 step '15. start etcd on m3'
-# from dcos-troubleshooting-etcd.md, Scenario 2, retry the scale-up
+# from DC/OS: Troubleshooting etcd, Scenario 2, retry the scale-up
 firedrill host start m3 \
     --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2,m3=$FIREDRILL_PEER_URL_m3" \
     --initial-cluster-state=existing
 
 step '16. verify that m3 has joined'
-# from dcos-troubleshooting-etcd.md, Scenario 2, retry the scale-up
+# from DC/OS: Troubleshooting etcd, Scenario 2, retry the scale-up
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
 case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 ;; esac'
 

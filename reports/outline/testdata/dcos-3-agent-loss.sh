@@ -1,7 +1,7 @@
 #!/bin/sh
 # dcos-3-agent-loss: the only member's host is lost; restore the periodic backup on a new host
 #
-# based on dcos-troubleshooting-etcd.md, Scenario 3, the DC/OS agent permanently fails
+# based on DC/OS: Troubleshooting etcd, Scenario 3, the DC/OS agent permanently fails
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1. Adapt it, then test it:
 #
@@ -41,18 +41,18 @@ BACKUP=${BACKUP:-$(backup 1)}
 [ -n "$BACKUP" ] || { echo "no backup found in $FIREDRILL_BACKUPS" >&2; exit 1; }
 
 step '1. order new hosts'
-# from dcos-troubleshooting-etcd.md, Scenario 3, the DC/OS agent permanently fails
+# from DC/OS: Troubleshooting etcd, Scenario 3, the DC/OS agent permanently fails
 # simulates the scheduler, which finds other agents for the tasks
 firedrill host new m1
 
 step '2. fetch the backup to every host'
-# from dcos-troubleshooting-etcd.md, Scenario 3, the DC/OS agent permanently fails
+# from DC/OS: Troubleshooting etcd, Scenario 3, the DC/OS agent permanently fails
 # simulates Ark, which reads backups for the package's restore command; done before anything is
 # wiped, in case no backup is intact
 firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" m1:/root/snapshot.db
 
 step '3. stop etcd on the remaining hosts'
-# from dcos-troubleshooting-etcd.md, Scenario 3, the DC/OS agent permanently fails
+# from DC/OS: Troubleshooting etcd, Scenario 3, the DC/OS agent permanently fails
 # simulates uninstalling the package, which stops the running members
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
@@ -61,12 +61,12 @@ step '4. wait until etcd has stopped'
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step "5. wipe the old cluster's data"
-# from dcos-troubleshooting-etcd.md, Scenario 3, the DC/OS agent permanently fails
+# from DC/OS: Troubleshooting etcd, Scenario 3, the DC/OS agent permanently fails
 # simulates uninstalling the package, which frees the disk
 firedrill host exec m1 -- rm -rf /var/lib/etcd
 
 step '6. restore the backup on every host'
-# from dcos-troubleshooting-etcd.md, Scenario 3, the DC/OS agent permanently fails
+# from DC/OS: Troubleshooting etcd, Scenario 3, the DC/OS agent permanently fails
 # from here on, members start from data that differs from what clients last saw
 firedrill host exec m1 -- etcdutl snapshot restore /root/snapshot.db --data-dir /var/lib/etcd \
     --name m1 --initial-advertise-peer-urls "$FIREDRILL_PEER_URL_m1" \
@@ -74,7 +74,7 @@ firedrill host exec m1 -- etcdutl snapshot restore /root/snapshot.db --data-dir 
     --initial-cluster-token "$FIREDRILL_CLUSTER_TOKEN"
 
 step '7. start etcd on every host'
-# from dcos-troubleshooting-etcd.md, Scenario 3, the DC/OS agent permanently fails
+# from DC/OS: Troubleshooting etcd, Scenario 3, the DC/OS agent permanently fails
 firedrill host start m1 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1" \
     --initial-cluster-state=new
 

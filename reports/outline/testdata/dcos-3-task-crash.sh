@@ -1,7 +1,7 @@
 #!/bin/sh
 # dcos-3-task-crash: the only member's process crashes and is restarted in place
 #
-# based on dcos-troubleshooting-etcd.md, Scenario 3, the task crashes but the agent remains healthy
+# based on DC/OS: Troubleshooting etcd, Scenario 3, the task crashes but the agent remains healthy
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1. Adapt it, then test it:
 #

@@ -1,7 +1,7 @@
 #!/bin/sh
 # dcos-4-pod-replace: one of three hosts lost; its member is removed and relaunched on another host
 #
-# based on dcos-troubleshooting-etcd.md, Scenario 4, a single etcd task crashes permanently
+# based on DC/OS: Troubleshooting etcd, Scenario 4, a single etcd task crashes permanently
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -65,7 +65,7 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" member remove "$id_of_the_lost_m3"
 
 step '4. order a new host'
-# from dcos-troubleshooting-etcd.md, Scenario 4, a single etcd task crashes permanently
+# from DC/OS: Troubleshooting etcd, Scenario 4, a single etcd task crashes permanently
 # host m3 and its disk were destroyed; the new host reuses its name
 firedrill host new m3
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # dcos-4-quorum-loss: two of three hosts lost; the cluster is re-created from the previous backup
 #
-# based on dcos-troubleshooting-etcd.md, Scenario 4, two or more etcd tasks crash permanently
+# based on DC/OS: Troubleshooting etcd, Scenario 4, two or more etcd tasks crash permanently
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -54,12 +54,12 @@ BACKUP=${BACKUP:-$(backup 1)}
 [ -n "$BACKUP" ] || { echo "no backup found in $FIREDRILL_BACKUPS" >&2; exit 1; }
 
 step '1. order new hosts'
-# from dcos-troubleshooting-etcd.md, Scenario 4, two or more etcd tasks crash permanently
+# from DC/OS: Troubleshooting etcd, Scenario 4, two or more etcd tasks crash permanently
 # simulates the scheduler, which finds other agents for the tasks
 firedrill host new m2 m3
 
 step '2. fetch the backup to every host'
-# from dcos-troubleshooting-etcd.md, Scenario 4, two or more etcd tasks crash permanently
+# from DC/OS: Troubleshooting etcd, Scenario 4, two or more etcd tasks crash permanently
 # simulates Ark, which reads backups for the package's restore command; done before anything is
 # wiped, in case no backup is intact
 for host in m1 m2 m3; do
@@ -69,7 +69,7 @@ done
 all_done
 
 step '3. stop etcd on the remaining hosts'
-# from dcos-troubleshooting-etcd.md, Scenario 4, two or more etcd tasks crash permanently
+# from DC/OS: Troubleshooting etcd, Scenario 4, two or more etcd tasks crash permanently
 # simulates uninstalling the package, which stops the running members
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi' &
@@ -84,7 +84,7 @@ for host in m1 m2 m3; do
 done
 
 step "5. wipe the old cluster's data"
-# from dcos-troubleshooting-etcd.md, Scenario 4, two or more etcd tasks crash permanently
+# from DC/OS: Troubleshooting etcd, Scenario 4, two or more etcd tasks crash permanently
 # simulates uninstalling the package, which frees the disk
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- rm -rf /var/lib/etcd &
@@ -93,7 +93,7 @@ done
 all_done
 
 step '6. restore the backup on every host'
-# from dcos-troubleshooting-etcd.md, Scenario 4, two or more etcd tasks crash permanently
+# from DC/OS: Troubleshooting etcd, Scenario 4, two or more etcd tasks crash permanently
 # from here on, members start from data that differs from what clients last saw
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- etcdutl snapshot restore /root/snapshot.db \
@@ -106,7 +106,7 @@ done
 all_done
 
 step '7. start etcd on every host'
-# from dcos-troubleshooting-etcd.md, Scenario 4, two or more etcd tasks crash permanently
+# from DC/OS: Troubleshooting etcd, Scenario 4, two or more etcd tasks crash permanently
 for host in m1 m2 m3; do
     firedrill host start "$host" \
         --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2,m3=$FIREDRILL_PEER_URL_m3" \

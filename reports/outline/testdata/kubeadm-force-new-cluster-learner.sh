@@ -2,7 +2,7 @@
 # kubeadm-force-new-cluster-learner: like kubeadm-force-new-cluster, but the other members rejoin as
 # learners and are promoted
 #
-# based on kubeadm-force-new-cluster.md, Recovering from a major etcd failure
+# based on Recovering from a major etcd failure, all steps
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -75,7 +75,7 @@ change_manifest() {
 }
 
 step '1. stop etcd on all masters'
-# from kubeadm-force-new-cluster.md, step 2
+# from Recovering from a major etcd failure, step 2
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml' &
     jobs="$jobs $!"
@@ -92,16 +92,16 @@ done
 all_done
 
 step '3. add --force-new-cluster to the manifest of m1'
-# from kubeadm-force-new-cluster.md, step 3
+# from Recovering from a major etcd failure, step 3
 change_manifest m1 /root/etcd.yaml --force-new-cluster=true
 
 step '4. start etcd on m1'
-# from kubeadm-force-new-cluster.md, step 4
+# from Recovering from a major etcd failure, step 4
 # from here on, members start from data that differs from what clients last saw
 firedrill host exec m1 -- mv /root/etcd.yaml /etc/kubernetes/manifests/etcd.yaml
 
 step '5. verify that etcd on m1 is OK'
-# from kubeadm-force-new-cluster.md, step 5
+# from Recovering from a major etcd failure, step 5
 # replaces checking docker container ls and docker logs
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" \
     --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
@@ -112,13 +112,13 @@ step '6. point clients at m1'
 firedrill announce m1
 
 step '7. check that m1 is the only member'
-# from kubeadm-force-new-cluster.md, step 6.2
+# from Recovering from a major etcd failure, step 6.2
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key member list) && echo "$list" &&
 case "$list" in *"
 "*) echo "there are other members"; exit 1 ;; *", m1, "*) ;; *) exit 1 ;; esac'
 
 step '8. add m2 to the members'
-# from kubeadm-force-new-cluster.md, step 6.2
+# from Recovering from a major etcd failure, step 6.2
 # retried, because etcd rejects the change until the previous member has been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" \
     --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
@@ -128,21 +128,21 @@ printf '%s\n' "$said"
 id_of_m2=$(printf '%s\n' "$said" | learn 'ID of m2' '^.*Member +([0-9a-f]+) added.*$')
 
 step '9. remove the old data of m2'
-# from kubeadm-force-new-cluster.md, step 7.1
+# from Recovering from a major etcd failure, step 7.1
 firedrill host exec m2 -- rm -rf /var/lib/etcd
 
 step '10. write the manifest of m2'
-# from kubeadm-force-new-cluster.md, step 7.2
+# from Recovering from a major etcd failure, step 7.2
 change_manifest m2 /root/etcd.yaml \
     --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2" \
     --initial-cluster-state=existing
 
 step '11. start etcd on m2'
-# from kubeadm-force-new-cluster.md, step 7.3
+# from Recovering from a major etcd failure, step 7.3
 firedrill host exec m2 -- mv /root/etcd.yaml /etc/kubernetes/manifests/etcd.yaml
 
 step '12. verify that m2 has joined'
-# from kubeadm-force-new-cluster.md, step 7.4
+# from Recovering from a major etcd failure, step 7.4
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key member list) && echo "$list" &&
 case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 ;; esac'
 
@@ -154,7 +154,7 @@ until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1
     --key=/etc/kubernetes/pki/etcd/server.key member promote "$id_of_m2"
 
 step '14. add m3 to the members'
-# from kubeadm-force-new-cluster.md, step 8.1
+# from Recovering from a major etcd failure, step 8.1
 # retried, because etcd rejects the change until the previous member has been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" \
     --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
@@ -164,21 +164,21 @@ printf '%s\n' "$said"
 id_of_m3=$(printf '%s\n' "$said" | learn 'ID of m3' '^.*Member +([0-9a-f]+) added.*$')
 
 step '15. remove the old data of m3'
-# from kubeadm-force-new-cluster.md, step 8.2, as 7.1
+# from Recovering from a major etcd failure, step 8.2, as 7.1
 firedrill host exec m3 -- rm -rf /var/lib/etcd
 
 step '16. write the manifest of m3'
-# from kubeadm-force-new-cluster.md, step 8.2, as 7.2
+# from Recovering from a major etcd failure, step 8.2, as 7.2
 change_manifest m3 /root/etcd.yaml \
     --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2,m3=$FIREDRILL_PEER_URL_m3" \
     --initial-cluster-state=existing
 
 step '17. start etcd on m3'
-# from kubeadm-force-new-cluster.md, step 8.2, as 7.3
+# from Recovering from a major etcd failure, step 8.2, as 7.3
 firedrill host exec m3 -- mv /root/etcd.yaml /etc/kubernetes/manifests/etcd.yaml
 
 step '18. verify that m3 has joined'
-# from kubeadm-force-new-cluster.md, step 8.2, as 7.4
+# from Recovering from a major etcd failure, step 8.2, as 7.4
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key member list) && echo "$list" &&
 case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 ;; esac'
 
@@ -190,7 +190,7 @@ until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1
     --key=/etc/kubernetes/pki/etcd/server.key member promote "$id_of_m3"
 
 step '20. verify that all members are listed'
-# from kubeadm-force-new-cluster.md, step 9
+# from Recovering from a major etcd failure, step 9
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key member list) && echo "$list" &&
 case "$list" in *", started, m1, "*) ;; *) echo "m1 has not joined yet"; exit 1 ;; esac &&
 case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 ;; esac &&

@@ -2,7 +2,7 @@
 # rancher-sole-survivor: two of three hosts permanently down; run Rancher's disaster script on the
 # survivor, then new hosts join
 #
-# based on rancher-1.5-disaster-recovery.md, Kubernetes - Disaster Recovery
+# based on Rancher 1.5: Kubernetes - Disaster Recovery, all steps
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -63,7 +63,7 @@ order() {
 }
 
 step '1. check that the cluster is unhealthy'
-# from rancher-1.5-disaster-recovery.md, step 1
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 1
 # replaces etcdctl cluster-health, which requires etcd's v2 API
 # if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'if answer=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' get quorum --keys-only 2>&1)
@@ -75,13 +75,13 @@ case "$answer" in
 esac' || refuse
 
 step '2. take a snapshot of the sole survivor'
-# from rancher-1.5-disaster-recovery.md, step 3, disaster
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 3, disaster
 # if the snapshot fails, the script exits and leaves etcd unchanged
 # if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c "etcdctl --endpoints=$FIREDRILL_CLIENT_URL_m1 snapshot save /root/disaster.db && etcdutl snapshot status /root/disaster.db" || refuse
 
 step '3. stop etcd on the sole survivor'
-# from rancher-1.5-disaster-recovery.md, step 3, disaster
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 3, disaster
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '4. wait until etcd has stopped on the sole survivor'
@@ -89,7 +89,7 @@ step '4. wait until etcd has stopped on the sole survivor'
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '5. restore the sole survivor as a cluster of one'
-# from rancher-1.5-disaster-recovery.md, step 3, disaster
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 3, disaster
 # from here on, members start from data that differs from what clients last saw
 firedrill host exec m1 -- sh -c "rm -rf /var/lib/etcd &&
 etcdutl snapshot restore /root/disaster.db --data-dir /var/lib/etcd \\
@@ -97,14 +97,14 @@ etcdutl snapshot restore /root/disaster.db --data-dir /var/lib/etcd \\
   --initial-cluster m1=$FIREDRILL_PEER_URL_m1 --initial-cluster-token $FIREDRILL_CLUSTER_TOKEN"
 
 step '6. start etcd on the sole survivor'
-# from rancher-1.5-disaster-recovery.md, step 3, disaster
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 3, disaster
 # the script passes --force-new-cluster once; the drill omits it, because the restore leaves one
 # member and a manifest would keep the flag
 firedrill host start m1 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1" \
     --initial-cluster-state=new
 
 step '7. wait until the sole survivor is healthy'
-# from rancher-1.5-disaster-recovery.md, step 3
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 3
 # according to the document, service is restored at this point
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
@@ -114,48 +114,48 @@ step '8. point clients at the sole survivor'
 firedrill announce m1
 
 step '9. add new host m4'
-# from rancher-1.5-disaster-recovery.md, step 4
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 4
 order m4
 
 step '10. add m4 to the members'
-# from rancher-1.5-disaster-recovery.md, step 4
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 4
 # retried, because etcd rejects the change until all members have been connected for 5 s
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m4 \
     --peer-urls="$FIREDRILL_PEER_URL_m4"
 
 step '11. start etcd on m4'
-# from rancher-1.5-disaster-recovery.md, step 4
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 4
 firedrill host start m4 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m4=$FIREDRILL_PEER_URL_m4" \
     --initial-cluster-state=existing
 
 step '12. verify that m4 has joined'
-# from rancher-1.5-disaster-recovery.md, step 4
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 4
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
 case "$list" in *", started, m4, "*) ;; *) echo "m4 has not joined yet"; exit 1 ;; esac'
 
 step '13. add new host m5'
-# from rancher-1.5-disaster-recovery.md, step 4
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 4
 order m5
 
 step '14. add m5 to the members'
-# from rancher-1.5-disaster-recovery.md, step 4
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 4
 # retried, because etcd rejects the change until all members have been connected for 5 s
 until_ok firedrill host exec m1 -- etcdctl --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m5 \
     --peer-urls="$FIREDRILL_PEER_URL_m5"
 
 step '15. start etcd on m5'
-# from rancher-1.5-disaster-recovery.md, step 4
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 4
 firedrill host start m5 \
     --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m4=$FIREDRILL_PEER_URL_m4,m5=$FIREDRILL_PEER_URL_m5" \
     --initial-cluster-state=existing
 
 step '16. verify that m5 has joined'
-# from rancher-1.5-disaster-recovery.md, step 4
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 4
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
 case "$list" in *", started, m5, "*) ;; *) echo "m5 has not joined yet"; exit 1 ;; esac'
 
 step '17. wait until every member is healthy'
-# from rancher-1.5-disaster-recovery.md, step 4
+# from Rancher 1.5: Kubernetes - Disaster Recovery, step 4
 # replaces watching the Rancher stack until all services are healthy
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m4,$FIREDRILL_CLIENT_URL_m5" endpoint health

@@ -2,7 +2,8 @@
 # rke-restore-cleaned-nodes: data destroyed on every node; pull the snapshot and certificates from
 # S3, clean the nodes, restore, restart the components
 #
-# based on rke-ha-restore.md, Restoration Outline, existing nodes
+# based on Rancher: Restoring Backups—High Availability Installs, Restoration Outline, existing
+# nodes
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -60,7 +61,7 @@ BACKUP=${BACKUP:-$(backup 1)}
 [ -n "$BACKUP" ] || { echo "no backup found in $FIREDRILL_BACKUPS" >&2; exit 1; }
 
 step '1. create the directory of snapshots'
-# from rke-ha-restore.md, 1, step 2
+# from Rancher: Restoring Backups—High Availability Installs, 1, step 2
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- mkdir -p /opt/rke/etcd-snapshots &
     jobs="$jobs $!"
@@ -68,7 +69,7 @@ done
 all_done
 
 step '2. pull the snapshot to every node'
-# from rke-ha-restore.md, 1, step 3
+# from Rancher: Restoring Backups—High Availability Installs, 1, step 3
 # simulates s3cmd get, because the nodes have no credentials for the backup store
 for host in m1 m2 m3; do
     firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" "$host:/opt/rke/etcd-snapshots/snapshot.db" &
@@ -77,7 +78,7 @@ done
 all_done
 
 step '3. pull the bundle of certificates to every node'
-# from rke-ha-restore.md, 1, step 4
+# from Rancher: Restoring Backups—High Availability Installs, 1, step 4
 for host in m1 m2 m3; do
     firedrill host cp "$FIREDRILL_BACKUPS/pki.bundle.tar.gz" "$host:/opt/rke/etcd-snapshots/pki.bundle.tar.gz" &
     jobs="$jobs $!"
@@ -100,7 +101,7 @@ done
 all_done
 
 step '6. remove the containers'
-# from rke-ha-restore.md, 1, use the existing nodes
+# from Rancher: Restoring Backups—High Availability Installs, 1, use the existing nodes
 # simulates docker rm -fv $(docker ps -qa): removing the manifest stops etcd
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- rm -f /etc/kubernetes/manifests/etcd.yaml &
@@ -117,7 +118,7 @@ done
 all_done
 
 step '8. clean the nodes'
-# from rke-ha-restore.md, 1, use the existing nodes
+# from Rancher: Restoring Backups—High Availability Installs, 1, use the existing nodes
 # the document cleans the nodes first; like RKE v0.2 and later, the drill pulls and compares the
 # snapshot before it removes anything
 for host in m1 m2 m3; do
@@ -131,7 +132,7 @@ done
 all_done
 
 step "9. make the nodes' certificates with the bundle's authority"
-# from rke-ha-restore.md, 2, restore etcd database
+# from Rancher: Restoring Backups—High Availability Installs, 2, restore etcd database
 # simulates RKE extracting the bundle, and rke up issuing certificates for the nodes in
 # rancher-cluster.yml
 for host in m1 m2 m3; do
@@ -141,7 +142,7 @@ done
 all_done
 
 step '10. restore the snapshot on every node'
-# from rke-ha-restore.md, 2, step 5, rke etcd snapshot-restore
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 5, rke etcd snapshot-restore
 # from here on, members start from data that differs from what clients last saw
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- etcdutl snapshot restore /opt/rke/etcd-snapshots/snapshot.db \
@@ -151,7 +152,7 @@ for host in m1 m2 m3; do
 done
 
 step '11. start etcd on every node'
-# from rke-ha-restore.md, 2, step 6, rke up
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 6, rke up
 for host in m1 m2 m3; do
     firedrill host start "$host" \
         --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2,m3=$FIREDRILL_PEER_URL_m3" \
@@ -159,7 +160,7 @@ for host in m1 m2 m3; do
 done
 
 step '12. wait until every member is healthy'
-# from rke-ha-restore.md, 2, step 6, rke up
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 6, rke up
 # RKE polls for 90 s, and requires only one healthy node
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" \
@@ -167,12 +168,12 @@ until_ok firedrill host exec m1 -- etcdctl \
     --key=/etc/kubernetes/ssl/kube-etcd-key.pem endpoint health
 
 step '13. point clients at the nodes'
-# from rke-ha-restore.md, 2, step 2
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 2
 # these are the nodes listed in rancher-cluster.yml
 firedrill announce m1 m2 m3
 
 step '14. restart the components'
-# from rke-ha-restore.md, 2, step 7
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 7
 # simulates docker restart of kube-apiserver, kubelet, kube-controller-manager, kube-scheduler,
 # kube-proxy and the network components
 firedrill restart-components

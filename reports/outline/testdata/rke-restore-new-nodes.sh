@@ -2,7 +2,7 @@
 # rke-restore-new-nodes: every host permanently down; pull the snapshot and certificates from S3 to
 # new nodes, restore, restart the components
 #
-# based on rke-ha-restore.md, Restoration Outline, new nodes
+# based on Rancher: Restoring Backups—High Availability Installs, Restoration Outline, new nodes
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -78,11 +78,11 @@ BACKUP=${BACKUP:-$(backup 1)}
 [ -n "$BACKUP" ] || { echo "no backup found in $FIREDRILL_BACKUPS" >&2; exit 1; }
 
 step '1. create new nodes'
-# from rke-ha-restore.md, 1, create new nodes
+# from Rancher: Restoring Backups—High Availability Installs, 1, create new nodes
 order m4 m5 m6
 
 step '2. create the directory of snapshots'
-# from rke-ha-restore.md, 1, step 2
+# from Rancher: Restoring Backups—High Availability Installs, 1, step 2
 for host in m4 m5 m6; do
     firedrill host exec "$host" -- mkdir -p /opt/rke/etcd-snapshots &
     jobs="$jobs $!"
@@ -90,7 +90,7 @@ done
 all_done
 
 step '3. pull the snapshot to every node'
-# from rke-ha-restore.md, 1, step 3
+# from Rancher: Restoring Backups—High Availability Installs, 1, step 3
 # simulates s3cmd get, because the nodes have no credentials for the backup store
 for host in m4 m5 m6; do
     firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" "$host:/opt/rke/etcd-snapshots/snapshot.db" &
@@ -99,7 +99,7 @@ done
 all_done
 
 step '4. pull the bundle of certificates to every node'
-# from rke-ha-restore.md, 1, step 4
+# from Rancher: Restoring Backups—High Availability Installs, 1, step 4
 for host in m4 m5 m6; do
     firedrill host cp "$FIREDRILL_BACKUPS/pki.bundle.tar.gz" "$host:/opt/rke/etcd-snapshots/pki.bundle.tar.gz" &
     jobs="$jobs $!"
@@ -122,7 +122,7 @@ done
 all_done
 
 step '7. stop etcd on the remaining hosts'
-# from rke-ha-restore.md, 2, step 5, rke etcd snapshot-restore
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 5, rke etcd snapshot-restore
 # simulates the first part of rke etcd snapshot-restore, which stops the running members
 for host in m4 m5 m6; do
     firedrill host exec "$host" -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi' &
@@ -137,7 +137,7 @@ for host in m4 m5 m6; do
 done
 
 step "9. wipe the old cluster's data"
-# from rke-ha-restore.md, 2, step 5, rke etcd snapshot-restore
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 5, rke etcd snapshot-restore
 # simulates the first part of rke etcd snapshot-restore, which frees the disk
 for host in m4 m5 m6; do
     firedrill host exec "$host" -- rm -rf /var/lib/etcd &
@@ -146,7 +146,7 @@ done
 all_done
 
 step "10. make the nodes' certificates with the bundle's authority"
-# from rke-ha-restore.md, 2, restore etcd database
+# from Rancher: Restoring Backups—High Availability Installs, 2, restore etcd database
 # simulates RKE extracting the bundle, and rke up issuing certificates for the nodes in
 # rancher-cluster.yml
 for host in m4 m5 m6; do
@@ -156,7 +156,7 @@ done
 all_done
 
 step '11. restore the snapshot on every node'
-# from rke-ha-restore.md, 2, step 5, rke etcd snapshot-restore
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 5, rke etcd snapshot-restore
 # from here on, members start from data that differs from what clients last saw
 for host in m4 m5 m6; do
     firedrill host exec "$host" -- etcdutl snapshot restore /opt/rke/etcd-snapshots/snapshot.db \
@@ -166,7 +166,7 @@ for host in m4 m5 m6; do
 done
 
 step '12. start etcd on every node'
-# from rke-ha-restore.md, 2, step 6, rke up
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 6, rke up
 for host in m4 m5 m6; do
     firedrill host start "$host" \
         --initial-cluster="m4=$FIREDRILL_PEER_URL_m4,m5=$FIREDRILL_PEER_URL_m5,m6=$FIREDRILL_PEER_URL_m6" \
@@ -174,7 +174,7 @@ for host in m4 m5 m6; do
 done
 
 step '13. wait until every member is healthy'
-# from rke-ha-restore.md, 2, step 6, rke up
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 6, rke up
 # RKE polls for 90 s, and requires only one healthy node
 until_ok firedrill host exec m4 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m4,$FIREDRILL_CLIENT_URL_m5,$FIREDRILL_CLIENT_URL_m6" \
@@ -182,12 +182,12 @@ until_ok firedrill host exec m4 -- etcdctl \
     --key=/etc/kubernetes/ssl/kube-etcd-key.pem endpoint health
 
 step '14. point clients at the nodes'
-# from rke-ha-restore.md, 2, step 2
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 2
 # these are the nodes listed in rancher-cluster.yml
 firedrill announce m4 m5 m6
 
 step '15. restart the components'
-# from rke-ha-restore.md, 2, step 7
+# from Rancher: Restoring Backups—High Availability Installs, 2, step 7
 # simulates docker restart of kube-apiserver, kubelet, kube-controller-manager, kube-scheduler,
 # kube-proxy and the network components
 firedrill restart-components

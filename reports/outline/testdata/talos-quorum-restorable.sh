@@ -2,7 +2,7 @@
 # talos-quorum-restorable: one of three nodes lost, quorum intact; replace the node without
 # restoring a snapshot
 #
-# based on talos-disaster-recovery.md, Recovery
+# based on Talos: Disaster Recovery, Recovery
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -55,20 +55,20 @@ learn() {
 }
 
 step '1. list the members on m1'
-# from talos-disaster-recovery.md, recovery
+# from Talos: Disaster Recovery, recovery
 # simulates talosctl etcd members; every etcd version responds to this request without a quorum
 said=$(firedrill host exec m1 -- sh -c 'list=$(wget -qO- '"$FIREDRILL_PEER_URL_m1"'/members) && echo "$list"')
 printf '%s\n' "$said"
 member_list=$said
 
 step '2. compare the members on the other nodes'
-# from talos-disaster-recovery.md, recovery
+# from Talos: Disaster Recovery, recovery
 # if this step fails, the procedure does not apply and stops
 firedrill host exec m2 -- sh -c "list=\$(wget -qO- $FIREDRILL_PEER_URL_m2/members) && echo \"\$list\" &&
 if test \"\$list\" != '$member_list'; then echo \"this node lists other members than m1\"; exit 1; fi" || refuse
 
 step '3. check that the quorum can be restored'
-# from talos-disaster-recovery.md, recovery
+# from Talos: Disaster Recovery, recovery
 # if this step fails, the procedure does not apply and stops
 for host in m1 m2; do
     firedrill host exec "$host" -- etcdctl --endpoints="$(url CLIENT "$host")" get quorum \
@@ -95,7 +95,7 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2" member remove "$id_of_the_lost_m3"
 
 step '7. order a new host'
-# from talos-disaster-recovery.md, recovery, restoring quorum
+# from Talos: Disaster Recovery, recovery, restoring quorum
 # host m3 and its disk were destroyed; the new host reuses its name
 firedrill host new m3
 

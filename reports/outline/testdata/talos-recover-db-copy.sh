@@ -2,7 +2,7 @@
 # talos-recover-db-copy: two of three nodes lost and no snapshot; bootstrap from a copy of the
 # survivor's database file
 #
-# based on talos-disaster-recovery.md, Disaster Database Snapshot
+# based on Talos: Disaster Recovery, Disaster Database Snapshot
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -61,12 +61,12 @@ learn() {
 }
 
 step '1. list the members on m1'
-# from talos-disaster-recovery.md, recovery
+# from Talos: Disaster Recovery, recovery
 # simulates talosctl etcd members; every etcd version responds to this request without a quorum
 firedrill host exec m1 -- sh -c 'list=$(wget -qO- '"$FIREDRILL_PEER_URL_m1"'/members) && echo "$list"'
 
 step '2. check that the quorum cannot be restored'
-# from talos-disaster-recovery.md, recovery
+# from Talos: Disaster Recovery, recovery
 # if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'if answer=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' get quorum --keys-only 2>&1)
 then echo "there is a quorum: restore the members that are missing instead"; exit 1
@@ -77,19 +77,19 @@ case "$answer" in
 esac' || refuse
 
 step '3. copy the database of m1'
-# from talos-disaster-recovery.md, disaster database snapshot
+# from Talos: Disaster Recovery, disaster database snapshot
 # simulates talosctl cp to the operator's machine; the copy is safe, because only etcd's data
 # directory is wiped later
 firedrill host exec m1 -- cp /var/lib/etcd/member/snap/db /root/db.snapshot
 
 step '4. check that no node is of type init'
-# from talos-disaster-recovery.md, init node
+# from Talos: Disaster Recovery, init node
 # if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'type=$(cat /system/state/machinetype) && echo "m1 is of type $type" &&
 if test "$type" = init; then echo "nodes of type init cannot be recovered: convert it to controlplane first"; exit 1; fi' || refuse
 
 step '5. stop etcd on the remaining hosts'
-# from talos-disaster-recovery.md, preparing control plane nodes
+# from Talos: Disaster Recovery, preparing control plane nodes
 # simulates talosctl reset of the EPHEMERAL partition, which stops the running members
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
@@ -98,16 +98,16 @@ step '6. wait until etcd has stopped'
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step "7. wipe the old cluster's data"
-# from talos-disaster-recovery.md, preparing control plane nodes
+# from Talos: Disaster Recovery, preparing control plane nodes
 # simulates talosctl reset of the EPHEMERAL partition, which frees the disk
 firedrill host exec m1 -- rm -rf /var/lib/etcd
 
 step '8. order new nodes'
-# from talos-disaster-recovery.md, preparing control plane nodes
+# from Talos: Disaster Recovery, preparing control plane nodes
 firedrill host new m2 m3
 
 step '9. apply the machine configuration'
-# from talos-disaster-recovery.md, preparing control plane nodes
+# from Talos: Disaster Recovery, preparing control plane nodes
 # simulates restoring the machine configuration from its backup
 for host in m2 m3; do
     firedrill host exec "$host" -- sh -c 'mkdir -p /system/state && echo controlplane > /system/state/machinetype' &
@@ -116,7 +116,7 @@ done
 all_done
 
 step '10. make sure that etcd is preparing on every node'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 # simulates talosctl service etcd
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'if pidof etcd; then echo "STATE Running"; exit 1; fi
@@ -127,13 +127,13 @@ done
 all_done
 
 step '11. read the figures of the copy'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 # talosctl bootstrap prints the snapshot status before it restores; a copied database has no
 # recorded status to compare with
 firedrill host exec m1 -- sh -c 'echo "recovering from snapshot: $(etcdutl snapshot status /root/db.snapshot)"'
 
 step '12. bootstrap m1 from the snapshot'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 # a copied database has no hash to check
 # from here on, members start from data that differs from what clients last saw
 firedrill host exec m1 -- sh -c "etcdutl snapshot restore /root/db.snapshot --data-dir /var/lib/etcd \\
@@ -141,12 +141,12 @@ firedrill host exec m1 -- sh -c "etcdutl snapshot restore /root/db.snapshot --da
   --initial-cluster m1=$FIREDRILL_PEER_URL_m1 --initial-cluster-token '' --skip-hash-check"
 
 step '13. start etcd on m1'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 firedrill host start m1 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1" \
     --initial-cluster-state=new
 
 step '14. wait until m1 is healthy'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
 
@@ -155,7 +155,7 @@ step '15. point clients at m1'
 firedrill announce m1
 
 step '16. add m2 to the members'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 # retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m2 --learner \
@@ -164,12 +164,12 @@ printf '%s\n' "$said"
 id_of_m2=$(printf '%s\n' "$said" | learn 'ID of m2' '^.*Member +([0-9a-f]+) added.*$')
 
 step '17. start etcd on m2'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 firedrill host start m2 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2" \
     --initial-cluster-state=existing
 
 step '18. verify that m2 has joined'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
 case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 ;; esac'
 
@@ -180,7 +180,7 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m2"
 
 step '20. add m3 to the members'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 # retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m3 --learner \
@@ -189,13 +189,13 @@ printf '%s\n' "$said"
 id_of_m3=$(printf '%s\n' "$said" | learn 'ID of m3' '^.*Member +([0-9a-f]+) added.*$')
 
 step '21. start etcd on m3'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 firedrill host start m3 \
     --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2,m3=$FIREDRILL_PEER_URL_m3" \
     --initial-cluster-state=existing
 
 step '22. verify that m3 has joined'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
 case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 ;; esac'
 
@@ -206,7 +206,7 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m3"
 
 step '24. wait until every member is healthy'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 

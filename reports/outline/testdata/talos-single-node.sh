@@ -1,7 +1,7 @@
 #!/bin/sh
 # talos-single-node: the only node is lost; bootstrap a new node from the latest snapshot
 #
-# based on talos-disaster-recovery.md, Single Control Plane Node Cluster
+# based on Talos: Disaster Recovery, Single Control Plane Node Cluster
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1. Adapt it, then test it:
 #
@@ -58,16 +58,16 @@ saved() {
 }
 
 step '1. order new nodes'
-# from talos-disaster-recovery.md, preparing control plane nodes
+# from Talos: Disaster Recovery, preparing control plane nodes
 firedrill host new m1
 
 step '2. apply the machine configuration'
-# from talos-disaster-recovery.md, preparing control plane nodes
+# from Talos: Disaster Recovery, preparing control plane nodes
 # simulates restoring the machine configuration from its backup
 firedrill host exec m1 -- sh -c 'mkdir -p /system/state && echo controlplane > /system/state/machinetype'
 
 step '3. fetch the latest snapshot'
-# from talos-disaster-recovery.md, latest etcd snapshot
+# from Talos: Disaster Recovery, latest etcd snapshot
 # done before anything is wiped, in case no snapshot is intact
 firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" m1:/root/db.snapshot
 said=$(saved "$BACKUP")
@@ -78,14 +78,14 @@ total_keys_at_save=$(printf '%s\n' "$said" | learn 'total keys at save' '^.*tota
 total_size_at_save=$(printf '%s\n' "$said" | learn 'total size at save' '^.*total size ([0-9]+).*$')
 
 step '4. make sure that etcd is preparing on every node'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 # simulates talosctl service etcd
 firedrill host exec m1 -- sh -c 'if pidof etcd; then echo "STATE Running"; exit 1; fi
 if test -e /var/lib/etcd && test -n "$(ls -A /var/lib/etcd)"; then echo "STATE Finished, the data directory is not empty"; exit 1; fi
 echo "STATE Preparing"'
 
 step '5. check the snapshot against the saved figures'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 # talosctl bootstrap prints the snapshot's hash, revision, key count and size, which must match the
 # values from when it was taken
 firedrill host exec m1 -- sh -c "info=\$(etcdutl snapshot status /root/db.snapshot) && json=\$(etcdutl snapshot status /root/db.snapshot --write-out=json) &&
@@ -94,19 +94,19 @@ case \"\$info\" in \"$hash_at_save, $revision_at_save, $total_keys_at_save, \"*)
 case \"\$json\" in *'\"totalSize\":$total_size_at_save'[,}]*) ;; *) echo \"its size differs from the saved size\"; exit 1 ;; esac"
 
 step '6. bootstrap m1 from the snapshot'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 # from here on, members start from data that differs from what clients last saw
 firedrill host exec m1 -- sh -c "etcdutl snapshot restore /root/db.snapshot --data-dir /var/lib/etcd \\
   --name m1 --initial-advertise-peer-urls $FIREDRILL_PEER_URL_m1 \\
   --initial-cluster m1=$FIREDRILL_PEER_URL_m1 --initial-cluster-token ''"
 
 step '7. start etcd on m1'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 firedrill host start m1 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1" \
     --initial-cluster-state=new
 
 step '8. wait until m1 is healthy'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
 
@@ -115,7 +115,7 @@ step '9. point clients at m1'
 firedrill announce m1
 
 step '10. wait until every member is healthy'
-# from talos-disaster-recovery.md, recovering from the backup
+# from Talos: Disaster Recovery, recovering from the backup
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
 
