@@ -99,6 +99,7 @@ func isMemberID(word string) bool {
 
 // learn remembers the secrets in a script, and the variables that hold its passwords. It returns the spans to mask.
 func (m *Masker) learn(script string) []span {
+	m.learnPrivateKeys(script)
 	f := m.fragment(script)
 	for _, s := range (&search{file: f}).values() {
 		if !f.isInMessage(s) {

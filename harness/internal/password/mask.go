@@ -81,11 +81,12 @@ func (m *Masker) Input(command, input string) string {
 	return m.Command(strings.Join(lines, "\n"))
 }
 
-// Text returns output or a message without passwords. It learns only from the commands that `set -x` echoes, because
+// Text returns output or a message without passwords. It learns only private keys, and from the commands that `set -x` echoes, because
 // prose such as "--password string" in a program's help would teach it ordinary words.
 func (m *Masker) Text(text string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.learnPrivateKeys(text)
 	for line := range strings.Lines(text) {
 		if strings.HasPrefix(line, "+") {
 			m.learn(line)
