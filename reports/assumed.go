@@ -15,8 +15,8 @@ import (
 func assumedOf(ev *harness.Evidence, loss *harness.Loss) []string {
 	restored := restoredBackup(ev, loss)
 	derived := []string{
-		assumedEtcdVersion(ev), assumedReplacements(ev), assumedBackup(ev, restored), assumedRunInDisaster(ev), assumedDatabase(ev),
-		assumedQuota(ev),
+		assumedEtcdVersion(ev), assumedReplacements(ev), assumedHostKeys(ev), assumedBackup(ev, restored), assumedRunInDisaster(ev),
+		assumedDatabase(ev), assumedQuota(ev),
 	}
 	assumed := slices.DeleteFunc(derived, func(text string) bool { return text == "" })
 	if len(assumed) == 0 {
@@ -58,6 +58,15 @@ func assumedReplacements(ev *harness.Evidence) string {
 		return one + " for " + r.Lost[0]
 	}
 	return several + " for " + words.And(r.Lost)
+}
+
+// assumedHostKeys covers the machines that would be newly installed, and whose keys ssh would not know.
+func assumedHostKeys(ev *harness.Evidence) string {
+	r := ev.Replacement
+	if r == nil || (r.Kind != harness.ReplacementNew && r.Kind != harness.ReplacementEmpty) {
+		return ""
+	}
+	return "a new machine has the lost host's ssh key"
 }
 
 // describeReplacements returns the phrases for one machine, and for several.

@@ -38,13 +38,13 @@ func TestAssumptionsFollowFromTheEvidence(t *testing.T) {
 				ev.Replacement = &harness.ReplacementRecord{Kind: harness.ReplacementNew, Lost: []string{"m1"}, Hosts: []string{"m3"}}
 				ev.BackupHosts = []string{"m2", "m3"}
 			},
-			[]string{"a prepared replacement for m1", "a backup that the drill supplied, and put on the new disk of m3"},
+			[]string{"a prepared replacement for m1", "a new machine has the lost host's ssh key", "a backup that the drill supplied, and put on the new disk of m3"},
 		},
 		"empty machines": {
 			func(ev *harness.Evidence) {
 				ev.Replacement = &harness.ReplacementRecord{Kind: harness.ReplacementEmpty, Lost: ev.BornHosts, Hosts: ev.BornHosts}
 			},
-			[]string{"empty replacements with the old addresses for m1 and m2"},
+			[]string{"empty replacements with the old addresses for m1 and m2", "a new machine has the lost host's ssh key"},
 		},
 		"a restore, and then a forced start": {
 			func(ev *harness.Evidence) {
