@@ -317,6 +317,8 @@ type StepRecord struct {
 	Completes Phase `json:"completes,omitempty"`
 	// Looks is true if the step is a read-only command of a manual recovery.
 	Looks bool `json:"looks,omitempty"`
+	// Indirect is true if nobody typed the step: a script or another command that a player typed has run it.
+	Indirect bool `json:"indirect,omitempty"`
 	// Place is its file and line in a runbook in system containers, as in "restore.sh:12"; "" if that is not known.
 	Place string `json:"place,omitempty"`
 	// Change is the value of Interruption.Step that interrupts a runbook after this step. It is 0 if the step does not count as

@@ -221,7 +221,7 @@ func (g *GameDay) Paused(from, to int64) (total int64) {
 
 // Typed are the steps that people typed, by their numbers.
 func (r Report) Typed() []Step {
-	typed := lists.Filter(r.Steps, func(s Step) bool { return s.By != "" })
+	typed := lists.Filter(r.Steps, func(s Step) bool { return s.By != "" && !s.Indirect })
 	slices.SortStableFunc(typed, func(a, b Step) int { return cmp.Compare(a.Number, b.Number) })
 	return typed
 }

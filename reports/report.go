@@ -271,6 +271,8 @@ type Step struct {
 	Error   string `json:"error,omitempty"`
 	// ExitUnknown: it began, and its end was never reported. Absent in reports from older versions.
 	ExitUnknown bool `json:"exit_unknown,omitempty"`
+	// Indirect: nobody typed it, but a script or another typed command ran it.
+	Indirect bool `json:"indirect,omitempty"`
 }
 
 // New builds the report of a drill. loss is nil if the data matches no point in the write history. The caller sets Directory,
@@ -340,6 +342,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		is := Step{
 			Number: s.Number, Name: s.Name, Host: s.Host, By: s.By, Attempts: s.Attempts, ExitCode: s.Output.ExitCode, ExitUnknown: s.ExitUnknown,
 			At: s.At.Milliseconds(), Took: wholeMS(s.Took), Phase: string(s.Completes), Looks: s.Looks, Place: s.Place, Change: s.Change,
+			Indirect: s.Indirect,
 		}
 		if ev.GameDay != nil && s.By != "" {
 			is.Command = boundedCommand(s.Command)

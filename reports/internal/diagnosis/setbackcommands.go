@@ -51,6 +51,29 @@ func (d *drill) isScripted(s *harness.StepRecord) bool {
 	})
 }
 
+// onlyInspects reports whether a step is a script that attempted no repair, or is part of one. The exit status of such a script
+// reports the state of the cluster.
+func (d *drill) onlyInspects(s *harness.StepRecord) bool {
+	outermost := firstOf(d.lines, func(l *line) bool { return (l.step == s || encloses(l.step, s)) && runsScript(l) })
+	return outermost != nil && !d.attemptsRepair(outermost.step)
+}
+
+// attemptsRepair reports whether a script changed etcd's files or members, started or stopped etcd, or failed at such a command.
+func (d *drill) attemptsRepair(script *harness.StepRecord) bool {
+	return slices.ContainsFunc(d.teamSteps(), func(s *harness.StepRecord) bool {
+		if s != script && !encloses(script, s) {
+			return false
+		}
+		if l := d.failedCall(s); l != nil && (restores(l) || changesMembers(l) || starts(l) || stops(l)) {
+			return true
+		}
+		during := func(host string, at time.Duration) bool { return host == s.Host && s.At <= at && at <= endOfStep(s) }
+		return slices.ContainsFunc(d.Effects, func(e harness.StepEffect) bool { return e.Step == s.Number }) ||
+			slices.ContainsFunc(d.Exits, func(e harness.HostExit) bool { return e.Asked && during(e.Host, e.At) }) ||
+			slices.ContainsFunc(d.Starts, func(e harness.HostStart) bool { return e.EtcdStart != nil && !e.Unasked && during(e.Host, e.At) })
+	})
+}
+
 // runsScript matches a call of a script or a playbook. It excludes tmux and editors, during which people type unrelated
 // commands.
 func runsScript(l *line) bool {
@@ -75,7 +98,7 @@ func (d *drill) failedCommands(known []Setback) (found []Setback) {
 			continue
 		}
 		l := d.failedCall(step)
-		if l == nil || d.isScripted(step) || metLimitOfDrill(l) {
+		if l == nil || d.isScripted(step) || d.onlyInspects(step) || metLimitOfDrill(l) {
 			continue
 		}
 		accountsForIt := func(s Setback) bool {

@@ -31,10 +31,15 @@ type attempt struct {
 	next    time.Duration // the next attempt on this host began, or the recovery ended
 }
 
-// attempts returns the attempts on all hosts, in order.
+// attempts returns the attempts on all hosts, in order. A start before the team's first change is the supervisor's, even if it was
+// not recorded as such.
 func (d *drill) attempts() (all []attempt) {
+	first := lists.Find(d.Steps, func(s harness.StepRecord) bool { return s.By != "" && !s.Looks && endOfStep(&s) >= d.began })
+	if first == nil {
+		return nil
+	}
 	for _, s := range d.Starts {
-		if s.At < d.began || s.At >= d.ended() || s.EtcdStart == nil || s.ByHand {
+		if s.At < max(d.began, first.At) || s.At >= d.ended() || s.EtcdStart == nil || s.ByHand {
 			continue
 		}
 		previous := last(all, func(a attempt) bool { return a.Host == s.Host })

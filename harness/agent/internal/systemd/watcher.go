@@ -210,6 +210,7 @@ func (w *Watcher) look(ctx context.Context) error {
 	}
 	if err == nil {
 		w.unit = u
+		w.restarts = min(w.restarts, u.number("NRestarts")) // systemctl reset-failed resets the counter
 	}
 	for _, p := range exited {
 		if u.number("MainPID") != p.pid { // or else systemd has not seen the exit yet

@@ -3,6 +3,7 @@ package sections
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -201,7 +202,7 @@ func (c course) crew() Section {
 	return t
 }
 
-// commands lists the typed commands. A wrong move is noted at each command that may have made it.
+// commands lists the typed commands. A wrong move is noted at each command that may have made it, even if a script ran that.
 func (c course) commands() Section {
 	wrong := map[int]string{}
 	for _, w := range c.GameDay.WrongMoves {
@@ -216,7 +217,9 @@ func (c course) commands() Section {
 		{"no.", NumberCell}, {c.clockName(), NumberCell}, {"excluding pauses", NumberCell}, {"by", NameCell},
 		{"host", WordCell}, {"command", CommandCell}, {"took", NumberCell}, {"exit", NumberCell}, {"note", TextCell},
 	}}
-	for i, s := range c.Typed() {
+	steps := append(c.Typed(), lists.Filter(c.Steps, func(s reports.Step) bool { return s.Indirect && wrong[s.Number] != "" })...)
+	slices.SortStableFunc(steps, func(a, b reports.Step) int { return cmp.Compare(a.Number, b.Number) })
+	for i, s := range steps {
 		exit := fmt.Sprint(s.ExitCode)
 		note := wrong[s.Number]
 		switch ended := c.GameDay.Ended; {

@@ -70,6 +70,11 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	step.Change = change
 	step.Kind = kindOf(c)
 	step.CopiesOut = copiesOut(c)
+	if reported.Kind == realstep.Typed {
+		defer a.recovery.typedLines.begin(step)()
+	} else {
+		step.Indirect = a.recovery.typedLines.runs(step)
+	}
 	if a.recovery.Observer != nil {
 		a.recovery.Observer.StepBegins(c, step)
 	}

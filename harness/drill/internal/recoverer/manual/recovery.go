@@ -38,6 +38,7 @@ type Recovery struct {
 	// interruption is nil unless a runbook runs that is to be interrupted.
 	interruption atomic.Pointer[interruption]
 	changes      changes
+	typedLines   typedLines
 	terminals    sync.Map // the current *terminal of each person
 
 	announcing sync.Mutex     // held while clients are pointed elsewhere

@@ -161,9 +161,12 @@ func (e *state) lastTyped() string {
 	return fmt.Sprintf("the last command, at %+.1f s by %s: %s", (s.At - e.struck - e.kept.Paused(e.struck, s.At)).Seconds(), s.By, s.Command)
 }
 
-// StepBegins shows a call that begins.
+// StepBegins shows a call that begins, if somebody typed it.
 func (g *GameDay) StepBegins(c bastion.Call, r harness.StepRecord) {
 	g.losses.Before(c, r)
+	if r.Indirect {
+		return
+	}
 	g.state.mu.Lock()
 	defer g.state.mu.Unlock()
 	g.state.steps = append(g.state.steps, gameday.Step{Number: r.Number, At: r.At, By: r.By, Host: r.Host, Command: words.Clip(r.Command, maxText), Running: true})
