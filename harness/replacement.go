@@ -40,4 +40,13 @@ type ReplacementRecord struct {
 	NoContainers bool `json:"no_containers,omitempty"`
 	// MissingFiles has, by host, etcd's configuration files and certificates that an empty machine still lacked at collection.
 	MissingFiles map[string][]string `json:"missing_files,omitempty"`
+	// Unsaved is set if every host was lost, and neither the backups nor the recovery had etcd's certificates or its settings.
+	Unsaved *UnsavedFiles `json:"unsaved,omitempty"`
+}
+
+// UnsavedFiles says what a search of all files that survived the disaster did not find.
+type UnsavedFiles struct {
+	Searched     []string `json:"searched"`               // buckets and directories
+	Certificates bool     `json:"certificates,omitempty"` // no file has a private key
+	Settings     bool     `json:"settings,omitempty"`     // no file has etcd's settings
 }

@@ -47,16 +47,21 @@ func sound(s *harness.Scenario, data harness.Check, lost ...string) {
 	}
 }
 
-// quorumLost leaves one host, or a larger minority if the user names the victims. A recovery may restore the newest backup or
-// rebuild from a survivor's data.
+// quorumLost leaves one host. If the user names the victims, it can leave a larger minority, or no host. A recovery may restore
+// the newest backup or rebuild from a survivor's data.
 func quorumLost() harness.Scenario {
 	return disaster("quorum-lost", []string{"snapshot", "survivor", "quorum-loss"}, func(s *harness.Scenario, _ int) {
 		v := spareOne(s)
 		s.OtherChoices = lossesOf(s.Given.Hosts(), func(lost, left int) bool { return lost >= left && left > 1 })
+		s.OtherChoices = append(s.OtherChoices, lossOfAll(s.Given.Hosts()))
 		survivors := hostsWithout(s.Given.Hosts(), v.Hosts)
 		data := check.CutAtSnapshot{}
-		s.Summary = "the only host is destroyed, including its disk"
-		if len(survivors) > 0 {
+		switch {
+		case s.Given.Members == 1:
+			s.Summary = "the only host is destroyed, including its disk"
+		case len(survivors) == 0:
+			s.Summary = "every host is destroyed, including its disk"
+		default:
 			data = check.CutAtSnapshot{OrSurvivor: survivors[0], OtherSurvivors: strings.Join(survivors[1:], " ")}
 			s.Summary = "every host except " + words.And(survivors) + " is destroyed, including its disk"
 		}

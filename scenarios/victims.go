@@ -94,3 +94,8 @@ func lossesOf(hosts []string, fits func(lost, left int) bool) (choices []harness
 	}
 	return choices
 }
+
+// lossOfAll returns the choice that leaves no host.
+func lossOfAll(hosts []string) harness.Victims {
+	return harness.Victims{Hosts: hosts, Subject: "every host", Predicate: "is lost"}
+}

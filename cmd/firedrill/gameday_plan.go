@@ -114,7 +114,7 @@ func handlesAnyVictim(plan planfile.Plan, d planfile.Disaster) bool {
 	args := strings.Join(d.Settings["arg"].Values, " ")
 	passesHost := strings.Contains(args, victimPlaceholder) || strings.Contains(args, survivorPlaceholder)
 	victims := hostList(strings.Join(d.Settings["victim"].Values, ","))
-	return plan.Top.Value("victim") == eachVictim && passesHost && len(victims) == 1
+	return plan.Top.Value("victim") == eachVictim && passesHost && len(victims) == 1 && victims[0] != allVictims
 }
 
 // runbookJob returns the drill of a disaster's runbook, with the hosts and the traffic of the shared options.

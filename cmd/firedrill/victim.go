@@ -15,8 +15,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// eachVictim is the value of --victim that runs a drill for each choice.
-const eachVictim = "each"
+// The values of --victim that name no host.
+const (
+	eachVictim = "each" // one drill for each choice
+	allVictims = "all"  // every host at once; see drill.Options.Victims
+)
 
 // The placeholders that --victim fills in.
 const (
@@ -30,8 +33,8 @@ var asHosts = strings.NewReplacer("{victim-address}", victimPlaceholder, "{victi
 
 // victimFlag adds --victim. more continues its description.
 func (o *drillFlags) victimFlag(c *cobra.Command, more string, values ...string) {
-	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m4,m5"+more+" (default: set by the disaster)")
-	usage.Complete(c, "victim", append(values, "m1", "m2", "m3")...)
+	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m4,m5, or on \""+allVictims+"\""+more+" (default: set by the disaster)")
+	usage.Complete(c, "victim", append(values, allVictims, "m1", "m2", "m3")...)
 }
 
 // victimNames returns the words of --victim.
@@ -94,6 +97,9 @@ func (o *drillFlags) aimsByVictims(sc harness.Scenario) (aims []aim, err error) 
 		runbook, err := o.runbook.filledIn(v, options.Victims, hostnames[v.Survivor])
 		if err != nil {
 			return nil, option.Refuse(fmt.Errorf("%s: %w", sc.Name, err), "victim")
+		}
+		if slices.Contains(names, allVictims) && len(v.Hosts) == len(hostnames) {
+			options.Victims = names // the name of a single member would select its ordinary loss
 		}
 		aims = append(aims, aim{drill: options, runbook: runbook})
 	}

@@ -78,8 +78,8 @@ type Options struct {
 	// Faultable are the parts of hosts that can fail, in addition to those that the scenario needs.
 	Faultable harness.Faultable
 
-	// Victims lists hosts that the disaster must affect, by any of their names; nil selects the default. EachVictim means that
-	// the caller runs one drill for each of VictimChoices.
+	// Victims lists hosts that the disaster must affect, by any of their names; nil selects the default. "all" stands for
+	// every host, unless one has that name. EachVictim means that the caller runs one drill for each of VictimChoices.
 	Victims    []string
 	EachVictim bool
 

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -32,7 +33,8 @@ func ReplacementOf(s harness.Scenario, o Options) harness.Replacement {
 	if err != nil || cluster == nil {
 		return ""
 	}
-	return cluster.Replacement
+	s, _ = resized(s, o, cluster) // the drill reports invalid victims itself
+	return cmp.Or(requestedReplacement(s, o), cluster.Replacement)
 }
 
 func isLossOfHosts(f harness.Fault) bool {
@@ -42,7 +44,7 @@ func isLossOfHosts(f harness.Fault) bool {
 
 // chooseReplacement decides what becomes of the hosts that the disaster destroys.
 func (p *plan) chooseReplacement(o Options) error {
-	if err := o.Replacement.Validate(); err != nil {
+	if err := cmp.Or(o.Replacement.Validate(), p.checkTotalLoss()); err != nil {
 		return err
 	}
 	if p.layout == nil { // checkRules refuses the option
@@ -56,7 +58,8 @@ func (p *plan) chooseReplacement(o Options) error {
 		return nil
 	}
 
-	if err := p.layout.Lose(p.scenario.Victims.Hosts, o.Replacement); err != nil {
+	p.layout.TotalLoss = isTotalLoss(p.scenario)
+	if err := p.layout.Lose(p.scenario.Victims.Hosts, requestedReplacement(p.scenario, o)); err != nil {
 		return err
 	}
 	p.replacement = &harness.ReplacementRecord{Kind: p.layout.Replacement, Lost: p.layout.Lost}
@@ -89,6 +92,9 @@ func (p *plan) hostsAfterLoss() []string {
 
 // keepLostHostsAway makes the disaster power its victims off instead of destroying them, so that they can return with their disks.
 func (p *plan) keepLostHostsAway() error {
+	if p.layout.TotalLoss {
+		return hint.Add(errors.New("the hosts cannot all stay away, because none would be left for the recovery"), "choose another replacement, such as empty")
+	}
 	if len(p.hostsAfterLoss()) == 0 {
 		return hint.Add(errors.New("the only host cannot stay away, because no host would be left for the recovery"), "choose another replacement, such as new")
 	}

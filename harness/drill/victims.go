@@ -62,6 +62,9 @@ func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluste
 	if !hasVictims(s) {
 		return s, notADisaster()
 	}
+	if slices.Contains(names, allVictims) && (cluster == nil || cluster.HostNamed(allVictims) == "") {
+		return withAllVictims(s, names)
+	}
 
 	var named []string
 	choices := slices.Clone(s.Choices)
@@ -79,12 +82,13 @@ func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluste
 	}
 
 	named = slices.Compact(slices.Sorted(slices.Values(named)))
-	if at := slices.IndexFunc(s.OtherChoices, func(v harness.Victims) bool { return slices.Equal(v.Hosts, named) }); at >= 0 {
+	isNamed := func(v harness.Victims) bool { return slices.Equal(v.Hosts, named) }
+	if at := slices.IndexFunc(s.OtherChoices, isNamed); at >= 0 && !slices.ContainsFunc(choices, isNamed) {
 		return s.WithVictims(s.OtherChoices[at]), nil
 	}
 	if len(choices) == 0 {
 		err := fmt.Errorf("the disaster cannot affect %s together", words.And(names))
-		if LosesHosts(s) && 2*len(named) >= s.Given.Members && len(named) < s.Given.Members {
+		if LosesHosts(s) && 2*len(named) >= s.Given.Members {
 			return s, hint.Add(err, "the cluster has no quorum without them: choose quorum-lost")
 		}
 		return s, hint.Add(err, "the disaster affects %s, for example --victim %s",

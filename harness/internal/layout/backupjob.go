@@ -222,8 +222,8 @@ func (n *node) readJob(job *BackupJob, f File, place string) (h *HostJob, err er
 }
 
 // scriptsIn returns the node's shell scripts that the commands mention by name.
-func (n *node) scriptsIn(commands string) (scripts []File) {
-	for _, f := range n.Files {
+func (m Member) scriptsIn(commands string) (scripts []File) {
+	for _, f := range m.Files {
 		if isShellScript(f.text()) && lazyregexp.New(`(^|[\s/'"])`+regexp.QuoteMeta(strings.ToValidUTF8(path.Base(f.Path), ""))+`[\s;'"]`).MatchString(commands) {
 			scripts = append(scripts, f)
 		}

@@ -40,6 +40,7 @@ type Cluster struct {
 	// Replacement says what becomes of the hosts in Lost. Until Lose is called, it is the default from cluster.yaml.
 	Replacement harness.Replacement
 	Lost        []string
+	TotalLoss   bool // the user has chosen to lose every host
 	// NewMachines take the places of the hosts in Lost, in the same order, if Replacement is "new".
 	NewMachines []Member
 	// Applications are those that cluster.yaml declares.

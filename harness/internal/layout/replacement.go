@@ -129,5 +129,5 @@ func (c *Cluster) IsWithheld(host, file string) bool {
 
 	m := c.Members[at]
 	isNextTo := func(certificate string) bool { return path.Dir(certificate) == path.Dir(file) }
-	return slices.Contains(m.ConfigurationFiles(), file) || slices.ContainsFunc(m.CertificateFiles(), isNextTo)
+	return slices.Contains(c.LostFiles(m), file) || slices.ContainsFunc(m.CertificateFiles(), isNextTo)
 }

@@ -69,6 +69,9 @@
     - cause: backups-lost
       mistake: All backups were stored on the hosts that the disaster destroyed.
       remedy: Make the job copy each backup to a bucket, or to a machine outside the cluster.
+    - cause: backup-incomplete
+      mistake: Every host was lost, and the backups lack etcd's settings, or its certificates and keys.
+      remedy: Make the job save them for each member outside the cluster, and install them before etcd starts.
     - cause: backup-format-differs
       mistake: The runbook expects a different format than your backup job writes.
       remedy: Use the same compression and archive format in the runbook as in the backup job.

@@ -11,6 +11,26 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
+// backupIncomplete detects certificates or settings that were lost with the hosts, and that the recovery has not replaced.
+func backupIncomplete(d *drill) *mistake {
+	if d.Replacement == nil || d.Replacement.Unsaved == nil {
+		return nil
+	}
+	unsaved := d.Replacement.Unsaved
+	var lost []string
+	if unsaved.Settings {
+		lost = append(lost, "settings")
+	}
+	if unsaved.Certificates {
+		lost = append(lost, "certificates with their keys")
+	}
+	return &mistake{
+		text: fmt.Sprintf("Every host is lost, and the backups in %s lack etcd's %s. The recovery did not restore them from elsewhere.",
+			words.And(unsaved.Searched), strings.Join(lost, ", and its ")),
+		remedy: "Make the job save each member's settings, certificates and keys outside the cluster, and install them before etcd starts.",
+	}
+}
+
 // replacementNotConfigured detects an empty machine that still lacks files of etcd, although the recovery has come to it.
 func replacementNotConfigured(d *drill) *mistake {
 	if d.Replacement == nil {

@@ -68,6 +68,7 @@ var table = []row{
 	{"loop-input-read", anyStage, broken + "procedure-completed", loopInputRead},
 	{"not-in-image", anyStage, "procedure-completed", notInImage},
 	{"container-not-running", anyStage, "procedure-completed", containerNotRunning},
+	{"backup-incomplete", anyStage, broken + "procedure-completed certificates-valid", backupIncomplete},
 	{"backup-job-leftover", anyStage, "procedure-completed" + broken, leftoverUsed},
 	{"value-empty", anyStage, "procedure-completed", valueEmpty},
 	{"backup-format-differs", anyStage, "procedure-completed", backupFormatDiffers},

@@ -81,7 +81,7 @@ func victimsOf(j Job) *harness.VictimsRecord {
 	}
 	if name, isHost := hostnames[victims.Subject]; isHost {
 		victims.Subject = name
-	} else if victims.Subject != "" { // it lists the victims
+	} else if victims.Subject == words.And(victims.Hosts) { // it lists the victims
 		var names []string
 		for _, host := range victims.Hosts {
 			names = append(names, hostnames[host])

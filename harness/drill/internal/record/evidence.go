@@ -319,10 +319,11 @@ func (r *Recorder) SetComplication(c harness.ComplicationRecord) {
 }
 
 // SetMissingFiles records, by host, the files of etcd that empty replacements still lack.
-func (r *Recorder) SetMissingFiles(files map[string][]string) {
+func (r *Recorder) SetMissingFiles(files map[string][]string, unsaved *harness.UnsavedFiles) {
 	r.update(func(ev *harness.Evidence) {
 		replacement := *ev.Replacement
 		replacement.MissingFiles = files
+		replacement.Unsaved = unsaved
 		ev.Replacement = &replacement
 	})
 }

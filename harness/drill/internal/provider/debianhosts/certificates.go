@@ -148,7 +148,7 @@ func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Membe
 	}
 	paths := slices.Sorted(maps.Keys(files))
 	for _, at := range places {
-		if key := site.AuthorityKey(at.CA); at.CA != "" && at != ownTLS && files[key] == nil {
+		if key := site.AuthorityKey(at.CA); at.CA != "" && at != ownTLS && files[key] == nil && p.getsAuthorityKey(h) {
 			add(authority.KeyPEM(), key)
 		}
 	}

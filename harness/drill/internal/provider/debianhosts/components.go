@@ -19,6 +19,8 @@ import (
 // RecordComponents records the static Pods, the kubelets and the services that run.
 func (p *Provider) RecordComponents(ctx context.Context, hosts []harness.Host) error {
 	p.recordMissingFiles(ctx, hosts)
+	p.recordUseOfAuthorityKey(ctx, hosts)
+	p.returnDecryptionFiles(ctx, hosts)
 	_ = p.notePods(ctx, true) // a Pod that is not listed counts as stopped, because the recovery may have stopped containerd
 	return onEach(ctx, slices.Concat(hosts, p.site.Hosts.Others()), p.recordServices)
 }

@@ -44,6 +44,7 @@ func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 		return err
 	}
 	p.recordFirewallsOfNewMachines(ctx)
+	p.recordWhatSurvivesTotalLoss()
 	for _, h := range p.site.Hosts.Present() {
 		p.recordOutdatedSupplies(ctx, h)
 	}

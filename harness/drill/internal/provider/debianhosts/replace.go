@@ -58,7 +58,7 @@ func (p *Provider) provisionEmpty(ctx context.Context, name string) error {
 	h := p.site.Hosts.Named(name)
 	m := p.layoutOf(name)
 	script := m.ResetDisksScript() + " && rm -f --"
-	for _, file := range m.ConfigurationFiles() {
+	for _, file := range p.layout.LostFiles(m) {
 		script += " " + words.Quote(file)
 	}
 	if m.Unit != "" {
@@ -102,7 +102,7 @@ func (p *Provider) recordMissingFiles(ctx context.Context, hosts []harness.Host)
 			missing[h.Name()] = strings.Split(strings.TrimSpace(listed.String()), "\n")
 		}
 	}
-	p.site.Recorder.SetMissingFiles(missing)
+	p.site.Recorder.SetMissingFiles(missing, p.unsavedFiles(ctx, hosts, missing))
 }
 
 // bootReplacements starts etcd on the replacements, if they are to be booted. This comes last before the recovery, because an empty

@@ -77,6 +77,13 @@ var disasterHints = map[string][3]string{
 	},
 }
 
+// noSurvivorHints replaces the hints of quorum-lost if no host is left.
+var noSurvivorHints = [3]string{
+	"Is etcd running anywhere? Look for its data directory, its settings and its certificates on every host.",
+	"Every host is a new machine without data. Which backups were stored elsewhere, and what do they have besides a snapshot?",
+	"Install any missing settings and certificates first. Keep the old CA, because the clients trust only that. " + restoreHint,
+}
+
 // preparedHints returns the facilitator's hints for a disaster, the least revealing first. A documented scenario has none,
 // because the facilitator sees its steps.
 func preparedHints(s harness.Scenario) (prepared []string) {
@@ -84,8 +91,8 @@ func preparedHints(s harness.Scenario) (prepared []string) {
 	if !found {
 		return nil
 	}
-	if s.Name == "quorum-lost" && s.Victims.Survivor == "" { // the cluster had one member
-		hints = disasterHints["data-lost"]
+	if s.Name == "quorum-lost" && s.Victims.Survivor == "" {
+		hints = noSurvivorHints
 	}
 
 	hosts := strings.NewReplacer("{victims}", words.And(s.Victims.Hosts), "{survivor}", s.Victims.Survivor)

@@ -1,0 +1,81 @@
+package debianhosts
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/certfile"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+)
+
+// getsAuthorityKey reports whether the drill gives a machine the CA's key. After the loss of every host, a key that is left on
+// another machine would hide that the backups have no certificates.
+func (p *Provider) getsAuthorityKey(h harness.Host) bool {
+	return !p.layout.OnlyBackupsSurvive() || slices.Contains(p.layout.Lost, h.Name())
+}
+
+// recordWhatSurvivesTotalLoss records what a recovery gets besides the backups, although every host is lost.
+func (p *Provider) recordWhatSurvivesTotalLoss() {
+	recorder := p.site.Recorder
+	switch {
+	case p.layout.OnlyBackupsSurvive():
+		recorder.AddAssumption("new machines get your software, your backup job and access to its storage")
+		if p.site.Certificates.TLS != nil {
+			recorder.AddAssumption("a client certificate on the workstation")
+		}
+	case p.layout.TotalLoss:
+		recorder.AddAssumption("settings and certificates that come from no backup (pass --replacement empty)")
+	}
+}
+
+// recordUseOfAuthorityKey records that a recovery has issued certificates after the loss of every host. The drill puts the CA's key
+// on the members, where the job may have saved it, but only kubeadm is known to keep it there.
+func (p *Provider) recordUseOfAuthorityKey(ctx context.Context, hosts []harness.Host) {
+	if !p.layout.OnlyBackupsSurvive() || strings.HasPrefix(p.layout.Members[0].TLS.CA, layout.CertificatesDir+"/") {
+		return
+	}
+	for _, h := range hosts {
+		cert := p.trustedCertificateOn(ctx, h)
+		if cert == nil {
+			continue
+		}
+		if _, isOld := p.site.Certificates.Issued.Load(cert.SerialNumber.String()); !isOld {
+			p.site.Recorder.AddAssumption("the CA's key is in your backups or with your runbook")
+		}
+	}
+}
+
+// trustedCertificateOn returns the certificate at the path of a host's etcd, or nil if it has none that the clients trust.
+func (p *Provider) trustedCertificateOn(ctx context.Context, h harness.Host) *x509.Certificate {
+	var file site.SmallFile
+	if p.site.Certificates.TLS == nil || h.Download(ctx, p.layoutOf(h.Name()).TLS.Cert, &file) != nil {
+		return nil
+	}
+	parsed, err := certfile.Parse(file.Bytes())
+	if err != nil || p.site.Certificates.Verify([]*x509.Certificate{parsed.Leaf}, "") != nil {
+		return nil
+	}
+	return parsed.Leaf
+}
+
+// returnDecryptionFiles puts back the files that were withheld from the recovery, because the drill needs them to read the job's
+// next backup.
+func (p *Provider) returnDecryptionFiles(ctx context.Context, hosts []harness.Host) {
+	if !p.layout.OnlyBackupsSurvive() {
+		return
+	}
+	for _, h := range hosts {
+		for _, f := range p.layout.DecryptionFiles(p.layoutOf(h.Name())) {
+			if _, err := output(ctx, h, "test", "!", "-e", f.Path); err != nil {
+				continue // the recovery has installed it, or the host is off
+			}
+			_ = h.Upload(ctx, f.Path, f.Mode, bytes.NewReader(f.Content)) // backup-job-works reports a backup that cannot be read
+			p.site.Recorder.AddAssumption("someone installs %s again after the recovery", f.Path)
+		}
+	}
+}
