@@ -1,0 +1,111 @@
+# Says what to do about the state of the cluster.
+# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+
+# advise prints nothing if the cluster is healthy.
+advise() {
+    local host relevant=("${serving[@]}")
+    for host in "${usable[@]}"; do
+        if [[ ${seen[$host,record_run]:-$run_id} != "$run_id" ]] && ! has_ended "${seen[$host,record_run]}"; then
+            echo "$(describe_owner "$host") If it is stuck, any of these scripts offers to take over. To do its work," \
+                "run: ${seen[$host,record_command]:-}"
+            return
+        fi
+    done
+
+    # If a cluster serves, the record on a host outside it may be from an older attempt.
+    ((${#serving[@]})) || relevant=("${usable[@]}")
+    if list_unfinished "${relevant[@]}"; then
+        echo "A run is unfinished on ${unfinished_hosts[*]}. To finish it, run: ${seen[${unfinished_hosts[0]},record_unfinished]:-}"
+        how_to_abandon
+    else
+        advise_on_state
+    fi
+}
+
+advise_on_state() {
+    if ((${#serving[@]})); then advise_with_quorum; else advise_without_quorum; fi
+}
+
+advise_with_quorum() {
+    local host first=${serving[0]} down=() unseen=()
+    for host in "${hosts[@]}"; do
+        case ${seen[$host,state]} in
+            serving) ;;
+            unknown) unseen+=("$host") ;;
+            *) down+=("$host") ;;
+        esac
+    done
+
+    if describe_split; then
+        return
+    elif is_among "$newest" "${down[@]}"; then
+        echo "$newest has newer data than the cluster that serves. To keep that data, run: rebuild.sh $newest"
+    elif [[ ${seen[$first,revision]} == 1 ]]; then
+        echo "etcd serves, but has no data. To get it back, run: restore.sh SNAPSHOT"
+    elif describe_refused_writes; then
+        return
+    elif ! lists_members "$first" "${down[@]}"; then
+        echo "Not all of ${down[*]} are members, so their data may have writes that the cluster lacks." \
+            "To give that data up, run: replace-member.sh $(with_commas "${down[@]}")"
+    elif ((${#down[@]})); then
+        echo "etcd has quorum without ${down[*]}. If it cannot be started there, run: replace-member.sh $(with_commas "${down[@]}")"
+    elif ((${#unseen[@]})); then
+        echo "etcd has quorum, but its state on ${unseen[*]} is not known."
+    elif [[ ${seen[$first,learner_ids]} ]]; then
+        echo "A member is still a learner. Find it in 'etcdctl member list', and run replace-member.sh for it."
+    fi
+}
+
+advise_without_quorum() {
+    local host observed=() with_data=() unread=()
+    for host in "${hosts[@]}"; do
+        [[ ${seen[$host,state]} == un* ]] && continue
+        observed+=("$host")
+        ! has_data "$host" || with_data+=("$host")
+        ! has_unread_data "$host" || unread+=("$host")
+    done
+    if ((${#observed[@]} == 0)); then
+        echo "etcd's state is not known, and it may be healthy. Fix the other problems first."
+        return
+    fi
+
+    printf 'etcd has no quorum on %s. ' "${observed[*]}"
+    ((${#observed[@]} == ${#hosts[@]})) || printf 'The other hosts may still serve, or have newer data. '
+    ((${#unread[@]} == 0)) || printf 'The database is damaged on %s. ' "${unread[*]}"
+    ((${#with_data[@]} * 2 <= ${#hosts[@]})) || printf 'Enough hosts have data, so first try to start etcd, and check the network. '
+    if ((${#with_data[@]} && ${#peer_url[@]} > 1)); then
+        echo "If quorum is lost for good, run: rebuild.sh $newest"
+    else
+        echo "If the data is lost, run: restore.sh SNAPSHOT"
+    fi
+}
+
+# describe_split fails if the hosts that serve are one cluster.
+describe_split() {
+    local host first=${serving[0]:-}
+    for host in "${serving[@]}"; do
+        if [[ ${seen[$host,cluster]} && ${seen[$host,cluster]} != "${seen[$first,cluster]:-${seen[$host,cluster]}}" ]]; then
+            echo "$first and $host serve different clusters. Stop etcd where it has the wrong data, and run replace-member.sh for those hosts."
+            return 0
+        elif ! lists_members "$host" "${serving[@]}"; then
+            echo "${serving[*]} serve, but the members of $host are ${seen[$host,member_urls]}. The cluster is split, or peer_url is out of date."
+            return 0
+        fi
+    done
+    return 1
+}
+
+# describe_refused_writes fails if there is no alarm, and the next write would raise none.
+describe_refused_writes() {
+    local host
+    for host in "${serving[@]}"; do
+        if [[ ${seen[$host,alarms]} == *CORRUPT* ]]; then
+            echo "etcd has the alarm CORRUPT. To find the member that differs, run: replace-member.sh --compare"
+            return 0
+        elif is_full "$host"; then
+            echo "etcd has exceeded its quota: $(describe_quota "$host"). Raise quota-backend-bytes, or to delete old revisions, run: free-quota.sh"
+            return 0
+        fi
+    done
+    return 1
+}

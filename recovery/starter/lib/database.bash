@@ -1,0 +1,128 @@
+# Reads the revision and the members from a snapshot or a database file, on the operator's machine or on a host.
+#
+# "snapshot status" reads every key, which takes over a minute at 4 GiB, and it does not show the members. These functions read a
+# few pages. They do not validate the others: "snapshot restore" does that, before any data is replaced.
+# The file's format is that of bbolt (internal/common/page.go and meta.go), and its buckets are in etcd's server/storage/schema.
+# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+
+# read_database FILE sets db_revision and db_key_revision, which is that of the last key, and calls parse_members.
+read_database() {
+    local database=$1 numbers entries page_size root page value_at
+    find_root_page || return
+
+    find_bucket key && list_entries "$page" last || return
+    db_key_revision=0
+    if ((${#entries[@]})); then
+        db_key_revision=$(revision_at "${entries[0]}") || return
+    fi
+
+    # A compaction can remove the last keys.
+    db_revision=$((db_key_revision > 1 ? db_key_revision : 1))
+    find_bucket meta || return
+    if find_value "$page" scheduledCompactRev; then
+        local compacted
+        compacted=$(revision_at "$value_at") || return
+        ((compacted <= db_revision)) || db_revision=$compacted
+    fi
+
+    local at list=''
+    if find_bucket members; then
+        list_entries "$page" || return
+        for ((at = 0; at < ${#entries[@]}; at += 3)); do
+            list+=$(text_at $((entries[at] + entries[at + 1])) "${entries[at + 2]}")
+        done
+    fi
+    parse_members "$list"
+}
+
+# parse_members JSON sets member_ids, member_names and member_urls, which have the same order, and learner_ids.
+parse_members() {
+    local objects object id
+    member_ids='' member_names='' member_urls='' learner_ids=''
+    IFS='}' read -ra objects <<<"${1//[[:space:]]/}}"
+    for object in "${objects[@]}"; do
+        [[ $object =~ \"(id|ID)\":\"?([0-9]+) ]] || continue
+        printf -v id %x "${BASH_REMATCH[2]}"
+        [[ $object =~ \"peerURLs\":\[\"([[:graph:]][^\"]*) ]] || continue
+        member_urls+=${member_urls:+ }${BASH_REMATCH[1]}
+        member_ids+=${member_ids:+ }$id
+        [[ $object != *'"isLearner":true'* ]] || learner_ids+=${learner_ids:+ }$id
+        if [[ $object =~ \"name\":\"([^\"]+) ]]; then
+            member_names+=${member_names:+ }${BASH_REMATCH[1]}
+        else # it has never started
+            member_names+=${member_names:+ }$id
+        fi
+    done
+}
+
+# find_root_page sets page_size and root from the newer of the two meta pages. It fails for a truncated file.
+find_root_page() {
+    local magic=$((0xED0CDAED)) first
+    read_numbers 16 14 && ((numbers[0] == magic)) || return
+    page_size=${numbers[2]} first=("${numbers[@]}")
+    read_numbers $((page_size + 16)) 14 || return
+    if ((numbers[0] != magic || (numbers[13] << 32 | numbers[12]) < (first[13] << 32 | first[12]))); then
+        numbers=("${first[@]}")
+    fi
+    root=$((numbers[4] * page_size))
+    (($(wc -c <"$database") >= numbers[10] * page_size))
+}
+
+# find_bucket NAME sets page to the offset of a bucket's first page. A small bucket is stored inside its value.
+find_bucket() {
+    find_value "$root" "$1" && read_numbers "$value_at" 1 || return
+    page=$((numbers[0] ? numbers[0] * page_size : value_at + 16))
+}
+
+# find_value PAGE KEY sets value_at.
+find_value() {
+    local at
+    list_entries "$1" || return
+    for ((at = 0; at < ${#entries[@]}; at += 3)); do
+        if ((entries[at + 1] == ${#2})) && [[ $(text_at "${entries[at]}" ${#2}) == "$2" ]]; then
+            value_at=$((entries[at] + ${#2}))
+            return 0
+        fi
+    done
+    return 1
+}
+
+# list_entries PAGE [last] sets entries to the offset, the key's size and the value's size of each entry, or only of the last one.
+list_entries() {
+    local branch=1 leaf=2 pages=("$1") next kind count first at
+    entries=()
+    for ((next = 0; next < ${#pages[@]}; next++)); do
+        ((next < 100)) || return # the pages of a damaged file can form a loop
+        read_numbers $((pages[next] + 8)) 1 || return
+        kind=$((numbers[0] & 0xffff)) count=$((numbers[0] >> 16)) first=$((pages[next] + 16))
+        ((kind == branch || kind == leaf)) || return
+        ((count)) || continue
+        [[ -z ${2:-} ]] || first=$((first + 16 * (count - 1))) count=1
+
+        read_numbers "$first" $((4 * count)) || return
+        for ((at = 0; at < 4 * count; at += 4)); do
+            if ((kind == branch)); then
+                pages+=($((numbers[at + 2] * page_size)))
+            else
+                entries+=($((first + 4 * at + numbers[at + 1])) "${numbers[at + 2]}" "${numbers[at + 3]}")
+            fi
+        done
+    done
+}
+
+# read_numbers OFFSET COUNT reads integers of 32 bits.
+read_numbers() {
+    # shellcheck disable=SC2207 # od prints only numbers
+    numbers=($(od -An -v -tu4 -j "$1" -N $((4 * $2)) "$database" 2>/dev/null))
+    ((${#numbers[@]} == $2))
+}
+
+# revision_at OFFSET. A revision is stored as eight bytes, the highest first, and an underscore.
+revision_at() {
+    local hex
+    hex=$(od -An -v -tx1 -j "$1" -N 9 "$database" 2>/dev/null)
+    [[ ${hex//[[:space:]]/} =~ ^([0-7][0-9a-f]{15})5f$ ]] && echo $((16#${BASH_REMATCH[1]}))
+}
+
+# text_at OFFSET SIZE
+text_at() { dd if="$database" bs=1 skip="$1" count=$(($2 < 4096 ? $2 : 4096)) 2>/dev/null | LC_ALL=C tr -cd '[:print:]'; }

@@ -1,0 +1,93 @@
+# Checks the certificates and keys that the facts name, and those with which etcd would start now.
+# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+
+check_certificates() {
+    local files file
+    local -A is_dated=()
+    IFS=: read -ra files <<<"$tls_files"
+    for file in "${files[@]}"; do
+        if [[ -s $file ]]; then
+            check_date "$file"
+        else
+            problem "$file is missing: put the host's certificates and keys back"
+        fi
+    done
+    if ((${#files[@]})) && ! has_openssl; then
+        note "openssl is missing, so the certificates' dates and keys are not checked"
+    fi
+    check_tls_settings client
+    check_tls_settings peer
+}
+
+has_openssl() { command -v openssl >/dev/null; }
+
+check_date() {
+    local thirty_days=2592000
+    [[ -z ${is_dated[$1]} ]] && grep -q 'BEGIN CERTIFICATE' "$1" || return 0
+    is_dated[$1]=yes
+    [[ $(openssl x509 -in "$1" -checkend $thirty_days 2>&1) == *"will expire"* ]] || return 0
+    # openssl reads only the first certificate, and a bundle of CAs may have a newer one too.
+    if openssl x509 -in "$1" -checkend 0 >/dev/null || (($(grep -c 'BEGIN CERTIFICATE' "$1") > 1)); then
+        warning "a certificate in $1 expires within 30 days, on $(openssl x509 -in "$1" -noout -enddate | cut -d = -f 2): renew it"
+    else
+        problem "$1 has expired: renew it"
+    fi
+}
+
+# check_tls_settings client|peer
+check_tls_settings() {
+    local file certificate
+    check_tls_setting "$1" trusted-ca-file
+    check_tls_setting "$1" cert-file
+    certificate=$file
+    check_tls_setting "$1" key-file
+    [[ $certificate && $file ]] && has_openssl || return 0
+    if [[ $(openssl x509 -in "$certificate" -noout -pubkey 2>&1) != "$(openssl pkey -in "$file" -passin pass: -pubout 2>&1)" ]]; then
+        defect "$file is not the key of $certificate, so etcd cannot start"
+    fi
+}
+
+# check_tls_setting client|peer SETTING sets file to the setting's path on the host, if that is known and exists.
+check_tls_setting() {
+    local value paths path
+    file=
+    value=$(tls_setting "$1" "$2")
+    [[ $value == /* ]] || return 0
+    mapfile -t paths < <(paths_on_host "$value")
+    for path in "${paths[@]}"; do
+        is_literal_path "$path" || return 0
+        [[ ! -s $path ]] || file=$path
+    done
+
+    if [[ $file ]]; then
+        check_date "$file"
+        etcd_may -r "$file" || defect "the user $user cannot read $file, so etcd cannot start: correct its owner"
+    elif ((${#paths[@]})); then
+        defect "etcd's $1 $2 is $value, which is missing, so etcd cannot start"
+    fi
+}
+
+tls_setting() {
+    if has_config_file; then
+        config="--config-file $(sed -En "/^$1-transport-security:/,/^\w/p" <<<"$config")" setting "$2"
+    elif [[ $1 == peer ]]; then
+        setting "peer-$2"
+    else
+        setting "$2"
+    fi
+}
+
+# etcd_may -r|-w PATH tries an access as etcd's user. It succeeds if that cannot be tried, as for a container.
+etcd_may() {
+    local group groups
+    [[ $supervisor == systemd && $user && $user != root && $user != 0 ]] || return 0
+    if [[ -z $etcd_identity ]]; then
+        groups=$(id -G "$user" 2>/dev/null)
+        for group in $(systemctl show --property Group --property SupplementaryGroups "$unit" | cut -d = -f 2); do
+            groups+=" $(getent group "$group" | cut -d : -f 3)"
+        done
+        etcd_identity="--reuid=$(id -u "$user" 2>/dev/null) --regid=${groups%% *} --groups=${groups// /,}"
+    fi
+    # shellcheck disable=SC2086 # it has three options
+    ! setpriv $etcd_identity test ! "$1" "$2" 2>/dev/null
+}

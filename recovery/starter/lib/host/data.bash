@@ -1,0 +1,104 @@
+# Builds a member's new data, and puts it in the place of the old.
+#
+# New and old data stay inside the data directory, because that may be a mount point, a symbolic link or a volume. etcd only logs
+# a warning about them (identifyDataDirOrDie in server/etcdmain/etcd.go).
+# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+
+prepare_directory() {
+    [[ -z $volume || -z $restarts_etcd ]] || prepare_volume
+    [[ -d $data_dir ]] || install -d -m 700 ${user:+-o "$user"} "$data_dir"
+    if [[ $user && ! -e $data_dir/member ]] && mountpoint -q "$data_dir"; then
+        chown "$user" "$data_dir" # a new file system belongs to root
+    fi
+}
+
+# The hosts may share a staging directory.
+upload_path() { echo "${staging_dir:-$data_dir}/.incoming-$run_id@$host.db"; }
+
+discard_uploads() { rm -f "$data_dir"/.incoming-*.db "${staging_dir:-$data_dir}"/.incoming-*@"$host".db; }
+
+discard_staged_files() {
+    discard_uploads
+    rm -rf "$data_dir/.staging"
+}
+
+prepare_upload() {
+    discard_uploads
+    install -m 600 /dev/null "$(upload_path)"
+    echo "upload_path $(upload_path)"
+}
+
+# stage_data INITIAL_CLUSTER BUMP. The directory .staging/member exists only when it is complete.
+stage_data() {
+    local work=$data_dir/.staging/$run_id output
+    rm -rf "$data_dir/.staging"
+    install -d -m 700 "$data_dir/.staging" "$work"
+    output=$(run_snapshot_tool snapshot restore "$(upload_path)" --data-dir "$work/new" --name "$name" \
+        --initial-advertise-peer-urls "$peer_url" --initial-cluster "$1" --initial-cluster-token "recovery-$run_id" \
+        --bump-revision "$2" --mark-compacted 2>&1) ||
+        die "cannot restore the snapshot: $(grep -Em 1 '^(Error|panic|fatal)' <<<"$output" || tail -n 3 <<<"$output")"
+    chown -R "${owner:---reference=$data_dir/}" "$work/new/member"
+    mv -T "$work/new/member" "$data_dir/.staging/member"
+    sync "$data_dir/.staging"
+}
+
+# swap_data KEY=VALUE... records the new cluster, and installs the staged data. It can be repeated after an interruption.
+swap_data() {
+    local staged=$data_dir/.staging/member upload copy
+    [[ -d $staged ]] || die "$staged has been removed"
+    enter_phase swapping "$@"
+
+    # If this run is abandoned, its snapshot may be the last copy of the survivor's data.
+    upload=$(upload_path)
+    if [[ -e $upload ]]; then
+        [[ ${record[source]} != survivor-* ]] || copy=${upload/.incoming-/.survivor-}
+        update_record "copy=$copy"
+        if [[ $copy ]]; then mv "$upload" "$copy"; else rm "$upload"; fi
+    fi
+
+    move_data_aside
+    if [[ $wal_dir ]]; then
+        mkdir -p "$wal_dir"
+        cp -a "$staged/wal/." "$wal_dir/"
+        sync "$wal_dir" "$wal_dir"/*.wal
+    fi
+    mv -T "$staged" "$data_dir/member"
+    [[ -z $wal_dir ]] || rm -r "$data_dir/member/wal"
+    sync "$data_dir" "$data_dir/.staging"
+}
+
+move_data_aside() {
+    local aside=$data_dir/before-$stamp logs
+    is_start_blocked || die "$data_dir/proxy has been removed, so etcd may have run since it was stopped"
+    require_closed_database
+    install -d -m 700 "$aside"
+    [[ ! -e $data_dir/member ]] || mv -T "$data_dir/member" "$aside/member"
+    if [[ -d $wal_dir ]]; then
+        mkdir -p "$aside/member/wal"
+        logs=("$wal_dir/" -maxdepth 1 -type f -name '*.wal')
+        # mv would delete a file from another disk before its copy is synced.
+        find "${logs[@]}" -exec ln -t "$aside/member/wal" {} + 2>/dev/null || find "${logs[@]}" -exec cp -pt "$aside/member/wal" {} +
+        find "$aside/member/wal" -exec sync "$data_dir" "$aside" "$aside/member" {} +
+        find "${logs[@]}" -delete
+    fi
+    rmdir --ignore-fail-on-non-empty "$aside"
+}
+
+# report_database_size DIRECTORY. The directory is relative to the data directory, here and below.
+report_database_size() {
+    [[ -e $data_dir/$1/member/snap/db ]] || die "$data_dir/$1 has no database"
+    echo "database_bytes $(stat -Lc %s "$data_dir/$1/member/snap/db")"
+}
+
+# print_database DIRECTORY prints a database and its SHA-256 sum in binary, which is etcd's format for a snapshot.
+print_database() {
+    local file=$data_dir/$1/member/snap/db size sum
+    exec 9<"$file"
+    flock --shared --wait 10 9 || die "etcd has $file open"
+    size=$(stat -Lc %s "$file")
+    ((size % 512 != 32)) || size=$((size - 32)) # a database that was copied from a snapshot may still have its old sum
+    head -c "$size" "$file" &
+    sum=$(head -c "$size" "$file" | sha256sum | cut -c 1-64 | sed 's/../\\x&/g')
+    wait $!
+    printf %b "$sum"
+}

@@ -1,0 +1,109 @@
+# The inspection of a host. Nothing here changes it.
+# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+
+# inspect_host [TARGET...]. A host that will join the cluster may have a new address, so its own settings count.
+inspect_host() {
+    set +e +o pipefail
+    local program
+    echo "machine $HOSTNAME, at $(hostname -I 2>/dev/null)"
+    for program in curl dd df du find grep install mountpoint od sed sha256sum stat sync tr wc xargs; do
+        command -v "$program" >/dev/null || problem "$program is missing: install it"
+    done
+    report data_dir supervisor
+    report_record
+
+    "check_$supervisor"
+    read_settings
+    check_settings
+    if is_among "$host" "$@"; then
+        adopt_settings
+        check_join
+    fi
+    check_certificates
+    check_disks
+    probe
+    check_data_files
+    report_other_data
+    check_tools
+    return 0
+}
+
+nearest_directory() { if [[ -d $1 ]]; then echo "$1/"; else nearest_directory "$(dirname "$1")"; fi; }
+
+# disk COLUMN PATH
+disk() { df -m --output="$1" "$(nearest_directory "$2")" | tail -n 1; }
+
+used_mib() { du -csm "$@" 2>/dev/null | tail -n 1 | cut -f 1; }
+
+check_disks() {
+    local path free
+    for path in $mount_points; do
+        mountpoint -q "$path" || problem "$path is not mounted: mount it, or remove it from the fact mount_points"
+    done
+    for path in "$data_dir"/member{,/snap,/wal}; do
+        if [[ $restarts_etcd ]] && mountpoint -q "$path"; then problem "$path is a mount point, so it cannot be replaced"; fi
+    done
+    [[ -w $(nearest_directory "$data_dir") ]] || problem "the file system of $data_dir is read-only"
+
+    free=$(($(disk avail "$data_dir")))
+    note "$data_dir is on $(disk source "$data_dir"), with $free MiB free"
+    if [[ $restarts_etcd ]]; then
+        free=$((free + $(used_mib "$data_dir/.staging" "$data_dir"/.incoming-*.db))) # these are this run's, or will be deleted
+        if [[ -d $wal_dir && $(disk target "$wal_dir") != "$(disk target "$data_dir")" ]]; then
+            free=$((free - $(used_mib "$wal_dir/"))) # the old log will move to this disk
+        fi
+    fi
+    echo "free_mib $((free > 0 ? free : 0))"
+
+    [[ $staging_dir ]] || return 0
+    if [[ ! -d $staging_dir || ! -w $staging_dir ]]; then
+        problem "the staging directory $staging_dir is missing or read-only"
+    elif [[ $(stat -Lc %d "$staging_dir") != "$(stat -Lc %d "$(nearest_directory "$data_dir")")" ]]; then
+        echo "staging_mib $(($(disk avail "$staging_dir")))"
+    fi
+}
+
+# check_data_files finds what would keep a running etcd from starting again.
+check_data_files() {
+    local logs=("$log_dir"/*.wal) path
+    [[ ! -e ${logs[0]} ]] || echo "has_log yes"
+    if is_start_blocked; then
+        echo "is_blocked yes"
+        [[ ${record[phase]} ]] || defect "$data_dir/proxy keeps etcd from starting: delete it"
+    fi
+    [[ $state == serving ]] || return 0
+    if [[ ! -e ${logs[0]} ]]; then
+        defect "$log_dir has no log, so etcd cannot start again: replace this member, or correct the fact wal_dir"
+        return
+    fi
+    for path in "$data_dir" "${db%/*}" "$db" "$log_dir" "${logs[-1]}"; do
+        etcd_may -w "$path" || defect "the user $user cannot write to $path: correct its owner"
+    done
+}
+
+# report_other_data lists the databases that recoveries have staged or kept.
+report_other_data() {
+    local file
+    if read_database "$data_dir/.staging/member/snap/db"; then
+        echo "staged_revision $db_revision"
+    fi
+    for file in "$data_dir"/before-*/member/snap/db "$data_dir"/.survivor-*.db ${staging_dir:+"$staging_dir"/.survivor-*.db}; do
+        [[ -e $file ]] || continue
+        read_database "$file" || db_revision='?' member_names=''
+        note "a recovery has kept ${file%/member/snap/db}: revision $db_revision, members ${member_names:-?}," \
+            "$(used_mib "$file") MiB, written $(date -u -r "$file" '+%F %T UTC')"
+    done
+}
+
+# try_ports URL... reports the URLs at which something listens.
+try_ports() {
+    local url address
+    printf answering
+    for url; do
+        address=${url#*//}
+        # shellcheck disable=SC2016 # the inner bash expands it
+        timeout 2 bash -c ': <"/dev/tcp/${0//[][]/}/$1"' "${address%:*}" "${address##*:}" 2>/dev/null && printf ' %s' "$url" &
+    done
+    wait
+    echo
+}

@@ -1,0 +1,82 @@
+# The verification that every recovery ends with, and --check, which is its read-only part.
+# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+
+# check is the whole script with --check. Only problems and warnings go to standard error, so that cron can discard the rest.
+check() {
+    local advice
+    (($# == 0)) || usage_error "--check takes no argument"
+    ((${#without[@]} == 0)) || usage_error "--check looks at all hosts, so it cannot be used with --without"
+    [[ -z $restarts_etcd || $restores_data ]] || targets=("${hosts[@]}")
+    inspect
+    show_hosts
+    check_space "$largest_bytes" "${usable[@]}"
+    check_requirements
+    check_members "${usable[@]}"
+    advice=$(advise)
+    [[ -z $advice ]] || problems+=("$advice")
+    require_no_problems "${hosts[@]}"
+
+    echo "One cluster serves, without an alarm and within its quota, and the hosts are ready for ${0##*/}. No write was tried."
+    ((${#hosts[@]} < 3)) || echo "The members' data was not compared. If you suspect that it differs, run: replace-member.sh --compare"
+}
+
+# check_members HOST... requires that etcd can be observed, and that it has what its next start needs.
+check_members() {
+    local host
+    for host; do
+        seen[$host,problems]+=${seen[$host,defects]:-}
+        seen[$host,defects]=''
+        [[ ${seen[$host,state]} == serving ]] || continue
+        if [[ -z ${seen[$host,revision]} || (-z ${seen[$host,cluster]} && ${#hosts[@]} != 1) ]]; then
+            add_problem "$host" "cannot read etcd's /metrics or its member list, so a recovery cannot be verified"
+        fi
+        if [[ ${seen[$host,is_blocked]:-} ]]; then
+            add_problem "$host" "etcd runs, but ${seen[$host,data_dir]}/proxy would keep it from starting again"
+        fi
+        if [[ ${seen[$host,next_quota_bytes]:-} ]] && ! is_full "$host" && ((${seen[$host,bytes]:-0} >= ${seen[$host,next_quota_bytes]})); then
+            add_problem "$host" "the database exceeds the quota-backend-bytes with which etcd would start now: raise it"
+        fi
+    done
+}
+
+# verify REVISION MEMBER_IDS HOST... requires that these hosts are the only cluster, that it has the data which is known by that
+# revision and those members, and that it accepts writes.
+verify() {
+    local host text first=$3
+    unfinished="etcd is left running, but the result is not verified."
+    inspect
+    await_leader "${@:3}"
+    snapshot='' show_data
+    check_members "${@:3}"
+    check_fencing
+    for host in "${@:3}"; do
+        if [[ ${seen[$host,state]} != serving ]]; then
+            add_problem "$host" "etcd does not serve: its state is ${seen[$host,state]}"
+        elif ((${seen[$host,revision]:-$1} < $1)) || { [[ $2 ]] && ! overlap "$2" "${seen[$host,member_ids]}"; }; then
+            add_problem "$host" "etcd does not serve the data that was chosen"
+        fi
+    done
+    if text=$(describe_split || describe_refused_writes); then problems+=("$text"); fi
+    require_no_problems "${@:3}"
+
+    try_step "$first" try_write || fail_step "the test write"
+    # A member serves only after it has committed its own name and URLs (publishV3 in server/etcdserver/server.go).
+    [[ -z ${seen[$first,untested_write]:-} ]] ||
+        warn "No write was tried, because ${seen[$first,untested_write]}. etcd has a leader, no alarm, and room in its quota."
+    verified=("${@:3}")
+}
+
+# finish starts the clients that a run has stopped, and closes the records of the hosts that were verified.
+finish() {
+    local host
+    unfinished="etcd is healthy."
+    for host in "${verified[@]}"; do [[ -z ${seen[$host,record_clients]:-} ]] || clients=stopped; done
+    if [[ $clients == stopped ]] && has_hook start_clients; then
+        run_hook start_clients
+        clients=started
+    fi
+    step "${verified[*]}" finish_host
+    for host in "${verified[@]}"; do unset 'claimed[$host]'; done
+    unfinished=''
+    [[ $clients != stopped ]] || echo "Now start or restart etcd's clients."
+}

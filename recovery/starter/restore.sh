@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# Usage: restore.sh [OPTION...] SNAPSHOT
+#
+# Restores etcd from a snapshot. All writes since the snapshot are lost, and old data is moved aside.
+# If one of several members still has intact data, use rebuild.sh instead.
+#
+#   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
+#   --staging-dir DIR   copy the snapshot to this directory on each host, instead of etcd's disk
+#   --undo HOST:DIR     go back to the data that a recovery has moved aside, as in db-1:before-20300101T120000Z
+set -euo pipefail
+# shellcheck source-path=SCRIPTDIR source=lib/load.bash
+source "$(dirname "$(readlink -f "$0")")/lib/load.bash"
+
+options=(--without --staging-dir --undo)
+restarts_etcd=yes
+restores_data=yes
+
+main() {
+    (($# == 1)) || usage_error "name one snapshot"
+    fetch_snapshot "$1"
+    choose_hosts
+    finish_earlier_run "Finish the interrupted restore of $1?"
+
+    review_snapshot
+    stage_snapshot
+    review_again review_snapshot
+
+    stop_cluster
+    swap_cluster "${hosts[@]}"
+    start_cluster
+    verify_new_cluster
+}
+
+check_requirements() { check_backup_tools; }
+
+run_script "$@"
