@@ -5,9 +5,9 @@ import (
 	"io/fs"
 )
 
-//go:embed starter/*.tmpl
+//go:embed starter
 var starterTemplates embed.FS
 
-// StarterTemplates returns the templates of the runbooks that `firedrill init` writes. It is for firedrill's own use: the
+// StarterTemplates returns the scripts and the library that `firedrill init` writes. It is for firedrill's own use: the
 // names and the contents of the files may change.
 func StarterTemplates() fs.FS { return starterTemplates }

@@ -103,7 +103,7 @@ func (a *app) initExample(ctx context.Context, dir *planfile.Directory, o initOp
 	if err != nil {
 		return err
 	}
-	written, err := dir.WriteExample(ctx, draft.Runbooks)
+	written, err := dir.WriteExample(ctx, draft)
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,8 @@ package main
 
 import (
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
@@ -36,7 +38,8 @@ func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string
 		draft.Runbooks = append(draft.Runbooks, runbook)
 		warnings = append(warnings, runbook.Warnings...)
 	}
-	return draft, warnings, nil
+	draft.StarterFiles, err = starter.Files(optionsOfDraft(draft))
+	return draft, warnings, err
 }
 
 // checkRunbooksAbsent returns an error if a directory has a file with the path of a starter runbook.
@@ -45,11 +48,7 @@ func (a *app) checkRunbooksAbsent(dir *planfile.Directory) error {
 	if err != nil {
 		return err
 	}
-	var paths []string
-	for _, runbook := range example.Runbooks {
-		paths = append(paths, runbook.Path())
-	}
-	return dir.CheckAbsent(paths...)
+	return dir.CheckAbsent(slices.Sorted(maps.Keys(example.RunbookFiles()))...)
 }
 
 // emptyDraft returns a plan for a cluster, without runbooks.

@@ -80,12 +80,20 @@ func writeStarters(t testing.TB, o drill.Options) (dir string, runbooks map[stri
 	if err := os.CopyFS(dir, os.DirFS("testdata/starters")); err != nil {
 		t.Fatal(err)
 	}
+	files, err := starter.Files(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range files {
+		file := filepath.Join(dir, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte(text), 0o755)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
 	runbooks = map[string]starter.Runbook{}
 	for _, disaster := range starter.Disasters {
 		r, err := starter.For(o, disaster)
-		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, r.File), []byte(r.Script), 0o755)
-		}
 		if err != nil && !errors.Is(err, starter.ErrNoFit) {
 			t.Fatal(err)
 		}

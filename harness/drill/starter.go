@@ -7,11 +7,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
-// StarterRunbook fills in the template for a disaster. It is for firedrill's own use. If no template fits, the error
+var errStarterWithoutCluster = errors.New("a starter runbook requires --cluster")
+
+// StarterRunbook returns the self-contained script for a disaster. It is for firedrill's own use. If no template fits, the error
 // matches errors.ErrUnsupported.
 func (c ClusterFacts) StarterRunbook(templates fs.FS, disaster string) (starter.Runbook, error) {
 	if c.files == nil {
-		return starter.Runbook{}, errors.New("a starter runbook requires --cluster")
+		return starter.Runbook{}, errStarterWithoutCluster
 	}
 	return starter.Generate(templates, c.files, disaster)
+}
+
+// Starters returns all starter runbooks of the cluster, with their library. It is for firedrill's own use.
+func (c ClusterFacts) Starters(templates fs.FS) (*starter.Set, error) {
+	if c.files == nil {
+		return nil, errStarterWithoutCluster
+	}
+	return starter.NewSet(templates, c.files)
 }

@@ -33,6 +33,7 @@ type Draft struct {
 	SampleBackup   string // the file for rehearsals; "": none
 	Runbooks       []Runbook
 	Omitted        []Omission
+	StarterFiles   map[string]string // as starter.Files returns them
 
 	// Replacement is the user's own choice in cluster.yaml, which the plan must not override; "": none.
 	Replacement harness.Replacement
@@ -94,11 +95,21 @@ func (d Draft) files() (map[string][]byte, error) {
 		return nil, err
 	}
 
-	files := map[string][]byte{Name: plan.Bytes()}
-	for _, r := range d.Runbooks {
-		files[r.Path()] = []byte(r.Script)
-	}
+	files := d.RunbookFiles()
+	files[Name] = plan.Bytes()
 	return files, nil
+}
+
+// RunbookFiles returns the scripts that the plan tests, and the files that they share, by their paths from the plan's directory.
+func (d Draft) RunbookFiles() map[string][]byte {
+	files := map[string][]byte{}
+	for name, text := range d.StarterFiles {
+		isShared := path.Ext(name) != ".sh"
+		if slices.ContainsFunc(d.Runbooks, func(r Runbook) bool { return isShared || r.File == name }) {
+			files[path.Join(runbookDir, name)] = []byte(text)
+		}
+	}
+	return files
 }
 
 // inlineYAML returns a string or a list of strings as a value of YAML, with quotes where it needs them.

@@ -20,12 +20,15 @@ const backupFile = "sample-backup.db"
 // IsSampleBackup reports whether a location names the backup of the example.
 func IsSampleBackup(location string) bool { return filepath.Base(location) == backupFile }
 
-// WriteExample is like Write for the runbooks of ExampleCluster. It also writes the files of that cluster, and a backup.
-func (d *Directory) WriteExample(ctx context.Context, runbooks []Runbook) (names []string, err error) {
+// WriteExample is like Write for the draft of ExampleCluster. It also writes the files of that cluster, and a backup.
+func (d *Directory) WriteExample(ctx context.Context, draft Draft) (names []string, err error) {
 	if err := d.CheckAbsent(backupFile, ClusterDir); err != nil {
 		return nil, err
 	}
-	names, err = d.Write(Draft{Cluster: "./" + ClusterDir, HasEtcdVersion: true, SampleBackup: backupFile, Runbooks: runbooks})
+	draft.Cluster = "./" + ClusterDir
+	draft.HasEtcdVersion = true
+	draft.SampleBackup = backupFile
+	names, err = d.Write(draft)
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ var Disasters = []string{"data-lost", "quorum-lost", "member-lost", "member-corr
 // ErrNoFit matches the error for a disaster or a cluster that has no starter runbook.
 var ErrNoFit = errors.ErrUnsupported
 
-// Runbook is a script for the workstation, and the keys with which a plan tests it.
+// Runbook is a self-contained script for the workstation, and the keys with which a plan tests it.
 type Runbook struct {
 	File, Script     string
 	Args, Input, Env []string
@@ -37,4 +37,18 @@ func For(o drill.Options, disaster string) (Runbook, error) {
 		runbook.AcceptHazards = append(runbook.AcceptHazards, "objects-kept")
 	}
 	return Runbook(runbook), err
+}
+
+// Files returns the scripts that support the cluster of the options, their library and facts.bash. The keys are paths from the
+// scripts' directory.
+func Files(o drill.Options) (map[string]string, error) {
+	cluster, err := drill.ReadCluster(o)
+	if err != nil {
+		return nil, err
+	}
+	set, err := cluster.Starters(recovery.StarterTemplates())
+	if err != nil {
+		return nil, err
+	}
+	return set.Files(), nil
 }

@@ -6,53 +6,86 @@ import (
 	"strings"
 )
 
-// fact is a variable of the generated script that has a value for each host.
+// fact is a variable that has a value for each host. recovery/starter/lib/defaults.bash describes each.
 type fact struct {
-	name string
-	of   func(member) string
+	name    string
+	applies bool // of may be called only if this is true
+	of      func(member) string
 }
 
-// facts returns the facts in the order of their declaration. A fact is computed only if the script uses it.
+// facts returns the facts in the order of their declaration.
 func (s *site) facts() []fact {
+	const always = true
 	auth := s.cluster.Auth
+	yes := func(member) string { return "yes" }
+	createsContainer := s.InDocker && !s.HasUnit && !s.HasCompose
+
 	return []fact{
-		{"ssh_host", func(m member) string { return m.sshHost }},
-		{"ssh_options", member.sshOptions},
-		{"name", func(m member) string { return m.Name }},
-		{"peer_url", func(m member) string { return m.PeerURL }},
-		{"client_url", func(m member) string { return m.ClientURL }},
-		{"client_port", func(m member) string { return strconv.Itoa(m.Container.Unpublished) }},
-		{"ca_file", func(m member) string { return m.client(auth).CA }},
-		{"cert_file", func(m member) string { return m.client(auth).ClientCert }},
-		{"key_file", func(m member) string { return m.client(auth).ClientKey }},
-		{"peer_cert_file", func(m member) string { return m.TLS.PeerCert }},
-		{"peer_key_file", func(m member) string { return m.TLS.PeerKey }},
-		{"tls_files", func(m member) string { return strings.Join(m.tlsFiles(auth), ":") }},
-		{"data_dir", func(m member) string { return m.DataDir }},
-		{"wal_dir", member.walDir},
-		{"mount_points", func(m member) string { return strings.Join(m.mountPoints(), " ") }},
-		{"user", func(m member) string { return m.User }},
-		{"owner", member.owner},
-		{"unit", func(m member) string { return m.Unit }},
-		{"dependent_units", func(m member) string { return strings.Join(m.dependents(), " ") }},
-		{"manifest", func(m member) string { return m.Manifest }},
-		{"image", func(m member) string { return m.Image }},
-		{"container", func(m member) string { return m.Container.Name }},
-		{"create_container", func(m member) string { return m.Container.Start }},
-		{"container_file", func(m member) string { return m.Container.Source }},
-		{"compose", member.composeCommand},
-		{"project", func(m member) string { return m.Container.Compose.Project }},
-		{"service", func(m member) string { return m.Container.Compose.Service }},
-		{"volume", member.volume},
-		{"search_path", member.searchPath},
-		{"etcd", func(m member) string { return m.Program }},
-		{etcdctl, func(m member) string { return m.toolPath(etcdctl) }},
-		{etcdutl, func(m member) string { return m.toolPath(etcdutl) }},
-		{"state_file", func(m member) string { return m.join.state.file }},
-		{"state_edit", func(m member) string { return m.join.state.rules.String() }},
-		{"members_file", func(m member) string { return m.join.members.file }},
-		{"members_edit", func(m member) string { return m.join.members.rules.String() }},
+		{"ssh_host", always, func(m member) string { return m.sshHost }},
+		{"ssh_options", always, member.sshOptions},
+		{"search_path", s.NeedsPath, member.searchPath},
+		{"name", always, func(m member) string { return m.Name }},
+		{"peer_url", always, func(m member) string { return m.PeerURL }},
+		{"client_url", always, func(m member) string { return m.ClientURL }},
+		{"client_port", s.IsUnpublished, func(m member) string { return strconv.Itoa(m.Container.Unpublished) }},
+
+		{"ca_file", s.HasTLS, func(m member) string { return m.client(auth).CA }},
+		{"cert_file", s.HasTLS, func(m member) string { return m.client(auth).ClientCert }},
+		{"key_file", s.HasTLS, func(m member) string { return m.client(auth).ClientKey }},
+		{"peer_cert_file", s.HasPeerTLS, func(m member) string { return m.TLS.PeerCert }},
+		{"peer_key_file", s.HasPeerTLS, func(m member) string { return m.TLS.PeerKey }},
+		{"tls_files", always, func(m member) string { return strings.Join(m.tlsFiles(auth), ":") }},
+
+		{"data_dir", always, func(m member) string { return m.DataDir }},
+		{"wal_dir", always, member.walDir},
+		{"mount_points", always, func(m member) string { return strings.Join(m.mountPoints(), " ") }},
+		{"user", s.KnowsOwner, func(m member) string { return m.User }},
+		{"owner", s.KnowsOwner, member.owner},
+
+		{"supervisor", always, func(member) string { return s.supervisor() }},
+		{"unit", s.HasUnit, func(m member) string { return m.Unit }},
+		{"dependent_units", s.HasUnit, func(m member) string { return strings.Join(m.dependents(), " ") }},
+		{"manifest", s.InPod, func(m member) string { return m.Manifest }},
+		{"image", s.InDocker, func(m member) string { return m.Image }},
+		{"container", s.FindsContainer && !s.HasCompose, func(m member) string { return m.Container.Name }},
+		{"create_container", createsContainer, func(m member) string { return m.Container.Start }},
+		{"container_file", createsContainer, func(m member) string { return m.Container.Source }},
+		{"compose", s.HasCompose, member.composeCommand},
+		{"project", s.FindsContainer && s.HasCompose, func(m member) string { return m.Container.Compose.Project }},
+		{"service", s.FindsContainer && s.HasCompose, func(m member) string { return m.Container.Compose.Service }},
+		{"volume", s.HasVolume, member.volume},
+
+		{"etcd", s.HasUnit && !s.InDocker, func(m member) string { return m.Program }},
+		{etcdctl, !s.InDocker, func(m member) string { return m.toolPath(etcdctl) }},
+		{etcdutl, !s.InDocker, func(m member) string { return m.toolPath(etcdutl) }},
+		{"snapshot_tool", always, func(member) string { return s.SnapshotTool }},
+
+		{"names_peer_url", s.NamesPeerURL, yes},
+		{"last_setting_wins", s.LastSettingWins, yes},
+		{"state_file", always, func(m member) string { return m.join.state.file }},
+		{"state_edit", always, func(m member) string { return m.join.state.rules.String() }},
+		{"members_file", always, func(m member) string { return m.join.members.file }},
+		{"members_edit", always, func(m member) string { return m.join.members.rules.String() }},
 	}
+}
+
+// block returns the generated part of facts.bash.
+func (s *site) block() string {
+	lines := slices.Concat(s.declareCluster(), s.declareBackups())
+	for _, f := range s.facts() {
+		if f.applies && s.anyMember(func(m member) bool { return f.of(m) != "" }) {
+			lines = append(lines, s.declare(f))
+		}
+	}
+
+	var warnings []string
+	for _, warning := range s.Warnings {
+		warnings = append(warnings, doubleQuote(wrap(warning)))
+	}
+	if len(warnings) > 0 {
+		lines = append(lines, array("warnings", warnings))
+	}
+	return blockOf(strings.Join(lines, "\n") + "\n")
 }
 
 // declareCluster returns the assignments of the variables that do not depend on a host.
@@ -66,22 +99,43 @@ func (s *site) declareCluster() []string {
 	}
 	slices.Sort(files)
 
-	return []string{
+	lines := []string{
 		array("hosts", hosts),
 		array("config_files", slices.Compact(files)),
 		"etcd_version=" + s.version().series(),
 	}
+	switch auth := s.cluster.Auth; {
+	case auth == nil:
+		return lines
+	case auth.ByCertificate:
+		return append(lines, "auth='certificate'")
+	}
+	return append(lines, "auth='password'")
+}
+
+func (s *site) declareBackups() (lines []string) {
+	c := s.cluster
+	if c.Job != nil {
+		lines = append(lines, "has_backup_job='yes'")
+	}
+	if slices.ContainsFunc(c.BackupLocations(), func(place string) bool { return strings.HasPrefix(place, "s3://") }) {
+		lines = append(lines, "backups_in_s3='yes'")
+	}
+	if c.S3 != nil && len(c.S3.Endpoints) > 0 {
+		lines = append(lines, "s3_endpoint="+alwaysQuote(c.S3.Endpoints[0]))
+	}
+	return lines
 }
 
 // identity lists the facts that are always arrays, because a script may add a host with other values.
 var identity = []string{"ssh_host", "name", "peer_url", "client_url"}
 
 // declare returns the assignment of a fact: a plain variable if all hosts have the same value, or else an associative array.
-func (s *site) declare(f fact) (assignment string, isPlain bool) {
+func (s *site) declare(f fact) string {
 	first := f.of(s.members[0])
 	differs := s.anyMember(func(m member) bool { return f.of(m) != first })
 	if !differs && !slices.Contains(identity, f.name) {
-		return f.name + "=" + alwaysQuote(first), true
+		return f.name + "=" + alwaysQuote(first)
 	}
 	var entries []string
 	for _, m := range s.members {
@@ -91,5 +145,5 @@ func (s *site) declare(f fact) (assignment string, isPlain bool) {
 		}
 		entries = append(entries, "["+key+"]="+quote(f.of(m)))
 	}
-	return array("declare -A "+f.name, entries), false
+	return array("declare -A "+f.name, entries)
 }

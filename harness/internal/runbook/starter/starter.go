@@ -30,9 +30,9 @@ const (
 	quotaFile   = "free-quota.sh"
 )
 
-// templateVersion is recorded in each script. Raise it when a change to the templates is a reason to generate scripts again.
+// templateVersion is recorded in each file. Raise it when a change to the bash is a reason for users to update.
 // Scripts without a version count as version 1.
-const templateVersion = 2
+const templateVersion = 3
 
 // unfitError explains why no template supports the cluster or the disaster.
 type unfitError struct{ error }
@@ -43,7 +43,11 @@ func unfit(reason error) error {
 	return hint.Add(unfitError{reason}, "write your own runbook, starting from the samples in fixtures/runbooks/real of firedrill's repository")
 }
 
-// Generate returns the runbook for a disaster. If no template fits, the error matches errors.ErrUnsupported.
+func unsupported(file string, c *layout.Cluster, reason error) error {
+	return fmt.Errorf("the starter runbook %s does not support %s: %w", file, c.Name, reason)
+}
+
+// Generate returns the self-contained runbook for a disaster. If no template fits, the error matches errors.ErrUnsupported.
 func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, error) {
 	r, ok := choose(disaster, len(c.Members))
 	if !ok {
@@ -51,7 +55,7 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 	}
 	s, err := newSite(c, r.File)
 	if err != nil {
-		return Runbook{}, unfit(fmt.Errorf("the starter runbook %s does not support %s: %w", r.File, c.Name, err))
+		return Runbook{}, unfit(unsupported(r.File, c, err))
 	}
 
 	r.Input = []string{"yes"}
@@ -68,7 +72,12 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 		user := slices.Min(slices.Collect(maps.Keys(c.Auth.Passwords)))
 		r.Env = []string{"ETCDCTL_USER=" + user + ":" + c.Auth.Passwords[user]}
 	}
-	r.Script, err = s.render(templates)
+
+	all, err := readSources(templates)
+	if err != nil {
+		return Runbook{}, err
+	}
+	r.Script, err = all.selfContained(r.File, s.block()+exampleSettings)
 	return r, err
 }
 

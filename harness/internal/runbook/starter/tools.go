@@ -57,11 +57,3 @@ func (s *site) hostWithout(tool string) string {
 	}
 	return s.members[at].Hostname
 }
-
-// PathOf returns the script's expression for the path of a tool on $host.
-func (s *site) PathOf(tool string) string {
-	if s.SearchesImages {
-		return "${seen[$host," + tool + "]}"
-	}
-	return "${" + tool + "[$host]}"
-}

@@ -25,16 +25,20 @@ func (s *site) findWarnings() {
 	}
 	if s.cluster.EtcdVersion == "" && !slices.Contains(layout.Builtins, s.cluster.Name) {
 		s.warn("The script needs etcd and its tools in version 3.4.27 or a later 3.4, or 3.5.10 to 3.7, but the nodes' version is not known. " +
-			"Debian 12 packages 3.4.23. Set etcd-version in cluster.yaml, and generate the script again.")
+			"Debian 12 packages 3.4.23. Set etcd-version in cluster.yaml, and run `firedrill runbook update`.")
 	}
 	if s.NewCluster && slices.ContainsFunc(s.cluster.Hosts(), runsPatroni) {
-		s.warn("The script does not stop Patroni. Older data can name a former primary as the leader, and a failover can then lose " +
+		s.warn("restore.sh and rebuild.sh do not stop Patroni by themselves. Older data can name a former primary as the leader, and a failover can then lose " +
 			"transactions. Stop Patroni on the replicas first, and start it again when the primary holds the leader key.")
 	}
 	if s.NewCluster && s.anyMember(member.servesV2) {
 		s.warn("etcd has enable-v2 set, but restore.sh and rebuild.sh lose all v2 keys, because they restore only v3 data. " +
 			"A drill does not check v2 keys. Move their clients to the v3 API, or export the keys regularly from /v2/keys, " +
 			"and write them again after the recovery.")
+	}
+	if s.file == quotaFile && s.version().isPatchBefore(5, 6) { // etcd-io/etcd 14685 and 14733
+		s.warn("free-quota.sh defragments each member. If etcd %s crashes meanwhile, that member's revision and data can differ from "+
+			"the others' afterwards. Upgrade to 3.5.6 or later.", s.cluster.EtcdVersion)
 	}
 	for _, w := range s.cluster.DockerWarnings {
 		s.warn("%s %s.", words.Capital(w.Problem), w.Subject)
@@ -54,7 +58,7 @@ func (s *site) warn(format string, args ...any) {
 }
 
 // afterRemedy ends a warning that follows from a key under "system".
-const afterRemedy = "Then correct system.%s in cluster.yaml, and generate the scripts again."
+const afterRemedy = "Then correct system.%s in cluster.yaml, and run `firedrill runbook update`."
 
 func (s *site) warnOfSudo() {
 	for _, c := range []struct {
@@ -121,8 +125,8 @@ func (s *site) warnOfStart(m member) {
 		s.warn("The script creates etcd's container with the command in create_container. Check that the nodes have it: " +
 			"if `firedrill cluster import` wrote that file, you must install it on them.")
 		if len(password.SecretLines("docker-start.sh", m.Container.Start)) > 0 {
-			s.warn("docker-start in cluster.yaml seems to contain a secret, and the script has a copy in create_container. " +
-				"Before you commit either file, move the secret into a file on the nodes, as with --env-file, and generate the scripts again.")
+			s.warn("docker-start in cluster.yaml seems to contain a secret, and the runbooks have a copy in the fact create_container. " +
+				"Before you commit either file, move the secret into a file on the nodes, as with --env-file, and run `firedrill runbook update`.")
 		}
 	}
 

@@ -1,0 +1,92 @@
+package starter
+
+import (
+	"fmt"
+	"io/fs"
+	"path"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+const (
+	libraryDir = "lib"
+	loaderFile = libraryDir + "/load.bash"
+)
+
+// sources are the scripts and the library, by their paths from the scripts' directory.
+type sources map[string]string
+
+func readSources(templates fs.FS) (sources, error) {
+	const dir = "starter"
+	all := sources{}
+	err := fs.WalkDir(templates, dir, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		content, err := fs.ReadFile(templates, name)
+		all[strings.TrimPrefix(name, dir+"/")] = string(content)
+		return err
+	})
+	return all, err
+}
+
+// stamped returns a file as users get it.
+func (s sources) stamped(name string) string { return withStamp(name, s[name]) }
+
+// library returns the files of the library as users get them.
+func (s sources) library() map[string]string {
+	files := map[string]string{}
+	for name := range s {
+		if isWithin(name, libraryDir) {
+			files[name] = s.stamped(name)
+		}
+	}
+	return files
+}
+
+var (
+	// includeLine captures the indentation, the command and the file of a line that reads a file of the library.
+	includeLine = lazyregexp.New(`^(\s*)(source|cat) "(?:\$library|\$\(dirname .*\)/lib)/([\w./-]+)"\s*(?:#.*\s*)?$`)
+	// libraryLine matches the lines that have no meaning in a self-contained script.
+	libraryLine = lazyregexp.New(`^(library=|\s*# shellcheck source|# shellcheck disable=SC2034,SC2154)`)
+)
+
+// selfContained returns a script that needs no other file.
+func (s sources) selfContained(name, settings string) (string, error) {
+	script, err := s.inline(name, settings+settingsEnd+"\n")
+	return withStamp(name, script), err
+}
+
+// inline returns a file in which each line that reads another file is replaced by that file's text.
+func (s sources) inline(name, settings string) (string, error) {
+	if name == factsFile {
+		return settings, nil
+	}
+	source, exists := s[name]
+	if !exists {
+		return "", fmt.Errorf("read the starter runbooks' file %s: %w", name, fs.ErrNotExist)
+	}
+
+	var text strings.Builder
+	for line := range strings.Lines(source) {
+		if libraryLine.MatchString(line) {
+			continue
+		}
+		match := includeLine.FindStringSubmatch(line)
+		if match == nil {
+			text.WriteString(line)
+			continue
+		}
+
+		included, err := s.inline(path.Join(libraryDir, match[3]), settings)
+		if err != nil {
+			return "", err
+		}
+		if match[2] == "cat" {
+			included = match[1] + "cat <<'END_OF_FILE'\n" + included + "END_OF_FILE"
+		}
+		text.WriteString(included + "\n")
+	}
+	return text.String(), nil
+}
