@@ -21,7 +21,7 @@ have_same_data() {
 
 read_hashes() {
     local host
-    for host; do seen[$host,hash]=''; done
+    for host; do seen["$host,hash"]=''; done
     try_step "$contact" probe 15 || return
     for host; do
         try_step "$host" hash_data "${seen[$contact,revision]:-0}" && [[ ${seen[$host,hash]} ]] || return

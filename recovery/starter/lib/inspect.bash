@@ -33,7 +33,7 @@ observe_hosts() {
         if [[ ${job_status[$host]} == 255 ]]; then
             mark_unreachable "$host"
         else
-            seen[$host,state]=unknown
+            seen["$host,state"]=unknown
             add_problem "$host" "$2 failed: $(last_error "$host")"
         fi
     done
@@ -62,14 +62,14 @@ summarize() {
     serving=() newest='' newest_revision=1 largest_bytes=0
     for host in "${usable[@]}"; do
         revision=${seen[$host,revision]:-0}
-        seen[$host,history]=${seen[$host,member_ids]:-} # a restore gives all members new IDs
+        seen["$host,history"]=${seen[$host,member_ids]:-} # a restore gives all members new IDs
         if [[ ${seen[$host,state]} == serving ]]; then
             serving+=("$host")
         elif [[ $revision == "${seen[$host,record_restored_revision]:-}" ]]; then # a recovery has only raised the number
             revision=${seen[$host,record_source_revision]:-0}
-            seen[$host,history]+=" ${seen[$host,record_source_ids]:-}"
+            seen["$host,history"]+=" ${seen[$host,record_source_ids]:-}"
         fi
-        seen[$host,data_revision]=$revision
+        seen["$host,data_revision"]=$revision
         ((revision <= newest_revision)) || newest=$host newest_revision=$revision
         ((${seen[$host,bytes]:-0} <= largest_bytes)) || largest_bytes=${seen[$host,bytes]}
     done

@@ -73,7 +73,8 @@ promote_target() {
 # abandon_join HOST REASON ends the script.
 abandon_join() {
     show_errors
-    try_step "$1" block_start stopping && try_step "$1" stop_etcd || warn "etcd may still run on $1: stop it there."
+    try_step "$1" block_start stopping || show_errors
+    try_step "$1" stop_etcd || warn "etcd may still run on $1: stop it there."
     try_step "$contact" retry 20 remove_learner "${peer_url[$1]}" || warn "The learner at ${peer_url[$1]} may still be listed."
     unfinished="The cluster on ${others[*]} does not depend on $1, where $(started_service "$1") is left stopped."
     die "$1 has not joined ${others[*]}: $2"

@@ -54,8 +54,9 @@ replay_survivor() {
 
 copy_survivor() {
     download_database "$survivor" .
-    read_database "$snapshot" && [[ $db_revision == "${seen[$survivor,revision]}" ]] ||
+    if ! read_database "$snapshot" || [[ $db_revision != "${seen[$survivor,revision]}" ]]; then
         die "the database of $survivor is damaged, or has changed: name another host, or use restore.sh"
+    fi
     source_key_revision=$db_key_revision
     start_upload
 }

@@ -6,7 +6,8 @@
 finish_earlier_run() {
     local question=$1 host recorder='' reason
     for host in "${hosts[@]}"; do
-        is_among "${seen[$host,record_phase]:-}" swapping starting && [[ ${seen[$host,record_source]:-} == "$source_id" ]] || continue
+        is_among "${seen[$host,record_phase]:-}" swapping starting || continue
+        [[ ${seen[$host,record_source]:-} == "$source_id" ]] || continue
         ((${seen[$host,record_restored_revision]:-0} <= ${seen[$recorder,record_restored_revision]:-0})) || recorder=$host
     done
     [[ $recorder ]] || return 0

@@ -24,8 +24,8 @@ check() {
 check_members() {
     local host
     for host; do
-        seen[$host,problems]+=${seen[$host,defects]:-}
-        seen[$host,defects]=''
+        seen["$host,problems"]+=${seen[$host,defects]:-}
+        seen["$host,defects"]=''
         [[ ${seen[$host,state]} == serving ]] || continue
         if [[ -z ${seen[$host,revision]} || (-z ${seen[$host,cluster]} && ${#hosts[@]} != 1) ]]; then
             add_problem "$host" "cannot read etcd's /metrics or its member list, so a recovery cannot be verified"

@@ -9,8 +9,9 @@ check_docker() {
         error=$(run_compose config --quiet 2>&1) || start_problem "Compose cannot read etcd's project: ${error##*$'\n'}"
     elif [[ $restarts_etcd && $container_file == /* && ! -e $container_file ]]; then
         # A restore can start the container that exists.
-        [[ $restores_data && -z $checks_only ]] && docker inspect "$container" &>/dev/null ||
+        if [[ -z $restores_data || $checks_only ]] || ! docker inspect "$container" &>/dev/null; then
             problem "$container_file is missing, but it creates etcd's container: install it"
+        fi
     fi
 }
 

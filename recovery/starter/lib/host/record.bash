@@ -52,8 +52,8 @@ replace_record() {
         else
             rm -f "$file"
         fi
-        sync "$data_dir"
     } 9<"$data_dir"
+    sync "$data_dir"
 }
 
 update_record() { replace_record "$run_id" "$@"; }

@@ -37,7 +37,9 @@ check_tools() {
         problem "${!tool:-$tool} is missing, or does not run: install it from etcd's release"
         return
     else
-        [[ -z $is_claimed ]] && can_install "$tool" || problem "$tool $etcd_version.x is missing: pull etcd's image, or install the program"
+        if [[ $is_claimed ]] || ! can_install "$tool"; then
+            problem "$tool $etcd_version.x is missing: pull etcd's image, or install the program"
+        fi
         return
     fi
     [[ $restores_data || $state != serving ]] || check_etcdctl
