@@ -88,7 +88,7 @@ func (s *Shell) builtin(name string, args []string) bool {
 		for _, all := range s.variables.of("@") {
 			shifted = with(shifted, all[min(max(n, 0), len(all)):])
 		}
-		s.variables["@"] = shifted
+		s.variables.put("@", shifted)
 	default:
 		return false
 	}

@@ -37,7 +37,7 @@ type Observer interface {
 type Shell struct {
 	observer  Observer
 	dir       string // the directory of the first script
-	variables variables
+	variables *store
 	locals    variables              // values that the current function's `local` has hidden
 	functions map[string][]*function // all definitions of each function, because branches may define it differently
 	printed   map[*syntax.CmdSubst]string
@@ -74,7 +74,7 @@ type command struct {
 
 // New returns a shell. A script whose directory is not known is looked for in dir.
 func New(dir string, o Observer) *Shell {
-	return &Shell{observer: o, dir: dir, variables: variables{}, functions: map[string][]*function{}, printed: map[*syntax.CmdSubst]string{}}
+	return &Shell{observer: o, dir: dir, variables: newStore(), functions: map[string][]*function{}, printed: map[*syntax.CmdSubst]string{}}
 }
 
 // Start reads a program in the language that its #! line names.
@@ -92,8 +92,11 @@ func (s *Shell) Start(file *Script, args ...string) {
 // command is empty, commands are read from the input. Functions remain defined, because scripts often send them along with
 // `declare -f`.
 func (s *Shell) Remote(command string) {
+	local := s.variables
+	s.variables = newStore()
+	defer func() { s.variables = local }()
+
 	s.subshell(func() {
-		s.variables = variables{}
 		if command == "" {
 			s.readInput()
 		} else {

@@ -2,7 +2,6 @@ package shellscan
 
 import (
 	"io"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -21,22 +20,6 @@ const (
 	maxValueBytes = 64 << 10 // bytes per value
 )
 
-// variables has the values that each variable may have, one for each branch that set it. A value is a list, as an
-// array is; nil means that the script has not set it. "@" has the positional parameters.
-type variables map[string][][]string
-
-func (v variables) set(name string, value ...string) {
-	v[name] = [][]string{append([]string{}, value...)}
-}
-
-// of returns the values of a variable: at least one.
-func (v variables) of(name string) [][]string {
-	if values := v[name]; len(values) > 0 {
-		return values
-	}
-	return [][]string{nil}
-}
-
 // with adds value to values, unless it is already present or maxValues is reached.
 func with(values [][]string, value []string) [][]string {
 	if len(values) == maxValues || slices.ContainsFunc(values, func(v []string) bool { return slices.Equal(v, value) }) {
@@ -47,31 +30,15 @@ func with(values [][]string, value []string) [][]string {
 
 // subshell reads commands whose assignments are lost afterwards.
 func (s *Shell) subshell(read func()) {
-	before := maps.Clone(s.variables)
 	locals := s.locals
 	s.locals = nil
-	read()
-	s.variables = before
+	s.variables.undoAfter(read)
 	s.locals = locals
 }
 
 // maybe analyzes commands that may or may not run. Afterwards, each variable's possible values include both the old and the new
 // ones.
-func (s *Shell) maybe(read func()) {
-	before := maps.Clone(s.variables)
-	read()
-	for name, values := range s.variables {
-		if isSameSlice(values, before[name]) {
-			continue
-		}
-		for _, old := range before.of(name) {
-			s.variables[name] = with(s.variables[name], old)
-		}
-	}
-}
-
-// isSameSlice reports whether two non-empty lists of values share their memory. Such lists are never changed in place.
-func isSameSlice(a, b [][]string) bool { return len(a) > 0 && len(a) == len(b) && &a[0] == &b[0] }
+func (s *Shell) maybe(read func()) { s.variables.mergeAfter(read) }
 
 // choice is an environment that picks one possible value for each variable: the n-th, or the last if there are fewer.
 type choice struct {
@@ -138,7 +105,7 @@ func (*choice) Each(func(string, expand.Variable) bool) {}
 
 // Set implements expand.WriteEnviron, for ${name:=default}.
 func (c *choice) Set(name string, v expand.Variable) error {
-	c.shell.variables[name] = with(c.shell.variables[name], []string{v.String()})
+	c.shell.variables.put(name, with(c.shell.variables.current[name], []string{v.String()}))
 	return nil
 }
 
@@ -228,7 +195,7 @@ func (s *Shell) assign(a *syntax.Assign) {
 		}
 		values = with(values, value[:min(len(value), maxFields)])
 	})
-	s.variables[a.Name.Value] = values
+	s.variables.put(a.Name.Value, values)
 }
 
 // Latest returns the value that a variable was given last.

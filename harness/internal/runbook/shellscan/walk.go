@@ -1,7 +1,6 @@
 package shellscan
 
 import (
-	"maps"
 	"slices"
 
 	"mvdan.cc/sh/v3/expand"
@@ -166,7 +165,7 @@ func (s *Shell) iterate(n *syntax.WordIter) {
 	if values == nil {
 		values = [][]string{{Unknown}}
 	}
-	s.variables[n.Name.Value] = values
+	s.variables.put(n.Name.Value, values)
 }
 
 func (s *Shell) declare(n *syntax.DeclClause) {
@@ -218,7 +217,7 @@ func (s *Shell) simple(n *syntax.CallExpr) {
 		}
 	}
 	s.doubtful = outer
-	maps.Copy(s.variables, before)
+	s.variables.putAll(before)
 }
 
 // commonFunction returns the function that all these variants of a command call, or nil.
@@ -283,11 +282,11 @@ func (s *Shell) define(name string, f *function) {
 func (s *Shell) call(f *function, args ...[]string) {
 	outer := s.locals
 	s.locals = variables{"@": s.variables.of("@")}
-	s.variables["@"] = args
+	s.variables.put("@", args)
 	f.called = true
 	f.running = true
 	s.within(f.script, f.body)
 	f.running = false
-	maps.Copy(s.variables, s.locals)
+	s.variables.putAll(s.locals)
 	s.locals = outer
 }
