@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -42,7 +43,7 @@ func (a *app) diffClusterCommand() *cobra.Command {
 		Long: "Read the nodes again, and show what differs from the cluster directory: members, etcd's version, files, programs, mount\n" +
 			"points, the backup job, and a database that has outgrown the tested size. Like the import, this is read-only on the\n" +
 			"nodes, and replaces secrets. Name a host only if it is new, or if ssh must reach it in another way than at the import.\n\n" +
-			"--update copies the nodes' changes into the directory, keeps your own edits, and names the runbooks to regenerate.\n" +
+			"--update copies the nodes' changes into the directory, keeps your own edits, and names the runbooks to update.\n" +
 			"It also edits a generated plan whose victim is no longer a member.\n\n" +
 			"Exit codes: 0 no difference remains, 1 a difference remains, 2 a node could not be read, 3 internal or usage error.",
 		Example: `  # Compare the plan's cluster with its nodes, and then refresh the copy
@@ -137,7 +138,7 @@ func largestPlannedSize(plan planfile.Plan) (largest int64, err error) {
 }
 
 func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
-	before, _ := generateStarters(o.diff.Dir) // an update may repair the directory
+	before, _ := starter.Load(drill.Options{Cluster: o.diff.Dir}) // an update may repair the directory
 	o.diff.Progress = func(line string) { a.console.Say("%s", line) }
 	diff, err := drill.DiffCluster(ctx, o.diff)
 	switch {
@@ -150,14 +151,14 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 		return err
 	}
 
-	after, unusable := generateStarters(o.diff.Dir)
+	after, unusable := starter.Load(drill.Options{Cluster: o.diff.Dir})
 	var runbooks runbookReview
 	if unusable == nil {
 		runbooks = reviewRunbooks(o, before, after, len(diff.Updated) > 0)
 		a.reviewVictims(o, &diff)
 	} else if len(diff.Updated) > 0 {
 		unusable = hint.Add(fmt.Errorf("%s was updated, but a drill cannot use it yet: %w", o.diff.Dir, unusable),
-			"fix the files, and run `firedrill cluster diff` again to see which runbooks to regenerate")
+			"fix the files, and run `firedrill cluster diff` again to see which runbooks to update")
 		err = errors.Join(err, unusable)
 	}
 

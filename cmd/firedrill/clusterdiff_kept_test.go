@@ -36,7 +36,7 @@ func TestRealHostsDriftAndAreUpdated(t *testing.T) {
 			`db-1: the backup job etcd-backup.timer is disabled`)
 
 		output := wantClusterDiff(t, exitViolated, "--update ops@db-3", `differences:\n.*timer is disabled\n\n`, `restore\.sh`, `rebuild\.sh`, `free-quota\.sh`)
-		for _, command := range regexp.MustCompile(`.*firedrill runbook new.*`).FindAllString(output, -1) {
+		for _, command := range regexp.MustCompile(`.*firedrill runbook update.*`).FindAllString(output, -1) {
 			if output, err := exec.Command("sh", "-c", command).CombinedOutput(); err != nil {
 				t.Fatalf("%s ended with %v, want success:\n%s", command, err, output)
 			}

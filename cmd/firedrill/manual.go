@@ -30,6 +30,7 @@ var commandTopics = map[string][]string{
 	"firedrill cluster new":    {"describe-your-cluster"},
 	"firedrill cluster import": {"import-your-cluster"},
 	"firedrill runbook":        {"test-a-runbook"},
+	"firedrill runbook update": {"starter-runbooks"},
 	"firedrill runbook new":    {"starter-runbooks", "host-commands"},
 	"firedrill manifest":       {"run-on-kubernetes"},
 	"firedrill check":          {"read-a-result"},

@@ -30,11 +30,11 @@ const runbookExample = `  # Write a runbook for your servers; the output shows t
 func (a *app) runbookCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "runbook",
-		Short:   "write a starter runbook",
-		Long:    "Write a runbook for your cluster, or turn a documented procedure into a script for drills.",
+		Short:   "write or update a starter runbook",
+		Long:    "Write or update a runbook for your cluster, or turn a documented procedure into a script for drills.",
 		Example: runbookExample,
 	}
-	return usage.Group(c, a.newRunbookCommand())
+	return usage.Group(c, a.newRunbookCommand(), a.updateRunbookCommand())
 }
 
 func (a *app) newRunbookCommand() *cobra.Command {

@@ -42,13 +42,6 @@ func For(o drill.Options, disaster string) (Runbook, error) {
 // Files returns the scripts that support the cluster of the options, their library and facts.bash. The keys are paths from the
 // scripts' directory.
 func Files(o drill.Options) (map[string]string, error) {
-	cluster, err := drill.ReadCluster(o)
-	if err != nil {
-		return nil, err
-	}
-	set, err := cluster.Starters(recovery.StarterTemplates())
-	if err != nil {
-		return nil, err
-	}
-	return set.Files(), nil
+	set, err := Load(o)
+	return set.Files, err
 }

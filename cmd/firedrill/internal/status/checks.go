@@ -55,7 +55,7 @@ func describeMatch(diff clusterdiff.Result) string {
 		text += " except " + words.Count(n, "edit") + " of yours"
 	}
 	if len(diff.Regenerate) > 0 {
-		text += "; it asked to regenerate " + words.And(diff.Regenerate)
+		text += "; it asked for `firedrill runbook update` of " + words.And(diff.Regenerate)
 	}
 	if len(diff.Notes) > 0 {
 		text += "; " + describeNotes(diff.Notes)

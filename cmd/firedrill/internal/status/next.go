@@ -1,7 +1,6 @@
 package status
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,8 +26,7 @@ func (s *Status) nextCommand() string {
 	case s.RestoreTime.isOpen():
 		return p.command("policy")
 	case len(p.Outdated) > 0:
-		first := p.Outdated[0]
-		return fmt.Sprintf("firedrill runbook new %s %s --cluster %s", first.Disaster, words.Quote(first.Runbook+".new"), words.Quote(p.Cluster.Path))
+		return p.command("runbook update")
 	case p.IsImported && s.isDue(s.ClusterDiff):
 		return p.command("cluster diff")
 	case s.isDue(s.Rehearsal):
@@ -44,7 +42,7 @@ func (s *Status) nextCommand() string {
 }
 
 // awaitsRegeneration reports whether the last cluster diff named runbooks to regenerate, and no drill has run since. Another diff
-// prints the commands for them.
+// shows whether they still need it.
 func (s *Status) awaitsRegeneration() bool {
 	diff := s.lastDiff()
 	return len(diff.Regenerate) > 0 && !slices.ContainsFunc(s.Drills, func(r Row) bool { return r.Time.After(diff.Time) })

@@ -124,7 +124,7 @@ func (s *Status) notes() (notes []note) {
 		outdated = append(outdated, generated.Runbook)
 	}
 	if len(outdated) > 0 {
-		notes = append(notes, note{"outdated template", strings.Join(outdated, ", ")})
+		notes = append(notes, note{"outdated template", strings.Join(outdated, ", ") + "; run `" + s.plan.command("runbook update") + "`"})
 	}
 
 	if len(s.Unreadable) > 0 {

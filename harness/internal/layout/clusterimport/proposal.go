@@ -36,8 +36,8 @@ func commentOnJobs(proposals []string) string {
 		return ""
 	}
 	return "\n# Drills take their own backups. To test your backup job instead, uncomment its line, and make sure that `files` lists\n" +
-		"# the directories or buckets where it stores backups. If you restore with a starter runbook, regenerate it with\n" +
-		"# `firedrill runbook new data-lost FILE --cluster DIR`, so that it fetches and unpacks these backups.\n# " + strings.Join(proposals, "\n# ") + "\n"
+		"# the directories or buckets where it stores backups. If you restore with a starter runbook, then run\n" +
+		"# `firedrill runbook update`, so that it fetches and unpacks these backups.\n# " + strings.Join(proposals, "\n# ") + "\n"
 }
 
 // describeJobs returns the proposals as a part of the import's output.

@@ -48,6 +48,7 @@ func (s sources) library() map[string]string {
 var (
 	// includeLine captures the indentation, the command and the file of a line that reads a file of the library.
 	includeLine = lazyregexp.New(`^(\s*)(source|cat) "(?:\$library|\$\(dirname .*\)/lib)/([\w./-]+)"\s*(?:#.*\s*)?$`)
+	loaderLine  = lazyregexp.New(`(?m)^\s*(source|\.) .*\blib/load\.bash`)
 	// libraryLine matches the lines that have no meaning in a self-contained script.
 	libraryLine = lazyregexp.New(`^(library=|\s*# shellcheck source|# shellcheck disable=SC2034,SC2154)`)
 )
