@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 // CalledScript is a shell script that a runbook starts or sources, or the installed runbook itself.
@@ -49,7 +50,7 @@ func recovers(script CalledScript) bool {
 	if slices.Contains([]string{"etcd", "etcdctl", "etcdutl", "kubectl", "kubeadm", "systemctl", "docker"}, path.Base(script.Path)) {
 		return false
 	}
-	return slices.ContainsFunc(shellscan.Calls(script.Source), func(c shellscan.Call) bool {
+	return slices.ContainsFunc(shellscan.Calls(starter.Outline(script.Source)), func(c shellscan.Call) bool {
 		changesMembers := strings.HasPrefix(c.Subcommand, "member ") && !c.ReadOnly()
 		return changesMembers || c.Is(shellscan.RestoresSnapshot, shellscan.Stops, shellscan.Starts, shellscan.Restarts,
 			shellscan.Kills, shellscan.Moves, shellscan.Removes, shellscan.Edits, shellscan.ChangesOwner)

@@ -138,9 +138,10 @@ func isPage(name string) bool {
 	return is
 }
 
-// codeOf returns a file of the project without comments, and without the advice of a starter. In a page, # can be root's prompt,
-// so those lines stay.
+// codeOf returns a file of the project without comments, and without a starter's advice, library and facts. In a page, # can be
+// root's prompt, so those lines stay.
 func (r *Runbook) codeOf(name, text string) string {
+	text = starter.WithoutFacts(starter.Outline(text))
 	if starter.IsGenerated(r.Source) {
 		text = starterAdvice.ReplaceAllString(text, "")
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -67,6 +68,7 @@ type Runbook struct {
 	Refusal error
 
 	inherited []string // the variables, as NAME=VALUE, whose values come from firedrill's environment
+	hooks     string   // the user's part of a starter's facts.bash
 }
 
 // Load reads a runbook. omit are directories that are not copied with it.
@@ -111,8 +113,15 @@ func (r *Runbook) readFiles(file string, omit []string) (err error) {
 		return err
 	}
 	r.Source = string(source)
+	if name := starter.FactsFileOf(r.Name, r.Source); name != "" {
+		facts, _ := r.Files.Read(name) // the script reports a missing file
+		r.hooks = starter.WithoutFacts(string(facts))
+	}
 	return r.findProject(omit)
 }
+
+// withHooks returns the text that says which files and programs the runbook needs.
+func (r *Runbook) withHooks() string { return r.Source + r.hooks }
 
 // checkFilledIn rejects flags that still contain the placeholder page.FillIn from a command that a dry run proposed.
 func checkFilledIn(o Options) error {

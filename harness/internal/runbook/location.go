@@ -56,8 +56,13 @@ func (r *Runbook) IsLocalScript() bool {
 	return isScript && r.IsLocal()
 }
 
-// IsLocal reports whether the runbook's commands log in to no other machine.
-func (r *Runbook) IsLocal() bool { return !reachesOtherMachines.MatchString(r.Kind.code(r.Source)) }
+// IsLocal reports whether neither the runbook nor a script that it calls logs in to another machine.
+func (r *Runbook) IsLocal() bool {
+	logsIn := func(called CalledScript) bool {
+		return reachesOtherMachines.MatchString(new(Script).code(called.Source))
+	}
+	return !reachesOtherMachines.MatchString(r.Kind.code(r.Source)) && !slices.ContainsFunc(r.Scripts, logsIn)
+}
 
 // InstalledOn returns the names of the hosts that have the runbook's own file among their files.
 func (r *Runbook) InstalledOn(c *layout.Cluster) (hostnames []string) {

@@ -28,8 +28,9 @@ var (
 	inputOption   = lazyregexp.New(`^-[a-z]*s`)
 )
 
-// starterCalls are the variables by which a starter calls its own functions, Compose and a decompressor, and its listing of a backup.
-var starterCalls = []string{
+// olderStarterCalls are the variables by which a starter that predates the library calls its own functions, Compose and a
+// decompressor, and its listing of a backup.
+var olderStarterCalls = []string{
 	`"$1"`, `"$program"`, `"$reporter"`, `"${@:2}"`, `"$compose \"\$@\""`, `"${compose[$1]} \"\$@\""`,
 	`$(find "$scratch/.archive" -type f)`,
 }
@@ -45,9 +46,9 @@ func (r *Runbook) calledBy(code string, runbooks []string) (called []string) {
 		endings = append(endings, match[1])
 	}
 	unquote := strings.NewReplacer(`\`, "", `"`, "", `'`, "")
-	isStarter := starter.IsGenerated(r.Source)
+	isOlderStarter := starter.PredatesLibrary(r.Source)
 	for _, program := range startedPrograms(code) {
-		if computedPart.MatchString(program) && (!isStarter || !slices.Contains(starterCalls, program)) {
+		if computedPart.MatchString(program) && (!isOlderStarter || !slices.Contains(olderStarterCalls, program)) {
 			endings = append(endings, unquote.Replace(computedPart.ReplaceAllString(program, "")))
 		}
 	}

@@ -73,7 +73,7 @@ func (r *Runbook) namedPaths() (names []string) {
 			names = append(names, m[1])
 		}
 	}
-	for _, m := range pathInScript.FindAllStringSubmatch(relative.Replace(r.Kind.code(r.Source)), -1) {
+	for _, m := range pathInScript.FindAllStringSubmatch(relative.Replace(r.Kind.code(r.withHooks())), -1) {
 		names = append(names, m[1])
 	}
 	return names
@@ -81,7 +81,7 @@ func (r *Runbook) namedPaths() (names []string) {
 
 // reachesUp reports whether the runbook may need the files of a directory above its own.
 func (r *Runbook) reachesUp(root string) bool {
-	return r.UsesAnsible() || upward.MatchString(r.Kind.code(r.Source)) || slices.ContainsFunc(r.namedPaths(), func(name string) bool {
+	return r.UsesAnsible() || upward.MatchString(r.Kind.code(r.withHooks())) || slices.ContainsFunc(r.namedPaths(), func(name string) bool {
 		info, err := os.Stat(filepath.Join(root, name))
 		return err == nil && info.Mode().IsRegular() && path.Base(name) != r.Name
 	})
@@ -107,5 +107,5 @@ func (r *Runbook) Neighbour() string {
 
 // UsesAnsible reports whether the runbook is a playbook, calls Ansible, or is in an Ansible project.
 func (r *Runbook) UsesAnsible() bool {
-	return r.Kind.usesAnsible(r.Source) || r.has("ansible.cfg")
+	return r.Kind.usesAnsible(r.withHooks()) || r.has("ansible.cfg")
 }

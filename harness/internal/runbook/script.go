@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -40,7 +41,7 @@ func (s *Script) read(r *Runbook, _ *layout.Cluster) (err error) {
 var otherDocuments = strings.Fields(".adoc .asciidoc .docx .htm .html .ipynb .mdown .mkd .odt .org .pdf .rst .rtf .textile .wiki")
 
 func (*Script) code(source string) string {
-	return comments.ReplaceAllString(shellscan.WithoutComments(source), "") // the script may be in another language
+	return comments.ReplaceAllString(shellscan.WithoutComments(starter.Outline(source)), "") // the script may be in another language
 }
 
 func (*Script) usesAnsible(source string) bool { return strings.Contains(source, "ansible") }

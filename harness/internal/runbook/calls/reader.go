@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 // searchPath is the PATH of root on Debian.
@@ -116,8 +117,9 @@ func (r *reader) Read(at string) (string, error) {
 	if !slices.ContainsFunc(r.found.Files, func(f File) bool { return f.Path == at }) {
 		r.found.Files = append(r.found.Files, File{Path: at, Text: string(content), Name: name, From: r.machineFile(at).From})
 	}
-	r.noteDefaults(string(content))
-	return string(content), nil
+	text := starter.Outline(string(content))
+	r.noteDefaults(text)
+	return text, nil
 }
 
 // noteMisplaced records a missing file near the runbook, if a host has it in another directory.

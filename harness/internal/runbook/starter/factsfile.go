@@ -47,8 +47,11 @@ var blockPattern = lazyregexp.New(`(?m)^` + blockBegin + `.*\n((?s).*?)^` + bloc
 
 // blockIn returns the generated block of a file, or "" unless each marker is there exactly once.
 func blockIn(text string) (block string, isEdited bool) {
+	if strings.Count(text, blockBegin) != 1 || strings.Count(text, blockEnd) != 1 {
+		return "", false
+	}
 	match := blockPattern.FindStringSubmatch(text)
-	if match == nil || strings.Count(text, blockBegin) > 1 || strings.Count(text, blockEnd) > 1 {
+	if match == nil {
 		return "", false
 	}
 	return match[0], match[0] != blockOf(match[1])

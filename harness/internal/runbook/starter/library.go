@@ -47,16 +47,33 @@ func (s sources) library() map[string]string {
 
 var (
 	// includeLine captures the indentation, the command and the file of a line that reads a file of the library.
-	includeLine = lazyregexp.New(`^(\s*)(source|cat) "(?:\$library|\$\(dirname .*\)/lib)/([\w./-]+)"\s*(?:#.*\s*)?$`)
-	loaderLine  = lazyregexp.New(`(?m)^\s*(source|\.) .*\blib/load\.bash`)
+	includeLine  = lazyregexp.New(`^(\s*)(source|cat) "(?:\$library|\$\(dirname .*\)/lib)/([\w./-]+)"\s*(?:#.*\s*)?$`)
+	loaderLine   = lazyregexp.New(`(?m)^\s*(source|\.) .*\blib/load\.bash`)
+	mainFunction = lazyregexp.New(`(?s)\nmain\(\) \{\n.*?\n\}\n`)
 	// libraryLine matches the lines that have no meaning in a self-contained script.
 	libraryLine = lazyregexp.New(`^(library=|\s*# shellcheck source|# shellcheck disable=SC2034,SC2154)`)
 )
 
-// selfContained returns a script that needs no other file.
+// selfContained returns a script that needs no other file. The steps and the settings come before the library.
 func (s sources) selfContained(name, settings string) (string, error) {
-	script, err := s.inline(name, settings+settingsEnd+"\n")
-	return withStamp(name, script), err
+	loaded, err := s.inline(loaderFile, settings+settingsEnd+"\n")
+	if err != nil {
+		return "", err
+	}
+	_, loaded, _ = strings.Cut(loaded, "\n\n") // the first comment is about the directory
+	_, library, _ := strings.Cut(loaded, settingsEnd+"\n")
+
+	steps := mainFunction.FindString(s[name])
+	var script strings.Builder
+	for line := range strings.Lines(strings.Replace(s[name], steps, "", 1)) {
+		switch {
+		case loaderLine.MatchString(line):
+			script.WriteString(steps + "\n" + loaded + libraryEnd + checksumOf(library) + "\n")
+		case !libraryLine.MatchString(line):
+			script.WriteString(line)
+		}
+	}
+	return withStamp(name, script.String()), nil
 }
 
 // inline returns a file in which each line that reads another file is replaced by that file's text.
