@@ -68,7 +68,8 @@ shellcheck:
 	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh $(USERJOB)/*.sh harness/drill/internal/toolcalls/*.sh
 	$(SHELLCHECK) --shell=bash $(USERJOB)/../jobtrace/*.bash harness/drill/internal/provider/backupfiles/*.bash harness/container/internal/firstboot/*.bash
 	$(SHELLCHECK) $(filter-out %.py,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
-	$(SHELLCHECK) .ci/licences.sh fixtures/engines/*.sh
+	$(SHELLCHECK) .ci/licences.sh .ci/shellcheck-starters.sh fixtures/engines/*.sh
+	.ci/shellcheck-starters.sh $(SHELLCHECK)
 
 # .ci/released names the commit of the newest release, which has the exported names of the older ones too.
 MODULE       := github.com/etcd-firedrill/firedrill

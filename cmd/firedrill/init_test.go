@@ -81,9 +81,8 @@ func TestInitIgnoresTheDefaultsOfOtherCommands(t *testing.T) {
 
 func TestRunbookNewWritesAStarterAndTheCommandThatTestsIt(t *testing.T) {
 	p := newPlanApp(t)
-	p.call("init full --cluster ./cluster", exitHeld)
 	p.call("runbook new member-lost replace.sh --cluster ./cluster", exitHeld)
-	p.same("the runbook", fileText(t, "replace.sh"), fileText(t, "full/runbooks/replace-member.sh"))
+	expectTexts(t, fileText(t, "replace.sh"), "replace-member.sh [OPTION", "hosts=(m1 m2 m3)")
 
 	_, command, _ := strings.Cut(p.stderr.String(), "\n  firedrill ")
 	command, advice, _ := strings.Cut(command, "\n")

@@ -65,15 +65,37 @@ func TestStatusKeepsStartersIndependent(t *testing.T) {
 	s := newStatusApp(t)
 	for _, cluster := range builtInClusters {
 		s.call("init "+cluster+"-plan --cluster "+cluster, exitHeld)
+		for _, name := range []string{"facts.bash", "restore.sh"} {
+			file := cluster + "-plan/runbooks/" + name
+			writeInput(t, file, fileText(t, file)+`stop_clients() { on "$1" systemctl stop ours; }`)
+		}
+		s.must(os.Remove(cluster + "-plan/runbooks/rebuild.sh"))
+		s.call("runbook new quorum-lost "+cluster+"-plan/runbooks/rebuild.sh --cluster "+cluster, exitHeld)
+
 		plan, err := s.statusPlan(cluster + "-plan/" + planfile.Name)
 		s.must(err)
 		for _, d := range plan.Drills {
 			for name := range d.Batch.Files {
-				if strings.HasPrefix(name, "runbooks/") && !strings.HasSuffix(d.Inputs.Runbook, name) {
-					t.Errorf("%s depends on %s, want only its own file", d.Inputs.Runbook, name)
+				if strings.HasPrefix(name, "runbooks/") && strings.HasSuffix(name, ".sh") && !strings.HasSuffix(d.Inputs.Runbook, name) {
+					t.Errorf("%s depends on %s, want no other script", d.Inputs.Runbook, name)
 				}
 			}
 		}
+	}
+}
+
+func TestStatusComparesWhatStartersShare(t *testing.T) {
+	s := newStatusApp(t)
+	t.Chdir(t.TempDir())
+	s.call("init", exitHeld)
+	s.call("test quota-exceeded", exitHeld)
+	s.call("status", exitInconclusive, "PROVEN: 1 of")
+
+	for _, file := range []string{"runbooks/facts.bash", "runbooks/lib/host/main.bash"} {
+		original := fileText(t, file)
+		writeInput(t, file, original+"./rebuild.sh\n")
+		s.call("status", exitInconclusive, "PROVEN: 0 of", file, "runbooks/rebuild.sh")
+		writeInput(t, file, original)
 	}
 }
 

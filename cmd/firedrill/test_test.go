@@ -30,14 +30,13 @@ func enterExample(t *testing.T) {
 	shortenRunbooks(t)
 }
 
-// shortenRunbooks replaces the example's scripts with one command, because each validation of a drill analyzes its script.
+// shortenRunbooks replaces the example's runbooks with scripts of one command, because each validation of a drill reads them.
 func shortenRunbooks(t *testing.T) {
-	files, err := os.ReadDir("runbooks")
-	if err != nil {
+	if err := os.RemoveAll("runbooks"); err != nil {
 		t.Fatal(err)
 	}
-	for _, file := range files {
-		writeInput(t, "runbooks/"+file.Name(), "#!/bin/bash\nssh m1 etcdctl member list\n")
+	for _, name := range []string{"restore.sh", "rebuild.sh", "replace-member.sh", "free-quota.sh"} {
+		writeInput(t, "runbooks/"+name, "#!/bin/bash\nssh m1 etcdctl member list\n")
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
@@ -116,7 +117,18 @@ func (d *Directory) Write(draft Draft) (names []string, err error) {
 			return nil, err
 		}
 	}
-	return names, nil
+	return withLibraryAsOne(names), nil
+}
+
+// withLibraryAsOne replaces the files of the runbooks' library by their directory, in a sorted list.
+func withLibraryAsOne(names []string) []string {
+	const library = runbookDir + "/lib/"
+	for i, name := range names {
+		if strings.HasPrefix(name, library) {
+			names[i] = library
+		}
+	}
+	return slices.Compact(names)
 }
 
 func writeFile(file string, content []byte) error {

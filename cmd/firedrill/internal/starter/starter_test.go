@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -63,9 +62,9 @@ func generate(t *testing.T, dir, disaster string) Runbook {
 // withFacts runs a command after the declarations of a script, and returns its output.
 func withFacts(t *testing.T, r Runbook, command string, args ...string) string {
 	t.Helper()
-	facts, _, found := strings.Cut(r.Script, "\ntimeout=")
+	facts, _, found := strings.Cut(r.Script, "\n# END OF YOUR SETTINGS")
 	if !found {
-		t.Fatalf("the facts of %s do not end with timeout", r.File)
+		t.Fatalf("the facts of %s have no end", r.File)
 	}
 	out, err := exec.Command("bash", append([]string{"-c", facts + "\n" + command, "bash"}, args...)...).CombinedOutput()
 	if err != nil {
@@ -81,32 +80,64 @@ func TestScriptsHaveAVersionAndAShortMain(t *testing.T) {
 		if lines := strings.Count(between(t, r.Script, "\nmain() {", "\n}"), "\n") + 1; lines > screen {
 			t.Errorf("main of %s has %d lines, want at most %d", r.File, lines, screen)
 		}
-		if want := "from the template " + r.File + ", version 2.\n"; !strings.Contains(r.Script, want) {
+		if want := "from the template " + r.File + ", version 3."; !strings.Contains(r.Script, want) {
 			t.Errorf("%s lacks %q", r.File, want)
 		}
 	}
 }
 
-func TestScriptsPassShellCheck(t *testing.T) {
-	needs.Declare(t, needs.CPU)
+// `make shellcheck` checks the files that are not generated.
+func TestFactsPassShellCheck(t *testing.T) {
 	if _, err := exec.LookPath("shellcheck"); err != nil {
 		t.Skip("shellcheck is not installed")
 	}
-	// ShellCheck is slow, so these few scripts are chosen to cover the parts of the templates.
-	for dir, disaster := range map[string]string{
-		samples + "auth":               "member-lost",
-		samples + "backup-job":         "data-lost",
-		samples + "compose-hosts":      "member-lost",
-		samples + "compose-patroni":    "data-lost",
-		samples + "config-file":        "quorum-lost",
-		samples + "kubeadm-tls":        "data-lost",
-		samples + "testdata/own-disks": "member-lost",
-		samples + "tls":                "quota-exceeded",
-	} {
+	for _, sample := range []string{"auth", "backup-job", "compose-hosts", "compose-patroni", "config-file", "kubeadm-tls", "testdata/own-disks", "tls"} {
+		all, err := Files(drill.Options{Cluster: samples + sample})
+		if err != nil {
+			t.Fatal(err)
+		}
 		check := exec.Command("shellcheck", "-")
-		check.Stdin = strings.NewReader(generate(t, dir, disaster).Script)
+		check.Stdin = strings.NewReader(all["facts.bash"])
 		if out, err := check.CombinedOutput(); err != nil {
-			t.Errorf("shellcheck of the script for %s on %s: %v\n%s", disaster, dir, err, out)
+			t.Errorf("shellcheck of the facts of %s: %v\n%s", sample, err, out)
+		}
+	}
+}
+
+func TestBothFormsHaveTheSameCode(t *testing.T) {
+	all, err := Files(drill.Options{Cluster: "systemd"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	for name, text := range all {
+		write(t, filepath.Join(dir, name), text)
+	}
+
+	// The trap prints the functions of both sides when --help ends the script.
+	const printCode = `trap 'hosts_code=$(host_library); unset -f host_library; declare -f; eval "$hosts_code"; declare -f' EXIT; source "$0" --help`
+	codeOf := func(script string) string {
+		out, err := exec.Command("bash", "-c", printCode, script).CombinedOutput()
+		if err != nil || !strings.Contains(string(out), "host_main ()") {
+			t.Fatalf("%s ended with %v, want its functions:\n%s", script, err, out)
+		}
+		return string(out)
+	}
+	for _, disaster := range Disasters {
+		r := generate(t, "systemd", disaster)
+		single := filepath.Join(t.TempDir(), r.File)
+		write(t, single, r.Script)
+		if codeOf(single) != codeOf(filepath.Join(dir, r.File)) {
+			t.Errorf("the self-contained %s has another usage or other functions than the one with the library", r.File)
+		}
+	}
+}
+
+func TestUnsafeDefragmentationGetsAWarning(t *testing.T) {
+	for version, want := range map[string]bool{"3.4.30": false, "3.5.2": true, "3.5.5": true, "3.5.6": false, "3.6.2": false} {
+		r := generate(t, cluster(t, files{"cluster.yaml": "etcd-version: " + version}), "quota-exceeded")
+		if got := strings.Contains(strings.Join(r.Warnings, " "), "3.5.6 or later"); got != want {
+			t.Errorf("etcd %s has the warnings %q, want one about defragmentation: %t", version, r.Warnings, want)
 		}
 	}
 }
@@ -228,14 +259,15 @@ func TestRisksGetWarnings(t *testing.T) {
 	for dir, want := range map[string]string{
 		"kubeadm":                           "with ctr",
 		cluster(t, nil):                     "version is not known",
-		samples + "patroni":                 "does not stop Patroni",
-		samples + "compose-patroni":         "does not stop Patroni",
+		samples + "patroni":                 "do not stop Patroni",
+		samples + "compose-patroni":         "do not stop Patroni",
 		samples + "auth":                    "also stops exporter.service",
 		samples + "testdata/kubeadm-rolled": "assumes that this member has left",
 		cluster(t, wipes):                   "/opt/prepare contains `rm -rf`",
 	} {
 		r := generate(t, dir, "data-lost")
-		if !strings.Contains(strings.Join(r.Warnings, "\n"), want) || strings.Count(r.Script, "\nWARNING: ") != len(r.Warnings) {
+		printed := strings.Fields(withFacts(t, r, `echo "${warnings[@]}"`))
+		if !strings.Contains(strings.Join(r.Warnings, "\n"), want) || !slices.Equal(printed, strings.Fields(strings.Join(r.Warnings, " "))) {
 			t.Errorf("%s has the warnings %q, want %q among them, and all in the script", dir, r.Warnings, want)
 		}
 	}

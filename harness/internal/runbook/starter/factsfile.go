@@ -20,7 +20,7 @@ const (
 )
 
 const factsHeader = `# The settings of the runbooks in this directory. lib/defaults.bash describes them.
-# shellcheck disable=SC2034 # the library reads these variables
+# shellcheck shell=bash disable=SC2034 # the library reads these variables
 
 `
 

@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# Usage: shellcheck-starters.sh SHELLCHECK...
+#
+# Checks each file of the starter runbooks. The files share their variables, so only their concatenation shows which are unused or
+# never assigned. It includes the code for the hosts, which gets variables from the operator's machine.
+set -euo pipefail
+
+mapfile -t files < <(find recovery/starter -name '*.sh' -o -name '*.bash' | sort)
+"$@" --shell=bash "${files[@]}"
+
+grep -hv '^# shellcheck disable=SC2034,SC2154' recovery/starter/{lib/*.bash,lib/host/*.bash,*.sh} |
+    "$@" --shell=bash --include=SC2034,SC2154 -
