@@ -27,11 +27,18 @@ eventually() {
     done
 }
 
-# run STATUS SCRIPT ARGUMENT... gives the script the words of $answers, and requires that exit status.
+# attempt SCRIPT ARGUMENT... gives the script the words of $answers, and sets status and output.
+attempt() {
+    status=0
+    tr ' ' '\n' <<<"${answers:-yes}" >/tmp/answers
+    bash "$@" </tmp/answers &>/tmp/output || status=$?
+    output=$(</tmp/output)
+    printf '\n$ %s\n%s\n' "$*" "$output"
+}
+
+# run STATUS SCRIPT ARGUMENT... requires that exit status.
 run() {
-    local status=0
-    output=$(tr ' ' '\n' <<<"${answers:-yes}" | bash "${@:2}" 2>&1) || status=$?
-    printf '\n$ %s\n%s\n' "${*:2}" "$output"
+    attempt "${@:2}"
     ((status == $1)) || fail "${*:2} exited with $status, want $1"
 }
 
@@ -39,15 +46,83 @@ run() {
 says() { for pattern; do grep -Eq -- "$pattern" <<<"$output" || fail "the output lacks '$pattern'"; done; }
 omits() { ! grep -Eq -- "$1" <<<"$output" || fail "the output has '$1'"; }
 
-# edited SCRIPT SED_SCRIPT prints the path of a changed copy.
-edited() {
-    sed -E "$2" "$1" >"/tmp/edited-$1"
-    ! cmp -s "$1" "/tmp/edited-$1" || fail "'$2' does not change $1"
-    echo "/tmp/edited-$1"
+# copied SCRIPT prints the path of a copy that has its own library and facts.
+copied() {
+    local copy
+    copy=$(mktemp -d /tmp/copy.XXXXXX)
+    cp -r "$1" facts.bash lib "$copy/"
+    echo "$copy/$1"
 }
 
-# killed_before SCRIPT PATTERN prints the path of a copy that is killed when it reaches a line.
+# edited SCRIPT SED_SCRIPT prints the path of a copy in which the script, its facts and its library are edited.
+edited() {
+    local copy before
+    copy=$(copied "$1")
+    before=$(find "${copy%/*}" -type f -exec cksum {} + | sort)
+    find "${copy%/*}" -type f -exec sed -Ei "$2" {} +
+    [[ $(find "${copy%/*}" -type f -exec cksum {} + | sort) != "$before" ]] || fail "'$2' does not change $1"
+    echo "$copy"
+}
+
+# with_facts SCRIPT TEXT prints the path of a copy with more settings.
+with_facts() {
+    local copy
+    copy=$(copied "$1")
+    echo "$2" >>"${copy%/*}/facts.bash"
+    echo "$copy"
+}
+
+# killed_before SCRIPT PATTERN and paused_before print the path of a copy that stops at a line. A paused one goes on at a reply.
 killed_before() { edited "$1" "/^ +$2/i kill -KILL \$\$"; }
+paused_before() { edited "$1" "/^ +$2/i echo paused; read -r <&3"; }
+
+# begin OPERATOR SCRIPT ARGUMENT... starts a script in a process group of its own. It reads its answers from reply.
+declare -A process=() keyboard=()
+begin() {
+    local descriptor
+    rm -f "/tmp/$1.in" "/tmp/$1.out"
+    mkfifo "/tmp/$1.in"
+    exec {descriptor}<>"/tmp/$1.in"
+    set -m
+    bash "${@:2}" <&"$descriptor" &>"/tmp/$1.out" &
+    set +m
+    process[$1]=$! keyboard[$1]=$descriptor
+}
+reply() { printf '%s\n' "${@:2}" >&"${keyboard[$1]}"; }
+reaches() { eventually grep -Eq -- "$2" "/tmp/$1.out"; }
+
+# ends OPERATOR sets status and output.
+ends() {
+    status=0
+    wait "${process[$1]}" || status=$?
+    unset 'process[$1]'
+    output=$(<"/tmp/$1.out")
+    printf '\n$ operator %s\n%s\n' "$1" "$output"
+}
+
+end_operators() {
+    local operator
+    for operator in "${!process[@]}"; do
+        kill -KILL -- "-${process[$operator]}" || true
+        ends "$operator"
+    done
+}
+trap end_operators EXIT
+
+# is_recovered old|new requires that data on all hosts, and that no run has left anything but old data and a closed record.
+is_recovered() {
+    has_data "$all" "$1"
+    has_voters 3
+    at "$all" '! ls -A /var/lib/etcd | grep -Ev "^(member|before-.*|\.recovery|lost\+found)$"' || fail "a run has left files"
+    at "$all" '! grep -Es "^(run|phase) " /var/lib/etcd/.recovery' || fail "a record is still open"
+    [[ -z $(at m1 'etcdctl get etcd-recovery') ]] || fail "the test write has left a key"
+}
+
+# save HOST FILE takes a snapshot.
+save() { at "$1" 'etcdctl snapshot save /srv/saved.db &>/dev/null; cat /srv/saved.db; rm /srv/saved.db' >"$2"; }
+
+# fill COUNT overwrites one key that often with 1 MB, or until the quota is exceeded.
+fill() { at m1 "for _ in {1..$1}; do head -c 1000000 /dev/urandom | etcdctl put large &>/dev/null || break; done"; }
 
 # has_data HOSTS old|new
 has_data() {
@@ -86,11 +161,12 @@ changes_nothing() {
     state | diff /tmp/state - || fail "the hosts have changed"
 }
 
+rm -rf /tmp/copy.* /tmp/etcd-recovery.* /tmp/hooks
 at "$all" 'iptables -F INPUT
     systemctl kill -s KILL etcd; systemctl stop etcd
     [ -d /root/original ] || { mkdir /root/original; cp -a /etc/default/etcd /etc/etcd/pki /root/original/; }
     ! mountpoint -q /var/lib/etcd || umount /var/lib/etcd
-    rm -rf /var/lib/etcd/{member,before-*,.[a-z]*} /wal/etcd /srv/* /etc/etcd/pki /etc/systemd/system/etcd.service.d /run/etcd-recovery.lock
+    rm -rf /var/lib/etcd/{member,proxy,before-*,.[a-z]*} /wal/etcd /srv/* /etc/etcd/pki /etc/systemd/system/etcd.service.d
     cp -a /root/original/etcd /etc/default/
     cp -a /root/original/pki /etc/etcd/
     chown etcd /wal

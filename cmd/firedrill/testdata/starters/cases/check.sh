@@ -19,4 +19,4 @@ says '^m1 +no-quorum +4 ' '^m2 +stopped +- ' 'run: rebuild.sh m1'
 lose m1
 run 1 rebuild.sh --check
 says 'run: restore.sh SNAPSHOT'
-at "$all" 'test ! -e /run/etcd-recovery.lock'
+at "$all" 'test ! -e /var/lib/etcd/.recovery'

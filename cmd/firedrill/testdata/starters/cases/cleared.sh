@@ -13,7 +13,7 @@ run 1 rebuild.sh m1
 says 'm1 has no usable data' 'has kept /var/lib/etcd/.survivor-'
 at m2 'cat /var/lib/etcd/.survivor-*.db' >/tmp/saved.db
 
-run 137 "$(killed_before restore.sh 'await_members')" /tmp/saved.db
+run 137 "$(killed_before restore.sh 'await_members refuse')" /tmp/saved.db
 lose "$all"
 run 0 restore.sh /tmp/saved.db
 says 'This run starts over'

@@ -6,9 +6,9 @@ run 77 restore.sh /tmp/snapshot.db
 run 77 rebuild.sh m1
 run 77 free-quota.sh
 at "$all" '! ls -A /var/lib/etcd | grep "^\."'
-run 1 "$(edited restore.sh '/client_url=/s/https:/http:/g')" /tmp/snapshot.db
+run 1 "$(edited restore.sh '/A client_url=/s/https:/http:/g')" /tmp/snapshot.db
 says 'cannot tell whether'
-run 1 "$(edited restore.sh '/client_url=/s/:2379/:2389/g')" /tmp/snapshot.db
+run 1 "$(edited restore.sh '/A client_url=/s/:2379/:2389/g')" /tmp/snapshot.db
 says 'etcd runs here, but not at'
 run 1 "$(edited replace-member.sh 's/^hosts=.*/hosts=(m1 m2)/')" m2
 says 'out of date' 'no quorum'

@@ -11,8 +11,8 @@ run 1 restore.sh --check
 says 'm1 has newer data than the cluster that serves'
 answers='yes yes' run 1 replace-member.sh m1
 says 'm1 may have writes'
-answers='yes yes' run 1 restore.sh /tmp/snapshot.db
-says 'm2 has quorum, but is nearly empty' 'Type stop'
+answers='discard yes yes' run 1 restore.sh /tmp/snapshot.db
+says 'm2 has quorum, but is behind' 'Type stop'
 
-answers='yes stop' run 0 "$(edited rebuild.sh 's/sleep 20/sleep 1/')" m1
+answers='yes stop' run 0 "$(with_facts rebuild.sh replay_time=1)" m1
 has_data "$all" new

@@ -20,7 +20,7 @@ has_voters 1
 at m3 'iptables -F INPUT'
 
 at m2 'chown root /etc/etcd/pki/peer.key'
-run 1 "$(edited replace-member.sh 's/last_running < 30/last_running < 1/')" m2
+run 1 "$(with_facts replace-member.sh start_timeout=1)" m2
 says 'm2 has not joined m1' 'peer.key: permission denied'
 has_voters 1
 has_data m1 new

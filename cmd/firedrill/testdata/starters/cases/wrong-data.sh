@@ -12,7 +12,7 @@ says 'has started with the wrong data' 'now stopped on every host'
 at "$all" '! systemctl is-active --quiet etcd; rm -r /etc/systemd/system/etcd.service.d'
 
 at 'm2 m3' 'chown root /etc/etcd/pki/peer.key'
-run 1 "$(edited restore.sh 's/last_running < 30/last_running < 1/')" /tmp/snapshot.db
+run 1 "$(with_facts restore.sh start_timeout=1)" /tmp/snapshot.db
 says 'etcd does not serve on m2 m3$' 'peer.key: permission denied'
 at 'm2 m3' 'chown etcd /etc/etcd/pki/peer.key'
 run 0 restore.sh /tmp/snapshot.db
@@ -23,6 +23,6 @@ stop "$all"
 run 1 "$(edited restore.sh 's/ --bump-revision .* --mark-compacted//')" /tmp/snapshot.db
 says 'wrong data: it has revision 3'
 # shellcheck disable=SC2016 # the script expands it
-run 1 "$(edited restore.sh 's/"recovery-\$run_id"/$host/')" /tmp/snapshot.db
+answers='discard yes' run 1 "$(edited restore.sh 's/"recovery-\$run_id"/$host/')" /tmp/snapshot.db
 says 'wrong data: it has the cluster ID'
 at "$all" '! systemctl is-active --quiet etcd'

@@ -7,12 +7,12 @@ lose_quorum
 at m2 'cd /srv; etcd --log-level fatal & etcdctl --dial-timeout 30s put age other; etcdctl snapshot save other.db; kill $!; wait' &>/dev/null
 at m2 'cat /srv/other.db' >/tmp/other.db
 
-answers=no run 1 restore.sh /tmp/other.db
-says '^m1 +no-quorum +4 +101 ' '^snapshot +2 +1 ' 'm1 has NEWER data' 'Is it a snapshot of this cluster' 'not confirmed'
+answers='foreign discard no' run 1 restore.sh /tmp/other.db
+says '^m1 +no-quorum +4 +101 ' '^snapshot +2 .* default$' 'm1 has NEWER data' 'ANOTHER cluster' 'not confirmed'
 at "$all" '! ls -A /var/lib/etcd | grep "^\."'
 
 gzip </tmp/other.db >/tmp/packed
-run 0 restore.sh --staging-dir /srv /tmp/packed
+answers='foreign discard yes' run 0 restore.sh --staging-dir /srv /tmp/packed
 says 'Unpacking /tmp/packed with gzip'
 has_data "$all" other
 at m1 'test -z "$(ls -A /srv)"; ls /var/lib/etcd/before-*/member/wal/*.wal'
