@@ -129,7 +129,7 @@ compare_facts() {
         add_problem "$host" "etcd's peer URL is $url, not ${peer_url[$host]}: check that ssh leads to the right machine, or correct peer_url"
     fi
     if [[ $version && $version != "$etcd_version".* ]]; then
-        report_drift "$host runs etcd $version, but this script is for $etcd_version: update the facts, and test it again"
+        report_drift "$host runs etcd $version, but this script is for $etcd_version: run 'firedrill runbook update', and test it again"
     fi
     if [[ $version && $tool && ${tool:0:4} != "${version:0:4}" ]]; then
         report_drift "$host runs etcd $version, but has the tools of $tool: install those of the same release"

@@ -3,7 +3,7 @@
 
 check_certificates() {
     local files file
-    local -A is_dated=()
+    local -A x509=() # what openssl has printed, by file
     IFS=: read -ra files <<<"$tls_files"
     for file in "${files[@]}"; do
         if [[ -s $file ]]; then
@@ -23,9 +23,9 @@ has_openssl() { command -v openssl >/dev/null; }
 
 check_date() {
     local thirty_days=2592000
-    [[ -z ${is_dated[$1]} ]] && grep -q 'BEGIN CERTIFICATE' "$1" || return 0
-    is_dated[$1]=yes
-    [[ $(openssl x509 -in "$1" -checkend $thirty_days 2>&1) == *"will expire"* ]] || return 0
+    [[ -z ${x509[$1]} && $(<"$1") == *'BEGIN CERTIFICATE'* ]] || return 0
+    x509[$1]=$(openssl x509 -in "$1" -noout -pubkey -checkend $thirty_days 2>&1)
+    [[ ${x509[$1]} == *"will expire"* ]] || return 0
     # openssl reads only the first certificate, and a bundle of CAs may have a newer one too.
     if openssl x509 -in "$1" -checkend 0 >/dev/null || (($(grep -c 'BEGIN CERTIFICATE' "$1") > 1)); then
         warning "a certificate in $1 expires within 30 days, on $(openssl x509 -in "$1" -noout -enddate | cut -d = -f 2): renew it"
@@ -42,7 +42,7 @@ check_tls_settings() {
     certificate=$file
     check_tls_setting "$1" key-file
     [[ $certificate && $file ]] && has_openssl || return 0
-    if [[ $(openssl x509 -in "$certificate" -noout -pubkey 2>&1) != "$(openssl pkey -in "$file" -passin pass: -pubout 2>&1)" ]]; then
+    if [[ ${x509[$certificate]} != *"$(openssl pkey -in "$file" -passin pass: -pubout 2>/dev/null || echo no key)"* ]]; then
         defect "$file is not the key of $certificate, so etcd cannot start"
     fi
 }

@@ -23,31 +23,43 @@ files_of_unit() {
     )
 }
 
-# value_after PATTERN prints the word that follows a pattern in the configuration.
-value_after() {
-    local values
-    [[ $config =~ $1 ]] || return
-    values=$(sed -En "s/^(.*[^[:alnum:]_{-])?$1[\"']?([^\"'[:space:]\\]*).*/=\2/p" <<<"$config")
-    if [[ $last_setting_wins ]]; then
-        values=${values##*$'\n'}
-    elif [[ $values == *$'\n'* ]]; then
-        values=$(sort -u <<<"$values")
-    fi
-    [[ $values ]] && echo "${values#=}"
+# find_values PATTERN sets values to the words that follow a pattern in the configuration. It starts no process, because an
+# inspection calls it dozens of times during an outage.
+find_values() {
+    local rest=" $config" pattern="[^[:alnum:]_{-]$1[\"']?([^\"'[:space:]\\]*)"
+    values=()
+    while [[ $rest =~ $pattern ]]; do
+        values+=("${BASH_REMATCH[1]}")
+        rest=${rest#*"${BASH_REMATCH[0]}"}
+    done
+    ((${#values[@]}))
 }
 
-has_config_file() { [[ $config =~ -config-file|ETCD_CONFIG_FILE ]]; }
+# find_effective PATTERN sets effective to the one of those words that counts, or to "?" if that is not known.
+find_effective() {
+    local values other
+    effective='?'
+    find_values "$1" || return
+    effective=${values[${#values[@]} - 1]}
+    [[ -z $last_setting_wins ]] || return 0
+    for other in "${values[@]}"; do [[ $other == "$effective" ]] || effective='?'; done
+}
+
+has_config_file() { [[ $config == *-config-file* || $config == *ETCD_CONFIG_FILE* ]]; }
 
 setting() {
-    local variable=ETCD_${1//-/_} value
+    local variable=ETCD_${1//-/_} effective value reference
     if has_config_file; then
-        value=$(value_after "$1[\"']?: *")
+        find_effective "$1[\"']?: *" || return 0
     else
-        value=$(value_after "${variable^^}[\"']?[=:] *" || value_after "--?$1[= ] *")
+        find_effective "${variable^^}[\"']?[=:] *" || find_effective "--?$1[= ] *" || return 0
     fi
+    value=$effective
     for _ in {1..10}; do
         [[ $value =~ \$\{?([[:alnum:]_]+)\}? ]] || break
-        value=${value/"${BASH_REMATCH[0]}"/$(value_after "${BASH_REMATCH[1]}=" || echo '?')}
+        reference=${BASH_REMATCH[0]}
+        find_effective "${BASH_REMATCH[1]}=" || return 0
+        value=${value/"$reference"/$effective}
     done
     value=${value//%H/$HOSTNAME}
     [[ $value == *[![:alnum:]_./:,=@+-]* ]] || echo "${value%,}"
@@ -55,13 +67,16 @@ setting() {
 
 # paths_on_host PATH prints where the host may have a path of etcd.
 paths_on_host() {
-    local inside outside
+    local inside outside values mounts
     case $supervisor in
         systemd) echo "$1" ;;
         kubelet)
-            for inside in $(value_after 'mountPath: *' | tr -d '=,}'); do
+            find_values 'mountPath: *' || return 0
+            mounts=("${values[@]%%[,\}]*}")
+            find_values 'path: *' || return 0
+            for inside in "${mounts[@]}"; do
                 [[ $1/ == "${inside%/}"/* ]] || continue
-                for outside in $(value_after 'path: *' | tr -d '=,}'); do echo "$outside${1#"${inside%/}"}"; done
+                for outside in "${values[@]%%[,\}]*}"; do echo "$outside${1#"${inside%/}"}"; done
             done
             ;;
         docker)
@@ -100,7 +115,7 @@ check_directory() {
     [[ $value == /* && $2 != *[![:alnum:]_./@+-]* ]] || return 0
     mapfile -t paths < <(paths_on_host "$value")
     for path in "${paths[@]}"; do
-        is_literal_path "$path" && [[ $(realpath -m "$path") != "$(realpath -m "$2")" ]] || return 0
+        is_literal_path "$path" && [[ $path != "$2" && $(realpath -m "$path") != "$(realpath -m "$2")" ]] || return 0
     done
     [[ $supervisor == systemd ]] || value+=' in its container'
     ((${#paths[@]} == 0)) || problem "etcd's $1 is $value, which is not $2: correct the fact ${1/-/_}"
