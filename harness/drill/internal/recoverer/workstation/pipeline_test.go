@@ -62,3 +62,18 @@ func TestParallelJobsKeepTheirOwnFailures(t *testing.T) {
 	}
 	NewWithT(t).Expect(got).To(ConsistOf("cp a b=1", "cp c d=2", "wait 12=2"))
 }
+
+func TestAJobDoesNotGetTheFailureOfTheForeground(t *testing.T) {
+	failed := &failedLines{now: newSightings().now}
+	tr := &trace{seen: newSightings(), out: io.Discard, rounds: map[string]int{}, begin: failed.begin}
+	for _, e := range [][]string{
+		{"0 0&11", "100", "s.sh:2", "", "grep done log"},
+		{"0 0", "101", "s.sh:1", "b11", "cp a b"},
+		{"1 1&11", "100", "s.sh:3", "", "wait 11"},
+	} {
+		tr.event(append([]string{"command"}, e...))
+	}
+	tr.end(0, true)
+
+	NewWithT(t).Expect(failed.lines).To(ConsistOf(HaveField("Command", "grep done log")))
+}

@@ -45,6 +45,10 @@ func (t *trace) ended(p process, reported statuses) {
 	if reported.line != 0 && t.last.onInput && traced.Asks(t.last.text) {
 		t.seen.add(t.sighting(harness.LacksAnswer, quote(t.last.text)))
 	}
+	if t.inBackground == nil {
+		t.inBackground = map[string]bool{}
+	}
+	t.inBackground[reported.lastJob] = true
 	steps := t.takeEnded(p, reported.line)
 	own := t.pipelines[p].ownStatuses(steps, reported)
 	maps.DeleteFunc(t.pipelines, func(other process, _ pipeline) bool { return other.job == p.job && other.level >= p.level })
@@ -89,15 +93,17 @@ func (t *trace) takeEnded(p process, status int) (ended []runningStep) {
 }
 
 // awaitedJob returns the job to which a status in the foreground belongs, or "". That is the job that `wait` names. Any other
-// failure belongs to the job that has just reported, because a subshell that reads /dev/null looks like a job too.
+// failure belongs to the job that has just reported, because a subshell that reads /dev/null looks like a job too. But it
+// does not if $! has shown that the shell went on without that job.
 func (t *trace) awaitedJob(status int) string {
-	if command := cmp.Or(t.last.expanded, t.last.text); isWait(command) {
+	command := cmp.Or(t.last.expanded, t.last.text)
+	if isWait(command) {
 		job := strings.Trim(shellscan.Last(strings.Fields(command)), `"'`)
 		if _, err := strconv.ParseUint(job, 10, 0); err == nil {
 			return job
 		}
 	}
-	if status != 0 {
+	if status != 0 && (isWait(command) || !t.inBackground[t.lastJob]) {
 		return t.lastJob
 	}
 	return ""

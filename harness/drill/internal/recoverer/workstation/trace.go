@@ -61,6 +61,7 @@ type trace struct {
 	running         []runningStep
 	pipelines       map[process]pipeline // the current one of each process
 	lastJob         string               // the job of the last event
+	inBackground    map[string]bool      // the values that $! has had
 	last            event                // see blame
 	recent          recent               // ends with last
 	inTrap, exiting bool
