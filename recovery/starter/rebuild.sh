@@ -4,6 +4,7 @@
 # Rebuilds etcd from the database of SURVIVOR, after quorum is lost for good. Writes that are only in its log can be lost, and
 # old data is moved aside. Unlike --force-new-cluster, it bumps the revision and changes the cluster ID, which locks old members out.
 # The database, with any secrets in it, passes through a private directory in this machine's $TMPDIR.
+# If etcd requires a password, set ETCDCTL_USER=NAME:PASSWORD, so that the verification can try a write.
 #
 #   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
 #   --staging-dir DIR   copy the snapshot to this directory on each host, instead of etcd's disk

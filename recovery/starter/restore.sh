@@ -3,6 +3,7 @@
 #
 # Restores etcd from a snapshot. All writes since the snapshot are lost, and old data is moved aside.
 # If one of several members still has intact data, use rebuild.sh instead.
+# If etcd requires a password, set ETCDCTL_USER=NAME:PASSWORD, so that the verification can try a write.
 #
 #   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
 #   --staging-dir DIR   copy the snapshot to this directory on each host, instead of etcd's disk

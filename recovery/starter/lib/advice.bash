@@ -41,7 +41,7 @@ advise_with_quorum() {
     elif is_among "$newest" "${down[@]}"; then
         echo "$newest has newer data than the cluster that serves. To keep that data, run: rebuild.sh $newest"
     elif [[ ${seen[$first,revision]} == 1 ]]; then
-        echo "etcd serves, but has no data. To get it back, run: restore.sh SNAPSHOT"
+        echo "etcd serves, but has no data. $(mention_kept_data)To get it back, run: restore.sh SNAPSHOT"
     elif describe_refused_writes; then
         return
     elif ! lists_members "$first" "${down[@]}"; then
@@ -76,8 +76,13 @@ advise_without_quorum() {
     if ((${#with_data[@]} && ${#peer_url[@]} > 1)); then
         echo "If quorum is lost for good, run: rebuild.sh $newest"
     else
+        mention_kept_data
         echo "If the data is lost, run: restore.sh SNAPSHOT"
     fi
+}
+
+mention_kept_data() {
+    ((kept_revision <= newest_revision)) || printf 'If your backup is older than revision %s, use "restore.sh --undo %s". ' "$kept_revision" "$kept"
 }
 
 # describe_split fails if the hosts that serve are one cluster.

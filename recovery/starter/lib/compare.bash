@@ -37,8 +37,9 @@ count_same_hash() {
 
 # A new member copies the leader's data, so the others must not be corrupt themselves.
 require_sound_members() {
-    have_same_data "${others[@]}" ||
-        die "cannot confirm that ${others[*]} have the same data: is ${targets[*]:-none of them} really the corrupt member? See --compare."
+    have_same_data "${others[@]}" && return
+    doubt_joined_targets
+    die "cannot confirm that ${others[*]} have the same data: is ${targets[*]:-none of them} really the corrupt member? See --compare."
 }
 
 # compare is the whole script with --compare.

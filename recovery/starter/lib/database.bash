@@ -55,6 +55,9 @@ parse_members() {
     done
 }
 
+# snapshot_id FILE. A snapshot ends with its SHA-256 sum.
+snapshot_id() { echo "snapshot-$(tail -c 32 "$1" | cksum | tr ' ' -)"; }
+
 # find_root_page sets page_size and root from the newer of the two meta pages. It fails for a truncated file.
 find_root_page() {
     local magic=$((0xED0CDAED)) first

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 problems=()
-left_out=() # hosts that a new cluster will not have. They are inspected too, because their etcd must not run.
+left_out=() # hosts that the cluster will not have. They are inspected too, because their etcd must not run.
 targets=()  # hosts that will join the cluster
 
 # inspect forgets all that was seen, and reads the hosts again.
@@ -56,10 +56,10 @@ check_this_machine() {
     done
 }
 
-# summarize finds the hosts that serve, the newest data and the largest database.
+# summarize finds the hosts that serve, the newest data, the newest that was moved aside, and the largest database.
 summarize() {
     local host revision
-    serving=() newest='' newest_revision=1 largest_bytes=0
+    serving=() newest='' newest_revision=1 largest_bytes=0 kept='' kept_revision=1
     for host in "${usable[@]}"; do
         revision=${seen[$host,revision]:-0}
         seen["$host,history"]=${seen[$host,member_ids]:-} # a restore gives all members new IDs
@@ -71,6 +71,7 @@ summarize() {
         fi
         seen["$host,data_revision"]=$revision
         ((revision <= newest_revision)) || newest=$host newest_revision=$revision
+        ((${seen[$host,kept_revision]:-0} <= kept_revision)) || kept=$host:${seen[$host,kept]} kept_revision=${seen[$host,kept_revision]}
         ((${seen[$host,bytes]:-0} <= largest_bytes)) || largest_bytes=${seen[$host,bytes]}
     done
 }
@@ -83,8 +84,14 @@ has_unread_data() { [[ ${seen[$1,bytes]:-} && ${seen[$1,has_log]:-} && -z ${seen
 # is_contained HOST REVISION MEMBER_IDS reports whether other data has all of the host's writes.
 # Revisions can be compared only within one history, which is recognized by its members.
 is_contained() {
+    local id common=0
     has_data "$1" || return 0
-    ((${seen[$1,data_revision]} <= $2)) && overlap "${seen[$1,history]}" "$3"
+    ((${seen[$1,data_revision]} <= $2)) || return
+    for id in ${seen[$1,history]}; do
+        if is_among "$id" "$3"; then common=$((common + 1)); fi
+    done
+    # force-new-cluster starts another history, and keeps one member.
+    ((common > 1 || (common && ${#peer_url[@]} == 1))) || [[ $common == 1 && ${seen[$1,history]} == "$3" ]]
 }
 
 show_hosts() {
@@ -143,7 +150,7 @@ compare_facts() {
 compare_members() {
     local host url urls known=()
     unknown_members=()
-    for host in "${hosts[@]}" "${without[@]}" "${left_out[@]}"; do known+=("${peer_url[$host]:-}"); done
+    for host in "${hosts[@]}" "${left_out[@]}"; do known+=("${peer_url[$host]:-}"); done
     for host in "${usable[@]}"; do
         ((${#serving[@]} == 0)) || [[ ${seen[$host,state]} == serving ]] || continue # its list may be old
         read -ra urls <<<"${seen[$host,member_urls]:-}"
@@ -172,9 +179,11 @@ answers() {
     [[ $answering ]]
 }
 
-# leave_out HOST... removes hosts from the list of those that the script works on.
+# leave_out HOST... moves hosts from the list hosts to the list left_out.
 leave_out() {
     local host rest=()
-    for host in "${hosts[@]}"; do is_among "$host" "$@" || rest+=("$host"); done
+    for host in "${hosts[@]}"; do
+        if is_among "$host" "$@"; then left_out+=("$host"); else rest+=("$host"); fi
+    done
     hosts=("${rest[@]}")
 }

@@ -2,9 +2,11 @@
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 stop_targets() {
+    local host rest=()
     cluster_revision=${seen[$contact,revision]:-0}
     unfinished="The replacement is unfinished."
-    step "${others[*]}" enter_phase replacing
+    for host in "${others[@]}"; do is_among "$host" "${targets[@]}" || rest+=("$host"); done
+    step "${rest[*]}" enter_phase replacing
     stop_members "${joining[*]}" stopping "staying_ids=${staying[*]}"
 }
 
@@ -80,10 +82,18 @@ abandon_join() {
     die "$1 has not joined ${others[*]}: $2"
 }
 
+# doubt_joined_targets lets the next run replace them again, instead of only verifying them.
+doubt_joined_targets() {
+    local host
+    for host in "${targets[@]}"; do
+        if is_among "$host" "${others[@]}"; then step "$host" enter_phase differing; fi
+    done
+}
+
 verify_replacement() {
     local host
     if ! have_same_data "${others[@]}"; then
-        step "${targets[*]}" enter_phase differing # so that the next run replaces them again
+        doubt_joined_targets
         die "cannot confirm that ${others[*]} have the same data. To find the member that differs, run: replace-member.sh --compare"
     fi
     # An alarm outlives the member that raised it.

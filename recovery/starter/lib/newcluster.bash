@@ -88,16 +88,18 @@ stage_snapshot() {
     echo "Restoring the snapshot beside the old data."
     for host in "${hosts[@]}"; do members+=("${name[$host]}=${peer_url[$host]}"); done
     cluster_hosts=${hosts[*]}
-    try_step "${hosts[*]}" stage_data "$(with_commas "${members[@]}")" $((restored_revision - source_key_revision)) && return
+    try_step "${hosts[*]}" stage_data "$(with_commas "${members[@]}")" $((restored_revision - source_key_revision)) "$source_id" && return
     show_errors
     die "cannot restore $source_name on ${failed_hosts[*]}. If it is damaged, use another snapshot or host. No data was replaced."
 }
 
 # stop_cluster compares the data once more, because only a stopped etcd accepts no write.
 stop_cluster() {
+    local confirmed=$source_revision
     stop_etcd_clients
     stop_members "${hosts[*]}" stopping clients=stopped
     [[ -z $survivor ]] || use_survivor
+    ((source_revision >= confirmed)) || die "$survivor has lost data since you confirmed: it has revision $source_revision, not $confirmed"
     confirm_loss "${hosts[@]}"
 }
 

@@ -13,6 +13,7 @@ begin_recovery() {
     show_hosts
     for host in "${inspected[@]}"; do
         [[ ${seen[$host,record_run]:-} ]] || continue
+        ! is_among "$host" "${predecessor[@]}" || continue # its name may lead to the new machine
         owned+=("$host")
         if has_ended "${seen[$host,record_run]}"; then
             ended+=("$(scratch_of "${seen[$host,record_run]}")")
@@ -22,7 +23,11 @@ begin_recovery() {
     done
     ((${#owned[@]})) || return 0
 
-    claim "${owned[@]}"
+    for host in "${owned[@]}"; do
+        try_claim "$host" && continue
+        unset 'claimed[$host]' # a run that needs this host fails later, and one without it can go on
+        warn "Cannot take over $host: $(last_error "$host")"
+    done
     rm -rf "${ended[@]}"
     inspect
     echo "This run has taken over. The state is now:"
@@ -50,11 +55,11 @@ claim() {
         if [[ -z ${claimed[$host]:-} ]] && is_among "$host" "$@"; then new+=("$host"); fi
     done
     ((${#new[@]})) || return 0
-    claim_all "${new[0]}"
-    claim_all "${new[@]:1}"
+    try_claim "${new[0]}" || fail_step claim_host
+    try_claim "${new[@]:1}" || fail_step claim_host
 }
 
-claim_all() {
+try_claim() {
     local host
     start_jobs "$*" call claim_host "${SUDO_USER:-$(id -un)}@$HOSTNAME, since $stamp" "$command_line"
     for host; do claimed[$host]=yes; done # a call that fails may still have written the record
@@ -62,7 +67,7 @@ claim_all() {
     for host in "${failed_hosts[@]}"; do
         [[ ${job_status[$host]} != 75 ]] || yield_to_other_run "$host"
     done
-    ((${#failed_hosts[@]} == 0)) || fail_step claim_host
+    ((${#failed_hosts[@]} == 0))
 }
 
 yield_to_other_run() {
@@ -96,10 +101,19 @@ list_unfinished() {
     ((${#unfinished_hosts[@]}))
 }
 
+# how_to_abandon prints nothing if starting etcd could form an empty cluster, or mix old and new data.
 how_to_abandon() {
-    local host=${unfinished_hosts[0]}
-    echo "To give that run up instead, delete the files .recovery and proxy from ${seen[$host,data_dir]} on each host," \
-        "and start $(started_service "$host") and etcd's clients yourself."
+    local host where=("${serving[@]}")
+    if ((${#serving[@]} == 0)); then
+        where=("${hosts[@]}")
+        for host in "${hosts[@]}"; do
+            if ! has_data "$host" || is_among "${seen[$host,record_phase]:-}" swapping starting; then return 0; fi
+        done
+    fi
+    overlap "${where[*]}" "${unfinished_hosts[*]}" || return 0
+    host=${where[0]}
+    echo "To give that run up instead, delete the files .recovery and proxy from ${seen[$host,data_dir]} on ${where[*]}." \
+        "Then start $(started_service "$host") there, and etcd's clients."
 }
 
 # no_disaster TEXT exits with 77, unless that would hide unfinished work.

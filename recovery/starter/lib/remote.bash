@@ -100,7 +100,7 @@ quote_words() {
 run_ssh() {
     local flags
     read_fact ssh_options "$1"
-    read -ra flags <<<"-T -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 ${login[$1,sharing]:-} $fact"
+    read -ra flags <<<"-T -o BatchMode=yes -o ConnectTimeout=${login[$1,patience]:-10} -o ServerAliveInterval=10 ${login[$1,sharing]:-} $fact"
     # shellcheck disable=SC2029 # the command is quoted
     ssh "${flags[@]}" "${ssh_host[$1]}" "$2" <&0 >"$scratch/$1.out" 2>"$scratch/$1.errors" 4>&- &
     wait $! # unlike a command in the foreground, this lets the job react to a signal
@@ -159,6 +159,7 @@ read_login() {
 
 mark_unreachable() {
     login[$1,works]=''
+    login[$1,patience]=4 # each inspection tries again, during the outage
     seen[$1,state]=unreachable
     seen[$1,ssh_error]=$(last_error "$1")
     if [[ ${seen[$1,ssh_error]} == *'Host key verification failed'* ]]; then # the machine runs, so it must not be left out

@@ -20,8 +20,7 @@ finish_earlier_run() {
 
     source_revision=${seen[$recorder,record_source_revision]} source_ids=${seen[$recorder,record_source_ids]:-}
     source_name="the data of the earlier run" source_names='' source_urls='' source_bytes=0 survivor=''
-    for host in "${hosts[@]}"; do is_among "$host" "$cluster_hosts" || left_out+=("$host"); done
-    leave_out "${left_out[@]}"
+    for host in "${hosts[@]}"; do is_among "$host" "$cluster_hosts" || leave_out "$host"; done
     review_earlier_run
     review_again review_earlier_run
 

@@ -7,11 +7,11 @@ declare -A is_given_up=() # the hosts of a serving cluster that the operator has
 
 # use_snapshot NAME makes $snapshot the source.
 use_snapshot() {
+    source_id=$(snapshot_id "$snapshot")
     read_database "$snapshot" || die "$1 is damaged, or not an etcd snapshot"
     source_name=$1 source_revision=$db_revision source_key_revision=$db_key_revision
     source_ids=$member_ids source_names=$member_names source_urls=$member_urls
     source_bytes=$(($(wc -c <"$snapshot")))
-    source_id=snapshot-$(tail -c 32 "$snapshot" | cksum | tr ' ' -) # a snapshot ends with its SHA-256 sum
 }
 
 choose_survivor() {
@@ -30,13 +30,11 @@ use_survivor() {
 choose_hosts() {
     local host
     for host in "${without[@]}"; do is_among "$host" "${hosts[@]}" || die "$host is not one of ${hosts[*]}"; done
-    for host in "${hosts[@]}"; do ! is_among "$host" "${without[@]}" || left_out+=("$host"); done
-    leave_out "${left_out[@]}"
+    leave_out "${without[@]}"
     ((${#hosts[@]})) || die "--without leaves no host"
     begin_recovery
     ((${#usable[@]})) || require_no_problems "${hosts[@]}"
-    for host in "${hosts[@]}"; do [[ ${seen[$host,state]} != unreachable ]] || left_out+=("$host"); done
-    leave_out "${left_out[@]}"
+    for host in "${hosts[@]}"; do [[ ${seen[$host,state]} != unreachable ]] || leave_out "$host"; done
 }
 
 # review_snapshot checks the hosts, and asks all questions of a restore. The snapshot is copied while the operator reads.
@@ -72,6 +70,9 @@ review_source() {
     if is_foreign; then
         warn "$source_name has the members $source_names, at $source_urls. None of them is a member of this cluster."
         confirm "Do you want to use the data of ANOTHER cluster?" foreign
+    fi
+    if [[ -z $undoes ]] && ((kept_revision > source_revision && kept_revision > newest_revision)); then
+        warn "$kept has revision $kept_revision, and $source_name only $source_revision. To use it instead, see --undo."
     fi
     confirm_loss "$@"
 
@@ -161,7 +162,7 @@ confirm_new_cluster() {
 # check_fencing looks for an etcd outside the new cluster. In a partition, ssh may reach a host that the others cannot.
 check_fencing() {
     local host urls=("${unknown_members[@]}")
-    [[ $restores_data && ${#usable[@]} != 0 ]] || return 0
+    ((${#usable[@]})) || return 0
     for host in "${left_out[@]}"; do
         [[ -z ${seen[$host,conflict]:-} ]] || problems+=("etcd may still run on $host: ${seen[$host,conflict]}")
         case ${seen[$host,state]} in

@@ -64,6 +64,7 @@ review_replacement() {
     check_etcd_login "${others[@]}"
     check_space "${seen[$contact,bytes]:-0}" "${joining[@]}"
     check_targets
+    check_former_hosts
     require_no_problems "${others[@]}" "${joining[@]}"
 
     # The contact's revision must be newer than any that was read on a member of the same cluster.
@@ -151,7 +152,7 @@ sort_members() {
 
 # force-new-cluster keeps the cluster's ID, so the members count too.
 serves_with_contact() {
-    [[ ${seen[$1,state]} == serving && ${seen[$1,cluster]} == "${seen[$contact,cluster]}" ]] && lists_members "$1" "$contact"
+    [[ ${seen[$1,state]} == serving && ${seen[$1,cluster]} == "${seen[$contact,cluster]:-}" ]] && lists_members "$1" "$contact"
 }
 
 # host_at PEER_URL
@@ -161,6 +162,16 @@ host_at() {
         if [[ ${peer_url[$host]:-} == "$1" ]]; then
             echo "$host"
             return
+        fi
+    done
+}
+
+# check_former_hosts looks for a second cluster on the hosts that are replaced or removed.
+check_former_hosts() {
+    local host
+    for host in "${left_out[@]}"; do
+        if [[ ${seen[$host,state]} == serving ]] && ! serves_with_contact "$host"; then
+            problems+=("$host serves another cluster than $contact, and may have other writes: stop etcd where it has the wrong data")
         fi
     done
 }

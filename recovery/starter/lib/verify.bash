@@ -48,7 +48,7 @@ verify() {
     await_leader "${@:3}"
     snapshot='' show_data
     check_members "${@:3}"
-    check_fencing
+    if [[ $restores_data ]]; then check_fencing; else check_former_hosts; fi
     for host in "${@:3}"; do
         if [[ ${seen[$host,state]} != serving ]]; then
             add_problem "$host" "etcd does not serve: its state is ${seen[$host,state]}"

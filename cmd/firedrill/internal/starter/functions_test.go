@@ -1,7 +1,6 @@
 package starter
 
 import (
-	"crypto/sha256"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -29,7 +28,9 @@ func bash(t *testing.T, dir, commands string, args ...string) string {
 	if _, err := exec.LookPath("flock"); err != nil {
 		t.Skip("the scripts need bash 4.4 and GNU coreutils")
 	}
-	cmd := exec.Command("bash", append([]string{"-c", commands, "bash"}, args...)...)
+	file := filepath.Join(t.TempDir(), "commands") // they are too long for an argument
+	write(t, file, commands)
+	cmd := exec.Command("bash", append([]string{file}, args...)...)
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()
 	if err != nil {
@@ -40,21 +41,29 @@ func bash(t *testing.T, dir, commands string, args ...string) string {
 
 // fakeInspection replaces what the hosts report. `has HOST STATE [KEY=VALUE...]` describes one.
 const fakeInspection = `
-scratch=$PWD
+scratch=$PWD run_id=ours command_line=test unknown_members=() failed_hosts=()
 ssh() { die "a test has called ssh"; }
 confirm() { echo "asked for ${2:-yes}"; }
 has() {
 	local pair
-	for pair in revision= keys= alarms= has_learner= cluster=c1 usable=yes "state=$2" "${@:3}"; do seen[$1,${pair%%=*}]=${pair#*=}; done
-	usable+=("$1")
+	for pair in revision= alarms= learner_ids= cluster=c1 'member_ids=a1 a2 a3' data_dir=/var/lib/etcd "state=$2" "${@:3}"; do
+		seen[$1,${pair%%=*}]=${pair#*=}
+	done
+	is_among "$1" "${usable[@]}" || usable+=("$1")
 	summarize
 }
 `
 
+// functionsOf returns a script without the line that runs it.
+func functionsOf(t *testing.T, r Runbook) string {
+	t.Helper()
+	return between(t, r.Script, "#!", "\nrun_script \"$@\"")
+}
+
 // expectCalls runs each key after the functions of a script, and matches its output with the value.
 func expectCalls(t *testing.T, r Runbook, prepare string, patterns map[string]string) {
 	t.Helper()
-	functions := between(t, r.Script, "#!", "\nread_options \"$@\"") + fakeInspection + prepare + "\n"
+	functions := functionsOf(t, r) + fakeInspection + prepare + "\n"
 	for commands, pattern := range patterns {
 		if got := bash(t, t.TempDir(), functions+commands); !regexp.MustCompile("(?s)" + pattern).MatchString(got) {
 			t.Errorf("%s\nprinted %q, want %s", commands, got, pattern)
@@ -65,42 +74,62 @@ func expectCalls(t *testing.T, r Runbook, prepare string, patterns map[string]st
 func TestCheckSaysWhichScriptToRun(t *testing.T) {
 	const two = "has m1 serving revision=9; has m2 serving revision=9; "
 	expectCalls(t, generate(t, "systemd", "data-lost"), "", map[string]string{
-		two + "has m3 serving revision=10; advise":                                       "^$",
-		two + "has m3 unreachable; advise":                                               "replace-member.sh m3",
-		two + "has m3 unknown; advise":                                                   "m3 is not known",
-		two + "has m3 stopped revision=500; advise":                                      "rebuild.sh m3",
-		two + "has m3 serving members=http://m3:2380; advise":                            "The cluster is split",
-		two + "has m3 serving cluster=c2; advise":                                        "different clusters",
-		two + "has m3 serving; has m1 serving alarms=NOSPACE; advise":                    "free-quota.sh",
-		two + "has m3 serving; has m1 serving 'alarms=NOSPACE CORRUPT'; advise":          "alarm CORRUPT",
-		"for m in m1 m2 m3; do has $m serving revision=1; done; advise":                  "has no data",
-		"has m1 stopped revision=7; has m2 no-quorum revision=8; has m3 stopped; advise": "first try to start etcd.*rebuild.sh m2",
-		"has m1 stopped; has m2 stopped; has m3 unreachable; advise":                     "may still serve.*restore.sh",
-		"for m in m1 m2 m3; do has $m unreachable; done; advise":                         "may be healthy",
+		two + "has m3 serving revision=10; advise":                                                "^$",
+		two + "has m3 unreachable; advise":                                                        "replace-member.sh m3",
+		two + "has m3 unknown; advise":                                                            "m3 is not known",
+		two + "has m3 stopped revision=500; advise":                                               "rebuild.sh m3",
+		two + "has m3 serving member_urls=http://m3:2380; advise":                                 "The cluster is split",
+		two + "has m3 serving cluster=c2; advise":                                                 "different clusters",
+		two + "has m3 serving; has m1 serving alarms=NOSPACE; advise":                             "free-quota.sh",
+		two + "has m3 serving; has m1 serving 'alarms=NOSPACE CORRUPT'; advise":                   "alarm CORRUPT",
+		"for m in m1 m2 m3; do has $m serving revision=1; done; advise":                           "has no data",
+		"has m1 stopped revision=7; has m2 no-quorum revision=8; has m3 stopped; advise":          "first try to start etcd.*rebuild.sh m2",
+		"has m1 stopped; has m2 stopped; has m3 unreachable; advise":                              "may still serve.*restore.sh",
+		"for m in m1 m2 m3; do has $m stopped bytes=7 has_log=yes; done; advise":                  "damaged on m1 m2 m3. If the data is lost, run: restore.sh",
+		two + "has m3 stopped record_phase=swapping record_unfinished=restore.sh; advise":         "replace-member.sh m3",
+		"for m in m1 m2 m3; do has $m stopped revision=9 record_phase=stopping; done; advise":     "To give that run up",
+		"has m1 stopped revision=9 record_phase=stopping; has m2 stopped; has m3 stopped; advise": "To finish it, run: \n$",
+		"for m in m1 m2 m3; do has $m unreachable; done; advise":                                  "may be healthy",
 	})
 }
 
-func TestOnlyANearlyEmptyClusterIsStopped(t *testing.T) {
-	const ask = "; refuse_working_cluster; confirm_new_cluster Restore?"
-	expectCalls(t, generate(t, "systemd", "data-lost"), "source_revision=500 source_keys=200 unknown_members=(); answers() { false; }", map[string]string{
-		"has m1 no-quorum revision=600" + ask:                             "asked for yes\n$",
-		"has m1 stopped; without=(m2)" + ask:                              "asked for yes.*asked for fenced\n$",
-		"has m1 serving revision=1 keys=0" + ask:                          "nearly empty.*asked for yes\n$",
-		"has m1 serving revision=9 keys=8" + ask:                          "nearly empty.*asked for stop\n$",
-		"has m1 serving revision=400 keys=150" + ask:                      "exit status 77",
-		"has m1 serving revision=600 keys=0" + ask:                        "exit status 77",
-		"has m1 serving revision=2000 keys=9; source_revision=9000" + ask: "exit status 77",
-		"has m1 serving" + ask:                                            "exit status 77",
-		"has m1 serving revision=600 keys=5000; undoes=yes" + ask:         "asked for stop\n$",
+// source describes a snapshot of the built-in cluster.
+const source = `source_name=snap source_revision=500 source_bytes=1 source_ids='a1 a2 a3' source_names=${name[m1]} source_urls=${peer_url[m1]}
+	hosts=(m1); answers() { false; }
+	ask() { review_source m1; confirm_new_cluster Restore? m1; }`
+
+func TestOnlyAClusterThatIsBehindIsStopped(t *testing.T) {
+	expectCalls(t, generate(t, "systemd", "data-lost"), source, map[string]string{
+		"has m1 stopped; has m2 stopped; left_out=(m2); ask":     "asked for yes.*asked for fenced\n$",
+		"has m1 serving revision=1; ask":                         "is behind.*asked for yes\n$",
+		"has m1 serving revision=499; ask":                       "is behind.*asked for stop\n$",
+		"has m1 serving revision=500; ask":                       "exit status 77",
+		"has m1 serving revision=499; source_names=other; ask":   "exit status 77",
+		"has m1 serving; ask":                                    "exit status 77",
+		"has m1 serving revision=600 record_phase=stopping; ask": "is unfinished on m1.*exit status 1$",
+		"has m1 serving revision=600; undoes=yes; ask":           "asked for stop\n$",
 	})
 }
 
-func TestABumpedRevisionIsNoReasonToKeepAnOlderBackup(t *testing.T) {
-	const prepare = "has m1 stopped revision=7003 restored_revision=7000 original_revision=100; source_keys=5"
-	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
-		"source_revision=90; warn_of_loss":   "NEWER data.*rebuild.sh m1",
-		"source_revision=200; warn_of_loss":  "older than the snapshot.* 3 NEWER writes[^:]*$",
-		"source_revision=7003; warn_of_loss": "^$",
+func TestNewerAndForeignDataNeedTheirOwnWords(t *testing.T) {
+	const restored = "record_restored_revision=7000 record_source_revision=100 'record_source_ids=a1 a2' member_ids=b1"
+	expectCalls(t, generate(t, "systemd", "data-lost"), source, map[string]string{
+		"has m1 stopped revision=500; ask":                     "^Check.*asked for yes\n$",
+		"has m1 no-quorum revision=501; ask":                   "NEWER data.*rebuild.sh m1.*asked for discard",
+		"has m1 stopped revision=9 member_ids=b1; ask":         "another history.*asked for discard",
+		"has m1 stopped revision=420 member_ids=a1; ask":       "another history.*asked for discard",
+		"has m1 stopped kept=before-1 kept_revision=501; ask":  "m1:before-1 has revision 501",
+		"has m1 stopped; source_names=staging; ask":            "asked for foreign",
+		"has m1 stopped; source_urls=http://staging:2380; ask": "asked for foreign",
+		"has m1 stopped revision=7000 " + restored + "; ask":   "^Check.*asked for yes\n$",
+		"has m1 stopped revision=7003 " + restored + "; ask":   "older than snap.* 3 NEWER writes.\nasked for discard",
+	})
+}
+
+func TestASurvivorThatHasLostItsDataIsNotCopied(t *testing.T) {
+	expectCalls(t, generate(t, "systemd", "quorum-lost"), source+"; step() { :; }; survivor=m1", map[string]string{
+		"has m1 stopped revision=501; stop_cluster": "^Stopping etcd on m1.\n$",
+		"has m1 stopped revision=1; stop_cluster":   "m1 has lost data since you confirmed",
 	})
 }
 
@@ -114,32 +143,30 @@ func TestStagingOnAnotherDiskNeedsLessRoom(t *testing.T) {
 	})
 }
 
-func TestAnUnreadRevisionIsNoSuccess(t *testing.T) {
-	const prepare = `each() { :; }; await_members() { "$1"; }; restored_revision=50
-		for m in m1 m2 m3; do has $m serving revision=50 other_data=; done`
+func TestOnlyAVerifiedClusterIsASuccess(t *testing.T) {
+	const (
+		prepare = "inspect() { :; }; try_step() { :; }; for m in m1 m2 m3; do has $m serving revision=50 bytes=10; done"
+		verify  = "; verify 50 a1 m1 m2 m3; echo passed"
+	)
 	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
-		"start_cluster":                     "etcd is healthy",
-		"seen[m2,revision]=; start_cluster": "on m2, so the result is not verified",
-		"on() { :; }; seen[m2,members]=http://m2:2380; start_cluster": "m2 has started with the wrong data",
-		"seen[m3,cluster]=; start_cluster":                            "on m3, so the result is not verified",
-	})
-}
-
-func TestAStartingMemberIsNotAskedForItsHash(t *testing.T) {
-	const loading = `mkdir -p member/snap; touch member/snap/db; data_dir=$PWD timeout=0
-		on() { "${@:2}"; }; show_log() { :; }; flock() { false; }
-		curl() { echo "${*: -1}" >>asked; return 28; }; sleep() { patience=0; }
-		export -f flock curl sleep`
-	const count = " &>/dev/null || true; grep -c /members$ asked; grep -c hashkv asked"
-	expectCalls(t, generate(t, "systemd", "data-lost"), loading, map[string]string{
-		"probe m1" + count:              "^1\n1\n",
-		"await_members true m1" + count: "^1\n0\n",
+		":" + verify:                                   "passed",
+		"seen[m2,revision]=" + verify:                  "m2: cannot read etcd's /metrics.*exit status 1",
+		"seen[m3,cluster]=" + verify:                   "m3: cannot read etcd's /metrics.*exit status 1",
+		"seen[m3,cluster]=c2" + verify:                 "different clusters.*exit status 1",
+		"seen[m2,revision]=49" + verify:                "m2: etcd does not serve the data.*exit status 1",
+		"seen[m2,member_ids]=b1" + verify:              "m2: etcd does not serve the data.*exit status 1",
+		"seen[m2,member_urls]=http://m2:2380" + verify: "is split.*exit status 1",
+		"seen[m3,quota_bytes]=10" + verify:             "exceeded its quota: m3.*exit status 1",
+		"seen[m3,next_quota_bytes]=10" + verify:        "m3: the database exceeds.*exit status 1",
+		"seen[m1,defects]='no key'" + verify:           "PROBLEM: m1: no key.*exit status 1",
+		"seen[m1,is_blocked]=yes" + verify:             "proxy would keep it.*exit status 1",
+		"try_step() { false; }" + verify:               "the test write failed.*exit status 1",
 	})
 }
 
 func TestAHostsReportStaysText(t *testing.T) {
-	expectCalls(t, generate(t, "systemd", "data-lost"), `report() { printf '%s\n' 'revision a[$(echo ran >&2)]1' 'keys 12'; }`, map[string]string{
-		`has m1 stopped; gather report m1; summarize; echo "${seen[m1,revision]}/${seen[m1,keys]}"`: "^/12\n$",
+	expectCalls(t, generate(t, "systemd", "data-lost"), `printf '%s\n' 'revision a[$(echo ran >&2)]1' 'keys 12' >m1.out`, map[string]string{
+		`has m1 stopped; read_report m1; summarize; echo "${seen[m1,revision]}/${seen[m1,keys]}"`: "^/12\n$",
 	})
 }
 
@@ -155,101 +182,77 @@ func TestSnapshotsAreRecognizedByTheirContent(t *testing.T) {
 	})
 }
 
-// etcd does not remove the sum from a snapshot that was copied to member/snap/db.
-func TestASurvivorsDatabaseGetsOneChecksum(t *testing.T) {
-	function := between(t, generate(t, "systemd", "quorum-lost").Script, "\nsnapshot_of()", "\n\n")
-	database := strings.Repeat("x", 4096)
-	sum := sha256.Sum256([]byte(database))
-	want := database + string(sum[:])
-	for _, content := range []string{database, want} {
-		dir := t.TempDir()
-		write(t, filepath.Join(dir, "db"), content)
-		if got := bash(t, dir, function+`; on() { "${@:2}"; }; snapshot_of m1 db`); got != want {
-			t.Errorf("a file of %d bytes gave %d, want the database and its sum", len(content), len(got))
-		}
-	}
-}
-
 func TestLoginIsLeftToSSH(t *testing.T) {
 	const show = `ssh() { echo "$*"; }; `
 	expectCalls(t, generate(t, samples+"tls", "data-lost"), show, map[string]string{
-		"on db-1 true": `(^|\n)-T( -o (BatchMode|ConnectTimeout|ServerAliveInterval)=\w+)+ db-1 +timeout`,
-		"ssh_options='-l ann -p 2201'; on db-1 true": " -l ann -p 2201 db-1 ",
+		"run_ssh db-1 true; cat db-1.out":                               `(^|\n)-T( -o (BatchMode|ConnectTimeout|ServerAliveInterval)=\w+)+ db-1 true`,
+		"ssh_options='-l ann -p 2201'; run_ssh db-1 true; cat db-1.out": " -l ann -p 2201 db-1 ",
 	})
 }
 
 func TestOnlyTheNamedMembersLeave(t *testing.T) {
 	const prepare = `answers() { [[ $1 == *m1* ]]; }
-		member_list=$(for n in 1 2 3; do echo "a$n, started, etcd$n, http://m$n:2380, http://m$n:2379, false"; done)
-		has m1 serving; has m2 serving; has m3 stopped
-		plan() { read_options "$@"; choose_targets "${arguments[@]}"; sort_members; require_no_problems; echo "${leaving[*]} for ${targets[*]}."; }`
+		has m1 serving; has m3 stopped; contact=m2
+		has m2 serving 'member_names=etcd1 etcd2 etcd3' "member_urls=$(echo http://m{1,2,3}:2380)"
+		plan() { read_options "$@"; choose_targets "${arguments[@]}"; sort_members; check_former_hosts; require_no_problems; echo "${leaving[*]} for ${targets[*]}."; }`
 	expectCalls(t, generate(t, "systemd", "member-lost"), prepare, map[string]string{
 		"plan m3":              "^a3 for m3",
 		"plan m3 m3":           "^a3 for m3",
 		"plan m3 m4":           "^a3 for m4",
 		"plan --without m3":    `^a3 for \.`,
 		"plan --without etcd3": `^a3 for \.`,
-		"contact=m2; seen[m2,alarms]=CORRUPT; hosts=(m2 m3); plan m3": "one that this script does not know",
-		"plan m2":           "m3 does not serve either",
-		"plan m2,m3":        "only 1 of the 3 members",
-		"plan m2 m3":        "m3 is not a new host",
-		"plan m3,m3":        "named twice",
-		"plan --without m1": "but it still runs",
-		"plan --without m9": "m9 is neither a host nor a member",
+		"seen[m2,alarms]=CORRUPT; hosts=(m2 m3); plan m3": "one that this script does not know",
+		"plan m2":                               "m3 does not serve either",
+		"has m3 serving cluster=c2; plan m3 m4": "m3 serves another cluster",
+		"plan m2,m3":                            "only 1 of the 3 members",
+		"plan m2 m3":                            "m3 is not a new host",
+		"plan m3,m3":                            "named twice",
+		"plan --without m1":                     "but it still runs",
+		"plan --without m9":                     "m9 is neither a host nor a member",
 	})
 }
 
 func TestAHostThatWasLeftOutMayHaveNewerData(t *testing.T) {
 	const (
-		prepare = "has m1 serving revision=7005 restored_revision=7000 original_revision=100; contact=m1 others=(m1) member_list="
-		ask     = "; has_other_writes m3 && echo newer || echo older"
+		prepare = `has m1 serving revision=7005 member_urls=http://m1:2380 record_restored_revision=7000 record_source_revision=100 'record_source_ids=b1 b2'
+			contact=m1 others=(m1)`
+		ask = "; has_other_writes m3 && echo newer || echo older"
 	)
 	expectCalls(t, generate(t, "systemd", "member-lost"), prepare, map[string]string{
-		"has m3 stopped revision=100" + ask: "^older",
-		"has m1 serving restored_revision=90000 original_revision=70000; has m3 stopped revision=150" + ask: "^newer",
-		"has m3 stopped revision=101" + ask:                                    "^newer",
-		"has m3 stopped revision=7004" + ask:                                   "^newer",
-		"has m3 stopped revision=7004 is_replaced=yes" + ask:                   "^older",
-		"has m3 stopped revision=7005; member_list=', http://m3:2380, '" + ask: "^older",
-		"has m3 serving revision=1 cluster=c2" + ask:                           "^older",
-		"has m3 serving revision=2 cluster=c2" + ask:                           "^newer",
+		"has m3 stopped revision=100 'member_ids=b1 b2'" + ask:                         "^older",
+		"has m3 stopped revision=101 'member_ids=b1 b2'" + ask:                         "^newer",
+		"has m3 stopped revision=50 member_ids=c1" + ask:                               "^newer",
+		"has m3 stopped revision=7004" + ask:                                           "^newer",
+		"has m3 stopped revision=7004 is_blocked=yes record_staying_ids=a1" + ask:      "^older",
+		"has m3 stopped revision=7004 record_staying_ids=a1" + ask:                     "^newer",
+		"has m3 stopped revision=7004 is_blocked=yes 'record_staying_ids=a1 a9'" + ask: "^newer",
+		"has m3 stopped revision=7005; seen[m1,member_urls]=http://m3:2380" + ask:      "^older",
+		"has m3 serving revision=1 cluster=c2" + ask:                                   "^older",
+		"has m3 serving revision=2 cluster=c2" + ask:                                   "^newer",
 	})
 }
 
 func TestASecondRunAsksAboutWhatHasChanged(t *testing.T) {
-	const prepare = `can_finish() { :; }; recheck() { :; }; each() { :; }; start_cluster() { echo started; }; answers() { false; }
-		has m1 stopped revision=9 'run=s id 7000 m1' is_recent=yes restored=staged source_revision=9
-		source_id=s unknown_members=()`
+	const prepare = `for f in inspect step claim verify_new_cluster; do eval "$f() { :; }"; done
+		start_cluster() { echo started; }; answers() { false; }; source_id=s
+		has m2 stopped; has m3 stopped
+		has m1 stopped revision=9 staged_revision=7000 record_{phase=swapping,source=s,hosts=m1,restored_revision=7000,source_revision=9,source_ids='a1 a2'}`
 	expectCalls(t, generate(t, "systemd", "quorum-lost"), prepare, map[string]string{
-		"finish_earlier_run Finish?":                              "directory.\nasked for yes.*asked for fenced\nstarted",
-		"seen[m1,revision]=10; finish_earlier_run Finish?":        "asked for discard",
+		"finish_earlier_run Finish?":                              "^Check.*asked for yes.*asked for fenced.*started",
+		"has m1 stopped revision=10; finish_earlier_run Finish?":  "asked for discard",
+		"seen[m1,staged_revision]=; finish_earlier_run Finish?":   "starts over.\n$",
 		"answers() { answering=$1; }; finish_earlier_run Finish?": "^PROBLEM: etcd still runs.*exit status 1",
 	})
 }
 
 func TestAMemberThatStaysFullIsNoSuccess(t *testing.T) {
 	const (
-		prepare = "gather() { :; }; has m1 serving revision=9 alarms=NOSPACE; has m2 serving; first=m1 unknown_members=()"
-		free    = "; require_quota_alarm; seen[m1,alarms]=; finish"
+		prepare = "claim() { :; }; verify() { :; }; finish() { :; }; has m1 serving revision=9 alarms=NOSPACE; has m2 serving"
+		free    = "; review_quota; verify_quota"
 	)
 	expectCalls(t, generate(t, "systemd", "quota-exceeded"), prepare, map[string]string{
-		"has m3 serving" + free:     "accepts writes again",
+		"has m3 serving" + free: "accepts writes again",
+		"has m3 serving bytes=9 quota_bytes=; has_free_quota m3 && echo no quota": "^no quota",
 		"has m3 unreachable" + free: "m3 may raise it again.*exit status 1",
 	})
-}
-
-func TestTheOldLogIsDeletedOnlyAfterItsCopyIsSynced(t *testing.T) {
-	move := between(t, generate(t, samples+"testdata/own-disks", "member-lost").Script, `cd "$dir"`, "\nNODE")
-	for failing, want := range map[string]string{"": "data/aside/member/wal/0.wal\n", "ln": "data/aside/member/wal/0.wal\n", "ln sync": "log/0.wal\n"} {
-		dir := t.TempDir()
-		write(t, filepath.Join(dir, "data/member/snap/db"), "old")
-		write(t, filepath.Join(dir, "log/0.wal"), "old")
-		for program := range strings.FieldsSeq(failing) {
-			write(t, filepath.Join(dir, "bin", program), "#!/bin/sh\nexit 1\n")
-		}
-		got := bash(t, dir, `PATH=$PWD/bin:$PATH dir=data aside=aside wal=$PWD/log bash -euc "$1"; find data log -name '*.wal'`, move)
-		if !strings.HasSuffix(got, want) {
-			t.Errorf("with failures of %q, the log is in %q, want %q", failing, got, want)
-		}
-	}
 }

@@ -9,19 +9,15 @@ import (
 // for sed, which is applied to copies of the files first.
 func readSettings(t *testing.T, r Runbook, dir, host, change string) string {
 	t.Helper()
-	const prepare = `
-		set +e
-		unit=absent.service HOSTNAME=$1 dir=${data_dir:-${data_dir[$1]}} wal=${wal_dir:-}
-		for file in "${config_files[@]}"; do cat "$1$file" "all$file" 2>/dev/null; done | sed -E -e /EnvironmentFile/d -e "$2" >"$3/config"
-		echo "want ${peer_url[$1]}"
-		set -- "$3/config"
-		systemctl() { :; }
-		problem() { echo "problem $*"; }
+	const commands = `
+		HOSTNAME=$host unit=''
+		for file in "${config_files[@]}"; do cat "$host$file" "all$file" 2>/dev/null; done | sed -E -e /EnvironmentFile/d -e "$1" >"$2/config"
+		echo "want $peer_url"
+		config_files=("$2/config")
+		read_settings
+		check_settings | grep -v ^next_quota_bytes
 	`
-	facts := between(t, r.Script, "#!", "\ntimeout=")
-	functions := between(t, r.Script, `files=("$@")`, "\ncheck_directory data-dir")
-	checks := between(t, r.Script, "\ncheck_directory data-dir", "\n\n")
-	return bash(t, dir, facts+prepare+functions+checks, host, change, t.TempDir())
+	return bash(t, dir, hostFunctions(t, r, host)+commands, change, t.TempDir())
 }
 
 func TestScriptsReadTheSettingsOfTheSamples(t *testing.T) {
@@ -40,7 +36,7 @@ func TestScriptsReadTheSettingsOfTheSamples(t *testing.T) {
 		if want := strings.Replace(first, "want", "peer_url", 1) + "\n"; got != want {
 			t.Errorf("%s: got %q, want only %q", c.sample, got, want)
 		}
-		if got := readSettings(t, r, dir, c.host, c.move); !strings.Contains(got, "_dir in this script") {
+		if got := readSettings(t, r, dir, c.host, c.move); !strings.Contains(got, "correct the fact") {
 			t.Errorf("%s after %s: got %q, want a moved directory", c.sample, c.move, got)
 		}
 	}

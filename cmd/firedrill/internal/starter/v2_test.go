@@ -40,8 +40,8 @@ func TestLossOfV2KeysGetsAWarning(t *testing.T) {
 
 				// The setting may be newer than the script, so the script reads the host's files too.
 				output := readSettings(t, r, dir, "b", "")
-				if got := strings.Contains(output, "v2 keys"); got != want {
-					t.Errorf("%s printed this for a host, want a warning about v2 keys: %t\n%s", r.File, want, output)
+				if got := strings.Contains(output, "serves_v2"); got != c.enabled {
+					t.Errorf("%s printed this for a host, want serves_v2: %t\n%s", r.File, c.enabled, output)
 				}
 			}
 		})

@@ -28,9 +28,10 @@ prepare_upload() {
     echo "upload_path $(upload_path)"
 }
 
-# stage_data INITIAL_CLUSTER BUMP. The directory .staging/member exists only when it is complete.
+# stage_data INITIAL_CLUSTER BUMP SOURCE. The directory .staging/member exists only when it is complete.
 stage_data() {
     local work=$data_dir/.staging/$run_id output
+    [[ $3 != snapshot-* || $3 == "$(snapshot_id "$(upload_path)")" ]] || die "the snapshot has changed since it was shown"
     rm -rf "$data_dir/.staging"
     install -d -m 700 "$data_dir/.staging" "$work"
     output=$(run_snapshot_tool snapshot restore "$(upload_path)" --data-dir "$work/new" --name "$name" \

@@ -6,7 +6,7 @@ inspect_host() {
     set +e +o pipefail
     local program
     echo "machine $HOSTNAME, at $(hostname -I 2>/dev/null)"
-    for program in curl dd df du find grep install mountpoint od sed sha256sum stat sync tr wc xargs; do
+    for program in cksum curl dd df du find grep install mountpoint od sed sha256sum stat sync tr wc xargs; do
         command -v "$program" >/dev/null || problem "$program is missing: install it"
     done
     report data_dir supervisor
@@ -83,7 +83,7 @@ check_data_files() {
 
 # report_other_data lists the databases that recoveries have staged or kept.
 report_other_data() {
-    local file
+    local file kept kept_revision=0
     if read_database "$data_dir/.staging/member/snap/db"; then
         echo "staged_revision $db_revision"
     fi
@@ -92,7 +92,11 @@ report_other_data() {
         read_database "$file" || db_revision='?' member_names=''
         note "a recovery has kept ${file%/member/snap/db}: revision $db_revision, members ${member_names:-?}," \
             "$(used_mib "$file") MiB, written $(date -u -r "$file" '+%F %T UTC')"
+        if [[ $db_revision != '?' && $file =~ /(before-[^/]*)/member/snap/db$ ]] && ((db_revision > kept_revision)); then
+            kept=${BASH_REMATCH[1]} kept_revision=$db_revision
+        fi
     done
+    report kept kept_revision
 }
 
 # try_ports URL... reports the URLs at which something listens.

@@ -25,9 +25,9 @@ require_closed_database() {
     [[ ! -e $db ]] || flock --wait 60 "$db" true || die "etcd still runs in $data_dir: stop it"
 }
 
-# start_etcd PHASE
+# start_etcd [PHASE]
 start_etcd() {
-    enter_phase "$1"
+    [[ -z $1 ]] || enter_phase "$1"
     rm -f "$data_dir/proxy"
     sync "$data_dir"
     "start_$supervisor" >/dev/null
@@ -37,7 +37,7 @@ show_log() { "log_of_$supervisor" 2>&1; }
 
 # replay_log SECONDS runs etcd for a while. Without quorum, it cannot report that it has applied its log.
 replay_log() {
-    start_etcd replaying
+    start_etcd
     retry 60 is_database_open
     sleep "$1"
     is_database_open

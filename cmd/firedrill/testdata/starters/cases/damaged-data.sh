@@ -3,10 +3,20 @@
 . ./lib.sh
 
 at m1 '{ echo; seq -f "put more-%g a-value-in-the-middle" 100; echo; echo; } | etcdctl txn; etcdctl put age new' >/dev/null
+save m1 /tmp/later.db
 lose_quorum
 sed 's/key-50/key-5O/' /tmp/snapshot.db >/tmp/flipped.db
 answers='discard yes' run 1 restore.sh /tmp/flipped.db
 says 'expected sha256' 'No data was replaced'
+
+# A job replaces the file during a question.
+cp /tmp/snapshot.db /tmp/latest.db
+begin a restore.sh /tmp/latest.db
+reaches a 'Type discard'
+cp /tmp/later.db /tmp/latest.db
+reply a discard yes
+ends a
+says 'the snapshot has changed since it was shown'
 
 stop m1
 # shellcheck disable=SC2016 # the host expands it
