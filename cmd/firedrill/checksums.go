@@ -31,8 +31,7 @@ type planRun struct {
 	flags    *pflag.FlagSet    // the values in use
 }
 
-func drillRun(plan planfile.Plan, disaster string, flags *pflag.FlagSet) planRun {
-	d, _ := plan.Disaster(disaster)
+func drillRun(plan planfile.Plan, d planfile.Disaster, flags *pflag.FlagSet) planRun {
 	return planRun{option.Test, plan, d.Settings, flags}
 }
 

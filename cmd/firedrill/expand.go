@@ -45,7 +45,7 @@ var errKeepsSeveral = option.Refuse(errors.New("--keep requires a single drill")
 // are omitted.
 func (a *app) expand(ctx context.Context, requests []request, e expansion) ([]batch.Job, error) {
 	var round []batch.Job
-	for _, r := range requests {
+	for i, r := range requests {
 		r.options.warnOfPlaceholders(a.console.Say)
 		jobs, err := a.victimJobs(r.options, r.scenario)
 		if err == nil && e.complicationsAddDrills {
@@ -57,7 +57,10 @@ func (a *app) expand(ctx context.Context, requests []request, e expansion) ([]ba
 		if err != nil {
 			return nil, withPlanLocation(r.disaster, err)
 		}
-		round = append(round, jobs...)
+		for _, j := range jobs {
+			j.Request = i
+			round = append(round, j)
+		}
 	}
 
 	if e.choose != nil {
@@ -68,7 +71,7 @@ func (a *app) expand(ctx context.Context, requests []request, e expansion) ([]ba
 		round = chosen
 	}
 
-	takesFirst := e.keep && e.keepTakesFirst && len(requests) == 1
+	takesFirst := e.keep && e.keepTakesFirst && len(requests) > 0 && requests[0].scenario.Name == requests[len(requests)-1].scenario.Name
 	if takesFirst && len(round) > 1 {
 		a.console.Say("--keep runs only the first of the %d drills of %s", batch.Count(round), requests[0].scenario.Name)
 		round = round[:1]

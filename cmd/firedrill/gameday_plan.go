@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -48,7 +49,8 @@ func (a *app) readGameDayPlan(c *cobra.Command, o *gameDayOptions, args []string
 
 // jobsOfPlan returns the team's drill with all runbooks of the plan, and the drill of this scenario's runbook for comparison.
 func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenario) (team, documented batch.Job, err error) {
-	if err := a.applyDisaster(c, o, sc); err != nil {
+	entry := o.chooseEntry(sc)
+	if err := a.applyDisaster(c, o, sc, entry); err != nil {
 		return team, documented, err
 	}
 	if team, documented, err = o.jobs(sc); err != nil {
@@ -61,7 +63,7 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 	for _, d := range o.plan.Disasters {
 		options := shared
 		victims := o.victims
-		if d.Name != sc.Name { // another disaster's runbook is copied for the team, but not run
+		if !d.Is(entry) { // another entry's runbook is copied for the team, but not run
 			victims = d.Settings["victim"].Values
 			options.Members, _ = strconv.Atoi(d.Settings.Value("members")) // 0 is the default
 			d.Settings = d.Settings.Matching(func(key option.Option) bool { return key.Name != "on" })
@@ -74,7 +76,7 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 		own := drill.TeamRunbook{Path: d.Settings.Value("runbook"), Options: j.Options.Runbook}
 		game.Runbooks = append(game.Runbooks, own)
 		team.Options.NotCopied = append(team.Options.NotCopied, j.Options.NotCopied...)
-		if d.Name != sc.Name {
+		if !d.Is(entry) {
 			continue
 		}
 		documented = j
@@ -85,11 +87,19 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 	return team, documented, nil
 }
 
+// chooseEntry returns the plan's entry for the game day. A surprise draws one of the disaster's entries, based on the seed.
+func (o *gameDayOptions) chooseEntry(sc harness.Scenario) planfile.Disaster {
+	if entries := o.plan.Entries(sc.Name); len(entries) > 1 && o.surprise && o.victims == nil {
+		return entries[rand.New(rand.NewPCG(uint64(o.drill.Seed), 0x656e7472)).IntN(len(entries))]
+	}
+	return o.entryIn(*o.plan, sc)
+}
+
 // applyDisaster sets the flags that depend on the disaster. It chooses random victims only if the plan has `victim: each`,
 // which means that the runbook handles any victim.
-func (a *app) applyDisaster(c *cobra.Command, o *gameDayOptions, sc harness.Scenario) error {
+func (a *app) applyDisaster(c *cobra.Command, o *gameDayOptions, sc harness.Scenario, d planfile.Disaster) error {
 	settings := o.plan.Top
-	if d, isListed := o.plan.Disaster(sc.Name); isListed {
+	if d.Name != "" {
 		settings = maps.Clone(d.Settings)
 		if o.surprise && handlesAnyVictim(*o.plan, d) {
 			settings["victim"] = o.plan.Top["victim"]

@@ -23,7 +23,7 @@ func replacementNames() (names []string) {
 // replacementFlag adds --replacement. several says what the command does with more than one value.
 func (o *drillFlags) replacementFlag(c *cobra.Command, several string) {
 	c.Flags().StringArrayVar(&o.replacements, "replacement", nil, "what becomes of a lost host, by `kind`: "+
-		strings.Join(replacementNames(), ", ")+"; "+several+" (default: as in cluster.yaml, or else prepared)")
+		strings.Join(replacementNames(), ", ")+"; "+several+" (default: as in cluster.yaml, or else prepared; empty with --victim all)")
 	usage.Complete(c, "replacement", replacementNames()...)
 }
 

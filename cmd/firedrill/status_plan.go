@@ -26,7 +26,7 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		return nil, err
 	}
 
-	p := &status.Plan{Path: file, Digest: plan.Digest(), WithoutRunbook: names(a.disasters), Limits: map[string]status.Limits{}}
+	p := &status.Plan{Path: file, Digest: plan.Digest(), WithoutRunbook: names(a.disasters)}
 	p.Cluster = locationOf(plan, "cluster")
 	p.Backups = locationOf(plan, planfile.Backups)
 	if err := setObjectives(p, plan); err != nil {
@@ -144,19 +144,19 @@ func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request, cl
 	}
 
 	today := &harness.Batch{}
-	inputs, err := drillRun(plan, r.scenario.Name, r.options.hosts.flags).addTo(today)
+	inputs, err := drillRun(plan, *r.disaster, r.options.hosts.flags).addTo(today)
 	if err != nil {
 		return err
 	}
 	p.ClusterChecksum = today.Checksums[status.ClusterKey]
-	for _, planned := range batch.Planned(append(jobs, more...)) {
-		planned.Batch = today
-		p.Drills = append(p.Drills, planned)
-	}
 
 	o := r.options.drill
 	within := cmp.Or(o.Within, max(r.scenario.Within, drill.RunbookWithin))
-	p.Limits[r.scenario.Name] = status.Limits{RTO: r.options.rto, Within: within, Strict: o.Strict, AcceptedHazards: o.AcceptedHazards}
+	for _, planned := range batch.Planned(append(jobs, more...)) {
+		planned.Batch = today
+		p.Drills = append(p.Drills, planned)
+		p.Limits = append(p.Limits, status.Limits{RTO: r.options.rto, Within: within, Strict: o.Strict, AcceptedHazards: o.AcceptedHazards})
+	}
 
 	file := r.options.runbook.path
 	for _, problem := range inputs.obstacles(cluster) {

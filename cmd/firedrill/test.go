@@ -144,7 +144,12 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 		if err != nil {
 			return err
 		}
-		requests = append(requests, r)
+		if r.options.variesVictims() && !plan.Entries(d.Name)[0].Is(d) { // the loss of every host has no other choice
+			r.options.victims = []string{allVictims}
+		}
+		if !r.disaster.Settings["victim"].FromFlag || r.options.entryIn(plan, r.scenario).Is(d) {
+			requests = append(requests, r)
+		}
 	}
 	if unknown := except(chosen, listed); len(unknown) > 0 {
 		return usage.Unknown("runbook for", unknown[0], listed, "add it under `disasters` in "+o.plan)
@@ -196,8 +201,8 @@ func (a *app) runPlan(ctx context.Context, plan planfile.Plan, requests []reques
 	}
 	runner.Parallel = o.parallel
 	runner.Prepare = func(j batch.Job) error { // for each drill, because a file may be edited while the others run
-		i := slices.IndexFunc(requests, func(r request) bool { return r.scenario.Name == j.Scenario.Name })
-		_, err := drillRun(plan, j.Scenario.Name, requests[i].options.hosts.flags).addTo(j.Options.Batch)
+		r := requests[j.Request]
+		_, err := drillRun(plan, *r.disaster, r.options.hosts.flags).addTo(j.Options.Batch)
 		return err
 	}
 	outcomes := runner.Run(ctx, jobs...)
@@ -210,8 +215,8 @@ func (a *app) runPlan(ctx context.Context, plan planfile.Plan, requests []reques
 // forecastPlan prints a dry run for each disaster that has a job, followed by the keys that should be added to the plan.
 func (a *app) forecastPlan(ctx context.Context, file string, requests []request, jobs []batch.Job) error {
 	var lines planfile.Additions
-	for _, r := range requests {
-		own := slices.DeleteFunc(slices.Clone(jobs), func(j batch.Job) bool { return j.Scenario.Name != r.scenario.Name })
+	for i, r := range requests {
+		own := slices.DeleteFunc(slices.Clone(jobs), func(j batch.Job) bool { return j.Request != i })
 		if len(own) == 0 {
 			continue
 		}

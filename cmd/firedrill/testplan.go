@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -56,13 +57,23 @@ func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, er
 	return r, err
 }
 
+// entryIn returns the plan's entry of a disaster for the hosts of --victim. It is empty if the plan lacks the disaster.
+func (o *drillFlags) entryIn(plan planfile.Plan, sc harness.Scenario) planfile.Disaster {
+	if entries := plan.Entries(sc.Name); len(entries) > 1 && o.choosesAllHosts(sc) {
+		return entries[1]
+	}
+	first, _ := plan.Disaster(sc.Name)
+	return first
+}
+
 // countForPlan makes the drills of `firedrill run` record their inputs, if they have the cluster and the runbook of the plan in the
 // working directory. So status sees them as it sees those of test.
 func (a *app) countForPlan(o *runOptions, runner *batch.Runner, jobs []batch.Job) error {
 	if o.runbook.path == "" || o.interrupt != "" {
 		return nil
 	}
-	run := drillRun(a.nearbyPlan(planfile.Name), jobs[0].Scenario.Name, o.hosts.flags)
+	plan := a.nearbyPlan(planfile.Name)
+	run := drillRun(plan, o.entryIn(plan, jobs[0].Scenario), o.hosts.flags)
 	if !run.isOfPlan() || run.omitsPlannedKey() {
 		return nil
 	}

@@ -42,6 +42,14 @@ func (o *drillFlags) victimNames() []string { return hostList(strings.Join(o.vic
 
 func (o *drillFlags) variesVictims() bool { return slices.Contains(o.victimNames(), eachVictim) }
 
+// choosesAllHosts reports whether --victim selects the choice without a survivor, of a disaster that has others.
+func (o *drillFlags) choosesAllHosts(sc harness.Scenario) bool {
+	options := o.drill
+	options.Victims = o.victimNames()
+	choices, _, err := drill.VictimChoices(sc, options)
+	return err == nil && choices[0].Survivor == "" && choices[0].Subject != ""
+}
+
 // hostList splits a list of hosts at spaces and commas.
 func hostList(text string) []string {
 	return strings.FieldsFunc(text, func(c rune) bool { return c == ' ' || c == ',' })

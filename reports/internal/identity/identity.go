@@ -47,7 +47,7 @@ func Of(r reports.Report) Drill {
 	if r.Cluster != "" {
 		d.Cluster = path.Clean(r.Cluster)
 	}
-	if v := r.Victims; v != nil && v.Choices > 1 {
+	if v := r.Victims; v != nil {
 		d.Victims = r.WithHostNames(v.String())
 	}
 	if c := r.Complication; c != nil {

@@ -23,6 +23,7 @@ type Job struct {
 	Options  drill.Options
 	Shows    func(harness.Event) bool // chooses the events to print; nil: all
 	Clock    func() string            // the time to print with an event; nil: the seconds since the drill began
+	Request  int                      // the index of the scenario or of the plan's entry that the command expanded into this job
 
 	victims *harness.VictimsRecord // the affected hosts, for the drill's title; set by withVictims
 }

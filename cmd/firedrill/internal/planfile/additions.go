@@ -20,7 +20,7 @@ func (a *Additions) Add(d Disaster, f *pflag.Flag, value string) {
 	_, isList := f.Value.(pflag.SliceValue)
 	in := &a.top
 	if option.Named(f.Name).Plan&option.Disaster != 0 {
-		_, in = pairOf(&a.disasters, d.Name)
+		in = a.entryOf(d)
 	}
 	key, node := pairOf(in, f.Name)
 	switch {
@@ -35,6 +35,19 @@ func (a *Additions) Add(d Disaster, f *pflag.Flag, value string) {
 	default:
 		*node = *text(value)
 	}
+}
+
+// entryOf returns the mapping for a disaster's keys. It adds it if it is missing.
+func (a *Additions) entryOf(d Disaster) *yaml.Node {
+	_, node := pairOf(&a.disasters, d.Name)
+	if d.item == 0 {
+		return node
+	}
+	node.Kind = yaml.SequenceNode
+	for len(node.Content) < d.item {
+		node.Content = append(node.Content, &yaml.Node{Kind: yaml.MappingNode})
+	}
+	return node.Content[d.item-1]
 }
 
 // String returns the proposed keys as YAML, or "" if there are none.

@@ -25,7 +25,17 @@ type Disaster struct {
 	Name     string
 	Place    string   // its file and line
 	Settings Settings // includes the inherited top-level settings
+
+	item int // its position in the disaster's list, from 1; 0 without a list
 }
+
+// disasterWithList can have a second entry, for the loss of every host.
+const disasterWithList = "quorum-lost"
+
+func (d Disaster) affectsAll() bool { return d.Settings.Value("victim") == "all" }
+
+// Is reports whether two entries of a plan are the same.
+func (d Disaster) Is(other Disaster) bool { return d.Name == other.Name && d.item == other.item }
 
 // Settings are keys with their values.
 type Settings map[string]Setting
@@ -57,7 +67,12 @@ func (s Settings) For(command option.Commands) Settings {
 	return s.Matching(func(o option.Option) bool { return o.Commands.Has(command) && !o.SkipsPlan.Has(command) })
 }
 
-// Disaster returns the entry of this name.
+// Entries returns the entries of a disaster. A second one has `victim: all`.
+func (p Plan) Entries(name string) []Disaster {
+	return slices.DeleteFunc(slices.Clone(p.Disasters), func(d Disaster) bool { return d.Name != name })
+}
+
+// Disaster returns the first entry of this name.
 func (p Plan) Disaster(name string) (Disaster, bool) {
 	for _, d := range p.Disasters {
 		if d.Name == name {

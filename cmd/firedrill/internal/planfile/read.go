@@ -76,13 +76,35 @@ func (r Reader) readTop(top *yaml.Node) (Plan, error) {
 
 	plan.Top.excludeBackups()
 	for _, e := range sections[disastersKey] {
-		d, err := r.readDisaster(e, plan.Top)
+		disasters, err := r.readEntries(e, plan.Top)
 		if err != nil {
 			return plan, err
 		}
-		plan.Disasters = append(plan.Disasters, d)
+		plan.Disasters = append(plan.Disasters, disasters...)
 	}
 	return plan, nil
+}
+
+// readEntries reads a disaster's entry, or its list. The loss of every host may need another runbook than the loss of a majority.
+func (r Reader) readEntries(e entry, shared Settings) (all []Disaster, err error) {
+	if e.key != disasterWithList || e.value.Kind != yaml.SequenceNode || len(e.value.Content) == 0 {
+		d, err := r.readDisaster(e, shared)
+		return []Disaster{d}, err
+	}
+
+	for i, item := range e.value.Content {
+		d, err := r.readDisaster(entry{key: e.key, place: r.place(item), value: item}, shared)
+		if err != nil {
+			return nil, err
+		}
+		if i > 0 && (all[i-1].affectsAll() || !d.affectsAll()) {
+			return nil, hint.Add(fmt.Errorf("%s: %s cannot have this further entry", d.Place, d.Name),
+				"list one entry in which a host survives, and then one with `victim: all`")
+		}
+		d.item = i + 1
+		all = append(all, d)
+	}
+	return all, nil
 }
 
 func (r Reader) readDisaster(e entry, shared Settings) (Disaster, error) {

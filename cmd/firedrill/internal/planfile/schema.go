@@ -37,6 +37,8 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 	for _, name := range disasters {
 		byName[name] = object{"$ref": "#/definitions/disaster"}
 	}
+	one := byName[disasterWithList]
+	byName[disasterWithList] = object{"anyOf": []any{one, object{"type": "array", "items": one, "minItems": 1, "maxItems": 2}}}
 	top[disastersKey] = object{"type": "object", "properties": byName, "additionalProperties": false, "minProperties": 1}
 	text, err := json.MarshalIndent(object{
 		"$schema": "http://json-schema.org/draft-07/schema#", "title": Name,

@@ -99,7 +99,7 @@ func (s *Status) gameDayRow(run *results.Run) Row {
 		return row
 	}
 	if s.plan.hasGameDay(run) && row.hasFindings() {
-		limits, isPlanned := s.plan.Limits[run.Drill.Scenario]
+		limits, isPlanned := s.plan.limitsOf(run.Drill)
 		if !isPlanned {
 			limits.RTO = s.plan.RTO
 		}

@@ -27,7 +27,7 @@ type drillKey struct {
 
 func keyOf(r *reports.Report) drillKey {
 	key := drillKey{disaster: r.Scenario, isSecond: r.Occurrence == harness.SecondTime}
-	if r.Victims != nil && r.Victims.Choices > 1 {
+	if r.Victims != nil && (r.Victims.Choices > 1 || r.Victims.Subject != "") {
 		key.victims = strings.Join(r.Victims.Hosts, ",")
 	}
 	if r.Complication != nil {
@@ -74,7 +74,7 @@ func (s *Status) drillRow(planned reports.Report, row Row, gaps []gap) Row {
 func (p *Plan) assessDrill(planned reports.Report, run *results.Run) Row {
 	row := rowOf("", run)
 	r := run.Drill
-	limits := p.Limits[planned.Scenario]
+	limits, _ := p.limitsOf(&planned)
 	if r.Batch == nil || r.Batch.RunbookSHA256 == "" {
 		return row.withoutChecksums()
 	}

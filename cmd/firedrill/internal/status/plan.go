@@ -28,7 +28,7 @@ type Plan struct {
 
 	// Drills have the fields that identify each drill, and today's checksums in their Batch.
 	Drills         []reports.Report
-	Limits         map[string]Limits // by disaster
+	Limits         []Limits // of each of Drills
 	Obstacles      []Obstacle
 	WithoutRunbook []string
 	Outdated       []Starter
@@ -99,6 +99,17 @@ func (p *Plan) owns(r *reports.Report) bool {
 
 func (p *Plan) hasCurrentCluster(r *reports.Report) bool {
 	return r.Batch != nil && r.Batch.Checksums[ClusterKey] == p.ClusterChecksum
+}
+
+// limitsOf returns the limits of the planned drills with a run's victims, or else of the first one of its disaster.
+func (p *Plan) limitsOf(r *reports.Report) (limits Limits, isPlanned bool) {
+	for i, planned := range p.Drills {
+		if planned.Scenario == r.Scenario && (!isPlanned || keyOf(&planned).victims == keyOf(r).victims) {
+			limits = p.Limits[i]
+			isPlanned = true
+		}
+	}
+	return limits, isPlanned
 }
 
 // hasDropped reports whether only an earlier version of the plan had a drill.

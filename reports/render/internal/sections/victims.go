@@ -39,7 +39,7 @@ func notVaried(r reports.Report) string {
 		return ""
 	}
 	var fixed, flags []string
-	if v.Choices > 1 && !v.Varied {
+	if v.Choices > 1 && !v.Varied && !losesEveryHost(r) {
 		fixed = []string{v.String()}
 		flags = []string{"--victim each"}
 		if v.Leader != "" {
@@ -54,6 +54,11 @@ func notVaried(r reports.Report) string {
 		return ""
 	}
 	return r.WithHostNames(strings.Join(fixed, ", ")) + "; try " + words.And(flags)
+}
+
+// losesEveryHost reports whether the user chose victims that leave no survivor.
+func losesEveryHost(r reports.Report) bool {
+	return r.Victims.Survivor == "" && len(r.Victims.Hosts) >= r.Victims.Choices
 }
 
 // hasSameHostsAfterwards reports whether lost hosts come back under their names, which --twice requires.
