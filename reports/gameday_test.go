@@ -80,6 +80,9 @@ func TestGameDayInItsReport(t *testing.T) {
 	if s := r.Strikes; len(s) != 2 || s[0].By != "" || s[1].By != "the facilitator" {
 		t.Errorf("strikes are %+v", s)
 	}
+	scripted := r.Typed()[0]
+	scripted.Indirect = true
+	r.Steps = append(r.Steps, scripted)
 	var numbers []int
 	for _, s := range r.Typed() {
 		numbers = append(numbers, s.Number)

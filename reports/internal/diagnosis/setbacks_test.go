@@ -76,3 +76,43 @@ func TestOnlyACommandThatShouldReturnCanHang(t *testing.T) {
 		NewWithT(t).Expect(Setbacks(ev, nil, nil, nil)).To(HaveLen(c.want), name)
 	}
 }
+
+// failedScript returns a game day on which a script fails after a minute, and so does one of its commands.
+func failedScript() *harness.Evidence {
+	script := harness.StepRecord{
+		Number: 1, By: "ann", Kind: harness.StepCommand, Command: "./restore.sh", At: time.Minute, Took: time.Second,
+		Outcome: harness.StepFailed, Output: harness.Output{ExitCode: 1},
+	}
+	inner := script
+	inner.Number = 2
+	inner.Host = "m1"
+	inner.Command = "probe"
+	inner.Took /= 2
+	return &harness.Evidence{
+		Marks:   map[harness.Mark]time.Duration{harness.ProcedureBegan: time.Second},
+		GameDay: &harness.GameDayRecord{Ended: harness.Deed{At: time.Hour}},
+		Steps:   []harness.StepRecord{script, inner},
+		Calls:   []harness.StepCall{{Step: 1, Program: "restore.sh", Text: script.Command}, {Step: 2, Host: "m1", Program: "probe", Text: "probe"}},
+	}
+}
+
+func TestAFailedScriptIsASetbackOnlyIfItAttemptsARepair(t *testing.T) {
+	g := NewWithT(t)
+	g.Expect(Setbacks(failedScript(), nil, nil, nil)).To(BeEmpty())
+
+	edits := failedScript()
+	edits.Effects = []harness.StepEffect{{Step: 2, Host: "m1", At: time.Minute, Object: harness.ObjectConfiguration}}
+	g.Expect(Setbacks(edits, nil, nil, nil)).To(HaveLen(1))
+
+	cannotStop := failedScript()
+	cannotStop.Calls[1].Action = harness.ActionStop
+	g.Expect(Setbacks(cannotStop, nil, nil, nil)).To(HaveLen(1))
+}
+
+func TestAStartBeforeTheFirstCommandIsNoAttempt(t *testing.T) {
+	ev := failedScript()
+	for _, at := range []time.Duration{4 * time.Second, 2 * time.Minute} {
+		ev.Starts = append(ev.Starts, harness.HostStart{Host: "m1", At: at, EtcdStart: &harness.EtcdStart{}})
+	}
+	NewWithT(t).Expect(newDrill(ev, nil, nil).attempts()).To(HaveExactElements(HaveField("At", 2*time.Minute)))
+}
