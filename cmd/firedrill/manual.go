@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/manualpage"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/nearest"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -80,6 +81,9 @@ func (a *app) help(root *cobra.Command, args []string) error {
 	command, section, err := findHelp(root, pages, args)
 	switch {
 	case err != nil:
+		if typo := misspelledSubcommand(root, args); typo != nil {
+			return typo
+		}
 		return a.searchManual(pages, strings.Join(args, " "), width, err)
 	case command != nil:
 		command.InitDefaultHelpFlag()
@@ -89,6 +93,23 @@ func (a *app) help(root *cobra.Command, args []string) error {
 		a.console.Print(section.Text(width))
 	}
 	return nil
+}
+
+// misspelledSubcommand returns an error if the last argument is close to the name of a subcommand, as in "report merg".
+func misspelledSubcommand(root *cobra.Command, args []string) error {
+	group, rest, _ := root.Find(args) // it fails only for the root
+	if group == root || len(rest) != 1 {
+		return nil
+	}
+	var names []string
+	for _, sub := range group.Commands() {
+		names = append(names, sub.Name())
+	}
+	if len(nearest.Names(rest[0], names)) == 0 {
+		return nil
+	}
+	_, err := usage.Subcommand(group, rest[0])
+	return err
 }
 
 // searchManual prints the sections that match a query best. If there are none, it returns notFound.

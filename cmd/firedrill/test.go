@@ -35,7 +35,9 @@ func (a *app) testCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "test [DISASTER…]",
 		Short: "run all drills in your firedrill.yaml",
-		Long: `Run the drills of a plan in system containers, and print a summary table.\n\nMost keys of a plan are flags of run:
+		Long: `Run the drills of a plan in system containers, and print a summary table.
+
+Most keys of a plan are flags of run:
 
   cluster: ./cluster
   disasters:

@@ -147,6 +147,9 @@ func stems(text string) []string {
 				words[i] = stem
 			}
 		}
+		if strings.HasSuffix(words[i], "ss") {
+			words[i] = strings.TrimSuffix(words[i], "s") // "addresses" must match "address", which has lost an s above
+		}
 	}
 	return words
 }

@@ -57,3 +57,11 @@ func TestSearch(t *testing.T) {
 		}
 	}
 }
+
+func TestFormsOfAWordHaveOneStem(t *testing.T) {
+	for _, forms := range []string{"address addresses", "pass passes passed passing", "restore restores restored restoring"} {
+		if got := slices.Compact(stems(forms)); len(got) != 1 {
+			t.Errorf("%s: got the stems %q, want one", forms, got)
+		}
+	}
+}
