@@ -10,7 +10,7 @@ import (
 
 // Source names the place in a document that a rule or a step was read from.
 type Source struct {
-	Document string `json:"document,omitempty"` // file name, e.g. "kubeadm-force-new-cluster.md"
+	Document string `json:"document,omitempty"` // title, e.g. "Talos: Disaster Recovery"
 	Section  string `json:"section,omitempty"`  // heading or step, e.g. "step 7.1"
 }
 

@@ -9,10 +9,6 @@
 // After `quorum-lost`, the data of any survivor is accepted. If the user names less than a majority there, all hosts but one are
 // lost.
 //
-// In `quorum-lost`, the last running host is m3 with --cluster, because prepared machines are up by then. Without --cluster it is
-// m1. With --victim, the last running victim takes the place of the last host, if there is one. For example, if m1 and m2 were
-// lost and are back, `host-unreachable` powers off m2.
-//
 // # The reduced quota of quota-exceeded
 //
 // To fill the database in seconds, the drill reduces the quota: to about 60 MiB with the default traffic, and to about twice that
@@ -42,16 +38,6 @@
 //
 // # A member that cannot start
 //
-//   - The drill flips a bit and kills etcd, but does not reboot the host.
+//   - The drill flips a bit in the write-ahead log and kills etcd, but does not reboot the host.
 //   - The member's database is intact.
-//
-// # A second time
-//
-// The second drill of --twice has the same seed and arguments, and `"occurrence": "second"` in its report.
-//
-// The hosts, the workstation and the backups stay as the first drill left them, and that drill's keys must survive. A lost host
-// comes back with the original files of --cluster. A full disk's capacity is recalculated, and is larger if many old logs are
-// left. For `quota-exceeded`, the members are restarted with a newly reduced quota before the second drill begins.
-//
-// --keep keeps the hosts after the last drill. One shard runs both drills.
 package scenarios

@@ -17,8 +17,7 @@
 //
 // # The model of linearizability
 //
-// firedrill uses the model from etcd's robustness tests. After a restore, the model evaluates both the old history and the new
-// one.
+// After a restore, the model evaluates both the old history and the new one.
 //
 //   - The model is not independent of firedrill's own checks, because they decide at which revision the old history ends, and to
 //     which history each operation belongs.
@@ -34,8 +33,7 @@
 //   - The runbook called `systemctl stop`, `is-active` or `show` for etcd's unit.
 //   - The runbook called `crictl`, `ctr`, `pidof`, `pgrep`, `pkill` or `killall`.
 //
-// A call does not count if etcd's supervisor then restarted etcd. The drill misses calls by an absolute path, so the hazard may
-// be "unknown", and a --strict drill inconclusive.
+// A call does not count if etcd's supervisor then restarted etcd. Calls by an absolute path are not seen.
 //
 // # A stop at a complication
 //
@@ -80,4 +78,9 @@
 //
 // A drill leaves out `credentials-required` if --expect-setting declares an open port: a listening URL with `http://`, a trusted
 // CA that is dropped, or `client-cert-auth`, `peer-client-cert-auth` or `auth` switched off.
+//
+// # Problems before the disaster
+//
+// A problem that the recovery changes, for example to another temporary directory, counts as the recovery's. If the recovery adds
+// a problem, the finding names that host's old problems too.
 package check

@@ -30,8 +30,7 @@
 // The first drill builds the images from Debian's mirror, or the user's own.
 //
 //   - Ansible's collections are fetched for the first runbook that uses Ansible. If that fails, the drill warns and continues.
-//   - Builds get the `proxies` of `~/.docker/config.json`, as with `docker build`, and not the shell's `HTTP_PROXY`. Pulls use
-//     the engine's own proxy, and hosts get none.
+//   - Hosts get no proxy.
 //   - Images are kept for 30 days after their last use, and the shared volumes `firedrill-programs-…` and `firedrill-template-…`
 //     for an hour. `firedrill clean` and later drills remove older ones.
 //

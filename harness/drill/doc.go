@@ -10,4 +10,14 @@
 // Each command of a runbook or a team is recorded in internal/recoverer/manual/recordcommand.go.
 //
 // The caller chooses the runtime that provides the hosts.
+//
+// # A second time
+//
+// The second drill of --twice has the same seed and arguments, and `"occurrence": "second"` in its report.
+//
+// The hosts, the workstation and the backups stay as the first drill left them, and that drill's keys must survive. A lost host
+// comes back with the original files of --cluster. A full disk's capacity is recalculated, and is larger if many old logs are
+// left. For `quota-exceeded`, the members are restarted with a newly reduced quota before the second drill begins.
+//
+// --keep keeps the hosts after the last drill. One shard runs both drills.
 package drill

@@ -17,5 +17,5 @@
 // # Limits
 //
 // Without --cluster, the control plane runs on this machine. The API server has no liveness probe, and survives the loss of
-// etcd's hosts. A component that exits is restarted, as a kubelet would do.
+// etcd's hosts.
 package kubernetes

@@ -42,15 +42,7 @@
 //
 // # A runbook on this machine
 //
-// If firedrill is root and may create namespaces, this machine's /var/lib/etcd and /etc/kubernetes are read-only for the runbook,
-// even with --allow-unsafe-runbook. However, the runbook can create these directories if they do not exist, and before Linux
-// 5.12, mounts under them stay writable. The runbook also gets its own process namespace: `ps` shows only its processes, and they
-// all end with the drill. firedrill removes variables that point to a directory above the evidence, such as `CI_PROJECT_DIR`. It
-// keeps `HOME` and `TMPDIR`.
-//
-// Every component that the user stops must run again at the end, or the drill fails `components-running`. `restart-components`
-// starts it too. Without --kubernetes no process is stopped, but the check still applies.
-//
-// A lost host stays lost, so `host on` refuses it. The exceptions are scenarios whose own procedure brings the host back:
-// `rancher-dirty-hosts` and `etcd-power-cut`.
+// If firedrill is root and may create namespaces, the read-only mounts apply even with --allow-unsafe-runbook. However, the
+// runbook can create these directories if they do not exist, and before Linux 5.12, mounts under them stay writable. firedrill
+// removes variables that point to a directory above the evidence, such as `CI_PROJECT_DIR`. It keeps `HOME` and `TMPDIR`.
 package operator

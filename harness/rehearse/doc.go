@@ -31,8 +31,7 @@
 // JSON), which does not change the verdict.
 //
 // PEM certificates are found in any value, such as a TLS Secret, a ConfigMap or a webhook's `caBundle`. Encrypted values are
-// searched only with --encryption-config, and bootstrap data only with --token-file. Certificates on the machines' disks, such as
-// kubeadm's, are not in a snapshot.
+// searched only with --encryption-config, and bootstrap data only with --token-file.
 //
 // With --no-keys the values are still read, but the checks and the notes name no resource and no prefix.
 //

@@ -89,6 +89,5 @@
 // # Gardener's deltas
 //
 // Delta snapshots in the folder of the newest backup belong to it if they have later revisions. The check `deltas-whole` examines
-// them, but the rehearsal restores the full snapshot alone. So deltas do not count for --max-age: set it by the schedule of the
-// full snapshots.
+// them, but the rehearsal restores the full snapshot alone.
 package snapshot

@@ -37,9 +37,8 @@
 // The full result lists the lines or tasks that take at least 2% of the time, and marks two kinds. The terminal shows the three
 // slowest.
 //
-//   - A line **grows** if it is slower in every run of the largest size than in every run of the smallest. The medians must
-//     differ by 50%, and by 0.25 s.
-//   - A **fixed sleep** is Ansible's `pause`, or a `sleep` outside a loop that waits for a condition.
+//   - A line grows if it is clearly slower with a larger database.
+//   - A fixed sleep is Ansible's `pause`, or a `sleep` outside a loop that waits for a condition.
 //
 // Only time within the outage counts, and lines that run at once share it equally. A function that passes its arguments on, as to
 // `ssh`, counts for the line that calls it. In a background job, only `ssh` sessions are timed; the rest counts for the line that

@@ -14,7 +14,6 @@
 //     also does when its file is renamed over another.
 //   - Files outside /var/lib lose nothing. In a system container, the data's own disk is used instead, or the parent directory of
 //     data outside /var/lib.
-//   - A full disk refuses every write, like a copy-on-write file system.
 //   - A disk with I/O errors can still be read.
 //
 // A disk fault affects only the data directory's own disk, unless that is /usr, /var or /var/lib/docker. If etcd has its log or

@@ -7,27 +7,16 @@
 //
 // The package is separate from the agent because it depends on neither etcd nor the agent's protocol.
 //
-// # In system containers
-//
-// The kernel's traffic control drops or delays the packets of a faulty link.
-//
-//   - A slow link may also lose packets in a burst, if this machine has a small `net.core.rmem_max`.
-//   - A one-way partition stalls a connection both ways, because it drops the acknowledgements.
-//   - `cut-clients` does not affect a client on a host, such as kube-apiserver. Of the workstation's packets, only etcd's
-//     responses are dropped.
-//
-// This needs a user namespace, the kernel's modules `sch_ingress`, `cls_u32` and `act_mirred`, and an etcd that advertises the
-// host's own address. Otherwise the host gets the relay.
-//
 // # The relay
 //
-// On other hosts, in game days and in scenarios that break the network, connections to etcd pass through a relay. It listens on
-// the ports from etcd's flags, variables or configuration file, and etcd listens on ports that are 20000 higher. So etcd's log
-// shows 22379 and 22380, and 127.0.0.1 for every peer. If etcd takes its ports from its defaults, it bypasses the relay, and
-// network faults do not affect connections to it. A game day with --faulty-network=false has no relay.
+// On hosts that cannot use package linkfault, in game days and in scenarios that break the network, connections to etcd pass
+// through this proxy, the relay. It listens on the ports from etcd's flags, variables or configuration file, and etcd listens on
+// ports that are 20000 higher. So etcd's log shows 22379 and 22380, and 127.0.0.1 for every peer. If etcd takes its ports from
+// its defaults, it bypasses the relay, and network faults do not affect connections to it. A game day with --faulty-network=false
+// has no relay.
 //
-//   - A cut link is silent. Data that was sent on an open connection arrives after the link is healed, as with TCP.
-//   - The relay sees bytes, not packets. It simulates a lost packet by a pause of 200 ms, which doubles with each further loss.
+//   - A cut link is silent.
+//   - The relay simulates a lost packet by a pause of 200 ms, which doubles with each further loss.
 //   - A one-way partition lets the other direction flow, unlike a real one.
 //   - A new connection over a cut link is accepted, and closed after 5 s. If etcd is not running, the connection is refused.
 package network

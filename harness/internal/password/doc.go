@@ -28,8 +28,8 @@
 //
 // # What a drill masks
 //
-// Passwords and tokens appear as `***` in the progress output, the dry run, the evidence and the reports. A drill masks every
-// value that the import would replace. It recognises them in commands, in their input and in output, also inside `sh -c` and ssh:
+// A drill masks every value that the import would replace. It recognises them in commands, in their input and in output, also
+// inside `sh -c` and ssh:
 //
 //   - a flag: `--user root:PW`, `--password PW`, `user add ann:PW`, `sshpass -p PW`
 //   - a variable or a key named like a secret: `ETCDCTL_USER=root:PW`, `--env API_TOKEN=PW`, `etcd_password: PW`

@@ -19,7 +19,8 @@
 // # Setbacks
 //
 // A setback is listed even if the team corrected it, with its command and its cost. It gets the same cause as a runbook would, or
-// else the observed error. It never names a command that began after it. The times of several setbacks can overlap.
+// else the observed error. It never names a command that began after it. The times of several setbacks can overlap. These
+// observations are setbacks:
 //
 //   - The only copy of some writes was deleted. The report also calls this a wrong move. Example: `rm -rf` on the only survivor.
 //   - Backups were removed or overwritten. This fails the game day only if `backups-kept` does. Example: `rm *.db` to free a
@@ -31,6 +32,9 @@
 //   - A command that changes something failed, with some exceptions. Example: `member add` before `member remove`.
 //   - A command ran for a minute or more, and did not succeed. Example: `snapshot save` from a member that is down.
 //   - A goal was missed at the end. Example: a data directory left with mode 777.
+//
+// These exceptions apply:
+//
 //   - Only etcd's tools, `kubeadm`, file transfers, and starts and stops of services count as hung. Other programs may be waiting
 //     for a person.
 //   - A failure that the drill's containers could have caused is not a setback, even if it was a mistake, such as a forgotten

@@ -4,15 +4,15 @@
 // If no drill saw a schedule, the status says that it assumes `policy.interval`, unless the last diff found only jobs that do not
 // run.
 //
-// A computed command counts as a call of every runbook, and so does `ls` or `find` in the project.
+// A drill's inputs include the other runbooks that its runbook calls. A computed command counts as a call of every runbook, and
+// so does `ls` or `find` in the project.
 //
-// If the user undoes a change, the earlier result counts again. Next to a plan, `run`, `policy` and `rehearse` count too if their
-// arguments name its cluster and runbook, or its backups. `run` and `policy` must also repeat its `exclude`, `base-image`,
-// `no-user-namespace` and `kubernetes-bin`. A failed rehearsal counts whatever its flags, because the backups change daily.
+// Next to a plan, `run`, `policy` and `rehearse` count too if their arguments name its cluster and runbook, or its backups. `run`
+// and `policy` must also repeat its `exclude`, `base-image`, `no-user-namespace` and `kubernetes-bin`. A failed rehearsal counts
+// whatever its flags, because the backups change daily.
 //
-// In a directory, only archives whose names begin with `evidence` or `artifacts` are opened. An archive may have 8 GiB of
-// results. Files from --json or --report work too. They have no evidence, so the status says that it assumes them to be
-// unaltered.
+// An archive may have 8 GiB of results. Files from --json or --report work too. They have no evidence, so the status says that it
+// assumes them to be unaltered.
 //
 // Shards count as one attempt unless more than six hours pass between their drills.
 package status

@@ -16,9 +16,8 @@
 // end of the wait after the recovery. `firedrill policy` and game days show it too. Keys outside all declared prefixes produce a
 // hint, but do not fail the drill.
 //
-//   - While the check's host is down, nothing is checked, and the outage is a lower bound. If that host stays down, or the
-//     recovery does not complete, the application is not evaluated.
+//   - If the check's host stays down, or the recovery does not complete, the application is not evaluated.
 //   - The power failure skips nodes without etcd.
-//   - The RTO applies only to etcd's outage. `policy` does not run `before-strike`.
+//   - `policy` does not run `before-strike`.
 //   - Keys loaded by --preload-from must stay unchanged, unless they are under a declared prefix.
 package appcheck

@@ -31,8 +31,7 @@
 //   - A later command needed a variable that the affected command should have set, or a file among its arguments, such as a
 //     download.
 //   - The runbook exited after an existence test, as in `command -v kubectl || exit 1`. The test alone does not count.
-//   - An uppercase variable was unset, and either expanding it failed or a test of only variables led to `exit`. In Python and
-//     Ansible, the last error must name the variable.
+//   - An uppercase variable was unset, and either expanding it failed or a test of only variables led to `exit`.
 //   - A loop waits for the dependency. firedrill stops it after three iterations and 5 s. Counted loops get 30 s. So do loops in
 //     untraced scripts, with at least six iterations.
 //
@@ -52,7 +51,7 @@
 //     `every-member-serves`, `service-restored`.
 //   - The runbook started a member for the last time, on restored or empty data, and it serves. These checks still fail:
 //     `cut-at-snapshot`, `cut-at-survivor`, `nothing-lost`.
-//   - The last `snapshot restore` on a host failed. All of these checks still fail.
+//   - The last `snapshot restore` on a host failed. All the checks above still fail.
 //
 // The drill stays inconclusive if the runbook handles the failure with `if` or `||`. The same applies to failures in Ansible or
 // Python, and to a failed restore in a pipeline that ends with status 0.

@@ -13,7 +13,7 @@
 // If a drill would refuse the cluster, the dry run still checks the rest, lists all obstacles at the end, and exits with 3. It
 // stops earlier at a wrong flag, at mistakes in `cluster.yaml`, and if it cannot read the runbook or the files that start etcd.
 //
-// A Markdown runbook that cannot run without the proposed flags gives exit code 3 too.
+// Some checks need images or programs:
 //
 //   - Without the images, or a Docker engine, the dry run uses a list of the images' programs. A playbook's syntax is "not
 //     checked".
@@ -24,19 +24,18 @@
 //     checks the configuration, with an added error that keeps it from starting. It checks the type of every key, but the values
 //     only of URLs, timeouts, `initial-cluster-state`, `feature-gates`, `logger` and `log-level`.
 //
-// The dry run's JSON has the keys `summary`, `real_hosts`, `checks`, `warnings`, `not_checked` and `proposal`. Each warning has a
-// `kind`:
+// In JSON, each warning has a `kind`:
 //
-//   - Without `obstacle`: The cluster is refused. Standard error lists the reasons.
-//   - Without `misplaced`: A `cluster.yaml` is not read.
-//   - Without `etcd-version`: The user's nodes run another minor version.
-//   - Without `cluster-flag`, `cluster-config`: etcd rejects a flag or a value.
-//   - Without `ignored`: A CronJob's limit is not enforced, or only the drill supplies its credentials.
-//   - Without `backup`, `directory`, `compose`: A backup path or working directory is wrong.
-//   - Without `etcd-command`, `program`, `image`: A dependency is missing.
-//   - Without `unit`, `container`: The name for etcd's unit or container is wrong.
-//   - Without `network`: `wait_for`, `uri` or a health check with `curl` names a server outside the drill.
-//   - Without `terminal`, `endless`: A command requires a terminal or Ctrl-C.
-//   - Without `ansible`: The playbook does not load.
-//   - Without `mark`: A Markdown block does not run, or may need a flag or annotation.
+//   - `obstacle`: The cluster is refused. Standard error lists the reasons.
+//   - `misplaced`: A `cluster.yaml` is not read.
+//   - `etcd-version`: The user's nodes run another minor version.
+//   - `cluster-flag`, `cluster-config`: etcd rejects a flag or a value.
+//   - `ignored`: A CronJob's limit is not enforced, or only the drill supplies its credentials.
+//   - `backup`, `directory`, `compose`: A backup path or working directory is wrong.
+//   - `etcd-command`, `program`, `image`: A dependency is missing.
+//   - `unit`, `container`: The name for etcd's unit or container is wrong.
+//   - `network`: `wait_for`, `uri` or a health check with `curl` names a server outside the drill.
+//   - `terminal`, `endless`: A command requires a terminal or Ctrl-C.
+//   - `ansible`: The playbook does not load.
+//   - `mark`: A Markdown block does not run, or may need a flag or annotation.
 package preview

@@ -20,6 +20,6 @@
 // If etcd ignores the prepared directory, the drill warns and continues with a new cluster. Otherwise its evidence has
 // `"aged": true`.
 //
-// One difference from an old cluster remains: the cluster's version is decided at the first start, so each restart replays that
-// entry. An upgrade from 3.5 can therefore hit an etcd bug that is rare in production (see fixtures/bugs).
+// Unlike in an old cluster, the cluster's version is decided at the first start, so each restart replays that entry. An upgrade
+// from 3.5 can therefore hit an etcd bug that is rare in production (see fixtures/bugs).
 package ageing

@@ -4,7 +4,7 @@
 // server does not respond while etcd is down.
 //
 // The drill creates the namespace, and the manifests' ConfigMaps, Secrets, volumes, claims, classes, service accounts, roles and
-// bindings. The nodes have kubeadm's labels and taint. Results mask Secret values of six bytes or more, except paths.
+// bindings. Results mask Secret values of six bytes or more, except paths.
 //
 // For the run in an outage, etcd is paused just before the first container starts. To find a failing line, the drill reruns the
 // job under the node's bash and on the node's network.

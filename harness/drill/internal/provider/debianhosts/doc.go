@@ -15,7 +15,7 @@
 //
 // The stub of a device, a mount or a socket never becomes active. If a unit binds to one, or has an inactive unit in
 // `Requisite=`, the host's copy gets `Requires=` in the place of its `BindsTo=` and `Requisite=`. The result lists that too. A
-// runbook that installs the original unit again cannot start it, so make the same change in its copy.
+// runbook that installs the original unit again cannot start it.
 //
 // The conditions and the `ExecStartPre=` commands of etcd's own unit stay as they are. If the cluster does not start, the error
 // names the waiting unit, or the container whose health check fails.
@@ -23,8 +23,8 @@
 // # Files that a reboot removes
 //
 // Each boot restores the cluster's files in /run and /dev/shm, and the drill's certificates there and in /tmp. On the user's
-// nodes a unit or an agent must do that, so the result lists it under `assumed`. Whatever a runbook writes to these places is
-// lost. Locks, PID files and the state of the system's own services, such as /run/systemd, are not copied.
+// nodes a unit or an agent must do that, so the result lists it under `assumed`. Locks, PID files and the state of the system's
+// own services, such as /run/systemd, are not copied.
 //
 // If etcd's settings or certificates are among these files, the drill cannot know what a boot supplies after some disasters.
 // `certificates-expired` is then inconclusive. So is a drill that fails with new addresses or with `--replacement empty`.
@@ -60,7 +60,7 @@
 // A node's name or alias also resolves under any other domain, such as `db-1.corp.example`, unless two nodes share its first
 // label. ssh trusts that name, and the drill adds it to the certificates that it has issued to etcd. The result lists it under
 // `assumed`. The name counts as missing for a certificate that the runbook issues without it, for an API server, and for
-// Paramiko's check of host keys. To avoid that, list it under `aliases` in `cluster.yaml`.
+// Paramiko's check of host keys.
 //
 // # Mount points
 //
@@ -84,29 +84,17 @@
 // do the other files in the volume. With --preload-from, the keys come only from the user's snapshot. The drill is inconclusive
 // if a failed command names a key of the first start that the snapshot lacks.
 //
-// So if the user's image enables authentication, the runbook needs the password. `auth` in `cluster.yaml` is optional then, but
-// the dry run and the starter runbooks know only that key. A password in `passwords` overrides the entrypoint's.
+// If the image enables authentication, `auth` in `cluster.yaml` is optional. A password in `passwords` overrides the
+// entrypoint's.
 //
 //   - The other services of a Compose project start only the second time, unless etcd depends on them.
 //   - The entrypoint counts as finished when etcd runs alone in its container. If other processes stay, the drill waits for 30 s,
 //     and lists that under `assumed`.
 //   - The drill is inconclusive if the container fails during the first start, even if Docker restarts it. So it is if that start
 //     takes two minutes, or writes keys with the v2 API.
-//   - The hosts are offline. If the entrypoint needs a server, such as a secret store, give it a test value instead. The drill is
-//     inconclusive if authentication stays off, and the container's log shows an unreachable server or a missing file in
-//     /run/secrets.
+//   - The hosts are offline. The drill is inconclusive if authentication stays off, and the container's log shows an unreachable
+//     server or a missing file in /run/secrets.
 //
 // The dry run only previews the files. If Docker starts etcd with another data directory, name or advertised URL, the drill stops
 // before the disaster and names the difference. etcd's client port does not have to be published.
-//
-// # The engine's disk
-//
-// All machines share Docker's disk. When a runbook is about to start, that disk must have room for twice the database and 128 MiB
-// for each member. Otherwise the drill exits with 3. If a runbook fails, the disk is measured again. Without room for one member,
-// the drill is inconclusive, even if the runbook itself filled the disk. Destroyed data or backups still count.
-//
-// # Problems before the disaster
-//
-// A problem that the recovery changes, for example to another temporary directory, counts as the recovery's. If the recovery adds
-// a problem, the finding names that host's old problems too.
 package debianhosts

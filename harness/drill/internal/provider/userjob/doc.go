@@ -14,9 +14,8 @@
 //
 // # Usable backups
 //
-// A file is a usable backup if it contains a complete database with the revision that every member had when the run began. It may
-// be compressed or archived. A copy of a member's `db` file counts, with a note. If several hosts take a backup in one run, the
-// runbook may restore any of them. Complications hit all files of the newest run.
+// A copy of a member's `db` file counts as a backup, with a note. If several hosts take a backup in one run, the runbook may
+// restore any of them. Complications hit all files of the newest run.
 //
 // # The run in the disaster
 //
@@ -35,6 +34,8 @@
 //   - The run saves a snapshot that is not newer than the last backup, as of an empty cluster. That is not a backup either.
 //
 //   - The run destroys the last good backup. `backup-survives` fails, and the cause names the job's line.
+//
+// These rules apply to the run:
 //
 //   - A restore of the new backup without a bump still fails `revisions-unique`, unlike one of the runbook's own snapshot or of a
 //     member's database. If the drill cannot tell which file was restored, the check is inconclusive.
@@ -58,8 +59,9 @@
 //
 //   - The job has lost all its hosts: `backups-continue` is left out. If the cluster still serves requests, `assumed` says that
 //     no backup is due.
-//   - Kubernetes cannot create a CronJob's Job without etcd, or does not finish it on a surviving node in time: the same
-//   - The disks are full, and the files would have to be backdated: the same
+//   - Kubernetes cannot create a CronJob's Job without etcd, or does not finish it on a surviving node in time. The result is as
+//     in the first case.
+//   - The disks are full, and the files would have to be backdated. The result is as in the first case.
 //   - Quorum is lost, a member still runs, and the drill has applications: A backup of that member would hide what a restore does
 //     to them. `assumed` says that no backup is due.
 //   - a game day: The team can work from the moment of the fault. `assumed` says that no backup is due.

@@ -7,8 +7,8 @@
 // deleted keys. If a fault has shown none 15 seconds after it has taken effect, the alarm fires anyway. A --notice after the
 // fault fires it too, at first without a symptom.
 //
-// The goals are worded alike for every disaster, so they do not reveal the fault. Some ask for more than a disaster's checks
-// require. For example, "as little data as possible is lost" allows a restore after `quorum-lost`.
+// Some goals ask for more than a disaster's checks require. For example, "as little data as possible is lost" allows a restore
+// after `quorum-lost`.
 //
 // Without the user's own backup job, `backups-kept` requires only the workstation's copies. The command that removed a backup is
 // known only in system containers.

@@ -20,7 +20,7 @@
 // # Login profiles
 //
 //   - a script or a playbook gets the exported variables and the umask
-//   - a Markdown runbook, also after `ssh HOST`, `sudo -i` or `su -` also gets the other variables, the functions, and the
+//   - a Markdown runbook, also after `ssh HOST`, `sudo -i` or `su -`, also gets the other variables, the functions, and the
 //     aliases except for `cp`, `mv` and `rm`
 //   - `ssh HOST COMMAND`, `sudo COMMAND`, cron or a unit gets only what it would get on the user's nodes; none of them reads
 //     /etc/profile.d
@@ -40,6 +40,5 @@
 // A script piped to `ssh HOST bash -s`, or behind `sudo` on the workstation, also counts as one command. To trace an sh script,
 // the drill adds a prefix to the second line of the host's copy. That changes its checksum, so the script stays unchanged and
 // counts as one command if the runbook or another called script mentions `cmp`, `diff`, `gpg` or a program such as `sha256sum`.
-// If another program verifies the script, name `sha256sum` in a comment of the runbook. A script without `#!` behind `ssh` also
-// counts as one command.
+// Comments do not count. A script without `#!` behind `ssh` also counts as one command.
 package workstation
