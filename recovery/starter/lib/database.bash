@@ -8,7 +8,7 @@
 # read_database FILE sets db_revision and db_key_revision, which is that of the last key, and calls parse_members.
 read_database() {
     local database=$1 numbers entries page_size root page value_at
-    find_root_page || return
+    [[ -f $database ]] && find_root_page || return
 
     find_bucket key && list_entries "$page" last || return
     db_key_revision=0

@@ -116,6 +116,7 @@ is_recovered() {
     at "$all" '! ls -A /var/lib/etcd | grep -Ev "^(member|before-.*|\.recovery|lost\+found)$"' || fail "a run has left files"
     at "$all" '! grep -Es "^(run|phase) " /var/lib/etcd/.recovery' || fail "a record is still open"
     [[ -z $(at m1 'etcdctl get etcd-recovery') ]] || fail "the test write has left a key"
+    at "$all" 'rm -rf /var/lib/etcd/before-*' # each inspection would read them
 }
 
 # save HOST FILE takes a snapshot.

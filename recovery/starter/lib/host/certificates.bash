@@ -2,7 +2,7 @@
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 check_certificates() {
-    local files file
+    local files file needed=()
     local -A x509=() # what openssl has printed, by file
     IFS=: read -ra files <<<"$tls_files"
     for file in "${files[@]}"; do
@@ -17,6 +17,7 @@ check_certificates() {
     fi
     check_tls_settings client
     check_tls_settings peer
+    etcd_may -r "${needed[@]}" || defect "the user $user cannot read $denied, so etcd cannot start: correct the owner"
 }
 
 has_openssl() { command -v openssl >/dev/null; }
@@ -53,7 +54,7 @@ check_tls_setting() {
     file=
     value=$(tls_setting "$1" "$2")
     [[ $value == /* ]] || return 0
-    mapfile -t paths < <(paths_on_host "$value")
+    find_paths_on_host "$value"
     for path in "${paths[@]}"; do
         is_literal_path "$path" || return 0
         [[ ! -s $path ]] || file=$path
@@ -61,7 +62,7 @@ check_tls_setting() {
 
     if [[ $file ]]; then
         check_date "$file"
-        etcd_may -r "$file" || defect "the user $user cannot read $file, so etcd cannot start: correct its owner"
+        is_among "$file" "${needed[@]}" || needed+=("$file")
     elif ((${#paths[@]})); then
         defect "etcd's $1 $2 is $value, which is missing, so etcd cannot start"
     fi
@@ -77,10 +78,10 @@ tls_setting() {
     fi
 }
 
-# etcd_may -r|-w PATH tries an access as etcd's user. It succeeds if that cannot be tried, as for a container.
+# etcd_may -r|-w PATH... tries an access as etcd's user, and sets denied. It succeeds if that cannot be tried, as for a container.
 etcd_may() {
     local group groups
-    [[ $supervisor == systemd && $user && $user != root && $user != 0 ]] || return 0
+    [[ $# != 1 && $supervisor == systemd && $user && $user != root && $user != 0 ]] || return 0
     if [[ -z $etcd_identity ]]; then
         groups=$(id -G "$user" 2>/dev/null)
         for group in $(systemctl show --property Group --property SupplementaryGroups "$unit" | cut -d = -f 2); do
@@ -88,6 +89,8 @@ etcd_may() {
         done
         etcd_identity="--reuid=$(id -u "$user" 2>/dev/null) --regid=${groups%% *} --groups=${groups// /,}"
     fi
-    # shellcheck disable=SC2086 # it has three options
-    ! setpriv $etcd_identity test ! "$1" "$2" 2>/dev/null
+    # shellcheck disable=SC2016,SC2086 # sh expands the command, and the identity has three options
+    denied=$(setpriv $etcd_identity sh -c 'for path; do test "$0" "$path" || echo "$path"; done' "$@" 2>/dev/null)
+    denied=${denied//$'\n'/, }
+    [[ -z $denied ]]
 }

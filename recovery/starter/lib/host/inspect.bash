@@ -30,26 +30,35 @@ inspect_host() {
 
 nearest_directory() { if [[ -d $1 ]]; then echo "$1/"; else nearest_directory "$(dirname "$1")"; fi; }
 
-# disk COLUMN PATH
-disk() { df -m --output="$1" "$(nearest_directory "$2")" | tail -n 1; }
+# disk COLUMNS PATH
+disk() {
+    local path=$2 table
+    [[ -d $path ]] || path=$(nearest_directory "$path")
+    table=$(df -m --output="$1" "$path/") && echo "${table#*$'\n'}"
+}
 
-used_mib() { du -csm "$@" 2>/dev/null | tail -n 1 | cut -f 1; }
+used_mib() {
+    local table
+    { table=$(du -csm "$@"); } 2>/dev/null
+    table=${table##*$'\n'}
+    echo "${table%%[!0-9]*}"
+}
 
 check_disks() {
-    local path free
+    local path free device mount
     for path in $mount_points; do
         mountpoint -q "$path" || problem "$path is not mounted: mount it, or remove it from the fact mount_points"
     done
     for path in "$data_dir"/member{,/snap,/wal}; do
-        if [[ $restarts_etcd ]] && mountpoint -q "$path"; then problem "$path is a mount point, so it cannot be replaced"; fi
+        if [[ $restarts_etcd && -d $path ]] && mountpoint -q "$path"; then problem "$path is a mount point, so it cannot be replaced"; fi
     done
     [[ -w $(nearest_directory "$data_dir") ]] || problem "the file system of $data_dir is read-only"
 
-    free=$(($(disk avail "$data_dir")))
-    note "$data_dir is on $(disk source "$data_dir"), with $free MiB free"
+    read -r free device mount <<<"$(disk avail,source,target "$data_dir")"
+    note "$data_dir is on $device, with $free MiB free"
     if [[ $restarts_etcd ]]; then
         free=$((free + $(used_mib "$data_dir/.staging" "$data_dir"/.incoming-*.db))) # these are this run's, or will be deleted
-        if [[ -d $wal_dir && $(disk target "$wal_dir") != "$(disk target "$data_dir")" ]]; then
+        if [[ -d $wal_dir && $(disk target "$wal_dir") != "$mount" ]]; then
             free=$((free - $(used_mib "$wal_dir/"))) # the old log will move to this disk
         fi
     fi
@@ -65,7 +74,7 @@ check_disks() {
 
 # check_data_files finds what would keep a running etcd from starting again.
 check_data_files() {
-    local logs=("$log_dir"/*.wal) path
+    local logs=("$log_dir"/*.wal)
     [[ ! -e ${logs[0]} ]] || echo "has_log yes"
     if is_start_blocked; then
         echo "is_blocked yes"
@@ -76,9 +85,7 @@ check_data_files() {
         defect "$log_dir has no log, so etcd cannot start again: replace this member, or correct the fact wal_dir"
         return
     fi
-    for path in "$data_dir" "${db%/*}" "$db" "$log_dir" "${logs[-1]}"; do
-        etcd_may -w "$path" || defect "the user $user cannot write to $path: correct its owner"
-    done
+    etcd_may -w "$data_dir" "${db%/*}" "$db" "$log_dir" "${logs[-1]}" || defect "the user $user cannot write to $denied: correct the owner"
 }
 
 # report_other_data lists the databases that recoveries have staged or kept.

@@ -65,24 +65,25 @@ setting() {
     [[ $value == *[![:alnum:]_./:,=@+-]* ]] || echo "${value%,}"
 }
 
-# paths_on_host PATH prints where the host may have a path of etcd.
-paths_on_host() {
+# find_paths_on_host PATH sets paths to where the host may have a path of etcd.
+find_paths_on_host() {
     local inside outside values mounts
+    paths=()
     case $supervisor in
-        systemd) echo "$1" ;;
+        systemd) paths=("$1") ;;
         kubelet)
             find_values 'mountPath: *' || return 0
             mounts=("${values[@]%%[,\}]*}")
             find_values 'path: *' || return 0
             for inside in "${mounts[@]}"; do
                 [[ $1/ == "${inside%/}"/* ]] || continue
-                for outside in "${values[@]%%[,\}]*}"; do echo "$outside${1#"${inside%/}"}"; done
+                for outside in "${values[@]%%[,\}]*}"; do paths+=("$outside${1#"${inside%/}"}"); done
             done
             ;;
         docker)
-            grep -oE "[^[:space:]\"'=[]+:/[^/][^[:space:]\"':,]*" <<<"$config" | while IFS=: read -r outside inside; do
-                [[ $1/ != "${inside%/}"/* ]] || echo "$outside${1#"${inside%/}"}"
-            done
+            while IFS=: read -r outside inside; do
+                [[ $1/ != "${inside%/}"/* ]] || paths+=("$outside${1#"${inside%/}"}")
+            done < <(grep -oE "[^[:space:]\"'=[]+:/[^/][^[:space:]\"':,]*" <<<"$config")
             ;;
     esac
 }
@@ -90,7 +91,7 @@ paths_on_host() {
 is_literal_path() { [[ $1 == /* && $1 != *[\$%]* ]]; }
 
 check_settings() {
-    local forced
+    local forced quota
     check_directory data-dir "$data_dir"
     check_directory wal-dir "$log_dir"
     if [[ $names_peer_url && ${config,,} != *initial?advertise?peer?urls* ]]; then
@@ -99,11 +100,13 @@ check_settings() {
     configured_url=$(setting initial-advertise-peer-urls)
     [[ $configured_url == http* ]] || configured_url=
     echo "peer_url $configured_url"
-    echo "next_quota_bytes $(setting quota-backend-bytes | grep -x '[1-9][0-9]*')"
+    quota=$(setting quota-backend-bytes)
+    [[ ! $quota =~ ^[1-9][0-9]*$ ]] || echo "next_quota_bytes $quota"
 
-    forced=$(grep -Eils '^[^#$]*(-force-new-cluster($|[^=])|force.new.cluster\W+(t|1))' "${settings_files[@]}" /dev/null | sort -u)
+    [[ ${config,,} != *force?new?cluster* ]] ||
+        forced=$(grep -Eils '^[^#$]*(-force-new-cluster($|[^=])|force.new.cluster\W+(t|1))' "${settings_files[@]}" /dev/null | sort -u)
     [[ -z $forced ]] || start_problem "force-new-cluster in ${forced//$'\n'/ } would split the cluster: remove it"
-    if grep -Eiq '^[^#]*(-enable-v2($|[^=])|enable.v2\W+(t|1|y|on))' <<<"$config"; then
+    if [[ ${config,,} == *enable?v2* ]] && grep -Eiq '^[^#]*(-enable-v2($|[^=])|enable.v2\W+(t|1|y|on))' <<<"$config"; then
         echo "serves_v2 yes"
     fi
 }
@@ -113,7 +116,7 @@ check_directory() {
     local value paths path
     value=$(setting "$1")
     [[ $value == /* && $2 != *[![:alnum:]_./@+-]* ]] || return 0
-    mapfile -t paths < <(paths_on_host "$value")
+    find_paths_on_host "$value"
     for path in "${paths[@]}"; do
         is_literal_path "$path" && [[ $path != "$2" && $(realpath -m "$path") != "$(realpath -m "$2")" ]] || return 0
     done
