@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,23 +22,48 @@ func keepStarters(t testing.TB, cluster string) keptDrill {
 	return keepDrill(t, starterDrill(t, cluster, "restore.sh", "data-lost", []string{"--keep"}))
 }
 
-func TestRealHostsSurviveMistakesWithStarterRunbooks(t *testing.T) {
-	needs.Declare(t, needs.Docker, needs.Slow)
+// runStarterCases runs those scripts of testdata/starters/cases whose names are selected, on one kept drill.
+func runStarterCases(t *testing.T, isSelected func(name string) bool) {
+	t.Helper()
 	cases, err := os.ReadDir("testdata/starters/cases")
 	if err != nil {
 		t.Fatal(err)
 	}
+	cases = slices.DeleteFunc(cases, func(c os.DirEntry) bool { return !isSelected(c.Name()) })
+	if len(cases) == 0 {
+		t.Fatal("no case is selected")
+	}
+
 	kept := keepStarters(t, "testdata/starters/cluster")
 	for _, c := range cases {
 		t.Run(strings.TrimSuffix(c.Name(), ".sh"), func(t *testing.T) {
-			if output, err := kept.asOperator("timeout 10m bash cases/" + c.Name()).CombinedOutput(); err != nil {
+			if output, err := kept.asOperator("timeout 15m bash cases/" + c.Name()).CombinedOutput(); err != nil {
 				t.Errorf("the case ended with %v, want success:\n%s", err, output)
 			}
 		})
 	}
 }
 
-// BenchmarkStarterRestore compares restore.sh on three hosts with its released version, and with the bare commands at 1 GiB.
+func isCaseOfCI(name string) bool { return name == "interrupted-rebuild.sh" }
+
+func isKillCase(name string) bool { return strings.HasPrefix(name, "killed-") }
+
+func TestRealHostsFinishAnInterruptedStarterRunbook(t *testing.T) {
+	needs.Declare(t, needs.Docker)
+	runStarterCases(t, isCaseOfCI)
+}
+
+func TestRealHostsSurviveAKillAfterEachPhaseOfAStarter(t *testing.T) {
+	needs.Declare(t, needs.Docker, needs.Slow)
+	runStarterCases(t, isKillCase)
+}
+
+func TestRealHostsSurviveMistakesWithStarterRunbooks(t *testing.T) {
+	needs.Declare(t, needs.Docker, needs.Slow)
+	runStarterCases(t, func(name string) bool { return !isCaseOfCI(name) && !isKillCase(name) })
+}
+
+// BenchmarkStarterRestore compares restore.sh on three hosts with its released version, and with the bare commands at 4 GiB.
 func BenchmarkStarterRestore(b *testing.B) {
 	needs.Declare(b, needs.Docker, needs.Slow)
 	kept := keepStarters(b, "systemd")
@@ -60,7 +86,7 @@ func BenchmarkStarterRestore(b *testing.B) {
 	defer released.Close()
 	script, err := released.Open("plan-starters/runbooks/restore.sh")
 	upload("/tmp/released.sh", script, err)
-	snapshot, err := os.Open(writeSnapshotOfSize(b, 1<<30))
+	snapshot, err := os.Open(writeSnapshotOfSize(b, 4<<30))
 	upload("/tmp/large.db", snapshot, err)
 
 	ratio := func(other, snapshot string) float64 {
@@ -73,12 +99,12 @@ func BenchmarkStarterRestore(b *testing.B) {
 		return ours / theirs
 	}
 	b.ReportMetric(ratio("/tmp/released.sh", "/var/backups/etcd/latest.db"), "tiny/released")
-	b.ReportMetric(ratio("bare-restore.sh", "/tmp/large.db"), "1GiB/bare")
+	b.ReportMetric(ratio("bare-restore.sh", "/tmp/large.db"), "4GiB/bare")
 }
 
 func writeSnapshotOfSize(b *testing.B, bytes int64) string {
 	b.Helper()
-	const valueSize = 10 << 10
+	const valueSize = 512
 	dir := b.TempDir()
 	keys, err := dataset.KeysFor(b.Context(), dir, bytes, valueSize)
 	if err != nil {

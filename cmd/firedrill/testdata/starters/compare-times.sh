@@ -4,6 +4,11 @@
 set -euo pipefail
 shopt -s inherit_errexit
 
+# The default quota is smaller than a large snapshot.
+for host in m1 m2 m3; do
+    ssh -n "root@$host" "systemctl set-environment ETCD_QUOTA_BACKEND_BYTES=$((8 << 30))"
+done
+
 measure() {
     for host in m1 m2 m3; do
         ssh -n "root@$host" 'systemctl kill -s KILL etcd; systemctl stop etcd; systemctl reset-failed etcd; rm -rf /var/lib/etcd/*; sync'
