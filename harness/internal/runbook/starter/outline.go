@@ -46,7 +46,9 @@ func outlineOf(library string) string {
 		switch function := functionStart.FindStringSubmatch(line); {
 		case function != nil:
 			outline.WriteString(function[0] + "{ " + cmp.Or(effects[function[1]], ":") + "; }\n")
-		case strings.HasPrefix(line, "library="), strings.HasPrefix(line, "source "):
+		case strings.HasPrefix(line, "library="): // a pattern after BASH_SOURCE would count as the computed name of a runbook
+			outline.WriteString(`library=$(dirname "$BASH_SOURCE")` + "\n")
+		case strings.HasPrefix(line, "source "):
 			outline.WriteString(line)
 		default:
 			outline.WriteString("\n")
