@@ -8,5 +8,7 @@ set -euo pipefail
 mapfile -t files < <(find recovery/starter -name '*.sh' -o -name '*.bash' | sort)
 "$@" --shell=bash --exclude=SC2034,SC2154 "${files[@]}"
 
-grep -hv '^# shellcheck disable=SC2034,SC2154' recovery/starter/{lib/*.bash,lib/host/*.bash,*.sh} |
-    "$@" --shell=bash --include=SC2034,SC2154 -
+{
+    bash -c 'source recovery/starter/lib/defaults.bash && printf "%s=\n" "${host_facts[@]}"' # it declares them by computed names
+    grep -hv '^# shellcheck disable=SC2034,SC2154' recovery/starter/{lib/*.bash,lib/host/*.bash,*.sh}
+} | "$@" --shell=bash --include=SC2034,SC2154 -

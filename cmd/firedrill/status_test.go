@@ -213,6 +213,7 @@ func TestStatusIgnoresTheNeighboursOfAStarter(t *testing.T) {
 	s := newStatusApp(t)
 	t.Chdir(t.TempDir())
 	s.call("init", exitHeld) // with the whole scripts, whose messages mention each other
+	s.change = func(r *reports.Report) { r.Verdict = harness.Held }
 	s.must(os.CopyFS(".", os.DirFS("runbooks")))
 	s.must(os.RemoveAll("runbooks"))
 	writeInput(t, planfile.Name, strings.ReplaceAll(fileText(t, planfile.Name), "runbooks/", ""))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
@@ -55,6 +56,20 @@ func recovers(script CalledScript) bool {
 		return changesMembers || c.Is(shellscan.RestoresSnapshot, shellscan.Stops, shellscan.Starts, shellscan.Restarts,
 			shellscan.Kills, shellscan.Moves, shellscan.Removes, shellscan.Edits, shellscan.ChangesOwner)
 	})
+}
+
+// LibraryLines returns the locations, as FILE:LINE, of the code in a starter's library that the user has not edited.
+func (r *Runbook) LibraryLines() map[string]bool {
+	lines := map[string]bool{}
+	for _, script := range append([]CalledScript{{Name: r.Name, Source: r.Source}}, r.Scripts...) {
+		outline := strings.Split(starter.Outline(script.Source), "\n")
+		for i, line := range strings.Split(script.Source, "\n") {
+			if line != outline[i] {
+				lines[location.Format(script.Name, i+1)] = true
+			}
+		}
+	}
+	return lines
 }
 
 // Read returns the content of the file named in a FILE:LINE location: one of Scripts, or a file of the runbook's project.

@@ -43,6 +43,9 @@ func Calls(ev *harness.Evidence) (ofSteps, ofFailure []harness.StepCall) {
 func callsOf(s harness.StepRecord, file harness.RunbookFile) []harness.StepCall {
 	text := cmp.Or(s.Expanded, s.Command)
 	calls := shellscan.Calls(text)
+	if slices.ContainsFunc(calls, evaluatesInput) && s.InputDropped > 0 { // the part of the code that was kept does not show what ran
+		return []harness.StepCall{{Step: s.Number, Host: s.Host, Place: s.Place, Text: s.Name, Program: "eval", Action: harness.ActionChange}}
+	}
 	if module := strings.TrimSpace(s.Command); s.Kind == harness.StepTask && len(calls) == 1 && !strings.ContainsAny(module, " /") {
 		if c := shellscan.OfModule(module, calls[0].Args...); c.Action != shellscan.Other || calls[0].Action == shellscan.Other {
 			calls[0] = c // otherwise the word is a shell command, not an Ansible module
@@ -52,6 +55,9 @@ func callsOf(s harness.StepRecord, file harness.RunbookFile) []harness.StepCall 
 	list.add(calls, placesIn(text, s, file, false))
 	return list.calls[:min(len(list.calls), maxOfStep)]
 }
+
+// evaluatesInput reports whether a call is the command of `eval "$(cat)"`.
+func evaluatesInput(c shellscan.Call) bool { return c.Program == "$(cat)" }
 
 // listing collects the calls of one step.
 type listing struct {

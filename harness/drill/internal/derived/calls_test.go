@@ -28,6 +28,10 @@ func TestTheCallsOfAStep(t *testing.T) {
 		step harness.StepRecord
 		want []string
 	}{
+		"are one change if it evaluates an input that was cut": {
+			harness.StepRecord{Kind: command, Place: "s.sh:1", Command: `sudo bash -c 'eval "$(cat)" && restore'`, Input: "f() {", InputDropped: 9},
+			[]string{"s.sh:1 change: eval []"},
+		},
 		"have the values of its variables": {
 			harness.StepRecord{Kind: command, Place: "s.sh:1", Command: `etcdctl member remove "$id"`, Expanded: "etcdctl member remove 5a17"},
 			[]string{"s.sh:1 change: etcdctl member remove [5a17]"},

@@ -24,6 +24,8 @@ type Transcript struct {
 	said bool // Say has already written all of the runbook's output
 	kept int  // bytes recorded so far for the commands of a runbook or a team
 	full bool // maxKept was reached, so further commands are abridged
+
+	input lastInput
 }
 
 // The evidence is held in memory, so it keeps maxInFull steps with their output, and maxSteps steps in total. A loop that polls
@@ -111,7 +113,7 @@ func (t *Transcript) Add(s harness.StepRecord) error {
 	fmt.Fprintf(&b, "%8.3fs  step %d %s: %s\n", s.At.Seconds(), s.Number, where, s.Name)
 	indent(&b, "  $ ", s.Command)
 	indent(&b, "  + ", s.Expanded)
-	indent(&b, "  < ", s.Input)
+	indent(&b, "  < ", t.input.shorten(s.Number, s.Input))
 	if s.InputDropped > 0 {
 		fmt.Fprintf(&b, "  < (%d bytes of input omitted)\n", s.InputDropped)
 	}

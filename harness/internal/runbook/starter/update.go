@@ -203,8 +203,8 @@ func (u *update) chooseCode(f userFile, own, fresh string) string {
 }
 
 func (u *update) replaceOlder(f userFile, s *site, script string) {
-	reason := "had no checksum, so any edits could not be found, and no longer apply" + listLost(valuesOfOlder(f.text), s.block())
-	u.writeWithBackup(f, script, reason, "carry over your edits, if it has any")
+	reason := "predated the library, and was replaced together with any edits" + listLost(valuesOfOlder(f.text), s.block())
+	u.writeWithBackup(f, script, reason, "carry over your edits")
 }
 
 // writeFacts writes a file with a new block of facts.

@@ -41,6 +41,7 @@ stage_data() {
     chown -R "${owner:---reference=$data_dir/}" "$work/new/member"
     mv -T "$work/new/member" "$data_dir/.staging/member"
     sync "$data_dir/.staging"
+    echo "$output" >&2
 }
 
 # swap_data KEY=VALUE... records the new cluster, and installs the staged data. It can be repeated after an interruption.

@@ -35,3 +35,15 @@ func TestStepsOnRealHostsThatOnlyLook(t *testing.T) {
 		}
 	}
 }
+
+func TestALongSummaryLosesItsWrappersFirst(t *testing.T) {
+	const restore = "etcdutl snapshot restore /var/backups/etcd/latest.db --data-dir /var/lib/etcd --name db-1"
+	for text, want := range map[string]string{
+		"sudo " + restore: "sudo " + restore,
+		"sudo -n env A=1 timeout --kill-after 5 600 " + restore: "… " + restore,
+	} {
+		if got := Summary(realstep.Step{Kind: realstep.SSH, Command: text}.Call("")); got != want {
+			t.Errorf("got the summary %q, want %q", got, want)
+		}
+	}
+}

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -57,9 +59,23 @@ func Summary(c bastion.Call) string {
 		line = op.Fill(op.Summary, args)
 	}
 	if step, ok := realstep.Of(c); ok {
-		line = cmp.Or(step.Title, strings.Join(slices.DeleteFunc(strings.Fields(step.Command), isCertificate), " "))
+		line = cmp.Or(step.Title, shortened(slices.DeleteFunc(strings.Fields(step.Command), isCertificate)))
 	}
 	return words.Clip(strings.Join(strings.Fields(line), " "), maxSummary)
+}
+
+// shortened joins the words of a command. If it is too long for a summary, it omits leading wrappers such as env and timeout.
+func shortened(argv []string) string {
+	line := strings.Join(argv, " ")
+	for utf8.RuneCountInString(line) > maxSummary {
+		w, wraps := shellscan.Unwrap(argv)
+		if !wraps || len(w.Argv) == 0 || w.Host != "" || w.Container != "" {
+			break
+		}
+		argv = w.Argv
+		line = "… " + strings.Join(argv, " ")
+	}
+	return line
 }
 
 // isCertificate reports whether a word is one of etcdctl's flags for TLS. They are long, and the same in every call.

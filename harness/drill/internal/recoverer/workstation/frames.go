@@ -24,7 +24,8 @@ func framesOf(stack string) (frames []string) {
 	return frames
 }
 
-// placeOf returns a line of the runbook with its nearest callers, as in "restore.sh:9, called from restore.sh:35".
+// placeOf returns a line of the runbook with its nearest callers and its caller in the script's main part, as in
+// "restore.sh:9, called from restore.sh:35".
 func placeOf(stack string) string {
 	isOuter := func(frame string) bool { return strings.HasSuffix(frame, outerFrame) }
 	nearest := slices.DeleteFunc(strings.Split(stack, newline), isOuter)

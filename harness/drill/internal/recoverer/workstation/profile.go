@@ -16,7 +16,8 @@ import (
 
 // profile records when each line of a runbook runs.
 type profile struct {
-	now func() time.Duration
+	now     func() time.Duration
+	library map[string]bool // the lines whose time belongs to their callers
 
 	mu         sync.Mutex
 	activities []activity // in the order in which they first began
@@ -103,9 +104,9 @@ func (p *profile) times() (times []harness.LineTime, ran [][]harness.Period) {
 // timedPlace returns the line to which an activity's time belongs, or "" if it is not in a traced script. Functions that pass
 // their arguments on, as to ssh, count for their caller.
 func (p *profile) timedPlace(a activity) string {
-	frames := slices.DeleteFunc(framesOf(a.stack), func(frame string) bool { return p.commands[frame] == nil })
+	frames := slices.DeleteFunc(framesOf(a.stack), func(frame string) bool { return p.commands[frame] == nil || p.library[frame] })
 	candidates := frames
-	if a.kind == waitForJobs && len(frames) > 1 { // the caller says what the jobs do
+	if a.kind == waitForJobs && len(frames) > 1 && !p.library[framesOf(a.stack)[0]] { // the caller says what the jobs do
 		candidates = frames[1:]
 	}
 	for i, frame := range candidates {

@@ -159,3 +159,14 @@ on a "sleep 7; ls"
 `
 	NewWithT(t).Expect(sleepsIn(script, 1)).To(Equal(map[int]string{1: "sleep 30", 2: "sleep 5", 6: `sleep "$PAUSE"`, 7: "sleep 7"}))
 }
+
+func TestTimeInAStartersLibraryBelongsToTheScript(t *testing.T) {
+	s := newTimedScript()
+	s.trace.profile.library = map[string]bool{"a.sh:500": true, "a.sh:501": true}
+	s.run("900", "main", 0)
+	s.run("20 900", "stop_cluster", 0)
+	s.run("500 20 900", "read -t 1", time.Second)
+	s.run("501 20 900", "wait", time.Second)
+
+	NewWithT(t).Expect(s.lines()).To(HaveExactElements("a.sh:20 2s stop_cluster"))
+}

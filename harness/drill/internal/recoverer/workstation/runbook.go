@@ -56,6 +56,7 @@ func Hooks(rb *runbook.Runbook, p *recoverer.Procedure, cluster *layout.Cluster)
 	r.running = map[string]recorded{}
 	r.done = map[string]recorded{}
 	r.lineProfile = newProfile(p.Recorder.Now)
+	r.lineProfile.library = r.runbook.LibraryLines()
 	r.stepProfile = newProfile(p.Recorder.Now)
 	r.leaveStep = map[int]func(){}
 	r.sightings.now = p.Recorder.Now

@@ -242,3 +242,13 @@ func TestAShellsMessageNamesTheUsersFile(t *testing.T) {
 		t.Errorf("got %q, want %q", &got, want)
 	}
 }
+
+func TestADeepPlaceEndsWithTheLineInMain(t *testing.T) {
+	const deep = "f() { if (($1)); then f $(($1 - 1)); else cp /dev/null x; fi; }\n"
+	const want = "s.sh:1, called from s.sh:1, called from s.sh:1, called from s.sh:2 cp /dev/null x=0"
+	for _, script := range []string{"f 4\n", "f 12\n", "main() { f 12; }\nmain\n"} {
+		if got, _ := runScript(t, "bash", deep+script); !slices.Contains(got, want) {
+			t.Errorf("%q has the steps %q, want %q", script, got, want)
+		}
+	}
+}

@@ -20,12 +20,17 @@ __firedrill_trace() {
     [[ -z ${__firedrill_job-} || $__firedrill_jobs == *" $!" ]] || __firedrill_jobs+=" $!" # for "page": bash forgets a job that has ended
     [[ ${FUNCNAME[1]} == __firedrill_* || ${FUNCNAME[1]} == command_not_found_handle || ${BASH_SOURCE[1]} == /usr/local/lib/firedrill/page ]] && return 0
     [[ $BASH_COMMAND != *\$* ]] || __firedrill_read_values "${@:3:$#-3}" # before our variables hide the script's
-    local IFS=' ' place='' flags='' frame file words __lines
-    for ((frame = 1; frame < ${#BASH_SOURCE[@]} && frame < 8; frame++)); do
+    local IFS=' ' place='' flags='' frame file words __lines __main
+    # However deep the stack is, it includes the line in the function main, or else at the top level, which bash also names main.
+    __main="${FUNCNAME[*]} "
+    __main=${__main%% main *}
+    __main=${__main//[! ]/}
+    __main=$((${#__main} + 1))
+    for ((frame = 1; frame < ${#BASH_SOURCE[@]} && (frame < 8 || frame == __main); frame = frame == 7 && __main > 7 ? __main : frame + 1)); do
         file=${BASH_SOURCE[frame]}
         [[ -n ${__firedrill_named[:$file]-} ]] || { __firedrill_name "$file" && __firedrill_read_pipes "$file"; }
         place+=${place:+$'\035'}${__firedrill_named[:$file]}:${BASH_LINENO[frame - 1]}
-        ((frame < 4)) || place+=+ # see outerFrame in frames.go
+        ((frame < 4 || frame == __main)) || place+=+ # see outerFrame in frames.go
     done
     place+=${FIREDRILL_CALLER:+$'\035'$FIREDRILL_CALLER}
     # A trap, and the entry to a function, repeat the last command.
