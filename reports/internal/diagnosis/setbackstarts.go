@@ -34,7 +34,10 @@ type attempt struct {
 // attempts returns the attempts on all hosts, in order. A start before the team's first change is the supervisor's, even if it was
 // not recorded as such.
 func (d *drill) attempts() (all []attempt) {
-	first := lists.Find(d.Steps, func(s harness.StepRecord) bool { return s.By != "" && !s.Looks && endOfStep(&s) >= d.began })
+	first := lists.Find(d.Steps, func(s harness.StepRecord) bool {
+		awaitsTeam := s.By == "" && s.Host == ""
+		return !awaitsTeam && !s.Looks && endOfStep(&s) >= d.began
+	})
 	if first == nil {
 		return nil
 	}
