@@ -87,7 +87,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.StringArrayVar(&o.labels, "label", nil, "run the scenarios that have this `label`; may be repeated, to add more")
 	usage.Complete(c, "label", labels(a.scenarios())...)
 	o.victimFlag(c, "; \""+eachVictim+"\" runs one drill per choice. With this flag, "+
-		victimPlaceholder+" and "+survivorPlaceholder+" in the runbook's flags expand to host names", eachVictim)
+		victimPlaceholder+" and "+survivorPlaceholder+" in runbook flags expand to host names", eachVictim)
 	o.replacementFlag(c, "may be repeated, for one drill each")
 	f.Int64Var(&o.drill.Seed, "seed", 0, "use seed `n`, to repeat an earlier drill; the timing may differ (default: random)")
 	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times, each time with the next seed")

@@ -33,7 +33,7 @@ var asHosts = strings.NewReplacer("{victim-address}", victimPlaceholder, "{victi
 
 // victimFlag adds --victim. more continues its description.
 func (o *drillFlags) victimFlag(c *cobra.Command, more string, values ...string) {
-	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m4,m5, or on \""+allVictims+"\""+more+" (default: set by the disaster)")
+	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m4,m5 or \""+allVictims+"\""+more+" (default: set by the disaster)")
 	usage.Complete(c, "victim", append(values, allVictims, "m1", "m2", "m3")...)
 }
 
