@@ -44,7 +44,10 @@ func isLossOfHosts(f harness.Fault) bool {
 
 // chooseReplacement decides what becomes of the hosts that the disaster destroys.
 func (p *plan) chooseReplacement(o Options) error {
-	if err := cmp.Or(o.Replacement.Validate(), p.checkTotalLoss()); err != nil {
+	if err := o.Replacement.Validate(); err != nil {
+		return err
+	}
+	if err := p.checkTotalLoss(); err != nil {
 		return err
 	}
 	if p.layout == nil { // checkRules refuses the option
