@@ -51,7 +51,8 @@ func (d *drill) ownFrame(l *line) string {
 		return ""
 	}
 	firstWord, _, _ := strings.Cut(l.Text, " ")
-	if name := cmp.Or(l.Subcommand, l.Program, firstWord); name != "" && l.Action != harness.ActionExit {
+	onlyPassesOn := l.Action == harness.ActionExit || l.Program == "eval" // a caller has chosen the status or the code
+	if name := cmp.Or(l.Subcommand, l.Program, firstWord); name != "" && !onlyPassesOn {
 		if frame := lists.Find(frames, func(frame harness.PlaceFrame) bool { return strings.Contains(d.source(frame), name) }); frame != nil {
 			return frame.String()
 		}

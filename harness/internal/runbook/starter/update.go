@@ -1,7 +1,6 @@
 package starter
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -76,7 +75,7 @@ func (u *update) planDirectory(d *directory) error {
 	}
 
 	for _, f := range d.scripts() {
-		if err := cmp.Or(refuseNewer(f), u.planScript(f, usesLibrary)); err != nil {
+		if err := u.planScript(f, usesLibrary); err != nil {
 			return err
 		}
 	}
@@ -114,7 +113,10 @@ func (u *update) planLibrary(d *directory) error {
 	library := u.sources.library()
 	for _, name := range slices.Sorted(maps.Keys(library)) {
 		f, err := d.read(name)
-		if err := cmp.Or(err, refuseNewer(f)); err != nil {
+		if err != nil {
+			return err
+		}
+		if err := refuseNewer(f); err != nil {
 			return err
 		}
 		if f.exists && !isUnedited(f.text) {
@@ -148,6 +150,9 @@ func (u *update) findObsolete(d *directory) error {
 }
 
 func (u *update) planScript(f userFile, usesLibrary bool) error {
+	if err := refuseNewer(f); err != nil {
+		return err
+	}
 	name := f.stamp.name
 	s, fits := u.sites[name]
 	if fits {
