@@ -10,6 +10,6 @@ mapfile -t files < <(find recovery/starter -name '*.sh' -o -name '*.bash' | sort
 "$@" --shell=bash --exclude=SC2034,SC2154,SC2119,SC2120 "${files[@]}"
 
 {
-    bash -c 'source recovery/starter/lib/defaults.bash && printf "%s=\n" "${host_facts[@]}"' # it declares them by computed names
+    bash -c 'source recovery/starter/lib/defaults.bash && printf "export %s=\n" "${host_facts[@]}"' # their names are computed
     grep -hv '^# shellcheck disable=SC2034,SC2154' recovery/starter/{lib/*.bash,lib/host/*.bash,*.sh}
 } | "$@" --shell=bash --include=SC2034,SC2154 -
