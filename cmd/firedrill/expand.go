@@ -18,6 +18,7 @@ type request struct {
 	options       *runOptions
 	complications []string           // for expansion.complicationsAddDrills
 	disaster      *planfile.Disaster // nil unless the request comes from a plan
+	entry         planfile.Disaster  // the same as the plan has it, without the flags
 }
 
 // expansion controls how requests are expanded into drills. The run and test commands differ only in these parameters.

@@ -144,7 +144,7 @@ func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request, cl
 	}
 
 	today := &harness.Batch{}
-	inputs, err := drillRun(plan, *r.disaster, r.options.hosts.flags).addTo(today)
+	inputs, err := drillRun(plan, r.entry, r.options.hosts.flags).addTo(today)
 	if err != nil {
 		return err
 	}

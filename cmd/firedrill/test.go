@@ -204,7 +204,7 @@ func (a *app) runPlan(ctx context.Context, plan planfile.Plan, requests []reques
 	runner.Parallel = o.parallel
 	runner.Prepare = func(j batch.Job) error { // for each drill, because a file may be edited while the others run
 		r := requests[j.Request]
-		_, err := drillRun(plan, *r.disaster, r.options.hosts.flags).addTo(j.Options.Batch)
+		_, err := drillRun(plan, r.entry, r.options.hosts.flags).addTo(j.Options.Batch)
 		return err
 	}
 	outcomes := runner.Run(ctx, jobs...)

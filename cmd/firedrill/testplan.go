@@ -19,8 +19,8 @@ func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, er
 	o := &runOptions{}
 	run := a.flagsOfRun(o)
 	o.hosts.command = option.Test
+	r = request{options: o, disaster: &d, entry: d}
 	d.Settings = withFlags(d.Settings.For(option.Run), test.Flags(), run.Flags())
-	r = request{options: o, disaster: &d}
 
 	for _, key := range slices.Sorted(maps.Keys(d.Settings)) {
 		setting := d.Settings[key]
