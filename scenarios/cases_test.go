@@ -33,7 +33,7 @@ var allCases = sync.OnceValue(func() []drillCase {
 		scenarioCases(), refusalCases(), oneMemberCases(), upgradeCases(), controlCases(), doctoredCases(),
 		runbookCases(), slipCases(), disasterCases(), gameDayCases(), complicationCases(), interruptionCases(),
 		teamRunbookCases(), debriefCases(),
-		ageCases(), applicationCases(), twiceCases(), luckCases(), victimCases(), lostHostCases(), scheduleCases(),
+		ageCases(), applicationCases(), twiceCases(), luckCases(), victimCases(), lostHostCases(), totalLossCases(), scheduleCases(),
 		addressCases(), certificateCases(), strangerCases(), deletionCases(), diskFullCases(), dockerCases(),
 		bootCases(), quotaCases(), unstartableCases(), blameCases(), wordingCases(), shownCases(),
 		casesOf(realDrills...), clusterCases(), oneNodeCases(), installerCases(), kubeletCases(), pageCases(), projectCases(),

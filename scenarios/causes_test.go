@@ -47,6 +47,10 @@ var causes = map[string]string{
 	"unwiped-m2":                       "old-data-kept",
 	"wrong-member-removed":             "member-change-refused",
 
+	"backups on the members":         "backups-lost",
+	"certificates not saved":         "backup-incomplete",
+	"clients locked out by a new CA": "backup-incomplete",
+
 	"booted and taken for unused":     "restore-failed",
 	"empty and taken for configured":  "replacement-not-configured",
 	"new and added with the old URL":  "absent-host-listed",

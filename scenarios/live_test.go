@@ -119,6 +119,8 @@ var liveCases = map[string]liveCase{
 	"replacement.none-and-the-survivor-restored": {holds: true, violates: "no-split-brain", shows: "power-on-the-dead"},
 	"replacement.another-peer-port":              {holds: true},
 
+	"total-loss.all-restored": {holds: true},
+
 	"real.restore-inside-mount-points": {holds: true, shows: "restart-every-host"},
 
 	"real.entrypoint-s-password-forgotten": {violates: "procedure-completed"},
