@@ -14,11 +14,13 @@ advise() {
 
     # If a cluster serves, the record on a host outside it may be from an older attempt.
     ((${#serving[@]})) || relevant=("${usable[@]}")
-    if list_unfinished "${relevant[@]}"; then
+    if ! list_unfinished "${relevant[@]}"; then
+        advise_on_state
+    elif describe_split || describe_refused_writes; then
+        echo "After that, --check shows whether '${seen[${unfinished_hosts[0]},record_unfinished]:-}' is still unfinished."
+    else
         echo "A run is unfinished on ${unfinished_hosts[*]}. To finish it, run: ${seen[${unfinished_hosts[0]},record_unfinished]:-}"
         how_to_abandon
-    else
-        advise_on_state
     fi
 }
 
