@@ -12,7 +12,7 @@ shopt -s inherit_errexit
 
 library=${BASH_SOURCE[0]%/*}
 source "$library/defaults.bash"
-source "$library/../facts.bash"
+source "$(dirname "$library")/facts.bash" # not lib/.., because lib may be a link into the directory of another cluster
 source "$library/common.bash"
 source "$library/database.bash"
 source "$library/run.bash"

@@ -208,6 +208,16 @@ func TestUpdateWritesThroughLinks(t *testing.T) {
 	}
 }
 
+func TestClustersThatShareTheLibraryKeepTheirFacts(t *testing.T) {
+	u := newUpdateTest(t)
+	write(t, "facts.bash", "echo production; exit")
+	write(t, "staging/facts.bash", "echo staging; exit")
+	write(t, "staging/restore.sh", u.earlier["restore.sh"])
+	u.Expect(os.Symlink("../lib", "staging/lib")).To(Succeed())
+
+	u.Expect(bash(t, ".", "bash staging/restore.sh --help")).To(Equal("staging\n"))
+}
+
 func TestARefusedUpdateChangesNothing(t *testing.T) {
 	u := newUpdateTest(t)
 	for want, prepare := range map[string]func(){
@@ -242,11 +252,13 @@ func TestUpdateOfScriptsThatPredateTheLibrary(t *testing.T) {
 	}
 	u := newUpdateTest(t)
 	u.startWith(older)
+	u.Expect(os.Chmod("restore.sh", 0o500)).To(Succeed())
 	u.Expect(u.update(".").Warnings).To(And(HaveLen(2), HaveEach(ContainSubstring("(changed: ssh_options)"))))
 	got := u.files()
 	u.Expect(got["restore.sh.old"]).To(Equal(older["restore.sh"]))
 	u.Expect(got["quota.sh"]).To(Equal(u.today.Files["free-quota.sh"]))
 	u.Expect(got["facts.bash"]).To(HaveSuffix("\ntimeout=900\n"))
+	u.Expect(os.Stat("facts.bash")).To(HaveField("Mode()", fs.FileMode(0o600)))
 
 	older["facts.bash"] = "ours"
 	u.startWith(older)

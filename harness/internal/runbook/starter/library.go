@@ -46,8 +46,8 @@ func (s sources) library() map[string]string {
 }
 
 var (
-	// includeLine captures the indentation, the command and the file of a line that reads a file of the library.
-	includeLine  = lazyregexp.New(`^(\s*)(source|cat) "(?:\$library|\$\(dirname .*\)/lib)/([\w./-]+)"\s*(?:#.*\s*)?$`)
+	// includeLine captures the indentation, the command, the directory and the file of a line that reads the library or the facts.
+	includeLine  = lazyregexp.New(`^(\s*)(source|cat) "(\$library|\$\(dirname .*\))/([\w./-]+)"\s*(?:#.*\s*)?$`)
 	loaderLine   = lazyregexp.New(`(?m)^\s*(source|\.) .*\blib/load\.bash`)
 	mainFunction = lazyregexp.New(`(?s)\nmain\(\) \{\n.*?\n\}\n`)
 	// libraryLine matches the lines that have no meaning in a self-contained script.
@@ -97,7 +97,11 @@ func (s sources) inline(name, settings string) (string, error) {
 			continue
 		}
 
-		included, err := s.inline(path.Join(libraryDir, match[3]), settings)
+		file := match[4]
+		if match[3] == "$library" {
+			file = path.Join(libraryDir, file)
+		}
+		included, err := s.inline(path.Clean(file), settings)
 		if err != nil {
 			return "", err
 		}

@@ -100,6 +100,9 @@ func (u *update) planFacts(d *directory) error {
 
 	switch old, _ := blockIn(f.text); {
 	case !f.exists:
+		for _, script := range d.older {
+			f.mode &= script.mode | 0o600 // the facts may have a secret, so they stay as private as they were
+		}
 		u.write(f, fresh)
 	case old == "":
 		u.propose(f, fresh, damagedMarkers)
