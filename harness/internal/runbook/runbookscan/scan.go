@@ -14,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -65,7 +66,20 @@ func File(path string, environment []string) Result {
 	if s.shell.Exhausted() {
 		s.found.Unchecked = "it has too many commands to analyze"
 	}
+	if file := s.firstStarter(); file != nil && len(s.found.Risks) == 0 && !s.found.CallsFiredrill { // the scan has not reached its ssh
+		s.record(file, 1, "a starter runbook "+reachesMachines)
+	}
 	return s.found
+}
+
+// firstStarter returns the first file of a starter runbook that has been read, or nil.
+func (s *scanner) firstStarter() *shellscan.Script {
+	for _, file := range s.found.Files {
+		if starter.IsGenerated(file.Text) {
+			return &file
+		}
+	}
+	return nil
 }
 
 // Read returns the beginning of a text file.

@@ -37,7 +37,7 @@ func (s *scanner) search(file *shellscan.Script) {
 			lines[i] = ""
 		}
 	}
-	calls := slices.ContainsFunc(lines, firedrillWord.MatchString)
+	calls := slices.ContainsFunc(lines, firedrillWord.MatchString) && s.firstStarter() == nil // a starter's messages name firedrill
 	s.found.CallsFiredrill = s.found.CallsFiredrill || calls
 	for i, line := range lines {
 		if firedrillWord.MatchString(line) {
