@@ -103,6 +103,9 @@ func restoredBackup(ev *harness.Evidence, loss *harness.Loss) *harness.Backup {
 func assumedBackup(ev *harness.Evidence, restored *harness.Backup) string {
 	switch {
 	case restored != nil && restored.InDisaster:
+		if _, certain := ev.CameFrom(*restored); !certain {
+			return "a member's data, or an identical backup that the job took after the disaster"
+		}
 		return "a backup that the job took after the disaster"
 	case ev.BackupJob != nil || len(ev.Backups) == 0:
 		return ""

@@ -56,6 +56,13 @@ func TestAssumptionsFollowFromTheEvidence(t *testing.T) {
 		"a survivor's snapshot":          {func(ev *harness.Evidence) { ev.Backups = []harness.Backup{{Revision: cut - 1}} }, nil},
 		"the backup from the disaster":   {jobRanInDisaster(cut-1, cut), []string{"a backup that the job took after the disaster"}},
 		"the backup before the disaster": {jobRanInDisaster(cut, cut+1), nil},
+		"a member's database, read by code that was not recorded": {
+			func(ev *harness.Evidence) {
+				jobRanInDisaster(cut-1, cut)(ev)
+				ev.Calls = []harness.StepCall{{Program: "eval", Action: harness.ActionChange, Text: "print_database ./member/snap/db"}}
+			},
+			[]string{"a member's data, or an identical backup that the job took after the disaster"},
+		},
 		"a job that needed a timeout": {
 			func(ev *harness.Evidence) {
 				jobRanInDisaster(cut, cut+1)(ev)

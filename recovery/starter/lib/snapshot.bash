@@ -68,7 +68,7 @@ is_snapshot() {
 # download_database HOST DIRECTORY makes a snapshot of a database that no etcd has open.
 download_database() {
     echo "Copying the database of $1 to this machine."
-    run_on_hosts "$1" print_database "$2"
+    run_on_hosts "$1" print_database "$2/member/snap/db"
     ((${#failed_hosts[@]} == 0)) || fail_step "reading the database"
     snapshot=$scratch/.database
     mv "$scratch/$1.out" "$snapshot"

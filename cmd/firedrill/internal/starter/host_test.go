@@ -98,7 +98,7 @@ func TestASurvivorsDatabaseGetsOneChecksum(t *testing.T) {
 	for _, content := range []string{database, want} {
 		dir := t.TempDir()
 		write(t, filepath.Join(dir, "member/snap/db"), content)
-		if got := inDataDir(t, dir, "print_database ."); got != want {
+		if got := inDataDir(t, dir, "print_database member/snap/db"); got != want {
 			t.Errorf("a file of %d bytes gave %d, want the database and its sum", len(content), len(got))
 		}
 	}

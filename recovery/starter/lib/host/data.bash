@@ -92,9 +92,9 @@ report_database_size() {
     echo "database_bytes $(stat -Lc %s "$data_dir/$1/member/snap/db")"
 }
 
-# print_database DIRECTORY prints a database and its SHA-256 sum in binary, which is etcd's format for a snapshot.
+# print_database FILE prints a database in data_dir and its SHA-256 sum in binary, which is etcd's format for a snapshot.
 print_database() {
-    local file=$data_dir/$1/member/snap/db size sum
+    local file=$data_dir/$1 size sum
     exec 9<"$file"
     flock --shared --wait 10 9 || die "etcd has $file open"
     size=$(stat -Lc %s "$file")
