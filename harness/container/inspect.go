@@ -75,6 +75,9 @@ func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) 
 	if of.S3 != nil {
 		image.Programs = append(image.Programs, s3Clients...)
 	}
+	if of.HasStarterJob() {
+		image.Programs = append(image.Programs, "age", "age-keygen")
+	}
 	if buildDir != "" {
 		image.Unseen = filepath.Join(filepath.Base(buildDir), "Dockerfile")
 	}

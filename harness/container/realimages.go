@@ -76,17 +76,20 @@ func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images real
 // s3Clients are the programs of s3.Dockerfile.
 var s3Clients = []string{"aws", "rclone", "s3cmd"}
 
-// buildWithS3 builds our image for a role, and adds s3Clients if the cluster has buckets.
-func (r *Runtime) buildWithS3(ctx context.Context, role, baseID string, of *layout.Cluster) (string, error) {
+// buildWithBackupTools builds our image for a role. It adds s3Clients if the cluster has buckets, and age for the starter job.
+func (r *Runtime) buildWithBackupTools(ctx context.Context, role, baseID string, of *layout.Cluster) (string, error) {
 	tag, err := r.buildOurs(ctx, role, "the "+role+" image", baseID)
-	if err != nil || of.S3 == nil {
-		return tag, err
+	if err == nil && of.S3 != nil {
+		tag, err = r.buildOurs(ctx, "s3", "the "+role+" image with S3 clients", tag)
 	}
-	return r.buildOurs(ctx, "s3", "the "+role+" image with S3 clients", tag)
+	if err == nil && of.HasStarterJob() {
+		tag, err = r.buildOurs(ctx, "age", "the "+role+" image with age", tag)
+	}
+	return tag, err
 }
 
 func (r *Runtime) buildHost(ctx context.Context, baseID string, of *layout.Cluster) (string, error) {
-	tag, err := r.buildWithS3(ctx, "host", baseID, of)
+	tag, err := r.buildWithBackupTools(ctx, "host", baseID, of)
 	if err == nil && of.Dockerd != nil {
 		tag, err = r.buildOurs(ctx, "docker", "the host image with Docker", tag)
 	}
@@ -99,7 +102,7 @@ func (r *Runtime) buildHost(ctx context.Context, baseID string, of *layout.Clust
 // buildWorkstation builds the workstation image. If the Ansible collections cannot be installed, for example without a mirror,
 // it only warns, because most playbooks need none.
 func (r *Runtime) buildWorkstation(ctx context.Context, baseID string, of *layout.Cluster) (string, error) {
-	tag, err := r.buildWithS3(ctx, "workstation", baseID, of)
+	tag, err := r.buildWithBackupTools(ctx, "workstation", baseID, of)
 	if err != nil {
 		return "", err
 	}

@@ -31,9 +31,11 @@ type BackupJob struct {
 	Files []string
 	// Decrypt is a command on a host of the job that turns its standard input into the plain backup; "": none.
 	Decrypt string
+	// Starter marks the job that `firedrill init` has written. A drill gives it a key of its own, and Files as its destination.
+	Starter bool
 
 	CronJob []string // files and directories with manifests, below the cluster's directory
-	// Volumes has the directory of each volume on network storage, by its name in the CronJob.
+	// Volumes has the directory of each volume on network storage, by its name in the CronJob, or else by any name.
 	Volumes map[string]string
 	// Secrets has the Secrets that are made of a node's files: their paths, by the Secret's name and by key.
 	Secrets      map[string]map[string]string
@@ -89,12 +91,15 @@ func (c *Cluster) readBackupJob(given settings, nodes []*node, files []File) err
 	if job == nil {
 		return nil
 	}
-	if slices.ContainsFunc(given.top.Content, func(n *yaml.Node) bool { return n.Value == "backup" }) {
+	if !job.Starter && slices.ContainsFunc(given.top.Content, func(n *yaml.Node) bool { return n.Value == "backup" }) {
 		c.Notes = append(c.Notes, c.placeIn(given, "backup")+": backup has no effect with backup-job; pass {backup} to the runbook for the job's newest file")
 	}
 	job.recognizeCronJob(nodes)
 	if err := job.complete(); err != nil {
 		return hint.Add(fmt.Errorf("%s: backup-job %w", place, err), "for example: backup-job: {cron: /etc/cron.d/etcd-backup, files: [/var/backups/etcd]}")
+	}
+	if err := job.checkVolumePaths(place); err != nil {
+		return err
 	}
 	if len(job.CronJob) > 0 {
 		return c.readCronJob(job, files, place)
@@ -154,13 +159,16 @@ func (j *BackupJob) complete() error {
 		return errors.New("cannot combine `path` with `timer`, because systemd sets the PATH")
 	case len(j.CronJob) > 0 && (j.Path != "" || j.Hosts != nil):
 		return errors.New("cannot combine `path` or `hosts` with `cronjob`, because the manifest sets them")
-	case len(j.CronJob) == 0 && len(j.Volumes)+len(j.Secrets) > 0:
-		return errors.New("accepts `volumes` and `secrets` only with `cronjob`")
+	case len(j.CronJob) == 0 && len(j.Secrets) > 0:
+		return errors.New("accepts `secrets` only with `cronjob`")
 	case j.Timer != "":
 		j.Timer = strings.TrimSuffix(path.Base(j.Timer), ".timer") + ".timer"
 	case j.Script != "":
 		j.User = cmp.Or(j.User, "root")
 		j.Path = cmp.Or(j.Path, crontab.SystemPath)
+	}
+	if j.Starter {
+		return j.completeStarter()
 	}
 	return nil
 }

@@ -182,14 +182,21 @@ func (j *BackupJob) checkReferences(m jobmanifest.Manifests) error {
 // keysOfLocalVolumes are the keys of the volumes that a kubelet makes without a driver or a server.
 var keysOfLocalVolumes = strings.Fields("name hostPath emptyDir configMap secret projected downwardAPI")
 
+// checkVolumePaths rejects a volume whose directory cannot be network storage.
+func (j *BackupJob) checkVolumePaths(place string) error {
+	for _, name := range slices.Sorted(maps.Keys(j.Volumes)) {
+		if dir := path.Clean(j.Volumes[name]); !path.IsAbs(dir) || dir == "/" {
+			return fmt.Errorf("%s: the volume %s requires an absolute directory path, got %q", place, name, words.Clip(j.Volumes[name], maxQuoted))
+		}
+	}
+	return nil
+}
+
 // checkVolumes rejects a volume that the nodes cannot mount, unless backup-job.volumes maps it to a directory.
 func (j *BackupJob) checkVolumes(m jobmanifest.Manifests, place string) error {
 	for _, name := range slices.Sorted(maps.Keys(j.Volumes)) {
 		if v, ok := m.Volume(name); !ok || slices.Contains(v.Keys(), "emptyDir") {
 			return fmt.Errorf("%s: the CronJob has no volume %q, or that volume is an emptyDir", place, words.Clip(name, maxQuoted))
-		}
-		if dir := path.Clean(j.Volumes[name]); !path.IsAbs(dir) || dir == "/" {
-			return fmt.Errorf("%s: the volume %s requires an absolute directory path, got %q", place, name, words.Clip(j.Volumes[name], maxQuoted))
 		}
 	}
 

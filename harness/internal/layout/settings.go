@@ -21,6 +21,8 @@ import (
 
 const settingsFile = "cluster.yaml"
 
+const defaultBackup = "/var/backups/etcd/latest.db"
+
 func isSettingsFile(name string) bool { return name == settingsFile || name == "cluster.yml" }
 
 // settings is the content of cluster.yaml, which supplies what cannot be derived from the nodes' files. Each exported field is
@@ -124,7 +126,7 @@ func isService(name string) bool { return unitName.MatchString(name) && !notServ
 
 // decodeSettings decodes and validates top, a mapping with some or all keys of file. It returns every error. top may be nil.
 func (c *Cluster) decodeSettings(file File, top *yaml.Node) (settings, []error) {
-	s := settings{SSHUser: "ops", SSHPort: "22", Backup: "/var/backups/etcd/latest.db", file: file}
+	s := settings{SSHUser: "ops", SSHPort: "22", Backup: defaultBackup, file: file}
 	if top == nil {
 		return s, nil
 	}

@@ -134,10 +134,13 @@
       default: that of the host
     - key: backup-job.decrypt
       meaning: a command that turns an encrypted backup on its standard input into the plain one, as root on a node of the job. Private keys are never copied, so use a dummy key.
+    - key: backup-job.starter
+      meaning: marks the job that `firedrill init` has written. Drills give it their own key, and simulate `files` as its destination.
+      default: "`false`"
     - key: backup-job.cronjob
       meaning: files or directories with [one CronJob](../11-kubernetes.md#test-a-backup-cronjob) and its objects, relative to `cluster.yaml`. The output of `kubectl get -o yaml` works.
     - key: backup-job.volumes
-      meaning: "a directory for each of the CronJob's volumes on network storage, by its name in the Pod: `{shelf: /mnt/backups}`"
+      meaning: "the directories on network storage, which survive the hosts: `{shelf: /mnt/backups}`. For a CronJob, each name is that of a volume in the Pod."
     - key: backup-job.secrets
       meaning: "the CronJob's Secrets that are created from the first node's files: `{etcd-client: {ca.crt: /etc/kubernetes/pki/etcd/ca.crt}}`. Use it for etcd's certificates, because the drill issues its own."
 

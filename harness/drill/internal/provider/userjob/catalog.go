@@ -6,6 +6,8 @@ import (
 	"errors"
 	"slices"
 
+	"filippo.io/age"
+
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
@@ -47,6 +49,7 @@ type catalog struct {
 	given    map[string]bool         // the paths that were there before the first run
 	contents map[string]*content     // by SHA-256
 	unpacked map[int64]snapshot.Copy // the snapshots that were read since the last release, by revision
+	key      *age.X25519Identity     // decrypts the backups of the starter job; nil for any other job
 }
 
 func newCatalog(s *site.Site, cluster *layout.Cluster) *catalog {

@@ -30,10 +30,14 @@ func (c *catalog) read(ctx context.Context, h harness.Host, name string) (*conte
 		return nil, err
 	}
 	found, err := c.examine(ctx, local)
-	if err != nil || found.doubt == "" || c.cluster.Job.Decrypt == "" {
-		return found, err
+	switch {
+	case err != nil || found.doubt == "":
+	case c.key != nil:
+		return c.decryptWithKey(ctx, local, found.size)
+	case c.cluster.Job.Decrypt != "":
+		return c.decrypt(ctx, local, found.size)
 	}
-	return c.decrypt(ctx, local, found.size)
+	return found, err
 }
 
 func discard(f *os.File) {
@@ -103,6 +107,11 @@ func (c *catalog) decrypt(ctx context.Context, encrypted *os.File, size int64) (
 	if code != 0 {
 		return &content{size: size, problem: "it cannot be decrypted: " + lastLine(printed.String()), doubt: "the decrypt command in cluster.yaml failed"}, nil
 	}
+	return c.examineDecrypted(ctx, plain, size)
+}
+
+// examineDecrypted describes an encrypted file of this size by its decrypted copy.
+func (c *catalog) examineDecrypted(ctx context.Context, plain *os.File, size int64) (*content, error) {
 	found, err := c.examine(ctx, plain)
 	if err != nil {
 		return nil, err

@@ -18,7 +18,7 @@ import (
 // does not know about the disaster.
 func (j *Job) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 	defer j.catalog.release()
-	if err := j.scheduler.equip(ctx); err != nil {
+	if err := j.equip(ctx); err != nil {
 		return err
 	}
 	if err := j.recordLostFiles(ctx); err != nil {

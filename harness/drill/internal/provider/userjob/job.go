@@ -27,6 +27,8 @@ type Job struct {
 	emptyDirs []entry  // the dated directories that the run in the disaster has left
 	cutOffOn  []string // the hosts on which the drill ended that run
 
+	configured []harness.Host // the machines that have the drill's settings for the starter job
+
 	// excluded are the hosts that had the schedule before the recovery, although cluster.yaml says that they do not run the job.
 	excluded []string
 }
@@ -52,6 +54,7 @@ func New(s *site.Site, cluster *layout.Cluster) *Job {
 // Inherit lets the job go on from its last run in an earlier drill, whose files may have today's name.
 func (j *Job) Inherit(former *Job) {
 	j.catalog.contents = former.catalog.contents
+	j.catalog.key = former.catalog.key
 	j.catalog.given = former.catalog.given
 	j.last = former.last
 	// The run in an outage may have written to the same paths.
@@ -65,7 +68,7 @@ func (j *Job) run(ctx context.Context, n int) (taken []harness.Backup, err error
 	defer j.catalog.release()
 	defer func() { j.site.Recorder.SetBackupJob(j.record) }()
 	if n == 1 {
-		if err := j.scheduler.equip(ctx); err != nil {
+		if err := j.equip(ctx); err != nil {
 			return nil, err
 		}
 		if j.record.Schedule, err = j.scheduler.schedule(ctx); err != nil {

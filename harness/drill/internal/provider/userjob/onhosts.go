@@ -3,6 +3,7 @@ package userjob
 import (
 	"context"
 	"errors"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -37,8 +38,13 @@ type conditions struct {
 	env     []string // further variables
 }
 
-// equip does nothing, because a host's first boot prepares the job.
-func (*onHosts) equip(context.Context) error { return nil }
+// equip installs nothing, because a host's first boot prepares the job.
+func (o *onHosts) equip(context.Context) error {
+	for _, dir := range slices.Sorted(maps.Values(o.cluster.Job.Volumes)) {
+		o.site.Recorder.AddAssumption("%s is network storage that all hosts and the workstation have mounted", dir)
+	}
+	return nil
+}
 
 func (*onHosts) timeout() time.Duration { return runTimeout }
 
