@@ -82,12 +82,14 @@ func wantOutput(t *testing.T, pattern string, args []string) {
 }
 
 // useSSHOfKeptDrill runs a drill with --keep, and puts its workstation's ssh on the PATH. That reaches only the drill's hosts.
-func useSSHOfKeptDrill(t *testing.T, args []string) {
+func useSSHOfKeptDrill(t *testing.T, args []string) keptDrill {
 	t.Helper()
+	kept := keepDrill(t, args)
 	dir := t.TempDir()
-	ssh := "#!/bin/sh\nexec docker " + strings.Join(keepDrill(t, args), " ") + ` ssh "$@"`
+	ssh := "#!/bin/sh\nexec docker " + strings.Join(kept, " ") + ` ssh "$@"`
 	if err := os.WriteFile(filepath.Join(dir, "ssh"), []byte(ssh), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+	return kept
 }

@@ -42,6 +42,7 @@ func (a *app) initCommand() *cobra.Command {
 		Long: "Write firedrill.yaml with its schema, runbooks for six disasters, and a workflow for GitHub Actions, here or into DIR.\n" +
 			"In a Git repository, the workflow goes into .github at the repository's root. Nothing is overwritten.\n\n" +
 			"--from first copies the configuration of your nodes over ssh. Like `firedrill cluster import`, it is read-only.\n" +
+			"If it finds no backup job, init adds one to the cluster's directory, and prints the commands that install it.\n" +
 			"Without --from or --cluster, init writes an example with its own cluster and a backup.\n\n" +
 			"A drill cannot find an error in the description of your nodes. So also run each runbook with --check, which compares\n" +
 			"it with your real servers and changes nothing.",
@@ -119,7 +120,7 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 	if err := dir.CheckAbsent(planfile.ClusterDir); err != nil {
 		return hint.Add(err, "or write the plan for that cluster: %s", resume)
 	}
-	if err := dir.CheckWorkflow(); err != nil {
+	if err := dir.CheckWorkflow("./" + planfile.ClusterDir); err != nil {
 		return err
 	}
 	if err := a.checkRunbooksAbsent(dir); err != nil {
@@ -140,9 +141,16 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 }
 
 func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
+	jobFiles, whyNoJob, err := a.supplyBackupJob(dir, o.cluster)
+	if err != nil {
+		return err
+	}
 	draft, warnings, err := a.draftPlan(o.cluster)
 	if err != nil {
 		return err
+	}
+	if whyNoJob != "" {
+		warnings = append(warnings, whyNoJob)
 	}
 	refusals, err := a.omitRefused(&draft)
 	if err != nil {
@@ -161,17 +169,24 @@ func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
 			return err
 		}
 	}
+	if err := describeBackups(&draft, o.cluster); err != nil {
+		return err
+	}
 	written, err := dir.Write(draft)
 	if err != nil {
 		return err
 	}
 
-	a.listWritten(dir, written)
+	a.listWritten(dir, append(written, jobFiles...))
 	for _, warning := range warnings {
 		a.console.WarnOnce(warning)
 	}
 	for _, omitted := range draft.Omitted {
 		a.console.WarnOnce("the plan has no runbook for " + omitted.Disaster)
+	}
+
+	if jobFiles != nil && draft.StarterJob != nil {
+		a.sayHowToInstall(draft)
 	}
 
 	advice := "read the runbooks, and test them in containers that cannot reach your nodes"

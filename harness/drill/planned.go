@@ -36,6 +36,9 @@ func (c ClusterFacts) IsImported() bool {
 	return c.isDirectory() && clusterimport.IsImported(c.files.Name)
 }
 
+// HasStarterJob reports whether `firedrill init` has written the cluster's backup job. It is for firedrill's own use.
+func (c ClusterFacts) HasStarterJob() bool { return c.files != nil && c.files.HasStarterJob() }
+
 // MemberNames returns the names of the user's etcd members, or nil for a built-in cluster. It is for firedrill's own use.
 func (c ClusterFacts) MemberNames() (names []string) {
 	if !c.isDirectory() {

@@ -4,7 +4,10 @@
 # Restores etcd from a snapshot. All writes since the snapshot are lost, and old data is moved aside.
 # If one of several members still has intact data, use rebuild.sh instead.
 # If etcd requires a password, set ETCDCTL_USER=NAME:PASSWORD, so that the verification can try a write.
+# SNAPSHOT is a file, s3://BUCKET/KEY, or HOST:/PATH on one of etcd's hosts. If it is an archive of backup.sh, empty machines also
+# get their settings and certificates, from their own archives in the same directory.
 #
+#   --age-identity FILE the private key for an encrypted backup, instead of ~/etcd-backup.key
 #   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
 #   --staging-dir DIR   copy the snapshot to this directory on each host, instead of etcd's disk
 #   --undo HOST:DIR     go back to the data that a recovery has moved aside, as in db-1:before-20300101T120000Z
@@ -12,7 +15,7 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib/load.bash
 source "$(dirname "$(readlink -f "$0")")/lib/load.bash"
 
-options=(--without --staging-dir --undo)
+options=(--without --staging-dir --undo --age-identity)
 restarts_etcd=yes
 restores_data=yes
 
@@ -20,6 +23,7 @@ main() {
     (($# == 1)) || usage_error "name one snapshot"
     fetch_snapshot "$1"
     choose_hosts
+    set_up_empty_hosts "$1"
     finish_earlier_run "Finish the interrupted restore of $1?"
 
     review_snapshot

@@ -20,7 +20,8 @@ func (c *Cluster) SuspectLines() (places []string) {
 	}
 	bySource := map[string]File{}
 	for _, f := range files {
-		if f.From != "" && !f.isBinary() {
+		isOurCode := c.HasStarterJob() && f.Path == "/"+StarterJobScript
+		if f.From != "" && !f.isBinary() && !isOurCode {
 			bySource[f.From] = f
 		}
 	}

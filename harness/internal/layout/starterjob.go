@@ -12,6 +12,9 @@ const (
 	StarterJobKey      = "etcd-backup.key"              // in the home directory on the workstation: the private key
 )
 
+// StarterJobScript is the path of that job on a node, without the first slash.
+const StarterJobScript = "opt/etcd-backup/backup.sh"
+
 // HasStarterJob reports whether the cluster's backup job is the one that `firedrill init` writes.
 func (c *Cluster) HasStarterJob() bool { return c.Job != nil && c.Job.Starter }
 

@@ -9,6 +9,7 @@ etcd_version=3    # such as 3.6
 auth=''           # password or certificate, if etcd has authentication
 has_backup_job='' # yes: a snapshot that your user cannot read is copied with sudo
 backups_in_s3=''  # yes: --check requires the program aws
+backups_use_age='' # yes: --check requires the program age
 s3_endpoint=''
 
 # These have an entry for each host. They are always declared with "declare -A".

@@ -60,6 +60,11 @@ read_options() {
                 staging_dir=$2
                 shift
                 ;;
+            --age-identity)
+                [[ ${2:-} == [!-]* ]] || usage_error "--age-identity requires a file"
+                age_identity=$2
+                shift
+                ;;
             -h | --help)
                 usage
                 exit

@@ -1,28 +1,89 @@
 # Gets a snapshot onto this machine.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
-snapshot='' # its path
+snapshot=''       # its path
+has_host_files='' # it came from an archive of backup.sh
+age_identity=~/etcd-backup.key
 
 # fetch_snapshot NAME
 fetch_snapshot() {
-    snapshot=$1
-    mkdir "$scratch/backup"
-    if [[ $snapshot == s3://* ]]; then
-        aws ${s3_endpoint:+--endpoint-url "$s3_endpoint"} s3 cp "$snapshot" "$scratch/backup/"
-        snapshot=$scratch/backup/${snapshot##*/}
-    elif [[ $has_backup_job && ! -r $snapshot ]]; then # etcdctl lets only the backup job's user read a snapshot
-        sudo -n install -p -m 600 -o "$UID" -- "$snapshot" "$scratch/backup/" || die "$snapshot is missing, or sudo cannot read it"
-        snapshot=$scratch/backup/${snapshot##*/}
+    local modified=''
+    snapshot=$scratch/download
+    if [[ $1 == s3://* ]]; then
+        run_s3 cp --only-show-errors "$1" "$snapshot" || die "cannot download $1"
+    elif is_on_host "$1"; then
+        read_on_host "$1" "$snapshot" date -r
+        modified=$(<"$snapshot")
+        read_on_host "$1" "$snapshot" cat
+    elif [[ $has_backup_job && ! -r $1 ]]; then # etcdctl lets only the backup job's user read a snapshot
+        sudo -n install -p -m 600 -o "$UID" -- "$1" "$snapshot" || die "$1 is missing, or sudo cannot read it"
+    else
+        snapshot=$1
     fi
-    [[ -f $snapshot && -s $snapshot && -r $snapshot ]] || die "$snapshot is missing, empty or unreadable"
-    source_title="$1, modified $(date -r "$snapshot"),"
+    [[ -f $snapshot && -s $snapshot && -r $snapshot ]] || die "$1 is missing, empty or unreadable"
+    source_title="$1, modified ${modified:-$(date -r "$snapshot")},"
+    decrypt "$1"
     unpack "$1"
     use_snapshot "$1"
 }
 
+# fetch_beginning NAME BYTES writes $scratch/beginning. The caller must find out whether that is complete.
+fetch_beginning() {
+    if [[ $1 == s3://* ]]; then
+        run_s3 cp --quiet "$1" - 2>/dev/null | head -c "$2" >"$scratch/beginning" || true
+    elif is_on_host "$1"; then
+        read_on_host "$1" "$scratch/beginning" head -c "$2"
+    else
+        head -c "$2" <"$1" >"$scratch/beginning" || die "cannot read $1"
+    fi
+}
+
+# fetch_listing DIRECTORY writes $scratch/listing.
+fetch_listing() {
+    if is_on_host "$1/"; then
+        read_on_host "$1/" "$scratch/listing" ls
+    else
+        list_directory "$1" >"$scratch/listing" || die "cannot list $1: copy each host's archive to a directory that you can read"
+    fi
+}
+
+is_on_host() { [[ $1 =~ ^[^/:]+:/ && $1 != *://* && ! -e $1 ]]; }
+
+# read_on_host HOST:PATH FILE COMMAND... runs a command for the path, and stores its output in a file on this machine.
+read_on_host() {
+    local host=${1%%:*}
+    is_among "$host" "${!ssh_host[@]}" || die "$host is not one of ${hosts[*]}: copy the backup to this machine"
+    if [[ -z ${login[$host,works]:-} ]]; then
+        connect "$host"
+        require_no_problems "$host"
+    fi
+    run_on_hosts "$host" run_command "${@:3}" "${1#*:}"
+    ((${#failed_hosts[@]} == 0)) || fail_step "reading ${1#*:}"
+    mv "$scratch/$host.out" "$2"
+}
+
+run_age() { age --decrypt --identity "$age_identity"; }
+
+# decrypt NAME reads an encrypted backup to its end, so it finds any damage.
+decrypt() {
+    [[ $(hex_at "$snapshot" 0) == 6167652d ]] || return 0 # "age-"
+    command -v age >/dev/null || die "$1 is encrypted with age, which this machine lacks"
+    [[ -f $age_identity ]] || die "$1 is encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
+    echo "Decrypting $1."
+    run_age <"$snapshot" >"$scratch/.decrypted" ||
+        die "cannot decrypt $1 into ${scratch%/*}: it is damaged, $age_identity is the wrong key, or the disk is full. Nothing was changed."
+    replace_snapshot "$scratch/.decrypted"
+}
+
+# replace_snapshot FILE frees the space of this run's former copy.
+replace_snapshot() {
+    [[ $snapshot != "$scratch"/* ]] || rm -f "$snapshot"
+    snapshot=$1
+}
+
 check_backup_tools() {
     local program
-    for program in ${has_backup_job:+gzip tar} ${backups_in_s3:+aws}; do
+    for program in ${has_backup_job:+gzip tar} ${backups_in_s3:+aws} ${backups_use_age:+age}; do
         command -v "$program" >/dev/null || problems+=("this machine: $program is missing, so the script may be unable to read a backup")
     done
 }
@@ -39,7 +100,7 @@ unpack() {
     if [[ $program ]] && command -v "$program" >/dev/null; then
         echo "Unpacking $1 with $program."
         "$program" -dc <"$snapshot" >"$scratch/.unpacked" || die "$program cannot unpack $1 into ${scratch%/*}"
-        snapshot=$scratch/.unpacked
+        replace_snapshot "$scratch/.unpacked"
     elif [[ $program ]]; then
         die "$1 is compressed with $program, which this machine lacks"
     fi
@@ -48,9 +109,10 @@ unpack() {
         tar -xf - -C "$scratch/.archive" <"$snapshot" || die "tar cannot unpack $1 into ${scratch%/*}"
         while IFS='' read -r file; do
             ! is_snapshot "$file" || found+=("$file")
-        done < <(find "$scratch/.archive" -type f)
+        done < <(find "$scratch/.archive" -type f ! -name files.tar.gz)
         ((${#found[@]} == 1)) || die "$1 must contain exactly one snapshot, but has ${#found[@]}"
-        snapshot=${found[0]}
+        replace_snapshot "${found[0]}"
+        [[ ! -f $scratch/.archive/files.tar.gz ]] || has_host_files=yes
     fi
     is_snapshot "$snapshot" || die "$1 is not a complete etcd snapshot: it may be truncated, encrypted, or a copy of member/snap/db"
 }

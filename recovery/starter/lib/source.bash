@@ -67,10 +67,7 @@ review_source() {
     if [[ $survivor ]] && ((source_revision <= 1)); then
         die "$survivor has no usable data. $(advise_on_state)"
     fi
-    if is_foreign; then
-        warn "$source_name has the members $source_names, at $source_urls. None of them is a member of this cluster."
-        confirm "Do you want to use the data of ANOTHER cluster?" foreign
-    fi
+    confirm_foreign_source
     if [[ -z $undoes ]] && ((kept_revision > source_revision && kept_revision > newest_revision)); then
         warn "$kept has revision $kept_revision, and $source_name only $source_revision. To use it instead, see --undo."
     fi
@@ -93,6 +90,12 @@ refuse_working_cluster() {
             no_disaster "etcd on $host has quorum, so its data is kept. --check says what else to do. To replace the data anyway, stop etcd on every host first."
         fi
     done
+}
+
+confirm_foreign_source() {
+    is_foreign || return 0
+    warn "$source_name has the members $source_names, at $source_urls. None of them is a member of this cluster."
+    confirm "Do you want to use the data of ANOTHER cluster?" foreign
 }
 
 # is_foreign reports whether the source has members, and none of them has the name and the peer URL of one of the hosts.

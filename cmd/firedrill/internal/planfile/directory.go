@@ -39,9 +39,9 @@ func NewDirectory(dir string, schema []byte) (*Directory, error) {
 	return d, d.CheckAbsent(Name, schemaFile)
 }
 
-// CheckWorkflow returns an error if another workflow is in the way of a plan whose cluster is in ClusterDir.
-func (d *Directory) CheckWorkflow() error {
-	files, err := d.missingWorkflow("./" + ClusterDir)
+// CheckWorkflow returns an error if another workflow is in the way of a plan with this path to its cluster.
+func (d *Directory) CheckWorkflow(cluster string) error {
+	files, err := d.missingWorkflow(cluster)
 	if err != nil {
 		return err
 	}
@@ -107,6 +107,14 @@ func (d *Directory) Write(draft Draft) (names []string, err error) {
 	}
 	maps.Copy(files, workflow)
 	files[schemaFile] = d.schema
+	if draft.StarterJob != nil {
+		files[BackupSettings] = []byte(draft.StarterJob.Settings)
+	}
+	if len(draft.Runbooks) > 0 && d.CheckAbsent(readmeFile) == nil { // the user's own page stays
+		if files[readmeFile], err = draft.readme(); err != nil {
+			return nil, err
+		}
+	}
 
 	names = slices.Sorted(maps.Keys(files))
 	if err := d.CheckAbsent(names...); err != nil {

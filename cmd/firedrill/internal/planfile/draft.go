@@ -35,6 +35,9 @@ type Draft struct {
 	Omitted        []Omission
 	StarterFiles   map[string]string // as starter.Files returns them
 
+	StarterJob      *StarterJob // nil: the cluster has another job, or none
+	BackupLocations []string    // those of the user's own backups, if they are known
+
 	// Replacement is the user's own choice in cluster.yaml, which the plan must not override; "": none.
 	Replacement harness.Replacement
 }
@@ -65,6 +68,15 @@ type Refusal struct {
 // majorityReturns reports whether a drill of a runbook ends with the return of a lost majority, with its old disks.
 func (d Draft) majorityReturns(r Runbook) bool {
 	return r.Disaster == "quorum-lost" && d.HostsStayAway(r)
+}
+
+// TotalLossAfter returns the runbook for the loss of every host if that drill follows another one in the plan, or else nil.
+func (d Draft) TotalLossAfter(other Runbook) *Runbook {
+	at := slices.IndexFunc(d.Runbooks, func(r Runbook) bool { return r.Disaster == "data-lost" })
+	if d.StarterJob == nil || other.Disaster != "quorum-lost" || at < 0 {
+		return nil
+	}
+	return &d.Runbooks[at]
 }
 
 // HostsStayAway reports whether lost hosts get no replacement in a drill of a runbook.

@@ -60,6 +60,9 @@ func (s *Status) diffCommand() string {
 
 // backupCommand returns the rehearsal, or else the command that explains what is wrong with the schedule.
 func (s *Status) backupCommand() string {
+	if s.mayLackStarterJob() {
+		return s.plan.command("cluster diff")
+	}
 	if s.Rehearsal.isOpen() {
 		return s.plan.command("rehearse")
 	}

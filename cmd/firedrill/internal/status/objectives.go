@@ -198,6 +198,8 @@ func (s *Status) recoveryPointRow() Row {
 	case row.State != Failed && p.missesRPO(p.Interval):
 		row.State = Failed
 		row.Detail = "the plan states " + exactly(p.Interval) + " between backups" + p.describeRPO(p.Interval)
+	case row.State != Failed && s.mayLackStarterJob():
+		return Row{Name: row.Name, State: NeverRun, Detail: "the backup job was not seen on the nodes; install it, and run cluster diff"}
 	case row.State != NeverRun:
 	case s.lastDiff().NoJobRuns:
 		row.State = Inconclusive
@@ -210,6 +212,12 @@ func (s *Status) recoveryPointRow() Row {
 	}
 	row.Ignored = p.RPO == 0 && row.State != Passed
 	return row
+}
+
+// mayLackStarterJob reports whether the job that init has written may exist only in the cluster's directory. A cluster diff passes
+// only if each node has the job's timer running.
+func (s *Status) mayLackStarterJob() bool {
+	return s.plan.HasStarterJob && s.clusterDiffRow().State != Passed
 }
 
 // scheduleRow shows the schedule of the backup job. Each drill reads it from the cluster's files.

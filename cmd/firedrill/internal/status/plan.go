@@ -24,6 +24,7 @@ type Plan struct {
 	Cluster         Location
 	ClusterChecksum string
 	IsImported      bool     // the cluster is a copy of real nodes
+	HasStarterJob   bool     // its backup job is not from the nodes, which may lack it
 	MemberNames     []string // nil for a built-in cluster
 
 	// Drills have the fields that identify each drill, and today's checksums in their Batch.

@@ -95,3 +95,9 @@ func backupLocations(source string) []string {
 	slices.Sort(locations)
 	return slices.Compact(locations)
 }
+
+// HasProposedJob reports whether the import of a directory has found a backup job.
+func HasProposedJob(dir string) bool {
+	b, _ := readBaseline(dir) // cluster diff reports a damaged file
+	return len(b.Proposals) > 0
+}

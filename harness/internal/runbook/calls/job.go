@@ -11,8 +11,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// OfJob reads the backup job of a host, and the scripts that it starts among the cluster's files.
+// OfJob reads the backup job of a host, and the scripts that it starts among the cluster's files. It skips the starter job,
+// which has code for every kind of cluster, and gets its programs and its settings from the drill.
 func OfJob(host layout.Member, c *layout.Cluster) Found {
+	if c.HasStarterJob() {
+		return Found{}
+	}
 	r := newReader(Start{Dir: shellscan.Unknown, Name: c.Job.Name()}, c)
 	r.ofJob = true
 	for _, f := range host.Files {

@@ -121,6 +121,9 @@ func (s *site) declareBackups() (lines []string) {
 	if slices.ContainsFunc(c.BackupLocations(), func(place string) bool { return strings.HasPrefix(place, "s3://") }) {
 		lines = append(lines, "backups_in_s3='yes'")
 	}
+	if c.HasStarterJob() {
+		lines = append(lines, "backups_use_age='yes'")
+	}
 	if c.S3 != nil && len(c.S3.Endpoints) > 0 {
 		lines = append(lines, "s3_endpoint="+alwaysQuote(c.S3.Endpoints[0]))
 	}

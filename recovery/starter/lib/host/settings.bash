@@ -90,11 +90,13 @@ find_paths_on_host() {
 
 is_literal_path() { [[ $1 == /* && $1 != *[\$%]* ]]; }
 
+lacks_settings() { [[ $names_peer_url && ${config,,} != *initial?advertise?peer?urls* ]]; }
+
 check_settings() {
     local forced quota
     check_directory data-dir "$data_dir"
     check_directory wal-dir "$log_dir"
-    if [[ $names_peer_url && ${config,,} != *initial?advertise?peer?urls* ]]; then
+    if lacks_settings; then
         problem "etcd's settings are missing from ${config_files[*]}: put them back, or correct config_files"
     fi
     configured_url=$(setting initial-advertise-peer-urls)

@@ -69,13 +69,13 @@ run_etcdctl() (
 run_snapshot_tool() {
     local tool=${snapshot_tool:-etcdutl}
     if [[ $supervisor == docker ]]; then
-        run_image --volume "$data_dir:$data_dir" ${staging_dir:+--volume "$staging_dir:$staging_dir"} --entrypoint "$tool" "$image" "$@"
+        run_image --volume "$data_dir:$data_dir" --entrypoint "$tool" "$image" "$@"
     else
         "$(tool_path "$tool")" "$@"
     fi
 }
 
-run_image() { docker run --rm --network host --user 0 --security-opt label=disable "$@"; }
+run_image() { docker run --rm --network host --user 0 --security-opt label=disable ${staging_dir:+--volume "$staging_dir:$staging_dir"} "$@"; }
 
 # install_tools copies the tools that a Kubernetes node lacks from etcd's image. The next inspection reports a failure.
 install_tools() {

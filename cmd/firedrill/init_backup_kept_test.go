@@ -1,0 +1,73 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
+)
+
+// totalLossDrill writes a plan for a copy of a cluster, enters its directory, and returns the drill that destroys every host.
+func totalLossDrill(t *testing.T, cluster string, flags ...string) []string {
+	t.Helper()
+	t.Setenv("FIREDRILL_BASE_IMAGE", debian.BaseImage(t))
+	dir := t.TempDir()
+	for to, from := range map[string]string{"cluster": cluster, "runbooks": "testdata/starters"} {
+		if err := os.CopyFS(filepath.Join(dir, to), os.DirFS(from)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Chdir(dir)
+	writeInput(t, "cluster/cluster.yaml", "")
+	wantOutput(t, "Your nodes do NOT have it yet", []string{"init", "--cluster", "./cluster"})
+	return append([]string{
+		"run", "quorum-lost", "--victim", "all", "--cluster", "./cluster", "--runbook", "runbooks/restore.sh", "--arg", "{backup}",
+		"--input", "yes", "--input", "yes", "--strict", "--accept-hazard", "lease-terms-kept", "--rate", "40",
+	}, flags...)
+}
+
+func TestRealHostsOfKubeadmRecoverFromTheStarterBackupInS3(t *testing.T) {
+	needs.Declare(t, needs.Docker, needs.Slow)
+	args := totalLossDrill(t, "../../fixtures/clusters/kubeadm-tls")
+	writeInput(t, "cluster/cluster.yaml", "backup-job: {timer: etcd-backup.timer, starter: true, files: [s3://etcd-backups/drill]}\n")
+	wantOutput(t, `(?m)^HELD `, args)
+}
+
+func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
+	needs.Declare(t, needs.Docker, needs.Slow)
+	kept := useSSHOfKeptDrill(t, totalLossDrill(t, "testdata/starters/cluster", "--keep"))
+	wantOutput(t, `(?m)^HELD `, []string{"check", "firedrill-runs/latest"})
+	outputOf := func(t *testing.T, command *exec.Cmd) string {
+		t.Helper()
+		output, err := command.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s ended with %v, want success:\n%s", command, err, output)
+		}
+		return string(output)
+	}
+
+	for _, name := range []string{"job", "restore"} {
+		t.Run(name, func(t *testing.T) { outputOf(t, kept.asOperator("timeout 10m bash backup/"+name+".sh")) })
+	}
+
+	t.Run("install", func(t *testing.T) {
+		const hosts = "ops@m1 ops@m2 ops@m3"
+		writeInput(t, "runbooks/backup.conf", outputOf(t, kept.asOperator("ssh root@m1 cat /etc/etcd-backup.conf")))
+		retryAsRoot(t, "m1", "systemctl disable --now etcd-backup.timer; rm -r /opt/etcd-backup /etc/etcd-backup.conf /etc/systemd/system/etcd-backup.*")
+		wantClusterDiff(t, exitViolated, hosts, "m1: the backup job etcd-backup.timer is missing")
+
+		commands := regexp.MustCompile("install_backup\\(\\)[^`]+").FindString(fileText(t, "runbooks/README.md"))
+		outputOf(t, exec.Command("bash", "-ec", commands))
+		wantClusterDiff(t, exitHeld, "--update --prefer nodes "+hosts, "UPDATED")
+	})
+
+	t.Run("rehearse", func(t *testing.T) {
+		writeInput(t, "key.txt", outputOf(t, kept.asOperator("cat ~/etcd-backup.key")))
+		writeInput(t, "backups/etcd.tar.age", outputOf(t, kept.asOperator("cat /tmp/store/*-m1.tar.age")))
+		wantOutput(t, `(?m)^HELD `, []string{"rehearse", "backups", "--age-identity", "key.txt", "--runtime", "process", "--strict"})
+	})
+}

@@ -1,0 +1,90 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+)
+
+func TestInitSuppliesABackupJob(t *testing.T) {
+	p := newPlanApp(t)
+	p.call("cluster new ours/nodes", exitHeld)
+	const settings = "hosts: {m2: {ssh-login: {user: admin, port: 2222}}} # no final newline"
+	writeInput(t, "ours/nodes/cluster.yaml", settings)
+
+	const install = "install_backup m2 -l admin -p 2222 m2"
+	p.call("init ours --cluster ours/nodes", exitHeld, "Your nodes do NOT have it yet", "-C ./nodes/all", install)
+	if strings.Contains(p.stderr.String(), "may contain secrets") {
+		t.Errorf("got a warning about the job's own files, want none:\n%s", p.stderr.String())
+	}
+	expectTexts(t, fileText(t, "ours/nodes/cluster.yaml"), settings+"\n", "starter: true")
+	expectTexts(t, fileText(t, "ours/nodes/m2/opt/etcd-backup/facts.bash"), "host='m2'", "/etc/default/etcd")
+	expectTexts(t, fileText(t, "ours/runbooks/README.md"), "./restore.sh --check", "~/etcd-backup.key", install)
+	expectTexts(t, fileText(t, "ours/runbooks/backup.conf"), "\ndestination=\n")
+
+	p.call("test quorum-lost --plan ours/firedrill.yaml", exitHeld)
+	last := p.jobs[len(p.jobs)-1].Options
+	p.same("the runbook of the last drill", filepath.Base(last.RunbookName), "restore.sh")
+	p.same("its victims", last.Victims, "[m1 m2 m3]")
+}
+
+func TestInitLeavesAClusterAlone(t *testing.T) {
+	p := newPlanApp(t)
+	for _, c := range []struct {
+		dir, file, content, want string
+		code                     int
+	}{
+		{"named", "nodes/cluster.yaml", "backup: /srv/etcd.db", "README.md", exitHeld},
+		{"proposed", "nodes/.imported.json", `{"version": 1, "proposed_jobs": ["a"]}`, "README.md", exitHeld},
+		{"unit", "nodes/m1/usr/lib/systemd/system/etcd-backup.timer", "[Timer]\n", "m1 already has", exitHeld},
+		{"flow", "nodes/cluster.yaml", "{ssh-user: ops}", "no key can be appended", exitHeld},
+		{"refused", "runbooks/restore.sh", "ours", "nothing was written", exitBroke},
+		{"shared/plan", "../nodes/cluster.yaml", "", "outside the plan's directory", exitHeld},
+	} {
+		top, _, _ := strings.Cut(c.dir, "/")
+		cluster := top + "/nodes"
+		p.call("cluster new "+cluster, exitHeld)
+		writeInput(t, filepath.Join(c.dir, c.file), c.content)
+
+		before := checksumOfCluster(t, cluster)
+		p.call("init "+c.dir+" --cluster "+cluster, c.code, c.want)
+		p.same("the checksum of "+cluster, checksumOfCluster(t, cluster), before)
+	}
+	expectTexts(t, fileText(t, "named/runbooks/README.md"), "Backups are in `/srv/`")
+}
+
+func checksumOfCluster(t *testing.T, dir string) string {
+	t.Helper()
+	sum, err := drill.ClusterChecksum(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return sum
+}
+
+func TestInitKeepsAnExistingReadme(t *testing.T) {
+	p := newPlanApp(t)
+	writeInput(t, "ours/runbooks/README.md", "ours")
+	p.call("init ours --cluster systemd", exitHeld)
+	p.same("the README", fileText(t, "ours/runbooks/README.md"), "ours")
+}
+
+func TestReadyNeedsTheStarterJobOnTheNodes(t *testing.T) {
+	s := newReadyApp(t)
+	s.must(os.Mkdir("other", 0o755))
+	s.must(os.Rename("cluster", "other/cluster"))
+	s.call("init other --cluster other/cluster", exitHeld)
+	s.must(os.Rename("other/cluster", "cluster"))
+	s.must(os.RemoveAll("other"))
+
+	s.call("test", exitHeld)
+	s.call("status", exitInconclusive, "the backup job was not seen on the nodes", "next: firedrill cluster diff")
+
+	diff := clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: clusterdiff.Unchanged, Checksum: checksumOfCluster(t, "./cluster")}
+	s.must(clusterdiff.Save(defaultRunsDir, diff))
+	s.call("status", exitHeld)
+}

@@ -1,0 +1,61 @@
+#!/bin/bash
+# The backup job fails with a message, and removes old backups only after a complete new one.
+. ./lib.sh
+
+# backup STATUS [SETTINGS] runs the job on m1, which keeps two backups on a small disk.
+backup() {
+    local settings="destination=/mnt/small keep=2 public_keys=$public_key ${2:-}"
+    status=0
+    output=$(at m1 "echo '$settings' >/etc/etcd-backup.conf; bash /opt/etcd-backup/backup.sh" 2>&1) || status=$?
+    echo "$output"
+    ((status == $1)) || fail "the job exited with $status, want $1"
+    at m1 'test ! -e /var/cache/etcd-backup.tmp' || fail "the job has left its snapshot"
+}
+stored() { at m1 'cd /mnt/small; find . -type f -exec cksum {} + | sort'; }
+
+# refuses PATTERN [SETTINGS]
+refuses() {
+    stored >/tmp/stored
+    backup 1 "${2:-}"
+    says "$1"
+    stored | diff /tmp/stored - || fail "a failed run has changed the backups"
+}
+
+public_key=$(age-keygen -y ~/etcd-backup.key)
+old=/mnt/small/etcd-20200101T000000Z
+at m1 "rm -f /var/lib/etcd-backup.revision; mkdir -p /mnt/small; mount -t tmpfs -o size=1m small /mnt/small
+    touch $old-{m1,m2,other-m1}.tar.age /mnt/small/etcd-299{8,9}0101T000000Z-m1.tar.age"
+trap 'at m1 "umount /mnt/small"' EXIT
+
+refuses 'is missing: mount the storage' destination=/mnt/small/absent
+refuses 'would be lost with this host' destination=/var/tmp
+refuses 'Never put the private key on a node' public_keys=AGE-SECRET-KEY-1
+refuses 'does not accept public_keys' public_keys=age1typo
+refuses 'must be a number' keep=0
+refuses 'MiB free in /mnt/small' work_dir=/mnt/small
+
+at m1 'head -c 1000K /dev/zero >/mnt/small/filler'
+refuses 'The earlier backups are kept'
+at m1 'rm /mnt/small/filler'
+
+# shellcheck disable=SC2016 # the wrapper expands it
+printf '%s\n' '#!/bin/bash' 'etcdctl "$@" && echo flipped | dd of="${!#}" bs=1 seek=9000 conv=notrunc' | ssh root@m1 'cat >/srv/flip; chmod +x /srv/flip'
+refuses 'does not match its checksum' etcdctl=/srv/flip
+
+backup 1 'extra_files=(/absent)'
+says 'Saved revision 4' 'the backup lacks /absent'
+at m1 'echo 1000 >/var/lib/etcd-backup.revision'
+backup 0
+says 'gone back from revision 1000 to 4'
+at m1 "test -e $old-m1.tar.age; rm /var/lib/etcd-backup.revision"
+
+# Names from a wrong clock do not displace the new backup, and those of other hosts stay.
+stop m3
+eventually at m1 'etcdctl get age'
+backup 0
+saved=$(grep -o '/mnt/small/.*age' <<<"$output")
+at m1 "ls $saved $old-{m2,other-m1}.tar.age"
+(($(stored | wc -l) == 4)) || fail "want four files, got: $(stored)"
+
+lose_quorum
+refuses 'does not serve \(no-quorum\)'

@@ -1,0 +1,78 @@
+# Collects what an empty machine needs besides programs and data.
+# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+
+pack_files() {
+    local file bytes
+    read_settings || true # keeps a missing optional file from ending the search
+    IFS=: read -ra required_files <<<"$tls_files"
+    required_files+=("${config_files[@]}" "${extra_files[@]}")
+
+    list_files | sort -u | while IFS='' read -r file; do
+        [[ ! -f $file ]] || list_with_parents "$file"
+    done | sort -u >"$staging_dir/names"
+    tar --create --gzip --file "$staging_dir/files.tar.gz" --directory / --no-recursion --files-from "$staging_dir/names" ||
+        die "cannot copy the settings and the certificates"
+
+    bytes=$(stat -c %s "$staging_dir/files.tar.gz")
+    ((bytes < 15 << 20)) || die "the settings and the certificates have $(mebibytes "$bytes") MiB, but restore.sh reads only 15: reduce extra_files"
+}
+
+# A backup without one of these files is better than none, but it must not displace a complete one.
+require_all_files() {
+    local file
+    for file in "${required_files[@]}"; do
+        [[ -e $file ]] || die "the backup lacks $file, so no old one was removed: put it back, or correct /opt/etcd-backup/facts.bash or extra_files"
+    done
+}
+
+# list_files prints paths, of which some may not exist.
+list_files() {
+    local file
+    printf '%s\n' "${required_files[@]}" "${client_files[@]}" "${settings_files[@]}"
+    printf '%s\n' /opt/etcd-backup/{backup.sh,facts.bash} /etc/etcd-backup.{conf,env} /etc/systemd/system/etcd-backup.{service,timer}
+    for file in "${required_files[@]}"; do
+        if [[ -d $file ]]; then
+            find -H "$file" ! -type d
+        elif [[ ${file%/*} == *etcd* && ${file%/*} != "$data_dir" ]]; then # a directory such as /etc/ssl/private has the keys of others
+            list_small_files "${file%/*}" -maxdepth 1
+        fi
+    done
+    list_named_files "${settings_files[@]}"
+
+    [[ $supervisor == kubelet ]] || return 0
+    list_small_files /etc/kubernetes ! -path '/etc/kubernetes/tmp/*'
+    list_named_files "${manifest%/*}"/* # such as the encryption configuration
+    printf '%s\n' /var/lib/kubelet/{config.yaml,instance-config.yaml,kubeadm-flags.env,pki/*} /etc/{default,sysconfig}/kubelet \
+        /etc/systemd/system/kubelet.service.d/*.conf
+}
+
+# list_named_files FILE... prints the files that the settings in these files name.
+list_named_files() {
+    local path
+    { grep -Ehsv '^\s*[#;]' "$@" /dev/null | grep -Eo '(/[[:alnum:]_.@+-]+)+' || true; } | sort -u | while read -r path; do
+        case $path in
+            /dev/* | /proc/* | /sys/* | /run/* | /var/run/* | /var/log/* | /etc/localtime) ;;
+            *) [[ ! -f $path ]] || list_small_files "$path" ;;
+        esac
+    done
+}
+
+# list_small_files PATH TEST... prints text files, and so leaves out programs and copies of the database.
+list_small_files() { find -L "$@" -type f -size -1024k ! -name '*.log' -exec grep -Il '' {} + 2>/dev/null || true; }
+
+# list_with_parents FILE prints each directory and link on the way to a file, so that they keep their owners and their targets.
+list_with_parents() {
+    local rest=${1#/}/ path='' target
+    while [[ $rest ]]; do
+        path+=/${rest%%/*} rest=${rest#*/}
+        case $path in
+            */ | */.) path=${path%/*} ;;
+            */..) path=${path%/*} path=${path%/*} ;;
+            *) echo ".$path" ;;
+        esac
+        [[ -L $path ]] || continue
+        target=$(readlink "$path")
+        rest=$target/$rest path=${path%/*}
+        [[ $target != /* ]] || path=''
+    done
+}

@@ -1,0 +1,79 @@
+# The settings of the backup job, and its snapshot.
+# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+
+# read_job_settings FILE...
+read_job_settings() {
+    local file key program
+    ((EUID == 0)) || die "run this script as root"
+    export LC_ALL=C
+    keep=28 timeout=1800 work_dir=/var/cache require_mount=yes extra_files=()
+    for file; do
+        [[ -f $file ]] || die "$file is missing: install the backup job again"
+        # shellcheck disable=SC1090
+        source "$file"
+    done
+    destination=${destination%/} db=$data_dir/member/snap/db etcd_user=$ETCDCTL_USER
+
+    [[ $destination == /?* || $destination == s3://?* ]] || die "set destination in $file to a mounted directory, or to s3://BUCKET/PREFIX"
+    [[ $keep =~ ^[1-9][0-9]{0,5}$ ]] || die "keep in $file must be a number from 1 to 999999, but is '$keep'"
+    [[ $work_dir == /* && -d $work_dir ]] || die "work_dir in $file must be an existing directory, but is '$work_dir'"
+    [[ $auth != password || $etcd_user == *:* ]] || die "etcd requires a login with the role root: set ETCDCTL_USER in /etc/etcd-backup.env"
+    for program in age curl flock gzip sha256sum tar; do
+        command -v "$program" >/dev/null || die "$program is missing: install it"
+    done
+
+    recipients=()
+    for key in $public_keys; do
+        [[ $key == age1* ]] || die "each of public_keys in $file must begin with age1. Never put the private key on a node."
+        recipients+=(--recipient "$key")
+    done
+    ((${#recipients[@]})) || die "set public_keys in $file to the public key that age-keygen has printed"
+    age "${recipients[@]}" </dev/null >/dev/null || die "age does not accept public_keys in $file"
+}
+
+# begin_backup also removes what a killed run has left.
+begin_backup() {
+    umask 077
+    exec 9>/run/etcd-backup.lock
+    flock --nonblock 9 || die "another backup is running on this host"
+    stamp=$(date -u +%Y%m%dT%H%M%SZ)
+    staging_dir=$work_dir/etcd-backup.tmp
+    trap 'rm -rf "$staging_dir"; discard_partial_archive' EXIT
+    rm -rf "$staging_dir"
+    mkdir "$staging_dir"
+}
+
+# A member without quorum may have old data, which would pass for the newest backup. An election gets a few seconds.
+require_quorum() {
+    local deadline=$((SECONDS + 5))
+    while observe && [[ $state == no-quorum ]] && ((SECONDS < deadline)); do sleep 0.5; done
+    [[ -z $conflict ]] || die "$conflict in /opt/etcd-backup/facts.bash"
+    [[ $state == serving ]] || die "etcd on $host does not serve ($state), so no backup was taken here"
+    read_alarms
+    [[ $alarms != *CORRUPT* ]] || die "etcd has the alarm CORRUPT, so no backup was taken"
+}
+
+# save_snapshot makes the only copy on this host. It leaves room for etcd, which may use the same disk.
+save_snapshot() {
+    local needed free output tools_dir=$staging_dir is_claimed=yes
+    install_tools
+    has_tool etcdctl || die "${etcdctl:-etcdctl} is missing: install it from etcd's release"
+
+    needed=$(($(mebibytes "$(stat -Lc %s "$db")") + 256))
+    free=$(($(df -m --output=avail "$staging_dir" | tail -n 1)))
+    ((free >= needed)) || die "the snapshot needs $needed MiB free in $work_dir, which has $free: free some space, or set work_dir"
+    output=$(run_etcdctl "$timeout" snapshot save "$staging_dir/snapshot.db" 2>&1) || die "cannot save a snapshot: ${output##*$'\n'}"
+}
+
+# A snapshot ends with the SHA-256 sum of the rest, which etcdctl does not compare (client/v3/snapshot/v3_snapshot.go).
+verify_snapshot() {
+    local file=$staging_dir/snapshot.db stated computed
+    stated=$(tail -c 32 "$file" | od -An -v -tx1 | tr -d ' \n')
+    computed=$(head -c -32 "$file" | sha256)
+    [[ $stated == "${computed%% *}" ]] || die "the snapshot does not match its checksum: check the disk of $work_dir"
+    read_database "$file" || die "the snapshot is not a readable database: this member's data may be damaged"
+    ((db_revision > 1)) || die "etcd has no data, so no backup was taken. If it had some, restore it."
+}
+
+# openssl uses the processor's instructions for SHA-256, unlike many builds of sha256sum.
+sha256() { if command -v openssl >/dev/null; then openssl dgst -sha256 -r; else sha256sum; fi; }

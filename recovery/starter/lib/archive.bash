@@ -1,0 +1,68 @@
+# Puts settings and certificates from the archives of backup.sh onto empty machines. Each host has its own archives.
+# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+
+# set_up_empty_hosts ARCHIVE reads the files of all such hosts before it changes one.
+set_up_empty_hosts() {
+    local host empty=() others=()
+    [[ $has_host_files ]] || return 0
+    step "${usable[*]}" report_if_empty
+    for host in "${hosts[@]}"; do
+        if [[ ${seen[$host,is_empty]:-} ]]; then empty+=("$host"); else others+=("$host"); fi
+    done
+    ((${#empty[@]})) || return 0
+
+    check_fencing
+    require_no_problems "${others[@]}"
+    refuse_working_cluster "${hosts[@]}"
+    confirm_foreign_source
+    for host in "${empty[@]}"; do fetch_host_files "$host" "$1"; done
+    echo "These files include private keys, and commands that run as root. Check that the machines are yours, and that you trust the storage."
+    confirm "Put the missing settings and certificates onto ${empty[*]}?"
+
+    unfinished="etcd is stopped on ${empty[*]}, which may have their settings again, but not their data."
+    start_jobs "${empty[*]}" upload_host_files
+    await_jobs "$timeout" "the copy"
+    ((${#failed_hosts[@]} == 0)) || fail_step "copying the settings"
+    run_on_hosts "${empty[*]}" install_host_files "$(host_files_path)"
+    for host in "${empty[@]}"; do sed "s/^/$host: /" "$scratch/$host.out"; done
+    ((${#failed_hosts[@]} == 0)) || fail_step "installing the settings"
+    inspect
+    show_data
+}
+
+# fetch_host_files HOST ARCHIVE reads only the beginning of the host's archive. age authenticates each 64 KiB before it prints them,
+# so the errors about the missing rest do not matter if the files are complete.
+fetch_host_files() {
+    local archive files=$scratch/$1.files.tar.gz
+    choose_archive "$1" "$2"
+    echo "$1 lacks settings or certificates, and gets them from $archive."
+    fetch_beginning "$archive" $((16 << 20))
+    run_age <"$scratch/beginning" 2>"$scratch/age.errors" | tar -xOf - files.tar.gz >"$files" 2>/dev/null || true
+    if [[ ! -s $files ]] || ! gzip -t "$files" 2>/dev/null; then
+        head -n 1 "$scratch/age.errors" >&2
+        die "$archive is damaged or unreadable, or needs another key. Move it away to use an earlier one. Nothing was changed."
+    fi
+}
+
+# choose_archive HOST ARCHIVE sets archive to the host's last one up to the same hour, or else to its first.
+# Later files may not fit the snapshot, as after a change of Kubernetes' encryption key.
+choose_archive() {
+    local named=${2##*/} name chosen='' hour=etcd-YYYYMMDDTHH
+    local directory=${2%"$named"}
+    archive=$2
+    [[ -z $(archives_of "$1" <<<"$named") ]] || return 0
+
+    directory=${directory:-./}
+    [[ -e $scratch/listing ]] || fetch_listing "${directory%/}"
+    for name in $(archives_of "$1" <"$scratch/listing"); do
+        [[ $chosen && ${name:0:${#hour}} > ${named:0:${#hour}} ]] || chosen=$name
+    done
+    [[ $chosen ]] ||
+        die "$1 lacks settings or certificates, and $directory has no etcd-TIME-$1.tar.age: put one there, or pass --without $1. Nothing was changed."
+    archive=$directory$chosen
+}
+
+host_files_path() { echo "/run/etcd-recovery-$run_id"; }
+
+# shellcheck disable=SC2016 # the host expands it
+upload_host_files() { as_root "$1" sh -c 'mkdir -m 700 "$0" && cat >"$0/files.tar.gz"' "$(host_files_path)" <"$scratch/$1.files.tar.gz"; }
