@@ -17,9 +17,12 @@ const sharePrelude = `export LC_ALL=C; last=/var/cache/firedrill/shared$1/.last
 mkdir -p "$1" "${last%/*}"
 cd "$1"
 list() {
-	find . ! -type d | while IFS= read -r name; do
-		printf '%.64s %s\n' "$({ readlink "$name" || cat "$name"; } | sha256sum)" "$name"
-	done | sort
+	{
+		find . -type f -exec sha256sum --zero {} + | tr '\0' '\n' | sed 's/  / /' || true # a job may remove a file meanwhile
+		find . -type l | while IFS= read -r name; do
+			printf '%.64s %s\n' "$(readlink "$name" | sha256sum)" "$name"
+		done
+	} | sort
 }
 `
 
