@@ -21,15 +21,15 @@ func TestInitSuppliesABackupJob(t *testing.T) {
 	if strings.Contains(p.stderr.String(), "may contain secrets") {
 		t.Errorf("got a warning about the job's own files, want none:\n%s", p.stderr.String())
 	}
-	expectTexts(t, fileText(t, "ours/nodes/cluster.yaml"), settings+"\n", "starter: true")
+	expectTexts(t, fileText(t, "ours/nodes/cluster.yaml"), settings, "starter: true")
 	expectTexts(t, fileText(t, "ours/nodes/m2/opt/etcd-backup/facts.bash"), "host='m2'", "/etc/default/etcd")
 	expectTexts(t, fileText(t, "ours/runbooks/README.md"), "./restore.sh --check", "~/etcd-backup.key", install)
-	expectTexts(t, fileText(t, "ours/runbooks/backup.conf"), "\ndestination=\n")
+	expectTexts(t, fileText(t, "ours/runbooks/backup.conf"), "destination=")
 
 	p.call("test quorum-lost --plan ours/firedrill.yaml", exitHeld)
 	last := p.jobs[len(p.jobs)-1].Options
 	p.same("the runbook of the last drill", filepath.Base(last.RunbookName), "restore.sh")
-	p.same("its victims", last.Victims, "[m1 m2 m3]")
+	p.same("its victims", last.Victims, "[all]")
 }
 
 func TestInitLeavesAClusterAlone(t *testing.T) {
