@@ -22,9 +22,18 @@ start_jobs() {
 
 run_job() {
     job_file=$scratch/$2.ended
-    trap 'stop_jobs; echo >"$job_file"; echo >&4' EXIT
-    trap 'exit 143' TERM
+    trap end_job EXIT
+    trap 'stop_jobs; exit 143' TERM
     "$@"
+    local status=$?
+    trap - EXIT
+    end_job # bash does not run the trap of a job that the script's own trap has started
+    return "$status"
+}
+
+end_job() {
+    echo >"$job_file"
+    echo >&4
 }
 
 # await_jobs SECONDS ACTIVITY sets job_status and failed_hosts. A job that runs out of time is stopped, and has the status 124.

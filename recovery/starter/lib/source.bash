@@ -133,7 +133,7 @@ describe_loss() {
     if ((original < source_revision && source_revision < restored && restored < revision)); then
         warn "$1 was restored from revision $original, which is older than $source_name." \
             "Since then it has accepted $((revision - restored)) NEWER writes."
-        return
+        [[ $survivor ]] || return 0 # those are no reason to keep an older backup
     elif ((revision > source_revision)); then
         warn "$1 has NEWER data: revision $revision, and $source_name only $source_revision."
     else

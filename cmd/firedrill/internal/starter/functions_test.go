@@ -133,6 +133,16 @@ func TestASurvivorThatHasLostItsDataIsNotCopied(t *testing.T) {
 	})
 }
 
+func TestJobsReportTheirStatus(t *testing.T) {
+	const prepare = `prepare_jobs; ends() { return "$1"; }; hangs() { sleep 600 & wait; }
+		run() { start_jobs "0 3" "$1"; await_jobs "$2" it; echo "${job_status[0]} ${job_status[3]}"; }`
+	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
+		"run ends 60":                     "0 3\n$",
+		"trap 'set +e; run ends 60' EXIT": "0 3\n$",
+		"run hangs 2":                     "124 124\n$",
+	})
+}
+
 func TestStagingOnAnotherDiskNeedsLessRoom(t *testing.T) {
 	const check = "; check_space $((1000 << 20)) m1; require_no_problems m1"
 	expectCalls(t, generate(t, "systemd", "data-lost"), "staging_dir=/mnt", map[string]string{
