@@ -2,9 +2,15 @@ package password
 
 import "github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 
+// The first line of a private key in PEM or of PGP, and a header that may follow it.
+const (
+	keyBegins = `-----BEGIN [A-Z ]*PRIVATE KEY(?: BLOCK)?-----`
+	keyHeader = `(?:Proc-Type|DEK-Info|Version|Comment): [^\n\\]*`
+)
+
 // privateKeys capture the data of a private key. Each begins with literal text, which makes the search fast.
 var privateKeys = []*lazyregexp.Regexp{
-	lazyregexp.New(`-----BEGIN [A-Z ]*PRIVATE KEY-----((?:(?:\s|\\+[rn])+[A-Za-z0-9+/=]{16,})+)`),
+	lazyregexp.New(keyBegins + `(?:(?:\s|\\+[rn])+` + keyHeader + `)*((?:(?:\s|\\+[rn]|["'],\s*["'])+[A-Za-z0-9+/=]{16,})+)`),
 	lazyregexp.New(`AGE-SECRET-KEY-(?:PQ-)?([0-9A-Z]{20,})`),
 	// The same PEM in base64, as in a kubeconfig: "-----BEGIN", and then "PRIVATE KEY-----" at one of three offsets.
 	lazyregexp.New(`LS0tLS1CRUdJT\w{0,20}(?:UFJJVkFURSBLRVktLS0t|BSSVZBVEUgS0VZLS0tL|QUklWQVRFIEtFWS0tLS)([A-Za-z0-9+/]+(?:\n[A-Za-z0-9+/]{40,})*)`),
@@ -22,4 +28,36 @@ func (m *Masker) learnPrivateKeys(text string) {
 			}
 		}
 	}
+}
+
+// The lines of a private key. Ansible quotes them, and pdsh puts a host's name before each.
+var (
+	beginsKey     = lazyregexp.New(keyBegins + `["',\s]*$`)
+	beforeKeyData = lazyregexp.New(`^\s*$|` + keyHeader)
+	firstKeyData  = lazyregexp.New(`([A-Za-z0-9+/=]{64,})["',\s]*$`)
+	laterKeyData  = lazyregexp.New(`([A-Za-z0-9+/=]{16,})["',\s]*$`)
+)
+
+// Stream masks output that is shown line by line. It is not safe for concurrent use.
+type Stream struct {
+	Masker *Masker
+
+	keyData *lazyregexp.Regexp // matches the next line of a private key; nil outside of one
+}
+
+// Line is like Masker.Text for the next line. It also masks a private key that began on an earlier line.
+func (s *Stream) Line(line string) string {
+	switch {
+	case beginsKey.MatchString(line):
+		s.keyData = firstKeyData
+	case s.keyData == nil, beforeKeyData.MatchString(line):
+	case s.keyData.MatchString(line):
+		s.Masker.mu.Lock()
+		s.Masker.remember(secret{text: s.keyData.FindStringSubmatch(line)[1]})
+		s.Masker.mu.Unlock()
+		s.keyData = laterKeyData
+	default:
+		s.keyData = nil
+	}
+	return s.Masker.Text(line)
 }

@@ -23,7 +23,17 @@ func TestPrivateKeysAreMasked(t *testing.T) {
 		strconv.Quote(key):            line,
 		"client-key-data: " + encoded: encoded[60:100],
 		"AGE-SECRET-KEY-" + identity:  identity,
+
+		asPEM("PGP PRIVATE KEY BLOCK"):                                line,
+		strings.Replace(key, "\n", "\nProc-Type: 4,ENCRYPTED\n\n", 1): line,
+		strings.ReplaceAll(key, "\n", "\",\n  \""):                    line,
 	} {
+		stream := Stream{Masker: &Masker{}}
+		for printed := range strings.SplitSeq(text, "\n") {
+			if got := stream.Line(printed); strings.Contains(got, part) {
+				t.Errorf("got the line %q, want no key", got)
+			}
+		}
 		if got := new(Masker).Text(text) + Mask(text); strings.Contains(got, part) {
 			t.Errorf("got %q, want no key", got)
 		}
@@ -36,5 +46,14 @@ func TestPrivateKeysAreMasked(t *testing.T) {
 	m.Text(key)
 	if got := m.Known(line); got != mask {
 		t.Errorf("got %q for a line of a known key, want %s", got, mask)
+	}
+}
+
+func TestTheLinesAfterAKeyStayVisible(t *testing.T) {
+	stream := Stream{Masker: &Masker{}}
+	for _, line := range []string{"-----BEGIN PRIVATE KEY-----", "/etc/kubernetes/manifests", strings.Repeat("0a", 32)} {
+		if got := stream.Line(line); got != line {
+			t.Errorf("got %q, want %q", got, line)
+		}
 	}
 }

@@ -85,6 +85,9 @@ func TestPasswordsAreNotRecorded(t *testing.T) {
 			s.step(realstep.ShellTask, "etcdctl --user root:{{ x }} get k", realstep.Result{Code: 1})
 			s.prints(`fatal: [db-1]: FAILED! => {"cmd": ["etcdctl", "--user", "root:sesame", "get", "k"]}`)
 		}},
+		"a printed private key": {run: func(s session) {
+			s.prints("-----BEGIN PRIVATE KEY-----\n" + strings.Repeat("sesa7Xk2", 8) + "\nLp9Vd4mZsesar8T=\n-----END PRIVATE KEY-----\n")
+		}},
 		"set -x": {run: func(s session) {
 			s.runbook("set -x\nX=$(cat /etc/x)\necho $X | etcdctl user passwd root\n")
 			s.prints("+ X=sesame\n+ echo sesame\n+ etcdctl user passwd root\n")

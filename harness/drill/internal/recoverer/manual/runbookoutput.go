@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -49,7 +50,7 @@ func (u untilOver) Write(p []byte) (int, error) {
 func (l *outputLog) stream(host string, keep *relay.Clip) io.Writer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s := &lineStream{of: l, host: host, keep: keep}
+	s := &lineStream{of: l, host: host, keep: keep, masked: password.Stream{Masker: &l.recovery.recorder.Passwords}}
 	l.streams = append(l.streams, s)
 	s.redacted = l.recovery.site.Backups.Store.Secrets.Writer(s)
 	return untilOver{l, s.redacted}
@@ -61,6 +62,7 @@ type lineStream struct {
 	host string // on which the program runs; "": the operator's machine
 	// redacted wraps this stream, and removes secrets before anything is truncated or stored.
 	redacted io.WriteCloser
+	masked   password.Stream
 	keep     *relay.Clip
 	part     []byte // the current incomplete line
 	cut      bool   // part was truncated
@@ -82,7 +84,7 @@ func (s *lineStream) Write(p []byte) (int, error) {
 }
 
 func (s *lineStream) tell() {
-	masked := s.of.recovery.recorder.Passwords.Text(string(s.part))
+	masked := s.masked.Line(string(s.part))
 	text := strings.ToValidUTF8(masked[:min(len(masked), maxLine)], "\uFFFD")
 	if s.cut || len(masked) > maxLine {
 		text += "…"
