@@ -5,6 +5,7 @@ import (
 
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
@@ -20,4 +21,15 @@ func TestWhatTheNodesLackIsAssumed(t *testing.T) {
 		"passwordless sudo, which you do not have on a and b",
 		"crictl, which you do not have on a",
 	))
+}
+
+func TestKeysThatOutliveEveryHostAreAssumed(t *testing.T) {
+	for isTotal, want := range map[bool]string{true: "in /etc/firedrill on new machines", false: "the CA's key"} {
+		g := NewWithT(t)
+		p := providerOf(t, layout.Member{Host: "m1", ClientURL: "https://db-1:2379"})
+		p.layout.TotalLoss = isTotal
+		g.Expect(p.layout.Lose([]string{"m1"}, harness.ReplacementEmpty)).To(Succeed())
+		p.recordWhatSurvivesTotalLoss()
+		g.Expect(p.site.Recorder.Evidence().Assumptions).To(ContainElement(ContainSubstring(want)))
+	}
 }

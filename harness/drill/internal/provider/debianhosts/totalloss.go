@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/x509"
+	"path"
 	"slices"
 	"strings"
 
@@ -22,14 +23,17 @@ func (p *Provider) getsAuthorityKey(h harness.Host) bool {
 // recordWhatSurvivesTotalLoss records what a recovery gets besides the backups, although every host is lost.
 func (p *Provider) recordWhatSurvivesTotalLoss() {
 	recorder := p.site.Recorder
+	first := p.layout.Members[0]
 	switch {
 	case p.layout.OnlyBackupsSurvive():
 		recorder.AddAssumption("new machines get your software, your backup job and access to its storage")
 		if p.site.Certificates.TLS != nil {
-			recorder.AddAssumption("a client certificate on the workstation")
+			recorder.AddAssumption("a client certificate on the workstation, and in %s on new machines", path.Dir(ownTLS.ClientKey))
 		}
 	case p.layout.TotalLoss:
 		recorder.AddAssumption("settings and certificates that come from no backup (pass --replacement empty)")
+	case len(p.layout.Members) == 1 && p.layout.ComesBackEmpty(first.Host) && p.site.Certificates.TLS != nil:
+		recorder.AddAssumption("a client certificate and the CA's key outlive the only host (pass --victim all)")
 	}
 }
 
