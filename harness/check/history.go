@@ -157,6 +157,27 @@ func (h *histories) assuming(e era) *histories {
 	return &assumed
 }
 
+// violatedEitherWay returns a check's violation if one operation is undecided, and neither history can have it without a
+// violation: of this check, or of the rule that the data matches a recovery point.
+func (h *histories) violatedEitherWay(ev *harness.Evidence, judge func(*histories) harness.Result) (violation harness.Result, ok bool) {
+	if len(h.undecided) != 1 {
+		return violation, false
+	}
+	for _, e := range []era{oldEra, newEra} {
+		assumed := h.assuming(e)
+		if r := judge(assumed); r.Verdict == harness.Violated {
+			violation = r
+			ok = true
+			continue
+		}
+		c, err := findCut(ev, assumed, interval{0, math.MaxInt64})
+		if err != nil || (len(c.revisions) > 0 && len(c.wrong) == 0) {
+			return harness.Result{}, false
+		}
+	}
+	return violation, ok
+}
+
 // loss counts the acknowledged writes of the old history after the revision cut, which is the last one that the recovery
 // preserved.
 func (h *histories) loss(ev *harness.Evidence, cut int64) (*harness.Loss, error) {

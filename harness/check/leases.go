@@ -39,7 +39,11 @@ func (LeasesAgree) Judge(ev *harness.Evidence) harness.Result {
 	if err != nil {
 		return notSeen("the recovered data cannot be read: %v", err)
 	}
-	return h.judgeBothWays(func(h *histories) harness.Result { return judgeLeases(ev, h, carried) })
+	judge := func(h *histories) harness.Result { return judgeLeases(ev, h, carried) }
+	if violation, ok := h.violatedEitherWay(ev, judge); ok {
+		return violation
+	}
+	return h.judgeBothWays(judge)
 }
 
 // judgeLeases evaluates the leases, with each write assigned to the old or the recovered cluster as in h. carried is true if a

@@ -33,13 +33,20 @@ func (c Linearizable) Judge(ev *harness.Evidence) harness.Result {
 	if err != nil {
 		return notSeen("the operation log cannot be read: %v", err)
 	}
-	return h.judgeBothWays(func(h *histories) harness.Result {
+	result := h.judgeBothWays(func(h *histories) harness.Result {
 		l, err := c.linearize(ev, h)
 		if err != nil {
 			return notSeen("%v", err)
 		}
 		return l.result()
 	})
+
+	if result.Verdict == harness.Inconclusive && !c.UntilOutage { // the model may not have reached the later operations
+		if read := readAgainstFinalData(ev, h); read != nil {
+			return violated([]string{read.String()}, "cannot linearize %s: the final data shows that the key had another value then", read)
+		}
+	}
+	return result
 }
 
 func (c Linearizable) linearize(ev *harness.Evidence, h *histories) (*linearization, error) {
@@ -48,6 +55,35 @@ func (c Linearizable) linearize(ev *harness.Evidence, h *histories) (*linearizat
 		return l, l.judgeUntilOutage()
 	}
 	return linearizeAtAnyCut(ev, h)
+}
+
+// readAgainstFinalData returns a read of the recovered cluster that did not return a key's final value, although its revision
+// follows the key's last change. No unobserved write can explain that. It returns nil if it finds none.
+func readAgainstFinalData(ev *harness.Evidence, h *histories) *harness.Operation {
+	final := map[string]harness.KeyState{}
+	for k, err := range ev.Ledger.Keys() {
+		if err != nil {
+			return nil
+		}
+		if k.Final != nil {
+			final[k.Key] = *k.Final
+		}
+	}
+
+	for o, err := range ev.Ledger.Operations() {
+		if err != nil {
+			return nil
+		}
+		isOfRecovered := !h.replaced || h.eraOf(&o) == newEra
+		if o.Read == nil || o.Read.Serializable || o.Outcome != harness.Acked || !isOfRecovered {
+			continue
+		}
+		last, exists := final[o.Read.Key]
+		if exists && last.ModRevision <= o.Revision && (o.Read.Found == nil || o.Read.Found.Value != last.Value) {
+			return &o
+		}
+	}
+	return nil
 }
 
 func (l *linearization) result() harness.Result {

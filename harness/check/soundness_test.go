@@ -200,8 +200,7 @@ func (s *simulation) isViolated() bool {
 	return slices.ContainsFunc(s.trueClaims(), func(c harness.Check) bool { return c.Judge(s.ev).Verdict == harness.Violated })
 }
 
-// If a check lacks evidence, another one must find the loss. The exceptions are a check that is inconclusive without the loss too,
-// and two clusters that cannot be told apart.
+// If a check lacks evidence, another one must find the loss.
 func TestPlantedLossesAreViolated(t *testing.T) {
 	for name, plant := range plantedLosses {
 		t.Run(name, func(t *testing.T) {
@@ -216,7 +215,7 @@ func TestPlantedLossesAreViolated(t *testing.T) {
 							violations++
 						case r.Verdict == harness.Inconclusive && (s.mayBeInconclusive(c, r) || s.mayHideInBump(r)):
 							inconclusive++
-							if !s.isViolated() && !confusesClusters(r) && c.Judge(simulate(seed, kind).ev).Verdict == harness.Held {
+							if !s.isViolated() {
 								t.Errorf("%s, seed %d: no check is violated, and %s is inconclusive: %s", kind.name, seed, c.Name(), r.Detail)
 							}
 						default:

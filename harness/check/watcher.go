@@ -48,10 +48,19 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 	if err != nil {
 		return notSeen("the operation log cannot be read: %v", err)
 	}
+	judge := func(h *histories) harness.Result { return judgeWatcher(ev, h, struck, ended) }
+	if violation, ok := h.violatedEitherWay(ev, judge); ok {
+		return violation
+	}
 	if len(h.undecided) > 0 {
 		return notSeen("%d writes may have gone to either the old or the recovered cluster; the first is %s", len(h.undecided), h.undecided[0])
 	}
+	return judge(h)
+}
 
+// judgeWatcher evaluates the watcher's events, with each write assigned to the old or the recovered cluster as in h.
+func judgeWatcher(ev *harness.Evidence, h *histories, struck, ended time.Duration) harness.Result {
+	w := ev.Watcher
 	s := staleness{h: h, from: w.From, kept: math.MaxInt64, gone: math.MaxInt64, since: struck, until: ended - catchUpTime, firstMissed: math.MaxInt64}
 	if h.replaced {
 		c, err := findCut(ev, h, interval{0, math.MaxInt64})
