@@ -175,6 +175,10 @@ func (r planRun) comparedValues(o option.Option) []string {
 		return nil
 	case o.Name == "env":
 		return plannedVariables(values, setting.Values)
+	case o.Name == "input" && !slices.Equal(values, setting.Values):
+		return []string{"input is overridden"}
+	case (o.Name == "arg" || o.Name == "set") && !slices.Equal(values, setting.Values):
+		return drill.MaskArgs(r.value("runbook"), values)
 	case o.Name == "user":
 		name, _, _ := strings.Cut(values[0], ":")
 		return []string{name}

@@ -23,7 +23,7 @@ const (
 	partOverlap = 8 << 10
 )
 
-// records matches the name of a log or a dump. They set no variable, and searching all of a large one would take minutes.
+// records matches the name of a log or a dump. Searching every line of a large one would take minutes.
 var records = lazyregexp.New(`\.(log|out|jsonl|ndjson|csv|tsv|sql|dump)([.-][\d-]+)?$`)
 
 // isLibrary reports whether a file is other people's code, whose examples would turn ordinary words into secrets. The roles and
@@ -101,8 +101,12 @@ func learnFiles(masker *password.Masker, dirs []userdir.Copy) {
 // learnFile searches a text file in parts, which limits the memory for matches. An unreadable file reaches no host.
 func learnFile(masker *password.Masker, dir userdir.Copy, f userdir.File) {
 	text, _ := dir.ReadStart(f.Name, partSize)
-	if f.Size > partSize && bytes.IndexByte(text, 0) < 0 && !records.MatchString(f.Name) {
+	if f.Size > partSize && bytes.IndexByte(text, 0) < 0 {
 		text, _ = dir.Read(f.Name)
+	}
+	if len(text) > partSize && records.MatchString(f.Name) {
+		end := lineStartNear(text, partSize)
+		text = append(text[:end], password.LikelyLines(string(text[end:]))...)
 	}
 	for len(text) > partSize {
 		end := lineStartNear(text, partSize)

@@ -233,7 +233,7 @@ func TestEnvironmentCredentialsAreRedacted(t *testing.T) {
 	if got := noted(); !slices.Equal(got, secrets) {
 		t.Fatalf("it had %q, want %q", got, secrets)
 	}
-	// A token of which a part is left is none that is left out.
+	// A token does not count as masked if a part of it is left.
 	secretless(t, report.Directory, report, told, append(secrets, secrets[2][:60], secrets[2][len(secrets[2])-60:])...)
 }
 

@@ -1,6 +1,7 @@
 package password
 
 import (
+	"encoding/base64"
 	"fmt"
 	"strings"
 	"testing"
@@ -68,6 +69,20 @@ func TestSecretsOfAFileAreMaskedInEverySpelling(t *testing.T) {
 		m.LearnFile(c.path, madeUp.Replace(c.file))
 		if got, want := m.Known(unmark.Replace(c.marked)), markedSecret.ReplaceAllString(c.marked, mask); got != want {
 			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestASecretIsMaskedInBase64(t *testing.T) {
+	for _, value := range []string{"sesame", "Marble-Gate", "a~~~???>>>", "x!Kp"} {
+		var m Masker
+		m.LearnSetting("PASSWORD", value)
+		for _, text := range []string{value, value + "\n", "ann:" + value, "root:" + value, "admin:" + value + "\n"} {
+			encoded := base64.StdEncoding.EncodeToString([]byte(text))
+			before, after, _ := strings.Cut(m.Known(encoded), mask)
+			if hidden := len(encoded) - len(before+after); hidden < len(value)*4/3-1 {
+				t.Errorf("%q: got %s, want the whole password masked in %s", text, m.Known(encoded), encoded)
+			}
 		}
 	}
 }

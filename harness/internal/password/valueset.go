@@ -1,6 +1,7 @@
 package password
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net/url"
@@ -34,7 +35,7 @@ func (s secret) isDistinct() bool {
 	return !isOrdinary(s.text) || (s.isWord && isShortButDistinct(s.text))
 }
 
-// valueSet finds secrets in a text, also if they are quoted or clipped. The zero value is empty.
+// valueSet finds secrets in a text, also if they are quoted, clipped or in base64. The zero value is empty.
 type valueSet struct {
 	all            map[secret]bool
 	byStart, byEnd map[[keyLength]byte][]secret
@@ -50,17 +51,37 @@ func (v *valueSet) add(s secret) {
 		*v = valueSet{all: map[secret]bool{}, byStart: map[[keyLength]byte][]secret{}, byEnd: map[[keyLength]byte][]secret{}}
 	}
 	start := s.text[:s.visible]
-	for _, spelling := range spellings(s.text[s.visible:]) {
+	hidden := s.text[s.visible:]
+	for _, spelling := range spellings(hidden) {
 		s.text = start + spelling
-		if v.all[s] || spelling == "" || !s.isDistinct() {
-			continue
-		}
-		v.all[s] = true
-		first := keyAt(s.text, 0)
-		last := keyAt(s.text, len(s.text)-keyLength)
-		v.byStart[first] = append(v.byStart[first], s)
-		v.byEnd[last] = append(v.byEnd[last], s)
+		v.addVerbatim(s)
 	}
+	for _, encoded := range inBase64(hidden) {
+		v.addVerbatim(secret{text: encoded})
+	}
+}
+
+func (v *valueSet) addVerbatim(s secret) {
+	if v.all[s] || len(s.text) == s.visible || !s.isDistinct() {
+		return
+	}
+	v.all[s] = true
+	first := keyAt(s.text, 0)
+	last := keyAt(s.text, len(s.text)-keyLength)
+	v.byStart[first] = append(v.byStart[first], s)
+	v.byEnd[last] = append(v.byEnd[last], s)
+}
+
+// inBase64 returns the forms of a text inside base64, which depend on its offset in a group of three bytes. Each offset has three:
+// in the middle of the data, at its end, and before a final newline. They omit a character that has bits of an unknown neighbour.
+func inBase64(text string) (forms []string) {
+	for offset, first := range []int{0, 2, 3} {
+		data := strings.Repeat(" ", offset) + text
+		atEnd := base64.StdEncoding.EncodeToString([]byte(data))
+		asLine := base64.StdEncoding.EncodeToString([]byte(data + "\n"))
+		forms = append(forms, atEnd[first:max(first, len(data)*4/3)], atEnd[first:], asLine[first:])
+	}
+	return forms
 }
 
 // spellings returns a text as it is, without quoting, in a URL, in the JSON of Go and of Python, and as bash traces it in the C

@@ -1,0 +1,32 @@
+package main
+
+import (
+	"maps"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+)
+
+func TestChecksumsCannotConfirmAPasswordFromAFlag(t *testing.T) {
+	for flag, prefix := range map[string]string{"arg": "--password=", "set": "PASSWORD=", "input": ""} {
+		for _, isInPlan := range []bool{false, true} {
+			checksums := func(password string) map[string]string {
+				r := planRun{command: option.Test, flags: pflag.NewFlagSet("", pflag.ContinueOnError)}
+				r.flags.StringArray(flag, nil, "")
+				if err := r.flags.Set(flag, prefix+password); err != nil {
+					t.Fatal(err)
+				}
+				if isInPlan {
+					r.settings = planfile.Settings{flag: {Values: []string{prefix + password}}}
+				}
+				return r.checksumsOfKeys()
+			}
+			if differ := !maps.Equal(checksums("Winter24"), checksums("Summer25")); differ != isInPlan {
+				t.Errorf("--%s, in the plan: %t: the checksums differ: %t, want %t", flag, isInPlan, differ, isInPlan)
+			}
+		}
+	}
+}
