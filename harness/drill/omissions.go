@@ -17,7 +17,7 @@ var omissionReasons = map[outcome]string{
 	startedByHand:   "nothing starts etcd at boot",
 }
 
-// describeOmissions returns one assumption for each reason to leave out checks. It names each check once, and none that ran.
+// describeOmissions returns one assumption for each reason to leave out checks. It covers each check once, and none that ran.
 func describeOmissions(leftOut []reports.LeftOutCheck, ran []harness.StoredCheck) (assumptions []string) {
 	covered := map[string]bool{}
 	for _, c := range ran {
@@ -38,7 +38,11 @@ func describeOmissions(leftOut []reports.LeftOutCheck, ran []harness.StoredCheck
 	}
 
 	for _, reason := range reasons {
-		assumptions = append(assumptions, fmt.Sprintf("no check of %s (%s)", words.And(names[reason]), reason))
+		text := fmt.Sprintf("no check of %s (%s)", words.And(names[reason]), reason)
+		if reason == omissionReasons[stoppedItself] { // these are most of a drill's checks
+			text = fmt.Sprintf("no check of a recovered cluster (%s, which omits %s)", reason, words.Count(len(names[reason]), "check"))
+		}
+		assumptions = append(assumptions, text)
 	}
 	return assumptions
 }

@@ -31,3 +31,14 @@ func TestAnOutcomeThatMayPassNamesTheChecksThatItRemoves(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOmissionsOfAStopAreCounted(t *testing.T) {
+	var leftOut []reports.LeftOutCheck
+	for _, name := range "abcdefg" {
+		leftOut = append(leftOut, reports.LeftOutCheck{Name: string(name), Reason: omissionReasons[stoppedItself]})
+	}
+	want := []string{"no check of a recovered cluster (the recovery stopped, which omits 7 checks)"}
+	if got := describeOmissions(leftOut, nil); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
