@@ -19,7 +19,7 @@ var outputStart = lazyregexp.New(`\A(?s:` +
 const Journal = ".latest-command.json"
 
 // IsOutput reports whether a file is a result of firedrill, by its name and the start of its content. Such a file may lie next to a
-// runbook, but is none of its inputs.
+// runbook, but is not one of its inputs.
 func IsOutput(name string, start []byte) bool {
 	name = path.Base(name)
 	if slices.Contains([]string{HistoryFile, Journal, clusterdiff.File}, name) || artifactName.MatchString(name) {

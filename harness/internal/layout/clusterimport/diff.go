@@ -77,7 +77,8 @@ func Diff(ctx context.Context, o DiffOptions) (Report, error) {
 
 	c.compare()
 	hasJob := func(n *node) bool { return len(n.jobs) > 0 }
-	c.report.NoJobRuns = len(c.report.Unread) == 0 && slices.ContainsFunc(c.nodes, hasJob) && !slices.ContainsFunc(c.nodes, (*node).hasScheduledJob)
+	knowsAllJobs := len(c.failures) == 0 && !slices.ContainsFunc(c.nodes, (*node).hasUnknownJob)
+	c.report.NoJobRuns = knowsAllJobs && slices.ContainsFunc(c.nodes, hasJob) && !slices.ContainsFunc(c.nodes, (*node).hasScheduledJob)
 	if !c.options.Update {
 		return c.report, nil
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// entryField is a part of a member's entry in etcd's member list. The ID is none, because nothing in a copy depends on it.
+// entryField is a part of a member's entry in etcd's member list. The ID is left out, because nothing in a copy depends on it.
 type entryField struct {
 	flag   string // etcd's setting, and the fact in the baseline
 	noun   string

@@ -343,3 +343,18 @@ func TestDiffSaysIfNoBackupJobRuns(t *testing.T) {
 		}
 	}
 }
+
+func TestDiffSaysThatNoJobRunsUnlessAJobIsUnread(t *testing.T) {
+	for unread, want := range map[string]bool{"list": true, "show-etcd-backup.timer": false} {
+		t.Run(unread, func(t *testing.T) {
+			importA(t, timerOnA)
+			disableTimer(t)
+			must(t, os.WriteFile("a/says/"+unread, nil, 0o600))
+			report, err := Diff(t.Context(), DiffOptions{Dir: "./out"})
+			must(t, err)
+			if report.NoJobRuns != want || len(report.Unread) == 0 {
+				t.Errorf("got NoJobRuns %t and Unread %v, want %t and a finding", report.NoJobRuns, report.Unread, want)
+			}
+		})
+	}
+}

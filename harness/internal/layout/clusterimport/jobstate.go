@@ -47,6 +47,15 @@ func (n *node) hasScheduledJob() bool {
 	return slices.ContainsFunc(n.jobs, func(job backupJob) bool { return n.jobStates[job.name()] == jobScheduled })
 }
 
+func (n *node) hasUnknownJob() bool {
+	for _, state := range n.jobStates {
+		if state == jobUnknown {
+			return true
+		}
+	}
+	return false
+}
+
 // timerState counts a running timer as disabled if it would not return after a reboot: see is-enabled in systemctl(1).
 func (n *node) timerState(timer string) jobState {
 	properties := parseProperties(n.shell.ask(showUnitState, timer))
