@@ -2,6 +2,8 @@ package workstation
 
 import (
 	"fmt"
+	"slices"
+	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
@@ -11,7 +13,8 @@ import (
 // The keys with which files/firedrill.py reports a task.
 const (
 	lacksDistribution = "distribution"      // it has failed because the hosts run Debian
-	skippedOnDebian   = "skipped-on-debian" // its condition excludes Debian, and the playbook has no branch for Debian
+	skippedOnDebian   = "skipped-on-debian" // its condition excludes Debian
+	supportsDebian    = "supports-debian"   // it belongs to a branch for Debian
 )
 
 // failedForDistribution reports whether a task has failed whose module does not work on Debian.
@@ -26,11 +29,38 @@ func (r *runner) recordOtherDistribution(place string) {
 	r.procedure.Recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, place)})
 }
 
-// recordSkippedOnDebian records that a task did not run, although it may on the user's nodes.
-func (r *runner) recordSkippedOnDebian(place, module string) {
-	if shellscan.SystemProgramOf(module) != "" {
-		return // the hosts have nothing that it manages
+// debianBranches collects the reports of tasks whose condition depends on the distribution. A report's Title identifies its playbook.
+type debianBranches struct {
+	mu      sync.Mutex
+	reports []realstep.Step
+}
+
+func (b *debianBranches) add(report realstep.Step) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !slices.Contains(b.reports, report) {
+		b.reports = append(b.reports, report)
 	}
+}
+
+// skipped returns the places of the skipped tasks in playbooks without a branch for Debian. It omits a module that has nothing
+// to manage on the hosts.
+func (b *debianBranches) skipped() (places []string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, task := range b.reports {
+		isBranch := func(other realstep.Step) bool { return other.Key == supportsDebian && other.Title == task.Title }
+		if task.Key == skippedOnDebian && shellscan.SystemProgramOf(task.Command) == "" && !slices.ContainsFunc(b.reports, isBranch) {
+			places = append(places, placeOf(task.Place))
+		}
+	}
+	return places
+}
+
+// recordSkippedOnDebian records the tasks that did not run, although they may on the user's nodes.
+func (r *runner) recordSkippedOnDebian() {
 	const reason = "Ansible skipped the task at %s, which is for another distribution than the drill's Debian; add Debian to its condition"
-	r.procedure.Recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, place)})
+	for _, place := range r.branches.skipped() {
+		r.procedure.Recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, place)})
+	}
 }

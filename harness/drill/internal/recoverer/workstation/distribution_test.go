@@ -4,10 +4,12 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // playTasks passes tasks to the callback plugin, without Ansible, and prints the keys of its reports. Its arguments are the plugin's
-// source, and "OUTCOME MODULE CONDITION" for each task.
+// source, and "OUTCOME MODULE CONDITION" for each task. The playbook does not end, as if it hung.
 const playTasks = `
 import sys
 from unittest.mock import Mock
@@ -18,7 +20,6 @@ plugin = CallbackModule()
 for task in sys.argv[2:]:
     outcome, module, condition = task.split(" ", 2)
     getattr(plugin, "v2_runner_on_" + outcome)(Mock(_task=Mock(action=module, when=[condition]), _result={}))
-plugin.v2_playbook_on_stats(None)
 `
 
 func TestSkippedTasksCountUnlessThePlaybookSupportsDebian(t *testing.T) {
@@ -39,7 +40,12 @@ func TestSkippedTasksCountUnlessThePlaybookSupportsDebian(t *testing.T) {
 	} {
 		args := append([]string{"-c", playTasks, embedded("firedrill.py")}, strings.Split(tasks, ";")...)
 		out, err := exec.CommandContext(t.Context(), "python3", args...).CombinedOutput()
-		if got := strings.Contains(string(out), skippedOnDebian); err != nil || got != want {
+		var r runner
+		r.reported(realstep.Step{Kind: realstep.Lack, Key: supportsDebian, Title: "another playbook"})
+		for key := range strings.FieldsSeq(string(out)) {
+			r.reported(realstep.Step{Kind: realstep.Lack, Key: key})
+		}
+		if got := len(r.branches.skipped()) > 0; err != nil || got != want {
 			t.Errorf("%s: reported: %v, want %v: %v %s", tasks, got, want, err, out)
 		}
 	}

@@ -31,6 +31,7 @@ type runner struct {
 	workstation *Workstation
 	procedure   *recoverer.Procedure
 	sightings   sightings
+	branches    debianBranches
 	remote      remoteScripts
 	network     networkMeter
 	backup      harness.BackupFile // the file for {backup}, until handOverBackup copies it
@@ -216,6 +217,7 @@ func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Outpu
 		r.recordEngineDisk(ctx)
 	}
 	if !errors.Is(err, context.Canceled) {
+		r.recordSkippedOnDebian()
 		r.recordLacks(ctx, first, all)
 		recorder, redact := r.procedure.Recorder, r.procedure.Site.Backups.Store.Secrets.Redact
 		recorder.SetLineTimes(r.lineTimes())

@@ -114,8 +114,8 @@ func (r *runner) reported(report realstep.Step) {
 		r.recordOtherDistribution(placeOf(report.Place))
 		return
 	}
-	if report.Kind == realstep.Lack && report.Key == skippedOnDebian {
-		r.recordSkippedOnDebian(placeOf(report.Place), report.Command)
+	if report.Kind == realstep.Lack && (report.Key == skippedOnDebian || report.Key == supportsDebian) {
+		r.branches.add(report)
 		return
 	}
 	r.mu.Lock()

@@ -88,8 +88,6 @@ class CallbackModule(CallbackBase):
         self.running = {}
         self.plays = 0
         self.skipped_on_debian = False
-        self.supports_debian = False
-        self.for_other_distribution = {}  # the modules of skipped tasks, by place
         self.unmatched = []  # the patterns of plays without a host
 
     def v2_playbook_on_play_start(self, play):
@@ -102,20 +100,17 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_stats(self, stats):
         self.note_unmatched("")
-        if not self.supports_debian:
-            for place, module in self.for_other_distribution.items():
-                call("lack", "", place, module, "", "skipped-on-debian")
 
     def track_distribution(self, task, outcome):
-        """Collects the work that only another distribution gets, and finds out whether the playbook has a branch for Debian."""
+        """Reports work that only another distribution gets, and a branch for Debian. It does so at once, because a later task may hang."""
         conditions = str(task.when)
         fact = DISTRIBUTION_FACT.search(conditions)
         if not fact or fact[2] == "selinux":  # a host without SELinux needs no such task
             return
         if outcome != "skipped" or DEBIAN.search(conditions):
-            self.supports_debian = True
+            call("lack", "", "", "", os.getpid(), "supports-debian")
         elif task.action.rsplit(".", 1)[-1] not in ("assert", "debug", "fail"):
-            self.for_other_distribution[task.get_path() or ""] = task.action
+            call("lack", "", task.get_path() or "", task.action, os.getpid(), "skipped-on-debian")
 
     def note_unmatched(self, advice):
         if self.unmatched:
