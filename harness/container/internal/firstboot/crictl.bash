@@ -21,7 +21,7 @@ has_image() {
 }
 
 # Without access to containerd, a pull fails as any other command does.
-if [[ " $* " == *" pull "[!\ ]* && $(subcommand "$@") == pull ]]; then
+if [[ " $* " == *" pull "[!\ ]* && " $* " != *" --help "* && " $* " != *" -h "* && $(subcommand "$@") == pull ]]; then
     image=${!#}
     "${program[@]}" pods --quiet >/dev/null || exit
     if has_image "$image"; then

@@ -12,7 +12,8 @@ cat >/usr/lib/firedrill-before-dockerd <<END
 #!/bin/sh -e
 # A dockerd that has to turn this on also drops all forwarded packets (setupIPForwarding in libnetwork's drivers/bridge).
 echo 1 >/proc/sys/net/ipv4/ip_forward
-ip address replace $name_server/32 dev lo scope host
+# An address on lo would come first in the output of "ip address", where scripts look for the host's own.
+ip route replace local $name_server/32 dev lo
 
 # A disk that can fail cannot carry an overlay. It keeps only the volumes.
 mkdir -p /var/lib/docker/volumes /var/cache/docker/volumes
