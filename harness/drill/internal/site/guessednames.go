@@ -16,8 +16,16 @@ import (
 )
 
 // AssumeName records that a name has led to a host, although the cluster's files do not have that name.
+//
+// A host name without a number, such as "backup", also begins the names of buckets and of other servers. So it excuses the failure
+// of a command that has used the name.
 func (s *Site) AssumeName(name, host string) {
-	s.Recorder.AddAssumption("%s resolves to %s", s.Recorder.Output.Text(strings.ToLower(name)), host)
+	shown := s.Recorder.Output.Text(strings.ToLower(name))
+	s.Recorder.AddAssumption("%s resolves to %s", shown, host)
+	if label, _, hasDomain := strings.Cut(name, "."); hasDomain && !strings.ContainsAny(label, "0123456789") {
+		const reason = "the drill resolved %s to %s, but it may be another server; if it is that node, list it under `aliases` in cluster.yaml"
+		s.Recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, shown, host), Terms: []string{s.Recorder.Output.Text(name)}})
+	}
 }
 
 // addGuessedAliases adds the names in a member's URLs that lead to its host under another domain. A name that the

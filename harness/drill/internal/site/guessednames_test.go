@@ -91,3 +91,11 @@ func TestANameInAHostsFileIsNoGuess(t *testing.T) {
 		NewWithT(t).Expect(host.Aliases).To(Equal(want), "with %q", entries)
 	}
 }
+
+func TestAGuessedNameWithoutANumberMayBeAnotherMachine(t *testing.T) {
+	for name, want := range map[string]int{"backup.s3.example": 1, "etcd.example": 1, "db-1.corp.example": 0, "backup": 0} {
+		s := &Site{Recorder: &record.Recorder{}}
+		s.AssumeName(name, "m1")
+		NewWithT(t).Expect(s.Recorder.Evidence().Limitations).To(HaveLen(want), name)
+	}
+}

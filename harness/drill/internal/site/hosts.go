@@ -139,6 +139,7 @@ func (hs *Hosts) provision(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	hs.provider.Listen(ctx, h)
 	hs.noteAddresses(h)
 	return hs.keepIfWanted(ctx, h)
 }

@@ -63,3 +63,22 @@ func TestDataDirFollowsTheFlags(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
+
+// listener is a provider that notes the last host to which it listens.
+type listener struct {
+	site.Provider
+	host string
+}
+
+func (l *listener) Listen(_ context.Context, h harness.Host) { l.host = h.Name() }
+
+func TestTheReportsOfANewHostAreRecorded(t *testing.T) {
+	later := sitetest.New("m2")
+	later.Takes = time.Nanosecond
+	s := sitetest.Build(t, 0, sitetest.New("m1"), later)
+	provider := &listener{Provider: s.Provider}
+	s.Hosts.SetProvider(provider)
+	if err := s.Provision(t.Context(), "m2"); err != nil || provider.host != "m2" {
+		t.Errorf("got the host %q and %v, want m2", provider.host, err)
+	}
+}

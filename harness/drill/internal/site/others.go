@@ -13,6 +13,7 @@ func (hs *Hosts) provisionOther(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	hs.provider.Listen(ctx, h)
 	if err := hs.keepIfWanted(ctx, h); err != nil {
 		return err
 	}

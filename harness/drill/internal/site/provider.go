@@ -43,12 +43,14 @@ type Installer interface {
 	CreateAuthority(ctx context.Context, drillID string) error
 	// FitQuota sizes the storage quota for the given numbers of bytes, unless the user has set a quota.
 	FitQuota(preloaded, written int64)
+	// Listen records the reports of a host that has just started. It is also called for a replacement.
+	Listen(ctx context.Context, h harness.Host)
 	// Certify puts a host's certificates on its disk.
 	Certify(ctx context.Context, h harness.Host) error
 	// Install completes the setup of the initial hosts, once all of them are up.
 	Install(ctx context.Context, rack harness.Rack) (Installation, error)
-	// RunEntrypoints starts etcd's containers on empty volumes, stops them, and removes their data. It returns nil if they have no
-	// entrypoint, or need data to start.
+	// RunEntrypoints starts the members without data, stops them, and removes their data. It returns nil if they have neither an
+	// entrypoint nor a start script, or need data to start.
 	RunEntrypoints(ctx context.Context, start func(ctx context.Context, host string) error) (*FirstStart, error)
 	// StartFounders calls start for the hosts that found the cluster, in the order that their supervisor needs.
 	StartFounders(ctx context.Context, founders []string, start func(ctx context.Context, host string) error) error

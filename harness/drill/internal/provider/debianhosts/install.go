@@ -19,6 +19,11 @@ import (
 // FitQuota does nothing, because the members keep the quota from the user's configuration.
 func (*Provider) FitQuota(int64, int64) {}
 
+// Listen records the guessed names, utilities and images that a host uses.
+func (p *Provider) Listen(ctx context.Context, h harness.Host) {
+	guess.Recorder{Site: p.site, Cluster: p.layout, Host: h.Name()}.Listen(ctx, h.(realhost.Host))
+}
+
 // Install describes the hosts in the timeline, and starts the workstation in the background.
 func (p *Provider) Install(ctx context.Context, rack harness.Rack) (site.Installation, error) {
 	machines := rack.(realhost.Rack)
@@ -36,9 +41,6 @@ func (p *Provider) Install(ctx context.Context, rack harness.Rack) (site.Install
 	}
 	if err := onEach(ctx, p.site.Hosts.Present(), p.confirmMountPoints); err != nil {
 		return installed, err
-	}
-	for _, h := range p.site.Hosts.WithOthers() {
-		guess.Recorder{Site: p.site, Cluster: p.layout, Host: h.Name()}.Listen(ctx, h.(realhost.Host))
 	}
 	p.startWorkstation(ctx, machines)
 	return installed, onEach(ctx, p.site.Hosts.Others(), p.issueToOther)

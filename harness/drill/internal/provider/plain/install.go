@@ -109,6 +109,9 @@ func (*Provider) FinishBirth(context.Context) error { return nil }
 // BeforeStrike does nothing, because the hosts run only etcd.
 func (*Provider) BeforeStrike(context.Context) error { return nil }
 
+// Listen does nothing, because these hosts send no reports.
+func (*Provider) Listen(context.Context, harness.Host) {}
+
 // RunEntrypoints does nothing, because these hosts start etcd directly.
 func (*Provider) RunEntrypoints(context.Context, func(context.Context, string) error) (*site.FirstStart, error) {
 	return nil, nil
