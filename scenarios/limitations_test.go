@@ -52,6 +52,20 @@ exec etcd
 -- forgets-password.sh --
 docker exec kv etcdctl get /setup/done | grep yes
 `
+	// withStartScript is a format like withSetup, for a unit.
+	withStartScript = `-- m1/etc/systemd/system/etcd.service.d/script.conf --
+[Service]
+NotifyAccess=all
+ExecStart=
+ExecStart=/bin/sh /opt/start
+-- m1/opt/start --
+[ ! -d /var/lib/etcd/member ] || exec etcd
+etcd &
+until etcdctl put /setup/done yes; do kill -0 $! || exit; done
+%s
+kill $! && wait
+exec etcd
+`
 )
 
 // limitationCases have setups that a drill changes. It must either keep their state, or be inconclusive.
@@ -63,6 +77,9 @@ func limitationCases() (cases []drillCase) {
 	}
 	setup := func(name, command string) realDrill {
 		return with(fmt.Sprintf(withSetup, command), bootDrill(name, "first-start", "forgets-password.sh", "--on app-1"))
+	}
+	script := func(name, command string) realDrill {
+		return with(fmt.Sprintf(withStartScript, command), bootDrill(name, "dated-archive", "unpack.sh", onHost))
 	}
 	renames := realDrill{name: "members-renamed", scenario: "data-lost", cluster: "systemd", runbook: blameRunbooks + "renames.sh",
 		flags: "--rate 40 --arg a --arg b --arg c"}
@@ -79,6 +96,8 @@ func limitationCases() (cases []drillCase) {
 		}),
 		expired.asCase().expecting(expectUntested("after a certificate has expired")),
 		setup("first-start-fails", "exit 28").asCase().expecting(expectUntested("exited with status 28 at its first start")),
+		setup("first-start-offline", "wget -q http://vault.invalid 2>/dev/null").asCase().expecting(expectUntested("could not reach vault.invalid")),
+		script("start-script-offline", "curl -s http://192.0.2.9").asCase().expecting(expectUntested("could not reach 192.0.2.9")),
 		setup("first-start-v2", "ETCDCTL_API=2 etcdctl set /network 1").asCase().expecting(expectUntested("v2 keys")),
 		withOtherSnapshot(setup("first-start-and-snapshot", "")).expecting(expectUntested("lacks 1 key from the entrypoint's first start")),
 		renames.asCase().expecting(expectHeld),

@@ -129,11 +129,13 @@ var liveCases = map[string]liveCase{
 	"real.login-profile":                   {holds: true},
 	"real.pod-that-sources-a-file":         {holds: true},
 
-	"limitation.dated-archive":      {holds: true},
-	"limitation.run-certs":          {holds: true, shows: "restart-every-host"},
-	"limitation.first-start-fails":  {},
-	"limitation.members-renamed":    {holds: true},
-	"limitation.other-distribution": {},
+	"limitation.dated-archive":        {holds: true},
+	"limitation.run-certs":            {holds: true, shows: "restart-every-host"},
+	"limitation.first-start-fails":    {},
+	"limitation.first-start-offline":  {},
+	"limitation.start-script-offline": {},
+	"limitation.members-renamed":      {holds: true},
+	"limitation.other-distribution":   {},
 
 	"blame.no-restart-policy": {holds: true, violates: "setup-survives-reboot"},
 	"blame.other-ports":       {},

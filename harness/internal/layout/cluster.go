@@ -121,7 +121,7 @@ type Member struct {
 	Program     string // the path by which the unit starts etcd. Systemd only
 	User, Group string // the owner of etcd's data and keys
 	Dir         string // etcd's working directory. Systemd only
-	// HasStartScript means that the unit starts etcd through a shell. Systemd only
+	// HasStartScript means that the unit starts etcd through a shell, or runs a shell before or after that. Systemd only
 	HasStartScript bool
 	// Unenforced lists the lines of the unit and its drop-ins that a system container might not enforce, as "FILE:LINE: TEXT".
 	Unenforced []string

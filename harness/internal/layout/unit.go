@@ -137,6 +137,7 @@ func (n *node) readStart(env map[string]string) error {
 	case err != nil:
 		return fmt.Errorf("%s: %w", n.start, err)
 	}
+	n.HasStartScript = n.HasStartScript || n.hasScriptAroundStart()
 	n.Program = n.process.Args[0]
 	if !path.IsAbs(n.Program) {
 		n.Program = "/usr/local/bin/" + path.Base(n.Program)

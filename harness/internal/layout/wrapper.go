@@ -32,6 +32,17 @@ func (n *node) follow(args, env []string) error {
 	return err
 }
 
+// hasScriptAroundStart reports whether ExecStartPre= or ExecStartPost= runs a shell.
+func (n *node) hasScriptAroundStart() bool {
+	for _, a := range slices.Concat(n.service["ExecStartPre"], n.service["ExecStartPost"]) {
+		program := strings.TrimLeft(a.program(), "-@:+!")
+		if shellscan.IsShell(program) || (scriptHost{n}).IsScript(program) {
+			return true
+		}
+	}
+	return false
+}
+
 // scriptHost presents a node's files and commands to etcdstart.Follow, which analyzes the node's scripts.
 type scriptHost struct{ node *node }
 

@@ -61,9 +61,12 @@ func TestUnitsAndPodsAreFollowedAlike(t *testing.T) {
 
 func TestAStartScriptIsNoted(t *testing.T) {
 	for command, want := range map[string]bool{
-		"nice etcd":                            false,
-		"/bin/sh -c 'etcd'":                    true,
-		"/a\n-- n1/a --\n#!/bin/sh\nexec etcd": true,
+		"nice etcd":                                     false,
+		"etcd\nExecStartPre=/bin/mkdir /a":              false,
+		"etcd\nExecStartPre=-/bin/sh -c :":              true,
+		"etcd\nExecStartPost=/a\n-- n1/a --\n#!/bin/sh": true,
+		"/bin/sh -c 'etcd'":                             true,
+		"/a\n-- n1/a --\n#!/bin/sh\nexec etcd":          true,
 	} {
 		if got := loadArchive(t, unit("ExecStart="+command)).Members[0].HasStartScript; got != want {
 			t.Errorf("%q: got %t, want %t", command, got, want)

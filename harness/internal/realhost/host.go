@@ -40,6 +40,9 @@ const (
 	// variables written as flags. Sandboxed systemd units can write to it too. The path is also hard-coded in the scripts
 	// files/etcdtool and files/install of package workstation.
 	ToolCallsLog = "/dev/shm/firedrill-etcd-calls"
+	// UnreachedLog gets a line for each name or address that the host or its containers fail to reach, but only while the file
+	// exists. The systemd service that has tried follows after a blank, if it is known.
+	UnreachedLog = RunDir + "/unreached"
 )
 
 // The addresses of the agent's name server, which knows only the drill's machines.

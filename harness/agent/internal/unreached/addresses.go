@@ -19,6 +19,8 @@ type addressWatcher struct {
 	own        []netip.Addr // the drill's addresses; skipped to save work, because etcd keeps dialling a lost peer
 	report     func(realstep.Step)
 	reported   map[attempt]bool // as of the last poll
+	pending    []netip.Addr     // likewise
+	log        attemptLog
 }
 
 // attempt identifies a socket and the address that it is trying to reach.
@@ -30,12 +32,19 @@ type attempt struct {
 // poll reports each attempt that has begun since the last poll.
 func (w *addressWatcher) poll() {
 	addresses := slices.DeleteFunc(w.unanswered(), func(a netip.Addr) bool { return slices.Contains(w.own, a) })
+	for _, address := range addresses {
+		if !slices.Contains(w.pending, address) && !isOnBridge(address) {
+			w.log.add(address.String(), func(s socket) bool { return s.sendsTo(address) })
+		}
+	}
+	w.pending = addresses
+
 	before := w.reported
 	w.reported = map[attempt]bool{}
 	if len(addresses) == 0 {
 		return
 	}
-	for _, s := range socketsOfRunbooks("tcp", "udp", "icmp") {
+	for _, s := range socketsOf(runbookProcesses(), "tcp", "udp", "icmp") {
 		for _, address := range addresses {
 			if !s.sendsTo(address) {
 				continue
@@ -65,6 +74,15 @@ func unanswered() (addresses []netip.Addr) {
 		}
 	}
 	return addresses
+}
+
+// isOnBridge reports whether an address is in one of Docker's networks, where etcd's container does not respond while it starts.
+func isOnBridge(address netip.Addr) bool {
+	routes, _ := netlink.RouteGet(address.AsSlice()) // an error means that there is no route
+	return slices.ContainsFunc(routes, func(route netlink.Route) bool {
+		link, err := netlink.LinkByIndex(route.LinkIndex)
+		return err == nil && link.Type() == "bridge"
+	})
 }
 
 // addressesIn returns the addresses in a file such as /etc/hosts.

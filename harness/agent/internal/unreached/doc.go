@@ -5,5 +5,6 @@
 // domain. It also watches for addresses that do not respond on eth0.
 //
 // It changes no routes, sends no packets out of the machine, and needs no more capabilities than sshd. Each attempt is
-// traced to its process, so that attempts by services such as etcd and the kubelet can be ignored.
+// traced to its process, so that attempts by services such as etcd and the kubelet can be ignored. During the first start of
+// etcd, the drill asks for those too: see realhost.UnreachedLog.
 package unreached

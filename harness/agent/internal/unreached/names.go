@@ -28,6 +28,7 @@ type nameServer struct {
 	onlyGuesses bool
 	// report is called before the answer, while the querying process and its runbook step are still running.
 	report func(realstep.Step)
+	log    attemptLog
 }
 
 // serve answers queries until conn is closed.
@@ -73,6 +74,8 @@ func (s nameServer) lookUp(q dnsmessage.Question, port uint16) netip.Addr {
 		s.report(step)
 	case byRunbook && isNeeded(q.Type, step):
 		s.report(step)
+	case q.Type == dnsmessage.TypeA:
+		s.log.add(name, func(from socket) bool { return !s.onlyGuesses && from.protocol == "udp" && from.local.Port() == port })
 	}
 	return address
 }
@@ -94,7 +97,7 @@ func addressOf(name, hosts string) netip.Addr {
 
 // describeQuery returns the report of a query from a local port. It names the process only if that belongs to a runbook or a job.
 func describeQuery(name string, port uint16) (_ realstep.Step, byRunbook bool) {
-	for _, s := range socketsOfRunbooks("udp") {
+	for _, s := range socketsOf(runbookProcesses(), "udp") {
 		if s.local.Port() == port {
 			return s.owner.unreached(name), true
 		}

@@ -19,7 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
-// process is a process of a runbook or of a backup job.
+// process is a process of the machine.
 type process struct {
 	child.Stat
 	place string // the line of the runbook that started it; "" if that is not known

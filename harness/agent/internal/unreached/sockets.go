@@ -19,10 +19,10 @@ type socket struct {
 	owner         process
 }
 
-// socketsOfRunbooks returns the sockets that runbooks and backup jobs have open, for IPv4 and IPv6.
-func socketsOfRunbooks(protocols ...string) (sockets []socket) {
+// socketsOf returns the sockets that these processes have open, for IPv4 and IPv6.
+func socketsOf(processes []process, protocols ...string) (sockets []socket) {
 	owners := map[string]process{}
-	for _, p := range runbookProcesses() {
+	for _, p := range processes {
 		for _, inode := range p.inodes() {
 			owners[inode] = p
 		}

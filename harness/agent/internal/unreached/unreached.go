@@ -28,7 +28,7 @@ const (
 // server is not running: names are not reported, but lookups still fail at once.
 func Start(ctx context.Context, shortNames layout.ShortNames, report func(realstep.Step)) error {
 	const hostsFile = "/etc/hosts"
-	w := addressWatcher{unanswered: unanswered, own: addressesIn(hostsFile), report: report}
+	w := addressWatcher{unanswered: unanswered, own: addressesIn(hostsFile), report: report, log: realhost.UnreachedLog}
 	go wait.Repeat(ctx, pollInterval, func(context.Context) { w.poll() })
 
 	config := net.ListenConfig{Control: allowAbsentAddress}
@@ -38,7 +38,10 @@ func Start(ctx context.Context, shortNames layout.ShortNames, report func(realst
 			return err
 		}
 		context.AfterFunc(ctx, func() { _ = conn.Close() })
-		server := nameServer{hostsFile: hostsFile, shortNames: shortNames, onlyGuesses: address == realhost.ContainerNameServer, report: report}
+		server := nameServer{
+			hostsFile: hostsFile, shortNames: shortNames, onlyGuesses: address == realhost.ContainerNameServer,
+			report: report, log: realhost.UnreachedLog,
+		}
 		go server.serve(conn.(*net.UDPConn))
 	}
 	return nil

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/net/dns/dnsmessage"
+
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
@@ -154,5 +156,28 @@ func TestARunbooksWaitForAnAddressIsReportedOnce(t *testing.T) {
 	w.poll()
 	if reported, want := got.taken(), []string{"r.sh:3 fetch-the-newest-backup [--quiet] 127.0.0.1"}; !slices.Equal(reported, want) {
 		t.Errorf("got %q, want %q", reported, want)
+	}
+}
+
+func TestEveryFailedAttemptIsLoggedWhileTheLogExists(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "log")
+	server := nameServer{onlyGuesses: true, log: attemptLog(file)}
+	server.lookUp(dnsmessage.Question{Name: dnsmessage.MustNewName("early.invalid."), Type: dnsmessage.TypeA}, 0)
+	created, err := os.OpenFile(file, os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer created.Close()
+
+	for _, kind := range []dnsmessage.Type{dnsmessage.TypeA, dnsmessage.TypeAAAA, dnsmessage.TypeTXT} {
+		server.lookUp(dnsmessage.Question{Name: dnsmessage.MustNewName("vault.invalid."), Type: kind}, 0)
+	}
+	w := addressWatcher{unanswered: func() []netip.Addr { return []netip.Addr{netip.MustParseAddr("127.0.0.9")} }, log: attemptLog(file)}
+	w.poll()
+	w.poll()
+
+	const want = "vault.invalid \n127.0.0.9 \n"
+	if got, err := os.ReadFile(file); string(got) != want {
+		t.Errorf("got %q and %v, want %q", got, err, want)
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// RunEntrypoints gives etcd's containers their first start, on empty volumes. Preload keeps what their entrypoints have set up.
+// RunEntrypoints gives the members their first start, without data. Preload keeps what their entrypoints or start scripts have set up.
 func (c *Cluster) RunEntrypoints(ctx context.Context) (err error) {
 	c.runsEntrypoints.Store(true)
 	defer c.runsEntrypoints.Store(false)

@@ -30,7 +30,7 @@ func (p *Provider) chooseAdmins() {
 
 // adoptAuth continues with the authentication that an entrypoint has enabled, even if cluster.yaml does not declare it.
 func (p *Provider) adoptAuth() {
-	p.site.Recorder.Say(harness.DrillEvent, "", "the entrypoint has enabled authentication")
+	p.site.Recorder.Say(harness.DrillEvent, "", "the %s has enabled authentication", p.setupProgram())
 	if p.layout.Auth == nil {
 		p.layout.Auth = &layout.Auth{}
 		p.site.Cluster.Given.Auth = true

@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -34,12 +35,29 @@ const (
 	firstStartLabel = "firedrill.first-start"
 )
 
-// RunEntrypoints implements site.Installer. Many images create users only if their volume is empty.
+// startsEmptyFirst reports whether a program of the user runs with etcd, and gets a first start without data. A start script gets
+// none if etcd cannot create its write-ahead log.
+func (p *Provider) startsEmptyFirst() bool {
+	needsData := slices.ContainsFunc(p.layout.Members, func(m layout.Member) bool { return m.LogIsMountPoint() })
+	return slices.ContainsFunc(p.layout.Members, func(m layout.Member) bool {
+		return (m.Container != nil && m.Container.HasEntrypoint) || (m.HasStartScript && !needsData)
+	})
+}
+
+// setupProgram returns the term for that program.
+func (p *Provider) setupProgram() string {
+	if p.layout.Members[0].Container == nil {
+		return "start script"
+	}
+	return "entrypoint"
+}
+
+// RunEntrypoints implements site.Installer. Many images and start scripts create users only if etcd has no data.
 func (p *Provider) RunEntrypoints(ctx context.Context, start func(context.Context, string) error) (first *site.FirstStart, err error) {
-	if !slices.ContainsFunc(p.layout.Members, func(m layout.Member) bool { return m.Container != nil && m.Container.HasEntrypoint }) {
+	if !p.startsEmptyFirst() {
 		return nil, nil
 	}
-	p.site.Recorder.Say(harness.DrillEvent, "", "starting etcd's container on an empty volume, so that its entrypoint can set etcd up")
+	p.site.Recorder.Say(harness.DrillEvent, "", "starting etcd without data, so that its %s can set it up", p.setupProgram())
 	hosts := p.site.Hosts
 	startErr := wait.Within(ctx, p.site.Limit(entrypointTimeout), func(ctx context.Context) error {
 		return hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return p.startEmpty(ctx, h, start) })
@@ -57,18 +75,22 @@ func (p *Provider) RunEntrypoints(ctx context.Context, start func(context.Contex
 		return nil, startErr
 	default: // the drill goes on, because the start with data explains what keeps etcd from running
 		problem, _ := hint.Cut(startErr.Error())
-		p.site.Recorder.Say(harness.WarningEvent, "", "the start on an empty volume failed, so the drill tries again with data: %s", words.FirstLine(problem))
-		p.recordIncompleteSetup("the entrypoint did not finish its first start, on an empty volume")
+		p.site.Recorder.Say(harness.WarningEvent, "", "the start without data failed, so the drill tries again with data: %s", words.FirstLine(problem))
+		p.recordIncompleteSetup("the " + p.setupProgram() + " did not finish its first start, without data")
 	}
 	return first, hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return p.undoFirstStart(ctx, h, startErr != nil) })
 }
 
-// startEmpty starts a host's container without data, and waits for its entrypoint. The other services of its Compose project
+// startEmpty starts a host's etcd without data, and waits for its entrypoint. The other services of its Compose project
 // start later, with the drill's data.
 func (p *Provider) startEmpty(ctx context.Context, h harness.Host, start func(context.Context, string) error) error {
+	if err := h.Upload(ctx, realhost.UnreachedLog, 0o600, strings.NewReader("")); err != nil {
+		return err
+	}
+
 	m := p.layoutOf(h.Name())
 	c := m.Container
-	if c.DataMount != "" && c.DataMount != m.DataDir {
+	if c != nil && c.DataMount != "" && c.DataMount != m.DataDir {
 		// A new volume lacks this directory. It stays if it is a mount point, or has files of the user.
 		if err := runBash(ctx, h, "rmdir "+words.Quote(m.DataDir)+" || true"); err != nil {
 			return err
@@ -76,7 +98,7 @@ func (p *Provider) startEmpty(ctx context.Context, h harness.Host, start func(co
 	}
 
 	var err error
-	if c.Siblings == nil {
+	if c == nil || c.Siblings == nil {
 		err = p.startWithStubs(ctx, h.Name(), start)
 	} else if err = supervisor.Override(ctx, h, m.Birth); err == nil {
 		err = runBash(ctx, h, startAloneScript(c))
@@ -97,11 +119,11 @@ func startAloneScript(c *layout.Container) string {
 	return strings.Join(lines, "\n")
 }
 
-// awaitEntrypoint waits until etcd serves requests, and nothing else happens in its container.
+// awaitEntrypoint waits until etcd serves requests, and nothing else happens in its container or its unit.
 func (p *Provider) awaitEntrypoint(ctx context.Context, h harness.Host) error {
 	var pid int
 	var started, lastBusy time.Time
-	return wait.UntilOr(ctx, hostPoll, "the entrypoint on "+h.Name()+" has set etcd up", func(ctx context.Context) (bool, string, error) {
+	return wait.UntilOr(ctx, hostPoll, "the "+p.setupProgram()+" on "+h.Name()+" has set etcd up", func(ctx context.Context) (bool, string, error) {
 		state, err := h.Etcd(ctx)
 		if err != nil {
 			return false, "", err
@@ -116,18 +138,18 @@ func (p *Provider) awaitEntrypoint(ctx context.Context, h harness.Host) error {
 			return false, "etcd does not serve requests, and " + state.Unit, nil
 		}
 
-		processes, err := output(ctx, h, "/usr/bin/ps", "-e", "-o", "pid=,ppid=,state=,comm=")
+		alone, err := p.etcdRunsAlone(ctx, h, pid)
 		if err != nil {
 			return false, "", fmt.Errorf("list the processes: %w", err)
 		}
-		if !runsAlone(processes, pid) {
+		if !alone {
 			lastBusy = time.Now()
 		}
 		if time.Since(started) > setupTime {
-			p.assumeOfSetup(fmt.Sprintf("an entrypoint that sets etcd up within %v", setupTime))
+			p.assumeOfSetup(fmt.Sprintf("the %s sets etcd up within %v", p.setupProgram(), setupTime))
 			return true, "", nil
 		}
-		return time.Since(lastBusy) > aloneTime, "the entrypoint is still running", nil
+		return time.Since(lastBusy) > aloneTime, "it is still running", nil
 	})
 }
 
@@ -164,17 +186,17 @@ func (p *Provider) collectFirstStart(ctx context.Context) (*site.FirstStart, err
 		return nil, fmt.Errorf("ask etcd on %s whether authentication is enabled: %w", h.Name(), err)
 	}
 	if !hasAuth && p.layout.Auth == nil { // with Auth, the drill enables authentication itself
-		for _, host := range p.site.Hosts.Present() {
-			p.recordFailedSetup(ctx, host)
+		if err := p.site.Hosts.Everywhere(ctx, p.recordFailedSetup); err != nil {
+			return nil, err
 		}
 	}
 	if hasAuth {
 		p.adoptAuth()
 	} else if len(p.site.Recorder.Evidence().Limitations) == 0 { // a step may fail silently
-		p.assumeOfSetup("a complete setup by the entrypoint, which ran offline and left authentication off")
+		p.assumeOfSetup("a complete setup by the " + p.setupProgram() + ", which ran offline and left authentication off")
 	}
 	if p.hasV2Keys(ctx, h) {
-		p.recordIncompleteSetup("the drill cannot keep the v2 keys from the entrypoint's first start")
+		p.recordIncompleteSetup("the drill cannot keep the v2 keys from the " + p.setupProgram() + "'s first start")
 	}
 
 	if err := supervisor.Stop(ctx, h); err != nil {
@@ -194,8 +216,8 @@ func (p *Provider) undoFirstStart(ctx context.Context, h harness.Host, failed bo
 		return err
 	}
 	m := p.layoutOf(h.Name())
-	script := fmt.Sprintf("rm -f %s/member/snap/* %s/*.{wal,tmp}", words.Quote(m.DataDir), words.Quote(m.LogDir()))
-	if failed || m.Container.Siblings != nil {
+	script := fmt.Sprintf("rm -f %s/member/snap/* %s/*.{wal,tmp} %s", words.Quote(m.DataDir), words.Quote(m.LogDir()), realhost.UnreachedLog)
+	if m.Container != nil && (failed || m.Container.Siblings != nil) {
 		containers := fmt.Sprintf("%[1]s ps --all --quiet | xargs -r %[1]s rm --force", dockerProgram)
 		networks := fmt.Sprintf("%[1]s network ls --quiet --filter label=%[2]s | xargs -r %[1]s network rm", dockerProgram, firstStartLabel)
 		script = containers + "; " + networks + "; " + script

@@ -7,40 +7,63 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
-	// unavailable matches the errors of a command that needs a server or a secret which the hosts lack.
-	unavailable = lazyregexp.New(`(?i)(could not|unable to) resolve host|bad address|temporary failure in name resolution|` +
-		`name or service not known|dial tcp: lookup|network (is )?unreachable|no route to host|could not connect to the endpoint|` +
-		`curl: \((7|28)\)|/secrets/[\w./-]+'?: no such file`)
-	// aboutEtcd matches etcd's own log lines in their three formats, and the errors of a command that waits for a member.
-	aboutEtcd = lazyregexp.New(`^\{"level":|^\S+ \S+ [A-Z] \| |^\S+\t[a-z]+\t|\b(2379|2380|localhost|127\.0\.0\.1)\b`)
-	hostWord  = lazyregexp.New(`[\w.-]+`)
+	missingSecret = lazyregexp.New(`(?i)/secrets/[\w./-]+'?: no such file`)
+	hostWord      = lazyregexp.New(`[\w.-]+`)
 )
 
-// recordFailedSetup records whether an entrypoint went on after a step that cannot work in a drill, as a script without `set -e` does.
-// Only the container's log shows that.
-func (p *Provider) recordFailedSetup(ctx context.Context, h harness.Host) {
-	m := p.layoutOf(h.Name())
-	log, err := output(ctx, h, "/bin/sh", "-c", dockerProgram+` logs -- "$0" 2>&1`, m.Container.RunningName())
+// recordFailedSetup records whether the first start went on after a step that cannot work in a drill, as a script without `set -e` does.
+func (p *Provider) recordFailedSetup(ctx context.Context, h harness.Host) error {
+	attempts, err := output(ctx, h, "/bin/cat", realhost.UnreachedLog)
 	if err != nil {
-		return // not every logging driver can be read; the result still lists a complete setup as an assumption
+		return fmt.Errorf("list the failed connections of the first start: %w", err)
 	}
 
-	var ownNames []string
+	const problem = "the %s on %s %s at its first start, and left authentication off"
+	m := p.layoutOf(h.Name())
+	if server := p.missingServer(m, attempts); server != "" {
+		p.recordIncompleteSetup(fmt.Sprintf(problem, p.setupProgram(), m.Hostname, "could not reach "+server))
+	} else if message := missingSecretError(ctx, h, m); message != "" {
+		p.recordIncompleteSetup(fmt.Sprintf(problem, p.setupProgram(), m.Hostname, fmt.Sprintf("printed the error %q", message)))
+	}
+	return nil
+}
+
+// missingServer returns the first name or address in a host's realhost.UnreachedLog that its setup may need, or "". It ignores
+// other services, such as dockerd, and the members, for which both etcd and its scripts wait.
+func (p *Provider) missingServer(m layout.Member, attempts string) string {
+	own := append([]string{"localhost"}, p.site.Hosts.Addresses()...)
 	for _, host := range p.layout.Hosts() {
-		ownNames = append(ownNames, host.Names()...)
-	}
-	isOwn := func(word string) bool { return slices.Contains(ownNames, word) }
-	for line := range strings.Lines(log) {
-		message := unavailable.FindString(line) // the rest of the line may have a secret
-		if message == "" || aboutEtcd.MatchString(line) || slices.ContainsFunc(hostWord.FindAllString(line, -1), isOwn) {
-			continue
+		own = append(own, host.Names()...)
+		for _, flag := range host.Flags {
+			if _, urls, found := strings.Cut(flag, "://"); found {
+				own = append(own, hostWord.FindAllString(urls, -1)...)
+			}
 		}
-		const problem = "the entrypoint on %s printed the error %q at its first start, and left authentication off"
-		p.recordIncompleteSetup(fmt.Sprintf(problem, m.Hostname, message))
-		return
 	}
+
+	for line := range strings.Lines(attempts) {
+		target, service, _ := strings.Cut(strings.TrimSpace(line), " ")
+		isOwn := slices.ContainsFunc(own, func(name string) bool { return strings.EqualFold(name, target) })
+		if !isOwn && (service == "" || service == m.Unit) {
+			return target
+		}
+	}
+	return ""
+}
+
+// missingSecretError returns the error about a missing secret in the log of etcd's container, or "". The agent cannot observe
+// a failure to open a file.
+func missingSecretError(ctx context.Context, h harness.Host, m layout.Member) string {
+	if m.Container == nil {
+		return ""
+	}
+	// Not every logging driver can be read. The result still lists a complete setup as an assumption.
+	log, _ := output(ctx, h, "/bin/sh", "-c", dockerProgram+` logs -- "$0" 2>&1`, m.Container.RunningName())
+	return missingSecret.FindString(log) // the rest of the line may have a secret
 }

@@ -1,34 +1,37 @@
 package debianhosts
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-func TestASetupThatLacksAServerOrASecretPreventsAPass(t *testing.T) {
-	for line, want := range map[string]bool{
-		"curl: (6) Could not resolve host: vault.invalid":                                 true,
-		"curl: (28) Resolving timed out after 2000 milliseconds":                          true,
-		"wget: bad address 'vault.invalid'":                                               true,
-		`Get "https://vault.invalid/?token=made-up": dial tcp: lookup vault.invalid`:      true,
-		"cat: can't open '/run/secrets/root': No such file or directory":                  true,
-		"cat: /data/member_id: No such file or directory":                                 false,
-		"curl: (7) Failed to connect to etcd port 2379 after 0 ms":                        false,
-		"ping: bad address 'db-1'":                                                        false,
-		`{"level":"warn","error":"dial tcp: lookup peer.invalid"}`:                        false,
-		"2027-03-01 03:00:00.000000 W | rafthttp: health check failed: no route to host":  false,
-		"2027-03-01T03:00:00.000Z\twarn\trafthttp/probing_status.go:68\tno route to host": false,
+func TestASetupThatLacksAServerPreventsAPass(t *testing.T) {
+	for attempts, want := range map[string]bool{
+		"":                                   false,
+		"DB-1 \nvault.invalid \n":            true,
+		"192.0.2.9 kv.service\n":             true,
+		"registry.invalid docker.service\n":  false,
+		"DB-1 \nformer.invalid kv.service\n": false,
 	} {
-		p := providerOf(t, layout.Member{Host: "m1", Hostname: "db-1", Container: &layout.Container{Name: "kv"}})
-		p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: "starting\n" + line + "\nready\n"}})
+		p := providerOf(t, layout.Member{Host: "m1", Hostname: "db-1", Unit: "kv.service", Flags: []string{"initial-cluster=a=http://former.invalid:2380"}})
+		err := p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: attempts}})
 		found := p.site.Recorder.Evidence().Limitations
-		if got := len(found) > 0 && found[0].PreventsPass; got != want {
-			t.Errorf("%s: prevents a pass: %v, want %v", line, got, want)
-		} else if got && strings.Contains(found[0].Reason, "made-up") {
-			t.Errorf("the reason has the token: %s", found[0].Reason)
+		if got := len(found) > 0 && found[0].PreventsPass; got != want || err != nil {
+			t.Errorf("%q: prevents a pass: %v, want %v; error: %v", attempts, got, want, err)
+		}
+	}
+}
+
+func TestAMissingSecretIsFoundInTheLog(t *testing.T) {
+	m := layout.Member{Container: &layout.Container{Name: "kv"}}
+	for log, want := range map[string]string{
+		"cat: can't open '/run/secrets/root': No such file or directory": "/secrets/root': No such file",
+		"cat: /data/member_id: No such file or directory":                "",
+	} {
+		if got := missingSecretError(t.Context(), &machine{answer: harness.Output{Stdout: log}}, m); got != want {
+			t.Errorf("%s: got %q, want %q", log, got, want)
 		}
 	}
 }

@@ -18,13 +18,16 @@ import (
 func (p *Provider) recordIncompleteSetup(problem string) {
 	p.site.Recorder.Say(harness.WarningEvent, "", "%s", problem)
 	p.site.Recorder.AddLimitation(harness.Limitation{Reason: problem, PreventsPass: true})
-	p.site.Recorder.AddNote("", "", "The entrypoint must set up a new cluster offline, with etcd's v3 API. Change it or its settings in the cluster's directory.")
+	p.site.Recorder.AddNote("", "", "The "+p.setupProgram()+" must set up a new cluster offline, with etcd's v3 API. Change it or its settings in the cluster's directory.")
 }
 
-// recordCrash records whether etcd's container has failed on a host. After a restart the volume is no longer empty, so an
+// recordCrash records whether etcd's container or unit has failed on a host. After a restart the volume is no longer empty, so an
 // entrypoint skips the rest of its setup.
 func (p *Provider) recordCrash(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
+	if m.Container == nil {
+		return p.recordUnitRestart(ctx, h)
+	}
 	script := dockerProgram + ` events --since 1 --until "$(date +%s.%N)" --filter event=kill --filter event=die` +
 		` --format '{{.Action}} {{.Actor.ID}} {{index .Actor.Attributes "exitCode"}}'`
 	if name := m.Container.RunningName(); name != "" {
@@ -36,6 +39,19 @@ func (p *Provider) recordCrash(ctx context.Context, h harness.Host) error {
 	}
 	if status := firstCrash(events); status != 0 {
 		p.recordIncompleteSetup(fmt.Sprintf("the entrypoint on %s exited with status %d at its first start", m.Hostname, status))
+	}
+	return nil
+}
+
+// recordUnitRestart records whether systemd has had to start etcd's unit again.
+func (p *Provider) recordUnitRestart(ctx context.Context, h harness.Host) error {
+	m := p.layoutOf(h.Name())
+	restarts, err := output(ctx, h, "/usr/bin/systemctl", "show", "--property=NRestarts", "--value", "--", m.Unit)
+	if err != nil {
+		return fmt.Errorf("count the restarts of %s: %w", m.Unit, err)
+	}
+	if strings.TrimSpace(restarts) != "0" {
+		p.recordIncompleteSetup(fmt.Sprintf("the start script on %s exited at its first start", m.Hostname))
 	}
 	return nil
 }

@@ -17,3 +17,17 @@ func TestOnlyAnUnrequestedFailureIsACrash(t *testing.T) {
 		}
 	}
 }
+
+func TestAStartScriptHasFinishedWhenEtcdRunsAloneInItsUnit(t *testing.T) {
+	const started = "1 0 S 0::/init.scope\n7 1 S 0::/system.slice/kv.service\n8 7 S 0::/system.slice/kv.service\n"
+	for other, want := range map[string]bool{
+		"9 1 S 0::/system.slice/ssh.service":                 true,
+		"9 8 Z 0::/system.slice/kv.service":                  true,
+		"9 7 S 0::/system.slice/kv.service":                  false,
+		"9 1 S 1:name=systemd:/system.slice/kv.service,0::/": false,
+	} {
+		if got := runsAloneInUnit(started+other, "kv.service", 8); got != want {
+			t.Errorf("%s: got %t, want %t", other, got, want)
+		}
+	}
+}
