@@ -39,14 +39,14 @@
 //   - a URL, or a header: `https://root:PW@db-1`, `https://hooks.example/TOKEN`, `?sig=PW`, `Authorization: Basic PW`
 //
 // Before it starts, a drill also searches its options, and the text files in the cluster's and the runbook's directories. That
-// covers `.env` files, inventories, `group_vars`, profiles, cron files and units. It skips libraries such as `site-packages`, and
-// reads only the first 256 KiB of a log or a dump, such as `*.log` or `*.sql`. Without --cluster, it searches the runbook, the
-// files that it sources, and the environment.
+// covers `.env` files, inventories, `group_vars`, profiles, cron files and units. It skips libraries such as `site-packages`.
+// After the first 256 KiB of a log or a dump, such as `*.log` or `*.sql`, it searches only the [LikelyLines]. Without --cluster,
+// it searches the runbook, the files that it sources, and the environment.
 //
 // The value of `--env NAME` always counts as a password. In a sweep, every value of --env and --input does.
 //
-// A recognised password is also masked everywhere else, even if it is quoted or clipped. If it is printed before it is
-// recognised, the progress shows it, and the files are masked when the drill ends, etcd's logs too.
+// A recognised password is also masked everywhere else, even if it is quoted, clipped or in base64. If it is printed before
+// it is recognised, the progress shows it, and the files are masked when the drill ends, etcd's logs too.
 //
 // Some values are masked only in the places above and in `NAME=VALUE`, because a drill is evaluated from the masked evidence: a
 // value of fewer than six bytes (fewer than four, if it is named like a secret and is no plain word or number), a plain path such

@@ -54,15 +54,19 @@ func (v *valueSet) add(s secret) {
 	hidden := s.text[s.visible:]
 	for _, spelling := range spellings(hidden) {
 		s.text = start + spelling
-		v.addVerbatim(s)
+		if spelling != "" && s.isDistinct() {
+			v.addVerbatim(s)
+		}
 	}
 	for _, encoded := range inBase64(hidden) {
-		v.addVerbatim(secret{text: encoded})
+		if len(encoded) > keyLength { // a shorter form occurs by chance
+			v.addVerbatim(secret{text: encoded})
+		}
 	}
 }
 
 func (v *valueSet) addVerbatim(s secret) {
-	if v.all[s] || len(s.text) == s.visible || !s.isDistinct() {
+	if v.all[s] {
 		return
 	}
 	v.all[s] = true
