@@ -62,6 +62,9 @@
 // `assumed`. The name counts as missing for a certificate that the runbook issues without it, for an API server, and for
 // Paramiko's check of host keys.
 //
+// If the first label has no number, as in `backup.corp.example`, the name may be another server's. The failure of a command that
+// has used it makes the drill inconclusive.
+//
 // # Mount points
 //
 // A mount point is a bind mount, and the host's /etc/fstab does not list it. Unless it is the disk that can fail, `df` shows the
@@ -77,7 +80,7 @@
 // A mount and its files survive a reboot or a power failure. A replacement host has an empty one, which belongs to etcd's user,
 // but to root on an empty machine.
 //
-// # The first start of a container
+// # The first start
 //
 // If the container runs an entrypoint or a script before etcd, the drill first starts it on an empty volume, as the user's node
 // once did. It then adds its own data and starts the container again. The users, roles and keys from the first start stay, and so
@@ -92,8 +95,11 @@
 //     and lists that under `assumed`.
 //   - The drill is inconclusive if the container fails during the first start, even if Docker restarts it. So it is if that start
 //     takes two minutes, or writes keys with the v2 API.
-//   - The hosts are offline. The drill is inconclusive if authentication stays off, and the container's log shows an unreachable
-//     server or a missing file in /run/secrets.
+//   - The hosts are offline. The drill is inconclusive if authentication stays off, and a look-up has failed,
+//     an address has not responded, or the container's log shows a missing file in /run/secrets.
+//     A refused connection is not observed.
+//
+// The same applies to a unit that runs a shell in ExecStart=, ExecStartPre= or ExecStartPost=. Its data directory exists, and is empty.
 //
 // The dry run only previews the files. If Docker starts etcd with another data directory, name or advertised URL, the drill stops
 // before the disaster and names the difference. etcd's client port does not have to be published.
