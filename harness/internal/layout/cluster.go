@@ -121,8 +121,10 @@ type Member struct {
 	Program     string // the path by which the unit starts etcd. Systemd only
 	User, Group string // the owner of etcd's data and keys
 	Dir         string // etcd's working directory. Systemd only
-	// HasStartScript means that the unit starts etcd through a shell, or runs a shell before or after that. Systemd only
+	// HasStartScript means that the unit starts etcd through a shell, or runs a shell after that. Systemd only
 	HasStartScript bool
+	// HasPreStartScript means that the unit runs a shell in ExecStartPre=. Systemd only
+	HasPreStartScript bool
 	// Unenforced lists the lines of the unit and its drop-ins that a system container might not enforce, as "FILE:LINE: TEXT".
 	Unenforced []string
 	// Sandboxing lists, in the same format, the lines that are enforced only on a host with a user namespace.

@@ -137,7 +137,8 @@ func (n *node) readStart(env map[string]string) error {
 	case err != nil:
 		return fmt.Errorf("%s: %w", n.start, err)
 	}
-	n.HasStartScript = n.HasStartScript || n.hasScriptAroundStart()
+	n.HasStartScript = n.HasStartScript || n.hasScriptIn("ExecStartPost")
+	n.HasPreStartScript = n.hasScriptIn("ExecStartPre")
 	n.Program = n.process.Args[0]
 	if !path.IsAbs(n.Program) {
 		n.Program = "/usr/local/bin/" + path.Base(n.Program)

@@ -32,9 +32,9 @@ func (n *node) follow(args, env []string) error {
 	return err
 }
 
-// hasScriptAroundStart reports whether ExecStartPre= or ExecStartPost= runs a shell.
-func (n *node) hasScriptAroundStart() bool {
-	for _, a := range slices.Concat(n.service["ExecStartPre"], n.service["ExecStartPost"]) {
+// hasScriptIn reports whether a directive such as ExecStartPost= runs a shell.
+func (n *node) hasScriptIn(directive string) bool {
+	for _, a := range n.service[directive] {
 		program := strings.TrimLeft(a.program(), "-@:+!")
 		if shellscan.IsShell(program) || (scriptHost{n}).IsScript(program) {
 			return true

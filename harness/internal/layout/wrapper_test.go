@@ -63,7 +63,7 @@ func TestAStartScriptIsNoted(t *testing.T) {
 	for command, want := range map[string]bool{
 		"nice etcd":                                     false,
 		"etcd\nExecStartPre=/bin/mkdir /a":              false,
-		"etcd\nExecStartPre=-/bin/sh -c :":              true,
+		"etcd\nExecStartPre=-/bin/sh -c :":              false,
 		"etcd\nExecStartPost=/a\n-- n1/a --\n#!/bin/sh": true,
 		"/bin/sh -c 'etcd'":                             true,
 		"/a\n-- n1/a --\n#!/bin/sh\nexec etcd":          true,
@@ -101,5 +101,13 @@ func TestRunningHostHasItsFullNameInItsHostsFile(t *testing.T) {
 	}
 	if got := config.Get("name"); got != "db.example" {
 		t.Errorf("got the name %s, want db.example", got)
+	}
+}
+
+func TestAScriptBeforeTheStartIsNoted(t *testing.T) {
+	for command, want := range map[string]bool{"/bin/mkdir /a": false, "-/bin/sh -c 'test -d /a/member'": true} {
+		if got := loadArchive(t, unit("ExecStart=etcd\nExecStartPre="+command)).Members[0].HasPreStartScript; got != want {
+			t.Errorf("%q: got %t, want %t", command, got, want)
+		}
 	}
 }

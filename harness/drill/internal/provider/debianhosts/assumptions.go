@@ -30,7 +30,7 @@ func (p *Provider) recordDepartures() {
 		recorder.AddAssumption("a load balancer at %s that always accepts connections", e)
 	}
 	for _, m := range p.layout.Members {
-		if m.HasStartScript && !p.startsEmptyFirst() {
+		if (m.HasStartScript || m.HasPreStartScript) && !p.startsEmptyFirst() {
 			recorder.AddAssumption("a start script that sets up no users or keys in an empty etcd")
 		}
 		for _, name := range m.OtherEtcds {

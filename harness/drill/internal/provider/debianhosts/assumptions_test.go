@@ -33,3 +33,11 @@ func TestKeysThatOutliveEveryHostAreAssumed(t *testing.T) {
 		g.Expect(p.site.Recorder.Evidence().Assumptions).To(ContainElement(ContainSubstring(want)))
 	}
 }
+
+func TestAScriptBeforeTheStartIsAssumedToSetUpNothing(t *testing.T) {
+	g := NewWithT(t)
+	p := providerOf(t, layout.Member{Host: "m1", HasPreStartScript: true})
+	p.recordDepartures()
+	g.Expect(p.startsEmptyFirst()).To(BeFalse())
+	g.Expect(p.site.Recorder.Evidence().Assumptions).To(ContainElement(ContainSubstring("sets up no users")))
+}

@@ -99,7 +99,8 @@
 //     an address has not responded, or the container's log shows a missing file in /run/secrets.
 //     A refused connection is not observed.
 //
-// The same applies to a unit that runs a shell in ExecStart=, ExecStartPre= or ExecStartPost=. Its data directory exists, and is empty.
+// The same applies to a unit that runs a shell in ExecStart= or ExecStartPost=. Its data directory exists, and is empty.
+// A shell in ExecStartPre= is only listed under `assumed`, because it may refuse a start without data on purpose.
 //
 // The dry run only previews the files. If Docker starts etcd with another data directory, name or advertised URL, the drill stops
 // before the disaster and names the difference. etcd's client port does not have to be published.
