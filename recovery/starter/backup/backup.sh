@@ -3,7 +3,7 @@
 # /etc/etcd-backup.conf has the destination and the public keys. To take a backup now, run: systemctl start etcd-backup
 #
 # restore.sh reads the archive. So does: age --decrypt --identity KEY ARCHIVE | tar -x
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+# shellcheck disable=SC2034,SC2154,SC1091 # the files of the library share their variables
 set -eo pipefail
 
 main() {
@@ -22,7 +22,6 @@ main() {
     prune "etcd-$stamp-$host.tar.age"
 }
 
-# shellcheck source-path=SCRIPTDIR/../lib
 library=${BASH_SOURCE[0]%/*}/../lib
 source "$library/../backup/job.bash"
 source "$library/../backup/files.bash"

@@ -44,7 +44,7 @@ discard_partial_archive() {
 # prune NAME keeps that archive even if a wrong clock has given it an early name.
 prune() {
     local listing old name filters=()
-    record_revision || return 0
+    record_revision
     listing=$(list_directory "$destination" | archives_of "$host") || die "the backup is saved, but $destination cannot be listed"
     mapfile -t old < <(grep -vxF -e "$1" -e '' <<<"$listing" | sort -r | tail -n "+$keep")
     ((${#old[@]})) || return 0
@@ -63,8 +63,7 @@ record_revision() {
     local file=/var/lib/etcd-backup.revision highest=0
     [[ ! -s $file ]] || read -r highest <"$file"
     if [[ $highest =~ ^[0-9]+$ ]] && ((db_revision < highest)); then
-        echo "WARNING: etcd has gone back from revision $highest to $db_revision, so no old backup is removed. If that is intended, delete $file." >&2
-        return 1
+        die "etcd has gone back from revision $highest to $db_revision, so no old backup is removed. If that is intended, delete $file."
     fi
     echo "$db_revision" >"$file" || die "the backup is saved, but $file cannot be written"
 }

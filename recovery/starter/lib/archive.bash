@@ -3,23 +3,14 @@
 
 # set_up_empty_hosts ARCHIVE reads the files of all such hosts before it changes one.
 set_up_empty_hosts() {
-    local host empty=() others=()
+    local named_archive=$1 host empty
     [[ $has_host_files ]] || return 0
-    step "${usable[*]}" report_if_empty
-    for host in "${hosts[@]}"; do
-        if [[ ${seen[$host,is_empty]:-} ]]; then empty+=("$host"); else others+=("$host"); fi
-    done
+    review_empty_hosts
     ((${#empty[@]})) || return 0
+    review_again review_empty_hosts
 
-    check_fencing
-    require_no_problems "${others[@]}"
-    refuse_working_cluster "${hosts[@]}"
-    confirm_foreign_source
-    for host in "${empty[@]}"; do fetch_host_files "$host" "$1"; done
-    echo "These files include private keys, and commands that run as root. Check that the machines are yours, and that you trust the storage."
-    confirm "Put the missing settings and certificates onto ${empty[*]}?"
-
-    unfinished="etcd is stopped on ${empty[*]}, which may have their settings again, but not their data."
+    unfinished="The recovery is unfinished, and etcd cannot start on ${empty[*]}."
+    step "${empty[*]}" block_start installing
     start_jobs "${empty[*]}" upload_host_files
     await_jobs "$timeout" "the copy"
     ((${#failed_hosts[@]} == 0)) || fail_step "copying the settings"
@@ -30,6 +21,28 @@ set_up_empty_hosts() {
     show_data
 }
 
+# review_empty_hosts sets empty, and asks whether to set those hosts up.
+review_empty_hosts() {
+    local host others=()
+    empty=()
+    step "${usable[*]}" report_if_empty
+    for host in "${hosts[@]}"; do
+        if [[ ${seen[$host,is_empty]:-} ]]; then empty+=("$host"); else others+=("$host"); fi
+    done
+    ((${#empty[@]})) || return 0
+
+    check_fencing
+    require_no_problems "${others[@]}"
+    refuse_working_cluster "${hosts[@]}"
+    confirm_foreign_source
+    for host in "${empty[@]}"; do
+        [[ -e $scratch/$host.files.tar.gz ]] || fetch_host_files "$host" "$named_archive"
+    done
+    claim "${hosts[@]}"
+    say "These files include private keys, and commands that run as root. Check that the machines are yours, and that you trust the storage."
+    confirm "Put the missing settings and certificates onto ${empty[*]}?"
+}
+
 # fetch_host_files HOST ARCHIVE reads only the beginning of the host's archive. age authenticates each 64 KiB before it prints them,
 # so the errors about the missing rest do not matter if the files are complete.
 fetch_host_files() {
@@ -37,7 +50,8 @@ fetch_host_files() {
     choose_archive "$1" "$2"
     echo "$1 lacks settings or certificates, and gets them from $archive."
     fetch_beginning "$archive" $((16 << 20))
-    run_age <"$scratch/beginning" 2>"$scratch/age.errors" | tar -xOf - files.tar.gz >"$files" 2>/dev/null || true
+    run_age "$scratch/beginning" "$scratch/beginning.tar" 2>"$scratch/age.errors" || true
+    tar -xOf - files.tar.gz <"$scratch/beginning.tar" >"$files" 2>/dev/null || true
     if [[ ! -s $files ]] || ! gzip -t "$files" 2>/dev/null; then
         head -n 1 "$scratch/age.errors" >&2
         die "$archive is damaged or unreadable, or needs another key. Move it away to use an earlier one. Nothing was changed."

@@ -74,6 +74,20 @@ stop_jobs() {
     done
 }
 
+# run_here INPUT OUTPUT PROGRAM ARGUMENT... runs a program on this machine. Unlike a hook, it can prompt on the terminal.
+run_here() {
+    start_jobs this-machine run_with_files "$@"
+    await_jobs "$timeout" "$3"
+    local status=${job_status[${job_hosts[0]}]}
+    ((status != 124)) || echo "$3 has timed out. If it needs more time, raise timeout in the facts." >&2
+    return "$status"
+}
+
+run_with_files() {
+    "${@:4}" <"$2" >"$3" 4>&- &
+    wait $!
+}
+
 # run_hook FUNCTION calls a function of facts.bash. Never call it in a condition, where bash would ignore the hook's errors.
 run_hook() {
     echo "Running $1."

@@ -10,13 +10,13 @@ fetch_snapshot() {
     local modified=''
     snapshot=$scratch/download
     if [[ $1 == s3://* ]]; then
-        run_s3 cp --only-show-errors "$1" "$snapshot" || die "cannot download $1"
+        run_aws s3 cp --only-show-errors "$1" "$snapshot" || die "cannot download $1"
     elif is_on_host "$1"; then
         read_on_host "$1" "$snapshot" date -r
         modified=$(<"$snapshot")
         read_on_host "$1" "$snapshot" cat
     elif [[ $has_backup_job && ! -r $1 ]]; then # etcdctl lets only the backup job's user read a snapshot
-        sudo -n install -p -m 600 -o "$UID" -- "$1" "$snapshot" || die "$1 is missing, or sudo cannot read it"
+        run_here /dev/null /dev/null sudo -n install -p -m 600 -o "$UID" -- "$1" "$snapshot" || die "$1 is missing, or sudo cannot read it"
     else
         snapshot=$1
     fi
@@ -27,14 +27,16 @@ fetch_snapshot() {
     use_snapshot "$1"
 }
 
-# fetch_beginning NAME BYTES writes $scratch/beginning. The caller must find out whether that is complete.
+# fetch_beginning NAME BYTES writes $scratch/beginning.
 fetch_beginning() {
+    local object=${1#s3://}
     if [[ $1 == s3://* ]]; then
-        run_s3 cp --quiet "$1" - 2>/dev/null | head -c "$2" >"$scratch/beginning" || true
+        run_aws s3api get-object --bucket "${object%%/*}" --key "${object#*/}" --range "bytes=0-$(($2 - 1))" "$scratch/beginning" ||
+            die "cannot download $1"
     elif is_on_host "$1"; then
         read_on_host "$1" "$scratch/beginning" head -c "$2"
     else
-        head -c "$2" <"$1" >"$scratch/beginning" || die "cannot read $1"
+        run_here "$1" "$scratch/beginning" head -c "$2" || die "cannot read $1"
     fi
 }
 
@@ -43,7 +45,8 @@ fetch_listing() {
     if is_on_host "$1/"; then
         read_on_host "$1/" "$scratch/listing" ls
     else
-        list_directory "$1" >"$scratch/listing" || die "cannot list $1: copy each host's archive to a directory that you can read"
+        run_here /dev/null "$scratch/listing" list_directory "$1" ||
+            die "cannot list $1: copy each host's archive to a directory that you can read"
     fi
 }
 
@@ -62,7 +65,10 @@ read_on_host() {
     mv "$scratch/$host.out" "$2"
 }
 
-run_age() { age --decrypt --identity "$age_identity"; }
+run_aws() { run_here /dev/null /dev/null aws ${s3_endpoint:+--endpoint-url "$s3_endpoint"} "$@"; }
+
+# run_age INPUT OUTPUT
+run_age() { run_here "$1" "$2" age --decrypt --identity "$age_identity"; }
 
 # decrypt NAME reads an encrypted backup to its end, so it finds any damage.
 decrypt() {
@@ -70,7 +76,7 @@ decrypt() {
     command -v age >/dev/null || die "$1 is encrypted with age, which this machine lacks"
     [[ -f $age_identity ]] || die "$1 is encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
     echo "Decrypting $1."
-    run_age <"$snapshot" >"$scratch/.decrypted" ||
+    run_age "$snapshot" "$scratch/.decrypted" ||
         die "cannot decrypt $1 into ${scratch%/*}: it is damaged, $age_identity is the wrong key, or the disk is full. Nothing was changed."
     replace_snapshot "$scratch/.decrypted"
 }
@@ -99,14 +105,14 @@ unpack() {
     esac
     if [[ $program ]] && command -v "$program" >/dev/null; then
         echo "Unpacking $1 with $program."
-        "$program" -dc <"$snapshot" >"$scratch/.unpacked" || die "$program cannot unpack $1 into ${scratch%/*}"
+        run_here "$snapshot" "$scratch/.unpacked" "$program" -dc || die "$program cannot unpack $1 into ${scratch%/*}"
         replace_snapshot "$scratch/.unpacked"
     elif [[ $program ]]; then
         die "$1 is compressed with $program, which this machine lacks"
     fi
     if [[ $(hex_at "$snapshot" 257) == 75737461 ]]; then # "ustar"
         mkdir "$scratch/.archive"
-        tar -xf - -C "$scratch/.archive" <"$snapshot" || die "tar cannot unpack $1 into ${scratch%/*}"
+        run_here "$snapshot" /dev/null tar -xf - -C "$scratch/.archive" || die "tar cannot unpack $1 into ${scratch%/*}"
         while IFS='' read -r file; do
             ! is_snapshot "$file" || found+=("$file")
         done < <(find "$scratch/.archive" -type f ! -name files.tar.gz)

@@ -1,13 +1,20 @@
 # Installs the settings and the certificates that backup.sh has saved.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
-unfinished_setup=/var/lib/etcd-setup.unfinished
-
-report_if_empty() { if lacks_files && ! may_run_etcd; then echo "is_empty yes"; fi; }
+# report_if_empty checks the mounts, because a claim would create the data directory below them.
+report_if_empty() {
+    local path
+    lacks_files && ! may_run_etcd || return 0
+    for path in $mount_points; do
+        mountpoint -q "$path" || die "$path is not mounted: mount it, or remove it from the fact mount_points"
+    done
+    echo "is_empty yes"
+}
 
 lacks_files() {
     local files file
-    [[ ! -e $unfinished_setup ]] || return 0
+    read_record
+    [[ ${record[phase]} != installing ]] || return 0
     IFS=: read -ra files <<<"$tls_files"
     [[ $names_peer_url ]] || files+=("${config_files[@]}") # a last resort, because the list has the files of all hosts
     for file in "${files[@]}" ${manifest:+"$manifest"}; do
@@ -20,7 +27,7 @@ lacks_files() {
 # Without certificates, etcd cannot be asked.
 may_run_etcd() { is_database_open || [[ $(try_ports "$peer_url") != answering ]]; }
 
-# install_host_files DIRECTORY stops the supervisor first, which would otherwise start an empty cluster.
+# install_host_files DIRECTORY follows block_start. It stops the supervisor, which must not read half of the files.
 install_host_files() {
     local path starter=$unit
     unpacked=$1/root
@@ -31,14 +38,14 @@ install_host_files() {
 
     [[ $supervisor != kubelet ]] || starter=kubelet
     if [[ $starter ]] && systemctl cat "$starter" &>/dev/null; then systemctl stop "$starter"; fi
-    touch "$unfinished_setup"
     while IFS='' read -rd '' path; do install_path "$path"; done < <(find "$unpacked" -mindepth 1 -printf '/%P\0')
 
     systemctl daemon-reload
     [[ -z $starter ]] || systemctl is-enabled --quiet "$starter" || systemctl enable --quiet "$starter"
     systemctl enable --quiet --now etcd-backup.timer || echo "WARNING: the backup job is not scheduled: install it again"
     echo "When etcd serves, check that backups work: systemctl start etcd-backup"
-    rm "$unfinished_setup"
+    install_tools
+    enter_phase stopping
 }
 
 # install_path PATH replaces nothing but etcd's settings on a host without data, which may be the defaults of a package.

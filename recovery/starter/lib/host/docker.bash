@@ -56,7 +56,11 @@ each_container() {
 prepare_volume() {
     local directory
     if ! docker volume inspect "$volume" &>/dev/null; then
-        if [[ $compose ]]; then run_compose up --no-start --no-deps "$service"; else docker volume create "$volume"; fi >/dev/null
+        if [[ $compose ]] && run_compose config --quiet 2>/dev/null; then # an empty machine has no Compose file yet
+            run_compose up --no-start --no-deps "$service"
+        else
+            docker volume create "$volume"
+        fi >/dev/null
     fi
     directory=$(docker volume inspect --format '{{if not .Options}}{{.Mountpoint}}{{end}}' "$volume")
     [[ $directory && $data_dir/ == "$directory"/* ]] || die "the volume $volume is not stored at $data_dir"

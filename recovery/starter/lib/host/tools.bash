@@ -80,7 +80,7 @@ run_image() { docker run --rm --network host --user 0 --security-opt label=disab
 # install_tools copies the tools that a Kubernetes node lacks from etcd's image. The next inspection reports a failure.
 install_tools() {
     local tool missing=() root copy
-    [[ $supervisor == kubelet ]] || return 0
+    [[ $supervisor == kubelet && -f $manifest ]] || return 0
     for tool in etcdctl etcdutl; do
         if [[ -z ${!tool} ]] && is_among "$tool" etcdctl "$(needed_tool)"; then missing+=("$tool"); fi
     done

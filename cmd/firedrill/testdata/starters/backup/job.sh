@@ -45,7 +45,7 @@ refuses 'does not match its checksum' etcdctl=/srv/flip
 backup 1 'extra_files=(/absent)'
 says 'Saved revision 4' 'the backup lacks /absent'
 at m1 'echo 1000 >/var/lib/etcd-backup.revision'
-backup 0
+backup 1
 says 'gone back from revision 1000 to 4'
 at m1 "test -e $old-m1.tar.age; rm /var/lib/etcd-backup.revision"
 

@@ -8,7 +8,7 @@ rm -rf /tmp/store /tmp/wrong.key
 mkdir /tmp/store
 at "$all" "echo destination=/srv require_mount=no public_keys=$(age-keygen -y ~/etcd-backup.key) >/etc/etcd-backup.conf
     cd /etc/etcd/pki; mkdir -m 750 v1; chown etcd v1; mv peer.key v1/; ln -s ../pki/v1 live; ln -s /etc/etcd/pki/live/peer.key .
-    systemctl start etcd-backup; tar -cC /srv ." | tar -xiC /tmp/store
+    rm -f /var/lib/etcd-backup.revision; systemctl start etcd-backup; tar -cC /srv ." | tar -xiC /tmp/store
 files >/tmp/files
 archives=(/tmp/store/*-m1.tar.age /tmp/store/*-m3.tar.age)
 
@@ -43,6 +43,7 @@ tar -cC /tmp/store . | ssh root@m1 'tar -xC /srv && touch /srv/etcd-{2020,2999}0
 
 run 1 "$(edited restore.sh 's/^ +\[\[ -z .starter \]\] .*/exit 1/')" "$on_node"
 says 'm2: /etc/default/etcd is replaced' 'run this command again'
+at "$all" 'test -f /var/lib/etcd/proxy' || fail "etcd could start without data"
 run 0 restore.sh "$on_node"
 is_recovered new
 files | diff /tmp/files - || fail "the hosts have other files than before"
