@@ -40,6 +40,7 @@ func (m *Masker) LearnFile(path, text string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
+	m.learnPrivateKeys(text)
 	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {

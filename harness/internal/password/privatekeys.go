@@ -6,14 +6,16 @@ import "github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 const (
 	keyBegins = `-----BEGIN [A-Z ]*PRIVATE KEY(?: BLOCK)?-----`
 	keyHeader = `(?:Proc-Type|DEK-Info|Version|Comment): [^\n\\]*`
+
+	// The same in base64, as in a kubeconfig: "-----BEGIN", and then "PRIVATE KEY-----" at one of three offsets.
+	encodedKeyBegins = `LS0tLS1CRUdJT\w{0,20}(?:UFJJVkFURSBLRVktLS0t|BSSVZBVEUgS0VZLS0tL|QUklWQVRFIEtFWS0tLS)`
 )
 
 // privateKeys capture the data of a private key. Each begins with literal text, which makes the search fast.
 var privateKeys = []*lazyregexp.Regexp{
 	lazyregexp.New(keyBegins + `(?:(?:\s|\\+[rn])+` + keyHeader + `)*((?:(?:\s|\\+[rn]|["'],\s*["'])+[A-Za-z0-9+/=]{16,})+)`),
 	lazyregexp.New(`AGE-SECRET-KEY-(?:PQ-)?([0-9A-Z]{20,})`),
-	// The same PEM in base64, as in a kubeconfig: "-----BEGIN", and then "PRIVATE KEY-----" at one of three offsets.
-	lazyregexp.New(`LS0tLS1CRUdJT\w{0,20}(?:UFJJVkFURSBLRVktLS0t|BSSVZBVEUgS0VZLS0tL|QUklWQVRFIEtFWS0tLS)([A-Za-z0-9+/]+(?:\n[A-Za-z0-9+/]{40,})*)`),
+	lazyregexp.New(encodedKeyBegins + `([A-Za-z0-9+/]+(?:\n[A-Za-z0-9+/]{40,})*)`),
 }
 
 // keyLine captures a line of a key's data, without an escaped line break before it.
@@ -32,9 +34,10 @@ func (m *Masker) learnPrivateKeys(text string) {
 
 // The lines of a private key. Ansible quotes them, and pdsh puts a host's name before each.
 var (
-	beginsKey     = lazyregexp.New(keyBegins + `["',\s]*$`)
+	beginsKey     = lazyregexp.New(keyBegins + `["',\s]*$|` + encodedKeyBegins + `[A-Za-z0-9+/]{0,60}\s*$`)
 	beforeKeyData = lazyregexp.New(`^\s*$|` + keyHeader)
 	firstKeyData  = lazyregexp.New(`([A-Za-z0-9+/=]{64,})["',\s]*$`)
+	lastKeyData   = lazyregexp.New(`(^|[\s"'])(?:[A-Za-z0-9+/=]{4}){1,3}(["',\s]*)$`)
 	laterKeyData  = lazyregexp.New(`([A-Za-z0-9+/=]{16,})["',\s]*$`)
 )
 
@@ -56,6 +59,9 @@ func (s *Stream) Line(line string) string {
 		s.Masker.remember(secret{text: s.keyData.FindStringSubmatch(line)[1]})
 		s.Masker.mu.Unlock()
 		s.keyData = laterKeyData
+	case s.keyData == laterKeyData: // the rest is too short to be masked wherever it appears
+		s.keyData = nil
+		line = lastKeyData.ReplaceAllString(line, "${1}"+mask+"${2}")
 	default:
 		s.keyData = nil
 	}

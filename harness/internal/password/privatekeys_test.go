@@ -49,6 +49,32 @@ func TestPrivateKeysAreMasked(t *testing.T) {
 	}
 }
 
+func TestNoLineOfAKeyIsShown(t *testing.T) {
+	data := sha512.Sum512(nil)
+	key := string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: data[:54]}))
+	lines := strings.Split(key, "\n")
+	encoded := base64.StdEncoding.EncodeToString([]byte(key))
+
+	for _, c := range []struct {
+		name, file string
+		printed    []string
+	}{
+		{"a short last line", "", lines[:3]},
+		{"wrapped base64", "", []string{encoded[:76], encoded[76:152]}},
+		{"a part of a user's file", key, lines[1:2]},
+	} {
+		stream := Stream{Masker: &Masker{}}
+		stream.Masker.LearnFile("admin.pem", c.file)
+		var got string
+		for _, line := range c.printed {
+			got = stream.Line(line)
+		}
+		if got != mask {
+			t.Errorf("%s: got %q, want %s", c.name, got, mask)
+		}
+	}
+}
+
 func TestTheLinesAfterAKeyStayVisible(t *testing.T) {
 	stream := Stream{Masker: &Masker{}}
 	for _, line := range []string{"-----BEGIN PRIVATE KEY-----", "/etc/kubernetes/manifests", strings.Repeat("0a", 32)} {

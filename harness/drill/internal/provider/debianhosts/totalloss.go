@@ -2,6 +2,7 @@ package debianhosts
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/x509"
 	"path"
@@ -27,12 +28,12 @@ func (p *Provider) recordWhatSurvivesTotalLoss() {
 	switch {
 	case p.layout.OnlyBackupsSurvive():
 		recorder.AddAssumption("new machines get your software, your backup job and access to its storage")
-		if p.site.Certificates.TLS != nil {
+		if p.site.Certificates.Authority != nil {
 			recorder.AddAssumption("a client certificate on the workstation, and in %s on new machines", path.Dir(ownTLS.ClientKey))
 		}
 	case p.layout.TotalLoss:
 		recorder.AddAssumption("settings and certificates that come from no backup (pass --replacement empty)")
-	case len(p.layout.Members) == 1 && p.layout.ComesBackEmpty(first.Host) && p.site.Certificates.TLS != nil:
+	case len(p.layout.Members) == 1 && p.layout.ComesBackEmpty(first.Host) && p.site.Certificates.Authority != nil:
 		recorder.AddAssumption("a client certificate and the CA's key outlive the only host (pass --victim all)")
 	}
 }
@@ -57,7 +58,8 @@ func (p *Provider) recordUseOfAuthorityKey(ctx context.Context, hosts []harness.
 // trustedCertificateOn returns the certificate at the path of a host's etcd, or nil if it has none that the clients trust.
 func (p *Provider) trustedCertificateOn(ctx context.Context, h harness.Host) *x509.Certificate {
 	var file site.SmallFile
-	if p.site.Certificates.TLS == nil || h.Download(ctx, p.layoutOf(h.Name()).TLS.Cert, &file) != nil {
+	paths := p.layoutOf(h.Name()).TLS
+	if p.site.Certificates.Authority == nil || h.Download(ctx, cmp.Or(paths.Cert, paths.PeerCert), &file) != nil {
 		return nil
 	}
 	parsed, err := certfile.Parse(file.Bytes())
