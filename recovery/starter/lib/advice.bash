@@ -4,7 +4,9 @@
 # advise prints nothing if the cluster is healthy.
 advise() {
     local host relevant=("${serving[@]}")
-    for host in "${usable[@]}"; do
+    # If a cluster serves, the record on a host outside it may be from an older attempt.
+    ((${#serving[@]})) || relevant=("${usable[@]}")
+    for host in "${relevant[@]}"; do
         if [[ ${seen[$host,record_run]:-$run_id} != "$run_id" ]] && ! has_ended "${seen[$host,record_run]}"; then
             echo "$(describe_owner "$host") If it is stuck, any of these scripts offers to take over. To do its work," \
                 "run: ${seen[$host,record_command]:-}"
@@ -12,8 +14,6 @@ advise() {
         fi
     done
 
-    # If a cluster serves, the record on a host outside it may be from an older attempt.
-    ((${#serving[@]})) || relevant=("${usable[@]}")
     if ! list_unfinished "${relevant[@]}"; then
         advise_on_state
     elif describe_split || describe_refused_writes; then

@@ -55,7 +55,7 @@ func (p *Provider) recordUseOfAuthorityKey(ctx context.Context, hosts []harness.
 	}
 }
 
-// trustedCertificateOn returns the certificate at the path of a host's etcd, or nil if it has none that the clients trust.
+// trustedCertificateOn returns the certificate at the path of a host's etcd, or nil if it has none from the cluster's CA.
 func (p *Provider) trustedCertificateOn(ctx context.Context, h harness.Host) *x509.Certificate {
 	var file site.SmallFile
 	paths := p.layoutOf(h.Name()).TLS
@@ -63,7 +63,11 @@ func (p *Provider) trustedCertificateOn(ctx context.Context, h harness.Host) *x5
 		return nil
 	}
 	parsed, err := certfile.Parse(file.Bytes())
-	if err != nil || p.site.Certificates.Verify([]*x509.Certificate{parsed.Leaf}, "") != nil {
+	if err != nil {
+		return nil
+	}
+	authority, err := certfile.Parse(p.site.Certificates.Authority.CertPEM())
+	if err != nil || parsed.Leaf.CheckSignatureFrom(authority.Leaf) != nil {
 		return nil
 	}
 	return parsed.Leaf
