@@ -11,7 +11,7 @@ have_same_data() {
     local attempt
     (($# > 1)) || return 0
     echo "Comparing the data of $*."
-    for attempt in {1..5}; do
+    for attempt in 1 2 3; do
         ((attempt == 1)) || sleep 1
         if read_hashes "$@" && (($(count_same_hash "$1" "$@") == $#)); then return 0; fi
     done

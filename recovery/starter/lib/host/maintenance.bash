@@ -5,6 +5,8 @@
 # number 0.
 hash_data() {
     local line
+    find_endpoint
+    health 'exclude=NOSPACE&exclude=CORRUPT' >/dev/null # its linearizable read lets this member catch up
     line=$(run_etcdctl "$timeout" endpoint hashkv --rev "$1" || run_etcdctl "$timeout" endpoint hashkv)
     echo "hash $(cut -d , -f 2 <<<"$line")"
 }
