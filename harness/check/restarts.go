@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
 // RestartKeepsMembers holds when the members and their data are the same after each host was powered off and on, and then all of
@@ -85,7 +86,9 @@ func judgeAllRestarts(ev *harness.Evidence, t harness.TrialRecord) harness.Resul
 	for _, r := range t.Restarts {
 		if r.Differs != "" {
 			detail := fmt.Sprintf("after %s went off and on in a simulated power failure, %s", strings.Join(r.Hosts, ", "), r.Differs)
-			if d := delayOfCluster(ev, at, at+r.Took); d.ExplainsElection(ev.ElectionTimeout) {
+			d := delayOfCluster(ev, at, at+r.Took)
+			wasPending := strings.HasSuffix(r.Differs, delay.StillStarting)
+			if d.ExplainsElection(ev.ElectionTimeout) || (wasPending && d.ExplainsDeadline()) {
 				return perhapsBecause(d, detail)
 			}
 			return violated(nil, "%s", detail)

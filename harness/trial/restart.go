@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -153,14 +154,21 @@ func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, b
 	ctx, cancel := context.WithDeadline(ctx, due.Add(overtime))
 	defer cancel()
 	crashed := ""
+	var lastViews []harness.MemberView
+	var lastStates []harness.EtcdState
 	err = wait.UntilOr(ctx, watchPeriod, "the members are as before", func(ctx context.Context) (bool, string, error) {
-		if text := describeChanges(before, r.Look(ctx, all)); ctx.Err() == nil || differs == "" {
-			differs = text
+		views := r.Look(ctx, all)
+		if ctx.Err() == nil || differs == "" {
+			lastViews = views
+			differs = describeChanges(before, views)
 		}
 		if differs == "" {
 			return true, "", nil
 		}
 		now, err := states(ctx, all)
+		if err == nil {
+			lastStates = now
+		}
 		for i, state := range now {
 			times := state.Exits - exits[all[i].Name()]
 			if times <= 0 || state.LastExit == nil {
@@ -177,10 +185,31 @@ func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, b
 	if ctx.Err() != nil {
 		err = nil // a timeout is a test result, not an error
 	}
-	if differs != "" {
-		differs = cmp.Or(crashed, differs)
+	if differs == "" {
+		return "", err
 	}
-	return differs, err
+	if allMeantToRun(lastStates) && !membershipChanged(before, lastViews) {
+		differs += delay.StillStarting
+	}
+	return cmp.Or(crashed, differs), err
+}
+
+// allMeantToRun reports whether every host was observed to run etcd, or to be about to start it.
+func allMeantToRun(list []harness.EtcdState) bool {
+	isBlocked := func(s harness.EtcdState) bool { return !s.Manifest || (s.PID == 0 && s.Problem != "") }
+	return len(list) > 0 && !slices.ContainsFunc(list, isBlocked)
+}
+
+// membershipChanged reports whether a member that responded both times lists other members than before.
+func membershipChanged(before, now []harness.MemberView) bool {
+	for _, was := range before {
+		for _, is := range now {
+			if is.Host == was.Host && was.Error == "" && is.Error == "" && is.Membership() != was.Membership() {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // describeChanges says how the members' views differ from those before, or that a member does not answer.

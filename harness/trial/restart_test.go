@@ -2,6 +2,7 @@ package trial
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -106,5 +107,37 @@ func TestRestartRecordsTheHashesBeforeAndAfterIt(t *testing.T) {
 	}
 	if before, after := record.HashesBefore[0].Hash, record.HashesAfter[0].Hash; before != 0 || after != 1 {
 		t.Errorf("got the hashes %d and %d, want 0 and 1", before, after)
+	}
+}
+
+// hostInState is a host whose etcd stays in one state.
+type hostInState struct {
+	hostWithEtcd
+	state harness.EtcdState
+}
+
+func (h hostInState) Etcd(context.Context) (harness.EtcdState, error) { return h.state, nil }
+
+func TestARestartIsPendingOnlyIfNothingHasFailed(t *testing.T) {
+	otherMembers := []harness.MemberView{{Host: "m1", Serves: true, Members: []harness.Member{{ID: 1, Name: "m1"}}}}
+	for name, c := range map[string]struct {
+		state   harness.EtcdState
+		silence time.Duration
+		want    bool
+	}{
+		"not started yet":  {harness.EtcdState{Manifest: true}, time.Hour, true},
+		"not serving yet":  {harness.EtcdState{Manifest: true, PID: 7}, time.Hour, true},
+		"disabled":         {harness.EtcdState{}, time.Hour, false},
+		"invalid manifest": {harness.EtcdState{Manifest: true, Problem: "invalid"}, time.Hour, false},
+		"crashed":          {harness.EtcdState{Manifest: true, Exits: 1, LastExit: &harness.EtcdExit{Code: 2}}, time.Hour, false},
+		"other members":    {harness.EtcdState{Manifest: true, PID: 7}, 0, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			members := silentCluster{until: time.Now().Add(c.silence)}
+			differs, err := awaitReturn(t.Context(), members, []harness.Host{hostInState{state: c.state}}, otherMembers, nil)
+			if err != nil || differs == "" || strings.Contains(differs, "still starting") != c.want {
+				t.Errorf("%s: got %q and %v, want pending: %v", name, differs, err, c.want)
+			}
+		})
 	}
 }

@@ -41,6 +41,8 @@
 //     stall in the gap explains one more election.
 //   - a member that does not respond in time, or is not back after a restart. Condition: a stall lasted an election timeout
 //     meanwhile.
+//   - a member that is still starting when the wait after a power cycle ends: every etcd is meant to run, none has exited, and
+//     none lists other members. Condition: the machine lost half of that time.
 //   - late writes in a restart test, or a watcher that lacks only the last changes. Condition: the machine was overloaded for 1 s
 //     meanwhile, or lost half of that time.
 //   - a cluster that is down after a stop at a complication, and did not respond before the recovery. Condition: the same, while
