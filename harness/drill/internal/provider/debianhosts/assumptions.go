@@ -39,6 +39,14 @@ func (p *Provider) recordDepartures() {
 	}
 }
 
+// recordMissingAuth records that neither cluster.yaml nor the first start has enabled authentication. The user's cluster may
+// still have it, because any program or person can enable it, and a script can skip that step silently in a drill.
+func (p *Provider) recordMissingAuth() {
+	if p.layout.Auth == nil && p.layout.Kubernetes == nil { // --kubernetes does not support authentication
+		p.site.Recorder.AddAssumption("no authentication (if etcd has users, set auth in cluster.yaml)")
+	}
+}
+
 // assumeOfSetup records an assumption that also applies to a second drill on these hosts.
 func (p *Provider) assumeOfSetup(text string) {
 	p.setupAssumptions.Store(text, true)

@@ -1,6 +1,7 @@
 package debianhosts
 
 import (
+	"strings"
 	"testing"
 
 	. "github.com/onsi/gomega"
@@ -40,4 +41,30 @@ func TestAScriptBeforeTheStartIsAssumedToSetUpNothing(t *testing.T) {
 	p.recordDepartures()
 	g.Expect(p.startsEmptyFirst()).To(BeFalse())
 	g.Expect(p.site.Recorder.Evidence().Assumptions).To(ContainElement(ContainSubstring("sets up no users")))
+}
+
+func TestNoAuthenticationIsAssumedUnlessItIsEnabled(t *testing.T) {
+	for name, c := range map[string]struct {
+		member layout.Member
+		auth   *layout.Auth
+		want   bool
+	}{
+		"start script":            {layout.Member{HasStartScript: true}, nil, true},
+		"script before the start": {layout.Member{HasPreStartScript: true}, nil, true},
+		"entrypoint":              {layout.Member{Container: &layout.Container{HasEntrypoint: true}}, nil, true},
+		"declared or adopted":     {layout.Member{HasStartScript: true}, &layout.Auth{}, false},
+		"only etcd":               {layout.Member{Container: &layout.Container{}}, nil, true},
+	} {
+		c.member.Host = "m1"
+		p := providerOf(t, c.member)
+		p.layout.Auth = c.auth
+		p.site.Recorder.AddLimitation(harness.Limitation{Reason: "an unrelated limitation"})
+		if err := p.BeforeStrike(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		assumed := strings.Join(p.site.Recorder.Evidence().Assumptions, "; ")
+		if strings.Contains(assumed, "no authentication") != c.want {
+			t.Errorf("%s: assumed %q, want no authentication: %v", name, assumed, c.want)
+		}
+	}
 }

@@ -97,7 +97,7 @@
 //     takes two minutes, or writes keys with the v2 API.
 //   - The hosts are offline. The drill is inconclusive if authentication stays off, and a look-up has failed,
 //     an address has not responded, or the container's log shows a missing file in /run/secrets.
-//     A refused connection is not observed.
+//     Other failures are not observed, so a drill without authentication lists that under `assumed`.
 //
 // The same applies to a unit that runs a shell in ExecStart= or ExecStartPost=. Its data directory exists, and is empty.
 // A shell in ExecStartPre= is only listed under `assumed`, because it may refuse a start without data on purpose.

@@ -193,7 +193,7 @@ func (p *Provider) collectFirstStart(ctx context.Context) (*site.FirstStart, err
 	if hasAuth {
 		p.adoptAuth()
 	} else if len(p.site.Recorder.Evidence().Limitations) == 0 { // a step may fail silently
-		p.assumeOfSetup("a complete setup by the " + p.setupProgram() + ", which ran offline and left authentication off")
+		p.assumeOfSetup("a complete setup by the " + p.setupProgram() + ", which ran offline")
 	}
 	if p.hasV2Keys(ctx, h) {
 		p.recordIncompleteSetup("the drill cannot keep the v2 keys from the " + p.setupProgram() + "'s first start")
