@@ -185,7 +185,7 @@ func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
 		a.console.WarnOnce("the plan has no runbook for " + omitted.Disaster)
 	}
 
-	if jobFiles != nil && draft.StarterJob != nil {
+	if draft.StarterJob != nil {
 		a.sayHowToInstall(draft)
 	}
 

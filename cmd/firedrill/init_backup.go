@@ -76,7 +76,8 @@ func describeBackups(draft *planfile.Draft, cluster string) error {
 // sayHowToInstall explains the job that supplyBackupJob has added.
 func (a *app) sayHowToInstall(draft planfile.Draft) {
 	a.console.Say("no backup job was found, so one was added to %s and its cluster.yaml. Your nodes do NOT have it yet.\n"+
-		"If you already have a job, name it in cluster.yaml instead. Otherwise, in the plan's directory:\n"+
+		"If you already have a job, name it in cluster.yaml instead, delete the plan and its runbooks, and run init again.\n"+
+		"Otherwise, in the plan's directory:\n"+
 		"  1. Install age here and on the nodes, and run: age-keygen -o ~/etcd-backup.key\n"+
 		"     Keep a copy of that file in a safe place, away from the nodes. No backup can be read without it.\n"+
 		"  2. Set the destination and the public key in %s.\n"+

@@ -62,7 +62,11 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 
 		commands := regexp.MustCompile("install_backup\\(\\)[^`]+").FindString(fileText(t, "runbooks/README.md"))
 		outputOf(t, exec.Command("bash", "-ec", commands))
+		retryAsRoot(t, "m1", "echo AWS_PROFILE=ours >/etc/etcd-backup.env")
 		wantClusterDiff(t, exitHeld, "--update --prefer nodes "+hosts, "UPDATED")
+		if copied, _ := filepath.Glob("cluster/*/etc/etcd-backup.*"); copied != nil { // the pattern is valid
+			t.Errorf("got %v, want the job's settings to stay on the nodes", copied)
+		}
 	})
 
 	t.Run("rehearse", func(t *testing.T) {

@@ -40,6 +40,7 @@ func TestInitLeavesAClusterAlone(t *testing.T) {
 	}{
 		{"named", "nodes/cluster.yaml", "backup: /srv/etcd.db", "README.md", exitHeld},
 		{"proposed", "nodes/.imported.json", `{"version": 1, "proposed_jobs": ["a"]}`, "README.md", exitHeld},
+		{"script", "nodes/m1/etc/cron.daily/save", "etcdctl snapshot save /srv/etcd.db\n", "README.md", exitHeld},
 		{"unit", "nodes/m1/usr/lib/systemd/system/etcd-backup.timer", "[Timer]\n", "m1 already has", exitHeld},
 		{"flow", "nodes/cluster.yaml", "{ssh-user: ops}", "no key can be appended", exitHeld},
 		{"refused", "runbooks/restore.sh", "ours", "nothing was written", exitBroke},

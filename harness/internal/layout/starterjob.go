@@ -9,7 +9,7 @@ import (
 // The files that a drill supplies for the backup job of `firedrill init`, in the place of the user's own.
 const (
 	StarterJobSettings = "/etc/etcd-backup.conf" // on the job's hosts: the destination and the public key
-	StarterJobKey      = "etcd-backup.key"              // in the home directory on the workstation: the private key
+	StarterJobKey      = "etcd-backup.key"       // in the home directory on the workstation: the private key
 )
 
 // StarterJobScript is the path of that job on a node, without the first slash.

@@ -6,6 +6,7 @@ pack_files() {
     read_settings || true # keeps a missing optional file from ending the search
     IFS=: read -ra required_files <<<"$tls_files"
     required_files+=("${config_files[@]}" "${extra_files[@]}")
+    [[ $supervisor != kubelet ]] || require_encryption_config
 
     list_files | sort -u | while IFS='' read -r file; do
         [[ ! -f $file ]] || list_with_parents "$file"
@@ -17,11 +18,23 @@ pack_files() {
     ((bytes < 15 << 20)) || die "the settings and the certificates have $(mebibytes "$bytes") MiB, but restore.sh reads only 15: reduce extra_files"
 }
 
+# The API server's flag has the path in its container, and no Secret can be read without that file.
+require_encryption_config() {
+    local config effective paths path found=()
+    config=$(grep -Ehsv '^\s*#' "${manifest%/*}"/kube-apiserver*) || return 0
+    find_effective '--encryption-provider-config=' || return 0
+    find_paths_on_host "$effective"
+    for path in "${paths[@]}"; do
+        [[ ! -f $path ]] || found+=("$path")
+    done
+    required_files+=("${found[@]:-$effective}")
+}
+
 # A backup without one of these files is better than none, but it must not displace a complete one.
 require_all_files() {
     local file
     for file in "${required_files[@]}"; do
-        [[ -e $file ]] || die "the backup lacks $file, so no old one was removed: put it back, or correct /opt/etcd-backup/facts.bash or extra_files"
+        [[ -e $file ]] || die "the backup lacks $file, so no old one was removed: put it back, or correct the job's facts.bash or extra_files, and install it again"
     done
 }
 
@@ -41,7 +54,7 @@ list_files() {
 
     [[ $supervisor == kubelet ]] || return 0
     list_small_files /etc/kubernetes ! -path '/etc/kubernetes/tmp/*'
-    list_named_files "${manifest%/*}"/* # such as the encryption configuration
+    list_named_files "${manifest%/*}"/* # such as an audit policy
     printf '%s\n' /var/lib/kubelet/{config.yaml,instance-config.yaml,kubeadm-flags.env,pki/*} /etc/{default,sysconfig}/kubelet \
         /etc/systemd/system/kubelet.service.d/*.conf
 }

@@ -12,6 +12,7 @@ read_job_settings() {
         # shellcheck disable=SC1090
         source "$file"
     done
+    export_variables_of "${file%.conf}.env"
     destination=${destination%/} db=$data_dir/member/snap/db etcd_user=$ETCDCTL_USER
 
     [[ $destination == /?* || $destination == s3://?* ]] || die "set destination in $file to a mounted directory, or to s3://BUCKET/PREFIX"
@@ -29,6 +30,15 @@ read_job_settings() {
     done
     ((${#recipients[@]})) || die "set public_keys in $file to the public key that age-keygen has printed"
     age "${recipients[@]}" </dev/null >/dev/null || die "age does not accept public_keys in $file"
+}
+
+# The unit does not name this file, because an import of the node would then copy it.
+export_variables_of() {
+    [[ -e $1 ]] || return 0
+    set -a
+    # shellcheck disable=SC1090
+    source "$1"
+    set +a
 }
 
 # begin_backup also removes what a killed run has left.

@@ -5,19 +5,25 @@ partial_archive=''
 
 is_in_s3() { [[ $destination == s3://* ]]; }
 
+run_s3() { aws ${s3_endpoint:+--endpoint-url "$s3_endpoint"} s3 "$@"; }
+
+list_destination() { if is_in_s3; then run_s3 ls "$destination/" | names_in_s3; else ls -A "$destination/"; fi; }
+
 # The job never creates the directory, because its absence means that the storage is not mounted.
 check_destination() {
-    local path
+    local type
     if is_in_s3; then
         command -v aws >/dev/null || die "aws is missing: install Amazon's command line client"
         return
     fi
     [[ -d $destination ]] || die "$destination is missing: mount the storage, and create that directory"
     [[ $require_mount != no ]] || return 0
-    for path in / /var "$data_dir"; do
-        [[ $(stat -Lc %d "$destination/.") != "$(stat -Lc %d "$path" 2>/dev/null)" ]] ||
-            die "$destination is on the same disk as $path, and would be lost with this host: mount the storage"
-    done
+    type=$(stat --file-system --format %T "$destination/.")
+    case $type in
+        ext* | xfs | btrfs | zfs | f2fs | tmpfs | ramfs | overlay*)
+            die "$destination is on a local file system ($type), and would be lost with this host: mount the storage, or see require_mount"
+            ;;
+    esac
 }
 
 # The files come first, so that restore.sh can read them without the snapshot.
@@ -44,9 +50,9 @@ discard_partial_archive() {
 # prune NAME keeps that archive even if a wrong clock has given it an early name.
 prune() {
     local listing old name filters=()
-    record_revision
-    listing=$(list_directory "$destination" | archives_of "$host") || die "the backup is saved, but $destination cannot be listed"
-    mapfile -t old < <(grep -vxF -e "$1" -e '' <<<"$listing" | sort -r | tail -n "+$keep")
+    listing=$(list_destination) || die "the backup is saved, but $destination cannot be listed"
+    record_revision "$listing"
+    mapfile -t old < <(archives_of "$host" <<<"$listing" | grep -vxF -- "$1" | sort -r | tail -n "+$keep")
     ((${#old[@]})) || return 0
 
     if is_in_s3; then
@@ -58,12 +64,18 @@ prune() {
     echo "Removed ${#old[@]} of this host's old backups."
 }
 
-# record_revision fails if etcd has gone back. The backups of a cluster that has lost its data must not displace the good ones.
+# record_revision LISTING fails if etcd has gone back, because the backups of a cluster that has lost its data must not displace the
+# good ones. Its file is at the destination, so that it outlives this host.
 record_revision() {
-    local file=/var/lib/etcd-backup.revision highest=0
-    [[ ! -s $file ]] || read -r highest <"$file"
-    if [[ $highest =~ ^[0-9]+$ ]] && ((db_revision < highest)); then
+    local file=$destination/.etcd-$host.revision highest=0
+    if grep -qxF -- "${file##*/}" <<<"$1"; then
+        highest=$(if is_in_s3; then run_s3 cp "$file" -; else cat "$file"; fi) || die "the backup is saved, but $file cannot be read"
+    fi
+    if [[ ! $highest =~ ^[0-9]+$ ]] || ((db_revision < highest)); then
         die "etcd has gone back from revision $highest to $db_revision, so no old backup is removed. If that is intended, delete $file."
     fi
-    echo "$db_revision" >"$file" || die "the backup is saved, but $file cannot be written"
+    if is_in_s3; then run_s3 cp --only-show-errors - "$file"; else write_file "$file"; fi <<<"$db_revision" ||
+        die "the backup is saved, but $file cannot be written"
 }
+
+write_file() { rm -f "$1.part" && dd of="$1.part" conv=excl,fsync status=none && mv -T "$1.part" "$1"; }

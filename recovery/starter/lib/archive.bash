@@ -61,19 +61,20 @@ fetch_host_files() {
 # choose_archive HOST ARCHIVE sets archive to the host's last one up to the same hour, or else to its first.
 # Later files may not fit the snapshot, as after a change of Kubernetes' encryption key.
 choose_archive() {
-    local named=${2##*/} name chosen='' hour=etcd-YYYYMMDDTHH
+    local named=${2##*/} candidate chosen='' hour=etcd-YYYYMMDDTHH
     local directory=${2%"$named"}
     archive=$2
     [[ -z $(archives_of "$1" <<<"$named") ]] || return 0
 
     directory=${directory:-./}
     [[ -e $scratch/listing ]] || fetch_listing "${directory%/}"
-    for name in $(archives_of "$1" <"$scratch/listing"); do
-        [[ $chosen && ${name:0:${#hour}} > ${named:0:${#hour}} ]] || chosen=$name
+    for candidate in $(archives_of "$1" <"$scratch/listing"); do
+        [[ $chosen && ${candidate:0:${#hour}} > ${named:0:${#hour}} ]] || chosen=$candidate
     done
     [[ $chosen ]] ||
         die "$1 lacks settings or certificates, and $directory has no etcd-TIME-$1.tar.age: put one there, or pass --without $1. Nothing was changed."
     archive=$directory$chosen
+    [[ ${chosen%%T*} == "${named%%T*}" ]] || warn "$chosen is from another day than the snapshot, so its certificates and keys may not fit."
 }
 
 host_files_path() { echo "/run/etcd-recovery-$run_id"; }

@@ -42,11 +42,13 @@ fetch_beginning() {
 
 # fetch_listing DIRECTORY writes $scratch/listing.
 fetch_listing() {
-    if is_on_host "$1/"; then
+    if [[ $1 == s3://* ]]; then
+        run_aws s3 ls "$1/" || die "cannot list $1"
+        names_in_s3 <"$scratch/aws-output" >"$scratch/listing"
+    elif is_on_host "$1/"; then
         read_on_host "$1/" "$scratch/listing" ls
     else
-        run_here /dev/null "$scratch/listing" list_directory "$1" ||
-            die "cannot list $1: copy each host's archive to a directory that you can read"
+        run_here /dev/null "$scratch/listing" ls -- "$1/" || die "cannot list $1: copy each host's archive to a directory that you can read"
     fi
 }
 
@@ -65,7 +67,7 @@ read_on_host() {
     mv "$scratch/$host.out" "$2"
 }
 
-run_aws() { run_here /dev/null /dev/null aws ${s3_endpoint:+--endpoint-url "$s3_endpoint"} "$@"; }
+run_aws() { run_here /dev/null "$scratch/aws-output" aws ${s3_endpoint:+--endpoint-url "$s3_endpoint"} "$@"; }
 
 # run_age INPUT OUTPUT
 run_age() { run_here "$1" "$2" age --decrypt --identity "$age_identity"; }
@@ -87,8 +89,14 @@ replace_snapshot() {
     snapshot=$1
 }
 
+# check_backup_tools also reads the settings of backup.sh, because only they name the real destination.
 check_backup_tools() {
-    local program
+    local program settings
+    settings=$(grep -Es '^(destination|s3_endpoint)=' "$(dirname "$(readlink -f "$0")")/backup.conf" | tr -d "\"'") || true
+    [[ $settings != *destination=s3://* ]] || backups_in_s3=yes
+    if [[ $settings =~ s3_endpoint=([^[:space:]]+) && ${BASH_REMATCH[1]} != "$s3_endpoint" ]]; then
+        problems+=("the facts lack the s3_endpoint of backup.conf: in cluster.yaml, set s3.endpoints and a bucket in backup-job.files, and run 'firedrill runbook update'")
+    fi
     for program in ${has_backup_job:+gzip tar} ${backups_in_s3:+aws} ${backups_use_age:+age}; do
         command -v "$program" >/dev/null || problems+=("this machine: $program is missing, so the script may be unable to read a backup")
     done

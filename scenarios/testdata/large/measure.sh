@@ -45,6 +45,7 @@ write_plan() {
     sed -i -e "s|^ETCD_INITIAL_CLUSTER=.*|ETCD_INITIAL_CLUSTER=${peers#,}|" \
         -e "\$a ETCD_QUOTA_BACKEND_BYTES=$(((mib * 9 / 8 + 1024) << 20))" cluster/m*/etc/default/etcd
     sed -i '/^\[Service\]/a TimeoutStartSec=600' cluster/all/etc/systemd/system/etcd.service
+    sed -i 's,/latest.db$,/newest.db,' cluster/cluster.yaml # init adds a backup job unless the cluster names its backups
     "$firedrill" init --cluster ./cluster
 }
 runbook=(--cluster ./cluster --runbook runbooks/restore.sh --arg '{backup}' --input yes)
@@ -118,7 +119,7 @@ HOST
 sudo -n rm /usr/local/bin/ssh 2>&1
 script=$(find /opt/runbook -name restore.sh)
 TIMEFORMAT=%R
-time bash "$script" /var/backups/etcd/latest.db <<<yes 2>&1
+time bash "$script" /var/backups/etcd/newest.db <<<yes 2>&1
 WORKSTATION
 }
 

@@ -48,6 +48,9 @@ func (h hostComparison) compareJob(name string) decision {
 	case now == jobUnknown:
 		c.unread(h.finding("could not determine the state of %s", name))
 		return leaveOpen
+	case now == jobMissing && name == h.testedTimer() && c.dir.Job.Starter:
+		c.differ(f, "install the backup job with the commands in runbooks/README.md")
+		return leaveOpen
 	case now != jobScheduled && name == h.testedTimer(), isTested && hasLostCron:
 		// An update must not accept this, because drills would pass with backups that production does not take.
 		c.differ(f, "drills assume that the backup job runs: enable and start it on the node, or change `backup-job` in "+settingsFile)

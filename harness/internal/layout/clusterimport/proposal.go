@@ -9,6 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -96,8 +97,9 @@ func backupLocations(source string) []string {
 	return slices.Compact(locations)
 }
 
-// HasProposedJob reports whether the import of a directory has found a backup job.
-func HasProposedJob(dir string) bool {
-	b, _ := readBaseline(dir) // cluster diff reports a damaged file
-	return len(b.Proposals) > 0
+// MayHaveJob reports whether the import of a cluster has found a backup job, or a host's file saves a snapshot.
+func MayHaveJob(c *layout.Cluster) bool {
+	b, _ := readBaseline(c.Name) // cluster diff reports a damaged file
+	saves := func(m layout.Member) bool { return savesSnapshot.MatchString(joinContents(m.Files)) }
+	return len(b.Proposals) > 0 || slices.ContainsFunc(c.Hosts(), saves)
 }

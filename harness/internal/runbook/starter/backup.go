@@ -35,7 +35,7 @@ var factsOfBackup = strings.Fields(`client_url client_port ca_file cert_file key
 // LacksBackups reports whether restore.sh supports the cluster, and neither its files nor its import show any backups.
 func (set *Set) LacksBackups() bool {
 	s := set.sites[restoreFile]
-	return s != nil && !s.cluster.NamesBackups() && !clusterimport.HasProposedJob(s.cluster.Name)
+	return s != nil && !s.cluster.NamesBackups() && !clusterimport.MayHaveJob(s.cluster)
 }
 
 // AddBackupJob writes the job into the directory of a cluster that lacks backups, and returns the paths of the new files there. If

@@ -4,7 +4,7 @@
 
 # backup STATUS [SETTINGS] runs the job on m1, which keeps two backups on a small disk.
 backup() {
-    local settings="destination=/mnt/small keep=2 public_keys=$public_key ${2:-}"
+    local settings="destination=/mnt/small keep=2 require_mount=no public_keys=$public_key ${2:-}"
     status=0
     output=$(at m1 "echo '$settings' >/etc/etcd-backup.conf; bash /opt/etcd-backup/backup.sh" 2>&1) || status=$?
     echo "$output"
@@ -23,12 +23,12 @@ refuses() {
 
 public_key=$(age-keygen -y ~/etcd-backup.key)
 old=/mnt/small/etcd-20200101T000000Z
-at m1 "rm -f /var/lib/etcd-backup.revision; mkdir -p /mnt/small; mount -t tmpfs -o size=1m small /mnt/small
+at m1 "mkdir -p /mnt/small; mount -t tmpfs -o size=1m small /mnt/small
     touch $old-{m1,m2,other-m1}.tar.age /mnt/small/etcd-299{8,9}0101T000000Z-m1.tar.age"
 trap 'at m1 "umount /mnt/small"' EXIT
 
 refuses 'is missing: mount the storage' destination=/mnt/small/absent
-refuses 'would be lost with this host' destination=/var/tmp
+refuses 'would be lost with this host' require_mount=yes
 refuses 'Never put the private key on a node' public_keys=AGE-SECRET-KEY-1
 refuses 'does not accept public_keys' public_keys=age1typo
 refuses 'must be a number' keep=0
@@ -44,10 +44,10 @@ refuses 'does not match its checksum' etcdctl=/srv/flip
 
 backup 1 'extra_files=(/absent)'
 says 'Saved revision 4' 'the backup lacks /absent'
-at m1 'echo 1000 >/var/lib/etcd-backup.revision'
+at m1 'echo 1000 >/mnt/small/.etcd-m1.revision'
 backup 1
 says 'gone back from revision 1000 to 4'
-at m1 "test -e $old-m1.tar.age; rm /var/lib/etcd-backup.revision"
+at m1 "test -e $old-m1.tar.age; rm /mnt/small/.etcd-m1.revision"
 
 # Names from a wrong clock do not displace the new backup, and those of other hosts stay.
 stop m3
@@ -55,7 +55,13 @@ eventually at m1 'etcdctl get age'
 backup 0
 saved=$(grep -o '/mnt/small/.*age' <<<"$output")
 at m1 "ls $saved $old-{m2,other-m1}.tar.age"
-(($(stored | wc -l) == 4)) || fail "want four files, got: $(stored)"
+(($(stored | grep -c "age$") == 4)) || fail "want four archives, got: $(stored)"
+
+# An API server's encryption configuration is found through the Pod's mounts.
+at m1 'mkdir /srv/manifests /srv/outside; echo keys >/srv/outside/enc.yaml
+    printf "%s\n" "- --encryption-provider-config=/etc/inside/enc.yaml" "- mountPath: /etc/inside" "  path: /srv/outside" >/srv/manifests/kube-apiserver.yaml'
+backup 0 'supervisor=kubelet manifest=/srv/manifests/etcd.yaml'
+at m1 "cat $(grep -o '/mnt/small/.*age' <<<"$output")" | age -d -i ~/etcd-backup.key | tar -xO files.tar.gz | tar -tz ./srv/outside/enc.yaml
 
 lose_quorum
 refuses 'does not serve \(no-quorum\)'

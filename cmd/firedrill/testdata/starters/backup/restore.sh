@@ -8,7 +8,7 @@ rm -rf /tmp/store /tmp/wrong.key
 mkdir /tmp/store
 at "$all" "echo destination=/srv require_mount=no public_keys=$(age-keygen -y ~/etcd-backup.key) >/etc/etcd-backup.conf
     cd /etc/etcd/pki; mkdir -m 750 v1; chown etcd v1; mv peer.key v1/; ln -s ../pki/v1 live; ln -s /etc/etcd/pki/live/peer.key .
-    rm -f /var/lib/etcd-backup.revision; systemctl start etcd-backup; tar -cC /srv ." | tar -xiC /tmp/store
+    rm -f /srv/.etcd-*; systemctl start etcd-backup; tar -cC /srv ." | tar -xiC /tmp/store
 files >/tmp/files
 archives=(/tmp/store/*-m1.tar.age /tmp/store/*-m3.tar.age)
 
