@@ -74,7 +74,8 @@ run_age() { run_here "$1" "$2" age --decrypt --identity "$age_identity"; }
 
 # decrypt NAME reads an encrypted backup to its end, so it finds any damage.
 decrypt() {
-    [[ $(hex_at "$snapshot" 0) == 6167652d ]] || return 0 # "age-"
+    read_hex 0
+    [[ $hex == 6167652d ]] || return 0 # "age-"
     command -v age >/dev/null || die "$1 is encrypted with age, which this machine lacks"
     [[ -f $age_identity ]] || die "$1 is encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
     echo "Decrypting $1."
@@ -105,7 +106,8 @@ check_backup_tools() {
 # unpack NAME sets snapshot to the snapshot inside a compressed file or a tar archive.
 unpack() {
     local program='' file found=()
-    case $(hex_at "$snapshot" 0) in
+    read_hex 0
+    case $hex in
         1f8b*) program='gzip' ;;
         425a68*) program='bzip2' ;;
         fd377a58) program='xz' ;;
@@ -118,7 +120,8 @@ unpack() {
     elif [[ $program ]]; then
         die "$1 is compressed with $program, which this machine lacks"
     fi
-    if [[ $(hex_at "$snapshot" 257) == 75737461 ]]; then # "ustar"
+    read_hex 257
+    if [[ $hex == 75737461 ]]; then # "ustar"
         mkdir "$scratch/.archive"
         run_here "$snapshot" /dev/null tar -xf - -C "$scratch/.archive" || die "tar cannot unpack $1 into ${scratch%/*}"
         while IFS='' read -r file; do
@@ -131,8 +134,8 @@ unpack() {
     is_snapshot "$snapshot" || die "$1 is not a complete etcd snapshot: it may be truncated, encrypted, or a copy of member/snap/db"
 }
 
-# hex_at FILE OFFSET prints four bytes.
-hex_at() { od -An -tx1 -j "$2" -N 4 "$1" 2>/dev/null | tr -d ' \n'; }
+# read_hex OFFSET sets hex to four bytes of the snapshot.
+read_hex() { hex=$(od -An -tx1 -j "$1" -N 4 "$snapshot" 2>/dev/null | tr -d ' \n') || true; }
 
 # A snapshot consists of whole pages and a checksum of 32 bytes.
 is_snapshot() {
