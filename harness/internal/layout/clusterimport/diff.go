@@ -164,6 +164,7 @@ func (c *comparison) compare() {
 	for _, n := range added {
 		c.addHost(n)
 	}
+	c.checkStarterJob()
 	c.compareSize()
 }
 

@@ -23,6 +23,8 @@ type node struct {
 	notes  []string
 	jobs   []backupJob
 
+	serviceStates map[string]string // the result of units
+
 	jobStates map[string]jobState  // by timer or cron file
 	copied    layout.DirectoryHost // the node in the directory that it is compared with; zero for an import
 
@@ -70,6 +72,7 @@ func visit(ctx context.Context, host string, o Options, copies []layout.Director
 	n.identify()
 	n.survey = layout.NewSurvey(n.hostname, n.aliases, n.fetch)
 	units := n.units()
+	n.serviceStates = units
 	n.copied, _ = hostNamed(copies, n.hostname)
 	n.etcd = n.findEtcd(n.preferCopiedEtcd(o, copies, units), units)
 	if n.hasEtcd() {

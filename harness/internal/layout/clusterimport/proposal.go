@@ -13,13 +13,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// proposeJobs returns a line of cluster.yaml for each different backup job of the nodes.
-func proposeJobs(nodes []*node) (lines []string, err error) {
+// proposeJobs returns a line of cluster.yaml for each different backup job of the nodes, except for the one named omitted.
+func proposeJobs(nodes []*node, omitted string) (lines []string, err error) {
 	type proposal struct {
 		Job backupJob `yaml:"backup-job,flow"`
 	}
 	for _, n := range nodes {
 		for _, job := range n.jobs {
+			if job.name() == omitted {
+				continue
+			}
 			line, err := yaml.Marshal(proposal{job})
 			if err != nil {
 				return nil, err

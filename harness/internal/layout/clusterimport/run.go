@@ -41,7 +41,7 @@ func Run(ctx context.Context, o Options) (string, error) {
 		}
 	}
 
-	jobs, err := proposeJobs(nodes)
+	jobs, err := proposeJobs(nodes, "")
 	if err != nil {
 		return "", err
 	}

@@ -64,7 +64,7 @@ func (e settingEdit) sharedKeys() []string {
 // either the baseline or its node, and is not mistaken for the user's edit.
 func (c *comparison) write() error {
 	dir := c.options.Dir
-	proposals, err := proposeJobs(c.nodes)
+	proposals, err := proposeJobs(c.nodes, c.starterTimer())
 	if err != nil {
 		return err
 	}
