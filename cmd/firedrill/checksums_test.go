@@ -15,7 +15,11 @@ func TestChecksumsCannotConfirmAPasswordFromAFlag(t *testing.T) {
 		for _, isInPlan := range []bool{false, true} {
 			checksums := func(password string) map[string]string {
 				r := planRun{command: option.Test, flags: pflag.NewFlagSet("", pflag.ContinueOnError)}
-				r.flags.StringArray(flag, nil, "")
+				for _, name := range append(option.Recorded(option.Test), "runbook", "victim") {
+					if r.flags.Lookup(name) == nil {
+						r.flags.StringArray(name, nil, "")
+					}
+				}
 				if err := r.flags.Set(flag, prefix+password); err != nil {
 					t.Fatal(err)
 				}

@@ -28,7 +28,9 @@ func TestTheTimeIsOver(t *testing.T) {
 	seen := []string{"m2 is off", "context canceled"}
 	err := wait.Until(ctx, time.Millisecond, "m2 serves", func(context.Context) (bool, string) {
 		now := seen[0]
-		if seen = seen[1:]; len(seen) == 0 {
+		if len(seen) > 1 {
+			seen = seen[1:]
+		} else { // a tick that is due may cause another look
 			cancel(late)
 		}
 		return false, now
