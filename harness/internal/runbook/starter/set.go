@@ -14,7 +14,7 @@ type Set struct {
 	sources  sources
 	sites    map[string]*site // of the scripts that support the cluster
 	refusals map[string]error // of the others
-	shared   *site            // has the facts and the warnings of all sites; nil if there is none
+	shared   *site            // has the facts and the warnings of all sites; nil if no script supports the cluster
 }
 
 // NewSet returns the starter runbooks of a cluster. The set is empty if no script supports it.
