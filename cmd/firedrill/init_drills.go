@@ -27,7 +27,14 @@ var plannedVictims = map[string]string{"quorum-lost": "m1", "member-corrupt": "m
 // chooseDrills sets the victim and the replacements with which a new plan tests a runbook.
 func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) error {
 	if draft.Replacement == "" {
-		runbook.Replacements = plannedReplacements[runbook.Disaster]
+		for _, kind := range plannedReplacements[runbook.Disaster] {
+			if kind == harness.ReplacementBooted && runbook.Disaster == "quorum-lost" && runbook.RejoinsAtBoot {
+				const reason = "with initial-cluster-state=existing, empty members rejoin the survivor before a runbook can act"
+				runbook.Refused = append(runbook.Refused, planfile.Refusal{Replacement: kind, Reason: reason})
+			} else {
+				runbook.Replacements = append(runbook.Replacements, kind)
+			}
+		}
 	}
 
 	victim, hasOneVictim := plannedVictims[runbook.Disaster]

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -46,6 +47,16 @@ WantedBy=multi-user.target
 	expectTexts(t, plan, "replacement: [prepared, booted]", `"none" is NOT COVERED: the only host`, "quota-exceeded is NOT COVERED: etcd on db-1 has no quota")
 	p.same("whether a split brain is accepted", strings.Contains(plan, "no-split-brain"), "false")
 	p.call("test --plan plan/firedrill.yaml", exitHeld)
+}
+
+func TestANewPlanDoesNotBootMembersThatWouldEndTheLossOfQuorum(t *testing.T) {
+	sample, err := filepath.Abs("../../fixtures/clusters/tls")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := newPlanApp(t)
+	p.call("init plan --cluster "+sample, exitHeld, `does not test quorum-lost with the replacement "booted"`)
+	expectTexts(t, fileText(t, "plan/firedrill.yaml"), "replacement: [prepared, none]", "replacement: [booted, new]")
 }
 
 func TestANewPlanAcceptsALostBackupJobOnlyIfADrillLosesIt(t *testing.T) {

@@ -32,7 +32,34 @@ func (QuorumWasLost) Judge(ev *harness.Evidence) harness.Result {
 	if began, ok := ev.At(harness.ProcedureBegan); ok && began < lost {
 		return notSeen("the loss of quorum was not observed until %.2f s, and the procedure began at %.2f s", lost.Seconds(), began.Seconds())
 	}
+	if hosts := rejoinedByThemselves(ev); len(hosts) > 0 {
+		return notSeen("quorum returned without a recovery: with initial-cluster-state=existing, the empty etcd on %s rejoined "+
+			"the survivor when it booted. Choose another replacement than booted", strings.Join(hosts, " and "))
+	}
 	return held("the loss of quorum was observed %.2f s after the fault", (lost - struck).Seconds())
+}
+
+// rejoinedByThemselves returns the booted replacements that serve under their old IDs, unless the recovery has started an etcd.
+// A member that joins takes its ID from any peer, even from one without quorum (bootstrapExistingClusterNoWAL in
+// server/etcdserver/bootstrap.go).
+func rejoinedByThemselves(ev *harness.Evidence) (hosts []string) {
+	isByRecovery := func(s harness.HostStart) bool {
+		return s.At >= ev.Marks[harness.ProcedureBegan] && (s.EtcdStart == nil || !s.Unasked || s.Forced || s.Data == harness.OtherData)
+	}
+	if ev.Replacement == nil || ev.Replacement.Kind != harness.ReplacementBooted || slices.ContainsFunc(ev.Starts, isByRecovery) {
+		return nil
+	}
+	for _, host := range ev.Replacement.Hosts {
+		hasJoined := slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
+			return s.Host == host && s.At > ev.Marks[harness.Struck] && s.EtcdStart != nil && s.Joins
+		})
+		before, _ := viewOf(ev.Before, host)
+		after, _ := viewOf(ev.After, host)
+		if hasJoined && after.Serves && after.MemberID == before.MemberID {
+			hosts = append(hosts, host)
+		}
+	}
+	return hosts
 }
 
 // MachineKeptUp is a precondition of drills that were aborted because this machine was too busy.

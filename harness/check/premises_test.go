@@ -30,6 +30,15 @@ var (
 	laggard   = check.SurvivorWasBehind{Host: "m1"}
 )
 
+// bootedAndJoined makes the start of an empty m3 the only one. It had the ID 77, and ends with this one.
+func bootedAndJoined(at time.Duration, id uint64) func(*harness.Evidence, *book) {
+	return all(cameBack(2, harness.NoData, id), func(ev *harness.Evidence, _ *book) {
+		ev.Replacement = &harness.ReplacementRecord{Kind: harness.ReplacementBooted, Hosts: []string{"m3"}}
+		ev.Starts = ev.Starts[len(ev.Starts)-1:]
+		ev.Starts[0].At = at
+	})
+}
+
 // lags takes what m1 was read to hold back by so many revisions, each of which
 // is a write that was acknowledged before.
 func lags(revisions int64) func(*harness.Evidence, *book) {
@@ -64,6 +73,9 @@ var premiseCases = []judged{
 		ev.Starts, ev.Unobserved = []harness.HostStart{{Host: "m1"}}, []string{"on m2 /opt/etcd runs"}
 	}, harness.Inconclusive},
 	{quorum, "honest", nothing, harness.Held},
+	{quorum, "a booted machine rejoined by itself", bootedAndJoined(beganAt-1, 77), harness.Inconclusive},
+	{quorum, "the recovery made a booted machine rejoin", bootedAndJoined(beganAt+1, 77), harness.Held},
+	{quorum, "a booted machine has a new ID", bootedAndJoined(beganAt-1, 78), harness.Held},
 	{quorum, "not seen", without(harness.QuorumLost), harness.Inconclusive},
 	{quorum, "nothing struck", without(harness.Struck), harness.Inconclusive},
 	{quorum, "before the strike", mark(harness.QuorumLost, time.Second), harness.Inconclusive},

@@ -23,6 +23,7 @@ type Runbook struct {
 	Warnings         []string // whole sentences, which the script prints too
 
 	ClusterReplacement harness.Replacement // the choice in cluster.yaml; "": the default
+	RejoinsAtBoot      bool                // a member without data would join the others under its old ID
 }
 
 // For returns the runbook for the cluster of the options. It starts nothing.

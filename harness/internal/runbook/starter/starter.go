@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 )
 
 // Runbook is a generated script that runs on the workstation, with the plan settings needed to test it.
@@ -21,6 +22,7 @@ type Runbook struct {
 	Warnings         []string
 
 	ClusterReplacement harness.Replacement // the choice in cluster.yaml; "": the default
+	RejoinsAtBoot      bool                // a member without data would join the others under its old ID
 }
 
 const (
@@ -63,6 +65,9 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 		r.Input = append(r.Input, "fenced") // asked only if a host stays away
 	}
 	r.ClusterReplacement = c.ChosenReplacement()
+	r.RejoinsAtBoot = len(c.Members) > 1 && slices.ContainsFunc(c.Members, func(m layout.Member) bool {
+		return etcdconfig.Of(m.Flags).Get("initial-cluster-state") == "existing"
+	})
 	r.Warnings = s.Warnings
 	r.AcceptHazards = []string{"lease-terms-kept"}
 	if c.Auth != nil {

@@ -145,7 +145,7 @@ func (p *Provider) startWithoutData(ctx context.Context, h harness.Host) error {
 			return true, ""
 		}
 		if servesRequests(ctx, p.site, h) {
-			result = "serves an empty cluster, from which the drill keeps its own clients away"
+			result = "serves requests; the drill keeps its own clients away from it"
 			return true, ""
 		}
 		return false, ""
