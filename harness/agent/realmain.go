@@ -19,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/runc"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/timerslack"
 )
 
 // realMain runs the modes of `firedrill agent` in system containers. Package shim handles two more modes, before main runs.
@@ -74,6 +75,7 @@ func withBoot(run func(realhost.Boot) error) error {
 }
 
 func bootReal(b realhost.Boot) error {
+	timerslack.Raise()
 	if b.UserNamespace {
 		return realboot.Supervise(b)
 	}

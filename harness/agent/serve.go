@@ -20,6 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/timerslack"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -195,6 +196,7 @@ func Main(args []string) (status int, ran bool) {
 	if status, ran := realMain(args[2], args[3:]); ran {
 		return status, true
 	}
+	timerslack.Raise()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	var err error

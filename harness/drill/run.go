@@ -27,6 +27,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/otherload"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/timerslack"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 	"github.com/etcd-firedrill/firedrill/harness/workload"
@@ -68,7 +69,7 @@ type drill struct {
 
 // Run runs one drill and returns its report. It returns an error only if firedrill itself failed, and there is no verdict then.
 // It stops everything that it started, even after a panic. The evidence is in Report.Directory. With Options.Twice, Run returns
-// the report of the last drill that ran.
+// the report of the last drill that ran. To save CPU time, it lets the timers of this process fire up to 1 ms late.
 func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options) (reports.Report, error) {
 	p, err := planWithImages(ctx, rt, s, o, newPlan)
 	if err != nil {
@@ -77,6 +78,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	if rt, err = p.runtime(ctx, rt, &o); err != nil {
 		return reports.Report{}, err
 	}
+	timerslack.Raise()
 	if o.Twice {
 		return runTwice(ctx, rt, p, o)
 	}

@@ -77,6 +77,7 @@ func (c Config) validate() error {
 type Traffic struct {
 	cfg     Config
 	pace    *rate.Limiter // shared by the writers
+	began   time.Time     // when the probes began
 	service *service
 	recent  recent
 	watcher *watcher
@@ -152,6 +153,7 @@ func Start(ctx context.Context, cfg Config) (*Traffic, error) {
 }
 
 func (t *Traffic) run() {
+	t.began = time.Now()
 	t.start(&t.keepers, func() { t.service.watch(t.hard, t.cfg.Clock) })
 	t.start(&t.keepers, func() { t.watcher.run(t.hard) })
 	for _, c := range t.caches {

@@ -35,7 +35,7 @@ func newWriter(t *Traffic, index int) *writer {
 }
 
 func (w *writer) run(ctx context.Context) {
-	for w.t.pace.Wait(ctx) == nil {
+	for w.t.awaitTurn(ctx) {
 		w.step()
 	}
 }

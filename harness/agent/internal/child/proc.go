@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 )
 
 // Stat is a process of the host, as /proc/PID/stat shows it: see proc(5).
@@ -19,7 +20,7 @@ type Stat struct {
 
 // StatOf returns the status of a process. ok is false if all its threads have exited, which implies that its files are closed.
 func StatOf(pid int) (s Stat, ok bool) {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	text := readProc(pid, "stat")
 	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:])) // skip the command name, which may contain spaces
 	const state, parent, group, threads = 0, 1, 2, 17
 	if len(fields) <= threads || (strings.ContainsAny(fields[state], "ZX") && fields[threads] <= "1") {
@@ -33,8 +34,27 @@ func StatOf(pid int) (s Stat, ok bool) {
 
 // Args returns the command line of a process, which has at least one word.
 func (s Stat) Args() []string {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", s.PID))
+	text := readProc(s.PID, "cmdline")
 	return strings.Split(strings.TrimSuffix(string(text), "\x00"), "\x00")
+}
+
+// readProc returns a file of a process, or nothing if that has gone. The agent polls these files, and os.ReadFile needs three times
+// as many system calls.
+func readProc(pid int, name string) (text []byte) {
+	fd, err := syscall.Open(fmt.Sprintf("/proc/%d/%s", pid, name), syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = syscall.Close(fd) }()
+
+	var block [4096]byte
+	for {
+		n, _ := syscall.Read(fd, block[:])
+		text = append(text, block[:max(0, n)]...)
+		if n < len(block) {
+			return text
+		}
+	}
 }
 
 // Processes returns the processes of the host that have not exited.
