@@ -116,14 +116,14 @@ list_entries() {
 # read_numbers OFFSET COUNT reads integers of 32 bits.
 read_numbers() {
     # shellcheck disable=SC2207 # od prints only numbers
-    numbers=($(od -An -v -tu4 -j "$1" -N $((4 * $2)) "$database" 2>/dev/null))
+    numbers=($(exec od -An -v -tu4 -j "$1" -N $((4 * $2)) "$database" 2>/dev/null))
     ((${#numbers[@]} == $2))
 }
 
 # revision_at OFFSET. A revision is stored as eight bytes, the highest first, and an underscore.
 revision_at() {
     local hex
-    hex=$(od -An -v -tx1 -j "$1" -N 9 "$database" 2>/dev/null)
+    hex=$(exec od -An -v -tx1 -j "$1" -N 9 "$database" 2>/dev/null)
     [[ ${hex//[[:space:]]/} =~ ^([0-7][0-9a-f]{15})5f$ ]] && echo $((16#${BASH_REMATCH[1]}))
 }
 

@@ -15,6 +15,7 @@ check_certificates() {
     if ((${#files[@]})) && ! has_openssl; then
         note "openssl is missing, so the certificates' dates and keys are not checked"
     fi
+    [[ ${config,,} == *@(ca|cert|key)?file* ]] || return 0
     check_tls_settings client
     check_tls_settings peer
     etcd_may -r "${needed[@]}" || defect "the user $user cannot read $denied, so etcd cannot start: correct the owner"
@@ -84,7 +85,7 @@ etcd_may() {
     [[ $# != 1 && $supervisor == systemd && $user && $user != root && $user != 0 ]] || return 0
     if [[ -z $etcd_identity ]]; then
         groups=$(id -G "$user" 2>/dev/null)
-        for group in $(systemctl show --property Group --property SupplementaryGroups "$unit" | cut -d = -f 2); do
+        for group in $unit_groups; do
             groups+=" $(getent group "$group" | cut -d : -f 3)"
         done
         etcd_identity="--reuid=$(id -u "$user" 2>/dev/null) --regid=${groups%% *} --groups=${groups// /,}"

@@ -4,23 +4,34 @@
 # file, and refuses a setting that is both a flag and a variable (server/etcdmain/config.go, pkg/flags/flag.go).
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
-# read_settings sets settings_files, and config to their text.
+# read_settings sets settings_files, config to their text, and unit_groups.
 read_settings() {
-    settings_files=("${config_files[@]}")
-    [[ -z $unit ]] || mapfile -t -O ${#settings_files[@]} settings_files < <(files_of_unit)
+    settings_files=("${config_files[@]}") unit_groups=''
+    [[ -z $unit ]] || read_unit
     config=$(grep -Ehsv '^\s*[#;]' "${settings_files[@]}" /dev/null) || true
 }
 
-files_of_unit() {
-    local pattern drop_ins=(/etc/systemd/system/"$unit".d/*.conf) # systemd may not have loaded these yet
-    systemctl cat "$unit" 2>/dev/null | sed -En 's,^# (/\S+/systemd/\S+\.(service|conf))$,\1,p'
-    printf '%s\n' "${drop_ins[@]}"
-    while read -r pattern; do
-        compgen -G "${pattern% (ignore_errors=*}" | sort
-    done < <(
-        systemctl show "$unit" 2>/dev/null | sed -En 's/^EnvironmentFiles?=//p' # with specifiers such as %p expanded
-        sed -En 's/^\s*EnvironmentFile\s*=\s*-?//p' "${drop_ins[@]}" 2>/dev/null
-    )
+read_unit() {
+    local key value file paths patterns=() drop_ins=(/etc/systemd/system/"$unit".d/*.conf) # systemd may not have loaded these yet
+    while IFS='=' read -r key value; do
+        case $key in
+            FragmentPath | DropInPaths)
+                read -ra paths <<<"$value"
+                for file in "${paths[@]}"; do [[ ! -f $file ]] || settings_files+=("$file"); done
+                ;;
+            EnvironmentFile | EnvironmentFiles) patterns+=("${value% (ignore_errors=*}") ;; # with specifiers such as %p expanded
+            Group | SupplementaryGroups) unit_groups+=" $value" ;;
+        esac
+    done <<<"$(systemctl show --property FragmentPath,DropInPaths,EnvironmentFiles,Group,SupplementaryGroups "$unit" 2>/dev/null)"
+
+    if [[ -e ${drop_ins[0]} ]]; then
+        settings_files+=("${drop_ins[@]}")
+        mapfile -t -O ${#patterns[@]} patterns < <(sed -En 's/^\s*EnvironmentFile\s*=\s*-?//p' "${drop_ins[@]}")
+    fi
+    local IFS=''
+    for value in "${patterns[@]}"; do
+        for file in $value; do [[ ! -e $file ]] || settings_files+=("$file"); done
+    done
 }
 
 # find_values PATTERN sets values to the words that follow a pattern in the configuration. It starts no process, because an

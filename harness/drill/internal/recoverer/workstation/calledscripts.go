@@ -28,6 +28,8 @@ func scriptFiles(rb *runbook.Runbook) map[string]string {
 		}
 	}
 	files[ownDir+"/scripts.bash"] = table.String()
+	scripts := append([]runbook.CalledScript{{Name: rb.Name, Source: rb.Source}}, rb.Scripts...)
+	files[ownDir+"/untraced.bash"] = untracedLines(scripts, rb.LibraryLines())
 	return files
 }
 

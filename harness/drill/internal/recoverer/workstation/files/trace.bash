@@ -20,18 +20,11 @@ __firedrill_trace() {
     [[ -z ${__firedrill_job-} || $__firedrill_jobs == *" $!" ]] || __firedrill_jobs+=" $!" # for "page": bash forgets a job that has ended
     [[ ${FUNCNAME[1]} == __firedrill_* || ${FUNCNAME[1]} == command_not_found_handle || ${BASH_SOURCE[1]} == /usr/local/lib/firedrill/page ]] && return 0
     [[ $BASH_COMMAND != *\$* ]] || __firedrill_read_values "${@:3:$#-3}" # before our variables hide the script's
-    local IFS=' ' place='' flags='' frame file words __lines __main
-    # However deep the stack is, it includes the line in the function main, or else at the top level, which bash also names main.
-    __main="${FUNCNAME[*]} "
-    __main=${__main%% main *}
-    __main=${__main//[! ]/}
-    __main=$((${#__main} + 1))
-    for ((frame = 1; frame < ${#BASH_SOURCE[@]} && (frame < 8 || frame == __main); frame = frame == 7 && __main > 7 ? __main : frame + 1)); do
-        file=${BASH_SOURCE[frame]}
-        [[ -n ${__firedrill_named[:$file]-} ]] || { __firedrill_name "$file" && __firedrill_read_pipes "$file"; }
-        place+=${place:+$'\035'}${__firedrill_named[:$file]}:${BASH_LINENO[frame - 1]}
-        ((frame < 4 || frame == __main)) || place+=+ # see outerFrame in frames.go
-    done
+    local IFS=' ' place flags='' frame words __lines __stack
+    __stack=":${BASH_LINENO[*]} ${FUNCNAME[*]} ${BASH_SOURCE[*]}"
+    place=${__firedrill_places[$__stack]-}
+    [[ -n $place ]] || __firedrill_find_place
+    __firedrill_may_skip=${__firedrill_untraced[${__firedrill_named[:${BASH_SOURCE[1]}]}:${BASH_LINENO[0]}]-}
     place+=${FIREDRILL_CALLER:+$'\035'$FIREDRILL_CALLER}
     # A trap, and the entry to a function, repeat the last command.
     if [[ $BASH_COMMAND == "$__firedrill_command" && $place != "$__firedrill_place" ]]; then
@@ -61,15 +54,39 @@ __firedrill_trace() {
     esac
     __firedrill_send command "$__firedrill_statuses" "$place" "$flags" "$BASH_COMMAND" "$__firedrill_values" && [[ -z $FIREDRILL_BASTION$FIREDRILL_JOB ]] && builtin read -r -u 250 frame
     case ${words[*]:0:3} in
-        'command -'[vV]* | 'type -'*) __firedrill_needs probe program "${words[2]}" "$2" ;;
-        'type '* | 'hash '* | 'which '*) __firedrill_needs probe program "${words[1]}" "$2" ;;
-        *'[ -x '* | 'test -x '*) __firedrill_needs probe program "${words[2]}" "$2" ;;
-        *'[ ! -x') __firedrill_needs probe program "${words[3]}" "$2" ;;
-        *'[ -'[defrs]' '* | 'test -'[defrs]' '*) __firedrill_needs probe file "${words[2]}" "$2" ;;
-        *'[ ! -'[defrs]) __firedrill_needs probe file "${words[3]}" "$2" ;;
-        [/\"$]*) __firedrill_needs lack program "${words[0]}" "$2" ;; # bash has no hook for a path
+        *' -'* | 'type '* | 'hash '* | 'which '* | [/\"$]*) __firedrill_find_needs "$2" ;;
     esac
     return 0
+}
+
+# __firedrill_find_place sets the caller's place, and keeps it for the next command with this call stack.
+__firedrill_find_place() {
+    local file __main
+    # However deep the stack is, it includes the line in the function main, or else at the top level, which bash also names main.
+    __main="${FUNCNAME[*]:1} "
+    __main=${__main%% main *}
+    __main=${__main//[! ]/}
+    __main=$((${#__main} + 1))
+    for ((frame = 1; frame + 1 < ${#BASH_SOURCE[@]} && (frame < 8 || frame == __main); frame = frame == 7 && __main > 7 ? __main : frame + 1)); do
+        file=${BASH_SOURCE[frame + 1]}
+        [[ -n ${__firedrill_named[:$file]-} ]] || { __firedrill_name "$file" && __firedrill_read_pipes "$file"; }
+        place+=${place:+$'\035'}${__firedrill_named[:$file]}:${BASH_LINENO[frame]}
+        ((frame < 4 || frame == __main)) || place+=+ # see outerFrame in frames.go
+    done
+    ((${#__firedrill_places[@]} > 1000)) || __firedrill_places[$__stack]=$place
+}
+
+# __firedrill_find_needs "$1" reports the program or the file that the caller's words ask for, if it is missing.
+__firedrill_find_needs() {
+    case ${words[*]:0:3} in
+        'command -'[vV]* | 'type -'*) __firedrill_needs probe program "${words[2]}" "$1" ;;
+        'type '* | 'hash '* | 'which '*) __firedrill_needs probe program "${words[1]}" "$1" ;;
+        *'[ -x '* | 'test -x '*) __firedrill_needs probe program "${words[2]}" "$1" ;;
+        *'[ ! -x') __firedrill_needs probe program "${words[3]}" "$1" ;;
+        *'[ -'[defrs]' '* | 'test -'[defrs]' '*) __firedrill_needs probe file "${words[2]}" "$1" ;;
+        *'[ ! -'[defrs]) __firedrill_needs probe file "${words[3]}" "$1" ;;
+        [/\"$]*) __firedrill_needs lack program "${words[0]}" "$1" ;; # bash has no hook for a path
+    esac
 }
 
 # __firedrill_exit STATUS PIPESTATUS... reports the statuses of the script's last pipeline. It is the EXIT trap until the script sets
@@ -192,12 +209,15 @@ builtin . "${BASH_SOURCE[0]%/*}/notfound.bash"
 
 # Only the runbook's own files and the scripts of its recovery are traced, and sudo has closed the descriptors.
 if [[ -e /dev/fd/251 && -z ${BASH_EXECUTION_STRING-} && -f $0 && (-n ${__firedrill_recovers-} || $0 != /* || $0 == /opt/runbook/* || $0 == /usr/local/lib/firedrill/page) ]]; then
-    declare -A __firedrill_named=() __firedrill_pipes=()
-    __firedrill_command='' __firedrill_place='' __firedrill_untrace=''
+    declare -A __firedrill_named=() __firedrill_pipes=() __firedrill_places=() __firedrill_untraced=()
+    __firedrill_command='' __firedrill_place='' __firedrill_untrace='' __firedrill_may_skip=''
+    # shellcheck source=/dev/null
+    [[ ! -s ${BASH_SOURCE[0]%/*}/untraced.bash ]] || builtin . "${BASH_SOURCE[0]%/*}/untraced.bash"
     if [[ -n ${FIREDRILL_AT-} && /dev/stdin -ef /dev/null ]]; then # a script that the runbook starts in the background
         builtin export FIREDRILL_JOB=1
     fi
     builtin trap '{ __firedrill_exit "$?" "${PIPESTATUS[@]-}"; } 2>/dev/null 252>&251 251>/dev/null 250</dev/null || builtin :' EXIT
     builtin set -T
-    builtin trap '{ __firedrill_trace "$?" "${1-}" "${@:1:32}" "$_"; [[ -z $__firedrill_untrace ]] || { __firedrill_untrace=$_; builtin set +T; builtin : "$__firedrill_untrace"; __firedrill_untrace=; }; } 2>/dev/null' DEBUG
+    # A line of untracedlines.go is skipped only after another one, because each event has the status of the command before it.
+    builtin trap 'case ${__firedrill_may_skip:+${__firedrill_untraced[${__firedrill_named[:${BASH_SOURCE-}]-}:$LINENO]-}} in "") __firedrill_trace "$?" "${1-}" "${@:1:32}" "$_"; [[ -z $__firedrill_untrace ]] || { __firedrill_untrace=$_; builtin set +T; builtin : "$__firedrill_untrace"; __firedrill_untrace=; }; esac 2>/dev/null' DEBUG
 fi
