@@ -29,9 +29,7 @@ const (
 // BenchmarkAgainstRelease runs the README's drill on real hosts by this tree and by the baseline, in turns, and reports the ratios.
 // It needs Git's history and an idle machine, because it counts the CPU time of all processes.
 func BenchmarkAgainstRelease(b *testing.B) {
-	released := b.TempDir()
-	mustSucceed(b, exec.Command("sh", "-c", `git -C .. archive "$0" | tar -x -C "$1"`, baseline, released))
-	programs := []string{buildCommand(b, released), buildCommand(b, "..")}
+	programs := []string{buildRelease(b, baseline), buildCommand(b, "..")}
 	for b.Loop() {
 		var bases [2]string
 		var first, further [2]float64
@@ -122,6 +120,13 @@ func unusedBaseImage(b *testing.B) string {
 		mustSucceed(b, exec.Command("docker", "image", "prune", "--all", "--force", "--filter", "label="+label))
 	})
 	return tag
+}
+
+// buildRelease builds firedrill as it was at a commit.
+func buildRelease(b *testing.B, commit string) string {
+	tree := b.TempDir()
+	mustSucceed(b, exec.Command("sh", "-c", `git -C .. archive "$0" | tar -x -C "$1"`, commit, tree))
+	return buildCommand(b, tree)
 }
 
 // buildCommand builds firedrill from a tree, as `make build` does.
