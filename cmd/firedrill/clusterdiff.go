@@ -108,6 +108,7 @@ func (a *app) chooseDiffCluster(c *cobra.Command, o *diffOptions) (err error) {
 
 	o.diff.Dir = clusterPath(planned)
 	o.plan = plan
+	o.diff.RPO = rpoOf(plan)
 	o.diff.PlannedBytes, err = largestPlannedSize(plan)
 	return err
 }

@@ -137,20 +137,24 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 	if err == nil {
 		err = a.initFromCluster(dir, o)
 	}
-	return hint.Add(err, "only the nodes' files were written; when the problem is solved, continue with: %s", resume)
+	return hint.Add(err, "the nodes' files were written, but no plan; when the problem is solved, continue with: %s", resume)
 }
 
 func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
-	jobFiles, whyNoJob, err := a.supplyBackupJob(dir, o.cluster)
+	job, err := a.supplyBackupJob(dir, o.cluster)
 	if err != nil {
 		return err
 	}
+	return job.mentionIn(a.writePlanOfCluster(dir, o, job), o.cluster)
+}
+
+func (a *app) writePlanOfCluster(dir *planfile.Directory, o initOptions, job suppliedJob) error {
 	draft, warnings, err := a.draftPlan(o.cluster)
 	if err != nil {
 		return err
 	}
-	if whyNoJob != "" {
-		warnings = append(warnings, whyNoJob)
+	if job.warning != "" {
+		warnings = append(warnings, job.warning)
 	}
 	refusals, err := a.omitRefused(&draft)
 	if err != nil {
@@ -177,7 +181,7 @@ func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
 		return err
 	}
 
-	a.listWritten(dir, append(written, jobFiles...))
+	a.listWritten(dir, append(written, job.files...))
 	for _, warning := range warnings {
 		a.console.WarnOnce(warning)
 	}
@@ -186,7 +190,7 @@ func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
 	}
 
 	if draft.StarterJob != nil {
-		a.sayHowToInstall(draft)
+		a.sayHowToInstall(draft, job)
 	}
 
 	advice := "read the runbooks, and test them in containers that cannot reach your nodes"

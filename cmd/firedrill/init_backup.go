@@ -10,47 +10,67 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// supplyBackupJob adds the starter job to a cluster's directory that shows no backups. It returns the new files by their paths
-// from the plan's directory, or else a warning if the job is needed but cannot be added.
-func (a *app) supplyBackupJob(dir *planfile.Directory, cluster string) (written []string, warning string, err error) {
+// suppliedJob says what init has done about a cluster without `backup-job`.
+type suppliedJob struct {
+	files   []string // the new ones, by their paths from the plan's directory
+	warning string   // why there are none
+}
+
+func noJobBecause(reason string) suppliedJob {
+	return suppliedJob{warning: "no backup job was added, because " + reason}
+}
+
+// supplyBackupJob adds the starter job to a cluster's directory that shows no backups.
+func (a *app) supplyBackupJob(dir *planfile.Directory, cluster string) (job suppliedJob, err error) {
 	if slices.Contains(builtInClusters, cluster) {
-		return nil, "", nil
+		return noJobBecause(cluster + " is a built-in cluster; `firedrill init DIR --from HOSTS` adds one for your nodes"), nil
 	}
 	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster})
-	if err != nil {
-		return nil, "", err
+	if err != nil || facts.Job != "" {
+		return job, err
 	}
 	set, err := facts.Starters(recovery.StarterTemplates())
-	if err != nil || !set.LacksBackups() {
-		return nil, "", err
+	if err != nil {
+		return job, err
+	}
+	if reason := set.CheckNeedsBackupJob(); reason != nil {
+		return noJobBecause(reason.Error()), nil
 	}
 
-	const notAdded = "no backup job was found, and none was added, because "
 	relative, err := dir.PathToCluster(cluster)
 	if err != nil {
-		return nil, "", err
+		return job, err
 	}
 	if !filepath.IsLocal(relative) { // other plans may use it
-		return nil, notAdded + cluster + " is outside the plan's directory; to get one, run init in a directory that contains it", nil
+		return noJobBecause(cluster + " is outside the plan's directory; to get one, run init in a directory that contains it"), nil
 	}
 	if err := errors.Join(a.checkRunbooksAbsent(dir), dir.CheckAbsent(planfile.BackupSettings), dir.CheckWorkflow(relative)); err != nil {
-		return nil, "", err
+		return job, err
 	}
 
 	names, err := set.AddBackupJob()
 	if errors.Is(err, starter.ErrNoFit) {
-		return nil, notAdded + err.Error(), nil
+		return noJobBecause(err.Error() + "; to get one, correct that, delete the new files, and run init again"), nil
 	}
 	if err != nil {
-		return nil, "", fmt.Errorf("add a backup job to %s: %w", cluster, err)
+		return job, fmt.Errorf("add a backup job to %s: %w", cluster, err)
 	}
 	for _, name := range names {
-		written = append(written, filepath.Join(relative, name))
+		job.files = append(job.files, filepath.Join(relative, name))
 	}
-	return written, "", nil
+	return job, nil
+}
+
+// mentionIn adds to a later error of init that the cluster's directory has changed.
+func (j suppliedJob) mentionIn(err error, cluster string) error {
+	if len(j.files) == 0 {
+		return err
+	}
+	return hint.Add(err, "a backup job was already added to %s and its cluster.yaml; the next init uses it", cluster)
 }
 
 // describeBackups fills in what a plan and its README say about the backups. The draft has the cluster's path from the plan.
@@ -73,15 +93,16 @@ func describeBackups(draft *planfile.Draft, cluster string) error {
 	return nil
 }
 
-// sayHowToInstall explains the job that supplyBackupJob has added.
-func (a *app) sayHowToInstall(draft planfile.Draft) {
-	a.console.Say("no backup job was found, so one was added to %s and its cluster.yaml. Your nodes do NOT have it yet.\n"+
-		"If you already have a job, name it in cluster.yaml instead, delete the plan and its runbooks, and run init again.\n"+
-		"Otherwise, in the plan's directory:\n"+
-		"  1. Install age here and on the nodes, and run: age-keygen -o ~/etcd-backup.key\n"+
-		"     Keep a copy of that file in a safe place, away from the nodes. No backup can be read without it.\n"+
+// sayHowToInstall explains the starter job. An import or an earlier init may have put it into the cluster's directory.
+func (a *app) sayHowToInstall(draft planfile.Draft, job suppliedJob) {
+	if len(job.files) == 0 {
+		a.console.Say("%s already has the starter backup job. If it is installed, copy a node's /etc/etcd-backup.conf to %s.\n"+
+			"Otherwise, install it as runbooks/README.md describes.", draft.Cluster, planfile.BackupSettings)
+		return
+	}
+	a.console.Say("no backup job was found, so one was added to %s and its cluster.yaml. Your nodes do NOT have it yet:\n"+
+		"  1. Install age here and on the nodes. Run `age-keygen -o ~/etcd-backup.key`, and keep a copy: no backup opens without it.\n"+
 		"  2. Set the destination and the public key in %s.\n"+
-		"  3. Install the job, which takes a first backup:\n       %s\n"+
-		"  4. Run `firedrill cluster diff`, so that `firedrill status` counts the job.",
+		"  3. In the plan's directory, run these commands, and then `firedrill cluster diff`:\n       %s",
 		draft.Cluster, planfile.BackupSettings, strings.ReplaceAll(draft.StarterJob.InstallCommands, "\n", "\n       "))
 }

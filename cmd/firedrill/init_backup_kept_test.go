@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
@@ -50,6 +51,14 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 		return string(output)
 	}
 
+	t.Run("evidence", func(t *testing.T) {
+		keys := outputOf(t, kept.asOperator("cat ~/etcd-backup.key; ssh root@m1 sed -n 2p /etc/etcd/pki/peer.key"))
+		grep := exec.Command("grep", "-rlF", "-e", strings.TrimSpace(keys), "firedrill-runs")
+		if files, err := grep.CombinedOutput(); grep.ProcessState.ExitCode() != 1 {
+			t.Errorf("grep ended with %v, want no file with a private key:\n%s", err, files)
+		}
+	})
+
 	for _, name := range []string{"job", "restore"} {
 		t.Run(name, func(t *testing.T) { outputOf(t, kept.asOperator("timeout 10m bash backup/"+name+".sh")) })
 	}
@@ -67,6 +76,18 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 		if copied, _ := filepath.Glob("cluster/*/etc/etcd-backup.*"); copied != nil { // the pattern is valid
 			t.Errorf("got %v, want the job's settings to stay on the nodes", copied)
 		}
+	})
+
+	t.Run("import", func(t *testing.T) {
+		script := fileText(t, "cluster/all/opt/etcd-backup/backup.sh")
+		t.Chdir(t.TempDir())
+		wantOutput(t, "already has the starter backup job", []string{"init", "--from", "ops@m1,ops@m2,ops@m3"})
+		expectTexts(t, fileText(t, "firedrill.yaml"), "victim: all")
+		expectTexts(t, fileText(t, "cluster/all/opt/etcd-backup/backup.sh"), script)
+
+		retryAsRoot(t, "m1", "echo keep=0 >>/etc/etcd-backup.conf; systemctl start etcd-backup || systemctl reset-failed etcd-backup")
+		retryAsRoot(t, "m2", "touch -d '2 days ago' /var/lib/etcd-backup.succeeded")
+		wantClusterDiff(t, exitViolated, "", "m1: etcd-backup.service has never run, or its last run failed", "m2: the last backup is .* old")
 	})
 
 	t.Run("rehearse", func(t *testing.T) {

@@ -38,9 +38,9 @@ func TestInitLeavesAClusterAlone(t *testing.T) {
 		dir, file, content, want string
 		code                     int
 	}{
-		{"named", "nodes/cluster.yaml", "backup: /srv/etcd.db", "README.md", exitHeld},
-		{"proposed", "nodes/.imported.json", `{"version": 1, "proposed_jobs": ["a"]}`, "README.md", exitHeld},
-		{"script", "nodes/m1/etc/cron.daily/save", "etcdctl snapshot save /srv/etcd.db\n", "README.md", exitHeld},
+		{"named", "nodes/cluster.yaml", "backup: /srv/etcd.db", "names your own backups", exitHeld},
+		{"proposed", "nodes/.imported.json", `{"version": 1, "proposed_jobs": ["a"]}`, "seem to have one", exitHeld},
+		{"script", "nodes/m1/etc/cron.daily/save", "etcdctl snapshot save /srv/etcd.db\n", "seem to have one", exitHeld},
 		{"unit", "nodes/m1/usr/lib/systemd/system/etcd-backup.timer", "[Timer]\n", "m1 already has", exitHeld},
 		{"flow", "nodes/cluster.yaml", "{ssh-user: ops}", "no key can be appended", exitHeld},
 		{"refused", "runbooks/restore.sh", "ours", "nothing was written", exitBroke},
@@ -58,6 +58,21 @@ func TestInitLeavesAClusterAlone(t *testing.T) {
 	expectTexts(t, fileText(t, "named/runbooks/README.md"), "Backups are in `/srv/`")
 }
 
+func TestFailedInitMentionsTheAddedJob(t *testing.T) {
+	p := newPlanApp(t)
+	p.call("cluster new ours/nodes", exitHeld)
+	if err := os.Symlink("absent", "ours/.github"); err != nil {
+		t.Fatal(err)
+	}
+	p.call("init ours --cluster ours/nodes", exitBroke, "a backup job was already added to ours/nodes and its cluster.yaml")
+
+	if err := os.Remove("ours/.github"); err != nil {
+		t.Fatal(err)
+	}
+	p.call("init ours --cluster ours/nodes", exitHeld, "already has the starter backup job")
+	expectTexts(t, fileText(t, "ours/firedrill.yaml"), "victim: all")
+}
+
 func checksumOfCluster(t *testing.T, dir string) string {
 	t.Helper()
 	sum, err := drill.ClusterChecksum(dir)
@@ -70,7 +85,7 @@ func checksumOfCluster(t *testing.T, dir string) string {
 func TestInitKeepsAnExistingReadme(t *testing.T) {
 	p := newPlanApp(t)
 	writeInput(t, "ours/runbooks/README.md", "ours")
-	p.call("init ours --cluster systemd", exitHeld)
+	p.call("init ours --cluster systemd", exitHeld, "no backup job was added, because systemd is a built-in cluster")
 	p.same("the README", fileText(t, "ours/runbooks/README.md"), "ours")
 }
 

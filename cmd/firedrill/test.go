@@ -175,12 +175,10 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	if err != nil {
 		return err
 	}
-	var rpo policy.Duration
-	_ = rpo.UnmarshalText([]byte(plan.Top.Value("rpo"))) // policy and rehearse, which check the RPO, reject an invalid value
 	for i, j := range jobs {
 		jobs[i].Options.Rerun = rerunOfTest(c.Flags(), j)
 		j.Options.Batch.Plan = plan.Digest()
-		j.Options.Batch.RPO = max(time.Duration(rpo).Milliseconds(), 0)
+		j.Options.Batch.RPO = rpoOf(plan).Milliseconds()
 		j.Options.Batch.WithoutRunbook = except(names(a.disasters), listed)
 	}
 
@@ -249,4 +247,11 @@ func (a *app) forecastPlan(ctx context.Context, file string, requests []request,
 		a.console.Print("proposed lines for " + harness.Printable(file+":\n"+text))
 	}
 	return nil
+}
+
+// rpoOf returns the RPO of a plan, or 0.
+func rpoOf(plan planfile.Plan) time.Duration {
+	var rpo policy.Duration
+	_ = rpo.UnmarshalText([]byte(plan.Top.Value("rpo"))) // policy, rehearse and status reject an invalid value
+	return max(time.Duration(rpo), 0)
 }

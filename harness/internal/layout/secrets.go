@@ -20,8 +20,7 @@ func (c *Cluster) SuspectLines() (places []string) {
 	}
 	bySource := map[string]File{}
 	for _, f := range files {
-		isOurCode := c.HasStarterJob() && f.Path == "/"+StarterJobScript
-		if f.From != "" && !f.isBinary() && !isOurCode {
+		if f.From != "" && !f.isBinary() {
 			bySource[f.From] = f
 		}
 	}
@@ -29,7 +28,7 @@ func (c *Cluster) SuspectLines() (places []string) {
 	for _, name := range slices.Sorted(maps.Keys(bySource)) {
 		f := bySource[name]
 		text := authExample.ReplaceAllString(f.text(), "")
-		for _, line := range password.SecretLines(cmp.Or(f.Path, name), text) {
+		for _, line := range f.WithoutGenerated(password.SecretLines(cmp.Or(f.Path, name), text)) {
 			places = append(places, c.place(f, line))
 		}
 	}

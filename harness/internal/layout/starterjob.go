@@ -12,8 +12,29 @@ const (
 	StarterJobKey      = "etcd-backup.key"       // in the home directory on the workstation: the private key
 )
 
-// StarterJobScript is the path of that job on a node, without the first slash.
-const StarterJobScript = "opt/etcd-backup/backup.sh"
+// The paths of that job on a node, without the first slash.
+const (
+	StarterJobScript  = "opt/etcd-backup/backup.sh"
+	StarterJobFacts   = "opt/etcd-backup/facts.bash"
+	StarterJobService = "etc/systemd/system/etcd-backup.service"
+	StarterJobTimer   = "etc/systemd/system/etcd-backup.timer"
+	StarterJobSuccess = "var/lib/etcd-backup.succeeded" // exists only if the last run has succeeded, and has its time
+)
+
+// StarterJobTemplate is the source of that job's script in recovery/starter. The script's last line names it.
+const StarterJobTemplate = "backup/backup.sh"
+
+// StarterJobStore is the default destination of that job in a drill.
+const StarterJobStore = "/mnt/etcd-backups"
+
+// StarterJobEntry declares that job in cluster.yaml.
+const StarterJobEntry = `
+# The backup job that "firedrill init" has written. If you use another one, name it here instead.
+backup-job:
+  timer: etcd-backup.timer
+  starter: true               # drills give it their own key and destination
+  files: [` + StarterJobStore + `]  # that destination is simulated. If yours is in S3, write s3://etcd-backups/drill.
+`
 
 // HasStarterJob reports whether the cluster's backup job is the one that `firedrill init` writes.
 func (c *Cluster) HasStarterJob() bool { return c.Job != nil && c.Job.Starter }

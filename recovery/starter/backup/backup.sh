@@ -8,6 +8,8 @@ set -eo pipefail
 
 main() {
     (($# == 0)) || die "this script takes no argument: its settings are in /etc/etcd-backup.conf"
+    ((EUID == 0)) || die "run this script as root"
+    forget_success
     read_job_settings /opt/etcd-backup/facts.bash /etc/etcd-backup.conf
     check_destination
     begin_backup
@@ -20,6 +22,7 @@ main() {
 
     require_all_files
     prune "etcd-$stamp-$host.tar.age"
+    record_success
 }
 
 library=${BASH_SOURCE[0]%/*}/../lib

@@ -1,10 +1,17 @@
 # The settings of the backup job, and its snapshot.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
+# This file exists only if the last run has succeeded, and has its time. Unlike the state of the service, it outlasts a reboot.
+success_file=/var/lib/etcd-backup.succeeded
+
+# A disk that has become read-only must not prevent a backup. record_success reports it.
+forget_success() { rm -f "$success_file" || true; }
+
+record_success() { touch "$success_file" || die "the backup is saved, but $success_file cannot be written"; }
+
 # read_job_settings FILE...
 read_job_settings() {
     local file key program
-    ((EUID == 0)) || die "run this script as root"
     export LC_ALL=C
     keep=28 timeout=1800 work_dir=/var/cache require_mount=yes extra_files=()
     for file; do

@@ -12,10 +12,11 @@ import (
 
 // backupJob is a scheduled command that saves a snapshot, with the keys of backup-job in cluster.yaml.
 type backupJob struct {
-	Cron  string   `yaml:"cron,omitempty"`
-	Lines []int    `yaml:"lines,omitempty"`
-	Timer string   `yaml:"timer,omitempty"`
-	Files []string `yaml:"files"`
+	Cron    string   `yaml:"cron,omitempty"`
+	Lines   []int    `yaml:"lines,omitempty"`
+	Timer   string   `yaml:"timer,omitempty"`
+	Starter bool     `yaml:"starter,omitempty"`
+	Files   []string `yaml:"files"`
 }
 
 // snapshotSave matches a command that takes a backup. It is a pattern for both grep -E and Go. An import runs no job, so it can only
@@ -185,6 +186,11 @@ func (n *node) addTimerJob(service string) {
 	}
 	probe.AddEnvironmentFiles(service)
 	n.addFiles(probe.Files())
+	if timer == starterJob.Timer && slices.ContainsFunc(probe.Files(), isStarterScript) {
+		n.survey.Add(starterFacts)
+		n.jobs = append(n.jobs, starterJob)
+		return
+	}
 	n.jobs = append(n.jobs, backupJob{Timer: timer, Files: backupLocations(joinContents(probe.Files()))})
 }
 

@@ -53,6 +53,8 @@ var (
 	countSaves  = command{"grep -c -I -D skip -E " + words.Quote(snapshotSave) + " -- <PATH>", "whether a script called by that cron file takes a backup", true}
 	readFile    = command{"cat -- <PATH>", "a file's content, if it is text without a key", true}
 
+	showModified = command{"stat -c %Y -- <PATH>", "when the backup job of `firedrill init` last succeeded", true}
+
 	listAfterDocker = command{line: "systemctl show -p Before docker.service", purpose: "the units that may create etcd's container"}
 	showLabels      = command{"docker inspect -f '{{.Name}} {{json .Config.Labels}}' -- <ID>", "the name and the Compose files of etcd's container", true}
 	showRestart     = command{"docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' -- <ID>", "whether Docker starts etcd's container at boot", true}
@@ -71,7 +73,7 @@ var (
 		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, askMembers, showVersion,
 		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker, showUnitState, askPeers,
 		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS,
-		askPeersTLS, showLabels, showRestart, showContainer,
+		askPeersTLS, showLabels, showRestart, showContainer, showModified,
 	}
 
 	// keyCues is a grep pattern for files that may contain a key, including the keys with which an API server encrypts Secrets.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -20,7 +21,8 @@ type DiffOptions struct {
 	Update bool // write the nodes' changes into the directory
 	Prefer Side // whose version an update takes in a conflict; "": the conflict remains
 
-	PlannedBytes int64 // the largest database that the plan measures; 0: the one in cluster.yaml
+	PlannedBytes int64         // the largest database that the plan measures; 0: the one in cluster.yaml
+	RPO          time.Duration // the greatest age of the starter job's last backup; 0: no limit
 
 	DryRun, Verbose bool // DryRun only lists the commands; Verbose passes each one to Progress
 	Progress        func(line string)

@@ -13,11 +13,9 @@ import (
 
 // compareFiles compares the files that the import would copy now, and those that the directory has.
 func (h hostComparison) compareFiles() {
-	onNode := map[string]layout.File{}
-	for _, f := range h.node.survey.Files() {
-		onNode[f.Path] = f
-	}
+	onNode := h.node.filesByPath()
 	names := slices.Concat(sortedKeys(onNode), sortedKeys(h.copied.Files))
+	names = slices.DeleteFunc(names, h.all.isStarterFile)
 
 	for _, name := range slices.Compact(items(names...)) {
 		ours, isCopied := h.copied.Files[name]
@@ -36,6 +34,14 @@ func (h hostComparison) compareFiles() {
 		}
 	}
 	h.reportRefusedDropIns()
+}
+
+func (n *node) filesByPath() map[string]layout.File {
+	files := map[string]layout.File{}
+	for _, f := range n.survey.Files() {
+		files[f.Path] = f
+	}
+	return files
 }
 
 // compareNewFile handles a file that only the node has.

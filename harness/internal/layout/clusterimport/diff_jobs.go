@@ -49,7 +49,7 @@ func (h hostComparison) compareJob(name string) decision {
 		c.unread(h.finding("could not determine the state of %s", name))
 		return leaveOpen
 	case now == jobMissing && name == h.testedTimer() && c.dir.Job.Starter:
-		c.differ(f, "install the backup job with the commands in runbooks/README.md")
+		c.differ(f, installAdvice)
 		return leaveOpen
 	case now != jobScheduled && name == h.testedTimer(), isTested && hasLostCron:
 		// An update must not accept this, because drills would pass with backups that production does not take.

@@ -141,7 +141,9 @@ func (c *comparison) addHost(n *node) {
 	c.inheritGlobalFacts(n)
 	hostComparison{all: c, node: n, next: c.update.baseline.Hosts[n.hostname]}.compareMember()
 	for _, f := range n.survey.Files() {
-		c.copyFile(n, f, n.inspected(f.Path).suspect)
+		if !c.isStarterFile(f.Path) {
+			c.copyFile(n, f, n.inspected(f.Path).suspect)
+		}
 	}
 }
 

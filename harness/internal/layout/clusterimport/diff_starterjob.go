@@ -1,11 +1,17 @@
 package clusterimport
 
 import (
-	"path"
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+const (
+	installAdvice  = "install the backup job with the commands in runbooks/README.md"
+	addFactsAdvice = "run `firedrill runbook update`, and then " + installAdvice
 )
 
 // starterTimer returns the timer of the backup job that `firedrill init` has written, or "" if the cluster does not use that job.
@@ -16,6 +22,12 @@ func (c *comparison) starterTimer() string {
 	return c.dir.Job.Timer
 }
 
+// isStarterFile reports whether a path belongs to the cluster's starter job. Such a file goes from the directory to the nodes, so an
+// update does not copy it back.
+func (c *comparison) isStarterFile(name string) bool {
+	return c.starterTimer() != "" && slices.Contains(starterFiles, name)
+}
+
 // checkStarterJob reports the members that save no archive, because a restore onto empty machines needs one from each.
 // An update cannot accept these differences.
 func (c *comparison) checkStarterJob() {
@@ -24,37 +36,48 @@ func (c *comparison) checkStarterJob() {
 		return
 	}
 	for _, n := range c.members {
-		c.checkStarterFacts(n)
-		if n.jobStates[timer] == jobScheduled { // compareJob reports the other states
+		_, hasFacts := n.copied.Files[starterFacts]
+		switch {
+		case !hasFacts:
+			c.differ(Finding{Host: n.hostname, Text: "the backup job needs " + n.hostname + starterFacts + ", which the directory lacks"}, addFactsAdvice)
+		case n.jobStates[timer] == jobScheduled: // compareJob reports the other states
+			c.checkInstalledFiles(n)
 			c.checkLastRun(n, strings.TrimSuffix(timer, ".timer")+".service")
 		}
 	}
 }
 
-func (c *comparison) checkStarterFacts(n *node) {
-	name := path.Join("/", path.Dir(layout.StarterJobScript), "facts.bash")
-	facts, isCopied := n.copied.Files[name]
-	isKept := isCopied && !slices.Contains(c.update.removed, facts.From)
-	isAdded := slices.ContainsFunc(c.update.written, func(f layout.File) bool { return f.From == n.hostname+name })
-	if isKept || isAdded {
-		return
+// checkInstalledFiles also reports the user's own edits, because drills would pass with a job that the node does not run.
+func (c *comparison) checkInstalledFiles(n *node) {
+	installed := n.filesByPath()
+	for _, name := range starterFiles {
+		ours := n.copied.Files[name]
+		switch refusal := n.files[name].refusal; {
+		case refusal != "":
+			c.unread(Finding{Host: n.hostname, Text: name + " was not compared, because " + refusal})
+		case !alignLines(ours.Content, installed[name].Content).isSame(name, false):
+			c.differ(Finding{Host: n.hostname, Text: "the installed " + name + " differs from the directory's"},
+				"copy any change that you made on the node into the directory, and "+installAdvice)
+		}
 	}
-	c.differ(Finding{Host: n.hostname, Text: "the backup job needs " + n.hostname + name + ", which the directory lacks"},
-		"copy another member's "+name+" in the directory, correct its names, URLs and paths, "+
-			"and run `install_backup` from runbooks/README.md for this member")
 }
 
-// checkLastRun relies on a service staying "failed" until its next start, a reboot or reset-failed: see systemctl(1).
+// checkLastRun requires the job's own record of a success, because systemd forgets a failure at a reboot.
 func (c *comparison) checkLastRun(n *node, service string) {
-	switch n.serviceStates[service] {
-	case "inactive":
-	case "failed":
-		c.differ(Finding{Host: n.hostname, Text: "the last run of " + service + " failed"},
-			"on the node, find the cause with `journalctl -u "+service+"`, fix it, and run `systemctl start "+service+"`")
-	default:
+	advice := "on the node, find the cause with `journalctl -u " + service + "`, fix it, and run `systemctl start " + service + "`"
+	age, limit := time.Since(n.lastBackup), c.options.RPO
+	switch state := n.serviceStates[service]; {
+	case state == "failed":
+		c.differ(Finding{Host: n.hostname, Text: "the last run of " + service + " failed"}, advice)
+	case state != "inactive":
 		c.unread(Finding{
 			Host: n.hostname, Text: "could not determine the last result of " + service,
 			Advice: "check `systemctl status " + service + "` on the node; if a backup is running, compare again when it has ended",
 		})
+	case n.lastBackup.IsZero():
+		c.differ(Finding{Host: n.hostname, Text: service + " has never run, or its last run failed"}, advice)
+	case limit > 0 && age > limit:
+		text := fmt.Sprintf("the last backup is %s old, but the RPO is %s", words.Roughly(age), words.Roughly(limit))
+		c.differ(Finding{Host: n.hostname, Text: text}, advice)
 	}
 }

@@ -18,7 +18,8 @@
 // The import searches the cron files that mention etcd, and the timers with `etcd` in their names. If a command or its script has
 // `snapshot save`, it copies the script with the cron file, or with the units and their `EnvironmentFile=`. The import does not
 // find a CronJob, or additional files that the script reads. It notes a timer that is disabled or stopped. If a cron file does
-// not have `etcd` in its name, the copy has only the variables and the job.
+// not have `etcd` in its name, the copy has only the variables and the job. The job of `firedrill init` is declared in
+// cluster.yaml, and its settings are not copied. Any other job is only proposed.
 //
 // init --from writes nothing if etcd lists a member that the user has not named, or if etcd in a static Pod does not list its
 // members.
@@ -51,6 +52,7 @@
 // These differences remain after an update, until the user follows their hint:
 //
 //   - The job in `backup-job` does not run on a node, or a script is no longer executable. Drills would still run both.
+//   - A member has another version of the starter job than the directory, or its last run was not a success within the RPO.
 //   - The database has outgrown `policy.sizes`.
 //   - The members disagree about the member list, or a new member has not started.
 //   - A node lacks a file in `all/`.

@@ -114,7 +114,8 @@ func (n *node) read(name string) (f file, why string) {
 // redacted returns a file without its secrets.
 func redacted(name string, mode fs.FileMode, text string) file {
 	r := password.Redact(name, text)
-	return file{content: &layout.File{Path: name, Mode: mode, Content: []byte(r.Text)}, replaced: r.Replaced, suspect: r.Suspect}
+	content := &layout.File{Path: name, Mode: mode, Content: []byte(r.Text)}
+	return file{content: content, replaced: r.Replaced, suspect: content.WithoutGenerated(r.Suspect)}
 }
 
 var keyFile = lazyregexp.New(`(?i)key(s|.?file)?(\.(txt|b64|hex|bin|asc))?$`)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -24,6 +25,7 @@ type node struct {
 	jobs   []backupJob
 
 	serviceStates map[string]string // the result of units
+	lastBackup    time.Time         // when the last run of the starter job ended; zero unless it has succeeded
 
 	jobStates map[string]jobState  // by timer or cron file
 	copied    layout.DirectoryHost // the node in the directory that it is compared with; zero for an import
@@ -85,6 +87,7 @@ func visit(ctx context.Context, host string, o Options, copies []layout.Director
 	n.readSystem()
 	n.addCopiedFiles()
 	n.readJobStates()
+	n.readLastBackup()
 	n.noteOthers(units)
 	n.noteRedacted()
 	return n, s.err

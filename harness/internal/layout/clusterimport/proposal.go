@@ -13,6 +13,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
+// importedJobs is what an import makes of the nodes' backup jobs.
+type importedJobs struct {
+	proposals []string
+	settings  string // for the end of cluster.yaml
+	summary   string
+}
+
+// importJobs declares the starter job, about which nothing is a guess, and proposes any other.
+func importJobs(nodes, members []*node) (importedJobs, error) {
+	if slices.ContainsFunc(nodes, (*node).hasStarterJob) {
+		others, err := proposeJobs(nodes, starterJob.Timer)
+		return importedJobs{proposals: others, settings: layout.StarterJobEntry, summary: describeStarterJob(members, others)}, err
+	}
+	all, err := proposeJobs(nodes, "")
+	return importedJobs{proposals: all, settings: commentOnJobs(all), summary: describeJobs(all)}, err
+}
+
 // proposeJobs returns a line of cluster.yaml for each different backup job of the nodes, except for the one named omitted.
 func proposeJobs(nodes []*node, omitted string) (lines []string, err error) {
 	type proposal struct {

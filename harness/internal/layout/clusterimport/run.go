@@ -41,11 +41,11 @@ func Run(ctx context.Context, o Options) (string, error) {
 		}
 	}
 
-	jobs, err := proposeJobs(nodes, "")
+	jobs, err := importJobs(nodes, members)
 	if err != nil {
 		return "", err
 	}
-	imported, err := baselineOf(nodes, members, o.Add, jobs).encode()
+	imported, err := baselineOf(nodes, members, o.Add, jobs.proposals).encode()
 	if err != nil {
 		return "", err
 	}
@@ -53,7 +53,7 @@ func Run(ctx context.Context, o Options) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	settings = append(settings, commentOnJobs(jobs)...)
+	settings = append(settings, jobs.settings...)
 	if err := write(o.Dir, nodes, settings, imported); err != nil {
 		return "", fmt.Errorf("write %s: %w", o.Dir, err)
 	}
@@ -68,10 +68,10 @@ func Run(ctx context.Context, o Options) (string, error) {
 	text += fmt.Sprintf("\nwrote %s, with %s. Review the files for secrets before you share them.\n", words.Quote(o.Dir),
 		words.Count(len(cluster.Members), "member"))
 	text += missingMembersWarning(members)
-	if o.Backup == "" {
+	if o.Backup == "" && cluster.Job == nil {
 		text += fmt.Sprintf("A drill puts the backup at %s; set `backup` in %s to use another path.\n", cluster.Backup, settingsFile)
 	}
-	return harness.Printable(text + describeJobs(jobs)), nil
+	return harness.Printable(text + jobs.summary), nil
 }
 
 // load loads the directory, and checks that a drill finds each etcd that the import has found.

@@ -41,13 +41,13 @@ func write(dir string, nodes []*node, settings, imported []byte) (err error) {
 			}
 		}
 	}()
-	for _, n := range nodes {
-		if err := root.Mkdir(n.hostname, 0o700); err != nil {
+	for top, files := range filesByDirectory(nodes) {
+		if err := root.Mkdir(top, 0o700); err != nil {
 			return err
 		}
-		made = append(made, n.hostname)
-		for _, f := range n.survey.Files() {
-			if err := create(root, f.From, f.Mode, f.Content); err != nil {
+		made = append(made, top)
+		for _, f := range files {
+			if err := create(root, top+f.Path, f.Mode, f.Content); err != nil {
 				return err
 			}
 		}

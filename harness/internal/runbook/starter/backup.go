@@ -12,33 +12,27 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
 )
 
-// The paths of the backup job on a node, without the first slash.
-const (
-	backupScript = layout.StarterJobScript
-	backupFacts  = "opt/etcd-backup/" + factsFile
-	backupUnits  = "etc/systemd/system/etcd-backup"
-)
-
-// backupJobEntry declares the job in cluster.yaml.
-const backupJobEntry = `
-# The backup job that "firedrill init" has written. If you already have one, name it here instead.
-backup-job:
-  timer: etcd-backup.timer
-  starter: true               # drills give it their own key and destination
-  files: [/mnt/etcd-backups]  # that destination is simulated. If yours is in S3, write s3://etcd-backups/drill.
-`
+const backupFactsHeader = "# What backup.sh knows about this node. Put your own values below the generated ones, and install the job again.\n"
 
 // factsOfBackup are the facts that backup.sh reads.
 var factsOfBackup = strings.Fields(`client_url client_port ca_file cert_file key_file tls_files data_dir supervisor unit manifest
 	image container project service etcdctl`)
 
-// LacksBackups reports whether restore.sh supports the cluster, and neither its files nor its import show any backups.
-func (set *Set) LacksBackups() bool {
+// CheckNeedsBackupJob returns why a cluster without `backup-job` should not get the starter job, or nil.
+func (set *Set) CheckNeedsBackupJob() error {
 	s := set.sites[restoreFile]
-	return s != nil && !s.cluster.NamesBackups() && !clusterimport.MayHaveJob(s.cluster)
+	switch {
+	case s == nil:
+		return errors.New(restoreFile + ", which reads its archives, does not support the cluster")
+	case clusterimport.MayHaveJob(s.cluster):
+		return fmt.Errorf("the nodes seem to have one; to test it, set `backup-job` in %s", path.Join(s.cluster.Name, "cluster.yaml"))
+	case s.cluster.NamesBackups():
+		return errors.New("`backup` in cluster.yaml names your own backups; if you have none, remove that key and the new files, and run init again")
+	}
+	return nil
 }
 
-// AddBackupJob writes the job into the directory of a cluster that lacks backups, and returns the paths of the new files there. If
+// AddBackupJob writes the job into the directory of a cluster that needs it, and returns the paths of the new files there. If
 // the job does not fit, it writes nothing, and the error matches errors.ErrUnsupported.
 func (set *Set) AddBackupJob() (written []string, err error) {
 	s := set.sites[restoreFile]
@@ -49,28 +43,33 @@ func (set *Set) AddBackupJob() (written []string, err error) {
 		return nil, unfitError{errors.New("it must log in to etcd, but cluster.yaml has no passwords")}
 	}
 
-	script, err := set.sources.inline("backup/backup.sh", "")
+	script, err := set.sources.backupScript()
 	if err != nil {
 		return nil, err
 	}
-	files := map[string]string{"all/" + backupScript: script}
-	for _, unit := range []string{backupUnits + ".service", backupUnits + ".timer"} {
+	files := map[string]string{"all/" + layout.StarterJobScript: script}
+	for _, unit := range []string{layout.StarterJobService, layout.StarterJobTimer} {
 		files["all/"+unit] = set.sources["backup/"+path.Base(unit)]
 	}
 	for _, m := range s.members {
-		files[m.Hostname+"/"+backupFacts] = s.backupFactsOf(m)
+		files[m.Hostname+"/"+layout.StarterJobFacts] = backupFactsHeader + s.backupFactsOf(m)
 	}
 
-	addition := layout.Addition{Files: files, Settings: backupJobEntry}
+	addition := layout.Addition{Files: files, Settings: layout.StarterJobEntry}
 	if err := addition.Check(s.cluster); err != nil {
 		return nil, unfitError{err}
 	}
 	return slices.Sorted(maps.Keys(files)), addition.Write(s.cluster)
 }
 
+func (s sources) backupScript() (string, error) {
+	script, err := s.inline(layout.StarterJobTemplate, "")
+	return withStamp(layout.StarterJobTemplate, script), err
+}
+
+// backupFactsOf returns the generated block of a member's facts.
 func (s *site) backupFactsOf(m member) string {
 	lines := []string{
-		"# What backup.sh knows about this node. Keep it current. A new node needs a copy with its own values.",
 		"host=" + alwaysQuote(m.Hostname),
 		"etcd_version=" + s.version().series(),
 	}
@@ -92,18 +91,20 @@ func (s *site) backupFactsOf(m member) string {
 	}
 	slices.Sort(clients)
 	lines = append(lines, array("config_files", settings), array("client_files", slices.Compact(clients)))
-	return strings.Join(lines, "\n") + "\n"
+	return blockOf(strings.Join(lines, "\n") + "\n")
 }
 
 // BackupSettings returns the file in which the user sets the job's destination and key.
 func (set *Set) BackupSettings() string { return set.sources["backup/backup.conf"] }
 
 // installFunction takes the cluster's directory and the file with the settings. It enables the timer only after a first backup.
+// It refuses settings that were not filled in, which would replace those of a job that works.
 const installFunction = `install_backup() {
+  grep -q '^[^#]*destination=.' %[2]s || { echo "set the destination in" %[2]s >&2; return 1; }
   node=$1 && shift &&
-  tar -cf - -C %s/all ` + backupScript + " " + backupUnits + `.{service,timer} \
-    -C "../$node" ` + backupFacts + ` | ssh "$@" sudo tar -xof - -C / --no-same-permissions &&
-  ssh "$@" 'sudo tee ` + layout.StarterJobSettings + ` >/dev/null && sudo systemctl daemon-reload' <%s &&
+  tar -cf - -C %[1]s/all ` + layout.StarterJobScript + " " + layout.StarterJobService + " " + layout.StarterJobTimer + ` \
+    -C "../$node" ` + layout.StarterJobFacts + ` | ssh "$@" sudo tar -xof - -C / --no-same-permissions &&
+  ssh "$@" 'sudo tee ` + layout.StarterJobSettings + ` >/dev/null && sudo systemctl daemon-reload' <%[2]s &&
   ssh -n "$@" 'sudo systemctl start etcd-backup || { sudo journalctl -u etcd-backup -n 10; exit 1; }' &&
   ssh -n "$@" sudo systemctl enable --now etcd-backup.timer
 }`
@@ -112,10 +113,14 @@ const installFunction = `install_backup() {
 func (set *Set) InstallCommands(clusterDir, settingsFile string) string {
 	lines := []string{fmt.Sprintf(installFunction, quote(clusterDir), quote(settingsFile))}
 	for _, m := range set.shared.members {
-		words := slices.Concat([]string{"install_backup", quote(m.Hostname)}, strings.Fields(m.sshOptions()), []string{quote(m.sshHost)})
-		lines = append(lines, strings.Join(words, " "))
+		lines = append(lines, m.installCommand())
 	}
 	return strings.Join(lines, "\n")
+}
+
+func (m member) installCommand() string {
+	words := slices.Concat([]string{"install_backup", quote(m.Hostname)}, strings.Fields(m.sshOptions()), []string{quote(m.sshHost)})
+	return strings.Join(words, " ")
 }
 
 // BackupLocations returns where cluster.yaml says that the user's own backups are, or nil.

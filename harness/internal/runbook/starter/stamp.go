@@ -1,11 +1,11 @@
 package starter
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"strconv"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -51,7 +51,7 @@ func checksumOfCode(text string) string {
 	return checksumOf(strings.Replace(text, settingsIn(text), "", 1))
 }
 
-func checksumOf(text string) string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(text))) }
+func checksumOf(text string) string { return layout.ChecksumOfGenerated(text) }
 
 // IsGenerated reports whether a file began as a starter runbook, or as a part of their library.
 func IsGenerated(text string) bool { return stampOf(text).version > 0 }

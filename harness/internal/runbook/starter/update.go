@@ -63,7 +63,7 @@ func (u *update) plan(paths []string) error {
 			return err
 		}
 	}
-	return nil
+	return u.planBackupJob()
 }
 
 func (u *update) planDirectory(d *directory) error {
@@ -95,21 +95,26 @@ func (u *update) planFacts(d *directory) error {
 	if err != nil {
 		return err
 	}
-	block := u.shared.block()
-	fresh := factsHeader + block + settingsOfOlder(d.older...)
-
-	switch old, _ := blockIn(f.text); {
-	case !f.exists:
+	if !f.exists {
 		for _, script := range d.older {
 			f.mode &= script.mode | 0o600 // the facts may have a secret, so they stay as private as they were
 		}
+	}
+	block := u.shared.block()
+	u.replaceBlock(f, block, factsHeader+block+settingsOfOlder(d.older...))
+	return nil
+}
+
+// replaceBlock puts generated facts into a file. fresh is the whole text for a file that has no place for them.
+func (u *update) replaceBlock(f userFile, block, fresh string) {
+	switch old, _ := blockIn(f.text); {
+	case !f.exists:
 		u.write(f, fresh)
 	case old == "":
 		u.propose(f, fresh, damagedMarkers)
 	default:
 		u.writeFacts(f, strings.Replace(f.text, old, block, 1))
 	}
-	return nil
 }
 
 func (u *update) planLibrary(d *directory) error {
@@ -256,6 +261,11 @@ func (u *update) write(f userFile, content string) {
 	if !f.exists || content != f.content {
 		u.writes = append(u.writes, write{file: f, content: content})
 	}
+}
+
+// changes reports whether the update will write a file.
+func (u *update) changes(f userFile) bool {
+	return slices.ContainsFunc(u.writes, func(w write) bool { return w.file.path == f.path })
 }
 
 func (u *update) warn(warnings ...string) {

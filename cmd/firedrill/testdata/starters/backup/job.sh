@@ -10,6 +10,7 @@ backup() {
     echo "$output"
     ((status == $1)) || fail "the job exited with $status, want $1"
     at m1 'test ! -e /var/cache/etcd-backup.tmp' || fail "the job has left its snapshot"
+    [[ $(at m1 'test -e /var/lib/etcd-backup.succeeded && echo 0 || echo 1') == "$1" ]] || fail "the job has recorded another result"
 }
 stored() { at m1 'cd /mnt/small; find . -type f -exec cksum {} + | sort'; }
 
