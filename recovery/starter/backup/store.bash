@@ -36,11 +36,14 @@ publish() {
         print_archive | run_s3 cp --only-show-errors - "$partial_archive" && run_s3 mv --only-show-errors "$partial_archive" "$destination/$1"
     else
         rm -f "$partial_archive" && print_archive | (umask 022 && dd of="$partial_archive" bs=1M conv=excl,fsync status=none) &&
-            mv -T "$partial_archive" "$destination/$1" && sync -f "$destination"
+            mv -T "$partial_archive" "$destination/$1" && sync_destination
     fi || die "cannot write to $destination: check its space and your access. The earlier backups are kept."
     partial_archive=''
     echo "Saved revision $db_revision as $destination/$1."
 }
+
+# Some network file systems cannot sync a directory. Syncing the whole file system also waits for the writes of others.
+sync_destination() { sync "$destination" 2>/dev/null || sync -f "$destination"; }
 
 discard_partial_archive() {
     [[ $partial_archive ]] || return 0
