@@ -29,7 +29,7 @@ func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) erro
 	if draft.Replacement == "" {
 		for _, kind := range plannedReplacements[runbook.Disaster] {
 			if kind == harness.ReplacementBooted && runbook.Disaster == "quorum-lost" && runbook.RejoinsAtBoot {
-				const reason = "with initial-cluster-state=existing, empty members rejoin the survivor before a runbook can act"
+				const reason = "with initial-cluster-state=existing, an empty member rejoins a survivor before a runbook can act"
 				runbook.Refused = append(runbook.Refused, planfile.Refusal{Replacement: kind, Reason: reason})
 			} else {
 				runbook.Replacements = append(runbook.Replacements, kind)

@@ -39,9 +39,9 @@ func (QuorumWasLost) Judge(ev *harness.Evidence) harness.Result {
 	return held("the loss of quorum was observed %.2f s after the fault", (lost - struck).Seconds())
 }
 
-// rejoinedByThemselves returns the booted replacements that serve under their old IDs, unless the recovery has started an etcd.
-// A member that joins takes its ID from any peer, even from one without quorum (bootstrapExistingClusterNoWAL in
-// server/etcdserver/bootstrap.go).
+// rejoinedByThemselves returns the booted replacements that serve under their old IDs, unless the recovery has started an etcd
+// or stopped a survivor. A member that joins takes its ID from any peer, even from one without quorum
+// (bootstrapExistingClusterNoWAL in server/etcdserver/bootstrap.go).
 func rejoinedByThemselves(ev *harness.Evidence) (hosts []string) {
 	isByRecovery := func(s harness.HostStart) bool {
 		return s.At >= ev.Marks[harness.ProcedureBegan] && (s.EtcdStart == nil || !s.Unasked || s.Forced || s.Data == harness.OtherData)
@@ -49,6 +49,12 @@ func rejoinedByThemselves(ev *harness.Evidence) (hosts []string) {
 	if ev.Replacement == nil || ev.Replacement.Kind != harness.ReplacementBooted || slices.ContainsFunc(ev.Starts, isByRecovery) {
 		return nil
 	}
+	for _, before := range ev.Before {
+		if after, _ := viewOf(ev.After, before.Host); !after.Serves && !slices.Contains(ev.Replacement.Hosts, before.Host) {
+			return nil
+		}
+	}
+
 	for _, host := range ev.Replacement.Hosts {
 		hasJoined := slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
 			return s.Host == host && s.At > ev.Marks[harness.Struck] && s.EtcdStart != nil && s.Joins

@@ -75,6 +75,7 @@ var premiseCases = []judged{
 	{quorum, "honest", nothing, harness.Held},
 	{quorum, "a booted machine rejoined by itself", bootedAndJoined(beganAt-1, 77), harness.Inconclusive},
 	{quorum, "the recovery made a booted machine rejoin", bootedAndJoined(beganAt+1, 77), harness.Held},
+	{quorum, "a booted machine rejoined, and a survivor is down", all(bootedAndJoined(beganAt-1, 77), silent("m1")), harness.Held},
 	{quorum, "a booted machine has a new ID", bootedAndJoined(beganAt-1, 78), harness.Held},
 	{quorum, "not seen", without(harness.QuorumLost), harness.Inconclusive},
 	{quorum, "nothing struck", without(harness.Struck), harness.Inconclusive},
