@@ -42,6 +42,23 @@ func TestScriptsReadTheSettingsOfTheSamples(t *testing.T) {
 	}
 }
 
+func TestAllFilesOfAUnitAreRead(t *testing.T) {
+	const commands = `
+		touch unit first.conf second.conf 'a 1.env' 'a 2.env'
+		systemctl() {
+			printf '%s\n' 'EnvironmentFiles=a *.env (ignore_errors=no)' 'EnvironmentFiles=absent (ignore_errors=yes)' \
+				Group=kv SupplementaryGroups=ssl FragmentPath=unit 'DropInPaths=first.conf second.conf'
+		}
+		unit=firedrill-test.service config_files=(own)
+		read_settings
+		printf '%s,' "${settings_files[@]}" $unit_groups
+	`
+	got := bash(t, t.TempDir(), hostFunctions(t, generate(t, cluster(t, nil), "data-lost"), "a")+commands)
+	if want := "own,unit,first.conf,second.conf,a 1.env,a 2.env,kv,ssl,"; got != want {
+		t.Errorf("got the files and groups %q, want %q", got, want)
+	}
+}
+
 func TestOnlyTheEffectiveSettingIsCompared(t *testing.T) {
 	dir := cluster(t, nil)
 	r := generate(t, dir, "data-lost")

@@ -55,3 +55,16 @@ func TestCallsOfDockerAreToldApartByTheirContainer(t *testing.T) {
 		}
 	}
 }
+
+func TestCallsThatAreNotReportedWouldNotCount(t *testing.T) {
+	_, rest, found := strings.Cut(embedded("observe"), "[[ $1 == @(")
+	if !found {
+		t.Fatal("files/observe has no list of verbs that it does not report")
+	}
+	verbs, _, _ := strings.Cut(rest, ")")
+	for verb := range strings.SplitSeq(verbs, "|") {
+		if kind := kindOfCall("systemctl", []string{verb, "etcd"}, layout.Member{Unit: "etcd.service"}); kind != "" {
+			t.Errorf("systemctl %s counts as %q, but is not reported", verb, kind)
+		}
+	}
+}

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// computingBuiltins neither start a program nor end a script.
+// computingBuiltins start no program. The library tests those that can fail, and ends a script by a line that is traced.
 var computingBuiltins = []string{":", "true", "break", "continue", "shift", "unset", "printf", "read", "return"}
 
 // untracedLines returns the table, for files/trace.bash, of the lines in a starter's unedited library that only compute. They
@@ -64,6 +64,7 @@ func onlyComputes(stmt *syntax.Stmt, computing []string) bool {
 	if !ok || len(call.Args) == 0 {
 		return true
 	}
-	asksOrWarns := slices.ContainsFunc(stmt.Redirs, func(r *syntax.Redirect) bool { return r.Op == syntax.DplIn || r.Op == syntax.DplOut })
-	return !asksOrWarns && slices.Contains(computing, call.Args[0].Lit())
+	// Any other redirection asks, warns, or opens a file, which can fail.
+	usesFile := slices.ContainsFunc(stmt.Redirs, func(r *syntax.Redirect) bool { return r.Op != syntax.WordHdoc })
+	return !usesFile && slices.Contains(computing, call.Args[0].Lit())
 }
