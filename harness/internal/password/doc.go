@@ -46,10 +46,11 @@
 // The value of `--env NAME` always counts as a password. In a sweep, every value of --env and --input does.
 //
 // A recognised password is also masked everywhere else, even if it is quoted, clipped or in base64. If it is printed before
-// it is recognised, the progress shows it, and the files are masked when the drill ends, etcd's logs too.
+// it is recognised, the progress shows it, and the files are masked when the drill ends, etcd's logs too. A word or a
+// number of fewer than six bytes is masked only where it stands alone, and not as a part of a path or a name.
 //
 // Some values are masked only in the places above and in `NAME=VALUE`, because a drill is evaluated from the masked evidence: a
-// value of fewer than six bytes (fewer than four, if it is named like a secret and is no plain word or number), a plain path such
+// single character, an exit status, a short word of commands such as `stop` or `root`, a plain path such
 // as /var/lib/etcd, a part of the name of a host or of the ssh user, and a word that firedrill looks for such as `restore`. For
 // files, --env and --input this includes a unit such as `etcd.service`, and for files and --env a lower-case phrase of such
 // commands, such as `sudo systemctl` or `etcd-1`. Commands show these values in place of their variables, unless a variable is

@@ -167,6 +167,7 @@ func (m *Masker) learnLiterals(f file, spans []span) {
 // command has failed.
 func (m *Masker) learnLiteral(value string) {
 	value = strings.TrimSpace(value)
+	m.learnShort(value)
 	isShort := isShortButDistinct(value)
 	if (affectsEvaluation(value) && !isShort) || isCommandPhrase(value) || strings.Contains(value, mask) {
 		return

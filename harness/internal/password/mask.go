@@ -19,10 +19,11 @@ func MaskArgs(args []string) []string { return new(Masker).Args(args) }
 // them, and masks them wherever they appear later. The zero value is ready to use. It is safe for concurrent use.
 type Masker struct {
 	mu sync.Mutex
-	// knownMu is also held to change values and assignments, so that Known need not wait for a search.
+	// knownMu is also held to change values, short and assignments, so that Known need not wait for a search.
 	knownMu sync.RWMutex
 
 	values    valueSet
+	short     []string // see learnShort
 	public    []string // see KeepVisible
 	meanings  meanings
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
@@ -42,7 +43,7 @@ func (m *Masker) Learn(script string) {
 func (m *Masker) Learned() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(m.values.all)+len(m.variables)+len(m.assignments) > 0
+	return len(m.values.all)+len(m.short)+len(m.variables)+len(m.assignments) > 0
 }
 
 // Command learns from a command or a script, and returns it without passwords.
@@ -71,6 +72,7 @@ func (m *Masker) Input(command, input string) string {
 	}
 	m.mu.Lock()
 	m.learnValue(first)
+	m.learnShort(first)
 	m.mu.Unlock()
 	lines := strings.Split(input, "\n")
 	for i, line := range lines {
@@ -141,7 +143,7 @@ func (f file) toMask(literals []span) (spans []span) {
 
 // replaceSpans masks these spans, and the known passwords. They may overlap.
 func (m *Masker) replaceSpans(text string, spans []span) string {
-	spans = append(spans, m.values.find(text)...)
+	spans = slices.Concat(spans, m.values.find(text), m.findShort(text))
 	for _, r := range m.assignments {
 		for _, match := range r.matches(text) {
 			spans = append(spans, span{start: match[2], end: match[3]})

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -184,4 +185,27 @@ func verdicts(t *testing.T, ev *harness.Evidence) []string {
 		all = append(all, fmt.Sprint(f.Check, " ", f.Verdict))
 	}
 	return all
+}
+
+// Every short word of a drill's evidence is a password here.
+func TestShortPasswordsChangeNoVerdict(t *testing.T) {
+	for _, name := range []string{"b4bb7dd-real-cause", "b4bb7dd-real-job", "b4bb7dd-real-lack", "df77d88-real-complication"} {
+		ev := openReleased(t, name)
+		text, err := json.Marshal(ev)
+		if err != nil {
+			t.Fatal(err)
+		}
+		words := regexp.MustCompile(`\b[A-Za-z]{2,5}\b`).FindAllString(string(text), -1)
+		slices.Sort(words)
+
+		var r Recorder
+		for _, word := range slices.Compact(words) {
+			r.Passwords.LearnSetting("PASSWORD", word)
+		}
+		want := verdicts(t, ev)
+		r.maskEvidence(ev)
+		if got := verdicts(t, ev); !slices.Equal(got, want) {
+			t.Errorf("%s: got the verdicts\n%q, want\n%q", name, got, want)
+		}
+	}
 }
