@@ -42,6 +42,22 @@ type runbookInputs struct {
 	obstacles         func(drill.ClusterFacts) []string
 }
 
+// warnOfMissingSalt warns if the checksums of a plan's results could confirm a guess of a password in the plan or in a runbook.
+func (a *app) warnOfMissingSalt(plan planfile.Plan) {
+	if plan.Salt() != "" {
+		return
+	}
+	files := []string{plan.Path}
+	for _, d := range plan.Disasters {
+		files = append(files, d.Settings.Value("runbook"))
+	}
+	files = slices.Compact(slices.Sorted(slices.Values(files)))
+	if at := slices.IndexFunc(files, planfile.HasSecret); at >= 0 {
+		// The warning proposes no salt, because a CI job publishes its log.
+		a.console.Say("warning: a password in %s can be guessed from the results; set `salt` in %s to 20 random letters", files[at], plan.Path)
+	}
+}
+
 // addTo records the inputs of a drill in its batch.
 func (r planRun) addTo(b *harness.Batch) (runbookInputs, error) {
 	inputs, err := r.runbookInputs()
@@ -103,19 +119,20 @@ func (r planRun) runbookInputs() (inputs runbookInputs, err error) {
 	inputs.isOutdatedStarter = sums.IsOutdatedStarter
 	inputs.obstacles = func(cluster drill.ClusterFacts) []string { return cluster.Obstacles(project) }
 	inputs.Subject = r.plan.Relative(r.settings["cluster"], o.Cluster)
+	salt := r.plan.Salt()
 	inputs.Checksums = r.checksumsOfKeys()
-	inputs.Checksums[status.RunbookKey] = sums.Runbook
+	inputs.Checksums[status.RunbookKey] = salt.ApplyToRunbook(o.RunbookName, sums.Runbook)
 	inputs.Checksums[status.RunbookNameKey] = checksumOf([]string{name})
-	inputs.Checksums[status.UsedFilesKey] = project.Files.Total()
-	inputs.Checksums[status.ClusterKey] = ofCluster
+	inputs.Checksums[status.UsedFilesKey] = salt.Apply(project.Files.Total())
+	inputs.Checksums[status.ClusterKey] = salt.Apply(ofCluster)
 
-	inputs.Files = map[string]string{name: shortChecksum(sums.Runbook)}
+	inputs.Files = map[string]string{name: salt.Apply(shortChecksum(sums.Runbook))}
 	projectDir := r.plan.Relative(planfile.Setting{}, project.Dir)
 	for _, f := range project.Files {
-		inputs.Files[filepath.Join(projectDir, f.Name)] = shortChecksum(f.Content)
+		inputs.Files[filepath.Join(projectDir, f.Name)] = salt.Apply(shortChecksum(f.Content))
 	}
 	for _, f := range clusterFiles {
-		checksum := shortChecksum(f.Content)
+		checksum := salt.Apply(shortChecksum(f.Content))
 		if f.Content == "" {
 			checksum = status.EmptyDir
 		}
@@ -147,14 +164,14 @@ func (r planRun) checksumsOfKeys() map[string]string {
 		case option.Named(name).Is(option.OfRunbook):
 			arguments = append(arguments, fmt.Sprintf("%s %q", name, values))
 		default:
-			checksums[name] = checksumOf(values)
+			checksums[name] = r.plan.Salt().Apply(checksumOf(values))
 		}
 	}
 	if r.command == option.Rehearse {
 		return checksums
 	}
 
-	checksums[status.ArgumentsKey] = checksumOf(arguments)
+	checksums[status.ArgumentsKey] = r.plan.Salt().Apply(checksumOf(arguments))
 	namesHost := func(line string) bool {
 		return strings.Contains(line, victimPlaceholder) || strings.Contains(line, survivorPlaceholder)
 	}

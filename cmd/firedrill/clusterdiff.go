@@ -166,7 +166,8 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	result := diffResult(o.diff.Dir, diff)
 	result.Subject = locationOf(o.plan, "cluster").Subject
 	result.WasUpdate = o.diff.Update
-	result.Checksum, _ = drill.ClusterChecksum(o.diff.Dir) // without a checksum, the result is never current
+	checksum, _ := drill.ClusterChecksum(o.diff.Dir) // without a checksum, the result is never current
+	result.Checksum = o.plan.Salt().Apply(checksum)
 	result.Regenerate = runbooks.outdated
 	switch result.Verdict {
 	case clusterdiff.Changed:

@@ -172,9 +172,10 @@ func (a *app) runPolicy(c *cobra.Command, o *policyOptions) error {
 		if s.PlanInputs, err = a.sweepInputs(o, plan.Sweep, stored); err != nil {
 			return err
 		}
+		s.Salt = a.nearbyPlan(o.planFile).Salt()
 		s.HasSameFiles = func() bool {
 			now, err := a.sweepInputs(o, plan.Sweep, stored)
-			return err == nil && now != nil && haveSameFiles(*s.PlanInputs, *now)
+			return err == nil && now != nil && haveSameFiles(s.Salt, *s.PlanInputs, *now)
 		}
 		return a.runSweep(ctx, o, &s)
 	}

@@ -98,14 +98,14 @@ func (a *app) resumedInputs(planFile string, began *reports.PlanInputs) *reports
 		return nil
 	}
 	today, err := a.statusPlan(planFile)
-	if err != nil || !haveSameFiles(*began, today.SweepInputs) {
+	if err != nil || !haveSameFiles(today.Salt, *began, today.SweepInputs) {
 		return nil
 	}
 	return began
 }
 
-func haveSameFiles(a, b reports.PlanInputs) bool {
-	isSame := func(key string) bool { return a.Checksums[key] == b.Checksums[key] }
+func haveSameFiles(salt planfile.Salt, a, b reports.PlanInputs) bool {
+	isSame := func(key string) bool { return salt.Same(a.Checksums[key], b.Checksums[key]) }
 	return isSame(status.RunbookKey) && isSame(status.UsedFilesKey) && isSame(status.ClusterKey)
 }
 

@@ -73,3 +73,14 @@ func TestReleasedStatusKeepsItsKeysAndMetrics(t *testing.T) {
 		}
 	}
 }
+
+func TestReleasedResultsKeepTheirStatusWithASalt(t *testing.T) {
+	p := newReleasedImportApp(t)
+	p.edit("backups: sample-backup.db", "# salt: random")
+	p.call("status --json", exitInconclusive)
+	want := p.stdout.String()
+
+	p.edit("# salt:", "salt:")
+	p.call("status --json", exitInconclusive)
+	p.same("the status", p.stdout.String(), want)
+}

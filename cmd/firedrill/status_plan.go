@@ -26,7 +26,7 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		return nil, err
 	}
 
-	p := &status.Plan{Path: file, Digest: plan.Digest(), WithoutRunbook: names(a.disasters)}
+	p := &status.Plan{Path: file, Digest: plan.Digest(), Salt: plan.Salt(), WithoutRunbook: names(a.disasters)}
 	p.Cluster = locationOf(plan, "cluster")
 	p.Backups = locationOf(plan, planfile.Backups)
 	if err := setObjectives(p, plan); err != nil {

@@ -157,6 +157,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 		return usage.Unknown("runbook for", unknown[0], listed, "add it under `disasters` in "+o.plan)
 	}
 	a.warnOfUnusedReplacement(c, requests)
+	a.warnOfMissingSalt(plan)
 
 	jobs, err := a.expand(c.Context(), requests, expansion{
 		repeat: o.run.repeat, shard: o.run.shard, keep: o.run.drill.Keep,

@@ -1,6 +1,8 @@
 package drill
 
 import (
+	"strings"
+
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
@@ -24,4 +26,9 @@ func MaskArgs(path string, args []string) []string {
 	var passwords password.Masker
 	runbook.Options{Args: args}.LearnSecrets(&passwords, textOf(path))
 	return passwords.Args(args)
+}
+
+// HasSecret reports whether an import would replace a part of a file's text. It is for firedrill's own use.
+func HasSecret(path, text string) bool {
+	return !strings.Contains(text, "\x00") && len(password.Redact(path, text).Replaced) > 0
 }

@@ -94,6 +94,7 @@ func (d Draft) files() (map[string][]byte, error) {
 		"yaml":            inlineYAML,
 		"oneLine":         func(text string) string { return strings.Join(strings.Fields(text), " ") },
 		"leaseHazard":     func() string { return leaseHazard },
+		"newSalt":         NewSalt,
 		"majorityReturns": d.majorityReturns,
 		"otherHazards": func(hazards []string) []string {
 			return slices.DeleteFunc(slices.Clone(hazards), func(hazard string) bool { return hazard == leaseHazard })

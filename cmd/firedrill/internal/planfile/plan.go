@@ -117,5 +117,5 @@ func (p Plan) Digest() string {
 			fmt.Fprintf(sum, "%s %s %q\n", d.Name, key, d.Settings[key].written)
 		}
 	}
-	return fmt.Sprintf("%.8x", sum.Sum(nil))
+	return p.Salt().Apply(fmt.Sprintf("%.8x", sum.Sum(nil)))
 }

@@ -13,7 +13,7 @@ import (
 // lastDiff returns the last comparison of the plan's cluster with its nodes, or the zero value.
 func (s *Status) lastDiff() (last clusterdiff.Result) {
 	for _, diff := range s.stored.Diffs {
-		isOfPlan := s.plan.Cluster.matches(diff.Subject, diff.Cluster) || diff.Checksum == s.plan.ClusterChecksum
+		isOfPlan := s.plan.Cluster.matches(diff.Subject, diff.Cluster) || s.plan.Salt.Same(diff.Checksum, s.plan.ClusterChecksum)
 		if isOfPlan && diff.Time.After(last.Time) {
 			last = diff
 		}
@@ -33,7 +33,7 @@ func (s *Status) clusterDiffRow() Row {
 	case clusterdiff.Unchanged:
 		row.State = Passed
 		row.Detail = describeMatch(last)
-		if last.Checksum != s.plan.ClusterChecksum {
+		if !s.plan.Salt.Same(last.Checksum, s.plan.ClusterChecksum) {
 			row.Changes = []string{ClusterKey}
 			row.applyChanges()
 		}

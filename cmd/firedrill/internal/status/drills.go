@@ -85,14 +85,14 @@ func (p *Plan) assessDrill(planned reports.Report, run *results.Run) Row {
 	if isOlder {
 		delete(today.Checksums, RunbookNameKey)
 	}
-	row.compare(option.Test, stored, today)
-	if isOlder && r.Batch.Plan != p.Digest {
+	row.compare(option.Test, p.Salt, stored, today)
+	if isOlder && !p.Salt.Same(r.Batch.Plan, p.Digest) {
 		row.Changes = append(row.Changes, "plan")
 	}
 
 	if row.hasFindings() {
 		row.applyDrillLimits(limits)
-		if stored.Checksums["within"] != today.Checksums["within"] && dependsOnDeadline(r, row.State, limits.Within) {
+		if !p.Salt.Same(stored.Checksums["within"], today.Checksums["within"]) && dependsOnDeadline(r, row.State, limits.Within) {
 			row.Changes = append(row.Changes, "within")
 		}
 		if row.State == Passed && r.Complication != nil && limits.Strict && !r.Strict { // it has not checked the hazards

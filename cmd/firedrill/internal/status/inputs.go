@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -23,16 +24,16 @@ const (
 // counts. A run that had it may have needed it.
 const EmptyDir = "directory"
 
-// differingKeys returns the sorted keys whose values differ, or that only one map has.
-func differingKeys(a, b map[string]string) []string {
+// differingKeys returns the sorted keys whose checksums differ, or that only one map has.
+func differingKeys(salt planfile.Salt, a, b map[string]string) []string {
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
 	slices.Sort(keys)
-	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return a[key] == b[key] })
+	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return salt.Same(a[key], b[key]) })
 }
 
 // compare records the inputs of a command's run that differ from today's.
-func (r *Row) compare(command option.Commands, stored, today reports.PlanInputs) {
-	for _, key := range differingKeys(stored.Checksums, today.Checksums) {
+func (r *Row) compare(command option.Commands, salt planfile.Salt, stored, today reports.PlanInputs) {
+	for _, key := range differingKeys(salt, stored.Checksums, today.Checksums) {
 		if isOfFiles(key) || option.Exemption(command, key) == "" {
 			r.Changes = append(r.Changes, key)
 		}
@@ -43,7 +44,7 @@ func (r *Row) compare(command option.Commands, stored, today reports.PlanInputs)
 		}
 	}
 	if stored.Files != nil && slices.ContainsFunc(r.Changes, isOfFiles) {
-		r.ChangedFiles = slices.DeleteFunc(differingKeys(stored.Files, today.Files), func(name string) bool {
+		r.ChangedFiles = slices.DeleteFunc(differingKeys(salt, stored.Files, today.Files), func(name string) bool {
 			return stored.Files[name] == "" && today.Files[name] == EmptyDir
 		})
 	}

@@ -100,10 +100,10 @@ func (p *Plan) assessSweep(run *results.Run) Row {
 		row.Changes = []string{"size"}
 	}
 	if sweep.PlanInputs == nil {
-		row.isCurrent = row.State == Failed && row.Changes == nil && sweep.RunbookSHA256 == p.SweepInputs.Checksums[RunbookKey]
+		row.isCurrent = row.State == Failed && row.Changes == nil && p.Salt.Same(sweep.RunbookSHA256, p.SweepInputs.Checksums[RunbookKey])
 		return row.withoutChecksums()
 	}
-	row.compare(option.Policy, *sweep.PlanInputs, p.SweepInputs)
+	row.compare(option.Policy, p.Salt, *sweep.PlanInputs, p.SweepInputs)
 	if !p.HasOwnData { // a snapshot of the right size is as good as generated data
 		row.Changes = slices.DeleteFunc(row.Changes, func(key string) bool { return key == "preload-from" })
 	}

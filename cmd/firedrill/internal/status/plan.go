@@ -18,7 +18,8 @@ const DefaultMaxResultAge = 35 * 24 * time.Hour
 // Plan is what a plan requires today. A duration that it does not set is zero.
 type Plan struct {
 	Path         string
-	Digest       string // as in harness.Batch.Plan
+	Digest       string        // as in harness.Batch.Plan
+	Salt         planfile.Salt // compares checksums
 	MaxResultAge time.Duration
 
 	Cluster         Location
@@ -99,7 +100,7 @@ func (p *Plan) owns(r *reports.Report) bool {
 }
 
 func (p *Plan) hasCurrentCluster(r *reports.Report) bool {
-	return r.Batch != nil && r.Batch.Checksums[ClusterKey] == p.ClusterChecksum
+	return r.Batch != nil && p.Salt.Same(r.Batch.Checksums[ClusterKey], p.ClusterChecksum)
 }
 
 // limitsOf returns the limits of the planned drills with a run's victims, or else of the first one of its disaster.
@@ -116,7 +117,7 @@ func (p *Plan) limitsOf(r *reports.Report) (limits Limits, isPlanned bool) {
 // hasDropped reports whether only an earlier version of the plan had a drill.
 func (p *Plan) hasDropped(r *reports.Report) bool {
 	isPlanned := func(planned reports.Report) bool { return keyOf(&planned) == keyOf(r) }
-	return p.owns(r) && r.Batch.Plan != p.Digest && !slices.ContainsFunc(p.Drills, isPlanned)
+	return p.owns(r) && !p.Salt.Same(r.Batch.Plan, p.Digest) && !slices.ContainsFunc(p.Drills, isPlanned)
 }
 
 func (p *Plan) hasGameDay(run *results.Run) bool {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -35,6 +36,7 @@ type Sweep struct {
 	Stored       *policy.Result      // the sweep in Dir that is being resumed; nil for a new sweep
 	PlanInputs   *reports.PlanInputs // nil: it does not measure the runbook of a plan
 	HasSameFiles func() bool         // reports whether the files are still those of PlanInputs
+	Salt         planfile.Salt
 
 	Console *console.Console
 	// Job builds a drill as `firedrill run` would, from a scenario and a plan with a single configuration.
@@ -136,7 +138,7 @@ func (s *Sweep) versions() string {
 	return stored + ", " + s.Version
 }
 
-// runbookChecksum returns the SHA-256 of the runbook's file, or "" without a runbook.
+// runbookChecksum returns the checksum of the runbook's file, or "" without a runbook.
 func (s *Sweep) runbookChecksum() (string, error) {
 	if s.Plan.Sweep.Runbook.File == "" {
 		return "", nil
@@ -145,7 +147,11 @@ func (s *Sweep) runbookChecksum() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read the runbook: %w", err)
 	}
-	return fmt.Sprintf("%x", sha256.Sum256(text)), nil
+	checksum := fmt.Sprintf("%x", sha256.Sum256(text))
+	if s.Stored != nil && s.Salt.Same(s.Stored.RunbookSHA256, checksum) {
+		return s.Stored.RunbookSHA256, nil
+	}
+	return s.Salt.ApplyToRunbook(s.Plan.Sweep.Runbook.File, checksum), nil
 }
 
 // say prints a progress line that later output does not overwrite.

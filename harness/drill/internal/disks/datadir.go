@@ -2,6 +2,8 @@ package disks
 
 import (
 	"context"
+	"crypto/rand"
+	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -9,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
@@ -86,7 +89,7 @@ func (at DataDir) parseListing(printed, manifestPath string) (manifest string, f
 		line = strings.TrimSuffix(line, "\n")
 		first, name, _ := strings.Cut(line, " ")
 		if strings.TrimSpace(name) == manifestPath {
-			manifest = first
+			manifest = salted(first)
 			continue
 		}
 		inode, err := strconv.ParseUint(first, 10, 64)
@@ -105,3 +108,8 @@ func (at DataDir) parseListing(printed, manifestPath string) (manifest string, f
 func (at DataDir) isDirectory(name string) bool {
 	return slices.Contains([]string{at.Dir, path.Join(at.Dir, "member"), path.Dir(at.DB), at.WAL}, name)
 }
+
+// salt is never stored, so that the checksum of a manifest cannot confirm a guess of a password in it.
+var salt = sync.OnceValue(rand.Text)
+
+func salted(checksum string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(salt()+checksum))) }
