@@ -64,6 +64,9 @@ type TrialRecord struct {
 	Notes  []string      `json:"notes,omitempty"`  // remarks, for display
 	Exits  []HostExit    `json:"exits,omitempty"`  // unexpected exits of the recovered cluster's etcd processes during the test
 	Return *Return       `json:"return,omitempty"` // set only by power-on-the-dead
+	// PendingFor is how long the test was prepared to wait, if it ended without a response although no etcd had failed. More time
+	// might then have helped. It is 0 otherwise, and in evidence of older versions.
+	PendingFor time.Duration `json:"pending_for_ns,omitempty"`
 	// Through are the hosts that writes were sent to, if clients do not know all.
 	Through []string `json:"through,omitempty"`
 	// Restarts lists the power cycles in order. HashesBefore and HashesAfter hold each member's hash at one revision. All three

@@ -61,7 +61,7 @@ func (c DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	captures := capturedMembers(ev, t, back)
 	harm := slices.Concat(captures, otherFailures(t, back))
 	silent := silencedMembers(t, back)
-	if d := delayInTrial(ev, t); !d.MayHaveStalled() || !d.ExplainsTimeout() {
+	if d, mayBeLate := delayOfPending(ev, t); !mayBeLate && (!d.MayHaveStalled() || !d.ExplainsTimeout()) {
 		harm = append(harm, silent...)
 	}
 	apart := describeSplitBrain(back)

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
 // RestartKeepsMembers holds when the members and their data are the same after each host was powered off and on, and then all of
@@ -57,11 +56,15 @@ func (c RestartKeepsMembers) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 
+	d, mayBeLate := delayOfPending(ev, t)
+	mayBeElecting := t.PendingFor > 0 && d.ExplainsElection(ev.ElectionTimeout)
 	var wrong []string
 	for _, was := range before {
 		switch is, asked := viewOf(t.Told, was.Host); {
 		case !asked:
 			missing = append(missing, was.Host+" was not queried after the restart")
+		case is.Error != "" && (mayBeLate || mayBeElecting):
+			missing = append(missing, perhapsBecause(d, was.Host+" did not respond in time after the restart").Detail)
 		case is.Error != "":
 			wrong = append(wrong, fmt.Sprintf("%s no longer responds after the restart: %s", was.Host, is.Error))
 		case is.Membership() != was.Membership():
@@ -69,7 +72,9 @@ func (c RestartKeepsMembers) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 
-	if failed := writesFailed(ev, t, "after a restart of etcd on "+c.Host); len(wrong)+len(missing) == 0 && failed != nil {
+	lostWrites := t.Read && t.Found < t.Acked // a silent member does not put that in doubt
+	failed := writesFailed(ev, t, "after a restart of etcd on "+c.Host)
+	if failed != nil && len(wrong) == 0 && (len(missing) == 0 || lostWrites) {
 		return *failed
 	}
 	return conclude(wrong, missing, "after a restart of etcd on %s the members are the same", c.Host)
@@ -87,8 +92,7 @@ func judgeAllRestarts(ev *harness.Evidence, t harness.TrialRecord) harness.Resul
 		if r.Differs != "" {
 			detail := fmt.Sprintf("after %s went off and on in a simulated power failure, %s", strings.Join(r.Hosts, ", "), r.Differs)
 			d := delayOfCluster(ev, at, at+r.Took)
-			wasPending := strings.HasSuffix(r.Differs, delay.StillStarting)
-			if d.ExplainsElection(ev.ElectionTimeout) || (wasPending && d.ExplainsDeadline()) {
+			if d.ExplainsElection(ev.ElectionTimeout) || (t.PendingFor > 0 && d.ExplainsDeadline()) {
 				return perhapsBecause(d, detail)
 			}
 			return violated(nil, "%s", detail)

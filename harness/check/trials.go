@@ -53,11 +53,14 @@ func (SurvivesOneMemberLoss) Judge(ev *harness.Evidence) harness.Result {
 // writes prove nothing if this machine's delay during the post-recovery test can explain them.
 func writesFailed(ev *harness.Evidence, t harness.TrialRecord, when string) *harness.Result {
 	var r harness.Result
+	pending, mayBeLate := delayOfPending(ev, t)
 	switch d := delayInTrial(ev, t); {
 	case t.Sent < minSamples:
 		r = notSeen("%s only %d writes were sent", when, t.Sent)
 	case t.Acked > 0 && t.Acked < t.Sent && d.ExplainsTimeout():
 		r = notSeen("%s %d of %d writes were acknowledged in time, and the others may be late because %s", when, t.Acked, t.Sent, d)
+	case t.Acked < t.Sent && mayBeLate:
+		r = perhapsBecause(pending, fmt.Sprintf("%s %d of %d writes were acknowledged in time", when, t.Acked, t.Sent))
 	case t.Acked < t.Sent:
 		r = violated(t.Notes, "%s %d of %d writes were acknowledged", when, t.Acked, t.Sent)
 	case !t.Read:

@@ -65,6 +65,22 @@ var trialCases = []judged{
 		t.Sent = 0
 	}), harness.Violated},
 	{check.RestartKeepsMembers{Host: "m2"}, "of another host", nothing, harness.Inconclusive},
+
+	{survives, "all writes are pending under load", all(kill(pendingWrites), underLoad), harness.Inconclusive},
+	{survives, "all writes are pending after a short stall", all(kill(pendingWrites), standstill(62*time.Second, time.Second)), harness.Violated},
+	{survives, "an etcd has failed under load", all(kill(pendingWrites), kill(notPending), underLoad), harness.Violated},
+	{survives, "clients know only the lost host, under load", all(kill(pendingWrites), underLoad,
+		kill(func(t *harness.TrialRecord) { t.Through = t.Struck })), harness.Violated},
+	{survives, "a stale member costs the quorum, under load", all(kill(pendingWrites), underLoad, func(ev *harness.Evidence, _ *book) {
+		ev.After[0].Members = append(ev.After[0].Members, harness.Member{ID: 99})
+	}), harness.Violated},
+	{keeps, "one is pending under load", all(restart(pendingMember), underLoad), harness.Inconclusive},
+	{keeps, "one is pending on an idle machine", restart(pendingMember), harness.Violated},
+	{keeps, "one has failed under load", all(restart(pendingMember), restart(notPending), underLoad), harness.Violated},
+	{keeps, "one is pending under load, and another lists others", all(restart(pendingMember), underLoad,
+		restart(func(t *harness.TrialRecord) { t.Told[1].Members[2].ID = 99 })), harness.Violated},
+	{keeps, "one is pending under load, and a write is lost", all(restart(pendingMember), underLoad,
+		restart(func(t *harness.TrialRecord) { t.Found = 19 })), harness.Violated},
 }
 
 // oneLateWrite is a trial from second 60 to second 70, in which one write was not acknowledged.
@@ -73,3 +89,20 @@ func oneLateWrite(t *harness.TrialRecord) {
 	t.Took = 10 * time.Second
 	t.Acked = t.Sent - 1
 }
+
+// underLoad slows the machine during the trial of oneLateWrite.
+var underLoad = crowded(time.Minute, 70*time.Second)
+
+func pendingWrites(t *harness.TrialRecord) {
+	oneLateWrite(t)
+	t.Acked = 0
+	t.PendingFor = t.Took
+}
+
+func pendingMember(t *harness.TrialRecord) {
+	pendingWrites(t)
+	t.Acked = t.Sent
+	t.Told[0] = harness.MemberView{Host: "m1", Error: "context deadline exceeded"}
+}
+
+func notPending(t *harness.TrialRecord) { t.PendingFor = 0 }

@@ -12,7 +12,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -87,11 +86,14 @@ func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness
 			return record, err
 		}
 		startManually(ctx, r, &record, hosts...)
-		differs, err := awaitReturn(ctx, r, all, before, exits)
+		differs, isPending, err := awaitReturn(ctx, r, all, before, exits)
 		if err != nil {
 			return record, err
 		}
 		record.Restarts = append(record.Restarts, harness.Restart{Hosts: namesBut(hosts), Took: time.Since(begun), Differs: differs})
+		if isPending {
+			record.PendingFor = time.Since(begun)
+		}
 		if differs != "" {
 			record.Told = r.Look(ctx, all)
 			record.Ran = true
@@ -149,7 +151,10 @@ const overtime = 3 * waitTimeout
 
 // awaitReturn waits until every member answers, serves and lists the same members as before. It returns what differs, ""
 // if nothing does. It gives up early if an etcd ended several times, or ended because the others had expelled it.
-func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, before []harness.MemberView, exits map[string]int) (differs string, err error) {
+// isPending is true if the time ran out although nothing had failed.
+func awaitReturn(
+	ctx context.Context, r harness.Recovered, all []harness.Host, before []harness.MemberView, exits map[string]int,
+) (differs string, isPending bool, err error) {
 	due := time.Now().Add(limit(r, waitTimeout))
 	ctx, cancel := context.WithDeadline(ctx, due.Add(overtime))
 	defer cancel()
@@ -186,18 +191,10 @@ func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, b
 		err = nil // a timeout is a test result, not an error
 	}
 	if differs == "" {
-		return "", err
+		return "", false, err
 	}
-	if allMeantToRun(lastStates) && !membershipChanged(before, lastViews) {
-		differs += delay.StillStarting
-	}
-	return cmp.Or(crashed, differs), err
-}
-
-// allMeantToRun reports whether every host was observed to run etcd, or to be about to start it.
-func allMeantToRun(list []harness.EtcdState) bool {
-	isBlocked := func(s harness.EtcdState) bool { return !s.Manifest || (s.PID == 0 && s.Problem != "") }
-	return len(list) > 0 && !slices.ContainsFunc(list, isBlocked)
+	isPending = crashed == "" && allMeantToRun(lastStates) && !membershipChanged(before, lastViews)
+	return cmp.Or(crashed, differs), isPending, err
 }
 
 // membershipChanged reports whether a member that responded both times lists other members than before.

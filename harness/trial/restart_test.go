@@ -2,7 +2,6 @@ package trial
 
 import (
 	"context"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -57,7 +56,7 @@ func TestRestartWaitsForTheInitialCheckAndForSlowMembers(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			begun := time.Now()
 			members := silentCluster{livecluster.Recovered{Slack: pace.Of(c.settings, c.settings, c.settings).Slack()}, begun.Add(c.silence)}
-			differs, err := awaitReturn(t.Context(), members, []harness.Host{hostWithEtcd{pid: c.pid}}, serving, nil)
+			differs, _, err := awaitReturn(t.Context(), members, []harness.Host{hostWithEtcd{pid: c.pid}}, serving, nil)
 			if waited := time.Since(begun); err != nil || differs != c.differs || waited != c.waited {
 				t.Errorf("%s: got %q and %v after %v, want %q after %v", c.name, differs, err, waited, c.differs, c.waited)
 			}
@@ -134,10 +133,41 @@ func TestARestartIsPendingOnlyIfNothingHasFailed(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			members := silentCluster{until: time.Now().Add(c.silence)}
-			differs, err := awaitReturn(t.Context(), members, []harness.Host{hostInState{state: c.state}}, otherMembers, nil)
-			if err != nil || differs == "" || strings.Contains(differs, "still starting") != c.want {
+			differs, isPending, err := awaitReturn(t.Context(), members, []harness.Host{hostInState{state: c.state}}, otherMembers, nil)
+			if err != nil || differs == "" || isPending != c.want {
 				t.Errorf("%s: got %q and %v, want pending: %v", name, differs, err, c.want)
 			}
 		})
+	}
+}
+
+// stalledCluster has one member that acknowledges nothing. Its etcd gets another state during the writes.
+type stalledCluster struct {
+	threeMembers
+	host  *hostInState
+	later harness.EtcdState
+}
+
+func (c stalledCluster) Select(context.Context, harness.Selector) ([]harness.Host, error) {
+	return []harness.Host{c.host}, nil
+}
+
+func (c stalledCluster) Write(context.Context, string, int, []string) (int, error) {
+	c.host.state = c.later
+	return 0, context.DeadlineExceeded
+}
+
+func TestWritesArePendingOnlyIfNothingHasFailed(t *testing.T) {
+	running := harness.EtcdState{Manifest: true, PID: 7}
+	for later, want := range map[harness.EtcdState]time.Duration{
+		running:                            waitTimeout,
+		{Manifest: true, PID: 8, Exits: 1}: 0,
+		{}:                                 0,
+	} {
+		var record harness.TrialRecord
+		writeThrough(t.Context(), stalledCluster{host: &hostInState{state: running}, later: later}, &record, []string{"m1"})
+		if record.PendingFor != want {
+			t.Errorf("%v: got pending for %v, want %v", later, record.PendingFor, want)
+		}
 	}
 }

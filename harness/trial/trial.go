@@ -180,6 +180,7 @@ func (t RestartMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 		return record, nil
 	}
 	restarted := all[at]
+	expectedExits := before[at].Exits + 1
 	if err := supervisor.Restart(ctx, restarted); err != nil {
 		return record, err
 	}
@@ -187,7 +188,7 @@ func (t RestartMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 	again, cancel := context.WithTimeout(ctx, limit(r, restartTimeout))
 	defer cancel()
 	if _, err := restarted.AwaitEtcd(again, "etcd was restarted", func(now harness.EtcdState) bool {
-		return now.Exits > before[at].Exits && now.PID != 0
+		return now.Exits >= expectedExits && now.PID != 0
 	}); err != nil {
 		if again.Err() == nil || ctx.Err() != nil {
 			return record, err
@@ -203,6 +204,9 @@ func (t RestartMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 		return record, err
 	}
 	writeThrough(ctx, r, &record, namesBut(all))
+	if now, err := restarted.Etcd(ctx); err != nil || now.Exits > expectedExits {
+		record.PendingFor = 0 // it may have crashed before the writes
+	}
 	record.Ran = true
 	return record, nil
 }
@@ -236,6 +240,7 @@ func agree(views []harness.MemberView, members int) bool {
 }
 
 func writeThrough(ctx context.Context, r harness.Recovered, record *harness.TrialRecord, hosts []string) {
+	before := statesOfRunning(ctx, r)
 	write, cancel := context.WithTimeout(ctx, limit(r, waitTimeout))
 	defer cancel()
 	below := record.Spec.String()
@@ -250,6 +255,11 @@ func writeThrough(ctx context.Context, r harness.Recovered, record *harness.Tria
 		record.Notes = append(record.Notes, err.Error())
 	}
 	record.Told = r.Members(ctx)
+
+	isSilent := func(v harness.MemberView) bool { return !v.Serves && slices.Contains(hosts, v.Host) }
+	if (acked < writes || slices.ContainsFunc(record.Told, isSilent)) && noneHasFailed(before, statesOfRunning(ctx, r)) {
+		record.PendingFor = limit(r, waitTimeout)
+	}
 }
 
 func namesBut(hosts []harness.Host, but ...string) []string {

@@ -43,6 +43,8 @@
 //     meanwhile.
 //   - a member that is still starting when the wait after a power cycle ends: every etcd is meant to run, none has exited, and
 //     none lists other members. Condition: the machine lost half of that time.
+//   - a silent member or no acknowledged write in a post-recovery test, although no etcd has failed, there is no alarm, and a
+//     majority is powered on. Condition: the machine lost half as much time as the writes were allowed.
 //   - late writes in a restart test, or a watcher that lacks only the last changes. Condition: the machine was overloaded for 1 s
 //     meanwhile, or lost half of that time.
 //   - a cluster that is down after a stop at a complication, and did not respond before the recovery. Condition: the same, while

@@ -21,10 +21,6 @@ const (
 	MinForTimeout = time.Second
 )
 
-// StillStarting ends harness.Restart.Differs if the wait ran out although nothing had failed, so that more time might have
-// helped. It is part of stored evidence, and must not change.
-const StillStarting = " (still starting when the wait ended)"
-
 // Delay describes how much stalls and other load delayed the local machine between two moments.
 type Delay struct {
 	// Span is the time between the two moments.
