@@ -86,7 +86,7 @@ func (m markdownWriter) reasons(r sections.Result) (list string) {
 	item("because", m.text(r.Because, longestSentence))
 	item("also", m.text(r.Others, longestSentence))
 	item("never ran", m.text(r.NeverRan, longestSentence))
-	item("assumed", m.text(r.Assumed, longestSentence))
+	item("assumed", m.text(r.Assumed, m.limit/4)) // a pass depends on each assumption, so only the size of a comment limits them
 	item("not varied", m.text(r.NotVaried, longestSentence))
 	return list
 }

@@ -50,3 +50,13 @@ func TestMarkdownOfHostileText(t *testing.T) {
 		}
 	}
 }
+
+func TestMarkdownHasEveryAssumption(t *testing.T) {
+	r := restored()
+	r.Assumed = []string{strings.Repeat("a stub, ", 300), "no authentication"}
+	for _, drills := range [][]render.Outcome{one(r), append(one(r), one(violated())...)} {
+		if text := render.Markdown(drills); !strings.Contains(text, "no authentication") {
+			t.Errorf("the last assumption is missing from:\n%s", text)
+		}
+	}
+}

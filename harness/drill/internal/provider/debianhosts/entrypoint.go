@@ -189,6 +189,9 @@ func (p *Provider) collectFirstStart(ctx context.Context) (*site.FirstStart, err
 		if err := p.site.Hosts.Everywhere(ctx, p.recordFailedSetup); err != nil {
 			return nil, err
 		}
+		if err := p.recordUnusedAccounts(ctx, h); err != nil {
+			return nil, err
+		}
 	}
 	if hasAuth {
 		p.adoptAuth()

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -14,6 +16,7 @@ import (
 
 var (
 	missingSecret = lazyregexp.New(`(?i)/secrets/[\w./-]+'?: no such file`)
+	failedStatus  = lazyregexp.New(` ; code=\w+ ; status=[1-9]`)
 	hostWord      = lazyregexp.New(`[\w.-]+`)
 )
 
@@ -24,12 +27,60 @@ func (p *Provider) recordFailedSetup(ctx context.Context, h harness.Host) error 
 		return fmt.Errorf("list the failed connections of the first start: %w", err)
 	}
 
-	const problem = "the %s on %s %s at its first start, and left authentication off"
+	const problem = "the %s on %s could not reach %s at its first start, and left authentication off"
 	m := p.layoutOf(h.Name())
 	if server := p.missingServer(m, attempts); server != "" {
-		p.recordIncompleteSetup(fmt.Sprintf(problem, p.setupProgram(), m.Hostname, "could not reach "+server))
-	} else if message := missingSecretError(ctx, h, m); message != "" {
-		p.recordIncompleteSetup(fmt.Sprintf(problem, p.setupProgram(), m.Hostname, fmt.Sprintf("printed the error %q", message)))
+		p.recordIncompleteSetup(fmt.Sprintf(problem, p.setupProgram(), m.Hostname, server))
+	}
+	p.warnOfDoubtfulSetup(ctx, h)
+	return nil
+}
+
+// warnOfDoubtfulSetup reports errors of steps that may be optional. They change no verdict.
+func (p *Provider) warnOfDoubtfulSetup(ctx context.Context, h harness.Host) {
+	m := p.layoutOf(h.Name())
+	problem := ""
+	if message := missingSecretError(ctx, h, m); message != "" {
+		problem = fmt.Sprintf("the error %q", message)
+	} else if ignoresFailureAfterStart(ctx, h, m) {
+		problem = "a failed ExecStartPost="
+	}
+	if problem != "" {
+		p.site.Recorder.Say(harness.WarningEvent, "", "the first start on %s had %s, and left authentication off", m.Hostname, problem)
+		p.assumeOfSetup("no harm from " + problem + " at the first start")
+	}
+}
+
+// ignoresFailureAfterStart reports whether systemd has recorded a failure for a line such as ExecStartPost=-/opt/setup.
+func ignoresFailureAfterStart(ctx context.Context, h harness.Host, m layout.Member) bool {
+	if m.Container != nil {
+		return false
+	}
+	commands, err := output(ctx, h, "/usr/bin/systemctl", "show", "--property=ExecStartPost", "--", m.Unit)
+	return err == nil && failedStatus.MatchString(commands)
+}
+
+// recordUnusedAccounts records whether a first start that left authentication off has created users or roles. They have no other
+// purpose, so the setup has stopped halfway.
+func (p *Provider) recordUnusedAccounts(ctx context.Context, h harness.Host) error {
+	ctx, cancel := context.WithTimeout(ctx, p.site.Limit(30*time.Second))
+	defer cancel()
+	to, err := client.New([]string{h.ClientAddress()}, p.site.Certificates.TLS)
+	if err != nil {
+		return err
+	}
+	defer to.Close()
+
+	users, err := to.UserList(ctx)
+	if err != nil {
+		return fmt.Errorf("list the users of the first start: %w", err)
+	}
+	roles, err := to.RoleList(ctx)
+	if err != nil {
+		return fmt.Errorf("list the roles of the first start: %w", err)
+	}
+	if len(users.Users)+len(roles.Roles) > 0 {
+		p.recordIncompleteSetup("the " + p.setupProgram() + " created users or roles at its first start, but left authentication off")
 	}
 	return nil
 }
