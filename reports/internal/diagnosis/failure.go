@@ -60,6 +60,9 @@ func StopOf(ev *harness.Evidence) *Stop {
 	if output == given.Output && strings.Contains(given.Messages, output) {
 		output = cmp.Or(given.Messages, output)
 	}
+	if d.gaveUp() && !strings.Contains(output, given.Output) { // the script's own reason, as in `restore || die "…"`
+		output = strings.TrimSpace(output + "\n" + given.Output)
+	}
 	return &Stop{c.Step, c.Command, c.Host, c.Place, c.File, c.Line, d.failure.code, output, d.firstError(), d.Procedure.TimedOut}
 }
 

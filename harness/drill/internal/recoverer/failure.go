@@ -1,10 +1,12 @@
 package recoverer
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Failure says where a runbook failed.
@@ -41,6 +43,19 @@ func (p *Procedure) cause(step harness.StepRecord) string {
 		cause = p.Failure.Said + "\n" + cause
 	}
 	return cause + p.Failure.Details
+}
+
+// refusalOf says why a step refused to run. A line of a script follows the reason, because a long text is cut at its end.
+func (p *Procedure) refusalOf(step harness.StepRecord) string {
+	reason := words.LastLine(step.Output.Stdout) // the lines before it are in the transcript
+	if c := p.Failure.Command; c != nil {
+		reason = cmp.Or(words.LastLine(p.masked(c.Output)), reason) // a trap may have printed more after the exit
+	}
+	reason = cmp.Or(reason, lastLineFirst(step.Output.Stdout+step.Output.Stderr))
+	if p.Failure.Where == "" {
+		return describeStep(step) + ": " + reason
+	}
+	return strings.TrimSuffix(reason, ".") + "; at " + p.Failure.Where
 }
 
 // failureOf returns the command at which a step failed.

@@ -228,8 +228,7 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	case runErr != nil:
 		return outcome{}, runErr
 	case step.Refuses(record.Output.ExitCode):
-		reason := words.LastLine(record.Output.Stdout) // the lines before it are in the transcript
-		return outcome{refused: which + ": " + cmp.Or(reason, lastLineFirst(record.Output.Stdout+record.Output.Stderr))}, nil
+		return outcome{refused: p.refusalOf(record)}, nil
 	case record.Output.ExitCode != 0:
 		return failedWithOutput(fmt.Sprintf(" exited with status %d", record.Output.ExitCode)), nil
 	}

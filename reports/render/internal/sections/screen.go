@@ -22,7 +22,11 @@ const seeVerbose = "; see --verbose"
 // evidence.
 func failureOnScreen(result Result, r reports.Report) Result {
 	result.Sentence = words.Clip(result.Sentence, maxScreenSentence)
-	result.Because = words.Clip(result.Because, maxScreenFinding)
+	room := maxScreenFinding
+	if r.Procedure.Outcome == "refused" { // no other line has the runbook's reason
+		room = maxScreenSentence
+	}
+	result.Because = words.Clip(result.Because, room)
 	if c := result.Cause; c != nil {
 		c.Remedy = words.Clip(c.Remedy, maxScreenRemedy)
 	}

@@ -197,9 +197,18 @@ func (r *runner) lineOf(s *shell) (c harness.StepFailure, where string) {
 		c.Messages = script.Messages()
 		c.After = s.trace.recent.beforeExit().Place
 		c.Expanded = s.trace.recent.expansionOf(last)
-		return c, fmt.Sprintf("%s (%s)", c.Place, quote(last.Text))
+		return c, fmt.Sprintf("%s (%s)", endsOf(c.Place), quote(last.Text))
 	}
 	return c, r.runbook.Name
+}
+
+// endsOf returns a location with only its outermost caller, so that a sentence has room for the error.
+func endsOf(place string) string {
+	frames := harness.ParsePlace(place)
+	if len(frames) > 2 {
+		frames = append(frames[:1], frames[len(frames)-1])
+	}
+	return frames.String()
 }
 
 // quote returns a text as one line of at most maxQuoted characters, without secrets.
