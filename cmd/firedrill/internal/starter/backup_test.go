@@ -55,9 +55,19 @@ func TestUpdateKeepsAnEditedBackupScript(t *testing.T) {
 	u.Expect(u.files()[jobScript]).To(Equal(edited))
 }
 
-func TestInstallRefusesBlankSettings(t *testing.T) {
+func TestInstallRefusesWhatWouldBreakAJob(t *testing.T) {
 	u, _, commands := withEarlierJob(t)
-	output, err := exec.Command("bash", "-c", "ssh() { echo connected; }\n"+commands).CombinedOutput()
-	u.Expect(err).To(HaveOccurred())
-	u.Expect(string(output)).To(And(ContainSubstring("set the destination in backup.conf"), Not(ContainSubstring("connected"))))
+	install := func() string {
+		output, _ := exec.Command("bash", "-ec", "ssh() { cat >/dev/null; echo connected; }\n"+commands).CombinedOutput() // the output is checked
+		return string(output)
+	}
+	const blank = "set destination and public_keys in backup.conf\n"
+	u.Expect(install()).To(Equal(blank))
+	u.edit("backup.conf", "destination=", "destination=/mnt/ours")
+	u.Expect(install()).To(Equal(blank))
+	u.edit("backup.conf", "public_keys=", "public_keys=age1ours")
+	u.Expect(install()).To(MatchRegexp(`^(connected\n){12}$`))
+
+	u.edit(jobFacts, `\z`, "ETCDCTL_USER=root:REDACTED\n")
+	u.Expect(install()).To(And(ContainSubstring("/etc/etcd-backup.env"), Not(ContainSubstring("connected"))))
 }

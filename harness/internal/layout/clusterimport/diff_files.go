@@ -15,7 +15,7 @@ import (
 func (h hostComparison) compareFiles() {
 	onNode := h.node.filesByPath()
 	names := slices.Concat(sortedKeys(onNode), sortedKeys(h.copied.Files))
-	names = slices.DeleteFunc(names, h.all.isStarterFile)
+	names = slices.DeleteFunc(names, func(name string) bool { return h.all.isStarterFile(h.node, name) })
 
 	for _, name := range slices.Compact(items(names...)) {
 		ours, isCopied := h.copied.Files[name]

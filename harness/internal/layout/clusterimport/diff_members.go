@@ -141,7 +141,7 @@ func (c *comparison) addHost(n *node) {
 	c.inheritGlobalFacts(n)
 	hostComparison{all: c, node: n, next: c.update.baseline.Hosts[n.hostname]}.compareMember()
 	for _, f := range n.survey.Files() {
-		if !c.isStarterFile(f.Path) {
+		if !c.isStarterFile(n, f.Path) {
 			c.copyFile(n, f, n.inspected(f.Path).suspect)
 		}
 	}

@@ -14,6 +14,8 @@ const (
 	addFactsAdvice = "run `firedrill runbook update`, and then " + installAdvice
 )
 
+const maxClockSkew = 5 * time.Minute
+
 // starterTimer returns the timer of the backup job that `firedrill init` has written, or "" if the cluster does not use that job.
 func (c *comparison) starterTimer() string {
 	if c.dir.Job == nil || !c.dir.Job.Starter {
@@ -23,9 +25,17 @@ func (c *comparison) starterTimer() string {
 }
 
 // isStarterFile reports whether a path belongs to the cluster's starter job. Such a file goes from the directory to the nodes, so an
-// update does not copy it back.
-func (c *comparison) isStarterFile(name string) bool {
+// update does not copy it back. Facts that only the node has are copied, because they may include the user's settings.
+func (c *comparison) isStarterFile(n *node, name string) bool {
+	if name == starterFacts && !n.hasCopiedFacts() {
+		return false
+	}
 	return c.starterTimer() != "" && slices.Contains(starterFiles, name)
+}
+
+func (n *node) hasCopiedFacts() bool {
+	_, isCopied := n.copied.Files[starterFacts]
+	return isCopied
 }
 
 // checkStarterJob reports the members that save no archive, because a restore onto empty machines needs one from each.
@@ -36,9 +46,13 @@ func (c *comparison) checkStarterJob() {
 		return
 	}
 	for _, n := range c.members {
-		_, hasFacts := n.copied.Files[starterFacts]
 		switch {
-		case !hasFacts:
+		case !n.hasCopiedFacts() && n.survey.Has(starterFacts):
+			c.unread(Finding{
+				Host: n.hostname, Text: "the backup job was not compared, because its facts are new",
+				Advice: "after `--update`, run `firedrill runbook update`, and compare again",
+			})
+		case !n.hasCopiedFacts():
 			c.differ(Finding{Host: n.hostname, Text: "the backup job needs " + n.hostname + starterFacts + ", which the directory lacks"}, addFactsAdvice)
 		case n.jobStates[timer] == jobScheduled: // compareJob reports the other states
 			c.checkInstalledFiles(n)
@@ -76,6 +90,11 @@ func (c *comparison) checkLastRun(n *node, service string) {
 		})
 	case n.lastBackup.IsZero():
 		c.differ(Finding{Host: n.hostname, Text: service + " has never run, or its last run failed"}, advice)
+	case age < -maxClockSkew:
+		c.unread(Finding{
+			Host: n.hostname, Text: "the time of the last backup is in the future",
+			Advice: "check the clocks here and on the node, and run `systemctl start " + service + "` there",
+		})
 	case limit > 0 && age > limit:
 		text := fmt.Sprintf("the last backup is %s old, but the RPO is %s", words.Roughly(age), words.Roughly(limit))
 		c.differ(Finding{Host: n.hostname, Text: text}, advice)

@@ -58,6 +58,9 @@ func TestDiffRequiresARecentSuccessOfTheStarterJob(t *testing.T) {
 	wantDiff(t, DiffOptions{RPO: 48 * time.Hour})
 	wantDiff(t, DiffOptions{RPO: 25 * time.Hour}, "differs a: the last backup is ")
 
+	must(t, os.Chtimes(success, time.Time{}, time.Now().Add(30*time.Hour)))
+	wantDiff(t, DiffOptions{}, "unread a: the time of the last backup is in the future")
+
 	must(t, os.Remove(success))
 	wantDiff(t, DiffOptions{Update: true, Prefer: sideOfNodes}, "differs a: etcd-backup.service has never run, or its last run failed")
 }
@@ -90,6 +93,13 @@ func TestANewMemberNeedsTheStarterJob(t *testing.T) {
 	const lacksFacts = "differs b: the backup job needs b/opt/etcd-backup/facts.bash"
 	wantDiff(t, DiffOptions{Update: true, Hosts: []string{"b"}}, "updated b: the member b was added", lacksFacts)
 	wantDiff(t, DiffOptions{Update: true, Prefer: sideOfNodes}, lacksFacts)
+}
+
+func TestAnUpdateCopiesOnlyTheFactsOfANewMembersStarterJob(t *testing.T) {
+	importWithStarterJob(t, memberNode("b")+starterJobOn("b")+"-- b/says/members --\n"+`[{"name":"a"},{"name":"b"}]`)
+	edit(t, "a/says/list", "]", `,{"name":"b"}]`)
+	wantDiff(t, DiffOptions{Update: true, Hosts: []string{"b"}}, "updated b: the member b was added", "unread b: the backup job was not compared")
+	wantFiles(t, "out/b/opt", "etcd-backup/facts.bash")
 }
 
 func TestAnUpdateDoesNotProposeTheStarterJob(t *testing.T) {

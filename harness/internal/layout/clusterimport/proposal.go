@@ -20,7 +20,7 @@ type importedJobs struct {
 	summary   string
 }
 
-// importJobs declares the starter job, about which nothing is a guess, and proposes any other.
+// importJobs declares the starter job, to which drills give their own destination, and proposes any other.
 func importJobs(nodes, members []*node) (importedJobs, error) {
 	if slices.ContainsFunc(nodes, (*node).hasStarterJob) {
 		others, err := proposeJobs(nodes, starterJob.Timer)

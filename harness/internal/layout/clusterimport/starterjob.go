@@ -66,7 +66,8 @@ func filesByDirectory(nodes []*node) map[string][]layout.File {
 
 // describeStarterJob returns a part of the import's output. proposals are the nodes' other jobs.
 func describeStarterJob(members []*node, proposals []string) string {
-	text := "The backup job of `firedrill init` was found. Drills run it with their own key and destination.\n"
+	text := "The backup job of `firedrill init` was found. Drills run it with their own key and destination.\n" +
+		"They assume a mounted directory. If your backups are in S3, change `files` in " + settingsFile + ".\n"
 	var lacking []string
 	for _, n := range members {
 		if !n.hasStarterJob() {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
 const backupFactsHeader = "# What backup.sh knows about this node. Put your own values below the generated ones, and install the job again.\n"
@@ -98,9 +99,12 @@ func (s *site) backupFactsOf(m member) string {
 func (set *Set) BackupSettings() string { return set.sources["backup/backup.conf"] }
 
 // installFunction takes the cluster's directory and the file with the settings. It enables the timer only after a first backup.
-// It refuses settings that were not filled in, which would replace those of a job that works.
+// It refuses blank settings and the redacted copies of an import, which would break a job that works.
 const installFunction = `install_backup() {
-  grep -q '^[^#]*destination=.' %[2]s || { echo "set the destination in" %[2]s >&2; return 1; }
+  grep -q '^[^#]*destination=[^#]*/' %[2]s && grep -q '^[^#]*public_keys=[^#]*age1' %[2]s ||
+    { echo "set destination and public_keys in" %[2]s >&2; return 1; }
+  ! grep -r ` + password.Redacted + ` %[1]s/{all,"$1"}/opt/etcd-backup %[1]s/all/` + layout.StarterJobService + ` ||
+    { echo "delete these lines, and put their secrets into /etc/etcd-backup.env on the nodes" >&2; return 1; }
   node=$1 && shift &&
   tar -cf - -C %[1]s/all ` + layout.StarterJobScript + " " + layout.StarterJobService + " " + layout.StarterJobTimer + ` \
     -C "../$node" ` + layout.StarterJobFacts + ` | ssh "$@" sudo tar -xof - -C / --no-same-permissions &&
