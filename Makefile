@@ -98,7 +98,7 @@ api: $(RELEASED_API)
 		sed '/^Compatible changes/,$$d' bin/api-changes.txt >&2; exit 1; \
 	fi
 	@sed -n 's/^- //p' bin/api-changes.txt | LC_ALL=C sort >bin/unreleased-api.txt
-	@if grep '^package .*: added$$' bin/unreleased-api.txt >&2; then \
+	@if grep '^package .*: added$$' bin/unreleased-api.txt | grep -vxFf .ci/unreleased-api.txt >&2; then \
 		echo "apidiff does not list the names of a new package. Put the package below an internal directory." >&2; exit 1; \
 	fi
 	@if ! diff -u .ci/unreleased-api.txt bin/unreleased-api.txt >&2; then \

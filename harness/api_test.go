@@ -36,7 +36,7 @@ func userPackages(t *testing.T) map[string]bool {
 
 func TestEachImportablePackageNamesItsAudience(t *testing.T) {
 	const (
-		maxUserPackages = 15
+		maxUserPackages = 16
 		notice          = "This package is for firedrill's own use."
 	)
 	listed := userPackages(t)

@@ -18,7 +18,11 @@
 //
 // # Packages for your own programs
 //
-// Start with the examples of harness/drill and harness/rehearse. These packages are meant for users:
+// Go tests start with this package:
+//
+//	cmd/firedrill/drilltest  runs a drill in a test or a Ginkgo spec
+//
+// Other programs start with the examples of harness/drill and harness/rehearse. These packages are meant for users:
 //
 //	harness            the types that all other packages share
 //	harness/drill      runs a scenario, and evaluates stored evidence

@@ -64,11 +64,6 @@ func clusterPath(dir string) string {
 	return dir
 }
 
-// needsCluster returns the error for a feature that requires --cluster.
-func needsCluster(what string) error {
-	return hint.Add(errors.New(what+" requires --cluster"), option.AddCluster)
-}
-
 // refuseCluster makes c reject --cluster with an explanation. The flag is not defined on c, so that a configured default for
 // --cluster does not affect the command.
 func refuseCluster(c *cobra.Command) {

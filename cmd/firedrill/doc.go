@@ -7,5 +7,5 @@
 // The commands for a runbook or a game day's shell are in internal/drillclient.
 //
 // The same binary also runs as the agent on every host, and as etcd, etcdctl or etcdutl when invoked under one of those names.
-// See runOtherProgram.
+// See package multicall.
 package main

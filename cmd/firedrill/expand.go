@@ -95,17 +95,15 @@ func (a *app) victimJobs(o *runOptions, sc harness.Scenario) (jobs []batch.Job, 
 	if err != nil {
 		return nil, err
 	}
-	warn := a.console.Say
 	for _, aim := range aims {
 		j := batch.Job{Options: aim.drill}
 		j.Options.RunbookName = aim.runbook.path
 		if j.Options.Runbook, err = aim.runbook.options(); err != nil {
 			return nil, err
 		}
-		if j.Scenario, err = aim.runbook.replaceProcedure(sc, o.drill.Cluster, warn); err != nil {
+		if j.Scenario, err = aim.runbook.replaceProcedure(sc, j.Options, a.console.WarnOnce); err != nil {
 			return nil, err
 		}
-		warn = func(string, ...any) {} // the other drills have the same runbook
 		j.Scenario = o.withRTO(j.Scenario)
 		jobs = append(jobs, j)
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
@@ -33,7 +31,7 @@ type ownRunbook struct {
 func (r *ownRunbook) flags(f *pflag.FlagSet) {
 	f.StringVar(&r.path, "runbook", "", "recover with this `file` instead of the documented procedure: a program or, with --cluster, "+
 		"also an Ansible playbook or a Markdown runbook")
-	f.BoolVar(&r.unsafe, allowUnsafe, false, "run a runbook that seems to act on real servers or on this machine (ssh, systemctl) instead of calling firedrill")
+	f.BoolVar(&r.unsafe, "allow-unsafe-runbook", false, "run a runbook that seems to act on real servers or on this machine (ssh, systemctl) instead of calling firedrill")
 	r.expectations(f, "the runbook")
 }
 
@@ -98,21 +96,20 @@ func (r *ownRunbook) expects() bool {
 }
 
 // replaceProcedure replaces a scenario's procedure with the runbook, and applies the --expect-* flags.
-func (r *ownRunbook) replaceProcedure(sc harness.Scenario, cluster string, warn func(string, ...any)) (harness.Scenario, error) {
+func (r *ownRunbook) replaceProcedure(sc harness.Scenario, o drill.Options, warn func(string)) (harness.Scenario, error) {
 	if r.path == "" {
 		return sc, nil
 	}
 	path, err := filepath.Abs(r.path)
-	if err == nil && cluster == "" {
-		err = r.guard(path, warn)
+	if err == nil {
+		sc = sc.Changed(func(sc *harness.Scenario) { sc.Recover = recovery.Runbook{Path: path} })
+		o.Warn = warn
+		err = drill.GuardRunbook(sc, o, r.unsafe)
 	}
 	if err != nil {
 		return sc, option.Refuse(fmt.Errorf("--runbook: %w", err), "runbook")
 	}
-	if sc, err = r.expected(sc); err != nil {
-		return sc, err
-	}
-	return sc.Changed(func(sc *harness.Scenario) { sc.Recover = recovery.Runbook{Path: path} }), nil
+	return r.expected(sc)
 }
 
 // expected applies the --expect-* flags to a scenario's required checks.
@@ -151,52 +148,4 @@ func validateExpectation(e check.Expectation, promises []harness.Check) error {
 	}
 	_, err := e.Of(promises)
 	return err
-}
-
-// allowUnsafe is the flag that runs a runbook which guard refuses.
-const allowUnsafe = "allow-unsafe-runbook"
-
-// maxRisksShown limits the list of risky commands, so that the error and its hints fit on the screen.
-const maxRisksShown = 8
-
-// unchanged is the hint for a runbook that was written for real servers.
-const unchanged = "--cluster systemd or --cluster kubeadm runs the runbook unchanged in isolated containers; add --on each if it runs on the nodes"
-
-// guard refuses a runbook that must not run on this machine, because it was written for real servers. A script that also
-// calls firedrill only gets a warning, because it may choose between a drill and production itself.
-func (r *ownRunbook) guard(path string, warn func(string, ...any)) error {
-	found := drill.ScanRunbook(path, os.Environ())
-	if found.Kind != "" {
-		return needsCluster(fmt.Sprintf("%s, %s,", r.path, found.Kind))
-	}
-	risks := listRisks(found.Risks, filepath.Dir(path))
-	if risks != "" && !found.CallsFiredrill && !r.unsafe {
-		err := fmt.Errorf("refusing to run %s, because it would act on this machine or on real servers, and never calls firedrill:%s", r.path, risks)
-		err = hint.Add(err, unchanged)
-		err = hint.Add(err, "without --cluster the runbook runs locally, with your files and keys, "+
-			"and must use `firedrill host` to reach the drill's hosts; `firedrill runbook new SCENARIO` writes an example")
-		return hint.Add(err, "if these commands are safe on this machine, pass --%s to run the runbook anyway", allowUnsafe)
-	}
-	if err := operator.Check(r.path); err != nil {
-		return err
-	}
-	if risks != "" {
-		warn("%s", harness.Printable(fmt.Sprintf("warning: %s may act on this machine or on real servers, outside the drill:%s", r.path, risks)))
-	}
-	if found.Unchecked != "" {
-		warn("%s", harness.Printable(fmt.Sprintf("warning: %s was not fully checked for commands that act outside the drill: %s", r.path, found.Unchecked)))
-	}
-	return nil
-}
-
-// listRisks formats each risk as two lines. Paths under dir are shown relative to dir.
-func listRisks(risks []drill.RunbookRisk, dir string) string {
-	var list strings.Builder
-	for _, r := range risks[:min(len(risks), maxRisksShown)] {
-		fmt.Fprintf(&list, "\n  %s, line %d: %s\n      %s", strings.TrimPrefix(r.File, dir+"/"), r.Line, r.Reason, r.Command)
-	}
-	if more := len(risks) - maxRisksShown; more > 0 {
-		fmt.Fprintf(&list, "\n  and %d more", more)
-	}
-	return list.String()
 }

@@ -20,6 +20,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/multicall"
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/fixtures/onenode"
@@ -33,7 +34,7 @@ import (
 // The test binary is the command, the agent and etcd too, as the command is.
 func TestMain(m *testing.M) {
 	s3gateway.Main()
-	if runOtherProgram(os.Args) {
+	if multicall.Run(os.Args) {
 		return
 	}
 	onenode.Main()

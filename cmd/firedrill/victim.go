@@ -27,10 +27,6 @@ const (
 	survivorPlaceholder = "{survivor}"
 )
 
-// asHosts reduces the address and ID placeholders to host name placeholders, for flags that take a host name. In other flags
-// the running drill expands them, because only the drill knows addresses and IDs.
-var asHosts = strings.NewReplacer("{victim-address}", victimPlaceholder, "{victim-id}", victimPlaceholder, "{survivor-address}", survivorPlaceholder)
-
 // victimFlag adds --victim. more continues its description.
 func (o *drillFlags) victimFlag(c *cobra.Command, more string, values ...string) {
 	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m4,m5 or \""+allVictims+"\""+more+" (default: set by the disaster)")
@@ -117,25 +113,21 @@ func (o *drillFlags) aimsByVictims(sc harness.Scenario) (aims []aim, err error) 
 // filledIn returns a copy of the runbook with {victim} and {survivor} expanded. victims and survivor are the names that the
 // hosts in v have in the user's cluster.
 func (r *ownRunbook) filledIn(v harness.Victims, victims []string, survivor string) (_ ownRunbook, err error) {
-	fill := func(text, victims, survivor string) string {
-		if survivor == "" && strings.Contains(text, survivorPlaceholder) {
-			err = hint.Add(fmt.Errorf("%s has no value, because the disaster affects all hosts equally", survivorPlaceholder),
-				"replace the placeholder with a host name")
+	fill := func(o drill.RunbookOptions, victims []string, survivor string) drill.RunbookOptions {
+		if err == nil {
+			o, err = o.WithVictims(victims, survivor)
 		}
-		return strings.NewReplacer(victimPlaceholder, victims, survivorPlaceholder, survivor).Replace(text)
+		return o
 	}
 	filled := *r
-	for _, list := range filled.listsWithPlaceholders() {
-		*list = slices.Clone(*list)
-		for i, text := range *list {
-			(*list)[i] = fill(text, strings.Join(victims, " "), survivor)
-		}
+	filled.run = fill(r.run, victims, survivor)
+	// These flags are expanded like arguments.
+	for _, list := range []*[]string{&filled.set, &filled.expect.Settings} {
+		*list = fill(drill.RunbookOptions{Args: *list}, victims, survivor).Args
 	}
-	filled.run.Workdir = fill(filled.run.Workdir, strings.Join(victims, " "), survivor)
-	filled.run.On = fill(asHosts.Replace(filled.run.On), strings.Join(victims, ","), survivor)
-	// Checks use the drill's internal host names (m1, m2, ...).
+	// These take hosts, like --on. Checks use the drill's internal host names (m1, m2, ...).
 	for _, text := range []*string{&filled.members, &filled.expect.Loss} {
-		*text = fill(asHosts.Replace(*text), strings.Join(v.Hosts, ","), v.Survivor)
+		*text = fill(drill.RunbookOptions{On: *text}, v.Hosts, v.Survivor).On
 	}
 	return filled, err
 }

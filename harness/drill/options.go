@@ -9,7 +9,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
@@ -80,6 +79,7 @@ type Options struct {
 
 	// Victims lists hosts that the disaster must affect, by any of their names; nil selects the default. "all" stands for
 	// every host, unless one has that name. EachVictim means that the caller runs one drill for each of VictimChoices.
+	// If Victims is set, the placeholders in Runbook are expanded: see RunbookOptions.WithVictims.
 	Victims    []string
 	EachVictim bool
 
@@ -110,7 +110,7 @@ type Options struct {
 
 	Progress func(harness.Event) // called for each line of the timeline, one at a time
 	// Warn is called before any host starts, if other users will be able to reach the data of PreloadFrom. If it is nil, the
-	// warning goes to Progress.
+	// warning goes to Progress. Warn also gets the warnings of GuardRunbook, which otherwise go to standard error.
 	Warn func(text string)
 	// Keep leaves the cluster running after the drill. Hold is then called with the report and the commands to enter each host.
 	// When Hold returns, the resources that cannot outlive this process are released.
@@ -256,6 +256,9 @@ func (p *plan) validate(o Options) error {
 		return err
 	}
 	s := p.scenario
+	if err := checkStorable(s.Premises, s.Promises, s.Hazards, s.OnKubernetes, o.Promises); err != nil {
+		return err
+	}
 	if why := o.GameDay.unsuited(s, p.kind.gameDay); why != "" {
 		return errors.New(why)
 	}
@@ -356,7 +359,7 @@ func (p *plan) applyDefaults(o Options) error {
 	return nil
 }
 
-// applyPolicy applies the options of the backup job, and validates the checks in Options.Promises.
+// applyPolicy applies the options of the backup job.
 func (p *plan) applyPolicy(o Options) error {
 	changesJob := o.BackupEvery != 0 || o.BackupKeep != (harness.Retention{}) || o.BackupUnverified || o.RestoreOnly
 	hasPolicy := changesJob || len(o.Promises) > 0
@@ -372,20 +375,6 @@ func (p *plan) applyPolicy(o Options) error {
 	}
 	p.scenario.Backups.Keep = cmp.Or(o.BackupKeep, p.scenario.Backups.Keep)
 	p.scenario.Backups.Unverified = p.scenario.Backups.Unverified || o.BackupUnverified
-
-	for _, c := range o.Promises {
-		if c == nil {
-			return errors.New("one of the required checks is nil")
-		}
-		// Checks are run from the stored evidence, so each one must survive storing and loading.
-		stored, err := check.Store(harness.Promise, c)
-		if err == nil {
-			_, err = check.Load(stored)
-		}
-		if err != nil {
-			return err
-		}
-	}
 
 	b := p.scenario.Backups
 	hasNegativeRetention := b.Keep.Count < 0 || b.Keep.Age < 0

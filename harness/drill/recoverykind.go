@@ -55,6 +55,9 @@ func (p *plan) loadRunbooks(o Options) (err error) {
 
 	for _, s := range p.steps {
 		if program, ok := s.Do.(harness.Executable); ok {
+			if o.Runbook, err = p.withVictimNames(o); err != nil {
+				return err
+			}
 			if err := p.checkPlaceholders(runbook.Options(o.Runbook)); err != nil {
 				return err
 			}

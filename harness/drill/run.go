@@ -70,10 +70,15 @@ type drill struct {
 // Run runs one drill and returns its report. It returns an error only if firedrill itself failed, and there is no verdict then.
 // It stops everything that it started, even after a panic. The evidence is in Report.Directory. With Options.Twice, Run returns
 // the report of the last drill that ran. To save CPU time, it lets the timers of this process fire up to 1 ms late.
+//
+// Without Options.Cluster, a runbook runs on this machine. Call GuardRunbook first, or use package drilltest.
 func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options) (reports.Report, error) {
 	p, err := planWithImages(ctx, rt, s, o, newPlan)
 	if err != nil {
 		return reports.Report{}, err
+	}
+	for _, r := range localRunbooks(s, o) {
+		r.warn(o.Warn)
 	}
 	if rt, err = p.runtime(ctx, rt, &o); err != nil {
 		return reports.Report{}, err

@@ -1,0 +1,26 @@
+package drill
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestAPlanExpandsTheNamesOfItsVictims(t *testing.T) {
+	s := quorumLostWith(t, "true")
+	args := []string{"{victim}", "{survivor}"}
+	for _, c := range []struct {
+		victims []string
+		want    string
+	}{
+		{[]string{"m1"}, `["db-1 db-3" "db-2"]`},
+		{nil, `["{victim}" "{survivor}"]`},
+	} {
+		p, err := newPlan(s, Options{Cluster: "../../fixtures/clusters/tls", Victims: c.victims, Runbook: RunbookOptions{Args: args}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprintf("%q", p.runbook.Options.Args); got != c.want {
+			t.Errorf("victims %v: got the arguments %s, want %s", c.victims, got, c.want)
+		}
+	}
+}
