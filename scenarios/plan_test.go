@@ -22,11 +22,12 @@ var _ = Describe("the example of firedrill init", func() {
 			return string(out)
 		}
 		firedrill("init")
-		const table = `(?is)data-lost, second time +\d+ +held.*data-lost with backup-damaged +\d+ +held.*member-lost \(m1 is lost\) +\d+ +held.*disk-full +no runbook.*6 drills: 6 held`
+		const table = `(?is)data-lost, second time +\d+ +held.*data-lost with backup-damaged +\d+ +held.*member-lost \(m1 is lost\) +\d+ +held.*6 drills: 6 held`
 		out := firedrill("test", "data-lost", "quorum-lost", "member-lost", "quota-exceeded", // one disaster for each script
 			"--victim", "m1", "--replacement", "prepared", "--quiet", "--base-image", debian.BaseImage(GinkgoT()), "--junit", "junit.xml")
 		Expect(out).To(MatchRegexp(table))
-		Expect(firedrill("report", "merge", "firedrill-runs")).To(MatchRegexp(table))
+		Expect(out).NotTo(ContainSubstring("disk-full"))
+		Expect(firedrill("report", "merge", "firedrill-runs")).To(And(MatchRegexp(table), MatchRegexp(`(?i)disk-full +no runbook`)))
 		Expect(os.ReadFile(filepath.Join(dir, "junit.xml"))).To(ContainSubstring("the plan has no runbook for this disaster"))
 	})
 })

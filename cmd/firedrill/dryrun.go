@@ -73,13 +73,18 @@ func reducesQuota(j batch.Job) bool {
 	return slices.Contains(j.Scenario.Premises, harness.Check(check.QuotaWasExceeded{}))
 }
 
-// printForecast prints a dry run. If a Markdown runbook cannot run without additional flags, it sets a failing exit code. That
-// error is printed first, so that the output ends with the proposed flags.
-func (a *app) printForecast(o *runOptions, plan render.DrillsPlan) error {
+// failIfFlagsAreMissing sets a failing exit code if a Markdown runbook cannot run without additional flags. Call it before the
+// dry run is printed, so that the output ends with the proposed flags.
+func (a *app) failIfFlagsAreMissing(o *runOptions, plan render.DrillsPlan) {
 	if plan.Proposal != nil && plan.Proposal.Required {
 		a.console.Complain(fmt.Errorf("%s cannot run without the flags that are proposed below", o.runbook.path))
 		a.code = exitBroke
 	}
+}
+
+// printForecast prints a dry run.
+func (a *app) printForecast(o *runOptions, plan render.DrillsPlan) error {
+	a.failIfFlagsAreMissing(o, plan)
 	style := a.console.Style
 	style.Brief = !a.console.Verbose
 	return a.console.Result(style.DrillsPlan(plan), console.Line(plan))

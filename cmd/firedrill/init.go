@@ -110,7 +110,8 @@ func (a *app) initExample(ctx context.Context, dir *planfile.Directory, o initOp
 	}
 
 	a.listWritten(dir, written)
-	a.sayNext(o.dir, "this is an example; `firedrill init DIR --from HOSTS` writes a plan for your own nodes. Try it", planCommands)
+	a.sayNext(o.dir, "this is an example; `firedrill init DIR --from HOSTS` writes a plan for your own nodes. Try it",
+		"  firedrill test data-lost   # destroys etcd's data in containers, and tests the restore script")
 	return nil
 }
 
@@ -193,14 +194,15 @@ func (a *app) writePlanOfCluster(dir *planfile.Directory, o initOptions, job sup
 		a.sayHowToInstall(draft, job)
 	}
 
+	if hasRealServers && len(draft.Runbooks) > 0 {
+		a.recommendCheck(filepath.Join(o.dir, draft.Runbooks[0].Path()))
+	}
+
 	advice := "read the runbooks, and test them in containers that cannot reach your nodes"
 	if len(draft.Runbooks) == 0 {
 		advice = "no runbook was written; add your own to " + planfile.Name + ", and test it"
 	}
 	a.sayNext(o.dir, advice, testPlanCommand)
-	if hasRealServers && len(draft.Runbooks) > 0 {
-		a.recommendCheck(draft.Runbooks[0].Path())
-	}
 	return nil
 }
 
@@ -209,8 +211,8 @@ func (a *app) recommendCheck(script string) {
 	if filepath.Base(script) == script { // a shell would search PATH
 		script = "./" + script
 	}
-	a.console.Say("a drill cannot find an error in the description of your nodes, so also check your real servers:\n"+
-		"  %s --check   # uses ssh, and changes nothing", words.Quote(script))
+	a.console.Say("a drill cannot find an error in the description of your nodes:\n"+
+		"  `%s --check` compares it with your real servers over ssh, and changes nothing", words.Quote(script))
 }
 
 // listWritten lists the new files, and says what the workflow still needs.
@@ -224,10 +226,10 @@ func (a *app) listWritten(dir *planfile.Directory, names []string) {
 	}
 }
 
-// sayNext prints the commands to type next, in the plan's directory.
-func (a *app) sayNext(dir, advice, commands string) {
+// sayNext prints the one command to type next, in the plan's directory.
+func (a *app) sayNext(dir, advice, command string) {
 	if dir != "." {
-		commands = "  cd " + words.Quote(dir) + "\n" + commands
+		command = "  cd " + words.Quote(dir) + "\n" + command
 	}
-	a.console.Say("%s:\n%s", advice, commands)
+	a.console.Say("\n%s:\n%s", advice, command)
 }

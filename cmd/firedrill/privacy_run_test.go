@@ -90,7 +90,7 @@ func (r *markedRun) arguments(ending runEnding) []string {
 		"--members=1", "--report=results/report.json", "--junit=results/junit.xml", "--html=results/report.html",
 	})
 	if r.command == "rehearse" {
-		return append(common, r.snapshot, "--verify="+r.writeScript(ending), "--prometheus=results/metrics.prom")
+		return append(common, r.snapshot, "--verify="+r.writeScript(ending), "--prometheus=results/metrics.prom", "--verbose")
 	}
 
 	drill := slices.Concat(common, []string{"--preload-from=" + r.snapshot, "--out=results/runs", "--markdown=results/report.md", "--within=10m", "--verbose"})

@@ -89,7 +89,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 			"restart of each host, of all hosts at once, and the loss of the leader. These tests do not count as restore time.\n\n" +
 			"--max-age checks the file's modification time, and the last renewal of a Kubernetes Lease in it. Without such Leases,\n" +
 			"a copy of an old backup looks new.\n\n" +
-			"Keys and values are never printed. Common key prefixes are printed with counts and sizes, unless you pass --no-keys.\n\n" +
+			"Keys and values are never printed. --verbose and the reports list common key prefixes, unless you pass --no-keys.\n\n" +
 			"Exit codes: 0 all checks passed, 1 the backup is damaged, missing or fails a check, 2 inconclusive, 3 the backup could\n" +
 			"not be reached, or internal or usage error.",
 		Example: `  # Check the newest backup of your plan, or one snapshot
@@ -158,6 +158,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f.BoolVar(&o.options.ShowOutput, "show-output", false, "report etcd's full exit reason and the full last line of a failed --verify, "+
 		"even though they may contain the snapshot's data")
 	a.console.AddFormatFlags(c)
+	a.verboseFlag(c)
 	a.quietFlag(c)
 	return c
 }
@@ -226,6 +227,9 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 			a.console.Progress(style.Progress(e))
 		}
 	}
+	if !a.console.Verbose {
+		o.options.Progress = terminal.OnlyMilestones(o.options.Progress)
+	}
 
 	storeReport := func(reports.Rehearsal, error) {} // without a plan, only the files that the user names are written
 	if o.planInputs != nil {
@@ -262,6 +266,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 // showRehearsal prints the result of a rehearsal, and sets the exit code.
 func (a *app) showRehearsal(report reports.Rehearsal, style render.Style) error {
 	a.code = codeOf(report.Verdict)
+	style.Brief = !a.console.Verbose
 	return a.console.Result("\n"+style.Rehearsal(report), report.Encode)
 }
 

@@ -112,7 +112,7 @@ func silent(ts *testscript.TestScript, neg bool, args []string) {
 	for _, s := range []string{canaryKey, canaryValue, "key-of-anna", "of-anna-hunter2"} {
 		secrets = append(secrets, s, hex.EncodeToString([]byte(s)), base64.StdEncoding.EncodeToString([]byte(s)))
 	}
-	for _, form := range [][]string{nil, {"--json"}} {
+	for _, form := range [][]string{{"--verbose"}, {"--verbose", "--json"}} {
 		command := append([]string{args[0], "firedrill", "rehearse", args[1], "--runtime", "process", "--junit", "x.xml", "--html", "x.html", "--prometheus", "x.prom"}, args[2:]...)
 		exits(ts, false, append(command, form...))
 		for _, name := range []string{"stdout", "stderr", "x.xml", "x.html", "x.prom"} {

@@ -19,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
+	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 // testOptions are the flags of test. Most are those of run.
@@ -28,6 +29,13 @@ type testOptions struct {
 	schema  bool
 	only    []string // titles of drills
 	pending bool
+
+	disasters []string // the arguments
+}
+
+// isWholePlan reports whether the user has selected no drills. Only then are the disasters without a runbook listed.
+func (o *testOptions) isWholePlan() bool {
+	return len(o.disasters) == 0 && len(o.only) == 0 && !o.pending
 }
 
 func (a *app) testCommand() *cobra.Command {
@@ -60,7 +68,8 @@ Flags and environment variables override the plan. The exit codes are the same a
 		ValidArgsFunction: cobra.FixedCompletions(names(a.disasters), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(c *cobra.Command, args []string) error {
 			if !o.schema {
-				return a.test(c, o, args)
+				o.disasters = args
+				return a.test(c, o)
 			}
 			schema, err := a.planSchema()
 			a.console.Print(string(schema))
@@ -119,7 +128,7 @@ func (a *app) planSchema() ([]byte, error) {
 
 // test runs the drills of the chosen disasters, or of all disasters if none is chosen. It validates the plan before it starts
 // anything.
-func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
+func (a *app) test(c *cobra.Command, o *testOptions) error {
 	if err := o.run.validate(); err != nil {
 		return err
 	}
@@ -139,7 +148,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	var requests []request
 	for _, d := range plan.Disasters {
 		listed = append(listed, d.Name)
-		if (len(chosen) > 0 && !slices.Contains(chosen, d.Name)) || !selected.mayHave(d.Name) {
+		if (len(o.disasters) > 0 && !slices.Contains(o.disasters, d.Name)) || !selected.mayHave(d.Name) {
 			continue
 		}
 		r, err := a.requestOf(c, d)
@@ -153,7 +162,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 			requests = append(requests, r)
 		}
 	}
-	if unknown := except(chosen, listed); len(unknown) > 0 {
+	if unknown := except(o.disasters, listed); len(unknown) > 0 {
 		return usage.Unknown("runbook for", unknown[0], listed, "add it under `disasters` in "+o.plan)
 	}
 	a.warnOfUnusedReplacement(c, requests)
@@ -184,18 +193,18 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	}
 
 	if o.run.dryRun {
-		return a.forecastPlan(c.Context(), o.plan, requests, jobs)
+		return a.forecastPlan(c.Context(), o, requests, jobs)
 	}
-	return a.runPlan(c.Context(), plan, requests, jobs, o.run.files)
+	return a.runPlan(c.Context(), o, plan, requests, jobs)
 }
 
 func except(all, these []string) []string {
 	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(these, name) })
 }
 
-func (a *app) runPlan(ctx context.Context, plan planfile.Plan, requests []request, jobs []batch.Job, files drillFiles) error {
+func (a *app) runPlan(ctx context.Context, test *testOptions, plan planfile.Plan, requests []request, jobs []batch.Job) error {
 	o := requests[0].options // all requests have the same host settings
-	o.files = files
+	o.files = test.run.files
 	runner, err := a.newRunner(ctx, &o.drillFlags, jobs)
 	if err != nil {
 		return err
@@ -207,14 +216,33 @@ func (a *app) runPlan(ctx context.Context, plan planfile.Plan, requests []reques
 		return err
 	}
 	outcomes := runner.Run(ctx, jobs...)
+	shown := outcomes
+	if !test.isWholePlan() {
+		shown = withoutOtherDisasters(outcomes)
+	}
 	if !a.console.JSON() {
-		a.console.Print("\n" + a.console.Style.Table(outcomes))
+		a.console.Print("\n" + a.console.Style.Table(shown))
 	}
 	return a.conclude(o.files, outcomes, batch.Count(jobs))
 }
 
-// forecastPlan prints a dry run for each disaster that has a job, followed by the keys that should be added to the plan.
-func (a *app) forecastPlan(ctx context.Context, file string, requests []request, jobs []batch.Job) error {
+// withoutOtherDisasters returns copies of the outcomes that do not name the disasters without a runbook.
+func withoutOtherDisasters(outcomes []render.Outcome) []render.Outcome {
+	outcomes = slices.Clone(outcomes)
+	for i, o := range outcomes {
+		if o.Report.Batch != nil {
+			own := *o.Report.Batch
+			own.WithoutRunbook = nil
+			outcomes[i].Report.Batch = &own
+		}
+	}
+	return outcomes
+}
+
+// forecastPlan prints the dry run of the disasters that have a job, followed by the keys that should be added to the plan.
+func (a *app) forecastPlan(ctx context.Context, o *testOptions, requests []request, jobs []batch.Job) error {
+	isBrief := !a.console.Verbose && !a.console.JSON()
+	var overview []render.DrillsPlan
 	var lines planfile.Additions
 	for i, r := range requests {
 		own := slices.DeleteFunc(slices.Clone(jobs), func(j batch.Job) bool { return j.Request != i })
@@ -231,6 +259,11 @@ func (a *app) forecastPlan(ctx context.Context, file string, requests []request,
 				lines.Add(*r.disaster, r.options.hosts.flags.Lookup(flag.Name), flag.Value)
 			}
 		}
+		if isBrief {
+			a.failIfFlagsAreMissing(r.options, plan)
+			overview = append(overview, plan)
+			continue
+		}
 		if err := a.printForecast(r.options, plan); err != nil {
 			return err
 		}
@@ -238,14 +271,16 @@ func (a *app) forecastPlan(ctx context.Context, file string, requests []request,
 			a.console.Print("\n")
 		}
 	}
-	if len(requests) > 1 && !a.console.JSON() {
+	if isBrief {
+		a.console.Print(a.console.Style.PlanOverview(overview))
+	} else if len(requests) > 1 && !a.console.JSON() {
 		a.console.Print(words.Count(batch.Count(jobs), "drill") + " in total\n")
 	}
-	if left := jobs[0].Options.Batch.WithoutRunbook; len(left) > 0 {
+	if left := jobs[0].Options.Batch.WithoutRunbook; len(left) > 0 && o.isWholePlan() {
 		a.console.Say("disasters with no runbook: %s", words.And(left))
 	}
 	if text := lines.String(); text != "" && !a.console.JSON() {
-		a.console.Print("proposed lines for " + harness.Printable(file+":\n"+text))
+		a.console.Print("proposed lines for " + harness.Printable(o.plan+":\n"+text))
 	}
 	return nil
 }

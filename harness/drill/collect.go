@@ -123,10 +123,10 @@ func (d *drill) collect(ctx context.Context) error {
 		if err := d.bootstrap.AskAgain(ctx, source); err != nil {
 			return err
 		}
+	} else if d.stoppedAtComplication() {
+		d.recorder.SetTries(d.ports, ports, nil)
+		d.recorder.SayRoutine(harness.DrillEvent, "", "the recovery has stopped, and no member serves requests")
 	} else {
-		if d.stoppedAtComplication() {
-			d.recorder.SetTries(d.ports, ports, nil)
-		}
 		d.recorder.Say(harness.WarningEvent, "", "no member serves requests, so the cluster's keys cannot be read")
 	}
 

@@ -89,6 +89,11 @@ type DrillsPlan struct {
 	Checks []reports.PlannedChecks `json:"checks,omitempty"`
 }
 
+// count returns the number of drills, including the second ones of --twice.
+func (p DrillsPlan) count() int {
+	return len(p.Drills) + lists.Count(p.Drills, func(d PlannedDrill) bool { return d.Twice })
+}
+
 // PlannedDrill is one drill that would be run.
 type PlannedDrill struct {
 	Scenario string `json:"scenario"`
@@ -107,6 +112,8 @@ type PlannedDrill struct {
 	Twice bool `json:"twice,omitempty"`
 	// Title names the drill as its result will; "": the other fields name it.
 	Title string `json:"-"`
+	// Runbook is the name of the user's runbook, if any.
+	Runbook string `json:"-"`
 }
 
 func (d PlannedDrill) title() string {
@@ -153,11 +160,10 @@ func (s Style) DrillsPlan(p DrillsPlan) string {
 
 func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 	var b strings.Builder
-	secondTimes := lists.Count(p.Drills, func(d PlannedDrill) bool { return d.Twice })
-	s.planTitle(&b, words.Count(len(p.Drills)+secondTimes, "drill"))
+	s.planTitle(&b, words.Count(p.count(), "drill"))
 	if fold < foldRuntime {
 		planLine(&b, "runtime", p.Runtime)
-		planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+" on a two-core machine")
+		planTime(&b, p.Takes)
 	}
 	for _, step := range p.Skipped {
 		planLine(&b, "skipped", step)
@@ -177,16 +183,7 @@ func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 		s.planParts(&b, p.RealHosts)
 	}
 	if len(p.RealHosts) > 0 {
-		b.WriteString("\n")
-		s.planWarnings(&b, p.Warnings, fold)
-		for _, part := range p.Unchecked {
-			b.WriteString(s.hang("", 2, "not checked: "+plainLine(part)))
-		}
-		b.WriteString("  " + words.Count(len(p.Warnings), "warning"))
-		if s.Brief {
-			b.WriteString("; --verbose lists every host, file and line")
-		}
-		b.WriteString("\n")
+		s.planProblems(&b, p.PlanReview, fold, "host, file and line")
 	}
 	if p.Proposal != nil && p.Proposal.Command != "" { // on one line, so that it can be pasted
 		b.WriteString("  proposed command:\n" + harness.Printable(p.Proposal.Command) + "\n")
@@ -254,12 +251,16 @@ func (s Style) RehearsalPlan(p RehearsalPlan) string {
 		planLine(&b, "note", note)
 	}
 	planLine(&b, "restored on", words.Count(p.Members, "member")+", runtime "+p.Runtime)
-	planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+" on a two-core machine")
+	planTime(&b, p.Takes)
 	return b.String()
 }
 
 func (s Style) planTitle(b *strings.Builder, what string) {
 	b.WriteString(s.paint(bold, what) + ": dry run; nothing was started\n")
+}
+
+func planTime(b *strings.Builder, ms int64) {
+	planLine(b, "time", "about "+policy.Duration(ms*1e6).Roughly()+" on a two-core machine")
 }
 
 func planLine(b *strings.Builder, name, value string) {

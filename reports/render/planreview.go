@@ -103,6 +103,20 @@ func leftOutByReason(checks []reports.LeftOutCheck) []string {
 	return lists.Map(reasons, func(reason string) string { return strings.Join(names[reason], ", ") + ": " + reason })
 }
 
+// planProblems writes the warnings, what was not checked, and the number of warnings. omitted names what a brief plan leaves out.
+func (s Style) planProblems(b *strings.Builder, p reports.PlanReview, fold planFold, omitted string) {
+	b.WriteString("\n")
+	s.planWarnings(b, p.Warnings, fold)
+	for _, part := range p.Unchecked {
+		b.WriteString(s.hang("", 2, "not checked: "+plainLine(part)))
+	}
+	b.WriteString("  " + words.Count(len(p.Warnings), "warning"))
+	if s.Brief {
+		b.WriteString("; --verbose lists every " + omitted)
+	}
+	b.WriteString("\n")
+}
+
 // planWarnings writes the warnings. They come last, where a terminal still shows them.
 func (s Style) planWarnings(b *strings.Builder, warnings []reports.PlanWarning, fold planFold) {
 	limit := max(maxPlanItems/max(len(warnings), 1), 2)

@@ -55,6 +55,8 @@ func badRehearsal() reports.Rehearsal {
 
 func TestRehearsalText(t *testing.T) {
 	golden(t, "rehearsal-held.txt", render.Style{}.Rehearsal(goodRehearsal()), render.Width)
+	golden(t, "rehearsal-brief.txt", render.Style{Brief: true}.Rehearsal(goodRehearsal()), render.Width)
+	golden(t, "rehearsal-violated.txt", render.Style{Brief: true}.Rehearsal(badRehearsal()), render.Width)
 	golden(t, "rehearsal-violated.txt", render.Style{}.Rehearsal(badRehearsal()), render.Width)
 	broken := goodRehearsal()
 	broken.Verdict, broken.Phases.Recovered, broken.Phases.Serving = harness.Violated, 0, 0

@@ -110,7 +110,11 @@ func (s Style) Comparison(c reports.Comparison) string {
 }
 
 // Rehearsal returns the result of a rehearsal as text: the keys, the findings, the snapshot, the times and the verdict.
+// With s.Brief, a rehearsal that passed is only summarized.
 func (s Style) Rehearsal(r reports.Rehearsal) string {
+	if s.Brief && r.Held() {
+		return s.answerLast(sections.HeldRehearsal(legible(r)))
+	}
 	return s.answerLast(sections.RehearsalOnScreen(legible(r)))
 }
 

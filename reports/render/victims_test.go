@@ -61,6 +61,7 @@ func TestAResultNamesWhatWasNotVaried(t *testing.T) {
 	for want, change := range map[string]func(*reports.Report){
 		"db-1 is lost, db-2 is the leader, the disaster occurs once; try --victim each and --twice": func(r *reports.Report) { r.Victims.Varied = false },
 		"the disaster occurs once; try --twice":                                                     func(*reports.Report) {},
+		"the disaster occurs once":                                                                  func(r *reports.Report) { r.Batch = &harness.Batch{Plan: "digest"} },
 		"":                                                                                          func(r *reports.Report) { r.Occurrence = harness.FirstTime },
 	} {
 		r := struckInTurn("h")[0].Report

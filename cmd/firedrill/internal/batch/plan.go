@@ -99,6 +99,7 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 		planned.Victims = strings.Join(j.Options.Victims, ",")
 		planned.Replacement = string(j.Options.Replacement)
 		planned.Title = j.title(harness.FirstTime)
+		planned.Runbook = j.Options.RunbookName
 		planned.Twice = j.Options.Twice
 		plan.Drills = append(plan.Drills, planned)
 	}

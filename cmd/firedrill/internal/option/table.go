@@ -110,7 +110,7 @@ var table = []Option{
 	{Name: "prometheus", Commands: Policy | Rehearse, Usual: Rehearse, Traits: MayBeEmpty},
 	{Name: "output", Commands: starting | Doctor, Usual: Doctor, Traits: MayBeEmpty | NotRerun | NotProposed},
 	{Name: "json", Commands: starting | Doctor, Traits: TypedOnly | NotRerun},
-	{Name: "verbose", Commands: drilling | Policy, Usual: Run | Test, Traits: MayBeEmpty | NotRerun | NotProposed},
+	{Name: "verbose", Commands: drilling | Policy | Rehearse, Usual: Run | Test, Traits: MayBeEmpty | NotRerun | NotProposed},
 	{Name: "quiet", Commands: Run | Test | Chaos | Policy | Rehearse, Traits: MayBeEmpty | NotRerun},
 	{Name: "show-output", Commands: Run | Test | Rehearse | Policy, Traits: TypedOnly},
 

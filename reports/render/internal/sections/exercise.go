@@ -49,6 +49,10 @@ type exercise struct {
 
 func (e exercise) isOpen() bool { return e.Verdict != harness.Held.String() && e.Closed == "" }
 
+func (e exercise) isPassedDrill() bool {
+	return e.Kind == kindDrill && e.Verdict == harness.Held.String()
+}
+
 // Unheld returns the findings that did not pass. Hazards are among them, because an auditor wants to know them.
 // After a violation, the checks that could not be evaluated share one entry.
 func (e exercise) Unheld() (unheld []Finding) {
@@ -186,9 +190,10 @@ func drillExercise(r reports.Report, written string) exercise {
 	}
 
 	e.Notes = drillNotes(r.Runbook)
-	if assumed := assumedOf(r); assumed != "" {
+	for _, assumed := range r.Assumed {
 		e.Notes = append(e.Notes, "assumed: "+assumed)
-	} else if m := r.VersionMismatch; m != nil { // in a report of an older version
+	}
+	if m := r.VersionMismatch; m != nil && len(r.Assumed) == 0 { // in a report of an older version
 		e.Notes = append(e.Notes, m.String())
 	}
 	for _, why := range r.Unfit {

@@ -23,7 +23,11 @@ type RecordPage struct {
 	Figures   []Figure
 	Overview  Section
 	Unheld    []exercise
-	Exercises []exercise
+	Exercises []exercise // all but the passed drills
+
+	// A passed drill is one row of a table. Its details are folded, so Caveats repeats what a reader must not miss.
+	PassedDrills []exercise
+	Caveats      []Fact
 }
 
 // Record returns the record of these exercises. The arguments are the fields of render.Record.
@@ -51,14 +55,10 @@ func Record(exercises []document.Document, operator string, procedures map[strin
 	}
 	setTitles(all)
 	slices.SortStableFunc(all, func(a, b exercise) int { return a.Started.Compare(b.Started) })
-	view := RecordPage{Exercises: all, Overview: Section{Title: "Exercises", Columns: []Column{
-		{"date", HeadingCell}, {"result", VerdictCell}, {"exercise", TextCell}, {"operator", TextCell}, {"recovery time", TextCell}, {"recovery point", TextCell},
-	}}}
+	var view RecordPage
 	for i := range all {
 		e := &all[i]
 		e.ID = fmt.Sprintf("exercise-%d", i+1)
-		view.Overview.AddRow(e.Day(), e.Verdict, e.Kind+": "+e.Subject, cmp.Or(e.Operator, notRecorded), cmp.Or(e.RTO.Reached, notRecorded), cmp.Or(e.RPO.Reached, notRecorded))
-		view.Overview.Rows[i].Link = e.ID
 		if e.Verdict == harness.Held.String() {
 			continue
 		}
@@ -71,10 +71,45 @@ func Record(exercises []document.Document, operator string, procedures map[strin
 		}
 		view.Unheld = append(view.Unheld, *e)
 	}
+	view.Exercises = slices.DeleteFunc(slices.Clone(all), exercise.isPassedDrill)
+	view.PassedDrills = lists.Filter(all, exercise.isPassedDrill)
+	view.Caveats = countedCaveats(view.PassedDrills)
+	view.Overview = exercisesTable(all, status)
 	view.Status = status
 	view.Tables = statusTables(status, all)
 	view.Figures = recordFigures(all, status)
 	return view
+}
+
+// exercisesTable has a row for each exercise, except for the passes that the table of planned drills shows.
+func exercisesTable(all []exercise, status RecordStatus) Section {
+	table := Section{Title: "Exercises", Columns: []Column{
+		{"date", HeadingCell}, {"result", VerdictCell}, {"exercise", TextCell}, {"operator", TextCell}, {"recovery time", TextCell}, {"recovery point", TextCell},
+	}}
+	for _, e := range all {
+		if slices.ContainsFunc(status.Drills, func(r RecordRow) bool { return r.isPassOf(e) }) {
+			table.Title = "Other exercises"
+			continue
+		}
+		table.Rows = append(table.Rows, Row{Link: e.ID, Cells: []string{
+			e.Day(), e.Verdict, e.Kind + ": " + e.Subject, cmp.Or(e.Operator, notRecorded), cmp.Or(e.RTO.Reached, notRecorded), cmp.Or(e.RPO.Reached, notRecorded),
+		}})
+	}
+	return table
+}
+
+// countedCaveats returns each hazard and note of some drills once, with the number of drills that have it.
+func countedCaveats(drills []exercise) []Fact {
+	same := func(text string) string { return text }
+	var all []string
+	for _, e := range drills {
+		hazards := lists.Map(e.Unheld(), func(f Finding) string { return "hazard " + f.Word + ": " + f.Name() })
+		all = append(all, lists.Distinct(append(hazards, e.Notes...), same)...)
+	}
+	return lists.Map(lists.Distinct(all, same), func(text string) Fact {
+		n := lists.Count(all, func(other string) bool { return other == text })
+		return Fact{words.Count(n, "drill"), text}
+	})
 }
 
 // setTitles gives each drill and each game day its title as its subject.

@@ -34,9 +34,14 @@ func statusTables(status RecordStatus, all []exercise) (tables []Section) {
 	add := func(title, subject string, rows []RecordRow) {
 		table := Section{Title: title, Columns: []Column{
 			{subject, HeadingCell}, {"state", WordCell}, {"date", WordCell}, {"recovery time or reason", TextCell}, {"directory", TextCell},
+			{"recovery point", TextCell}, {"operator", TextCell},
 		}}
 		for _, r := range rows {
-			row := Row{Cells: []string{r.Name, r.State, r.When, r.Detail, r.Source}, Failed: r.IsOpen}
+			var pass exercise
+			if e := lists.Find(all, r.isPassOf); e != nil && slices.Contains(status.Drills, r) {
+				pass = *e
+			}
+			row := Row{Cells: []string{r.Name, r.State, r.When, r.Detail, r.Source, pass.RPO.Reached, pass.Operator}, Failed: r.IsOpen}
 			if e := lists.Find(all, r.isDecidedBy); e != nil {
 				row.Link = e.ID
 			}
@@ -53,6 +58,11 @@ func statusTables(status RecordStatus, all []exercise) (tables []Section) {
 }
 
 func (r RecordRow) isDecidedBy(e exercise) bool { return e.Document == r.Exercise }
+
+// isPassOf reports whether the row is that of a passed drill which still counts.
+func (r RecordRow) isPassOf(e exercise) bool {
+	return !r.IsOpen && r.isDecidedBy(e) && e.isPassedDrill()
+}
 
 // openRows counts the open rows of a status, except for those whose exercise is open itself.
 func openRows(status RecordStatus, all []exercise) int {

@@ -27,6 +27,22 @@ func RehearsalOnScreen(r reports.Rehearsal) Result {
 	return result
 }
 
+// HeldRehearsal is like RehearsalOnScreen, but only counts the checks that passed, and omits the hosts and the keys. It keeps all
+// notes and warnings.
+func HeldRehearsal(r reports.Rehearsal) Result {
+	isDetail := func(f Fact) bool { return f.Name == "sha256" || f.Name == "times" }
+	facts := slices.DeleteFunc(rehearsalFacts(r), isDetail)
+	if contentAge(r) == "" { // a fresh copy of an old backup passes the check of its age
+		facts = append(facts, Fact{"content", "its age is unknown, because it has no readable Kubernetes Lease"})
+	}
+
+	result := rehearsalHeader(r)
+	result.Sentence = rehearsalSentence(r)
+	result.Sections = append(findingsOf(r.Findings, false, Screen, nil),
+		objectsNotRead(r.Kubernetes), Section{Facts: append(facts, rehearsalNotes(r).Facts...)}, Section{Warnings: rehearsalWarnings(r)})
+	return result
+}
+
 func rehearsalDetails(r reports.Rehearsal) []Section {
 	tables := []Section{rehearsedHosts(r), censusTable(r.Census), objectsNotRead(r.Kubernetes)}
 	return append(tables, findingsOf(r.Findings, false, Text, nil)...)

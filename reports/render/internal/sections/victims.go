@@ -48,12 +48,22 @@ func notVaried(r reports.Report) string {
 	}
 	if r.Occurrence == "" && r.Cluster != "" && hasSameHostsAfterwards(r) {
 		fixed = append(fixed, "the disaster occurs once")
-		flags = append(flags, "--twice")
+		if acceptsTwice(r) {
+			flags = append(flags, "--twice")
+		}
 	}
-	if len(fixed) == 0 {
-		return ""
+	text := r.WithHostNames(strings.Join(fixed, ", "))
+	if len(flags) == 0 {
+		return text
 	}
-	return r.WithHostNames(strings.Join(fixed, ", ")) + "; try " + words.And(flags)
+	return text + "; try " + words.And(flags)
+}
+
+// acceptsTwice reports whether the drill's command is known to work with --twice. For a plan, that depends on its other drills.
+func acceptsTwice(r reports.Report) bool {
+	isOfPlan := r.Batch != nil && r.Batch.Plan != ""
+	hasShrunk := len(r.MembersAfter) > 0 && len(r.MembersAfter) < len(r.MembersBefore)
+	return !isOfPlan && !hasShrunk && finding(r, "dead-stay-out") == nil
 }
 
 // losesEveryHost reports whether the user chose victims that leave no survivor.
