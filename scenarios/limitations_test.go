@@ -98,7 +98,7 @@ func limitationCases() (cases []drillCase) {
 		setup("first-start-fails", "exit 28").asCase().expecting(expectUntested("exited with status 28 at its first start")),
 		setup("first-start-offline", "wget -q http://vault.invalid 2>/dev/null").asCase().expecting(expectUntested("could not reach vault.invalid")),
 		script("start-script-offline", "curl -s http://192.0.2.9").asCase().expecting(expectUntested("could not reach 192.0.2.9")),
-		script("start-script-half-done", "etcdctl role add app").asCase().expecting(expectUntested("created users or roles")),
+		script("start-script-half-done", "etcdctl user add app:made-up").asCase().expecting(expectUntested("created users")),
 		setup("first-start-v2", "ETCDCTL_API=2 etcdctl set /network 1").asCase().expecting(expectUntested("v2 keys")),
 		withOtherSnapshot(setup("first-start-and-snapshot", "")).expecting(expectUntested("lacks 1 key from the entrypoint's first start")),
 		renames.asCase().expecting(expectHeld),

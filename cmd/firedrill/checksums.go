@@ -44,7 +44,7 @@ type runbookInputs struct {
 
 // warnOfMissingSalt warns if the checksums of a plan's results could confirm a guess of a password in the plan or in a runbook.
 func (a *app) warnOfMissingSalt(plan planfile.Plan) {
-	if plan.Salt() != "" {
+	if !plan.Salt().IsWeak() {
 		return
 	}
 	files := []string{plan.Path}
@@ -121,7 +121,7 @@ func (r planRun) runbookInputs() (inputs runbookInputs, err error) {
 	inputs.Subject = r.plan.Relative(r.settings["cluster"], o.Cluster)
 	salt := r.plan.Salt()
 	inputs.Checksums = r.checksumsOfKeys()
-	inputs.Checksums[status.RunbookKey] = salt.ApplyToRunbook(o.RunbookName, sums.Runbook)
+	inputs.Checksums[status.RunbookKey] = salt.Apply(sums.Runbook)
 	inputs.Checksums[status.RunbookNameKey] = checksumOf([]string{name})
 	inputs.Checksums[status.UsedFilesKey] = salt.Apply(project.Files.Total())
 	inputs.Checksums[status.ClusterKey] = salt.Apply(ofCluster)

@@ -77,10 +77,10 @@ func TestReleasedStatusKeepsItsKeysAndMetrics(t *testing.T) {
 func TestReleasedResultsKeepTheirStatusWithASalt(t *testing.T) {
 	p := newReleasedImportApp(t)
 	p.edit("backups: sample-backup.db", "# salt: random")
-	p.call("status --json", exitInconclusive)
+	p.call("status", exitInconclusive)
 	want := p.stdout.String()
 
 	p.edit("# salt:", "salt:")
-	p.call("status --json", exitInconclusive)
+	p.call("status", exitInconclusive)
 	p.same("the status", p.stdout.String(), want)
 }

@@ -17,7 +17,8 @@ func TestRecordShowsChangesAndDrillsThatNeverRan(t *testing.T) {
 	s := newStatusApp(t)
 	s.proveBackup()
 	s.call("test data-lost", exitHeld)
-	checksum := fmt.Sprintf("Runbook SHA-256 %x", sha256.Sum256([]byte(restoreScript)))
+	salt := s.nearbyPlan(planfile.Name).Salt()
+	checksum := "Runbook salted checksum " + salt.Apply(fmt.Sprintf("%x", sha256.Sum256([]byte(restoreScript))))
 	s.expectRecord(checksum, "data-lost passed", "quota-exceeded never run", "Open 12", "the backup interval that the plan states")
 
 	writeInput(t, "runbooks/restore.sh", "#!/bin/bash\n. ./lib.sh\n")

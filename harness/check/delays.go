@@ -32,7 +32,7 @@ func delayOfPending(ev *harness.Evidence, t harness.TrialRecord) (d delay.Delay,
 		from += r.Took
 	}
 	d = delayOfCluster(ev, from, t.Begun+t.Took)
-	return d, t.PendingFor > 0 && d.ExplainsOverrun(t.PendingFor/2) && couldHaveServed(ev, t)
+	return d, t.PendingFor > 0 && d.Lost+d.Slowed >= t.PendingFor/2 && couldHaveServed(ev, t)
 }
 
 // couldHaveServed reports whether the cluster had what it needs to serve in a post-recovery test: no alarm, a majority of voters

@@ -34,7 +34,7 @@ type Result struct {
 	EtcdRelease string `json:"etcd_release,omitempty"`
 	// VersionMismatch is nil unless the runbook's drills ran a different minor version of etcd than the user's nodes.
 	VersionMismatch *reports.VersionMismatch `json:"version_mismatch,omitempty"`
-	// RunbookSHA256 is the checksum of the runbook's file when the sweep began, in hex.
+	// RunbookSHA256 is the checksum of the runbook's file when the sweep began, as in harness.Batch.
 	RunbookSHA256 string `json:"runbook_sha256,omitempty"`
 	// PlanInputs is nil unless the sweep measured the runbook of a plan.
 	PlanInputs *reports.PlanInputs `json:"plan_inputs,omitempty"`

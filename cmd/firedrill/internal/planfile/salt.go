@@ -21,6 +21,9 @@ type Salt string
 // saltedPrefix marks a checksum that has a salt.
 const saltedPrefix = "hmac-"
 
+// minSalt is a length in bytes.
+const minSalt = 16
+
 // NewSalt returns a random salt.
 func NewSalt() Salt { return Salt(rand.Text()) }
 
@@ -38,13 +41,8 @@ func (s Salt) Apply(checksum string) string {
 	return saltedPrefix + sum[:min(len(sum), len(checksum))]
 }
 
-// ApplyToRunbook is like Apply, but keeps the SHA-256 of a file without secrets, so that an auditor can verify it with sha256sum.
-func (s Salt) ApplyToRunbook(path, checksum string) string {
-	if s == "" || !HasSecret(path) {
-		return checksum
-	}
-	return s.Apply(checksum)
-}
+// IsWeak reports whether the salt is missing, or short enough to be guessed.
+func (s Salt) IsWeak() bool { return len(s) < minSalt }
 
 // Same reports whether two checksums are of the same input. Either may be from before the plan had its salt.
 func (s Salt) Same(a, b string) bool { return a == b || s.Apply(a) == s.Apply(b) }

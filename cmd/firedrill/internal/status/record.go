@@ -111,9 +111,13 @@ func (s *Status) recordFacts() []note {
 		return facts
 	}
 
+	kind := "SHA-256"
+	if s.plan.Salt != "" {
+		kind = "salted checksum"
+	}
 	var runbooks []string
 	for _, row := range s.Drills {
-		if text := fmt.Sprintf("%s (SHA-256 %.12s)", row.Runbook, row.RunbookSHA256); !slices.Contains(runbooks, text) {
+		if text := fmt.Sprintf("%s (%s %.12s)", row.Runbook, kind, row.RunbookSHA256); !slices.Contains(runbooks, text) {
 			runbooks = append(runbooks, text)
 		}
 	}

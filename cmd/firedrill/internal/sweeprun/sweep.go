@@ -151,7 +151,7 @@ func (s *Sweep) runbookChecksum() (string, error) {
 	if s.Stored != nil && s.Salt.Same(s.Stored.RunbookSHA256, checksum) {
 		return s.Stored.RunbookSHA256, nil
 	}
-	return s.Salt.ApplyToRunbook(s.Plan.Sweep.Runbook.File, checksum), nil
+	return s.Salt.Apply(checksum), nil
 }
 
 // say prints a progress line that later output does not overwrite.

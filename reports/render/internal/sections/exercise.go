@@ -206,7 +206,7 @@ func drillExercise(r reports.Report, written string) exercise {
 		e.RPO.Wanted = objectiveWords(b.RPO) + "; evaluated only in a policy measurement, not in a drill"
 	}
 	if b := r.Batch; b != nil && b.RunbookSHA256 != "" {
-		e.Conditions = append(e.Conditions, Fact{"Runbook SHA-256", b.RunbookSHA256})
+		e.Conditions = append(e.Conditions, Fact{"Runbook " + checksumKind(b.RunbookSHA256), b.RunbookSHA256})
 	}
 	if r.Inputs != nil && r.Inputs.OwnSnapshot {
 		e.Conditions = append(e.Conditions, Fact{"Data", "a backup that the operator supplied"})

@@ -38,7 +38,7 @@ func recoveryCondition(r policy.Result) string {
 
 	text := "your runbook " + words.Clip(runbook.Name(), maxConditionText)
 	if r.RunbookSHA256 != "" {
-		text += fmt.Sprintf(" (SHA-256 %.12s)", r.RunbookSHA256)
+		text += fmt.Sprintf(" (%s %.12s)", checksumKind(r.RunbookSHA256), r.RunbookSHA256)
 	}
 	text += ", after the disaster " + disasterOf(runbook)
 	if len(r.Sweep.Procedures) > 0 {
@@ -144,4 +144,12 @@ func measuredCondition(r policy.Result) string {
 		text += "; NOT FINISHED"
 	}
 	return text
+}
+
+// checksumKind names the checksum of a runbook: see harness.Batch.
+func checksumKind(checksum string) string {
+	if strings.HasPrefix(checksum, "hmac-") {
+		return "salted checksum"
+	}
+	return "SHA-256"
 }

@@ -96,7 +96,7 @@
 //   - The drill is inconclusive if the container fails during the first start, even if Docker restarts it. So it is if that start
 //     takes two minutes, or writes keys with the v2 API.
 //   - The hosts are offline. The drill is inconclusive if authentication stays off, and a look-up has failed,
-//     an address has not responded, or etcd has users or roles. An error about a file in /run/secrets, and an ignored failure of
+//     an address has not responded, or etcd has users. An error about a file in /run/secrets, and an ignored failure of
 //     ExecStartPost=, get a warning and an entry under `assumed`.
 //     Other failures are not observed, so a drill without authentication lists that under `assumed`.
 //

@@ -60,7 +60,7 @@ func ignoresFailureAfterStart(ctx context.Context, h harness.Host, m layout.Memb
 	return err == nil && failedStatus.MatchString(commands)
 }
 
-// recordUnusedAccounts records whether a first start that left authentication off has created users or roles. They have no other
+// recordUnusedAccounts records whether a first start that left authentication off has created users. They have no other
 // purpose, so the setup has stopped halfway.
 func (p *Provider) recordUnusedAccounts(ctx context.Context, h harness.Host) error {
 	ctx, cancel := context.WithTimeout(ctx, p.site.Limit(30*time.Second))
@@ -75,12 +75,9 @@ func (p *Provider) recordUnusedAccounts(ctx context.Context, h harness.Host) err
 	if err != nil {
 		return fmt.Errorf("list the users of the first start: %w", err)
 	}
-	roles, err := to.RoleList(ctx)
-	if err != nil {
-		return fmt.Errorf("list the roles of the first start: %w", err)
-	}
-	if len(users.Users)+len(roles.Roles) > 0 {
-		p.recordIncompleteSetup("the " + p.setupProgram() + " created users or roles at its first start, but left authentication off")
+	if len(users.Users) > 0 {
+		p.recordIncompleteSetup("the " + p.setupProgram() + " created users at its first start, but left authentication off")
+		p.site.Recorder.AddNote("", "", "If your etcd has authentication, set auth in cluster.yaml. Otherwise remove the step that creates users.")
 	}
 	return nil
 }
