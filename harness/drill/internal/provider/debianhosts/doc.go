@@ -96,8 +96,8 @@
 //   - The drill is inconclusive if the container fails during the first start, even if Docker restarts it. So it is if that start
 //     takes two minutes, or writes keys with the v2 API.
 //   - The hosts are offline. The drill is inconclusive if authentication stays off, and a look-up has failed,
-//     an address has not responded, or etcd has users. An error about a file in /run/secrets, and an ignored failure of
-//     ExecStartPost=, get a warning and an entry under `assumed`.
+//     an address has not responded, etcd has users, or the container's log shows a missing file in /run/secrets. An ignored
+//     failure of ExecStartPost= gets a warning and an entry under `assumed`.
 //     Other failures are not observed, so a drill without authentication lists that under `assumed`.
 //
 // The same applies to a unit that runs a shell in ExecStart= or ExecStartPost=. Its data directory exists, and is empty.

@@ -27,28 +27,17 @@ func (p *Provider) recordFailedSetup(ctx context.Context, h harness.Host) error 
 		return fmt.Errorf("list the failed connections of the first start: %w", err)
 	}
 
-	const problem = "the %s on %s could not reach %s at its first start, and left authentication off"
+	const problem = "the %s on %s %s at its first start, and left authentication off"
 	m := p.layoutOf(h.Name())
 	if server := p.missingServer(m, attempts); server != "" {
-		p.recordIncompleteSetup(fmt.Sprintf(problem, p.setupProgram(), m.Hostname, server))
+		p.recordIncompleteSetup(fmt.Sprintf(problem, p.setupProgram(), m.Hostname, "could not reach "+server))
+	} else if message := missingSecretError(ctx, h, m); message != "" {
+		p.recordIncompleteSetup(fmt.Sprintf(problem, p.setupProgram(), m.Hostname, fmt.Sprintf("printed the error %q", message)))
+	} else if ignoresFailureAfterStart(ctx, h, m) { // the unit declares the step optional
+		p.site.Recorder.Say(harness.WarningEvent, "", "the first start on %s had a failed ExecStartPost=, and left authentication off", m.Hostname)
+		p.assumeOfSetup("no harm from a failed ExecStartPost= at the first start")
 	}
-	p.warnOfDoubtfulSetup(ctx, h)
 	return nil
-}
-
-// warnOfDoubtfulSetup reports errors of steps that may be optional. They change no verdict.
-func (p *Provider) warnOfDoubtfulSetup(ctx context.Context, h harness.Host) {
-	m := p.layoutOf(h.Name())
-	problem := ""
-	if message := missingSecretError(ctx, h, m); message != "" {
-		problem = fmt.Sprintf("the error %q", message)
-	} else if ignoresFailureAfterStart(ctx, h, m) {
-		problem = "a failed ExecStartPost="
-	}
-	if problem != "" {
-		p.site.Recorder.Say(harness.WarningEvent, "", "the first start on %s had %s, and left authentication off", m.Hostname, problem)
-		p.assumeOfSetup("no harm from " + problem + " at the first start")
-	}
 }
 
 // ignoresFailureAfterStart reports whether systemd has recorded a failure for a line such as ExecStartPost=-/opt/setup.
