@@ -110,7 +110,7 @@ func openBlocks(path, kind string) (*blockReader, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the operation log: %w", err)
 	}
-	r := &blockReader{path: path, file: f, in: bufio.NewReaderSize(f, 4*blockSize)}
+	r := &blockReader{path: path, file: f, in: bufio.NewReader(f)}
 	head := make([]byte, len(kind))
 	if _, err := io.ReadFull(r.in, head); err != nil || string(head) != kind {
 		return nil, errors.Join(r.damage("it does not begin with %q", kind), f.Close())

@@ -84,7 +84,7 @@ func (r *Reader) join(path string, yield func(harness.KeyHistory, error) bool) e
 		if err != nil {
 			return err
 		}
-		h := harness.KeyHistory{Key: rec.key.Key, Final: &rec.key}
+		h := harness.KeyHistory{Key: rec.key.Key, Final: new(rec.key)}
 		if err := gather(sorted, &d, &h); err != nil {
 			return err
 		}

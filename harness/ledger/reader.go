@@ -91,11 +91,11 @@ type record struct {
 }
 
 // records yields the records of a file in order. An error is the last thing that it yields.
-func records(path, kind string) iter.Seq2[*record, error] {
-	return func(yield func(*record, error) bool) {
+func records(path, kind string) iter.Seq2[record, error] {
+	return func(yield func(record, error) bool) {
 		blocks, err := openBlocks(path, kind)
 		if err != nil {
-			yield(nil, err)
+			yield(record{}, err)
 			return
 		}
 		defer blocks.close()
@@ -106,13 +106,13 @@ func records(path, kind string) iter.Seq2[*record, error] {
 				return
 			}
 			if err != nil {
-				yield(nil, err)
+				yield(record{}, err)
 				return
 			}
 			for d.b = payload; len(d.b) > 0; {
 				rec := d.record(kind)
 				if d.err != nil {
-					yield(nil, blocks.damage("%v", d.err))
+					yield(record{}, blocks.damage("%v", d.err))
 					return
 				}
 				blocks.records++
@@ -124,8 +124,8 @@ func records(path, kind string) iter.Seq2[*record, error] {
 	}
 }
 
-func (d *decoder) record(kind string) *record {
-	rec := &record{kind: d.byte()}
+func (d *decoder) record(kind string) record {
+	rec := record{kind: d.byte()}
 	switch {
 	case rec.kind == operationRecord && kind == ledgerKind:
 		rec.op = d.operation()

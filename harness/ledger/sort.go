@@ -90,13 +90,17 @@ func (s *sorter) spill() (err error) {
 	return nil
 }
 
-// merge writes all entries in order into one file and removes the runs.
+// merge writes all entries in order into one file, and removes the other runs.
 func (s *sorter) merge() (path string, err error) {
 	if err := s.spill(); err != nil {
 		return "", err
 	}
 	s.arena = nil
 	s.held = nil
+	if len(s.runs) == 1 {
+		return s.runs[0], nil
+	}
+
 	var heads runs
 	defer func() {
 		for _, r := range heads {
@@ -138,7 +142,7 @@ func (s *sorter) merge() (path string, err error) {
 }
 
 func writeEntry(out *bufio.Writer, e entry) error {
-	head := binary.AppendUvarint(nil, uint64(len(e.key)))
+	head := binary.AppendUvarint(out.AvailableBuffer(), uint64(len(e.key)))
 	head = binary.AppendUvarint(head, e.order)
 	head = binary.AppendUvarint(head, uint64(len(e.body)))
 	for _, part := range [][]byte{head, e.key, e.body} {

@@ -130,6 +130,9 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 	ev = new(*ev)
 	Upgrade(ev)
 	ev = withLacks(ev)
+	if ev.Ledger != nil {
+		ev.Ledger = newKeptLedger(ev.Ledger)
+	}
 
 	found, loss, err := findings(ev)
 	if err != nil {
