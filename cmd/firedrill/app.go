@@ -59,12 +59,16 @@ type app struct {
 	settings []string // flags set outside the command line, with their origin
 	hasPlan  bool     // the command has read a plan
 
+	// cache has the cluster and the runbooks for planning. A command must not use it for files that it changes.
+	cache *drill.InputCache
+
 	code int // exit code to use if the command returns no error
 }
 
 // execute runs the command line and returns the exit code. A panic is converted to an error, because Go would exit with code 2,
 // which firedrill uses for an inconclusive drill.
 func (a *app) execute(ctx context.Context, args []string) int {
+	a.cache = new(drill.InputCache)
 	root := a.command()
 	root.SetArgs(args)
 	root.PersistentPreRunE = func(c *cobra.Command, operands []string) error {

@@ -59,7 +59,7 @@ func (a *app) chaosCommand(o *chaosOptions) *cobra.Command {
 			if err := a.applyChaosPlan(c, o.plan); err != nil {
 				return err
 			}
-			o.complete(c.Flags())
+			o.complete(c.Flags(), a.cache)
 			if err := a.checkRules(&o.hosts); err != nil {
 				return err
 			}

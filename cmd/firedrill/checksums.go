@@ -58,9 +58,9 @@ func (a *app) warnOfMissingSalt(plan planfile.Plan) {
 	}
 }
 
-// addTo records the inputs of a drill in its batch.
-func (r planRun) addTo(b *harness.Batch) (runbookInputs, error) {
-	inputs, err := r.runbookInputs()
+// addTo records the inputs of a drill in its batch. A drill that is about to start needs a new cache.
+func (r planRun) addTo(b *harness.Batch, cache *drill.InputCache) (runbookInputs, error) {
+	inputs, err := r.runbookInputs(cache)
 	if err != nil {
 		return inputs, err
 	}
@@ -93,11 +93,12 @@ func (r planRun) omitsPlannedKey() bool {
 }
 
 // runbookInputs reads the runbook's and the cluster's files.
-func (r planRun) runbookInputs() (inputs runbookInputs, err error) {
+func (r planRun) runbookInputs(cache *drill.InputCache) (inputs runbookInputs, err error) {
 	o, err := r.drillOptions()
 	if err != nil {
 		return inputs, err
 	}
+	o = o.WithCache(cache)
 	sums, err := drill.ReadChecksums(o, r.plan.Path)
 	if err != nil {
 		return inputs, err
@@ -110,7 +111,7 @@ func (r planRun) runbookInputs() (inputs runbookInputs, err error) {
 	if err != nil {
 		return inputs, err
 	}
-	ofCluster, clusterFiles, err := drill.ClusterChecksums(o.Cluster)
+	ofCluster, clusterFiles, err := drill.ClusterChecksums(o)
 	if err != nil {
 		return inputs, err
 	}

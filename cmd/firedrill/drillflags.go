@@ -99,7 +99,9 @@ func (a *app) addOutputFlags(c *cobra.Command, o *drillFlags) {
 }
 
 // complete sets the options of a drill that no flag sets directly.
-func (o *drillFlags) complete(flags *pflag.FlagSet) {
+func (o *drillFlags) complete(flags *pflag.FlagSet, cache *drill.InputCache) {
+	o.drill = o.drill.WithCache(cache)
+	o.hosts.cache = cache
 	if !flags.Changed("seed") && o.drill.Seed == 0 {
 		o.drill.Seed = 1 + rand.Int64N(maxSeed)
 	}

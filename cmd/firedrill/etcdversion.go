@@ -40,18 +40,18 @@ func (h *hostFlags) releaseToRun() (string, error) {
 		return "", hint.Add(errors.New("--etcd-version nodes requires a cluster directory, but this command has none"),
 			"pass a version number, such as --etcd-version 3.5.21")
 	}
-	return releaseOfNodes(h.Cluster)
+	return releaseOfNodes(h.Cluster, h.cache)
 }
 
 // namesEtcdRelease reports whether --etcd-version nodes works for a cluster.
 func namesEtcdRelease(cluster string) bool {
-	_, err := releaseOfNodes(cluster)
+	_, err := releaseOfNodes(cluster, nil)
 	return err == nil
 }
 
 // releaseOfNodes returns the etcd release that is specified in a cluster directory.
-func releaseOfNodes(cluster string) (string, error) {
-	version, err := drill.NodesEtcdVersion(cluster)
+func releaseOfNodes(cluster string, cache *drill.InputCache) (string, error) {
+	version, err := drill.Options{Cluster: cluster}.WithCache(cache).NodesEtcdVersion()
 	if err != nil {
 		return "", err
 	}

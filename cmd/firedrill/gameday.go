@@ -98,7 +98,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 			if err := a.readGameDayPlan(c, &o, args); err != nil {
 				return err
 			}
-			o.complete(o.flags)
+			o.complete(o.flags, a.cache)
 			if err := a.checkRules(&o.hosts); err != nil {
 				return err
 			}

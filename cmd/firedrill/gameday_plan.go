@@ -109,7 +109,7 @@ func (a *app) applyDisaster(c *cobra.Command, o *gameDayOptions, sc harness.Scen
 	if err := a.applyPlan(c, settings); err != nil {
 		return err
 	}
-	o.complete(o.flags)
+	o.complete(o.flags, a.cache)
 
 	if o.variesVictims() {
 		o.victims = nil

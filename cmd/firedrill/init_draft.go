@@ -15,13 +15,14 @@ import (
 // draftPlan returns a plan with the starter runbooks that support the cluster. The warnings also explain why any runbook was
 // omitted.
 func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string, err error) {
+	a.cache = new(drill.InputCache) // init may have changed the cluster
 	draft, err = emptyDraft(cluster)
 	if err != nil {
 		return draft, nil, err
 	}
 
 	for _, disaster := range starter.Disasters {
-		runbook, err := starterFor(draft, disaster)
+		runbook, err := a.starterFor(draft, disaster)
 		if errors.Is(err, starter.ErrNoFit) {
 			warnings = append(warnings, err.Error())
 			reason, _ := hint.Cut(err.Error())
@@ -38,7 +39,7 @@ func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string
 		draft.Runbooks = append(draft.Runbooks, runbook)
 		warnings = append(warnings, runbook.Warnings...)
 	}
-	draft.StarterFiles, err = starter.Files(optionsOfDraft(draft))
+	draft.StarterFiles, err = starter.Files(optionsOfDraft(draft).WithCache(a.cache))
 	return draft, warnings, err
 }
 
@@ -66,8 +67,8 @@ func emptyDraft(cluster string) (planfile.Draft, error) {
 	}, nil
 }
 
-func starterFor(draft planfile.Draft, disaster string) (planfile.Runbook, error) {
-	runbook, err := starter.For(optionsOfDraft(draft), disaster)
+func (a *app) starterFor(draft planfile.Draft, disaster string) (planfile.Runbook, error) {
+	runbook, err := starter.For(optionsOfDraft(draft).WithCache(a.cache), disaster)
 	return planfile.Runbook{Disaster: disaster, Runbook: runbook}, err
 }
 

@@ -45,7 +45,7 @@ func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) erro
 	if err != nil {
 		return err
 	}
-	choices, hostnames, err := drill.VictimChoices(sc, optionsOfDraft(draft))
+	choices, hostnames, err := drill.VictimChoices(sc, optionsOfDraft(draft).WithCache(a.cache))
 	if err == nil && len(choices) > 1 && hostnames[victim] != "" { // omitRefused reports the error
 		runbook.Victim = victim
 	}
@@ -110,7 +110,7 @@ func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) 
 // whyRefused returns why a drill refuses a disaster with a replacement, or "". It tries all victims, because --victim and a game
 // day may choose any. It ignores problems of this machine, because the plan may run on another.
 func (a *app) whyRefused(draft planfile.Draft, disaster planfile.Disaster, kind harness.Replacement) string {
-	options := optionsOfDraft(draft)
+	options := optionsOfDraft(draft).WithCache(a.cache)
 	options.Replacement = kind
 	jobs, err := a.runbookJobs(disaster, options, []string{eachVictim})
 	for _, j := range jobs {
@@ -129,7 +129,7 @@ func (a *app) losesBackupJob(draft planfile.Draft, runbook planfile.Runbook, dis
 	if !draft.HasBackupJob || !draft.HostsStayAway(runbook) {
 		return false
 	}
-	options := optionsOfDraft(draft)
+	options := optionsOfDraft(draft).WithCache(a.cache)
 	options.Replacement = harness.ReplacementNone
 	jobs, _ := a.runbookJobs(disaster, options, []string{eachVictim}) // a refused drill has no hazards
 	return slices.ContainsFunc(jobs, func(j batch.Job) bool {

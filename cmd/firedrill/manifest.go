@@ -254,7 +254,7 @@ func (a *app) addArguments(j *cronJob, hosts *hostFlags, args []string) error {
 }
 
 // forParsing returns an app for commands whose flags are only checked, so that their -o does not change our output.
-func (a *app) forParsing() *app { return &app{scenarios: a.scenarios} }
+func (a *app) forParsing() *app { return &app{scenarios: a.scenarios, cache: a.cache} }
 
 // parsed parses the flags of a command without running it, and returns the other arguments.
 func (a *app) parsed(c *cobra.Command, args []string) ([]string, error) {

@@ -143,7 +143,7 @@ func (a *app) runPolicy(c *cobra.Command, o *policyOptions) error {
 	newDir := filepath.Join(defaultRunsDir, time.Now().Format(batch.StampLayout)+"-policy-"+strings.ReplaceAll(plan.Policy.Name, " ", "-"))
 	s := sweeprun.Sweep{
 		Plan: plan, Snapshot: own, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, Version: version(),
-		Dir: cmp.Or(o.resume, o.out, newDir), Stored: stored, Console: &a.console, Validate: a.validate, Drill: a.run,
+		Dir: cmp.Or(o.resume, o.out, newDir), Stored: stored, Console: &a.console, Validate: a.validate, Drill: a.run, Cache: a.cache,
 	}
 	if err := errors.Join(checkValues(plan.Sweep.Runbook, stored), s.CheckArguments()); err != nil {
 		return err

@@ -29,7 +29,7 @@ func (a *app) readPolicy(ctx context.Context, o *policyOptions, stored *policy.R
 	}
 	o.hosts.Cluster = p.Sweep.Runbook.Cluster
 	o.drill.Kubernetes = p.Sweep.Runbook.Kubernetes
-	o.complete(o.hosts.flags)
+	o.complete(o.hosts.flags, a.cache)
 	if err := a.checkPolicyRules(&o.hosts, p); err != nil {
 		return p, nil, err
 	}
@@ -111,7 +111,7 @@ func readOwnData(ctx context.Context, s *policy.Sweep, stored *policy.Result) (*
 
 // completePolicy chooses the number of members, the size, the interval and the time scale, unless the user has set them.
 func (a *app) completePolicy(ctx context.Context, o *policyOptions, p *policy.Plan) error {
-	cluster, err := drill.ReadCluster(drill.Options{Cluster: o.hosts.Cluster, EtcdArgs: o.hosts.etcdArgs})
+	cluster, err := drill.ReadCluster(drill.Options{Cluster: o.hosts.Cluster, EtcdArgs: o.hosts.etcdArgs}.WithCache(a.cache))
 	if err != nil {
 		return err
 	}

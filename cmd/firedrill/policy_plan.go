@@ -83,7 +83,7 @@ func (a *app) sweepInputs(o *policyOptions, sweep policy.Sweep, stored *policy.R
 	if !run.isOfPlan() || (o.plan.teamPlan == "" && run.omitsPlannedKey()) {
 		return nil, nil
 	}
-	inputs, err := run.runbookInputs()
+	inputs, err := run.runbookInputs(nil) // without a cache, because they may change during the sweep
 	if err != nil {
 		return nil, err
 	}

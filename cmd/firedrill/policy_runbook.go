@@ -59,7 +59,7 @@ func (a *app) sweepJob(ctx context.Context, of *policyOptions, sc harness.Scenar
 			}
 		}
 	}
-	o.complete(run)
+	o.complete(run, a.cache)
 
 	o.drill.Flags = nil // the sweep has its own command to run a drill again
 	if o.runbook.path != "" {

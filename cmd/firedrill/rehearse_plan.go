@@ -106,7 +106,7 @@ func (a *app) applyRehearsalPlan(c *cobra.Command, o *rehearseOptions, plan plan
 			return err
 		}
 	}
-	return o.imitateCluster(plan.Top.Value("cluster"))
+	return o.imitateCluster(a.cache, plan.Top.Value("cluster"))
 }
 
 // rehearsalSettings converts the keys of a plan to flags of rehearse. As in `firedrill policy`, the RTO comes from the disaster
@@ -129,12 +129,12 @@ func rehearsalSettings(plan planfile.Plan) planfile.Settings {
 
 // imitateCluster takes the number of members and the etcd version from a plan's cluster. The rehearsal itself does not run in
 // system containers.
-func (o *rehearseOptions) imitateCluster(cluster string) error {
+func (o *rehearseOptions) imitateCluster(cache *drill.InputCache, cluster string) error {
 	if cluster == "" {
 		return nil
 	}
 	if !config.Given(o.hosts.flags.Lookup("members")) {
-		facts, err := drill.ReadCluster(drill.Options{Cluster: cluster})
+		facts, err := drill.ReadCluster(drill.Options{Cluster: cluster}.WithCache(cache))
 		if err != nil {
 			return err
 		}
@@ -143,6 +143,7 @@ func (o *rehearseOptions) imitateCluster(cluster string) error {
 
 	nodes := o.hosts
 	nodes.Cluster = cluster
+	nodes.cache = cache
 	release, err := nodes.releaseToRun()
 	o.hosts.etcdVersion = release
 	return err

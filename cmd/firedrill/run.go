@@ -74,7 +74,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
   firedrill run --all --shard 2/5 --report shard-2.json --junit junit.xml`,
 		ValidArgsFunction: a.completeNames,
 		RunE: func(c *cobra.Command, args []string) error {
-			o.complete(c.Flags())
+			o.complete(c.Flags(), a.cache)
 			if o.dryRun {
 				o.drill.Flags = a.typedWords(c.Flags()) // for the proposed command
 				defer a.continueDryRun()()

@@ -90,7 +90,7 @@ func (a *app) newStarterRunbook(disaster, cluster, file string) error {
 	if err != nil {
 		return err
 	}
-	runbook, err := starterFor(draft, disaster)
+	runbook, err := a.starterFor(draft, disaster)
 	if err != nil {
 		return err
 	}

@@ -21,6 +21,7 @@ import (
 // statusPlan returns what the plan in a file requires today. Variables and the configuration file have no part in it, so that
 // all machines agree.
 func (a *app) statusPlan(file string) (*status.Plan, error) {
+	a.cache = new(drill.InputCache) // results are compared with the files as they are now
 	plan, err := a.readPlan(file)
 	if err != nil {
 		return nil, err
@@ -126,7 +127,7 @@ func (a *app) addPlannedSweep(p *status.Plan, plan planfile.Plan, cluster drill.
 	if p.HasOwnData {
 		p.Size = 0 // the snapshot sets the size
 	}
-	inputs, err := run.runbookInputs()
+	inputs, err := run.runbookInputs(a.cache)
 	p.SweepInputs = inputs.PlanInputs
 	return err
 }
@@ -145,7 +146,7 @@ func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request, cl
 	}
 
 	today := &harness.Batch{}
-	inputs, err := drillRun(plan, r.entry, r.options.hosts.flags).addTo(today)
+	inputs, err := drillRun(plan, r.entry, r.options.hosts.flags).addTo(today, a.cache)
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -212,7 +213,7 @@ func (a *app) runPlan(ctx context.Context, test *testOptions, plan planfile.Plan
 	runner.Parallel = o.parallel
 	runner.Prepare = func(j batch.Job) error { // for each drill, because a file may be edited while the others run
 		r := requests[j.Request]
-		_, err := drillRun(plan, r.entry, r.options.hosts.flags).addTo(j.Options.Batch)
+		_, err := drillRun(plan, r.entry, r.options.hosts.flags).addTo(j.Options.Batch, new(drill.InputCache))
 		return err
 	}
 	outcomes := runner.Run(ctx, jobs...)

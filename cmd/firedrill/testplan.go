@@ -34,7 +34,7 @@ func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, er
 			return r, err
 		}
 	}
-	o.complete(run.Flags())
+	o.complete(run.Flags(), a.cache)
 
 	if o.drill.Cluster == "" {
 		return r, errNoCluster
@@ -81,7 +81,7 @@ func (a *app) countForPlan(o *runOptions, runner *batch.Runner, jobs []batch.Job
 		if j.Options.Batch == nil {
 			return nil
 		}
-		_, err := run.addTo(j.Options.Batch)
+		_, err := run.addTo(j.Options.Batch, new(drill.InputCache))
 		return err
 	}
 	if jobs[0].Options.Batch != nil {

@@ -59,25 +59,22 @@ func (r *Runtime) inspectEtcd(ctx context.Context, host realhost.Image, of *layo
 	return runOurs
 }
 
-// runOurs runs the built-in etcd. That cannot change while this process lives, so all dry runs share its help texts.
-var runOurs = cacheHelp(func(ctx context.Context, config []byte, argv ...string) (string, error) {
+// runOurs runs the built-in etcd. That cannot change while this process lives, so all dry runs share its answers.
+var runOurs = cacheOutput(func(ctx context.Context, config []byte, argv ...string) (string, error) {
 	return runHere(ctx, ownExecutable, config, argv)
 })
 
-// cacheHelp returns a runner that remembers the output of each command without a configuration file, whatever its exit
+// cacheOutput returns a runner that remembers the output of each command and configuration file, whatever its exit
 // status. It does not remember a command that could not start or was killed.
-func cacheHelp(run etcdRunner) etcdRunner {
-	var outputs sync.Map // by command line
+func cacheOutput(run etcdRunner) etcdRunner {
+	var outputs sync.Map // by command line and configuration
 	return func(ctx context.Context, config []byte, argv ...string) (string, error) {
-		if config != nil {
-			return run(ctx, config, argv...)
-		}
-		key := strings.Join(argv, "\x00")
+		key := [2]string{strings.Join(argv, "\x00"), string(config)}
 		if output, ok := outputs.Load(key); ok {
 			return output.(string), nil
 		}
 
-		output, err := run(ctx, nil, argv...)
+		output, err := run(ctx, config, argv...)
 		if err == nil {
 			outputs.Store(key, output)
 		}

@@ -9,10 +9,10 @@ import (
 	"testing"
 )
 
-func TestCommandsWithoutAConfigurationAreCached(t *testing.T) {
+func TestEachQuestionToEtcdIsAskedOnce(t *testing.T) {
 	runs := 0
 	var failure error
-	run := cacheHelp(func(context.Context, []byte, ...string) (string, error) {
+	run := cacheOutput(func(context.Context, []byte, ...string) (string, error) {
 		runs++
 		return fmt.Sprint("run ", runs), failure
 	})
@@ -28,6 +28,8 @@ func TestCommandsWithoutAConfigurationAreCached(t *testing.T) {
 		{name: "the command after its timeout", flag: "--help", want: "run 2"},
 		{name: "another command", flag: "--version", want: "run 3"},
 		{name: "a configuration file", flag: "--help", config: []byte("name: m1"), want: "run 4"},
+		{name: "another file", flag: "--help", config: []byte("name: m2"), want: "run 5"},
+		{name: "the first file again", flag: "--help", config: []byte("name: m1"), want: "run 4"},
 		{name: "the first command again", flag: "--help", want: "run 2"},
 	} {
 		failure = step.failure

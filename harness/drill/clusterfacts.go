@@ -44,7 +44,12 @@ func (c ClusterFacts) CheckQuota(bytes int64) error {
 // NodesEtcdVersion returns the etcd version of the user's nodes, or "" if the cluster's files do not state it. cluster is a
 // value for Options.Cluster.
 func NodesEtcdVersion(cluster string) (string, error) {
-	c, err := layout.Load(cluster, 0, nil)
+	return Options{Cluster: cluster}.NodesEtcdVersion()
+}
+
+// NodesEtcdVersion is like the function of that name, and uses the cache of the options. It is for firedrill's own use.
+func (o Options) NodesEtcdVersion() (string, error) {
+	c, err := layout.Variant{Cache: o.cache}.Load(o.Cluster, 0, nil)
 	if found, ok := errors.AsType[*layout.Obstacles](err); ok && found.AllowsDryRun() {
 		return found.Cluster.EtcdVersion, nil // Validate reports the obstacles
 	}

@@ -119,6 +119,7 @@ type Options struct {
 
 	engine       layout.Engine // see planWithImages
 	skipsRunbook bool          // see ValidateWithoutRunbook
+	cache        *InputCache   // see WithCache
 }
 
 // RunbookOptions configures how a runbook is run in system containers.

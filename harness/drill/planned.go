@@ -14,7 +14,7 @@ import (
 // plan's own file is left out. It is for firedrill's own use, and starts nothing.
 func ReadChecksums(o Options, planFile string) (runbook.Checksums, error) {
 	omit := append([]string{o.Out}, withMatches(o.NotCopied)...)
-	return runbook.ReadChecksums(o.RunbookName, o.Cluster, planFile, runbook.Options(o.Runbook), omit...)
+	return runbook.ReadChecksums(o.cache, o.RunbookName, o.Cluster, planFile, runbook.Options(o.Runbook), omit...)
 }
 
 // ValidateWithoutRunbook is like Validate, but does not read the runbook. So it is fast, and needs none of the runbook's
@@ -29,11 +29,13 @@ func ValidateWithoutRunbook(s harness.Scenario, o Options) error {
 func ClusterChecksum(cluster string) (string, error) { return layout.Checksum(cluster) }
 
 // ClusterChecksums is like ClusterChecksum, and also describes each file. It is for firedrill's own use.
-func ClusterChecksums(cluster string) (string, userdir.Sums, error) { return layout.Checksums(cluster) }
+func ClusterChecksums(o Options) (string, userdir.Sums, error) {
+	return layout.Checksums(o.cache, o.Cluster)
+}
 
 // IsImported reports whether the cluster is a copy of real nodes. It is for firedrill's own use.
 func (c ClusterFacts) IsImported() bool {
-	return c.isDirectory() && clusterimport.IsImported(c.files.Name)
+	return c.isDirectory() && clusterimport.IsImported(c.files)
 }
 
 // HasStarterJob reports whether `firedrill init` has written the cluster's backup job. It is for firedrill's own use.

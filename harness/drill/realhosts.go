@@ -55,7 +55,8 @@ func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 		members = cmp.Or(members, s.Given.Members)
 	}
 	moves := harness.NeededBy(s.Break...).Address
-	cluster, err := layout.Variant{Engine: o.engine, TLS: moves || aboutCertificates(s), Addresses: moves, Nodes: o.Kubernetes}.Load(o.Cluster, members, o.EtcdArgs)
+	variant := layout.Variant{Engine: o.engine, TLS: moves || aboutCertificates(s), Addresses: moves, Nodes: o.Kubernetes, Cache: o.cache}
+	cluster, err := variant.Load(o.Cluster, members, o.EtcdArgs)
 	if found, ok := errors.AsType[*layout.Obstacles](err); ok && found.AllowsDryRun() && !slices.Contains(layout.Builtins, o.Cluster) {
 		found.Cluster.Obstacles = found
 		return found.Cluster, nil

@@ -73,6 +73,7 @@ type drill struct {
 //
 // Without Options.Cluster, a runbook runs on this machine. Call GuardRunbook first, or use package drilltest.
 func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options) (reports.Report, error) {
+	o.cache = new(InputCache) // the files may have changed since the drill was planned
 	p, err := planWithImages(ctx, rt, s, o, newPlan)
 	if err != nil {
 		return reports.Report{}, err

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/runbookscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
@@ -61,7 +62,7 @@ func (p *plan) learnSecrets(masker *password.Masker, o Options) {
 		}
 	}
 	if o.Cluster != "" {
-		if dir, err := userdir.List(o.Cluster); err == nil { // a built-in cluster has no directory
+		if dir, err := (userdir.Lister{Cache: o.cache}).List(o.Cluster); err == nil { // a built-in cluster has no directory
 			dirs = append(dirs, dir)
 		}
 	}
@@ -113,7 +114,7 @@ func learnFile(masker *password.Masker, dir userdir.Copy, f userdir.File) {
 		masker.LearnFile(f.Name, string(text[:end]))
 		text = text[lineStartNear(text, end-partOverlap):]
 	}
-	masker.LearnFile(f.Name, string(text))
+	masker.LearnFile(f.Name, starter.Outline(string(text))) // our unedited library has no secrets
 }
 
 // lineStartNear returns the start of the line at an offset, but goes back at most partOverlap bytes.

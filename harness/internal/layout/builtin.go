@@ -15,6 +15,7 @@ import (
 	"text/template"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
 )
 
 // Builtins are the names of the built-in clusters.
@@ -31,6 +32,8 @@ type Variant struct {
 	TLS       bool   // clients and peers need certificates
 	Addresses bool   // etcd's URLs use IP addresses instead of names
 	Nodes     bool   // the hosts are Kubernetes nodes; this also applies to a user's directory
+
+	Cache *memo.Cache // has the directory's files after their first use; may be nil
 }
 
 // at returns the host name or address used in the URLs of the member with this zero-based index.

@@ -9,23 +9,24 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 )
 
 // Checksum returns a SHA-256 of the files in a cluster's directory, or of the name of a built-in cluster. It does not depend on
 // the directory's path.
 func Checksum(name string) (string, error) {
-	total, _, err := Checksums(name)
+	total, _, err := Checksums(nil, name)
 	return total, err
 }
 
 // Checksums is like Checksum, and also describes each file. An empty directory has no Content.
-func Checksums(name string) (string, userdir.Sums, error) {
+func Checksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
 	if slices.Contains(Builtins, name) {
 		return fmt.Sprintf("%x", sha256.Sum256([]byte(name))), nil, nil
 	}
 
-	dir, err := userdir.List(name)
+	dir, err := userdir.Lister{Cache: cache}.List(name)
 	if err != nil {
 		return "", nil, err
 	}
@@ -39,7 +40,10 @@ func Checksums(name string) (string, userdir.Sums, error) {
 		sums = append(sums, userdir.Sum{Name: empty})
 	}
 
-	text, err := os.ReadFile(filepath.Join(name, settingsFile)) // it may be a link that List omits
+	text, err := dir.Read(settingsFile)
+	if err != nil { // it may be a link that List omits
+		text, err = os.ReadFile(filepath.Join(name, settingsFile))
+	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", nil, err
 	}

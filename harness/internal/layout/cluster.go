@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 )
 
@@ -60,7 +61,8 @@ type Cluster struct {
 	Notes   []string
 	LeftOut []userdir.Omitted // the user's files that no host gets
 
-	Engine Engine // copied from the Variant; used only during Load and Lose
+	Engine Engine      // copied from the Variant; used only during Load and Lose
+	Cache  *memo.Cache // copied from the Variant; the runbooks for this cluster are read and analyzed through it
 
 	given settings // the content of cluster.yaml
 	dirs  []string // the subdirectories of the cluster's directory

@@ -4,12 +4,20 @@ import (
 	"fmt"
 	"path"
 	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
 )
 
 // FlagsAfterEdit returns the Flags that a member would have if one of its files had other content. It reads the cluster again,
 // and writes nothing. A built-in cluster is read without the flags that Load added to it.
 func (c *Cluster) FlagsAfterEdit(m Member, edited File) ([]string, error) {
-	other := &Cluster{Name: c.Name}
+	inputs := []any{c.Kubernetes != nil, len(c.Members), m.Hostname, edited}
+	flags, err := memo.Get(c.Cache, c.Name, inputs, func() ([]string, error) { return c.readWithEdit(m, edited) })
+	return slices.Clone(flags), err
+}
+
+func (c *Cluster) readWithEdit(m Member, edited File) ([]string, error) {
+	other := &Cluster{Name: c.Name, Cache: c.Cache}
 	list := other.list
 	if slices.Contains(Builtins, c.Name) {
 		hasNodes := c.Kubernetes != nil

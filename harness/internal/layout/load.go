@@ -25,9 +25,9 @@ func Load(name string, members int, etcdArgs []string) (*Cluster, error) {
 	return Variant{}.Load(name, members, etcdArgs)
 }
 
-// Load is like the package-level Load, but applies the variant's options.
+// Load is like the package-level Load, but applies the variant's options. Each call returns a new cluster, even with a cache.
 func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, error) {
-	c := &Cluster{Name: name}
+	c := &Cluster{Name: name, Cache: v.Cache}
 	if v.Nodes {
 		c.Kubernetes = &Kubernetes{Prefix: DefaultPrefix}
 		v.TLS = true
@@ -71,7 +71,7 @@ const (
 
 // list returns the files of the user's directory, without the workstation's. They have no Path yet.
 func (c *Cluster) list() (files []File, err error) {
-	dir, err := userdir.List(c.Name)
+	dir, err := userdir.Lister{Cache: c.Cache}.List(c.Name)
 	if err != nil {
 		return nil, err
 	}

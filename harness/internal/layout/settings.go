@@ -61,6 +61,9 @@ type settings struct {
 	top  yaml.Node // the root node of file
 }
 
+// SettingsText returns the content of cluster.yaml, or nil without that file.
+func (c *Cluster) SettingsText() []byte { return c.given.file.Content }
+
 // HasSettings reports whether a file contains any key of firedrill's cluster.yaml. Other programs use that file name too.
 func HasSettings(name string) bool {
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
@@ -39,7 +40,7 @@ func (r *Runbook) findScripts(c *layout.Cluster) {
 			continue
 		}
 		if _, isScript := KindOf(f.Path).(*Script); isScript {
-			script.Recovers = recovers(script)
+			script.Recovers, _ = memo.Get(c.Cache, script.Path, script, func() (bool, error) { return recovers(script), nil })
 			r.Scripts = append(r.Scripts, script)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -33,8 +34,8 @@ type checksumSource struct {
 
 // ReadChecksums takes the arguments of Load, with the name of the cluster. It does not parse the runbook, and needs none of its
 // variables. The cluster's files and the plan's file are no part of UsedFiles.
-func ReadChecksums(file, cluster, plan string, o Options, omit ...string) (sums Checksums, err error) {
-	r := &Runbook{Kind: KindOf(file), Name: filepath.Base(file), Options: o}
+func ReadChecksums(cache *memo.Cache, file, cluster, plan string, o Options, omit ...string) (sums Checksums, err error) {
+	r := &Runbook{Kind: KindOf(file), Name: filepath.Base(file), Options: o, lister: userdir.Lister{Cache: cache}}
 	if _, err := os.Stat(file); err != nil {
 		return sums, fmt.Errorf("read the runbook: %w", err)
 	}

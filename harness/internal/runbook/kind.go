@@ -65,6 +65,7 @@ func (r *Runbook) start() calls.Start {
 	return calls.Start{
 		Files: r.Files, Dir: Dir, Name: r.Name, Installed: r.Installed, Workdir: r.Workdir,
 		Args: r.Options.Args, On: r.Options.On, Variables: r.Variables(),
+		Destinations: []string{VictimAddress, SurvivorAddress, Replacement, ReplacementAddress},
 	}
 }
 

@@ -69,11 +69,12 @@ type Runbook struct {
 
 	inherited []string // the variables, as NAME=VALUE, whose values come from firedrill's environment
 	hooks     string   // the user's part of a starter's facts.bash
+	lister    userdir.Lister
 }
 
 // Load reads a runbook. omit are directories that are not copied with it.
 func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook, err error) {
-	r = &Runbook{Kind: KindOf(file), Name: filepath.Base(file), Options: o}
+	r = &Runbook{Kind: KindOf(file), Name: filepath.Base(file), Options: o, lister: userdir.Lister{Cache: c.Cache}}
 	if info, err := os.Stat(file); err != nil {
 		return nil, fmt.Errorf("read the runbook: %w", err)
 	} else if !info.Mode().IsRegular() {
@@ -105,7 +106,7 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook
 
 // readFiles sets Source, and lists the files that are copied with the runbook.
 func (r *Runbook) readFiles(file string, omit []string) (err error) {
-	if r.Files, err = userdir.Around(file, omit...); err != nil {
+	if r.Files, err = r.lister.Around(file, omit...); err != nil {
 		return err
 	}
 	source, err := r.Files.Read(r.Name)

@@ -47,7 +47,7 @@ func (r *Runbook) widen(root string, omit []string) error {
 	if err != nil || !filepath.IsLocal(name) || name == "." {
 		return hint.Add(fmt.Errorf("%s does not contain the runbook %s", root, r.Name), "specify the directory from which you run the runbook")
 	}
-	files, err := userdir.Holding(resolved, name, omit...)
+	files, err := r.lister.Holding(resolved, name, omit...)
 	if err == nil {
 		r.Files = files
 		r.Name = name

@@ -112,6 +112,9 @@ func (c Copy) hasCertificateIn(dir string) bool {
 
 // start returns the beginning of a file, or nothing if it cannot be read.
 func (c Copy) start(name string) (content []byte) {
+	if text, isKept := c.kept[name]; isKept {
+		return []byte(text[:min(len(text), windowOverlap)])
+	}
 	_ = c.withFile(name, func(file *os.File) (err error) {
 		content, err = io.ReadAll(io.LimitReader(file, windowOverlap))
 		return err

@@ -33,6 +33,8 @@ type Copy struct {
 	Omitted []Omitted
 	Bytes   int64
 	Note    string // why less is copied than a user may expect
+
+	kept map[string]string // the content of files, by name; nil without a cache
 }
 
 // File is a regular file or a directory. A link to a file inside the directory is listed as that file.
@@ -59,7 +61,7 @@ func (o Omitted) IsLink() bool {
 }
 
 // List lists dir. Links to directories are omitted.
-func List(dir string) (Copy, error) {
+func (l Lister) List(dir string) (Copy, error) {
 	resolved, err := Resolve(dir)
 	if err != nil {
 		return Copy{}, err
@@ -67,18 +69,18 @@ func List(dir string) (Copy, error) {
 	if tooWide(resolved) {
 		return Copy{}, hint.Add(fmt.Errorf("%s is not copied: %w", resolved, ErrTooWide), "move the files to a dedicated directory")
 	}
-	return list(resolved, ".", nil, false)
+	return l.list(resolved, ".", nil, false)
 }
 
 // Around lists the directory that contains file, or only the file if that is a home or system directory. It fails if the file
 // itself is omitted. Symlinks to directories within the tree are preserved. omit lists paths to exclude, such as evidence and
 // the user's backups; they need not exist.
-func Around(file string, omit ...string) (Copy, error) {
-	return Holding(filepath.Dir(file), filepath.Base(file), omit...)
+func (l Lister) Around(file string, omit ...string) (Copy, error) {
+	return l.Holding(filepath.Dir(file), filepath.Base(file), omit...)
 }
 
 // Holding is like Around, but lists dir, which can be any ancestor of the file. name is the file's path relative to dir.
-func Holding(dir, name string, omit ...string) (Copy, error) {
+func (l Lister) Holding(dir, name string, omit ...string) (Copy, error) {
 	file := filepath.Join(dir, name)
 	start := "."
 	note := ""
@@ -90,7 +92,7 @@ func Holding(dir, name string, omit ...string) (Copy, error) {
 		start = name
 		note = fmt.Sprintf("only %s is copied from %s: %v", name, dir, ErrTooWide)
 	}
-	c, err := list(dir, start, omit, true)
+	c, err := l.list(dir, start, omit, true)
 	if at := slices.IndexFunc(c.Omitted, func(o Omitted) bool { return within(o.Name, name) }); at >= 0 {
 		return Copy{}, hint.Add(fmt.Errorf("%s is not copied: %s", file, c.Omitted[at].Reason), "specify a regular file that contains no private keys")
 	}
@@ -127,10 +129,9 @@ func tooWide(dir string) bool {
 		})
 }
 
-// list walks from start, which is relative to dir. It reads no file before the limits are checked.
-func list(dir, start string, omit []string, links bool) (Copy, error) {
+// walk lists the files from start, which is relative to dir, and checks the limits. It reads no file.
+func walk(dir, start string, omit []string, links bool) (Copy, error) {
 	c := Copy{Dir: dir}
-	omit = pathsInside(dir, omit)
 	err := filepath.WalkDir(filepath.Join(dir, start), func(at string, entry fs.DirEntry, err error) error {
 		if err != nil || at == dir {
 			return err
@@ -165,10 +166,7 @@ func list(dir, start string, omit []string, links bool) (Copy, error) {
 		err = hint.Add(fmt.Errorf("%s is too large to copy: it exceeds %s or %s", dir, words.Bytes(MaxBytes), words.Count(MaxFiles, "file")),
 			"move the files that the drill needs to a dedicated directory")
 	}
-	if err != nil {
-		return Copy{}, err
-	}
-	return c.withoutKeys(), nil
+	return c, err
 }
 
 // pathsInside returns the resolved paths that exist below dir.
@@ -226,12 +224,19 @@ func readable(name string) bool {
 
 // withoutKeys reads the files, and omits those with a private key.
 func (c Copy) withoutKeys() Copy {
-	window := make([]byte, windowSize)
+	window := make([]byte, min(c.Bytes+2*windowOverlap, windowSize))
+	room := int64(maxKept)
 	c.Files = slices.DeleteFunc(c.Files, func(f File) bool {
 		if f.Mode.IsDir() {
 			return false
 		}
-		err := c.withFile(f.Name, func(file *os.File) error { return searchKeys(file, window) })
+		var err error
+		if c.kept != nil && f.Size <= min(room, windowSize) {
+			room -= f.Size
+			err = c.keep(f.Name)
+		} else {
+			err = c.withFile(f.Name, func(file *os.File) error { return searchKeys(file, window) })
+		}
 		if err != nil {
 			c.Omitted = append(c.Omitted, Omitted{f.Name, errors.Unwrap(err).Error()})
 			c.Bytes -= f.Size
@@ -242,11 +247,23 @@ func (c Copy) withoutKeys() Copy {
 	return c
 }
 
-// Read returns the content of a listed file. It checks the file again, because it may have changed since.
+// keep stores the content of a file, unless it has a private key.
+func (c Copy) keep(name string) error {
+	content, err := c.Read(name)
+	if err == nil {
+		c.kept[name] = string(content)
+	}
+	return err
+}
+
+// Read returns the content of a listed file. Unless that was kept, it checks the file again, because it may have changed since.
 func (c Copy) Read(name string) ([]byte, error) { return c.ReadStart(name, MaxBytes) }
 
 // ReadStart is Read for at most the first n bytes.
 func (c Copy) ReadStart(name string, n int64) (content []byte, err error) {
+	if text, isKept := c.kept[name]; isKept {
+		return []byte(text[:min(n, int64(len(text)))]), nil
+	}
 	err = c.withFile(name, func(file *os.File) error {
 		info, err := file.Stat()
 		if err != nil {

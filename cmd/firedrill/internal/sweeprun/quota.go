@@ -9,7 +9,7 @@ import (
 // CheckQuota returns an error if the largest database fills the quota of the runbook's cluster. For a documented procedure, the
 // drill raises the quota.
 func (s *Sweep) CheckQuota() error {
-	cluster, err := drill.ReadCluster(drill.Options{Cluster: s.Plan.Sweep.Runbook.Cluster, EtcdArgs: s.EtcdArgs})
+	cluster, err := drill.ReadCluster(drill.Options{Cluster: s.Plan.Sweep.Runbook.Cluster, EtcdArgs: s.EtcdArgs}.WithCache(s.Cache))
 	if err != nil {
 		return err
 	}

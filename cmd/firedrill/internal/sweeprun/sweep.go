@@ -41,6 +41,7 @@ type Sweep struct {
 	Console *console.Console
 	// Job builds a drill as `firedrill run` would, from a scenario and a plan with a single configuration.
 	Job      func(harness.Scenario, policy.Plan) (batch.Job, error)
+	Cache    *drill.InputCache // for planning; may be nil
 	Validate func(harness.Scenario, drill.Options) error
 	Drill    func(context.Context, harness.Runtime, harness.Scenario, drill.Options) (reports.Report, error)
 	Rerun    func(policy.Plan) string // returns the command that runs a plan on the same hosts

@@ -9,8 +9,7 @@ import (
 )
 
 // IsImported reports whether an import or an update wrote a cluster directory.
-func IsImported(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, layout.BaselineFile))
-	text, _ := os.ReadFile(filepath.Join(dir, settingsFile)) // the file is optional
-	return err == nil || bytes.Contains(text, []byte(importMark))
+func IsImported(c *layout.Cluster) bool {
+	_, err := os.Stat(filepath.Join(c.Name, layout.BaselineFile))
+	return err == nil || bytes.Contains(c.SettingsText(), []byte(importMark))
 }

@@ -23,6 +23,8 @@ type Start struct {
 	On        string   // the value of --on
 	Variables []string // the names in --env
 	Values    []string // the variables that may be expanded, as NAME=VALUE
+
+	Destinations []string // words that stand for a host; the names in the cluster's files are added to them
 }
 
 // Found is the result of reading a runbook or a backup job.
@@ -105,14 +107,17 @@ func isHost(on string) bool { return on != "" && on != page.Workstation }
 
 // OfScript reads a script. interpreter is the first word of the command that starts it.
 func OfScript(start Start, c *layout.Cluster, interpreter string) Found {
-	r := newReader(start, c)
+	return cached(start, c, interpreter, func(r *reader) { r.readScript(interpreter) })
+}
+
+func (r *reader) readScript(interpreter string) {
 	file := r.open(r.start.Name)
 	if file == nil {
 		r.unread(r.start.Name)
-		return r.found
+		return
 	}
-	file.Path = cmp.Or(start.Installed, file.Path)
-	r.shown[file.Path] = start.Name
+	file.Path = cmp.Or(r.start.Installed, file.Path)
+	r.shown[file.Path] = r.start.Name
 	r.inShell(isHost(r.start.On), func() {
 		if path.Base(interpreter) == "env" {
 			interpreter = shellscan.Interpreter(file.Text)
@@ -124,13 +129,15 @@ func OfScript(start Start, c *layout.Cluster, interpreter string) Found {
 			r.shell.Start(file, r.start.Args...)
 		}
 	})
-	return r.found
 }
 
 // OfPage finds the calls in a Markdown runbook. It analyzes the workstation's blocks in one shell, and the hosts' blocks in
 // another.
 func OfPage(start Start, c *layout.Cluster, steps []page.Step) Found {
-	r := newReader(start, c)
+	return cached(start, c, steps, func(r *reader) { r.readPage(steps) })
+}
+
+func (r *reader) readPage(steps []page.Step) {
 	for _, onHost := range []bool{false, true} {
 		r.inShell(onHost, func() {
 			for _, step := range steps {
@@ -144,5 +151,4 @@ func OfPage(start Start, c *layout.Cluster, steps []page.Step) Found {
 			}
 		})
 	}
-	return r.found
 }

@@ -17,7 +17,10 @@ func OfJob(host layout.Member, c *layout.Cluster) Found {
 	if c.HasStarterJob() {
 		return Found{}
 	}
-	r := newReader(Start{Dir: shellscan.Unknown, Name: c.Job.Name()}, c)
+	return cached(Start{Dir: shellscan.Unknown, Name: c.Job.Name()}, c, host, func(r *reader) { r.readJob(host) })
+}
+
+func (r *reader) readJob(host layout.Member) {
 	r.ofJob = true
 	for _, f := range host.Files {
 		r.hostFiles[f.Path] = f
@@ -25,7 +28,6 @@ func OfJob(host layout.Member, c *layout.Cluster) Found {
 	for _, command := range host.Job.Commands {
 		r.inShell(true, func() { r.readJobCommand(command) })
 	}
-	return r.found
 }
 
 // readJobCommand analyzes a command as a one-line script, padded with empty lines so that it keeps its original line number.

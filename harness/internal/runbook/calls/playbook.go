@@ -44,7 +44,10 @@ type task struct {
 
 // OfPlaybook reads a playbook.
 func OfPlaybook(start Start, c *layout.Cluster) Found {
-	r := newReader(start, c)
+	return cached(start, c, nil, (*reader).readPlaybook)
+}
+
+func (r *reader) readPlaybook() {
 	p := &playbook{reader: r, variables: variables{}, seen: map[string]bool{}, skipped: skippedTags(r.start.Args)}
 	p.plays(r.start.Name)
 	for _, f := range r.start.Files.Files {
@@ -57,7 +60,6 @@ func OfPlaybook(start Start, c *layout.Cluster) Found {
 	for _, t := range p.tasks { // now all variables are known
 		p.read(t)
 	}
-	return r.found
 }
 
 // load returns the content of the first of these files that exists, and its scope. It returns each file only once.

@@ -278,7 +278,5 @@ func (r *reader) ssh(argv []string) {
 
 func (r *reader) isDestination(word string) bool {
 	host := word[strings.LastIndex(word, "@")+1:]
-	return slices.ContainsFunc(r.cluster.Hosts(), func(m layout.Member) bool {
-		return slices.Contains(m.Names(), host) || m.Address.String() == host
-	})
+	return slices.Contains(r.start.Destinations, host)
 }
