@@ -40,7 +40,7 @@ func (d *inDocker) checkDataDir() error {
 func (d *inDocker) placeOf(word string) string {
 	f, from := d.definition()
 	for i, line := range strings.Split(f.text(), "\n") {
-		if i+1 >= from && (File{Content: []byte(line)}).lineOf(word) > 0 {
+		if i+1 >= from && hasWord(line, word) {
 			return d.node.cluster.place(f, i+1)
 		}
 	}

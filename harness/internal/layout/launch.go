@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -163,11 +162,27 @@ func (c *Cluster) place(f File, line int) string {
 
 // lineOf returns the last line that has a word outside a comment, or 0 if no line has it.
 func (f File) lineOf(word string) int {
-	has := lazyregexp.New(`^\s*([^#;\s][^#]*[^#\w-]|[^#;\w-])?` + regexp.QuoteMeta(strings.ToValidUTF8(word, "")) + `($|[^\w-])`)
+	word = strings.ToValidUTF8(word, "")
 	for i, line := range slices.Backward(strings.Split(f.text(), "\n")) {
-		if has.MatchString(line) {
+		if hasWord(line, word) {
 			return i + 1
 		}
 	}
 	return 0
+}
+
+var (
+	beforeWord = lazyregexp.New(`^\s*([^#;\s][^#]*[^#\w-]|[^#;\w-])?$`)
+	afterWord  = lazyregexp.New(`^($|[^\w-])`)
+)
+
+// hasWord reports whether a line has a whole word outside a comment.
+func hasWord(line, word string) bool {
+	for at := range len(line) + 1 {
+		rest, found := strings.CutPrefix(line[at:], word)
+		if found && afterWord.MatchString(rest) && beforeWord.MatchString(line[:at]) {
+			return true
+		}
+	}
+	return false
 }
