@@ -71,6 +71,9 @@ func (a *app) execute(ctx context.Context, args []string) int {
 	a.cache = new(drill.InputCache)
 	root := a.command()
 	root.SetArgs(args)
+	if slices.Contains(args, cobra.ShellCompRequestCmd) || slices.Contains(args, cobra.ShellCompNoDescRequestCmd) {
+		a.registerCompletions(root)
+	}
 	root.PersistentPreRunE = func(c *cobra.Command, operands []string) error {
 		_, ofCommand, _ := root.Find(args) // it has found c before
 		if err := config.CheckRepeated(c, ofCommand, a.console.Say); err != nil {
@@ -119,6 +122,13 @@ func (a *app) command() *cobra.Command {
 	commandGroup(root, "Commands that read stored results", a.statusCommand(), a.checkCommand(), a.reportCommand(), a.catalogueCommand())
 	commandGroup(root, inDrillGroup, a.client().Commands()...)
 	return usage.Group(root, a.client().ShellCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand())
+}
+
+func (a *app) registerCompletions(root *cobra.Command) {
+	usage.RegisterCompletions(root, map[string]cobra.CompletionFunc{
+		"cluster":   cobra.FixedCompletions(builtInClusters, cobra.ShellCompDirectiveDefault),
+		"skip-step": a.completeSteps,
+	})
 }
 
 // client returns the client for calls to a running drill.

@@ -17,7 +17,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -61,7 +60,6 @@ func (o *drillFlags) addRealHosts(c *cobra.Command) {
 	f := flagGroup(c, "System containers, with systemd, ssh and sudo")
 	f.StringVar(&o.hosts.Cluster, "cluster", "", "run in system containers of this `kind`: systemd, kubeadm, docker, "+
 		"or a directory with your nodes' files; requires Docker")
-	usage.CompleteFunc(c, "cluster", cobra.FixedCompletions(builtInClusters, cobra.ShellCompDirectiveDefault))
 	o.hosts.addRealHosts(f)
 }
 

@@ -70,7 +70,7 @@ func (a *app) explainCommand() *cobra.Command {
 	}
 	a.console.AddFormatFlags(c)
 	c.Flags().IntVar(&members, "members", 0, "show the scenario for a cluster of `n` members (default: set by the scenario)")
-	a.skipStepFlag(c, &skipped)
+	skipStepFlag(c, &skipped)
 	return c
 }
 

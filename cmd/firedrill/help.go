@@ -34,7 +34,9 @@ func commandGroup(root *cobra.Command, title string, commands ...*cobra.Command)
 // flagGroup begins a heading in the help of c, and returns its flags. The flags that are defined next are listed under it.
 func flagGroup(c *cobra.Command, title string) *pflag.FlagSet {
 	defined := 0
-	c.Flags().VisitAll(func(*pflag.Flag) { defined++ })
+	unsorted := *c.Flags() // sorting would take longer than defining the flags
+	unsorted.SortFlags = false
+	unsorted.VisitAll(func(*pflag.Flag) { defined++ })
 	if c.Annotations == nil {
 		c.Annotations = map[string]string{}
 	}

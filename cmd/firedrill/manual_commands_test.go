@@ -14,6 +14,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -122,6 +123,7 @@ func parseCall(line []string, complete bool) error {
 	if err != nil {
 		return err
 	}
+	usage.RegisterCompletions(c, nil)
 	if err := parseCallFlags(c, rest, complete); err != nil {
 		return err
 	}

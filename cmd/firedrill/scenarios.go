@@ -79,17 +79,18 @@ func (a *app) completeNames(*cobra.Command, []string, string) ([]string, cobra.S
 }
 
 // skipStepFlag adds the flag that leaves steps of the documented procedure out.
-func (a *app) skipStepFlag(c *cobra.Command, steps *[]string) {
+func skipStepFlag(c *cobra.Command, steps *[]string) {
 	c.Flags().StringArrayVar(steps, "skip-step", nil, "skip this `step` of the documented procedure, given by name or number; may be repeated")
-	usage.CompleteFunc(c, "skip-step", func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-		var names []string
-		if len(args) == 1 {
-			if sc, err := a.named(args[0]); err == nil {
-				names, _ = stepNames(sc) // a scenario without a procedure has no steps to complete
-			}
+}
+
+func (a *app) completeSteps(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	var names []string
+	if len(args) == 1 {
+		if sc, err := a.named(args[0]); err == nil {
+			names, _ = stepNames(sc) // a scenario without a procedure has no steps to complete
 		}
-		return names, cobra.ShellCompDirectiveNoFileComp
-	})
+	}
+	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
 // skip returns the scenario without these steps, and their names. Each is given by its name, or by its number from 1.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -31,7 +32,9 @@ func (a *app) versionCommand() *cobra.Command {
 }
 
 // version is the module's version, or the commit it was built from.
-func version() string {
+var version = sync.OnceValue(readVersion)
+
+func readVersion() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return "unknown"

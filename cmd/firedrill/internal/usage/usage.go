@@ -82,15 +82,3 @@ func Subcommand(c *cobra.Command, name string) (*cobra.Command, error) {
 	}
 	return nil, Unknown("command", name, names, c.CommandPath()+" --help lists the commands")
 }
-
-// Complete lets the shell complete a flag with these values.
-func Complete(c *cobra.Command, flag string, values ...string) {
-	CompleteFunc(c, flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp))
-}
-
-// CompleteFunc lets the shell complete a flag with the values that a function returns.
-func CompleteFunc(c *cobra.Command, flag string, values cobra.CompletionFunc) {
-	if err := c.RegisterFlagCompletionFunc(flag, values); err != nil {
-		panic(err) // the flag does not exist
-	}
-}
