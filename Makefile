@@ -5,7 +5,7 @@ GOFLAGS += -trimpath
 export GOFLAGS
 
 GO         ?= go
-# The compiler and the linters are faster if they collect garbage less often. Tests run without this.
+# The compiler and the linters are faster if they collect garbage less often. Live drills run without this.
 COMPILE    ?= env GOGC=400 $(GO)
 GOLANGCI   ?= $(COMPILE) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 ACTIONLINT ?= $(COMPILE) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
