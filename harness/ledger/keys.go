@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"os"
 	"path/filepath"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -34,7 +35,11 @@ func (r *Reader) sort() (string, error) {
 	if r.sorted != "" {
 		return r.sorted, nil
 	}
-	s := sorter{dir: r.scratch}
+	info, err := os.Stat(filepath.Join(r.dir, ledgerFile))
+	if err != nil {
+		return "", fmt.Errorf("sort the operation log: %w", err)
+	}
+	s := newSorter(r.scratch, info.Size())
 	order := uint64(0)
 	for rec, err := range records(filepath.Join(r.dir, ledgerFile), ledgerKind) {
 		if err != nil {

@@ -28,16 +28,19 @@ func (e entry) compare(o entry) int {
 // use, which stays far below 256 MiB.
 const sortMemory = 32 << 20
 
-// smallLedger is the size beyond which a sorter allocates all of sortMemory at once. Most logs are smaller, and sorting them
-// takes less time than zeroing that much memory.
-const smallLedger = 2 << 20
-
 // sorter is an external merge sort. It writes sorted runs that each fit into memory, and then merges them.
 type sorter struct {
 	dir   string
 	arena []byte
 	held  []span
 	runs  []string
+}
+
+// newSorter returns a sorter with enough memory for a usual log of this size. Most logs take less time to sort than all of
+// sortMemory takes to zero.
+func newSorter(dir string, logBytes int64) *sorter {
+	const growth = 3 // an operation is repeated for each of its keys
+	return &sorter{dir: dir, arena: make([]byte, 0, min(growth*logBytes, sortMemory+sortMemory/8))}
 }
 
 // span is an entry in the arena.
@@ -51,9 +54,6 @@ func (s *sorter) entry(p span) entry {
 }
 
 func (s *sorter) add(key string, order uint64, encode func([]byte) []byte) error {
-	if len(s.arena) > smallLedger && cap(s.arena) < sortMemory {
-		s.arena = slices.Grow(s.arena, sortMemory+sortMemory/8-len(s.arena))
-	}
 	p := span{key: len(s.arena), order: order}
 	s.arena = append(s.arena, key...)
 	p.body = len(s.arena)
