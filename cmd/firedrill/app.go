@@ -126,7 +126,7 @@ func (a *app) command() *cobra.Command {
 
 func (a *app) registerCompletions(root *cobra.Command) {
 	usage.RegisterCompletions(root, map[string]cobra.CompletionFunc{
-		"cluster":   cobra.FixedCompletions(builtInClusters, cobra.ShellCompDirectiveDefault),
+		"cluster":   completeCluster,
 		"skip-step": a.completeSteps,
 	})
 }

@@ -75,3 +75,11 @@ func refuseCluster(c *cobra.Command) {
 		return usage.FlagError(c, err)
 	})
 }
+
+// completeCluster offers paths for --cluster, and the built-in clusters unless the command needs real nodes.
+func completeCluster(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
+	if c.Name() == "diff" {
+		return nil, cobra.ShellCompDirectiveDefault
+	}
+	return builtInClusters, cobra.ShellCompDirectiveDefault
+}

@@ -69,7 +69,7 @@ var runOurs = cacheOutput(func(ctx context.Context, config []byte, argv ...strin
 func cacheOutput(run etcdRunner) etcdRunner {
 	var outputs sync.Map // by command line and configuration
 	return func(ctx context.Context, config []byte, argv ...string) (string, error) {
-		key := [2]string{strings.Join(argv, "\x00"), string(config)}
+		key := [3]any{strings.Join(argv, "\x00"), config != nil, string(config)}
 		if output, ok := outputs.Load(key); ok {
 			return output.(string), nil
 		}

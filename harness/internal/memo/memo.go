@@ -32,7 +32,7 @@ func Get[T any](c *Cache, subject string, inputs any, compute func() (T, error))
 	return result, err
 }
 
-// Count returns how many results were computed for a subject.
+// Count returns how many results were computed for a subject. It is for firedrill's own tests.
 func (c *Cache) Count(subject string) int { return len(c.entriesOf(subject)) }
 
 func (c *Cache) entriesOf(subject string) []entry {

@@ -15,9 +15,6 @@ const maxKept = 8 << 20
 // List is Lister.List without a cache.
 func List(dir string) (Copy, error) { return Lister{}.List(dir) }
 
-// Around is Lister.Around without a cache.
-func Around(file string, omit ...string) (Copy, error) { return Lister{}.Around(file, omit...) }
-
 // list returns the result of walk without private keys. The caller may change it.
 func (l Lister) list(dir, start string, omit []string, links bool) (Copy, error) {
 	omit = slices.Compact(slices.Sorted(slices.Values(pathsInside(dir, omit))))

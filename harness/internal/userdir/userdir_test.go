@@ -82,7 +82,7 @@ func TestCopyLeavesOutKeysAndLinksThatLeadOut(t *testing.T) {
 	}) + "/ops"
 	must(t, os.Symlink(dir+"/lib", dir+"/lib/absolute"))
 	must(t, syscall.Mkfifo(dir+"/pipe", 0o600))
-	c, err := Around(dir+"/run book.sh", dir+"/results")
+	c, err := new(Lister).Around(dir+"/run book.sh", dir+"/results")
 	must(t, err)
 	if diff := cmp.Diff(map[string]string{"run book.sh": "a", "lib": "", "lib/b": "b", "same": "b", "alias": "lib", "lib/up": "..", "lib/absolute": "."}, packed(t, c)); diff != "" || c.Bytes != 3 {
 		t.Errorf("%d bytes (-want +got):\n%s", c.Bytes, diff)
@@ -98,7 +98,7 @@ func TestCopyLeavesOutKeysAndLinksThatLeadOut(t *testing.T) {
 	if listed, err := List(dir); err != nil || !slices.Contains(listed.Omitted, Omitted{"alias", toDir}) {
 		t.Errorf("List omits %v, %v", listed.Omitted, err)
 	}
-	if _, err := Around(dir + "/notes.txt"); err == nil || !strings.Contains(err.Error(), hasKey) {
+	if _, err := new(Lister).Around(dir + "/notes.txt"); err == nil || !strings.Contains(err.Error(), hasKey) {
 		t.Errorf("a runbook with a key: %v", err)
 	}
 	must(t, os.WriteFile(dir+"/lib/b", []byte(key), 0o600))
@@ -111,7 +111,7 @@ func TestOnlyTheRunbookIsCopiedFromHomeOrAbove(t *testing.T) {
 	dir := tree(t, map[string]string{"a.sh": "a", "me/a.sh": "a", "me/diary": "x", "me/Downloads/a.sh": "a", "me/Downloads/b": "x", "me/ops/a.sh": "a", "me/ops/b": "b", "link": "-> me"})
 	t.Setenv("HOME", dir+"/link")
 	for _, wide := range []string{"", "/me", "/link", "/me/Downloads"} {
-		c, err := Around(dir + wide + "/a.sh")
+		c, err := new(Lister).Around(dir + wide + "/a.sh")
 		must(t, err)
 		if got := packed(t, c); len(got) != 1 || got["a.sh"] != "a" || !strings.Contains(c.Note, "only a.sh") {
 			t.Errorf("%q gives %q, with the note %q", wide, got, c.Note)
@@ -120,7 +120,7 @@ func TestOnlyTheRunbookIsCopiedFromHomeOrAbove(t *testing.T) {
 			t.Errorf("listing %q: %v", wide, err)
 		}
 	}
-	if c, err := Around(dir + "/me/ops/a.sh"); err != nil || len(c.Files) != 2 {
+	if c, err := new(Lister).Around(dir + "/me/ops/a.sh"); err != nil || len(c.Files) != 2 {
 		t.Errorf("a directory in HOME gives %+v, %v", c, err)
 	}
 }
@@ -146,7 +146,7 @@ func TestEvidenceIsLeftOutWhateverItsName(t *testing.T) {
 		"old/sweep/sweep.json": "", "old/sweep/runs.jsonl": "",
 	})
 	must(t, os.Truncate(dir+"/old/drill/db", MaxBytes+1))
-	c, err := Around(dir + "/run.sh")
+	c, err := new(Lister).Around(dir + "/run.sh")
 	must(t, err)
 	if diff := cmp.Diff(map[string]string{"run.sh": "a", "notes": "", "notes/transcript.txt": "b", "old": ""}, packed(t, c)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

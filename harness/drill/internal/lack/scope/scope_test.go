@@ -19,7 +19,7 @@ func TestMessagesAreLacksUnlessTheRunbookIsWrong(t *testing.T) {
 	if err := os.CopyFS(project, fstest.MapFS{"plays/r.sh": {}, "plays/ops.p12": {}, "roles/restore/main.yml": {}}); err != nil {
 		t.Fatal(err)
 	}
-	files, err := userdir.Around(filepath.Join(project, "plays/r.sh"))
+	files, err := new(userdir.Lister).Around(filepath.Join(project, "plays/r.sh"))
 	if err != nil {
 		t.Fatal(err)
 	}
