@@ -15,7 +15,7 @@ import (
 	"text/template"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
 )
 
 // Builtins are the names of the built-in clusters.

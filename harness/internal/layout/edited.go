@@ -5,7 +5,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
 )
 
 // FlagsAfterEdit returns the Flags that a member would have if one of its files had other content. It reads the cluster again,

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
 )
 
 // CalledScript is a shell script that a runbook starts or sources, or the installed runbook itself.

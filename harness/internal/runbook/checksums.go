@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 

@@ -3,7 +3,7 @@ package userdir
 import (
 	"slices"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/memo"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
 )
 
 // Lister lists directories. With a cache, it reads each directory once, and its copies keep the content that small files had then.
