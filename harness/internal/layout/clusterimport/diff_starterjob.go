@@ -79,7 +79,8 @@ func (c *comparison) checkInstalledFiles(n *node) {
 // checkLastRun requires the job's own record of a success, because systemd forgets a failure at a reboot.
 func (c *comparison) checkLastRun(n *node, service string) {
 	advice := "on the node, find the cause with `journalctl -u " + service + "`, fix it, and run `systemctl start " + service + "`"
-	age, limit := time.Since(n.lastBackup), c.options.RPO
+	age := time.Since(n.lastBackup)
+	limit := c.options.RPO
 	switch state := n.serviceStates[service]; {
 	case state == "failed":
 		c.differ(Finding{Host: n.hostname, Text: "the last run of " + service + " failed"}, advice)
