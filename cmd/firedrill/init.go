@@ -212,7 +212,7 @@ func (a *app) recommendCheck(script string) {
 		script = "./" + script
 	}
 	a.console.Say("a drill cannot find an error in the description of your nodes:\n"+
-		"  `%s --check` compares it with your real servers over ssh, and changes nothing", words.Quote(script))
+		"  before you rely on the runbooks, run `%s --check`, which only reads your real servers", words.Quote(script))
 }
 
 // listWritten lists the new files, and says what the workflow still needs.

@@ -8,13 +8,16 @@ import (
 func TestThePlansDryRunFitsAScreen(t *testing.T) {
 	const screenRows = 24
 	p := newPlanApp(t)
-	p.call("test --dry-run", exitHeld, "15 drills: dry run", "member-lost 6 runbooks/replace-member.sh", "0 warnings", "disk-full")
+	p.call("test --dry-run", exitHeld, "15 drills: dry run", "member-lost 6 runbooks/replace-member.sh", "reduces etcd's quota", "0 warnings", "disk-full")
 	if got := p.stdout.String() + p.stderr.String(); strings.Count(got, "\n") > screenRows {
 		t.Errorf("want at most %d lines, got:\n%s", screenRows, got)
 	}
 
 	writeInput(t, "runbooks/replace-member.sh", "#!/bin/bash\nssh m1 etcdctl member lisst\n") // three disasters share it
-	p.call("test --dry-run", exitHeld, "lisst", "1 warning;")
+	writeInput(t, "runbooks/old.txt", "unused")
+	p.edit("rto: 5m", "rto: 5m\nexclude: [runbooks/old.txt]")
+	p.call("test --dry-run", exitHeld, "lisst", "1 warning;", "runbooks/restore.sh: not copied: old.txt")
+	p.call("test data-lost --dry-run", exitHeld, "data-lost with backup-damaged")
 }
 
 func TestOnlyTheWholePlanListsOtherDisasters(t *testing.T) {

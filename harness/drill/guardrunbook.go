@@ -42,8 +42,10 @@ func localRunbooks(s harness.Scenario, o Options) (found []localRunbook) {
 	if o.Cluster != "" {
 		return nil
 	}
-	s, err := resized(s, o, nil)
-	if err != nil || s.Recover == nil {
+	if sized, err := resized(s, o, nil); err == nil { // Validate reports the error
+		s = sized
+	}
+	if s.Recover == nil {
 		return nil
 	}
 	steps, err := s.Recover.Steps(s.Given.Hosts())

@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
@@ -35,9 +36,35 @@ func (s Style) PlanOverview(disasters []DrillsPlan) string {
 	for _, fact := range shared {
 		s.planFact(&b, fact.Name, fact.Values...)
 	}
-	b.WriteString("\n" + s.section(table, 4))
-	s.planProblems(&b, whole.PlanReview, foldNothing, "drill, check, host and file")
+	if len(disasters) == 1 {
+		s.planDrills(&b, disasters[0])
+	} else {
+		b.WriteString("\n" + s.section(table, 4))
+	}
+	for _, note := range ownNotes(disasters, shared) {
+		s.planFact(&b, "note", note)
+	}
+	s.planProblems(&b, whole.PlanReview, foldNothing, "drill, limit, check, host and file")
 	return b.String()
+}
+
+// ownNotes says where the drills of only some disasters depart from the user's files.
+func ownNotes(disasters []DrillsPlan, shared []reports.PlanFact) (notes []string) {
+	for _, p := range disasters {
+		add := func(subject string, values []string) {
+			notes = appendNew(notes, lists.Map(values, func(value string) string { return subject + ": " + value }))
+		}
+		for _, fact := range p.Summary {
+			switch {
+			case hasEqual(shared, fact):
+			case fact.Name == "runbook": // after its description come the parts that are not copied or not run
+				add(p.Drills[0].Runbook, fact.Values[1:])
+			case fact.Name == "quota":
+				add(p.Drills[0].Scenario, fact.Values)
+			}
+		}
+	}
+	return notes
 }
 
 func hasEqual[T any](list []T, item T) bool {

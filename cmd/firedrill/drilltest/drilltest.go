@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
@@ -57,17 +58,18 @@ func Scenario(t T, name, runbook string) harness.Scenario {
 }
 
 // Run runs a drill, and removes its hosts. Unless the drill passes, Run fails the test with the verdict and its cause. It refuses
-// a runbook that drill.GuardRunbook refuses.
+// a runbook that drill.GuardRunbook refuses. Unless Options.Warn is set, it also refuses one that only causes a warning there,
+// because go test hides the output of a test that passes.
 //
 // If Options.Seed is 0, the seed is random. If Options.Out is empty, the evidence is in a temporary directory, which remains only
 // if the test fails.
 func Run(ctx context.Context, t T, s harness.Scenario, o drill.Options) reports.Report {
 	t.Helper()
-	if o.Warn == nil {
-		o.Warn = func(text string) { t.Logf("warning: %s", harness.Printable(text)) }
-	}
 	if err := validate(s, o); err != nil {
 		t.Fatalf("%s", harness.Printable(err.Error()))
+	}
+	if o.Warn == nil {
+		o.Warn = func(text string) { t.Logf("warning: %s", harness.Printable(text)) }
 	}
 	if o.Out == "" {
 		o.Out = evidenceDir(t)
@@ -96,11 +98,37 @@ func validate(s harness.Scenario, o drill.Options) error {
 	if !calledMain {
 		return hint.Add(errors.New("the test binary cannot run on the drill's hosts"), "add: func TestMain(m *testing.M) { drilltest.Main(m) }")
 	}
-	o.Warn = func(string) {} // drill.Run gives the same warnings
-	if err := drill.GuardRunbook(s, o, false); err != nil {
-		return hint.Add(err, "in a Go test, --cluster is Options.Cluster, and only drill.Run runs an unsafe runbook")
+	if err := guard(s, o); err != nil {
+		return err
+	}
+	if len(o.Victims) == 0 {
+		if expanded, err := o.Runbook.WithVictims(nil, ""); err != nil || !reflect.DeepEqual(expanded, o.Runbook) {
+			return hint.Add(errors.New("the runbook would receive the literal text {victim} or {survivor}"), "set Options.Victims")
+		}
 	}
 	return drill.Validate(s, o)
+}
+
+// guard returns an error for a runbook that must not run on this machine.
+func guard(s harness.Scenario, o drill.Options) error {
+	acceptsWarnings := o.Warn != nil // drill.Run gives them again
+	var warnings error
+	o.Warn = func(text string) { warnings = errors.Join(warnings, errors.New(text)) }
+
+	if err := drill.GuardRunbook(s, o, true); err != nil { // the runbook cannot run here at all
+		return err
+	}
+	if warnings == nil {
+		return nil
+	}
+	refusal := hint.Add(fmt.Errorf("refusing to run the runbook: %w", warnings), "set Options.Cluster to run it unchanged in isolated containers")
+	if drill.GuardRunbook(s, o, false) != nil {
+		return refusal
+	}
+	if !acceptsWarnings {
+		return hint.Add(refusal, "if it is safe on this machine, set Options.Warn to accept this warning")
+	}
+	return nil
 }
 
 // evidenceDir returns a new directory, which is removed after a test that passes.

@@ -49,9 +49,20 @@ func writeScript(t *testing.T, name, commands string) string {
 func TestRunRefusesARunbookForRealServers(t *testing.T) {
 	g := NewWithT(t)
 	mock := writeScript(t, "ssh", `touch "$0.called"`)
-	s := drilltest.Scenario(t, "data-lost", writeScript(t, "restore.sh", mock+" no-host true"))
-	g.Expect(failureOf(t, s, drill.Options{})).To(MatchRegexp(`(?s)^refusing to run .*restore.sh, line 2.*Options.Cluster`))
+	for commands, o := range map[string]drill.Options{
+		mock + " no-host true":                         {Warn: func(string) {}},
+		mock + " no-host true\nfiredrill host stop m1": {},
+	} {
+		s := drilltest.Scenario(t, "data-lost", writeScript(t, "restore.sh", commands))
+		g.Expect(failureOf(t, s, o)).To(MatchRegexp(`(?s)^refusing to run .*restore.sh, line 2.*Options.Cluster`))
+	}
 	g.Expect(mock + ".called").NotTo(BeAnExistingFile())
+}
+
+func TestRunRefusesAPlaceholderWithoutVictims(t *testing.T) {
+	s := drilltest.Scenario(t, "member-lost", "testdata/replace-member.sh")
+	o := drill.Options{Cluster: "systemd", Runbook: drill.RunbookOptions{Args: []string{"{victim}"}}}
+	NewWithT(t).Expect(failureOf(t, s, o)).To(ContainSubstring("set Options.Victims"))
 }
 
 // ownCheck has the name of a built-in check, which would be evaluated in its place.

@@ -35,6 +35,11 @@ func HeldRehearsal(r reports.Rehearsal) Result {
 	if contentAge(r) == "" { // a fresh copy of an old backup passes the check of its age
 		facts = append(facts, Fact{"content", "its age is unknown, because it has no readable Kubernetes Lease"})
 	}
+	for _, f := range r.Findings {
+		if f.Check == "snapshot-whole" { // it also passes without a checksum, with --skip-hash-check
+			facts = append(facts, Fact{"integrity", f.Detail})
+		}
+	}
 
 	result := rehearsalHeader(r)
 	result.Sentence = rehearsalSentence(r)
