@@ -83,7 +83,7 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 		t.Chdir(t.TempDir())
 		wantOutput(t, "already has the starter backup job", []string{"init", "--from", "ops@m1,ops@m2,ops@m3"})
 		expectTexts(t, fileText(t, "firedrill.yaml"), "victim: all")
-		expectTexts(t, fileText(t, "cluster/all/opt/etcd-backup/backup.sh"), script)
+		expectTexts(t, fileText(t, "cluster/all/opt/etcd-backup/backup.sh"), strings.Join(strings.Fields(script), " "))
 
 		retryAsRoot(t, "m1", "echo keep=0 >>/etc/etcd-backup.conf; systemctl start etcd-backup || systemctl reset-failed etcd-backup")
 		retryAsRoot(t, "m2", "touch -d '2 days ago' /var/lib/etcd-backup.succeeded")

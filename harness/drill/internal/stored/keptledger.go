@@ -17,6 +17,15 @@ type keptLedger struct {
 	keys       iter.Seq2[harness.KeyHistory, error]
 }
 
+// withKeptLedger returns a copy of the evidence that has a keptLedger.
+func withKeptLedger(ev *harness.Evidence) *harness.Evidence {
+	copied := *ev
+	if ev.Ledger != nil {
+		copied.Ledger = newKeptLedger(ev.Ledger)
+	}
+	return &copied
+}
+
 func newKeptLedger(l harness.Ledger) *keptLedger {
 	return &keptLedger{
 		operations: keepIfShort(l.Operations(), func(harness.Operation) int { return 1 }),

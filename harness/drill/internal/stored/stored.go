@@ -129,10 +129,7 @@ func OpenLedger(dir, scratch string) (opened *ledger.Reader, done func() error, 
 func Judge(ev *harness.Evidence) (reports.Report, error) {
 	ev = new(*ev)
 	Upgrade(ev)
-	ev = withLacks(ev)
-	if ev.Ledger != nil {
-		ev.Ledger = newKeptLedger(ev.Ledger)
-	}
+	ev = withKeptLedger(withLacks(ev))
 
 	found, loss, err := findings(ev)
 	if err != nil {

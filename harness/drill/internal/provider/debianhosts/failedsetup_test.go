@@ -36,20 +36,21 @@ func TestAMissingSecretIsFoundInTheLog(t *testing.T) {
 	}
 }
 
-func TestADoubtfulSetupChangesNoVerdict(t *testing.T) {
+func TestAFailedSetupPreventsAPassUnlessItIsOptional(t *testing.T) {
 	for _, c := range []struct {
 		container   *layout.Container
 		answer      string
+		wantLimited int
 		wantAssumed int
 	}{
-		{&layout.Container{Name: "kv"}, "cat: /run/secrets/root: No such file or directory", 1},
-		{nil, "ExecStartPost={ path=/opt/setup ; pid=9 ; code=exited ; status=7 }", 1},
-		{nil, "ExecStartPost={ path=/opt/setup ; pid=9 ; code=exited ; status=0 }", 0},
+		{&layout.Container{Name: "kv"}, "cat: /run/secrets/root: No such file or directory", 1, 0},
+		{nil, "ExecStartPost={ path=/opt/setup ; pid=9 ; code=exited ; status=7 }", 0, 1},
+		{nil, "ExecStartPost={ path=/opt/setup ; pid=9 ; code=exited ; status=0 }", 0, 0},
 	} {
 		p := providerOf(t, layout.Member{Host: "m1", Unit: "kv.service", Container: c.container})
 		err := p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: c.answer}})
-		if ev := p.site.Recorder.Evidence(); err != nil || len(ev.Limitations) > 0 || len(ev.Assumptions) != c.wantAssumed {
-			t.Errorf("%s: got %v, %q and %v, want only %d assumptions", c.answer, ev.Limitations, ev.Assumptions, err, c.wantAssumed)
+		if ev := p.site.Recorder.Evidence(); err != nil || len(ev.Limitations) != c.wantLimited || len(ev.Assumptions) != c.wantAssumed {
+			t.Errorf("%s: got %v, %q and %v, want %d limitations and %d assumptions", c.answer, ev.Limitations, ev.Assumptions, err, c.wantLimited, c.wantAssumed)
 		}
 	}
 }

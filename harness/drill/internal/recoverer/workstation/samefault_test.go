@@ -59,8 +59,12 @@ func TestARunbookAndAJobNameTheSameFault(t *testing.T) {
 				"lib.sh":  "save() {\n  " + save + "\n}\n",
 				"etcdctl": "#!/bin/sh\necho '" + refused + "' >&2\nexit 5\n",
 			}
-			if got := faultOfRunbook(t, files); got != c.want {
-				t.Errorf("as a runbook: got %+v, want %+v", got, c.want)
+			want := c.want
+			if strings.Contains(c.script, "die sorry") { // a runbook's own reason follows the command's error
+				want.message += " error: sorry"
+			}
+			if got := faultOfRunbook(t, files); got != want {
+				t.Errorf("as a runbook: got %+v, want %+v", got, want)
 			}
 			if got := faultOfJob(t, files); got != c.want {
 				t.Errorf("as a job: got %+v, want %+v", got, c.want)
