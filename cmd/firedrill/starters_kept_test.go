@@ -59,8 +59,14 @@ func TestRealHostsSurviveAKillAfterEachPhaseOfAStarter(t *testing.T) {
 }
 
 func TestRealHostsSurviveMistakesWithStarterRunbooks(t *testing.T) {
-	needs.Declare(t, needs.Docker, needs.Slow)
-	runStarterCases(t, func(name string) bool { return !isCaseOfCI(name) && !isKillCase(name) })
+	for _, initials := range []string{"a-f", "g-o", "p-z"} { // each part fits a shard
+		t.Run(initials, func(t *testing.T) {
+			needs.Declare(t, needs.Docker, needs.Slow)
+			runStarterCases(t, func(name string) bool {
+				return initials[0] <= name[0] && name[0] <= initials[2] && !isCaseOfCI(name) && !isKillCase(name)
+			})
+		})
+	}
 }
 
 // BenchmarkStarterRestore compares restore.sh on three hosts with its released version, and with the bare commands at 4 GiB.
@@ -89,8 +95,8 @@ func BenchmarkStarterRestore(b *testing.B) {
 	snapshot, err := os.Open(writeSnapshotOfSize(b, 4<<30))
 	upload("/tmp/large.db", snapshot, err)
 
-	ratio := func(other, snapshot string) float64 {
-		output, err := kept.asOperator("bash compare-times.sh " + other + " " + snapshot).CombinedOutput()
+	ratio := func(other, snapshot string, runs int) float64 {
+		output, err := kept.asOperator(fmt.Sprintf("bash compare-times.sh %s %s %d", other, snapshot, runs)).CombinedOutput()
 		var ours, theirs float64
 		if _, scanErr := fmt.Sscan(string(output), &ours, &theirs); err != nil || scanErr != nil {
 			b.Fatalf("the comparison with %s ended with %v:\n%s", other, err, output)
@@ -98,8 +104,8 @@ func BenchmarkStarterRestore(b *testing.B) {
 		b.Logf("%s: restore.sh %.0f ms, %s %.0f ms", snapshot, ours, other, theirs)
 		return ours / theirs
 	}
-	b.ReportMetric(ratio("/tmp/released.sh", "/var/backups/etcd/latest.db"), "tiny/released")
-	b.ReportMetric(ratio("bare-restore.sh", "/tmp/large.db"), "4GiB/bare")
+	b.ReportMetric(ratio("/tmp/released.sh", "/var/backups/etcd/latest.db", 3), "tiny/released")
+	b.ReportMetric(ratio("bare-restore.sh", "/tmp/large.db", 1), "4GiB/bare")
 }
 
 func writeSnapshotOfSize(b *testing.B, bytes int64) string {

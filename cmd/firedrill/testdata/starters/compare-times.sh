@@ -1,5 +1,5 @@
 #!/bin/bash
-# compare-times.sh SCRIPT SNAPSHOT prints the median milliseconds of three runs of restore.sh, and then those of SCRIPT.
+# compare-times.sh SCRIPT SNAPSHOT RUNS prints the median milliseconds of that many runs of restore.sh, and then those of SCRIPT.
 # Run it only in a drill of the built-in systemd cluster.
 set -euo pipefail
 shopt -s inherit_errexit
@@ -18,9 +18,9 @@ measure() {
     echo $(((${EPOCHREALTIME/./} - began) / 1000))
 }
 
-median() { printf '%s\n' "$@" | sort -n | sed -n 2p; }
+median() { printf '%s\n' "$@" | sort -n | sed -n "$((($# + 1) / 2))p"; }
 
-for round in 0 1 2; do
+for ((round = 0; round < $3; round++)); do
     ours[round]=$(measure restore.sh "$2")
     theirs[round]=$(measure "$1" "$2")
 done
