@@ -160,15 +160,25 @@ type panicky struct{ check.NoAlarms }
 
 func (panicky) Needs() []harness.TrialSpec { panic("out of order") }
 
+// The evidence would name the built-in check, so the caller's own evaluation would never run.
+func TestACheckThatWrapsABuiltInOneIsRefused(t *testing.T) {
+	s := crash()
+	s.Promises = []harness.Check{panicky{}}
+	err := drill.Validate(s, drill.Options{})
+	if err == nil {
+		t.Fatal("no error")
+	}
+	says(t, err.Error(), "cannot be stored in the evidence", "panicky")
+}
+
 func TestPanicIsAnErrorAndTearsDown(t *testing.T) {
 	t.Parallel()
 	broken := func() (harness.Output, error) { panic("out of order") }
-	inCheck, inFault := crash(), crash()
-	inCheck.Promises = []harness.Check{panicky{}}
+	inFault := crash()
 	inFault.Break = []harness.Fault{blow(func(context.Context, harness.Strike) error { panic("out of order") })}
 	inStep := stopped(harness.Step{Name: "break", Do: act(func(context.Context, harness.Host) (harness.Output, error) { return broken() })})
 	atOnce := stopped(harness.Step{Name: "break", On: harness.Everyone, AtOnce: true, Do: act(func(context.Context, harness.Host) (harness.Output, error) { return broken() })})
-	for name, s := range map[string]harness.Scenario{"check": inCheck, "fault": inFault, "step": inStep, "step at once": atOnce} {
+	for name, s := range map[string]harness.Scenario{"fault": inFault, "step": inStep, "step at once": atOnce} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t)
