@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+	"time"
 )
 
 // programName is the file name under which the test binary acts as a helper program on a host.
@@ -59,7 +60,11 @@ func programmed(self, verb, argument string) error {
 		if err != nil {
 			return err
 		}
-		return errors.Join(syscall.Kill(os.Getpid(), syscall.Signal(n)), errors.New("it lives on"))
+		if err := syscall.Kill(os.Getpid(), syscall.Signal(n)); err != nil {
+			return err
+		}
+		<-time.After(10 * time.Second) // another thread may handle the signal after kill has returned
+		return errors.New("it lives on")
 	}
 	return fmt.Errorf("there is no verb %s", verb)
 }
