@@ -12,7 +12,7 @@ import (
 //
 // A value that may matter when the drill is evaluated (see affectsEvaluation) is masked only in NAME=VALUE, and does not make IsSecret
 // true for its variable. It stays visible in commands, so they are evaluated as if the runbook had spelled the value out. The
-// same applies to a variable that holds part of a command.
+// same applies to a variable that holds part of a command. Other short values are masked as whole words: see learnShort.
 func (m *Masker) LearnSecret(name, value string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -21,6 +21,9 @@ func (m *Masker) LearnSecret(name, value string) {
 	for line := range strings.Lines(value) {
 		line = strings.TrimSpace(line)
 		isCommand := name != "" && isCommandPhrase(line)
+		if !isCommand {
+			m.learnShort(line)
+		}
 		switch {
 		case !affectsEvaluation(line) && !isCommand:
 			m.remember(secret{text: line})

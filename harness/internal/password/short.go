@@ -34,7 +34,7 @@ var shortMessageWords = strings.Fields(`
 
 var (
 	// tooCommon matches a letter, a name such as m1, an exit status, a file mode, a duration, a flag and a path.
-	tooCommon = lazyregexp.New(`^(.|([a-z]|etcd)?\d\d?|12[4-7]|13[07]|14[13]|255|0?[4-7][045][045]|\d+(ms|[smh])|[-/].*)$`)
+	tooCommon = lazyregexp.New(`^(.|([a-z]|etcd)?\d\d?|12[4-7]|13[07]|14[13]|255|0?[4-7][045][045]|\d+(ms|[smh])|[-/][\w./-]*)$`)
 
 	// These match the neighbours that make a word a part of a longer word, a path, a flag, a variable, an address or FILE:LINE.
 	joinedBefore = lazyregexp.New(`([\pL\d_/$-]|\$\{|\w\.)$`)
@@ -83,5 +83,6 @@ func standsAlone(text string, s span) bool {
 	if joinedAfter.MatchString(after) || (isNumber && beforeNumber.MatchString(before)) {
 		return false
 	}
-	return !joinedBefore.MatchString(before) || escapeAtEnd.MatchString(before) || escapedBlank.MatchString(before)
+	isDefault := strings.HasSuffix(before, ":-") // as in ${PASSWORD:-tiger}
+	return !joinedBefore.MatchString(before) || isDefault || escapeAtEnd.MatchString(before) || escapedBlank.MatchString(before)
 }

@@ -7,6 +7,7 @@ func TestAShortSecretIsMaskedAsAWordOfItsOwn(t *testing.T) {
 		"a file":    func(m *Masker, value string) { m.LearnFile(".env", "PASSWORD="+value) },
 		"a command": func(m *Masker, value string) { m.Learn("etcdctl --user root:" + value + " get k") },
 		"--env":     func(m *Masker, value string) { m.LearnVariables([]string{"DB_PASSWORD=" + value}) },
+		"--env X":   func(m *Masker, value string) { m.LearnSecret("X", value) },
 		"a prompt":  func(m *Masker, value string) { m.Input("etcdctl user add ann", value+"\n") },
 	}
 	for value, marked := range map[string]string{
@@ -14,7 +15,8 @@ func TestAShortSecretIsMaskedAsAWordOfItsOwn(t *testing.T) {
 		"admin": "«admin», /etc/kubernetes/admin.conf --admin $admin administrator",
 		"4711":  "pin «4711» root:«4711» 47110 1.4711 restore.sh:4711 10.0.0.1:4711",
 		"pass":  "«pass» password",
-		"q7z":   "«q7z»",
+		"q7z":   "«q7z» ${X:-«q7z»}",
+		"/x!q":  "«/x!q»",
 		"xy":    "«xy» proxy",
 		"stop":  "systemctl stop etcd",
 		"m1":    "ssh m1",
