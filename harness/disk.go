@@ -13,7 +13,7 @@ type HostDisk struct {
 	Off   bool          `json:"off,omitempty"`   // the host was powered off, so the remaining fields are unset
 	Error string        `json:"error,omitempty"` // why the inspection failed; the remaining fields are then unset
 
-	// Manifest is a checksum of etcd's manifest, hexadecimal; "" if there is none. It is comparable only within one drill.
+	// Manifest is the hexadecimal checksum of etcd's manifest, or empty if there is none. Compare it only within one drill.
 	Manifest string `json:"manifest_sha256,omitempty"`
 	// Files lists the data directory and its contents, sorted by path: directories, the database, the write-ahead log and
 	// snapshots. A separate WAL directory is included. It is empty if the host has no data.
