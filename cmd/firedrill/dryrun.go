@@ -44,10 +44,12 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 	if plan.Checks, err = plannedChecks(jobs); err != nil {
 		return plan, err
 	}
-	if o.drill.Cluster != "" {
+	if o.drill.Cluster != "" || o.runbook.path != "" {
 		if plan.RealHosts, plan.PlanReview, err = drill.Review(ctx, jobs[0].Scenario, jobs[0].Options, o.hosts.Images()); err != nil {
 			return plan, err
 		}
+	}
+	if o.drill.Cluster != "" {
 		proposeEtcd(plan.PlanReview, o.hosts.flags)
 		hosts := slices.DeleteFunc(slices.Clone(plan.RealHosts), func(p reports.PlanPart) bool {
 			has := func(name string) bool {

@@ -13,14 +13,20 @@ import (
 )
 
 // Review returns the result of Preview, and the problems that a drill in system containers is likely to have. images is the
-// drill's container.Options. Review builds nothing and starts no host, but it inspects existing images.
+// drill's container.Options. Review builds nothing and starts no host, but it inspects existing images. For other hosts, it only
+// warns of passwords that cannot be masked.
 //
 // Unlike Validate, it accepts a Markdown runbook that still needs flags, and proposes a command that adds them to
 // Options.Flags.
 func Review(ctx context.Context, s harness.Scenario, o Options, images realhost.Inspector) (parts []reports.PlanPart, review reports.PlanReview, err error) {
 	p, err := planWithImages(ctx, images, s, o, newDraftPlan)
-	if err != nil || p.layout == nil {
+	if err != nil {
 		return nil, review, err
+	}
+	masker := p.newMasker(o)
+	if p.layout == nil {
+		review.Warnings = preview.WarnOfUnmaskable(masker)
+		return nil, review, nil
 	}
 	// The caller gets the cluster's problems from Validate, which reads no images. So return them here only if the images
 	// revealed more.
@@ -35,6 +41,6 @@ func Review(ctx context.Context, s harness.Scenario, o Options, images realhost.
 	if review.Proposal != nil {
 		review.Proposal.Command = preview.Command(p.runbook, append([]string{p.kind.command, s.Name}, o.Flags...), review.Proposal.Flags)
 	}
-	masker := p.newMasker(o)
+	review.Warnings = append(review.Warnings, preview.WarnOfUnmaskable(masker)...)
 	return record.MaskTexts(preview.Of(p.layout, p.runbook), masker), record.MaskTexts(review, masker), ctx.Err()
 }

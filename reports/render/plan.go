@@ -182,7 +182,7 @@ func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 	if !s.Brief {
 		s.planParts(&b, p.RealHosts)
 	}
-	if len(p.RealHosts) > 0 {
+	if len(p.RealHosts) > 0 || len(p.Warnings) > 0 {
 		s.planProblems(&b, p.PlanReview, fold, "host, file and line")
 	}
 	if p.Proposal != nil && p.Proposal.Command != "" { // on one line, so that it can be pasted

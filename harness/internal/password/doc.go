@@ -54,7 +54,7 @@
 // as /var/lib/etcd, a part of the name of a host or of the ssh user, and a word that firedrill looks for such as `restore`. For
 // files, --env and --input this includes a unit such as `etcd.service`, and for files and --env a lower-case phrase of such
 // commands, such as `sudo systemctl` or `etcd-1`. Commands show these values in place of their variables, unless a variable is
-// named like a secret.
+// named like a secret. A dry run warns of the secrets among them: see [Masker.Unmaskable].
 //
 // S3 credentials are removed wherever they appear: both the values of the `AWS_*` variables, and the credentials of the backup
 // store.

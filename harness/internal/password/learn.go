@@ -46,6 +46,7 @@ func (m *Masker) LearnFile(path, text string) {
 		for line := range strings.Lines(f.text) {
 			m.learnLiteral(line)
 			m.learnLiteral(line[strings.LastIndexByte(line, ':')+1:]) // as in .pgpass
+			m.noteIfUnmaskable(path, line)
 		}
 		return
 	}
@@ -160,6 +161,7 @@ func (m *Masker) learnLiterals(f file, spans []span) {
 				m.learnLiteral(beforeComment)
 			}
 		}
+		m.noteIfUnmaskable(f.path, value)
 	}
 }
 

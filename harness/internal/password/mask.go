@@ -28,6 +28,8 @@ type Masker struct {
 	meanings  meanings
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
+	unmaskable map[string]string // the file of each such value; see Unmaskable
+
 	givenNames  []string // the variables passed to LearnSecret whose values are masked everywhere
 	assignments []rule   // match NAME=VALUE for the other variables passed to LearnSecret
 }
