@@ -98,7 +98,8 @@
 //   - The hosts are offline. The drill is inconclusive if authentication stays off, and a look-up has failed,
 //     an address has not responded, etcd has users, or the container's log shows a missing file in /run/secrets. An ignored
 //     failure of ExecStartPost= gets a warning and an entry under `assumed`.
-//     Other failures are not observed, so a drill without authentication lists that under `assumed`.
+//     A setup that skips authentication without any of these signs looks like one that has none. Only the real nodes can tell, so
+//     the import asks them, and a drill without authentication lists that under `assumed`.
 //
 // The same applies to a unit that runs a shell in ExecStart= or ExecStartPost=. Its data directory exists, and is empty.
 // A shell in ExecStartPre= is only listed under `assumed`, because it may refuse a start without data on purpose.
