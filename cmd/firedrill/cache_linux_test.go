@@ -73,6 +73,40 @@ func TestPlanningReadsAndAnalyzesItsInputsOnce(t *testing.T) {
 	}
 }
 
+func TestOtherCommandsReadTheClusterOnce(t *testing.T) {
+	t.Setenv("DOCKER_HOST", "unix://"+filepath.Join(t.TempDir(), "none"))
+	p := newPlanApp(t)
+	reads := watchReads(t, "cluster/cluster.yaml")
+
+	for _, line := range []string{
+		"policy --dry-run",
+		"runbook new data-lost --cluster ./cluster",
+		"init " + t.TempDir() + " --cluster ./cluster",
+	} {
+		p.call(line, exitHeld)
+		if got := reads(); got != 1 {
+			t.Errorf("%s: got %d reads of cluster.yaml, want 1", line, got)
+		}
+	}
+}
+
+func TestPlanningAnalyzesALocalRunbookOnce(t *testing.T) {
+	p := newPlanApp(t)
+	t.Chdir(t.TempDir())
+	script, err := filepath.Abs("restore.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(script, []byte("#!/bin/sh\nfiredrill host stop m1\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	p.call("run member-lost --runbook restore.sh --victim each --runtime process --dry-run", exitHeld)
+	if got := p.cache.Count(script); got != 1 {
+		t.Errorf("got %d analyses, want 1", got)
+	}
+}
+
 func TestADrillReadsItsFilesWhenItStarts(t *testing.T) {
 	p := newPlanApp(t)
 	p.call("test quota-exceeded", exitHeld)

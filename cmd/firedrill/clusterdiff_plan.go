@@ -52,7 +52,7 @@ func (a *app) acceptsVictim(o diffOptions, d planfile.Disaster, victim string) b
 	if err != nil {
 		return false
 	}
-	draft, err := emptyDraft(o.diff.Dir)
+	draft, err := emptyDraft(o.diff.Dir, nil)
 	if err != nil {
 		return false
 	}

@@ -65,7 +65,7 @@ func (a *app) importCluster(ctx context.Context, o drill.ImportOptions) error {
 func stepsAfterImport(cluster string) string {
 	flag := "--cluster " + words.Quote(cluster)
 	preview := "firedrill run quorum-lost " + flag + " --runbook FILE --dry-run"
-	if namesEtcdRelease(cluster) {
+	if namesEtcdRelease(cluster, nil) {
 		preview += " --etcd-version " + ofNodes
 	}
 	return "Next, write a plan with runbooks, or preview a drill of your own runbook:\n  firedrill init " + flag + "\n  " + preview + "\n"

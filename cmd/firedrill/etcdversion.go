@@ -44,8 +44,8 @@ func (h *hostFlags) releaseToRun() (string, error) {
 }
 
 // namesEtcdRelease reports whether --etcd-version nodes works for a cluster.
-func namesEtcdRelease(cluster string) bool {
-	_, err := releaseOfNodes(cluster, nil)
+func namesEtcdRelease(cluster string, cache *drill.InputCache) bool {
+	_, err := releaseOfNodes(cluster, cache)
 	return err == nil
 }
 

@@ -164,7 +164,7 @@ func (a *app) writePlanOfCluster(dir *planfile.Directory, o initOptions, job sup
 	warnings = append(warnings, refusals...)
 
 	isImported := len(o.hosts) > 0 // the import has listed these lines
-	if warning := secretsWarning(o.cluster); warning != "" && !isImported {
+	if warning := secretsWarning(o.cluster, a.cache); warning != "" && !isImported {
 		warnings = append(warnings, warning)
 	}
 
@@ -174,7 +174,7 @@ func (a *app) writePlanOfCluster(dir *planfile.Directory, o initOptions, job sup
 			return err
 		}
 	}
-	if err := describeBackups(&draft, o.cluster); err != nil {
+	if err := a.describeBackups(&draft, o.cluster); err != nil {
 		return err
 	}
 	written, err := dir.Write(draft)

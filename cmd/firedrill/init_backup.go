@@ -29,7 +29,7 @@ func (a *app) supplyBackupJob(dir *planfile.Directory, cluster string) (job supp
 	if slices.Contains(builtInClusters, cluster) {
 		return noJobBecause(cluster + " is a built-in cluster; `firedrill init DIR --from HOSTS` adds one for your nodes"), nil
 	}
-	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster})
+	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster}.WithCache(a.cache))
 	if err != nil || facts.Job != "" {
 		return job, err
 	}
@@ -53,6 +53,7 @@ func (a *app) supplyBackupJob(dir *planfile.Directory, cluster string) (job supp
 	}
 
 	names, err := set.AddBackupJob()
+	a.cache = new(drill.InputCache) // the cluster has changed
 	if errors.Is(err, starter.ErrNoFit) {
 		return noJobBecause(err.Error() + "; to get one, correct that, delete the new files, and run init again"), nil
 	}
@@ -74,8 +75,8 @@ func (j suppliedJob) mentionIn(err error, cluster string) error {
 }
 
 // describeBackups fills in what a plan and its README say about the backups. The draft has the cluster's path from the plan.
-func describeBackups(draft *planfile.Draft, cluster string) error {
-	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster, Kubernetes: draft.Kubernetes})
+func (a *app) describeBackups(draft *planfile.Draft, cluster string) error {
+	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster, Kubernetes: draft.Kubernetes}.WithCache(a.cache))
 	if err != nil {
 		return err
 	}

@@ -15,8 +15,7 @@ import (
 // draftPlan returns a plan with the starter runbooks that support the cluster. The warnings also explain why any runbook was
 // omitted.
 func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string, err error) {
-	a.cache = new(drill.InputCache) // init may have changed the cluster
-	draft, err = emptyDraft(cluster)
+	draft, err = emptyDraft(cluster, a.cache)
 	if err != nil {
 		return draft, nil, err
 	}
@@ -53,14 +52,14 @@ func (a *app) checkRunbooksAbsent(dir *planfile.Directory) error {
 }
 
 // emptyDraft returns a plan for a cluster, without runbooks.
-func emptyDraft(cluster string) (planfile.Draft, error) {
-	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster})
+func emptyDraft(cluster string, cache *drill.InputCache) (planfile.Draft, error) {
+	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster}.WithCache(cache))
 	if err != nil {
 		return planfile.Draft{}, err
 	}
 	return planfile.Draft{
 		Cluster:        cluster,
-		HasEtcdVersion: namesEtcdRelease(cluster),
+		HasEtcdVersion: namesEtcdRelease(cluster, cache),
 		HasSize:        facts.DatabaseBytes > 0,
 		HasBackupJob:   facts.Job != "",
 		Kubernetes:     strings.HasPrefix(facts.Job, "cronjob/"),

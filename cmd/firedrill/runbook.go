@@ -86,7 +86,7 @@ func (a *app) newStarterRunbook(disaster, cluster, file string) error {
 		err := fmt.Errorf("a runbook for %s requires --cluster, because the script contains your host names and paths", disaster)
 		return hint.Add(err, "add --cluster DIR, with a directory from `firedrill cluster import`; or try --cluster systemd")
 	}
-	draft, err := emptyDraft(cmp.Or(cluster, planfile.ExampleCluster)) // the other disasters are refused for any cluster
+	draft, err := emptyDraft(cmp.Or(cluster, planfile.ExampleCluster), a.cache) // the other disasters are refused for any cluster
 	if err != nil {
 		return err
 	}

@@ -8,8 +8,8 @@ import (
 
 // secretsWarning lists the lines of a cluster directory that may contain secrets, or returns "". It shows none of their
 // text, because the output may end up in a log.
-func secretsWarning(cluster string) string {
-	facts, _ := drill.ReadCluster(drill.Options{Cluster: cluster}) // drafting the plan reports the error
+func secretsWarning(cluster string, cache *drill.InputCache) string {
+	facts, _ := drill.ReadCluster(drill.Options{Cluster: cluster}.WithCache(cache)) // drafting the plan reports the error
 	places := facts.SuspectLines()
 	if len(places) == 0 {
 		return ""

@@ -17,7 +17,7 @@ func TestAPasswordInDockerStartIsReportedButNotRepeated(t *testing.T) {
 		"auth: password\npasswords:\n  root: REDACTED\n")
 	writeInput(t, "c/db-1/etc/app.env", "DB_PASSWORD=REDACTED\nLEVEL=info\nAPI_TOKEN=Dummy77qL2z\n")
 	writeInput(t, "c/db-1/etc/root.pw", "REDACTED\n")
-	g.Expect(secretsWarning("./c")).To(HaveSuffix("files:\n  c/cluster.yaml:2\n  c/db-1/etc/app.env:3"))
+	g.Expect(secretsWarning("./c", nil)).To(HaveSuffix("files:\n  c/cluster.yaml:2\n  c/db-1/etc/app.env:3"))
 
 	runbook, err := starter.For(drill.Options{Cluster: "./c"}, "data-lost")
 	g.Expect(err).NotTo(HaveOccurred())
@@ -27,6 +27,6 @@ func TestAPasswordInDockerStartIsReportedButNotRepeated(t *testing.T) {
 
 func TestBuiltInClustersHaveNoSuspectLines(t *testing.T) {
 	for _, cluster := range builtInClusters {
-		NewWithT(t).Expect(secretsWarning(cluster)).To(BeEmpty())
+		NewWithT(t).Expect(secretsWarning(cluster, nil)).To(BeEmpty())
 	}
 }

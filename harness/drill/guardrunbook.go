@@ -56,7 +56,8 @@ func localRunbooks(s harness.Scenario, o Options) (found []localRunbook) {
 	for _, step := range steps {
 		if program, ok := step.Do.(harness.Executable); ok {
 			path := program.Path
-			found = append(found, localRunbook{name: cmp.Or(o.RunbookName, path), path: path, scan: ScanRunbook(path, os.Environ())})
+			scan := scanRunbook(path, os.Environ(), o.cache)
+			found = append(found, localRunbook{name: cmp.Or(o.RunbookName, path), path: path, scan: scan})
 		}
 	}
 	return found

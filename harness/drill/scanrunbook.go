@@ -3,6 +3,7 @@ package drill
 import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/runbookscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
 )
 
 // RunbookScan says whether a runbook may run on this machine, as it does in a drill without Options.Cluster.
@@ -24,10 +25,14 @@ type RunbookRisk struct {
 // ScanRunbook looks for risky commands in the runbook at an absolute path, without running it. environment lists the variables
 // that the runbook would inherit.
 func ScanRunbook(path string, environment []string) RunbookScan {
+	return scanRunbook(path, environment, nil)
+}
+
+func scanRunbook(path string, environment []string, cache *InputCache) RunbookScan {
 	if kind := runbookscan.Kind(path); kind != "" {
 		return RunbookScan{Kind: kind}
 	}
-	found := runbookscan.File(path, environment)
+	found := analyzeLocal(path, environment, cache)
 	scan := RunbookScan{CallsFiredrill: found.CallsFiredrill, Unchecked: found.Unchecked}
 	if len(found.Risks) == 0 {
 		return scan
@@ -43,4 +48,12 @@ func ScanRunbook(path string, environment []string) RunbookScan {
 		scan.Risks = append(scan.Risks, RunbookRisk(risk))
 	}
 	return scan
+}
+
+// analyzeLocal analyzes a runbook that runs on this machine. Callers share the result.
+func analyzeLocal(path string, environment []string, cache *InputCache) runbookscan.Result {
+	found, _ := memo.Get(cache, path, environment, func() (runbookscan.Result, error) {
+		return runbookscan.File(path, environment), nil
+	})
+	return found
 }

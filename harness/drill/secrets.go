@@ -58,7 +58,7 @@ func (p *plan) learnSecrets(masker *password.Masker, o Options) {
 	for _, s := range p.steps {
 		if program, ok := s.Do.(harness.Executable); ok && p.runbook == nil {
 			runbook.Options(o.Runbook).LearnSecrets(masker, textOf(program.Path))
-			learnSurroundings(masker, program.Path)
+			learnSurroundings(masker, program.Path, o.cache)
 		}
 	}
 	if o.Cluster != "" {
@@ -74,12 +74,12 @@ func (p *plan) learnSecrets(masker *password.Masker, o Options) {
 
 // learnSurroundings tells a masker the secrets that a runbook finds on this machine: in the environment, and in the files that
 // it sources or starts.
-func learnSurroundings(masker *password.Masker, path string) {
+func learnSurroundings(masker *password.Masker, path string, cache *InputCache) {
 	for _, pair := range os.Environ() {
 		name, value, _ := strings.Cut(pair, "=")
 		masker.LearnSetting(name, value)
 	}
-	for _, file := range runbookscan.File(path, os.Environ()).Files {
+	for _, file := range analyzeLocal(path, os.Environ(), cache).Files {
 		masker.LearnFile(file.Path, file.Text)
 	}
 }
