@@ -17,8 +17,8 @@ type Batch struct {
 	// RPO is the plan's recovery point objective, in milliseconds. It is only recorded: no drill checks it.
 	RPO int64 `json:"rpo_ms,omitempty"`
 	// RunbookSHA256 and Checksums identify the inputs of a plan's drill when it began. The keys of Checksums name the other inputs,
-	// such as "cluster" and "rto". Both are absent in evidence of older versions. A value that begins with "hmac-" includes the
-	// plan's salt.
+	// such as "cluster" and "rto". Both are absent in evidence of older versions. A value that begins with "hmac-" includes a
+	// salt: the plan's, or the user's private one if it ends with "-by-" and an identifier.
 	RunbookSHA256 string            `json:"runbook_sha256,omitempty"`
 	Checksums     map[string]string `json:"checksums,omitempty"`
 	// Cluster is the drill's cluster, relative to the plan. Files has a short checksum of each compared file, by its path from the

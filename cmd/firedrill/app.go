@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -55,9 +56,12 @@ type app struct {
 	pages     func(context.Context, string, gameday.Exercise) (gamedayrun.Pages, error)
 	signals   *console.Interrupts // nil in tests
 	clock     func() time.Time    // for the age of results; nil: the system's
+	saltFile  string              // has the user's private salt; "": there is no place for it
 
 	settings []string // flags set outside the command line, with their origin
 	hasPlan  bool     // the command has read a plan
+
+	saltWarning sync.Once
 
 	// cache has the cluster and the runbooks for planning. A command must not use it for files that it changes.
 	cache *drill.InputCache

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"maps"
@@ -35,42 +36,30 @@ func drillRun(plan planfile.Plan, d planfile.Disaster, flags *pflag.FlagSet) pla
 	return planRun{option.Test, plan, d.Settings, flags}
 }
 
-// runbookInputs are the inputs of a drill or a sweep.
+// runbookInputs are the inputs of a drill or a sweep. Their checksums are plain, so a salter comes before they are stored.
 type runbookInputs struct {
 	reports.PlanInputs
+	sources           sources
 	isOutdatedStarter bool
 	obstacles         func(drill.ClusterFacts) []string
 }
 
-// warnOfMissingSalt warns if the checksums of a plan's results could confirm a guess of a password in the plan or in a runbook.
-func (a *app) warnOfMissingSalt(plan planfile.Plan) {
-	if !plan.Salt().IsWeak() {
-		return
+// addInputs records the inputs of a drill that is about to start in its batch.
+func (a *app) addInputs(ctx context.Context, b *harness.Batch, r planRun) error {
+	inputs, err := r.runbookInputs(new(drill.InputCache))
+	if err != nil {
+		return err
 	}
-	files := []string{plan.Path}
-	for _, d := range plan.Disasters {
-		files = append(files, d.Settings.Value("runbook"))
-	}
-	files = slices.Compact(slices.Sorted(slices.Values(files)))
-	if at := slices.IndexFunc(files, planfile.HasSecret); at >= 0 {
-		// The warning proposes no salt, because a CI job publishes its log.
-		a.console.Say("warning: a password in %s can be guessed from the results; set `salt` in %s to 20 random letters", files[at], plan.Path)
-	}
+	setInputs(b, a.salterFor(ctx, r.plan, inputs.sources).inputs(inputs.PlanInputs))
+	return nil
 }
 
-// addTo records the inputs of a drill in its batch. A drill that is about to start needs a new cache.
-func (r planRun) addTo(b *harness.Batch, cache *drill.InputCache) (runbookInputs, error) {
-	inputs, err := r.runbookInputs(cache)
-	if err != nil {
-		return inputs, err
-	}
-	b.Plan = r.plan.Digest()
+func setInputs(b *harness.Batch, inputs reports.PlanInputs) {
 	b.Cluster = inputs.Subject
 	b.Files = inputs.Files
 	b.RunbookSHA256 = inputs.Checksums[status.RunbookKey]
 	b.Checksums = maps.Clone(inputs.Checksums)
 	delete(b.Checksums, status.RunbookKey)
-	return inputs, nil
 }
 
 // isOfPlan reports whether the command has the plan's cluster and runbook.
@@ -120,25 +109,31 @@ func (r planRun) runbookInputs(cache *drill.InputCache) (inputs runbookInputs, e
 	inputs.isOutdatedStarter = sums.IsOutdatedStarter
 	inputs.obstacles = func(cluster drill.ClusterFacts) []string { return cluster.Obstacles(project) }
 	inputs.Subject = r.plan.Relative(r.settings["cluster"], o.Cluster)
-	salt := r.plan.Salt()
 	inputs.Checksums = r.checksumsOfKeys()
-	inputs.Checksums[status.RunbookKey] = salt.Apply(sums.Runbook)
+	inputs.Checksums[status.RunbookKey] = sums.Runbook
 	inputs.Checksums[status.RunbookNameKey] = checksumOf([]string{name})
-	inputs.Checksums[status.UsedFilesKey] = salt.Apply(project.Files.Total())
-	inputs.Checksums[status.ClusterKey] = salt.Apply(ofCluster)
+	inputs.Checksums[status.UsedFilesKey] = project.Files.Total()
+	inputs.Checksums[status.ClusterKey] = ofCluster
 
-	inputs.Files = map[string]string{name: salt.Apply(shortChecksum(sums.Runbook))}
+	inputs.Files = map[string]string{name: shortChecksum(sums.Runbook)}
 	projectDir := r.plan.Relative(planfile.Setting{}, project.Dir)
 	for _, f := range project.Files {
-		inputs.Files[filepath.Join(projectDir, f.Name)] = salt.Apply(shortChecksum(f.Content))
+		inputs.Files[filepath.Join(projectDir, f.Name)] = shortChecksum(f.Content)
 	}
 	for _, f := range clusterFiles {
-		checksum := salt.Apply(shortChecksum(f.Content))
+		checksum := shortChecksum(f.Content)
 		if f.Content == "" {
 			checksum = status.EmptyDir
 		}
 		inputs.Files[filepath.Join(inputs.Subject, f.Name)] = checksum
 	}
+
+	inputs.sources = r.sourcesOfKeys()
+	inputs.sources.options = plannedRunbook(r.settings).WithCache(cache)
+	inputs.sources.options.Runbook.MaskValues = r.command == option.Policy // as in sweepJob
+	inputs.sources.options.Cluster = o.Cluster
+	inputs.sources.addFiles(project.Dir, project.Files.Names()...)
+	inputs.sources.addFiles(o.Cluster, clusterFiles.Names()...)
 	return inputs, nil
 }
 
@@ -165,14 +160,14 @@ func (r planRun) checksumsOfKeys() map[string]string {
 		case option.Named(name).Is(option.OfRunbook):
 			arguments = append(arguments, fmt.Sprintf("%s %q", name, values))
 		default:
-			checksums[name] = r.plan.Salt().Apply(checksumOf(values))
+			checksums[name] = checksumOf(values)
 		}
 	}
 	if r.command == option.Rehearse {
 		return checksums
 	}
 
-	checksums[status.ArgumentsKey] = r.plan.Salt().Apply(checksumOf(arguments))
+	checksums[status.ArgumentsKey] = checksumOf(arguments)
 	namesHost := func(line string) bool {
 		return strings.Contains(line, victimPlaceholder) || strings.Contains(line, survivorPlaceholder)
 	}

@@ -166,8 +166,7 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	result := diffResult(o.diff.Dir, diff)
 	result.Subject = locationOf(o.plan, "cluster").Subject
 	result.WasUpdate = o.diff.Update
-	checksum, _ := drill.ClusterChecksum(o.diff.Dir) // without a checksum, the result is never current
-	result.Checksum = o.plan.Salt().Apply(checksum)
+	result.Checksum = a.storedClusterChecksum(ctx, o.plan, o.diff.Dir)
 	result.Regenerate = runbooks.outdated
 	switch result.Verdict {
 	case clusterdiff.Changed:

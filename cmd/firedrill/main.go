@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/gamedayrun"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/multicall"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
@@ -38,7 +39,7 @@ func firedrill(args []string) int {
 		in: os.Stdin, console: console.Console{Out: os.Stdout, Err: os.Stderr, Style: terminal.Style(os.Stdout)},
 		scenarios: scenarios.All, disasters: scenarios.Disasters(), upgrades: scenarios.Upgrades(),
 		validate: drill.Validate, run: drill.Run, rejudge: drill.Rejudge, rehearse: rehearse.Run,
-		runtime: runtimes.New, clean: runtimes.Clean, pages: servePages, signals: signals,
+		runtime: runtimes.New, clean: runtimes.Clean, pages: servePages, signals: signals, saltFile: salts.PrivateFile(),
 	}
 	return a.execute(signals.Context, args)
 }

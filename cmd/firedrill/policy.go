@@ -169,13 +169,8 @@ func (a *app) runPolicy(c *cobra.Command, o *policyOptions) error {
 		return err
 	}
 	if !finished {
-		if s.PlanInputs, err = a.sweepInputs(o, plan.Sweep, stored); err != nil {
+		if err := a.addSweepInputs(ctx, o, &s); err != nil {
 			return err
-		}
-		s.Salt = a.nearbyPlan(o.planFile).Salt()
-		s.HasSameFiles = func() bool {
-			now, err := a.sweepInputs(o, plan.Sweep, stored)
-			return err == nil && now != nil && haveSameFiles(s.Salt, *s.PlanInputs, *now)
 		}
 		return a.runSweep(ctx, o, &s)
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,7 +13,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -69,13 +73,42 @@ func sweepRun(plan planfile.Plan, d planfile.Disaster, flags *pflag.FlagSet) pla
 	return planRun{option.Policy, plan, sweepSettings(plan, d), flags}
 }
 
-// sweepInputs returns what a sweep stores for status, or nil unless it measures the runbook of a plan.
-func (a *app) sweepInputs(o *policyOptions, sweep policy.Sweep, stored *policy.Result) (*reports.PlanInputs, error) {
-	if stored != nil {
-		return a.resumedInputs(o.planFile, stored.PlanInputs), nil
+// addSweepInputs gives a sweep the checksums that it stores, and the means to compare them.
+func (a *app) addSweepInputs(ctx context.Context, o *policyOptions, s *sweeprun.Sweep) error {
+	today, err := a.sweepInputs(o, s)
+	if err != nil {
+		return err
 	}
 	plan := a.nearbyPlan(o.planFile)
-	d, isPlanned := plan.Disaster(cmp.Or(sweep.Runbook.Disaster, "data-lost"))
+	summed := sources{options: drill.Options{RunbookName: s.Plan.Sweep.Runbook.File}}
+	if today != nil && s.Stored == nil {
+		summed = today.sources
+	}
+	salt := a.salterFor(ctx, plan, summed)
+	s.AddSalt = salt
+	s.Salts = salts.Read(plan, a.saltFile)
+
+	switch {
+	case today == nil:
+	case s.Stored == nil:
+		s.PlanInputs = new(salt.inputs(today.PlanInputs))
+	case haveSameFiles(s.Salts, *s.Stored.PlanInputs, today.PlanInputs): // a sweep that measured two versions proves neither
+		s.PlanInputs = s.Stored.PlanInputs
+	}
+	s.HasSameFiles = func() bool {
+		now, err := a.sweepInputs(o, s)
+		return err == nil && now != nil && haveSameFiles(s.Salts, *s.PlanInputs, now.PlanInputs)
+	}
+	return nil
+}
+
+// sweepInputs returns today's inputs of a sweep, or nil unless it measures the runbook of a plan.
+func (a *app) sweepInputs(o *policyOptions, s *sweeprun.Sweep) (*runbookInputs, error) {
+	if s.Stored != nil {
+		return a.resumedInputs(o.planFile, s.Stored), nil
+	}
+	plan := a.nearbyPlan(o.planFile)
+	d, isPlanned := plan.Disaster(cmp.Or(s.Plan.Sweep.Runbook.Disaster, "data-lost"))
 	if !isPlanned || o.plan.file != "" {
 		return nil, nil
 	}
@@ -88,24 +121,23 @@ func (a *app) sweepInputs(o *policyOptions, sweep policy.Sweep, stored *policy.R
 		return nil, err
 	}
 	inputs.Checksums["disaster"] = checksumOf([]string{d.Name}) // the flag is optional
-	return &inputs.PlanInputs, nil
+	return &inputs, nil
 }
 
-// resumedInputs returns the inputs with which a sweep began, or nil unless the plan still has those files. A sweep that measured
-// two versions proves neither.
-func (a *app) resumedInputs(planFile string, began *reports.PlanInputs) *reports.PlanInputs {
-	if began == nil {
+// resumedInputs returns the inputs of the plan's sweep, or nil unless a stored sweep began for a plan that is still valid.
+func (a *app) resumedInputs(planFile string, stored *policy.Result) *runbookInputs {
+	if stored.PlanInputs == nil {
 		return nil
 	}
 	today, err := a.statusPlan(planFile)
-	if err != nil || !haveSameFiles(today.Salt, *began, today.SweepInputs) {
+	if err != nil {
 		return nil
 	}
-	return began
+	return &runbookInputs{PlanInputs: today.SweepInputs}
 }
 
-func haveSameFiles(salt planfile.Salt, a, b reports.PlanInputs) bool {
-	isSame := func(key string) bool { return salt.Same(a.Checksums[key], b.Checksums[key]) }
+func haveSameFiles(known salts.Known, stored, today reports.PlanInputs) bool {
+	isSame := func(key string) bool { return known.Same(stored.Checksums[key], today.Checksums[key]) }
 	return isSame(status.RunbookKey) && isSame(status.UsedFilesKey) && isSame(status.ClusterKey)
 }
 

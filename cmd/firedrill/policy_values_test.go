@@ -31,6 +31,7 @@ var givenValues = []string{"marmalade", "TICKET=4711", "periwinkle", "springfiel
 // newRunbookPolicyApp returns a policyApp with the files restore.sh and out.
 func newRunbookPolicyApp(t *testing.T) *policyApp {
 	th := newPolicyApp(t)
+	th.saltFile = filepath.Join(t.TempDir(), "firedrill", "salt")
 	th.runtime = func(context.Context, runtimes.Options) (harness.Runtime, string, error) {
 		return noContainers{}, "because", nil
 	}

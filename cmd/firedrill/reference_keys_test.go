@@ -42,7 +42,7 @@ var keyMeanings = map[string]string{
 	"rehearse": "[flags of `rehearse`](flags.md#firedrill-rehearse): " + keysOfSection(option.RehearseSection),
 	"rto": "the recovery time objective: the longest outage, including the time to detect the disaster and excluding [harness overhead](glossary.md). " +
 		"A longer outage is inconclusive if a delay of the machine can explain it.",
-	"salt":           "a random text that keeps the checksums in results from revealing passwords. Results count only with the salt that they have, if any.",
+	"salt":           "a random text that keeps the checksums in results from revealing committed passwords",
 	"max-result-age": "how long a pass counts for [`status`](../02-plan.md#read-the-status) (default: 35d)",
 
 	"sweep.sizes":   "database sizes to measure, such as `[256MiB, 1GiB, 4GiB]`",

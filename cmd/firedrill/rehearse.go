@@ -33,7 +33,7 @@ type rehearseOptions struct {
 	options     rehearse.Options
 	release     download.Release // the Kubernetes release to download
 	plan        string
-	planInputs  *reports.PlanInputs // nil: the rehearsal belongs to no plan
+	planInputs  *plannedRehearsal // nil: the rehearsal belongs to no plan
 	user        string
 	pick        string // newest or random
 	maxUnpacked string
@@ -232,14 +232,17 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	}
 
 	storeReport := func(reports.Rehearsal, error) {} // without a plan, only the files that the user names are written
-	if o.planInputs != nil {
-		storeReport = a.beginStoredRehearsal(ctx, snapshot.Redacted(o.options.Snapshot), o.planInputs)
+	var inputs *reports.PlanInputs
+	if planned := o.planInputs; planned != nil {
+		salt := a.salterFor(ctx, planned.run.plan, planned.run.sourcesOfKeys())
+		inputs = new(salt.inputs(planned.PlanInputs))
+		storeReport = a.beginStoredRehearsal(ctx, snapshot.Redacted(o.options.Snapshot), inputs)
 	}
 
 	began := time.Now()
 	report, err := a.prepareAndRehearse(ctx, o)
 	took := time.Since(began)
-	report.PlanInputs = o.planInputs
+	report.PlanInputs = inputs
 	written := errors.Join(
 		o.report.Write(func(w io.Writer) error {
 			if err != nil {

@@ -51,7 +51,7 @@ func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string)
 }
 
 // inputsForBackupsOf returns nil unless the rehearsal is of a plan's backups, or of the newest file in their directory.
-func (o *rehearseOptions) inputsForBackupsOf(c *cobra.Command, plan planfile.Plan) *reports.PlanInputs {
+func (o *rehearseOptions) inputsForBackupsOf(c *cobra.Command, plan planfile.Plan) *plannedRehearsal {
 	backups := plan.Top[planfile.Backups]
 	location := plan.Top.Value(planfile.Backups)
 	given := o.options.Snapshot
@@ -78,13 +78,20 @@ func (o *rehearseOptions) inputsForBackupsOf(c *cobra.Command, plan planfile.Pla
 	return inputs
 }
 
-// rehearsalInputs returns what a rehearsal of a location stores for status.
-func rehearsalInputs(plan planfile.Plan, flags *pflag.FlagSet, location string) *reports.PlanInputs {
-	return &reports.PlanInputs{
+// plannedRehearsal has the inputs of a plan's rehearsal, with plain checksums.
+type plannedRehearsal struct {
+	reports.PlanInputs
+	run planRun
+}
+
+// rehearsalInputs returns what status compares for a rehearsal of a location.
+func rehearsalInputs(plan planfile.Plan, flags *pflag.FlagSet, location string) *plannedRehearsal {
+	run := planRun{option.Rehearse, plan, rehearsalSettings(plan), flags}
+	return &plannedRehearsal{run: run, PlanInputs: reports.PlanInputs{
 		Subject:   snapshot.Redacted(plan.Relative(plan.Top[planfile.Backups], location)),
 		Directory: fromWorkingDir(filepath.Dir(plan.Path)),
-		Checksums: planRun{option.Rehearse, plan, rehearsalSettings(plan), flags}.checksumsOfKeys(),
-	}
+		Checksums: run.checksumsOfKeys(),
+	}}
 }
 
 func fromWorkingDir(path string) string {

@@ -191,7 +191,7 @@ func (a *app) runDrills(ctx context.Context, o *runOptions, args []string) error
 		return err
 	}
 	runner.Parallel = o.parallel
-	if err := a.countForPlan(o, &runner, jobs); err != nil {
+	if err := a.countForPlan(ctx, o, &runner, jobs); err != nil {
 		return err
 	}
 	runner.MoreFollow = o.interrupt == everyStep || o.complication == everyComplication

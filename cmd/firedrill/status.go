@@ -49,6 +49,9 @@ func (a *app) statusCommand() *cobra.Command {
 				unknown := &status.Status{Plan: planFile, Time: time.Now()}
 				return errors.Join(err, metrics.Write(unknown.WriteMetrics))
 			}
+			if a.console.JSON() {
+				s.AddRunbookChecksums()
+			}
 			a.code = codeOf(s.Verdict)
 			return errors.Join(a.console.Result(s.Text(a.console.Style), console.Line(s)), metrics.Write(s.WriteMetrics))
 		},

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -27,7 +29,7 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		return nil, err
 	}
 
-	p := &status.Plan{Path: file, Digest: plan.Digest(), Salt: plan.Salt(), WithoutRunbook: names(a.disasters)}
+	p := &status.Plan{Path: file, Digest: plan.Digest(), Salts: salts.Read(plan, a.saltFile), WithoutRunbook: names(a.disasters)}
 	p.Cluster = locationOf(plan, "cluster")
 	p.Backups = locationOf(plan, planfile.Backups)
 	if err := setObjectives(p, plan); err != nil {
@@ -102,7 +104,7 @@ func (a *app) addPlannedRehearsal(p *status.Plan, plan planfile.Plan) error {
 	if err := a.applyRehearsalPlan(c, &o, plan); err != nil {
 		return err
 	}
-	p.Rehearsal = status.Rehearsal{Inputs: *rehearsalInputs(plan, c.Flags(), p.Backups.Path), Limits: *o.options.Limits(), Members: o.options.Members}
+	p.Rehearsal = status.Rehearsal{Inputs: rehearsalInputs(plan, c.Flags(), p.Backups.Path).PlanInputs, Limits: *o.options.Limits(), Members: o.options.Members}
 	if o.hosts.Image == "" && o.hosts.EtcdBin == "" {
 		p.Rehearsal.EtcdVersion = cmp.Or(o.hosts.etcdVersion, embedded.Version)
 	}
@@ -145,18 +147,21 @@ func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request, cl
 		return option.Refuse(err, "complication")
 	}
 
-	today := &harness.Batch{}
-	inputs, err := drillRun(plan, r.entry, r.options.hosts.flags).addTo(today, a.cache)
+	inputs, err := drillRun(plan, r.entry, r.options.hosts.flags).runbookInputs(a.cache)
 	if err != nil {
 		return err
 	}
+	today := &harness.Batch{Plan: p.Digest}
+	setInputs(today, inputs.PlanInputs)
 	p.ClusterChecksum = today.Checksums[status.ClusterKey]
 
+	hasSecret := sync.OnceValue(inputs.sources.hasSecret)
 	o := r.options.drill
 	within := cmp.Or(o.Within, max(r.scenario.Within, drill.RunbookWithin))
 	for _, planned := range batch.Planned(append(jobs, more...)) {
 		planned.Batch = today
 		p.Drills = append(p.Drills, planned)
+		p.HasSecret = append(p.HasSecret, hasSecret)
 		p.Limits = append(p.Limits, status.Limits{RTO: r.options.rto, Within: within, Strict: o.Strict, AcceptedHazards: o.AcceptedHazards})
 	}
 

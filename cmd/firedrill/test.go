@@ -16,7 +16,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -167,7 +166,6 @@ func (a *app) test(c *cobra.Command, o *testOptions) error {
 		return usage.Unknown("runbook for", unknown[0], listed, "add it under `disasters` in "+o.plan)
 	}
 	a.warnOfUnusedReplacement(c, requests)
-	a.warnOfMissingSalt(plan)
 
 	jobs, err := a.expand(c.Context(), requests, expansion{
 		repeat: o.run.repeat, shard: o.run.shard, keep: o.run.drill.Keep,
@@ -188,7 +186,6 @@ func (a *app) test(c *cobra.Command, o *testOptions) error {
 	}
 	for i, j := range jobs {
 		jobs[i].Options.Rerun = rerunOfTest(c.Flags(), j)
-		j.Options.Batch.Plan = plan.Digest()
 		j.Options.Batch.RPO = rpoOf(plan).Milliseconds()
 		j.Options.Batch.WithoutRunbook = except(names(a.disasters), listed)
 	}
@@ -206,6 +203,11 @@ func except(all, these []string) []string {
 func (a *app) runPlan(ctx context.Context, test *testOptions, plan planfile.Plan, requests []request, jobs []batch.Job) error {
 	o := requests[0].options // all requests have the same host settings
 	o.files = test.run.files
+	digest := a.storedDigest(ctx, plan)
+	for _, j := range jobs {
+		j.Options.Batch.Plan = digest
+	}
+
 	runner, err := a.newRunner(ctx, &o.drillFlags, jobs)
 	if err != nil {
 		return err
@@ -213,8 +215,7 @@ func (a *app) runPlan(ctx context.Context, test *testOptions, plan planfile.Plan
 	runner.Parallel = o.parallel
 	runner.Prepare = func(j batch.Job) error { // for each drill, because a file may be edited while the others run
 		r := requests[j.Request]
-		_, err := drillRun(plan, r.entry, r.options.hosts.flags).addTo(j.Options.Batch, new(drill.InputCache))
-		return err
+		return a.addInputs(ctx, j.Options.Batch, drillRun(plan, r.entry, r.options.hosts.flags))
 	}
 	outcomes := runner.Run(ctx, jobs...)
 	shown := outcomes

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"maps"
 	"slices"
 
@@ -68,7 +69,7 @@ func (o *drillFlags) entryIn(plan planfile.Plan, sc harness.Scenario) planfile.D
 
 // countForPlan makes the drills of `firedrill run` record their inputs, if they have the cluster and the runbook of the plan in the
 // working directory. So status sees them as it sees those of test.
-func (a *app) countForPlan(o *runOptions, runner *batch.Runner, jobs []batch.Job) error {
+func (a *app) countForPlan(ctx context.Context, o *runOptions, runner *batch.Runner, jobs []batch.Job) error {
 	if o.runbook.path == "" || o.interrupt != "" {
 		return nil
 	}
@@ -77,12 +78,13 @@ func (a *app) countForPlan(o *runOptions, runner *batch.Runner, jobs []batch.Job
 	if !run.isOfPlan() || run.omitsPlannedKey() {
 		return nil
 	}
+	digest := a.storedDigest(ctx, plan)
 	runner.Prepare = func(j batch.Job) error {
 		if j.Options.Batch == nil {
 			return nil
 		}
-		_, err := run.addTo(j.Options.Batch, new(drill.InputCache))
-		return err
+		j.Options.Batch.Plan = digest
+		return a.addInputs(ctx, j.Options.Batch, run)
 	}
 	if jobs[0].Options.Batch != nil {
 		return nil

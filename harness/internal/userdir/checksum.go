@@ -39,6 +39,16 @@ func (c Copy) Sums(chosen func(name string) bool) (sums Sums, err error) {
 	return sums, nil
 }
 
+// Names returns the names of the files, without the directories and the links to them.
+func (s Sums) Names() (names []string) {
+	for _, f := range s {
+		if f.Link == "" && f.Content != "" {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
 // Total returns one SHA-256 of all files, in hex.
 func (s Sums) Total() string {
 	total := sha256.New()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -96,7 +97,7 @@ func commandOf(r reports.Report) string {
 	if r.Batch.Shards == 0 {
 		return r.Batch.ID
 	}
-	return fmt.Sprint(r.Batch.Shards, r.Batch.Repeat, r.Batch.Scenarios, r.Batch.Plan, r.Runtime)
+	return fmt.Sprint(r.Batch.Shards, r.Batch.Repeat, r.Batch.Scenarios, salts.Portable(r.Batch.Plan), r.Runtime)
 }
 
 // withMissingDrills returns the outcome of every drill of a command, with an error in place of each missing report.

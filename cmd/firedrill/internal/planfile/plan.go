@@ -109,7 +109,7 @@ func IsRemote(location string) bool {
 	return strings.Contains(location, "://") || strings.HasPrefix(location, "rclone:")
 }
 
-// Digest returns a hash of the plan's disasters and their drill settings.
+// Digest returns a plain checksum of the plan's disasters and their drill settings.
 func (p Plan) Digest() string {
 	sum := sha256.New()
 	for _, d := range p.Disasters {
@@ -117,5 +117,5 @@ func (p Plan) Digest() string {
 			fmt.Fprintf(sum, "%s %s %q\n", d.Name, key, d.Settings[key].written)
 		}
 	}
-	return p.Salt().Apply(fmt.Sprintf("%.8x", sum.Sum(nil)))
+	return fmt.Sprintf("%.8x", sum.Sum(nil))
 }

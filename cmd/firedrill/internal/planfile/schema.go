@@ -22,7 +22,7 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 	top["rpo"] = property(flags.Policy.Lookup("rpo"))
 	top[Backups] = object{"type": "string", "description": "the location of the real backups, for firedrill rehearse"}
 	top[MaxResultAge] = object{"type": "string", "pattern": durationPattern, "description": "how long a pass counts for firedrill status (default: 35d)"}
-	top[SaltKey] = object{"type": "string", "minLength": minSalt, "description": "a random text that keeps the checksums in results from revealing passwords"}
+	top[SaltKey] = object{"type": "string", "minLength": minSalt, "description": "a random text that keeps the checksums in results from revealing committed passwords"}
 	top[policyKey] = object{"type": "object", "properties": properties(flags.Policy, option.PolicySection), "additionalProperties": false}
 	top[rehearseKey] = object{"type": "object", "properties": properties(flags.Rehearse, option.RehearseSection), "additionalProperties": false}
 

@@ -13,7 +13,7 @@ import (
 // lastDiff returns the last comparison of the plan's cluster with its nodes, or the zero value.
 func (s *Status) lastDiff() (last clusterdiff.Result) {
 	for _, diff := range s.stored.Diffs {
-		isOfPlan := s.plan.Cluster.matches(diff.Subject, diff.Cluster) || s.plan.Salt.Same(diff.Checksum, s.plan.ClusterChecksum)
+		isOfPlan := s.plan.Cluster.matches(diff.Subject, diff.Cluster) || s.plan.Salts.Same(diff.Checksum, s.plan.ClusterChecksum)
 		if isOfPlan && diff.Time.After(last.Time) {
 			last = diff
 		}
@@ -33,10 +33,11 @@ func (s *Status) clusterDiffRow() Row {
 	case clusterdiff.Unchanged:
 		row.State = Passed
 		row.Detail = describeMatch(last)
-		if !s.plan.Salt.Same(last.Checksum, s.plan.ClusterChecksum) {
+		row.isForeign = s.plan.Salts.IsForeign(last.Checksum)
+		if s.plan.Salts.Differs(last.Checksum, s.plan.ClusterChecksum) {
 			row.Changes = []string{ClusterKey}
-			row.applyChanges()
 		}
+		row.applyChanges()
 	case clusterdiff.Changed:
 		row.State = Failed
 		row.Detail = firstOf(last.Differences)

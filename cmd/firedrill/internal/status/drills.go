@@ -67,8 +67,21 @@ func (s *Status) drillRow(planned reports.Report, row Row, gaps []gap) Row {
 	row.Name = titleOf(&planned)
 	row.Disaster = planned.Scenario
 	row.Runbook = planned.Inputs.Runbook
-	row.RunbookSHA256 = planned.Batch.RunbookSHA256
 	return row
+}
+
+// AddRunbookChecksums gives each drill's row the checksum of today's runbook, as its run has stored it. Without such a run, it
+// searches the inputs for secrets, so only an output that shows the checksums calls it.
+func (s *Status) AddRunbookChecksums() {
+	for i, planned := range s.plan.Drills {
+		row := &s.Drills[i]
+		plain := planned.Batch.RunbookSHA256
+		if row.run != nil && s.plan.Salts.Same(row.run.Drill.Batch.RunbookSHA256, plain) {
+			row.RunbookSHA256 = row.run.Drill.Batch.RunbookSHA256
+		} else {
+			row.RunbookSHA256 = s.plan.Salts.Shown(plain, s.plan.HasSecret[i]())
+		}
+	}
 }
 
 func (p *Plan) assessDrill(planned reports.Report, run *results.Run) Row {
@@ -85,14 +98,14 @@ func (p *Plan) assessDrill(planned reports.Report, run *results.Run) Row {
 	if isOlder {
 		delete(today.Checksums, RunbookNameKey)
 	}
-	row.compare(option.Test, p.Salt, stored, today)
-	if isOlder && !p.Salt.Same(r.Batch.Plan, p.Digest) {
+	row.compare(option.Test, p.Salts, stored, today)
+	if isOlder && !p.Salts.Same(r.Batch.Plan, p.Digest) {
 		row.Changes = append(row.Changes, "plan")
 	}
 
 	if row.hasFindings() {
 		row.applyDrillLimits(limits)
-		if !p.Salt.Same(stored.Checksums["within"], today.Checksums["within"]) && dependsOnDeadline(r, row.State, limits.Within) {
+		if p.Salts.Differs(stored.Checksums["within"], today.Checksums["within"]) && dependsOnDeadline(r, row.State, limits.Within) {
 			row.Changes = append(row.Changes, "within")
 		}
 		if row.State == Passed && r.Complication != nil && limits.Strict && !r.Strict { // it has not checked the hazards

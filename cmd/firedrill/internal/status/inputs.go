@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -24,16 +24,17 @@ const (
 // counts. A run that had it may have needed it.
 const EmptyDir = "directory"
 
-// differingKeys returns the sorted keys whose checksums differ, or that only one map has.
-func differingKeys(salt planfile.Salt, a, b map[string]string) []string {
-	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
+// differingKeys returns the sorted keys whose checksums are known to differ, or that only one map has.
+func differingKeys(known salts.Known, stored, today map[string]string) []string {
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(stored)), maps.Keys(today))
 	slices.Sort(keys)
-	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return salt.Same(a[key], b[key]) })
+	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return !known.Differs(stored[key], today[key]) })
 }
 
 // compare records the inputs of a command's run that differ from today's.
-func (r *Row) compare(command option.Commands, salt planfile.Salt, stored, today reports.PlanInputs) {
-	for _, key := range differingKeys(salt, stored.Checksums, today.Checksums) {
+func (r *Row) compare(command option.Commands, known salts.Known, stored, today reports.PlanInputs) {
+	r.isForeign = slices.ContainsFunc(slices.Collect(maps.Values(stored.Checksums)), known.IsForeign)
+	for _, key := range differingKeys(known, stored.Checksums, today.Checksums) {
 		if isOfFiles(key) || option.Exemption(command, key) == "" {
 			r.Changes = append(r.Changes, key)
 		}
@@ -44,7 +45,7 @@ func (r *Row) compare(command option.Commands, salt planfile.Salt, stored, today
 		}
 	}
 	if stored.Files != nil && slices.ContainsFunc(r.Changes, isOfFiles) {
-		r.ChangedFiles = slices.DeleteFunc(differingKeys(salt, stored.Files, today.Files), func(name string) bool {
+		r.ChangedFiles = slices.DeleteFunc(differingKeys(known, stored.Files, today.Files), func(name string) bool {
 			return stored.Files[name] == "" && today.Files[name] == EmptyDir
 		})
 	}
@@ -54,13 +55,18 @@ func isOfFiles(key string) bool {
 	return slices.Contains([]string{RunbookKey, RunbookNameKey, UsedFilesKey, ClusterKey}, key)
 }
 
-// applyChanges completes an assessment. A pass with other inputs proves nothing, but a failure stays a failure.
+// applyChanges completes an assessment. A pass with other inputs proves nothing, but a failure stays a failure. A failure whose
+// inputs cannot be compared may be of today's, so an older pass does not replace it.
 func (r *Row) applyChanges() {
 	r.meetsLimits = r.State == Passed
-	r.isCurrent = len(r.Changes) == 0
-	if r.State == Passed && !r.isCurrent {
-		r.State = Changed
-		r.Detail = r.describeChanges()
+	r.isCurrent = len(r.Changes) == 0 && (!r.isForeign || r.State == Failed)
+	if r.State != Passed || r.isCurrent {
+		return
+	}
+	r.State = Changed
+	r.Detail = r.describeChanges()
+	if len(r.Changes) == 0 {
+		r.Detail = "unknown, because " + salts.ForeignProblem + "; " + salts.ForeignAdvice
 	}
 }
 

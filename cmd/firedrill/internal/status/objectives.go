@@ -100,15 +100,15 @@ func (p *Plan) assessSweep(run *results.Run) Row {
 		row.Changes = []string{"size"}
 	}
 	if sweep.PlanInputs == nil {
-		row.isCurrent = row.State == Failed && row.Changes == nil && p.Salt.Same(sweep.RunbookSHA256, p.SweepInputs.Checksums[RunbookKey])
+		row.isCurrent = row.State == Failed && row.Changes == nil && !p.Salts.Differs(sweep.RunbookSHA256, p.SweepInputs.Checksums[RunbookKey])
 		return row.withoutChecksums()
 	}
-	row.compare(option.Policy, p.Salt, *sweep.PlanInputs, p.SweepInputs)
+	row.compare(option.Policy, p.Salts, *sweep.PlanInputs, p.SweepInputs)
 	if !p.HasOwnData { // a snapshot of the right size is as good as generated data
 		row.Changes = slices.DeleteFunc(row.Changes, func(key string) bool { return key == "preload-from" })
 	}
 	row.applyChanges()
-	if row.State == Changed && row.Changes[0] == "size" {
+	if row.State == Changed && slices.Contains(row.Changes, "size") {
 		row.Detail += "; not measured at " + p.Size.String()
 	}
 	return row

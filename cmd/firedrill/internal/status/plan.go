@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -15,11 +16,12 @@ import (
 // DefaultMaxResultAge is how long a pass counts, unless the plan says otherwise. It allows for a monthly routine.
 const DefaultMaxResultAge = 35 * 24 * time.Hour
 
-// Plan is what a plan requires today. A duration that it does not set is zero.
+// Plan is what a plan requires today. A duration that it does not set is zero. Its checksums are plain, so no output may
+// have them.
 type Plan struct {
 	Path         string
-	Digest       string        // as in harness.Batch.Plan
-	Salt         planfile.Salt // compares checksums
+	Digest       string      // as in harness.Batch.Plan
+	Salts        salts.Known // compare stored checksums with those of this plan
 	MaxResultAge time.Duration
 
 	Cluster         Location
@@ -30,7 +32,8 @@ type Plan struct {
 
 	// Drills have the fields that identify each drill, and today's checksums in their Batch.
 	Drills         []reports.Report
-	Limits         []Limits // of each of Drills
+	Limits         []Limits      // of each of Drills
+	HasSecret      []func() bool // searches the inputs of each of Drills
 	Obstacles      []Obstacle
 	WithoutRunbook []string
 	Outdated       []Starter
@@ -100,7 +103,7 @@ func (p *Plan) owns(r *reports.Report) bool {
 }
 
 func (p *Plan) hasCurrentCluster(r *reports.Report) bool {
-	return r.Batch != nil && p.Salt.Same(r.Batch.Checksums[ClusterKey], p.ClusterChecksum)
+	return r.Batch != nil && p.Salts.Same(r.Batch.Checksums[ClusterKey], p.ClusterChecksum)
 }
 
 // limitsOf returns the limits of the planned drills with a run's victims, or else of the first one of its disaster.
@@ -117,7 +120,7 @@ func (p *Plan) limitsOf(r *reports.Report) (limits Limits, isPlanned bool) {
 // hasDropped reports whether only an earlier version of the plan had a drill.
 func (p *Plan) hasDropped(r *reports.Report) bool {
 	isPlanned := func(planned reports.Report) bool { return keyOf(&planned) == keyOf(r) }
-	return p.owns(r) && !p.Salt.Same(r.Batch.Plan, p.Digest) && !slices.ContainsFunc(p.Drills, isPlanned)
+	return p.owns(r) && p.Salts.Differs(r.Batch.Plan, p.Digest) && !slices.ContainsFunc(p.Drills, isPlanned)
 }
 
 func (p *Plan) hasGameDay(run *results.Run) bool {

@@ -21,6 +21,10 @@ func (s *Status) Record(ctx context.Context) (render.Record, error) {
 		return render.Record{}, err
 	}
 
+	if s.plan != nil {
+		s.AddRunbookChecksums()
+	}
+
 	var record render.Record
 	page := &record.Status
 	page.Notes = map[string]string{}
@@ -111,19 +115,23 @@ func (s *Status) recordFacts() []note {
 		return facts
 	}
 
-	kind := "SHA-256"
-	if s.plan.Salt != "" {
-		kind = "salted checksum"
-	}
+	return append(facts,
+		note{"Plan", fmt.Sprintf("%s with the cluster %s, as of %s", s.Plan, s.plan.Cluster.Path, s.Time.UTC().Format("2006-01-02 15:04 UTC"))},
+		note{"Runbooks today", s.describeRunbooks()})
+}
+
+func (s *Status) describeRunbooks() string {
 	var runbooks []string
 	for _, row := range s.Drills {
+		kind := "SHA-256"
+		if strings.HasPrefix(row.RunbookSHA256, planfile.SaltedPrefix) {
+			kind = "salted checksum"
+		}
 		if text := fmt.Sprintf("%s (%s %.12s)", row.Runbook, kind, row.RunbookSHA256); !slices.Contains(runbooks, text) {
 			runbooks = append(runbooks, text)
 		}
 	}
-	return append(facts,
-		note{"Plan", fmt.Sprintf("%s with the cluster %s, as of %s", s.Plan, s.plan.Cluster.Path, s.Time.UTC().Format("2006-01-02 15:04 UTC"))},
-		note{"Runbooks today", strings.Join(runbooks, ", ")})
+	return strings.Join(runbooks, ", ")
 }
 
 // describeData says which figures come from synthetic data.

@@ -58,7 +58,7 @@ func (s *Status) assessRehearsal(run *results.Run) Row {
 	r := run.Rehearsal
 	today := s.plan.Rehearsal
 	row := rowOf("", run)
-	row.compare(option.Rehearse, s.plan.Salt, *cmp.Or(r.PlanInputs, &reports.PlanInputs{}), today.Inputs)
+	row.compare(option.Rehearse, s.plan.Salts, *cmp.Or(r.PlanInputs, &reports.PlanInputs{}), today.Inputs)
 	if s.plan.Backups.Path == "" {
 		row.Changes = append(row.Changes, planfile.Backups)
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
@@ -66,7 +67,8 @@ func isOtherRepetition(run *results.Run, later []*results.Run) bool {
 	}
 	b := run.Drill.Batch
 	last := later[0].Drill.Batch
-	isOtherShard := b.Shards == last.Shards && b.Shard != last.Shard && b.Plan == last.Plan && b.Repeat == last.Repeat
+	isSamePlan := salts.Portable(b.Plan) == salts.Portable(last.Plan)
+	isOtherShard := b.Shards == last.Shards && b.Shard != last.Shard && isSamePlan && b.Repeat == last.Repeat
 	isReplaced := slices.ContainsFunc(later, func(other *results.Run) bool { return other.Drill.Batch.Drill == b.Drill })
 	return len(later) < last.Repeat && !isReplaced && (b.ID == last.ID || isOtherShard)
 }

@@ -43,7 +43,7 @@ type Row struct {
 
 	Disaster      string `json:"disaster,omitempty"`
 	Runbook       string `json:"runbook,omitempty"`
-	RunbookSHA256 string `json:"runbook_sha256,omitempty"` // of today's file
+	RunbookSHA256 string `json:"runbook_sha256,omitempty"` // of today's file; see AddRunbookChecksums
 	RecoveryTime  int64  `json:"recovery_time_ms,omitempty"`
 	// Ignored is set for a check that is shown, but does not affect the verdict.
 	Ignored bool `json:"ignored,omitempty"`
@@ -52,6 +52,7 @@ type Row struct {
 	repetitions []*results.Run // the runs of its command with today's inputs, the newest first
 	assumption  string         // of a pass; it has its own line, because a long detail is cut
 	isCurrent   bool           // the run is a result for today's inputs
+	isForeign   bool           // the run's checksums have another machine's salt
 	meetsLimits bool           // the run passes with today's limits, whatever its inputs and its age
 }
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -36,7 +36,8 @@ type Sweep struct {
 	Stored       *policy.Result      // the sweep in Dir that is being resumed; nil for a new sweep
 	PlanInputs   *reports.PlanInputs // nil: it does not measure the runbook of a plan
 	HasSameFiles func() bool         // reports whether the files are still those of PlanInputs
-	Salt         planfile.Salt
+	Salts        salts.Known         // compare the checksums of Stored
+	AddSalt      func(string) string // prepares a plain checksum to be stored
 
 	Console *console.Console
 	// Job builds a drill as `firedrill run` would, from a scenario and a plan with a single configuration.
@@ -149,10 +150,14 @@ func (s *Sweep) runbookChecksum() (string, error) {
 		return "", fmt.Errorf("read the runbook: %w", err)
 	}
 	checksum := fmt.Sprintf("%x", sha256.Sum256(text))
-	if s.Stored != nil && s.Salt.Same(s.Stored.RunbookSHA256, checksum) {
+	switch {
+	case s.Stored == nil:
+	case s.Salts.IsForeign(s.Stored.RunbookSHA256):
+		return "", hint.Add(fmt.Errorf("the sweep in %s cannot be resumed, because %s", s.Dir, salts.ForeignProblem), salts.ForeignAdvice)
+	case s.Salts.Same(s.Stored.RunbookSHA256, checksum):
 		return s.Stored.RunbookSHA256, nil
 	}
-	return s.Salt.Apply(checksum), nil
+	return s.AddSalt(checksum), nil
 }
 
 // say prints a progress line that later output does not overwrite.

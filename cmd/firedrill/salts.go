@@ -1,0 +1,142 @@
+package main
+
+import (
+	"context"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// sources are the texts on which checksums depend, and which may have a secret.
+type sources struct {
+	options drill.Options       // the runbook with the plan's values, and the cluster
+	files   map[string][]string // names by directory
+	values  []string            // of options
+	// hasSecretFlag is set if a value with a secret is not from the plan, and so is in no repository.
+	hasSecretFlag bool
+}
+
+func (s *sources) addFiles(dir string, names ...string) {
+	if s.files == nil {
+		s.files = map[string][]string{}
+	}
+	s.files[dir] = append(s.files[dir], names...)
+}
+
+func (s *sources) hasSecret() bool { return drill.InputsHaveSecret(s.options, s.files, s.values) }
+
+// paths returns the files that exist.
+func (s *sources) paths() (paths []string) {
+	if s.options.RunbookName != "" {
+		paths = append(paths, s.options.RunbookName)
+	}
+	for dir, names := range s.files {
+		for _, name := range names {
+			paths = append(paths, filepath.Join(dir, name))
+		}
+	}
+	return slices.DeleteFunc(paths, func(path string) bool { return !exists(path) })
+}
+
+// salter turns a plain checksum into the one that is stored.
+type salter func(checksum string) string
+
+// salterFor applies the rule of package salts. Only a command that stores a result may call it, because it may create a file.
+func (a *app) salterFor(ctx context.Context, plan planfile.Plan, s sources) salter {
+	switch {
+	case s.hasSecretFlag:
+		return a.privateSalter()
+	case s.hasSecret():
+		return a.salterForSecret(ctx, plan, s.paths())
+	}
+	return plan.Salt().Apply
+}
+
+// salterForSecret is for checksums of a plan and these files, one of which has a secret.
+func (a *app) salterForSecret(ctx context.Context, plan planfile.Plan, files []string) salter {
+	if !plan.Salt().IsWeak() && salts.AreCommitted(ctx, plan.Path, files) {
+		return plan.Salt().Apply
+	}
+	return a.privateSalter()
+}
+
+func (a *app) privateSalter() salter {
+	private, err := salts.EnsurePrivate(a.saltFile)
+	if err != nil {
+		a.saltWarning.Do(func() {
+			a.console.Say("warning: this result will not count later, because its inputs have a password and no private salt can be stored: %v", err)
+		})
+	}
+	return private.Apply
+}
+
+// inputs returns a copy that can be stored.
+func (salt salter) inputs(plain reports.PlanInputs) reports.PlanInputs {
+	stored := plain
+	stored.Checksums = salt.all(plain.Checksums)
+	stored.Files = salt.all(plain.Files)
+	return stored
+}
+
+func (salt salter) all(plain map[string]string) map[string]string {
+	stored := maps.Clone(plain)
+	for key, checksum := range plain {
+		if checksum != status.EmptyDir {
+			stored[key] = salt(checksum)
+		}
+	}
+	return stored
+}
+
+// storedDigest returns a plan's digest for its results. It has a salt of its own, because it covers the keys of all disasters.
+func (a *app) storedDigest(ctx context.Context, plan planfile.Plan) string {
+	for _, d := range plan.Disasters {
+		s := sources{options: plannedRunbook(d.Settings)}
+		for _, key := range slices.Sorted(maps.Keys(d.Settings.For(option.Run))) {
+			s.values = append(s.values, d.Settings[key].Written()...)
+		}
+		if s.hasSecret() { // the runbook only shows which values are passwords, so it need not be committed
+			return a.salterForSecret(ctx, plan, nil)(plan.Digest())
+		}
+	}
+	return plan.Salt().Apply(plan.Digest())
+}
+
+// storedClusterChecksum returns the checksum of a cluster's directory for a result, or "" if it cannot be read.
+func (a *app) storedClusterChecksum(ctx context.Context, plan planfile.Plan, dir string) string {
+	s := sources{options: drill.Options{Cluster: dir}.WithCache(new(drill.InputCache))}
+	checksum, files, _ := drill.ClusterChecksums(s.options) // without a checksum, the result is never current
+	s.addFiles(dir, files.Names()...)
+	return a.salterFor(ctx, plan, s)(checksum)
+}
+
+// plannedRunbook returns a runbook with the values that a plan passes to it. No checksum depends on a secret in their flags.
+func plannedRunbook(settings planfile.Settings) drill.Options {
+	runbook := ownRunbook{set: settings["set"].Values, run: drill.RunbookOptions{
+		Args: settings["arg"].Values, Input: settings["input"].Values, Env: settings["env"].Values,
+	}}
+	options, _ := runbook.options() // the command reports an invalid value
+	return drill.Options{RunbookName: settings.Value("runbook"), Runbook: options}
+}
+
+// sourcesOfKeys returns the sources of checksumsOfKeys.
+func (r planRun) sourcesOfKeys() (s sources) {
+	for _, name := range option.Recorded(r.command) {
+		values := r.comparedValues(option.Named(name))
+		if name == "verify" && len(values) > 1 { // the second is the text of a program
+			s.addFiles(filepath.Dir(r.value(name)), filepath.Base(r.value(name)))
+			continue
+		}
+		s.values = append(s.values, values...)
+		ofFlags := except(values, r.settings[name].Values)
+		s.hasSecretFlag = s.hasSecretFlag || drill.InputsHaveSecret(drill.Options{}, nil, ofFlags)
+	}
+	return s
+}

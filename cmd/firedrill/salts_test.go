@@ -1,0 +1,337 @@
+package main
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+const (
+	strongSalt  = "salt: abcdefghijklmnopqrst\n"
+	otherSalt   = "another machine's salt"
+	plainScript = "#!/bin/bash\n. ./.env\nssh m1 sudo chown etcd /var/lib/etcd\n"
+)
+
+// secretPlaces have the text of each file that may have a password. The plan's text follows smallPlan.
+var secretPlaces = map[string]string{
+	planfile.Name:             "    arg: [--password=SECRET]\n",
+	"runbooks/restore.sh":     plainScript + "ssh m1 etcdctl --user root:SECRET member list\n",
+	"runbooks/.env":           "DB_PASSWORD=SECRET\n",
+	"cluster/all/etc/app.env": "APP_PASSWORD=SECRET\n",
+}
+
+// newSecretApp returns an app with a plan of one drill, and a function that writes a password to one of secretPlaces.
+func newSecretApp(t *testing.T, salt, file string) (s *statusApp, setPassword func(string)) {
+	s = newStatusApp(t)
+	s.must(os.RemoveAll("runbooks"))
+	writeInput(t, planfile.Name, salt+smallPlan)
+	writeInput(t, "runbooks/restore.sh", plainScript)
+	writeInput(t, "backups/newest.db", "whole")
+	return s, func(password string) {
+		text := strings.ReplaceAll(secretPlaces[file], "SECRET", password)
+		if file == planfile.Name {
+			text = salt + smallPlan + text
+		}
+		writeInput(t, file, text)
+	}
+}
+
+func (s *statusApp) git(args ...string) {
+	s.t.Helper()
+	if _, err := exec.LookPath("git"); err != nil {
+		s.t.Skip("git is not installed")
+	}
+	c := exec.CommandContext(s.t.Context(), "git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com"}, args...)...)
+	c.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1"}
+	if out, err := c.CombinedOutput(); err != nil {
+		s.t.Fatalf("git %s: %v\n%s", args, err, out)
+	}
+}
+
+func (s *statusApp) commit() {
+	s.t.Helper()
+	s.git("init", "-q")
+	s.git("add", "--", ".", ":!firedrill-runs")
+	s.git("commit", "-q", "--allow-empty", "-m", "Change the inputs")
+}
+
+// changeMachine gives the app an empty configuration directory.
+func (s *statusApp) changeMachine() { s.saltFile = filepath.Join(s.t.TempDir(), "firedrill", "salt") }
+
+var storedChecksum = lazyregexp.New(`"(hmac-[\w-]+|[0-9a-f]{4}|[0-9a-f]{16}|[0-9a-f]{64})"`)
+
+// publishedBy runs a command without earlier results, and returns the checksums in its results and in the status before
+// and after it.
+func (s *statusApp) publishedBy(line string) []string {
+	s.t.Helper()
+	s.must(os.RemoveAll(defaultRunsDir))
+	s.stdout.Reset()
+	s.execute(s.t.Context(), "status", "--json")
+	text := s.stdout.String()
+	s.call(line, exitHeld)
+	s.execute(s.t.Context(), "status", "--json")
+	text += s.stdout.String()
+	s.must(filepath.WalkDir(defaultRunsDir, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			text += fileText(s.t, path)
+		}
+		return err
+	}))
+	return slices.Compact(slices.Sorted(slices.Values(storedChecksum.FindAllString(text, -1))))
+}
+
+// confirming returns the checksums in a command's results that another machine gets only with the right password.
+func (s *statusApp) confirming(line string, setPassword func(string)) []string {
+	s.t.Helper()
+	writeInput(s.t, s.saltFile, string(planfile.NewSalt())) // without a file, both machines would have the salt of this process
+	setPassword("Winter24")
+	stored := s.publishedBy(line)
+
+	writeInput(s.t, s.saltFile, string(planfile.NewSalt()))
+	right := s.publishedBy(line)
+	setPassword("Summer25")
+	telling := except(right, s.publishedBy(line))
+	if len(telling) == 0 {
+		s.t.Errorf("%s: got no checksum that depends on the password, want some", line)
+	}
+	return except(telling, except(telling, stored))
+}
+
+func TestOnlyReadersOfAPasswordCanConfirmIt(t *testing.T) {
+	for file := range secretPlaces {
+		for _, c := range []struct {
+			name, salt            string
+			isCommitted, isShared bool
+		}{
+			{name: "no salt"},
+			{name: "not committed", salt: strongSalt},
+			{name: "committed without a salt", isCommitted: true},
+			{name: "committed with a weak salt", salt: "salt: first\n", isCommitted: true},
+			{name: "committed with a salt", salt: strongSalt, isCommitted: true, isShared: true},
+		} {
+			t.Run(filepath.Base(file)+"/"+c.name, func(t *testing.T) {
+				s, setPassword := newSecretApp(t, c.salt, file)
+				got := s.confirming("test", func(password string) {
+					setPassword(password)
+					if c.isCommitted {
+						s.commit()
+					}
+				})
+				if (len(got) > 0) != c.isShared {
+					t.Errorf("got the checksums %v on both machines, want some: %t", got, c.isShared)
+				}
+			})
+		}
+	}
+}
+
+func TestAPasswordThatTheRepositoryLacksCannotBeConfirmed(t *testing.T) {
+	const file = "runbooks/.env"
+	for name, prepare := range map[string]func(*statusApp){
+		"untracked": func(*statusApp) {},
+		"ignored":   func(s *statusApp) { writeInput(s.t, ".git/info/exclude", ".env\n") },
+		"modified": func(s *statusApp) {
+			writeInput(s.t, file, "DB_PASSWORD=\n")
+			s.commit()
+		},
+		"assumed to be unchanged": func(s *statusApp) {
+			writeInput(s.t, file, "DB_PASSWORD=\n")
+			s.commit()
+			s.git("update-index", "--assume-unchanged", file)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, setPassword := newSecretApp(t, strongSalt, file)
+			s.commit()
+			prepare(s)
+			if got := s.confirming("test", setPassword); len(got) > 0 {
+				t.Errorf("got the checksums %v on both machines, want none", got)
+			}
+		})
+	}
+}
+
+func TestNoCommandStoresAChecksumThatConfirmsAPassword(t *testing.T) {
+	const own = " --cluster ./cluster --runbook runbooks/restore.sh"
+	for _, line := range []string{"run data-lost --rate 40" + own, "policy --sizes 1MiB", "policy --sizes 1MiB --interval 1h --rto 5m --rpo 2h" + own} {
+		t.Run(line, func(t *testing.T) {
+			s, setPassword := newSecretApp(t, "", "runbooks/restore.sh")
+			if strings.Contains(line, "--interval") {
+				s.must(os.Remove(planfile.Name))
+			}
+			if got := s.confirming(line, setPassword); len(got) > 0 {
+				t.Errorf("got the checksums %v on both machines, want none", got)
+			}
+		})
+	}
+
+	t.Run("rehearse", func(t *testing.T) {
+		s, _ := newSecretApp(t, "", planfile.Name)
+		got := s.confirming("rehearse", func(password string) {
+			writeInput(t, planfile.Name, smallPlan+"rehearse: {decrypt-command: 'openssl enc -d -pass pass:"+password+"'}\n")
+		})
+		if len(got) > 0 {
+			t.Errorf("got the checksums %v on both machines, want none", got)
+		}
+	})
+}
+
+func TestAClusterDiffCannotConfirmAPassword(t *testing.T) {
+	s, setPassword := newSecretApp(t, strongSalt, "cluster/all/etc/app.env")
+	setPassword("Winter24")
+	plan := s.nearbyPlan(planfile.Name)
+	stored := s.storedClusterChecksum(t.Context(), plan, "./cluster")
+
+	s.changeMachine()
+	if got := s.storedClusterChecksum(t.Context(), plan, "./cluster"); got == stored {
+		t.Errorf("got the checksum %s on both machines, want different ones", got)
+	}
+}
+
+func TestOnlyAFlagWithAPasswordNeedsThePrivateSalt(t *testing.T) {
+	s, _ := newSecretApp(t, strongSalt, planfile.Name)
+	writeInput(t, planfile.Name, strongSalt+smallPlan+"    env: [DB_PASSWORD=Winter24, TOKEN]\nrehearse: {decrypt-command: cat}\n")
+	s.commit()
+	s.call("test --env TOKEN=Summer25", exitHeld)
+	if exists(s.saltFile) {
+		t.Error("got a private salt for a value that no checksum covers, want none")
+	}
+
+	s.same("exit code", s.execute(t.Context(), "rehearse", "--decrypt-command", "openssl enc -d -pass pass:Summer25"), "0")
+	if !exists(s.saltFile) {
+		t.Error("got no private salt for a password in a flag, want one")
+	}
+}
+
+func TestAPasswordThatIsAnOrdinaryWordIsASecret(t *testing.T) {
+	for file := range secretPlaces {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			s, setPassword := newSecretApp(t, "", file)
+			setPassword("backup")
+			s.call("test", exitHeld)
+			if !exists(s.saltFile) {
+				t.Error("got no private salt, want one")
+			}
+		})
+	}
+}
+
+func TestAChangedPasswordIsNoticed(t *testing.T) {
+	for file := range secretPlaces {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			s, setPassword := newSecretApp(t, strongSalt, file)
+			setPassword("Winter24")
+			s.call("test", exitHeld)
+			s.call("rehearse", exitHeld)
+			s.call("status", exitHeld)
+			s.commit()
+			s.call("status", exitHeld)
+
+			setPassword("Summer25")
+			s.call("status", exitInconclusive, "changed since", strings.Replace(file, planfile.Name, "arguments", 1))
+			s.call("test --pending", exitHeld)
+			s.call("status", exitHeld)
+		})
+	}
+}
+
+func TestAResultOfAnotherMachineNeedsItsSalt(t *testing.T) {
+	s, setPassword := newSecretApp(t, strongSalt, "runbooks/.env")
+	setPassword("Winter24")
+	s.call("test", exitHeld)
+	s.call("rehearse", exitHeld)
+	first := s.saltFile
+
+	s.changeMachine()
+	s.call("status", exitInconclusive, otherSalt, "copy")
+	if got := s.stdout.String(); strings.Contains(got, ".env") {
+		t.Errorf("got %q, want no changed file", got)
+	}
+	s.call("test --dry-run", exitHeld)
+	if exists(s.saltFile) {
+		t.Error("got a private salt after status and a dry run, want none")
+	}
+
+	writeInput(t, s.saltFile, fileText(t, first))
+	s.call("status", exitHeld)
+}
+
+func TestAnOlderPassDoesNotHideAFailureOnAnotherMachine(t *testing.T) {
+	s, setPassword := newSecretApp(t, strongSalt, "runbooks/.env")
+	setPassword("Winter24")
+	s.call("test", exitHeld)
+	s.call("rehearse", exitHeld)
+	own := s.saltFile
+
+	s.changeMachine()
+	s.failOnce("test")
+	s.saltFile = own
+	s.call("status", exitViolated)
+	s.call("test --pending", exitHeld)
+	s.call("status", exitHeld)
+}
+
+func TestShardsWithDifferentPrivateSaltsAreMerged(t *testing.T) {
+	s, setPassword := newSecretApp(t, "", planfile.Name)
+	setPassword("Winter24")
+	s.call("test --repeat 2 --shard 1/2", exitHeld)
+	s.changeMachine()
+	s.call("test --repeat 2 --shard 2/2", exitHeld)
+	s.call("report merge firedrill-runs", exitHeld)
+}
+
+func TestASweepWithAPasswordIsResumedOnlyWithItsSalt(t *testing.T) {
+	s, setPassword := newSecretApp(t, "", "runbooks/restore.sh")
+	setPassword("Winter24")
+	s.interrupt("policy --sizes 1MiB --out firedrill-runs/1")
+	const resume = "policy --resume firedrill-runs/1"
+	own := s.saltFile
+
+	s.changeMachine()
+	s.call(resume, exitBroke, otherSalt)
+	s.saltFile = own
+	setPassword("Summer25")
+	s.call(resume, exitBroke, "the checksum of the runbook is")
+	setPassword("Winter24")
+	s.call(resume, exitHeld)
+
+	s.changeMachine()
+	s.call("status", exitInconclusive, otherSalt)
+}
+
+func TestADrillRunsWithoutAPlaceForThePrivateSalt(t *testing.T) {
+	s, setPassword := newSecretApp(t, "", "runbooks/.env")
+	setPassword("Winter24")
+	s.saltFile = filepath.Join(os.DevNull, "salt")
+	s.call("test", exitHeld, "warning: this result will not count")
+
+	files, err := filepath.Glob("firedrill-runs/*/report.json")
+	s.must(err)
+	report, err := readReport(files[0])
+	s.must(err)
+	if got := report.Batch.RunbookSHA256; !strings.HasPrefix(got, "hmac-") {
+		t.Errorf("got the checksum %q, want a salted one", got)
+	}
+}
+
+func TestTheExampleNeedsNoPrivateSalt(t *testing.T) {
+	p := newPlanApp(t)
+	t.Chdir(t.TempDir())
+	p.call("init", exitHeld)
+	if plan, err := p.readPlan(planfile.Name); err != nil || plan.Salt().IsWeak() {
+		t.Fatalf("got the salt %q and %v, want a strong salt", plan.Salt(), err)
+	}
+	p.call("test", exitHeld)
+	p.call("rehearse", exitHeld)
+	p.call("policy --sizes 1MiB", exitHeld)
+	if exists(p.saltFile) {
+		t.Error("got a private salt, want none")
+	}
+}

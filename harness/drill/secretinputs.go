@@ -1,0 +1,71 @@
+package drill
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+)
+
+// loginExample is in the usage of each starter runbook.
+const loginExample = "ETCDCTL_USER=NAME:PASSWORD"
+
+// InputsHaveSecret reports whether a drill would mask a part of these inputs: the runbook in Options.RunbookName with its options,
+// the cluster, files by their directory, and the values of other options. Each may be absent. It is for firedrill's own use.
+func InputsHaveSecret(o Options, files map[string][]string, values []string) bool {
+	source := ownText(textOf(o.RunbookName))
+	dirs := listed(files)
+	cluster, _ := loadLayout(harness.Scenario{}, o) // the files of an invalid cluster are searched too
+
+	masker := new(password.Masker)
+	runbook.Options(o.Runbook).LearnSecrets(masker, source)
+	masker.LearnArguments(values)
+	if cluster != nil {
+		cluster.LearnSecrets(masker)
+	}
+	learnFiles(masker, dirs)
+	if masker.HasValues() {
+		return true
+	}
+
+	// A password that is an ordinary word is not remembered, but masked where its context shows it.
+	return !slices.Equal(masker.Args(values), values) || HasSecret(o.RunbookName, source) || slices.ContainsFunc(dirs, hasFileWithSecret)
+}
+
+// ownText returns the text of a file without the parts of a starter that look like secrets.
+func ownText(text string) string { return strings.ReplaceAll(starter.Outline(text), loginExample, "") }
+
+// listed describes the files that exist.
+func listed(files map[string][]string) (dirs []userdir.Copy) {
+	for _, path := range slices.Sorted(maps.Keys(files)) {
+		resolved, err := userdir.Resolve(path)
+		if err != nil {
+			continue // a built-in cluster has no directory
+		}
+		dir := userdir.Copy{Dir: resolved}
+		for _, name := range files[path] {
+			if info, err := os.Stat(filepath.Join(resolved, name)); err == nil {
+				dir.Files = append(dir.Files, userdir.File{Name: name, Mode: info.Mode(), Size: info.Size()})
+			}
+		}
+		dirs = append(dirs, dir)
+	}
+	return dirs
+}
+
+func hasFileWithSecret(dir userdir.Copy) bool {
+	return slices.ContainsFunc(dir.Files, func(f userdir.File) bool {
+		if isLibrary(f.Name) {
+			return false
+		}
+		text, _ := dir.ReadStart(f.Name, partSize) // an unreadable file reaches no host
+		return HasSecret(f.Name, ownText(string(text)))
+	})
+}

@@ -1,0 +1,40 @@
+package drill
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+func TestOnlySampleClustersWithPasswordsHaveASecret(t *testing.T) {
+	settings, err := filepath.Glob("../../fixtures/clusters/*/cluster.yaml")
+	if err != nil || len(settings) == 0 {
+		t.Fatalf("got the clusters %v and %v, want some", settings, err)
+	}
+	withPasswords := []string{"auth", "compose-patroni", "cronjob", "patroni"}
+	for _, file := range settings {
+		o := Options{Cluster: filepath.Dir(file)}
+		_, files, err := ClusterChecksums(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := InputsHaveSecret(o, map[string][]string{o.Cluster: files.Names()}, nil)
+		if want := slices.Contains(withPasswords, filepath.Base(o.Cluster)); got != want {
+			t.Errorf("%s has a secret: got %t, want %t", o.Cluster, got, want)
+		}
+	}
+}
+
+func TestARunbookShowsWhichOfItsInputsAreSecret(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "restore.sh")
+	if err := os.WriteFile(file, []byte("#!/bin/sh\netcdctl --user \"root:$WORD\" member list\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for variable, want := range map[string]bool{"WORD": false, "OTHER=Marble-Gate": false, "WORD=Marble-Gate": true} {
+		o := Options{RunbookName: file, Runbook: RunbookOptions{Env: []string{variable}}}
+		if got := InputsHaveSecret(o, nil, nil); got != want {
+			t.Errorf("%s is a secret: got %t, want %t", variable, got, want)
+		}
+	}
+}
