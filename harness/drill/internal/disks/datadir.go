@@ -2,8 +2,6 @@ package disks
 
 import (
 	"context"
-	"crypto/rand"
-	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -11,10 +9,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -89,7 +87,7 @@ func (at DataDir) parseListing(printed, manifestPath string) (manifest string, f
 		line = strings.TrimSuffix(line, "\n")
 		first, name, _ := strings.Cut(line, " ")
 		if strings.TrimSpace(name) == manifestPath {
-			manifest = salted(first)
+			manifest = password.Salted(first)
 			continue
 		}
 		inode, err := strconv.ParseUint(first, 10, 64)
@@ -108,8 +106,3 @@ func (at DataDir) parseListing(printed, manifestPath string) (manifest string, f
 func (at DataDir) isDirectory(name string) bool {
 	return slices.Contains([]string{at.Dir, path.Join(at.Dir, "member"), path.Dir(at.DB), at.WAL}, name)
 }
-
-// salt is never stored, so that the checksum of a manifest cannot confirm a guess of a password in it.
-var salt = sync.OnceValue(rand.Text)
-
-func salted(checksum string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(salt()+checksum))) }
