@@ -3,8 +3,10 @@ package main
 import (
 	"context"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
@@ -19,6 +21,8 @@ type sources struct {
 	options drill.Options       // the runbook with the plan's values, and the cluster
 	files   map[string][]string // names by directory
 	values  []string            // of options
+	// variables are the entries of --env whose values are not in the plan. No checksum depends on them, but a file may repeat one.
+	variables []string
 	// hasSecretFlag is set if a value with a secret is not from the plan, and so is in no repository.
 	hasSecretFlag bool
 }
@@ -30,7 +34,24 @@ func (s *sources) addFiles(dir string, names ...string) {
 	s.files[dir] = append(s.files[dir], names...)
 }
 
-func (s *sources) hasSecret() bool { return drill.InputsHaveSecret(s.options, s.files, s.values) }
+func (s *sources) hasSecret() bool {
+	return drill.InputsHaveSecret(s.options, s.files, s.values) || s.repeatsVariable()
+}
+
+// repeatsVariable reports whether a file has the value of a variable, which a drill may mask there.
+func (s *sources) repeatsVariable() bool {
+	var given drill.RunbookOptions
+	for _, entry := range s.variables {
+		if !strings.Contains(entry, "=") {
+			entry += "=" + os.Getenv(entry)
+		}
+		given.Env = append(given.Env, entry)
+	}
+	return len(given.Env) > 0 && slices.ContainsFunc(s.paths(), func(path string) bool {
+		text, _ := os.ReadFile(path) // an unreadable file has no checksum
+		return drill.MaskValues(string(text), given) != string(text)
+	})
+}
 
 // paths returns the files that exist.
 func (s *sources) paths() (paths []string) {

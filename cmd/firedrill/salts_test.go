@@ -335,3 +335,14 @@ func TestTheExampleNeedsNoPrivateSalt(t *testing.T) {
 		t.Error("got a private salt, want none")
 	}
 }
+
+func TestAPasswordThatOnlyAVariableRevealsCannotBeConfirmed(t *testing.T) {
+	s, _ := newSecretApp(t, strongSalt, "runbooks/.env")
+	got := s.confirming("test --env WORD", func(password string) {
+		t.Setenv("WORD", password)
+		writeInput(t, "runbooks/.env", "GREETING="+password+"\n")
+	})
+	if len(got) > 0 {
+		t.Errorf("got the checksums %v on both machines, want none", got)
+	}
+}
