@@ -99,8 +99,30 @@ func isMemberID(word string) bool {
 	return len(word) <= memberIDLength && hexadecimal.MatchString(word)
 }
 
+// A runbook may send the same long input with each command, which then waits for the search.
+const (
+	minSearched = 1 << 10 // bytes of a text whose spans are kept
+	maxSearched = 64      // such texts
+)
+
 // learn remembers the secrets in a script, and the variables that hold its passwords. It returns the spans to mask.
 func (m *Masker) learn(script string) []span {
+	if len(script) < minSearched {
+		return m.search(script)
+	}
+	if spans, ok := m.searched[script]; ok {
+		return spans
+	}
+
+	if m.searched == nil || len(m.searched) >= maxSearched {
+		m.searched = map[string][]span{}
+	}
+	valid := m.searched // learnVariable drops it
+	valid[script] = m.search(script)
+	return valid[script]
+}
+
+func (m *Masker) search(script string) []span {
 	m.learnPrivateKeys(script)
 	f := m.fragment(script)
 	for _, s := range (&search{file: f}).values() {
@@ -134,8 +156,9 @@ func (m *Masker) learnVariable(name string, k kind) {
 	if m.variables == nil {
 		m.variables = map[string]kind{}
 	}
-	if len(m.variables) < maxVariables {
-		m.variables[name] = max(k, m.variables[name])
+	if old, isKnown := m.variables[name]; len(m.variables) < maxVariables && (!isKnown || k > old) {
+		m.variables[name] = k
+		m.searched = nil // an earlier text may assign the variable
 	}
 }
 

@@ -111,3 +111,18 @@ func TestATypedAssignmentMayBeAPassword(t *testing.T) {
 		}
 	}
 }
+
+func TestALongTextIsSearchedAgainWhenItsVariableProvesToBeAPassword(t *testing.T) {
+	script := "X=Marble-Gate\n" + strings.Repeat("echo waiting\n", minSearched)
+	var m Masker
+	if got := m.Command(script); got != script {
+		t.Fatalf("got %.40q, want the script unchanged", got)
+	}
+
+	m.Learn(`etcdctl --user "root:$X" member list`)
+	for range 2 {
+		if got := m.Command(script); !strings.HasPrefix(got, "X="+mask+"\n") {
+			t.Errorf("got %.40q, want X masked", got)
+		}
+	}
+}

@@ -28,6 +28,7 @@ type Masker struct {
 	meanings  meanings
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
+	searched   map[string][]span // the results of learn for long texts
 	unmaskable map[string]string // the file of each such value; see Unmaskable
 
 	givenNames  []string // the variables passed to LearnSecret whose values are masked everywhere
