@@ -8,7 +8,7 @@ import (
 
 // KubeadmCertificates names a section of the page kubeadm-certs in Kubernetes' documentation.
 func KubeadmCertificates(section string) harness.Source {
-	return harness.Source{Document: "Kubernetes documentation: certificate management with kubeadm", Section: section}
+	return harness.Source{Document: "Kubernetes: Certificate Management with kubeadm", Section: section}
 }
 
 // KubeadmRenew renews the certificates on every control plane node with the existing CA, and restarts the static Pods.

@@ -9,7 +9,7 @@ import (
 
 // K3sRestore names a step for multiple servers on the page etcd-snapshot of K3s's documentation.
 func K3sRestore(section string) harness.Source {
-	return harness.Source{Document: "K3s documentation: snapshot restore steps", Section: section}
+	return harness.Source{Document: "K3s: etcd-snapshot", Section: section}
 }
 
 // K3sClusterReset is `k3s server --cluster-reset --cluster-reset-restore-path`, on the first server. K3s restores the

@@ -9,7 +9,7 @@ import (
 
 // OpenShiftQuorum names a step of "Restoring etcd quorum for high availability clusters".
 func OpenShiftQuorum(section string) harness.Source {
-	return harness.Source{Document: "OpenShift documentation: restoring etcd quorum", Section: section}
+	return harness.Source{Document: "OpenShift: Restoring etcd quorum for high availability clusters", Section: section}
 }
 
 // OpenShiftQuorumRestore is quorum-restore.sh on the one host that is left, and new machines for the others. The script

@@ -8,7 +8,7 @@ import (
 
 // OpenShiftManual names a step of "Restoring a cluster manually from an etcd backup".
 func OpenShiftManual(section string) harness.Source {
-	return harness.Source{Document: "OpenShift documentation: restoring a cluster manually from an etcd backup", Section: section}
+	return harness.Source{Document: "OpenShift: Restoring a cluster manually from an etcd backup", Section: section}
 }
 
 // OpenShiftManualRestore takes a healthy cluster back to the time before a deletion: it stops every member, and restores

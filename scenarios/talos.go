@@ -32,8 +32,11 @@ func talosRecoverSnapshot() harness.Scenario {
 		Sized:    smaller("the only node lost; bootstrap a new node from the latest snapshot", recovery.TalosRecover{}),
 		Hazards:  historyHazards(),
 		StandIns: talosStandIns(),
-		LeftOut:  []string{"Preparing Control Plane Nodes, updating the Kubernetes endpoint: the nodes keep their addresses"},
-		Within:   60 * time.Second,
+		LeftOut: []string{
+			"Preparing Control Plane Nodes, updating the Kubernetes endpoint: the nodes keep their addresses",
+			"the secret material in the machine configuration: the drill's nodes have none, but a real recovery needs it",
+		},
+		Within: 60 * time.Second,
 	}
 }
 

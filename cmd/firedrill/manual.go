@@ -35,7 +35,7 @@ var commandTopics = map[string][]string{
 	"firedrill runbook new":    {"starter-runbooks", "host-commands"},
 	"firedrill manifest":       {"run-on-kubernetes"},
 	"firedrill check":          {"read-a-result"},
-	"firedrill status":         {"follow-a-weekly-routine"},
+	"firedrill status":         {"plan read-the-status"},
 	"firedrill backups":        {"your-backups"},
 	"firedrill cluster":        {"your-cluster"},
 	"firedrill report":         {"results reports"},

@@ -26,7 +26,7 @@ func (a *app) updateRunbookCommand() *cobra.Command {
 			"facts from the cluster directory. Your own settings and hooks stay. The starter backup job in that directory is updated too.\n" +
 			"This command does not connect to your nodes.\n\n" +
 			"No edit is lost. An edited script stays, and a newer version is written to FILE.new. An edited library file, edited\n" +
-			"generated facts, and a script that predates the library are saved as FILE.old, and then replaced.\n\n" +
+			"generated facts, and a starter script without lib are saved as FILE.old, and then replaced.\n\n" +
 			"Exit codes: 0 the runbooks are up to date, 1 one needs a merge or does not fit the cluster, 3 internal or usage error.",
 		Example: `  # After a change of your nodes, or an upgrade of firedrill
   firedrill cluster diff --update

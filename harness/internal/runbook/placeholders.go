@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// The placeholders whose values only a running drill knows. The command line fills in {victim} and {survivor}.
+// The placeholders whose values only a running drill knows. Package drill fills in {victim} and {survivor} earlier.
 const (
 	Backup          = "{backup}"
 	BackupName      = "{backup-name}"

@@ -2,7 +2,7 @@
 # kubeadm-certificates-expired: the certificates of all members have expired; renew them on every
 # node, and restart the static Pods
 #
-# based on Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
+# based on Kubernetes: Certificate Management with kubeadm, manual certificate renewal
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -52,7 +52,7 @@ all_done() {
 }
 
 step '1. check the expiration'
-# from Kubernetes documentation: certificate management with kubeadm, check certificate expiration
+# from Kubernetes: Certificate Management with kubeadm, check certificate expiration
 # simulates kubeadm certs check-expiration: etcdctl fails, and prints when the member's certificate
 # expired
 firedrill host exec m1 -- sh -c "etcdctl --endpoints=$FIREDRILL_PEER_URL_m1 --cacert=/etc/kubernetes/pki/etcd/ca.crt --command-timeout=1s endpoint status || true"
@@ -67,7 +67,7 @@ done
 all_done
 
 step '3. renew the certificates on every node'
-# from Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
+# from Kubernetes: Certificate Management with kubeadm, manual certificate renewal
 # simulates kubeadm certs renew all
 for host in m1 m2 m3; do
     firedrill host certify "$host" /root/pki.bundle.tar.gz &
@@ -76,7 +76,7 @@ done
 all_done
 
 step '4. stop etcd on every node'
-# from Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
+# from Kubernetes: Certificate Management with kubeadm, manual certificate renewal
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi' &
     jobs="$jobs $!"
@@ -84,13 +84,13 @@ done
 all_done
 
 step '5. wait until etcd has stopped on every node'
-# from Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
+# from Kubernetes: Certificate Management with kubeadm, manual certificate renewal
 for host in m1 m2 m3; do
     until_ok firedrill host exec "$host" -- sh -c '! pidof etcd'
 done
 
 step '6. start etcd on every node'
-# from Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
+# from Kubernetes: Certificate Management with kubeadm, manual certificate renewal
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- mv /root/etcd.yaml /etc/kubernetes/manifests/etcd.yaml &
     jobs="$jobs $!"
@@ -98,7 +98,7 @@ done
 all_done
 
 step '7. wait until every member is healthy'
-# from Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
+# from Kubernetes: Certificate Management with kubeadm, manual certificate renewal
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" \
     --cacert=/etc/kubernetes/pki/etcd/ca.crt \
@@ -106,6 +106,6 @@ until_ok firedrill host exec m1 -- etcdctl \
     --key=/etc/kubernetes/pki/etcd/healthcheck-client.key endpoint health
 
 step '8. restart the components'
-# from Kubernetes documentation: certificate management with kubeadm, manual certificate renewal
+# from Kubernetes: Certificate Management with kubeadm, manual certificate renewal
 # simulates moving the other static Pods' manifests away and back
 firedrill restart-components

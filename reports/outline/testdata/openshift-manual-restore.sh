@@ -2,7 +2,7 @@
 # openshift-manual-restore: a key prefix was deleted; restore the last backup from before the
 # deletion on every member
 #
-# based on OpenShift documentation: restoring a cluster manually from an etcd backup, steps 2 to 11
+# based on OpenShift: Restoring a cluster manually from an etcd backup, steps 2 to 11
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -68,7 +68,7 @@ printf '%s\n' "$said"
 time_of_the_deletion=$(printf '%s\n' "$said" | learn 'time of the deletion' '^time: ([0-9TZ:-]+).*$')
 
 step '2. copy the backup to every host'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 2
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 2
 for host in m1 m2 m3; do
     firedrill host cp "$FIREDRILL_BACKUPS/$(backup_before "$time_of_the_deletion" 1)" "$host:/root/snapshot.db" &
     jobs="$jobs $!"
@@ -76,39 +76,39 @@ done
 all_done
 
 step '3. stop the API servers'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 3
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 3
 firedrill stop-api-servers
 
 step '4. stop the controllers'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 3
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 3
 firedrill stop-controllers
 
 step '5. stop etcd on m1'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 3
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 3
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '6. wait until etcd has stopped on m1'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 3
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 3
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '7. stop etcd on m2'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 3
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 3
 firedrill host exec m2 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '8. wait until etcd has stopped on m2'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 3
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 3
 until_ok firedrill host exec m2 -- sh -c '! pidof etcd'
 
 step '9. stop etcd on m3'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 3
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 3
 firedrill host exec m3 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '10. wait until etcd has stopped on m3'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 3
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 3
 until_ok firedrill host exec m3 -- sh -c '! pidof etcd'
 
 step '11. move the old data aside'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 4
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 4
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'if test -e /var/lib/etcd; then mv /var/lib/etcd "$(mktemp -d -p /var/lib etcd-old-XXXXXX)"; fi' &
     jobs="$jobs $!"
@@ -116,7 +116,7 @@ done
 all_done
 
 step '12. restore the snapshot on every host'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, steps 5 to 8
+# from OpenShift: Restoring a cluster manually from an etcd backup, steps 5 to 8
 # from here on, members start from data that differs from what clients last saw
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- etcdutl snapshot restore /root/snapshot.db \
@@ -129,7 +129,7 @@ done
 all_done
 
 step '13. start etcd on every host'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 9
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 9
 for host in m1 m2 m3; do
     firedrill host start "$host" \
         --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2,m3=$FIREDRILL_PEER_URL_m3" \
@@ -137,14 +137,14 @@ for host in m1 m2 m3; do
 done
 
 step '14. wait until every member is healthy'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 10
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 10
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '15. start the API servers'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 11
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 11
 firedrill start-api-servers
 
 step '16. start the controllers'
-# from OpenShift documentation: restoring a cluster manually from an etcd backup, step 11
+# from OpenShift: Restoring a cluster manually from an etcd backup, step 11
 firedrill start-controllers --after 0s

@@ -2,7 +2,8 @@
 # openshift-quorum-restore: two of three machines lost; run quorum-restore.sh on the survivor, then
 # new machines join
 #
-# based on OpenShift documentation: restoring etcd quorum, high availability clusters
+# based on OpenShift: Restoring etcd quorum for high availability clusters, high availability
+# clusters
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
@@ -54,34 +55,34 @@ learn() {
 }
 
 step '1. verify that etcd runs on m1'
-# from OpenShift documentation: restoring etcd quorum, step 3
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 3
 # if this step fails, the procedure does not apply and stops
 firedrill host exec m1 -- sh -c 'pidof etcd || { echo "etcd does not run on the recovery host"; exit 1; }' || refuse
 
 step '2. stop etcd on m1'
-# from OpenShift documentation: restoring etcd quorum, step 4
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 4
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '3. wait until etcd has stopped on m1'
-# from OpenShift documentation: restoring etcd quorum, step 4
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 4
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '4. start the restore pod on m1'
-# from OpenShift documentation: restoring etcd quorum, step 4
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 4
 # from here on, members start from data that differs from what clients last saw
 firedrill host start m1 --force-new-cluster=true
 
 step '5. wait until m1 serves'
-# from OpenShift documentation: restoring etcd quorum, step 4
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 4
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
 
 step '6. create the offline machines again'
-# from OpenShift documentation: restoring etcd quorum, step 6
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 6
 firedrill host new m2 m3
 
 step '7. add m2 to the members'
-# from OpenShift documentation: restoring etcd quorum, step 6
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 6
 # retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m2 --learner \
@@ -90,12 +91,12 @@ printf '%s\n' "$said"
 id_of_m2=$(printf '%s\n' "$said" | learn 'ID of m2' '^.*Member +([0-9a-f]+) added.*$')
 
 step '8. start etcd on m2'
-# from OpenShift documentation: restoring etcd quorum, step 6
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 6
 firedrill host start m2 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2" \
     --initial-cluster-state=existing
 
 step '9. verify that m2 has joined'
-# from OpenShift documentation: restoring etcd quorum, step 6
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 6
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
 case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 ;; esac'
 
@@ -106,7 +107,7 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m2"
 
 step '11. add m3 to the members'
-# from OpenShift documentation: restoring etcd quorum, step 6
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 6
 # retried, because etcd rejects the change until all members have been connected for 5 s
 said=$(until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m3 --learner \
@@ -115,13 +116,13 @@ printf '%s\n' "$said"
 id_of_m3=$(printf '%s\n' "$said" | learn 'ID of m3' '^.*Member +([0-9a-f]+) added.*$')
 
 step '12. start etcd on m3'
-# from OpenShift documentation: restoring etcd quorum, step 6
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 6
 firedrill host start m3 \
     --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2,m3=$FIREDRILL_PEER_URL_m3" \
     --initial-cluster-state=existing
 
 step '13. verify that m3 has joined'
-# from OpenShift documentation: restoring etcd quorum, step 6
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 6
 until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
 case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 ;; esac'
 
@@ -132,20 +133,20 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m3"
 
 step '15. stop etcd on m1 again'
-# from OpenShift documentation: restoring etcd quorum, step 6
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 6
 firedrill host exec m1 -- sh -c 'if test -e /etc/kubernetes/manifests/etcd.yaml; then mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml; fi'
 
 step '16. wait until etcd has stopped on m1 again'
-# from OpenShift documentation: restoring etcd quorum, step 6
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 6
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '17. roll out the usual pod on m1'
-# from OpenShift documentation: restoring etcd quorum, step 6
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 6
 # the etcd Operator's new revision replaces the restore pod, which would remove the other members at
 # its next start
 firedrill host start m1
 
 step '18. wait until every member is healthy'
-# from OpenShift documentation: restoring etcd quorum, step 8
+# from OpenShift: Restoring etcd quorum for high availability clusters, step 8
 until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health

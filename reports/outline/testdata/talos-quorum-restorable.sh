@@ -17,6 +17,8 @@
 #
 # Parts of the source document that this script omits:
 # - Preparing Control Plane Nodes, updating the Kubernetes endpoint: the nodes keep their addresses
+# - the secret material in the machine configuration: the drill's nodes have none, but a real
+#   recovery needs it
 #
 # Exit status 77: the procedure does not apply, and nothing was changed.
 #

@@ -15,6 +15,8 @@
 #
 # Parts of the source document that this script omits:
 # - Preparing Control Plane Nodes, updating the Kubernetes endpoint: the nodes keep their addresses
+# - the secret material in the machine configuration: the drill's nodes have none, but a real
+#   recovery needs it
 #
 # shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu

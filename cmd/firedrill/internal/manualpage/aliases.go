@@ -25,7 +25,7 @@ var aliases = map[string]address{
 	"drill-kubernetes-nodes":       {"kubernetes", "runbooks-with-kubectl-and-kubeadm"},
 	"drill-your-own-cluster":       {"start", "drill-your-own-cluster"},
 	"exit-codes":                   {"evidence", "exit-codes"},
-	"follow-a-weekly-routine":      {"plan", "read-the-status"},
+	"follow-a-weekly-routine":      {"plan", ""},
 	"host-commands":                {"runbooks", "runbooks-that-call-firedrill"},
 	"import-your-cluster":          {"your-cluster", "import-your-cluster"},
 	"install":                      {"start", "install"},
