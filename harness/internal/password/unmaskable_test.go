@@ -29,3 +29,12 @@ func TestEverySecretIsEitherMaskedOrReported(t *testing.T) {
 		}
 	}
 }
+
+func TestAnExampleIsNotReportedAsASecret(t *testing.T) {
+	var m Masker
+	m.Learn("# If etcd requires a password, set ETCDCTL_USER=NAME:PASSWORD.\n")
+	m.LearnFile("etcd.env", "DB_PASSWORD="+Redacted+"\n")
+	if got := m.Unmaskable(); len(got) > 0 {
+		t.Errorf("got the files %q, want none", got)
+	}
+}
