@@ -20,7 +20,7 @@ const loginExample = "ETCDCTL_USER=NAME:PASSWORD"
 // InputsHaveSecret reports whether a drill would mask a part of these inputs: the runbook in Options.RunbookName with its options,
 // the cluster, files by their directory, and the values of other options. Each may be absent. It is for firedrill's own use.
 func InputsHaveSecret(o Options, files map[string][]string, values []string) bool {
-	source := ownText(textOf(o.RunbookName))
+	source := strings.ReplaceAll(starter.Outline(textOf(o.RunbookName)), loginExample, "")
 	dirs := listed(files)
 	cluster, _ := loadLayout(harness.Scenario{}, o) // the files of an invalid cluster are searched too
 
@@ -31,16 +31,8 @@ func InputsHaveSecret(o Options, files map[string][]string, values []string) boo
 		cluster.LearnSecrets(masker)
 	}
 	learnFiles(masker, dirs)
-	if masker.HasValues() {
-		return true
-	}
-
-	// A password that is an ordinary word is not remembered, but masked where its context shows it.
-	return !slices.Equal(masker.Args(values), values) || HasSecret(o.RunbookName, source) || slices.ContainsFunc(dirs, hasFileWithSecret)
+	return masker.HasValues() || len(masker.Unmaskable()) > 0 || !slices.Equal(masker.Args(values), values)
 }
-
-// ownText returns the text of a file without the parts of a starter that look like secrets.
-func ownText(text string) string { return strings.ReplaceAll(starter.Outline(text), loginExample, "") }
 
 // listed describes the files that exist.
 func listed(files map[string][]string) (dirs []userdir.Copy) {
@@ -58,14 +50,4 @@ func listed(files map[string][]string) (dirs []userdir.Copy) {
 		dirs = append(dirs, dir)
 	}
 	return dirs
-}
-
-func hasFileWithSecret(dir userdir.Copy) bool {
-	return slices.ContainsFunc(dir.Files, func(f userdir.File) bool {
-		if isLibrary(f.Name) {
-			return false
-		}
-		text, _ := dir.ReadStart(f.Name, partSize) // an unreadable file reaches no host
-		return HasSecret(f.Name, ownText(string(text)))
-	})
 }
