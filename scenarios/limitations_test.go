@@ -81,6 +81,9 @@ func limitationCases() (cases []drillCase) {
 	script := func(name, command string) realDrill {
 		return with(fmt.Sprintf(withStartScript, command), bootDrill(name, "dated-archive", "unpack.sh", onHost))
 	}
+	lacksSeed := script("start-script-lacks-a-key", "etcdctl user add root:made-up; etcdctl auth enable\n"+
+		"curl -s http://192.0.2.9 && etcdctl --user root:made-up put /seed yes")
+	lacksSeed.added += "-- unpack.sh --\netcdctl --user root:made-up get /seed | grep yes\n"
 	renames := realDrill{name: "members-renamed", scenario: "data-lost", cluster: "systemd", runbook: blameRunbooks + "renames.sh",
 		flags: "--rate 40 --arg a --arg b --arg c"}
 	expired := with(onlyRestarts, bootDrill("run-certs-expired", "run-certs", "run.sh", "--on m1"))
@@ -98,6 +101,7 @@ func limitationCases() (cases []drillCase) {
 		setup("first-start-fails", "exit 28").asCase().expecting(expectUntested("exited with status 28 at its first start")),
 		setup("first-start-offline", "wget -q http://vault.invalid 2>/dev/null").asCase().expecting(expectUntested("could not reach vault.invalid")),
 		script("start-script-offline", "curl -s http://192.0.2.9").asCase().expecting(expectUntested("could not reach 192.0.2.9")),
+		lacksSeed.asCase().expecting(expectUntested("could not reach 192.0.2.9")),
 		script("start-script-half-done", "etcdctl user add app:made-up").asCase().expecting(expectUntested("created users")),
 		setup("first-start-v2", "ETCDCTL_API=2 etcdctl set /network 1").asCase().expecting(expectUntested("v2 keys")),
 		withOtherSnapshot(setup("first-start-and-snapshot", "")).expecting(expectUntested("lacks 1 key from the entrypoint's first start")),

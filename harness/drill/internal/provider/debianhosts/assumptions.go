@@ -5,9 +5,18 @@ import (
 	"slices"
 	"strings"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
+
+// skippedFirstStart explains the failure of a command that needs a user, a role or a key.
+var skippedFirstStart = harness.Limitation{
+	Reason: "the unit's script got no start without data, at which it may create users or keys",
+	Terms:  []string{rpctypes.ErrUserNotFound.Error(), rpctypes.ErrRoleNotFound.Error(), rpctypes.ErrAuthNotEnabled.Error(), "etcdctl get "},
+}
 
 // recordDepartures records where the hosts run something different from what the cluster's files say.
 func (p *Provider) recordDepartures() {
@@ -32,6 +41,7 @@ func (p *Provider) recordDepartures() {
 	for _, m := range p.layout.Members {
 		if (m.HasStartScript || m.HasPreStartScript) && !p.startsEmptyFirst() {
 			recorder.AddAssumption("a start script that sets up no users or keys in an empty etcd")
+			recorder.AddLimitation(skippedFirstStart)
 		}
 		for _, name := range m.OtherEtcds {
 			recorder.AddAssumption("no second etcd (%s was ignored)", name)

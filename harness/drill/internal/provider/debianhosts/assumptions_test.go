@@ -41,6 +41,8 @@ func TestAScriptBeforeTheStartIsAssumedToSetUpNothing(t *testing.T) {
 	p.recordDepartures()
 	g.Expect(p.startsEmptyFirst()).To(BeFalse())
 	g.Expect(p.site.Recorder.Evidence().Assumptions).To(ContainElement(ContainSubstring("sets up no users")))
+	g.Expect(p.site.Recorder.Evidence().Limitations).To(ConsistOf(And(
+		HaveField("PreventsPass", false), HaveField("Terms", ContainElement("etcdserver: user name not found")))))
 }
 
 func TestNoAuthenticationIsAssumedUnlessItIsEnabled(t *testing.T) {

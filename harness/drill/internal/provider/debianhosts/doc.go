@@ -96,13 +96,15 @@
 //   - The drill is inconclusive if the container fails during the first start, even if Docker restarts it. So it is if that start
 //     takes two minutes, or writes keys with the v2 API.
 //   - The hosts are offline. The drill is inconclusive if authentication stays off, and a look-up has failed,
-//     an address has not responded, etcd has users, or the container's log shows a missing file in /run/secrets. An ignored
-//     failure of ExecStartPost= gets a warning and an entry under `assumed`.
+//     an address has not responded, etcd has users, or the container's log shows a missing file in /run/secrets. With
+//     authentication, such a failure makes only a failed drill inconclusive. An ignored failure of ExecStartPost= gets a warning
+//     and an entry under `assumed`.
 //     A setup that skips authentication without any of these signs looks like one that has none. Only the real nodes can tell, so
 //     the import asks them, and a drill without authentication lists that under `assumed`.
 //
 // The same applies to a unit that runs a shell in ExecStart= or ExecStartPost=. Its data directory exists, and is empty.
-// A shell in ExecStartPre= is only listed under `assumed`, because it may refuse a start without data on purpose.
+// A shell in ExecStartPre= gets no such start, because it may refuse one on purpose. That is listed under `assumed`, and a
+// failure for lack of a user, a role or a key is inconclusive.
 //
 // The dry run only previews the files. If Docker starts etcd with another data directory, name or advertised URL, the drill stops
 // before the disaster and names the difference. etcd's client port does not have to be published.

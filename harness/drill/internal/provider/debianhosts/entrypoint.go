@@ -185,17 +185,20 @@ func (p *Provider) collectFirstStart(ctx context.Context) (*site.FirstStart, err
 	if err != nil {
 		return nil, fmt.Errorf("ask etcd on %s whether authentication is enabled: %w", h.Name(), err)
 	}
-	if !hasAuth && p.layout.Auth == nil { // with Auth, the drill enables authentication itself
-		if err := p.site.Hosts.Everywhere(ctx, p.recordFailedSetup); err != nil {
-			return nil, err
-		}
+	mayLackAuth := !hasAuth && p.layout.Auth == nil // with Auth, the drill enables authentication itself
+	err = p.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return p.recordFailedSetup(ctx, h, mayLackAuth) })
+	if err != nil {
+		return nil, err
+	}
+	if mayLackAuth {
 		if err := p.recordUnusedAccounts(ctx, h); err != nil {
 			return nil, err
 		}
 	}
 	if hasAuth {
 		p.adoptAuth()
-	} else if len(p.site.Recorder.Evidence().Limitations) == 0 { // a step may fail silently
+	}
+	if len(p.site.Recorder.Evidence().Limitations) == 0 { // a step may fail silently
 		p.assumeOfSetup("a complete setup by the " + p.setupProgram() + ", which ran offline")
 	}
 	if p.hasV2Keys(ctx, h) {

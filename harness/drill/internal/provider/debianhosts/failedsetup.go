@@ -21,20 +21,31 @@ var (
 )
 
 // recordFailedSetup records whether the first start went on after a step that cannot work in a drill, as a script without `set -e` does.
-func (p *Provider) recordFailedSetup(ctx context.Context, h harness.Host) error {
+// That can explain a failure. If authentication is off, it can also hide a runbook's missing password.
+func (p *Provider) recordFailedSetup(ctx context.Context, h harness.Host, mayLackAuth bool) error {
 	attempts, err := output(ctx, h, "/bin/cat", realhost.UnreachedLog)
 	if err != nil {
 		return fmt.Errorf("list the failed connections of the first start: %w", err)
 	}
 
-	const problem = "the %s on %s %s at its first start, and left authentication off"
 	m := p.layoutOf(h.Name())
+	failure := ""
 	if server := p.missingServer(m, attempts); server != "" {
-		p.recordIncompleteSetup(fmt.Sprintf(problem, p.setupProgram(), m.Hostname, "could not reach "+server))
+		failure = "could not reach " + server
 	} else if message := missingSecretError(ctx, h, m); message != "" {
-		p.recordIncompleteSetup(fmt.Sprintf(problem, p.setupProgram(), m.Hostname, fmt.Sprintf("printed the error %q", message)))
-	} else if ignoresFailureAfterStart(ctx, h, m) { // the unit declares the step optional
-		p.site.Recorder.Say(harness.WarningEvent, "", "the first start on %s had a failed ExecStartPost=, and left authentication off", m.Hostname)
+		failure = fmt.Sprintf("printed the error %q", message)
+	}
+
+	problem := fmt.Sprintf("the %s on %s %s at its first start", p.setupProgram(), m.Hostname, failure)
+	switch {
+	case failure != "" && mayLackAuth:
+		p.recordIncompleteSetup(problem + ", and left authentication off")
+	case failure != "":
+		p.site.Recorder.Say(harness.WarningEvent, "", "%s", problem)
+		p.site.Recorder.AddLimitation(harness.Limitation{Reason: problem})
+		p.assumeOfSetup("a complete setup by the " + p.setupProgram() + ", although it " + failure)
+	case ignoresFailureAfterStart(ctx, h, m): // the unit declares the step optional
+		p.site.Recorder.Say(harness.WarningEvent, "", "the first start on %s had a failed ExecStartPost=", m.Hostname)
 		p.assumeOfSetup("no harm from a failed ExecStartPost= at the first start")
 	}
 	return nil

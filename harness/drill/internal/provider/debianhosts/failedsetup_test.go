@@ -16,11 +16,19 @@ func TestASetupThatLacksAServerPreventsAPass(t *testing.T) {
 		"DB-1 \nformer.invalid kv.service\n": false,
 	} {
 		p := providerOf(t, layout.Member{Host: "m1", Hostname: "db-1", Unit: "kv.service", Flags: []string{"initial-cluster=a=http://former.invalid:2380"}})
-		err := p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: attempts}})
+		err := p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: attempts}}, true)
 		found := p.site.Recorder.Evidence().Limitations
 		if got := len(found) > 0 && found[0].PreventsPass; got != want || err != nil {
 			t.Errorf("%q: prevents a pass: %v, want %v; error: %v", attempts, got, want, err)
 		}
+	}
+}
+
+func TestWithAuthenticationAMissingServerOnlyExcusesAFailure(t *testing.T) {
+	p := providerOf(t, layout.Member{Host: "m1", Hostname: "db-1", Unit: "kv.service"})
+	err := p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: "vault.invalid \n"}}, false)
+	if ev := p.site.Recorder.Evidence(); err != nil || len(ev.Limitations) != 1 || ev.Limitations[0].PreventsPass || len(ev.Assumptions) != 1 {
+		t.Errorf("got %v, %q and %v, want a limitation that allows a pass, and an assumption", ev.Limitations, ev.Assumptions, err)
 	}
 }
 
@@ -48,7 +56,7 @@ func TestAFailedSetupPreventsAPassUnlessItIsOptional(t *testing.T) {
 		{nil, "ExecStartPost={ path=/opt/setup ; pid=9 ; code=exited ; status=0 }", 0, 0},
 	} {
 		p := providerOf(t, layout.Member{Host: "m1", Unit: "kv.service", Container: c.container})
-		err := p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: c.answer}})
+		err := p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: c.answer}}, true)
 		if ev := p.site.Recorder.Evidence(); err != nil || len(ev.Limitations) != c.wantLimited || len(ev.Assumptions) != c.wantAssumed {
 			t.Errorf("%s: got %v, %q and %v, want %d limitations and %d assumptions", c.answer, ev.Limitations, ev.Assumptions, err, c.wantLimited, c.wantAssumed)
 		}
