@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -35,6 +36,25 @@ func TestARunbookShowsWhichOfItsInputsAreSecret(t *testing.T) {
 		o := Options{RunbookName: file, Runbook: RunbookOptions{Env: []string{variable}}}
 		if got := InputsHaveSecret(o, nil, nil); got != want {
 			t.Errorf("%s is a secret: got %t, want %t", variable, got, want)
+		}
+	}
+}
+
+func TestTheUsersSettingsAreSearchedInsideALibrary(t *testing.T) {
+	for name, want := range map[string]bool{
+		"site-packages/.env":                              true,
+		"ansible_collections/we/etcd/group_vars/all.yml":  true,
+		"ansible_collections/we/etcd/tests/inventory":     false,
+		"site-packages/ansible/plugins/inventory/yaml.py": false,
+		"node_modules/pg/example.env":                     false,
+	} {
+		dir := t.TempDir()
+		file := filepath.Join(dir, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte("DB_PASSWORD='Marble-Gate'\n"), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		if got := InputsHaveSecret(Options{}, map[string][]string{dir: {name}}, nil); got != want {
+			t.Errorf("%s is searched: got %t, want %t", name, got, want)
 		}
 	}
 }

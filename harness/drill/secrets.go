@@ -28,10 +28,13 @@ const (
 var records = lazyregexp.New(`\.(log|out|jsonl|ndjson|csv|tsv|sql|dump)([.-][\d-]+)?$`)
 
 // isLibrary reports whether a file is other people's code, whose examples would turn ordinary words into secrets. The roles and
-// playbooks of a collection may be the user's own.
+// playbooks of a collection may be the user's own, and so may an inventory or a .env file anywhere.
 func isLibrary(name string) bool {
 	isIn := func(dirs ...string) bool {
 		return slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return slices.Contains(dirs, part) })
+	}
+	if isIn(".env", "inventory", "inventories", "group_vars", "host_vars") && !isIn("tests") && filepath.Ext(name) != ".py" {
+		return false
 	}
 	return isIn("node_modules", "site-packages") || (isIn("ansible_collections") && (isIn("tests") || !isIn("roles", "playbooks")))
 }

@@ -239,6 +239,27 @@ func TestEnvironmentCredentialsAreRedacted(t *testing.T) {
 
 // Nor are they in calls that the team of a game day types, in what hosts answer, or in
 // what the wall shows.
+func TestAPlayersSecretsAreMaskedInAllResults(t *testing.T) {
+	if !alone(t) {
+		return
+	}
+	const token, webhook, password = "Zq35a1c4e8b7d2f6a90c", "Zq3Vx81LmT0pQw7RkN2cY5hB", "Zq3-Marble-Gate-Winter"
+	var walls []string
+	p := plays(t, stoppedByHand(), drill.Options{}, func(ctx context.Context, m mate) {
+		m.awaitAlarm(ctx)
+		m.does(ctx, bastion.Exec, "m1", "sh", "-c", "API_TOKEN="+token+"; echo $API_TOKEN")
+		m.does(ctx, bastion.Exec, "m1", "echo", "https://hooks.example/services/"+webhook)
+		m.does(ctx, bastion.Exec, "m1", "echo", "etcdctl", "--user", "root:"+password)
+		m.does(ctx, bastion.Exec, "m1", "echo", token, password)
+		m.does(ctx, bastion.Exec, "m1", "mv", "/root/etcd.yaml", harness.ManifestPath)
+		m.await(ctx, "etcd serves", serves)
+		walls = append(walls, fmt.Sprintf("%+v", m.Wall()))
+		m.does(ctx, bastion.Done)
+	})
+	secretless(t, p.dir, p.report, walls, token, webhook, password)
+	says(t, read(t, p.dir, "transcript.txt"), "API_TOKEN=***")
+}
+
 func TestCredentialsAreRedactedOnAGameDay(t *testing.T) {
 	if !alone(t) {
 		return
