@@ -45,8 +45,9 @@ func (m *Masker) LearnFile(path, text string) {
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {
 			m.learnLiteral(line)
-			m.learnLiteral(line[strings.LastIndexByte(line, ':')+1:]) // as in .pgpass
-			m.noteIfUnmaskable(path, line)
+			last := line[strings.LastIndexByte(line, ':')+1:] // as in .pgpass
+			m.learnLiteral(last)
+			m.noteIfUnmaskable(path, last)
 		}
 		return
 	}

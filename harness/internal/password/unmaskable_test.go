@@ -10,6 +10,7 @@ func TestEverySecretIsEitherMaskedOrReported(t *testing.T) {
 		".env":     func(m *Masker, value string) { m.LearnFile(".env", "DB_PASSWORD="+value) },
 		"hosts":    func(m *Masker, value string) { m.LearnFile("hosts", "db-1 ansible_password="+value) },
 		"password": func(m *Masker, value string) { m.LearnFile("password", value+"\n") },
+		".pgpass":  func(m *Masker, value string) { m.LearnFile(".pgpass", "db:5432:app:ann:"+value+"\n") },
 		"":         func(m *Masker, value string) { m.LearnVariables([]string{"ETCDCTL_USER=ann:" + value}) },
 	}
 	for value, isCommon := range map[string]bool{

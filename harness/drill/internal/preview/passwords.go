@@ -16,7 +16,7 @@ func WarnOfUnmaskable(masker *password.Masker) []reports.PlanWarning {
 		Hint:    "use a random password, or do not publish the results",
 	}
 	for _, path := range masker.Unmaskable() {
-		w.Items = append(w.Items, reports.PlanItem{Name: cmp.Or(path, "a command or a setting")})
+		w.Items = append(w.Items, reports.PlanItem{Name: cmp.Or(path, "a flag, a setting or a variable of the environment")})
 	}
 	if len(w.Items) == 0 {
 		return nil
