@@ -61,7 +61,7 @@ type app struct {
 	settings []string // flags set outside the command line, with their origin
 	hasPlan  bool     // the command has read a plan
 
-	saltWarning sync.Once
+	saltWarning, privateWarning sync.Once
 
 	// cache has the cluster and the runbooks for planning. A command must not use it for files that it changes.
 	cache *drill.InputCache

@@ -132,6 +132,7 @@ func (r planRun) runbookInputs(cache *drill.InputCache) (inputs runbookInputs, e
 	inputs.sources.variables = slices.DeleteFunc(r.values("env"), func(entry string) bool {
 		return strings.Contains(entry, "=") && slices.Contains(r.settings["env"].Values, entry)
 	})
+	inputs.sources.hasSecretFlag = inputs.sources.hasSecretFlag || r.overridesWithSecret(o)
 	inputs.sources.options = plannedRunbook(r.settings).WithCache(cache)
 	inputs.sources.options.Runbook.MaskValues = r.command == option.Policy // as in sweepJob
 	inputs.sources.options.Cluster = o.Cluster

@@ -16,7 +16,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -80,9 +79,11 @@ func (a *app) addSweepInputs(ctx context.Context, o *policyOptions, s *sweeprun.
 		return err
 	}
 	plan := a.nearbyPlan(o.planFile)
-	summed := sources{options: drill.Options{RunbookName: s.Plan.Sweep.Runbook.File}}
+	var summed sources
 	if today != nil && s.Stored == nil {
 		summed = today.sources
+	} else {
+		summed = sourcesOfSweep(s.Plan.Sweep.Runbook, plan)
 	}
 	salt := a.salterFor(ctx, plan, summed)
 	s.AddSalt = salt

@@ -10,10 +10,12 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 // sources are the texts on which checksums depend, and which may have a secret.
@@ -31,7 +33,17 @@ func (s *sources) addFiles(dir string, names ...string) {
 	if s.files == nil {
 		s.files = map[string][]string{}
 	}
-	s.files[dir] = append(s.files[dir], names...)
+	s.files[dir] = append(s.files[dir], except(names, s.files[dir])...)
+}
+
+// addFilesOf adds the files that a drill with these options copies. The drill itself reports those that it cannot read.
+func (s *sources) addFilesOf(o drill.Options, plan planfile.Plan) {
+	if sums, err := drill.ReadChecksums(o, plan.Path); err == nil {
+		project, _ := sums.Compared(runbookFilesOf(plan), results.IsOutput)
+		s.addFiles(project.Dir, project.Files.Names()...)
+	}
+	_, ofCluster, _ := drill.ClusterChecksums(o)
+	s.addFiles(o.Cluster, ofCluster.Names()...)
 }
 
 func (s *sources) hasSecret() bool {
@@ -82,10 +94,22 @@ func (a *app) salterFor(ctx context.Context, plan planfile.Plan, s sources) salt
 
 // salterForSecret is for checksums of a plan and these files, one of which has a secret.
 func (a *app) salterForSecret(ctx context.Context, plan planfile.Plan, files []string) salter {
-	if !plan.Salt().IsWeak() && salts.AreCommitted(ctx, plan.Path, files) {
+	switch {
+	case plan.Path == "":
+	case plan.Salt().IsWeak():
+		a.warnOfPrivateSalt("the plan has no `salt` of 16 or more random letters")
+	case !salts.AreCommitted(ctx, plan.Path, files):
+		a.warnOfPrivateSalt("not all of them are committed")
+	default:
 		return plan.Salt().Apply
 	}
 	return a.privateSalter()
+}
+
+func (a *app) warnOfPrivateSalt(reason string) {
+	a.privateWarning.Do(func() {
+		a.console.Say("warning: a pass counts only on this machine, because its inputs have a password and %s; %s", reason, salts.Help)
+	})
 }
 
 func (a *app) privateSalter() salter {
@@ -118,16 +142,37 @@ func (salt salter) all(plain map[string]string) map[string]string {
 
 // storedDigest returns a plan's digest for its results. It has a salt of its own, because it covers the keys of all disasters.
 func (a *app) storedDigest(ctx context.Context, plan planfile.Plan) string {
+	var others sources // they only show which values are passwords, so they need not be committed
+	hasSecret := false
 	for _, d := range plan.Disasters {
 		s := sources{options: plannedRunbook(d.Settings)}
 		for _, key := range slices.Sorted(maps.Keys(d.Settings.For(option.Run))) {
 			s.values = append(s.values, d.Settings[key].Written()...)
 		}
-		if s.hasSecret() { // the runbook only shows which values are passwords, so it need not be committed
-			return a.salterForSecret(ctx, plan, nil)(plan.Digest())
-		}
+		hasSecret = hasSecret || s.hasSecret()
+
+		others.options = drill.Options{Cluster: d.Settings.Value("cluster")}.WithCache(a.cache)
+		copied := others.options
+		copied.RunbookName = s.options.RunbookName
+		copied.Runbook.Root = d.Settings.Value("project-root")
+		copied.NotCopied = d.Settings[planfile.Exclude].Values
+		others.addFilesOf(copied, plan)
+	}
+	if hasSecret || others.hasSecret() {
+		return a.salterForSecret(ctx, plan, nil)(plan.Digest())
 	}
 	return plan.Salt().Apply(plan.Digest())
+}
+
+// sourcesOfSweep returns the sources of the runbook's checksum in a sweep that stores no inputs of a plan.
+func sourcesOfSweep(r policy.Runbook, plan planfile.Plan) sources {
+	s := sources{variables: r.Env, values: r.Set}
+	s.options = drill.Options{RunbookName: r.File, Cluster: r.Cluster, NotCopied: r.Exclude}
+	s.options.Runbook = drill.RunbookOptions{Args: r.Arg, Input: r.Input, Root: r.ProjectRoot, MaskValues: true}
+	if r.File != "" {
+		s.addFilesOf(s.options, plan)
+	}
+	return s
 }
 
 // storedClusterChecksum returns the checksum of a cluster's directory for a result, or "" if it cannot be read.
@@ -160,4 +205,12 @@ func (r planRun) sourcesOfKeys() (s sources) {
 		s.hasSecretFlag = s.hasSecretFlag || drill.InputsHaveSecret(drill.Options{}, nil, ofFlags)
 	}
 	return s
+}
+
+// overridesWithSecret reports whether a flag gives the runbook a secret that is not in the plan. A file may repeat it.
+func (r planRun) overridesWithSecret(o drill.Options) bool {
+	isOverridden := func(name string) bool { return !slices.Equal(r.values(name), r.settings[name].Values) }
+	o.Runbook.Env = nil // see sources.variables
+	ofFlags := drill.Options{RunbookName: o.RunbookName, Runbook: o.Runbook}
+	return slices.ContainsFunc([]string{"arg", "input", "set"}, isOverridden) && drill.InputsHaveSecret(ofFlags, nil, nil)
 }

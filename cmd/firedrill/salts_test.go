@@ -1,6 +1,8 @@
 package main
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -10,7 +12,9 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 const (
@@ -76,15 +80,22 @@ func (s *statusApp) publishedBy(line string) []string {
 	s.execute(s.t.Context(), "status", "--json")
 	text := s.stdout.String()
 	s.call(line, exitHeld)
+	text += s.published()
+	return slices.Compact(slices.Sorted(slices.Values(storedChecksum.FindAllString(text, -1))))
+}
+
+// published returns the status and the stored results as one text.
+func (s *statusApp) published() string {
+	s.t.Helper()
 	s.execute(s.t.Context(), "status", "--json")
-	text += s.stdout.String()
+	text := s.stdout.String()
 	s.must(filepath.WalkDir(defaultRunsDir, func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() {
 			text += fileText(s.t, path)
 		}
 		return err
 	}))
-	return slices.Compact(slices.Sorted(slices.Values(storedChecksum.FindAllString(text, -1))))
+	return text
 }
 
 // confirming returns the checksums in a command's results that another machine gets only with the right password.
@@ -250,7 +261,7 @@ func TestAResultOfAnotherMachineNeedsItsSalt(t *testing.T) {
 	first := s.saltFile
 
 	s.changeMachine()
-	s.call("status", exitInconclusive, otherSalt, "copy")
+	s.call("status", exitInconclusive, otherSalt, "firedrill help salt")
 	if got := s.stdout.String(); strings.Contains(got, ".env") {
 		t.Errorf("got %q, want no changed file", got)
 	}
@@ -273,7 +284,7 @@ func TestAnOlderPassDoesNotHideAFailureOnAnotherMachine(t *testing.T) {
 	s.changeMachine()
 	s.failOnce("test")
 	s.saltFile = own
-	s.call("status", exitViolated)
+	s.call("status --json", exitViolated, otherSalt)
 	s.call("test --pending", exitHeld)
 	s.call("status", exitHeld)
 }
@@ -344,5 +355,74 @@ func TestAPasswordThatOnlyAVariableRevealsCannotBeConfirmed(t *testing.T) {
 	})
 	if len(got) > 0 {
 		t.Errorf("got the checksums %v on both machines, want none", got)
+	}
+}
+
+func TestAnOlderPassDoesNotHideAnInconclusiveRunOfAnotherMachine(t *testing.T) {
+	s, setPassword := newSecretApp(t, strongSalt, "runbooks/.env")
+	setPassword("Winter24")
+	s.call("test", exitHeld)
+	s.call("rehearse", exitHeld)
+	own := s.saltFile
+
+	s.changeMachine()
+	s.change = func(r *reports.Report) {
+		unseen := promiseThat("no-alarms", true)
+		unseen.Verdict = harness.Inconclusive
+		r.Findings = append(r.Findings, unseen)
+	}
+	s.call("test", exitInconclusive)
+	s.saltFile = own
+	s.call("status", exitInconclusive)
+}
+
+func TestAPasswordThatAnotherInputRevealsCannotBeConfirmed(t *testing.T) {
+	const repeats = plainScript + "mytool SECRET\n"
+	const sweep = "policy --cluster ./cluster --runbook runbooks/other.sh --sizes 1MiB --interval 24h"
+	const run = "run data-lost --cluster ./cluster --runbook runbooks/restore.sh"
+	for name, c := range map[string]struct {
+		line  string
+		files map[string]string
+	}{
+		"a variable, in the runbook":      {"test --env WORD", map[string]string{"runbooks/restore.sh": repeats}},
+		"a variable, in a sweep's":        {sweep + " --env WORD", map[string]string{"runbooks/other.sh": repeats}},
+		"a file, in a sweep's runbook":    {sweep, map[string]string{"runbooks/other.sh": repeats, "runbooks/.env": "DB_PASSWORD=SECRET\n"}},
+		"an argument, in the runbook":     {run + " --arg=--password=Winter24", map[string]string{"runbooks/restore.sh": repeats}},
+		"a file, in the plan's arguments": {"test", map[string]string{planfile.Name: smallPlan + "    arg: [SECRET]\n", "runbooks/.env": "DB_PASSWORD=SECRET\n"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, _ := newSecretApp(t, "", "runbooks/.env")
+			writeInput(t, s.saltFile, string(planfile.NewSalt()))
+			t.Setenv("WORD", "Winter24")
+			for file, text := range c.files {
+				writeInput(t, file, strings.ReplaceAll(text, "SECRET", "Winter24"))
+			}
+			s.call(c.line, exitHeld)
+			s.changeMachine()
+			published := s.published()
+
+			var plain []string
+			if _, isInPlan := c.files[planfile.Name]; isInPlan {
+				plain = append(plain, s.nearbyPlan(planfile.Name).Digest())
+			}
+			for file := range c.files {
+				plain = append(plain, fmt.Sprintf("%x", sha256.Sum256([]byte(fileText(t, file)))))
+			}
+			for _, checksum := range plain {
+				if strings.Contains(published, checksum) {
+					t.Errorf("got the plain checksum %s, want a salted one", checksum)
+				}
+			}
+		})
+	}
+}
+
+func TestAPrivateSaltComesWithItsReason(t *testing.T) {
+	for salt, reason := range map[string]string{"": "the plan has no `salt`", strongSalt: "not all of them are committed"} {
+		t.Run(reason, func(t *testing.T) {
+			s, setPassword := newSecretApp(t, salt, "runbooks/.env")
+			setPassword("Winter24")
+			s.call("test", exitHeld, "only on this machine", reason)
+		})
 	}
 }

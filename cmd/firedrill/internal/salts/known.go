@@ -20,7 +20,7 @@ func Read(plan planfile.Plan, privateFile string) Known {
 
 // Same reports whether a stored checksum is of the same input as a plain one.
 func (k Known) Same(stored, plain string) bool {
-	if isPrivate(stored) {
+	if IsPrivate(stored) {
 		return stored == k.private.Apply(plain)
 	}
 	return stored == plain || stored == k.plan.Apply(plain)
@@ -28,7 +28,7 @@ func (k Known) Same(stored, plain string) bool {
 
 // IsForeign reports whether a stored checksum has another machine's private salt, and so cannot be compared.
 func (k Known) IsForeign(stored string) bool {
-	return isPrivate(stored) && !strings.HasSuffix(stored, k.private.suffix())
+	return IsPrivate(stored) && !strings.HasSuffix(stored, k.private.suffix())
 }
 
 // Differs reports whether a stored checksum is known to be of another input than a plain one.
@@ -47,8 +47,9 @@ func (k Known) Shown(plain string, hasSecret bool) string {
 	return k.plan.Apply(plain)
 }
 
-// What a user is told about a foreign checksum.
+// What a user is told about a private salt.
 const (
 	ForeignProblem = "it ran with another machine's salt"
-	ForeignAdvice  = "repeat it here, or copy that machine's ~/.config/firedrill/salt"
+	ForeignAdvice  = "repeat it here, or " + Help
+	Help           = "see `firedrill help salt`"
 )

@@ -90,11 +90,12 @@ func (p Private) suffix() string {
 	return ownerMark + strings.TrimPrefix(p.salt.Apply(text), planfile.SaltedPrefix)
 }
 
-func isPrivate(stored string) bool { return strings.Contains(stored, ownerMark) }
+// IsPrivate reports whether a stored checksum has the private salt of any machine.
+func IsPrivate(stored string) bool { return strings.Contains(stored, ownerMark) }
 
 // Portable returns a stored checksum in a form that all machines agree on. All checksums with a private salt have the same one.
 func Portable(stored string) string {
-	if isPrivate(stored) {
+	if IsPrivate(stored) {
 		return ownerMark
 	}
 	return stored

@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -79,9 +80,16 @@ func (s *Status) AddRunbookChecksums() {
 		if row.run != nil && s.plan.Salts.Same(row.run.Drill.Batch.RunbookSHA256, plain) {
 			row.RunbookSHA256 = row.run.Drill.Batch.RunbookSHA256
 		} else {
-			row.RunbookSHA256 = s.plan.Salts.Shown(plain, s.plan.HasSecret[i]())
+			row.RunbookSHA256 = s.plan.Salts.Shown(plain, s.hasPrivateRun() || s.plan.HasSecret[i]())
 		}
 	}
+}
+
+// hasPrivateRun reports whether a drill has kept its runbook's checksum private. It may have seen a secret in a flag.
+func (s *Status) hasPrivateRun() bool {
+	return slices.ContainsFunc(s.stored.Runs, func(run *results.Run) bool {
+		return run.Drill != nil && run.Drill.Batch != nil && salts.IsPrivate(run.Drill.Batch.RunbookSHA256)
+	})
 }
 
 func (p *Plan) assessDrill(planned reports.Report, run *results.Run) Row {

@@ -3,6 +3,7 @@ package status
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
@@ -55,11 +56,14 @@ func isOfFiles(key string) bool {
 	return slices.Contains([]string{RunbookKey, RunbookNameKey, UsedFilesKey, ClusterKey}, key)
 }
 
-// applyChanges completes an assessment. A pass with other inputs proves nothing, but a failure stays a failure. A failure whose
-// inputs cannot be compared may be of today's, so an older pass does not replace it.
+// applyChanges completes an assessment. A pass with other inputs proves nothing, but a failure stays a failure. A run whose
+// inputs cannot be compared may be of today's, so unless it has passed, an older pass does not replace it.
 func (r *Row) applyChanges() {
 	r.meetsLimits = r.State == Passed
-	r.isCurrent = len(r.Changes) == 0 && (!r.isForeign || r.State == Failed)
+	r.isCurrent = len(r.Changes) == 0 && (!r.isForeign || r.State != Passed)
+	if r.isForeign && r.isCurrent {
+		r.Detail = strings.TrimPrefix(r.Detail+"; "+salts.ForeignProblem, "; ")
+	}
 	if r.State != Passed || r.isCurrent {
 		return
 	}
