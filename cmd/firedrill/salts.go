@@ -87,23 +87,27 @@ func (a *app) salterFor(ctx context.Context, plan planfile.Plan, s sources) salt
 	case s.hasSecretFlag:
 		return a.privateSalter()
 	case s.hasSecret():
-		return a.salterForSecret(ctx, plan, s.paths())
+		reason := whyPrivate(ctx, plan, s.paths())
+		if reason == "" {
+			break
+		}
+		if plan.Path != "" {
+			a.warnOfPrivateSalt(reason)
+		}
+		return a.privateSalter()
 	}
 	return plan.Salt().Apply
 }
 
-// salterForSecret is for checksums of a plan and these files, one of which has a secret.
-func (a *app) salterForSecret(ctx context.Context, plan planfile.Plan, files []string) salter {
+// whyPrivate says why a plan's salt cannot protect a secret in the plan or in these files. It returns "" if it can.
+func whyPrivate(ctx context.Context, plan planfile.Plan, files []string) string {
 	switch {
-	case plan.Path == "":
 	case plan.Salt().IsWeak():
-		a.warnOfPrivateSalt("the plan has no `salt` of 16 or more random letters")
+		return "the plan has no `salt` of 16 or more random letters"
 	case !salts.AreCommitted(ctx, plan.Path, files):
-		a.warnOfPrivateSalt("not all of them are committed")
-	default:
-		return plan.Salt().Apply
+		return "not all of them are committed"
 	}
-	return a.privateSalter()
+	return ""
 }
 
 func (a *app) warnOfPrivateSalt(reason string) {
@@ -158,8 +162,8 @@ func (a *app) storedDigest(ctx context.Context, plan planfile.Plan) string {
 		copied.NotCopied = d.Settings[planfile.Exclude].Values
 		others.addFilesOf(copied, plan)
 	}
-	if hasSecret || others.hasSecret() {
-		return a.salterForSecret(ctx, plan, nil)(plan.Digest())
+	if (hasSecret || others.hasSecret()) && whyPrivate(ctx, plan, nil) != "" {
+		return a.privateSalter()(plan.Digest())
 	}
 	return plan.Salt().Apply(plan.Digest())
 }

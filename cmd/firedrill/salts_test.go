@@ -342,6 +342,9 @@ func TestTheExampleNeedsNoPrivateSalt(t *testing.T) {
 	p.call("test", exitHeld)
 	p.call("rehearse", exitHeld)
 	p.call("policy --sizes 1MiB", exitHeld)
+	p.call("policy --cluster ./cluster --runbook runbooks/restore.sh --arg {backup} --input yes --sizes 1MiB --interval 24h", exitHeld)
+	writeInput(t, planfile.Name, smallPlan) // the other starters are now files like any other
+	p.call("test", exitHeld)
 	if exists(p.saltFile) {
 		t.Error("got a private salt, want none")
 	}

@@ -5,22 +5,17 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 )
-
-// loginExample is in the usage of each starter runbook.
-const loginExample = "ETCDCTL_USER=NAME:PASSWORD"
 
 // InputsHaveSecret reports whether a drill would mask a part of these inputs: the runbook in Options.RunbookName with its options,
 // the cluster, files by their directory, and the values of other options. Each may be absent. It is for firedrill's own use.
 func InputsHaveSecret(o Options, files map[string][]string, values []string) bool {
-	source := strings.ReplaceAll(starter.Outline(textOf(o.RunbookName)), loginExample, "")
+	source := ownText(textOf(o.RunbookName))
 	dirs := listed(files)
 	cluster, _ := loadLayout(harness.Scenario{}, o) // the files of an invalid cluster are searched too
 

@@ -46,6 +46,7 @@ func TestTheUsersSettingsAreSearchedInsideALibrary(t *testing.T) {
 		"ansible_collections/we/etcd/group_vars/all.yml":  true,
 		"ansible_collections/we/etcd/tests/inventory":     false,
 		"site-packages/ansible/plugins/inventory/yaml.py": false,
+		".env/lib/site-packages/pg/example.cfg":           false,
 		"node_modules/pg/example.env":                     false,
 	} {
 		dir := t.TempDir()

@@ -33,7 +33,8 @@ func isLibrary(name string) bool {
 	isIn := func(dirs ...string) bool {
 		return slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return slices.Contains(dirs, part) })
 	}
-	if isIn(".env", "inventory", "inventories", "group_vars", "host_vars") && !isIn("tests") && filepath.Ext(name) != ".py" {
+	isSettings := filepath.Base(name) == ".env" || isIn("inventory", "inventories", "group_vars", "host_vars")
+	if isSettings && !isIn("tests") && !strings.HasPrefix(filepath.Ext(name), ".py") {
 		return false
 	}
 	return isIn("node_modules", "site-packages") || (isIn("ansible_collections") && (isIn("tests") || !isIn("roles", "playbooks")))
@@ -117,8 +118,14 @@ func learnFile(masker *password.Masker, dir userdir.Copy, f userdir.File) {
 		masker.LearnFile(f.Name, string(text[:end]))
 		text = text[lineStartNear(text, end-partOverlap):]
 	}
-	masker.LearnFile(f.Name, starter.Outline(string(text))) // our unedited library has no secrets
+	masker.LearnFile(f.Name, ownText(string(text)))
 }
+
+// loginExample is in the usage of each starter runbook.
+const loginExample = "ETCDCTL_USER=NAME:PASSWORD"
+
+// ownText returns a text without the starters' unedited library and usage example, which have no secrets.
+func ownText(text string) string { return strings.ReplaceAll(starter.Outline(text), loginExample, "") }
 
 // lineStartNear returns the start of the line at an offset, but goes back at most partOverlap bytes.
 func lineStartNear(text []byte, offset int) int {

@@ -12,10 +12,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// skippedFirstStart explains the failure of a command that needs a user, a role or a key.
+// skippedFirstStart explains the failure of a command that needs a user or a role.
 var skippedFirstStart = harness.Limitation{
-	Reason: "the unit's script got no start without data, at which it may create users or keys",
-	Terms:  []string{rpctypes.ErrUserNotFound.Error(), rpctypes.ErrRoleNotFound.Error(), rpctypes.ErrAuthNotEnabled.Error(), "etcdctl get "},
+	Reason: "the unit's script got no start without data, at which it may create users",
+	Terms:  []string{rpctypes.ErrUserNotFound.Error(), rpctypes.ErrRoleNotFound.Error()},
 }
 
 // recordDepartures records where the hosts run something different from what the cluster's files say.

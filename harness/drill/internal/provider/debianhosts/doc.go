@@ -104,7 +104,7 @@
 //
 // The same applies to a unit that runs a shell in ExecStart= or ExecStartPost=. Its data directory exists, and is empty.
 // A shell in ExecStartPre= gets no such start, because it may refuse one on purpose. That is listed under `assumed`, and a
-// failure for lack of a user, a role or a key is inconclusive.
+// failure for lack of a user or a role is inconclusive.
 //
 // The dry run only previews the files. If Docker starts etcd with another data directory, name or advertised URL, the drill stops
 // before the disaster and names the difference. etcd's client port does not have to be published.
