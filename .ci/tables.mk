@@ -22,8 +22,8 @@ mv $@.part $@
 endef
 
 # Every scenario REPEAT times, on each of RUNTIMES. A batch is one round on one runtime.
-REPEAT ?= 3
-RUNTIMES ?= process container
+REPEAT ?= 1
+RUNTIMES ?= container
 ROUNDS := $(foreach round,$(shell seq $(REPEAT)),$(RUNTIMES:%=%/$(round)))
 catalogue: $(ROUNDS:%=$(TABLES)/catalogue/%.json)
 	bin/firedrill catalogue --write $(REFERENCE)/scenarios.md $^

@@ -150,7 +150,7 @@ case $step in
         kept=$(jq -r .drill "$results/latest/report.json")
         require_held "$results/latest/report.json" .verdict
         recorded=$(jq '.moments_ms | (."procedure-ended" - ."procedure-began") / 1000' "$results/latest/report.json")
-        recovery=$(jq '.phases_ms | (.outage - .outage_own) / 1000' "$results/latest/report.json")
+        recovery=$(jq '.phases_ms | (.outage - (.outage_own // 0)) / 1000' "$results/latest/report.json")
         bare=$(time_bare)
         echo "recorded-s $recorded"
         echo "bare-s $bare"
