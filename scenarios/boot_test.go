@@ -68,7 +68,8 @@ func bootCases() []drillCase {
 		}),
 		waits.asCase().expecting(func(report reports.Report) {
 			expectHeld(report)
-			Expect(report.Assumed).NotTo(ContainElement(ContainSubstring("entrypoint")))
+			Expect(report.Assumed).NotTo(ContainElement(ContainSubstring("the entrypoint sets etcd up within")))
+			Expect(report.Assumed).To(ContainElement("a complete setup by the entrypoint, which ran offline"))
 		}),
 		disk.asCase().expecting(func(report reports.Report) {
 			expectHeld(report)
