@@ -36,7 +36,7 @@ func drillRun(plan planfile.Plan, d planfile.Disaster, flags *pflag.FlagSet) pla
 	return planRun{option.Test, plan, d.Settings, flags}
 }
 
-// runbookInputs are the inputs of a drill or a sweep. Their checksums are plain, so a salter comes before they are stored.
+// runbookInputs are the inputs of a drill or a sweep. Their checksums are plain, and must be salted before they are stored.
 type runbookInputs struct {
 	reports.PlanInputs
 	sources           sources
@@ -129,9 +129,7 @@ func (r planRun) runbookInputs(cache *drill.InputCache) (inputs runbookInputs, e
 	}
 
 	inputs.sources = r.sourcesOfKeys()
-	inputs.sources.variables = slices.DeleteFunc(r.values("env"), func(entry string) bool {
-		return strings.Contains(entry, "=") && slices.Contains(r.settings["env"].Values, entry)
-	})
+	inputs.sources.variables = withOutsideValues(r.values("env"), r.settings)
 	inputs.sources.hasSecretFlag = inputs.sources.hasSecretFlag || r.overridesWithSecret(o)
 	inputs.sources.options = plannedRunbook(r.settings).WithCache(cache)
 	inputs.sources.options.Runbook.MaskValues = r.command == option.Policy // as in sweepJob

@@ -50,7 +50,7 @@ func (s *sources) hasSecret() bool {
 	return drill.InputsHaveSecret(s.options, s.files, s.values) || s.repeatsVariable()
 }
 
-// repeatsVariable reports whether a file has the value of a variable, which a drill may mask there.
+// repeatsVariable reports whether a file or an option has the value of a variable, which a drill may mask there.
 func (s *sources) repeatsVariable() bool {
 	var given drill.RunbookOptions
 	for _, entry := range s.variables {
@@ -59,9 +59,14 @@ func (s *sources) repeatsVariable() bool {
 		}
 		given.Env = append(given.Env, entry)
 	}
-	return len(given.Env) > 0 && slices.ContainsFunc(s.paths(), func(path string) bool {
+	if len(given.Env) == 0 {
+		return false
+	}
+
+	repeats := func(text string) bool { return drill.MaskValues(text, given) != text }
+	return slices.ContainsFunc(s.values, repeats) || slices.ContainsFunc(s.paths(), func(path string) bool {
 		text, _ := os.ReadFile(path) // an unreadable file has no checksum
-		return drill.MaskValues(string(text), given) != string(text)
+		return repeats(string(text))
 	})
 }
 
@@ -145,11 +150,12 @@ func (salt salter) all(plain map[string]string) map[string]string {
 }
 
 // storedDigest returns a plan's digest for its results. It has a salt of its own, because it covers the keys of all disasters.
-func (a *app) storedDigest(ctx context.Context, plan planfile.Plan) string {
+// variables is as in sources.
+func (a *app) storedDigest(ctx context.Context, plan planfile.Plan, variables []string) string {
 	var others sources // they only show which values are passwords, so they need not be committed
 	hasSecret := false
 	for _, d := range plan.Disasters {
-		s := sources{options: plannedRunbook(d.Settings)}
+		s := sources{options: plannedRunbook(d.Settings), variables: variables}
 		for _, key := range slices.Sorted(maps.Keys(d.Settings.For(option.Run))) {
 			s.values = append(s.values, d.Settings[key].Written()...)
 		}
@@ -166,6 +172,13 @@ func (a *app) storedDigest(ctx context.Context, plan planfile.Plan) string {
 		return a.privateSalter()(plan.Digest())
 	}
 	return plan.Salt().Apply(plan.Digest())
+}
+
+// withOutsideValues returns the entries of --env whose values are not in the plan.
+func withOutsideValues(env []string, settings planfile.Settings) []string {
+	return slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
+		return strings.Contains(entry, "=") && slices.Contains(settings["env"].Values, entry)
+	})
 }
 
 // sourcesOfSweep returns the sources of the runbook's checksum in a sweep that stores no inputs of a plan.

@@ -388,6 +388,7 @@ func TestAPasswordThatAnotherInputRevealsCannotBeConfirmed(t *testing.T) {
 		files map[string]string
 	}{
 		"a variable, in the runbook":      {"test --env WORD", map[string]string{"runbooks/restore.sh": repeats}},
+		"a variable, in the plan":         {"test --env WORD", map[string]string{planfile.Name: smallPlan + "    arg: [SECRET]\n"}},
 		"a variable, in a sweep's":        {sweep + " --env WORD", map[string]string{"runbooks/other.sh": repeats}},
 		"a file, in a sweep's runbook":    {sweep, map[string]string{"runbooks/other.sh": repeats, "runbooks/.env": "DB_PASSWORD=SECRET\n"}},
 		"an argument, in the runbook":     {run + " --arg=--password=Winter24", map[string]string{"runbooks/restore.sh": repeats}},

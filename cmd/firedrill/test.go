@@ -203,7 +203,11 @@ func except(all, these []string) []string {
 func (a *app) runPlan(ctx context.Context, test *testOptions, plan planfile.Plan, requests []request, jobs []batch.Job) error {
 	o := requests[0].options // all requests have the same host settings
 	o.files = test.run.files
-	digest := a.storedDigest(ctx, plan)
+	var env []string
+	for _, r := range requests {
+		env = append(env, withOutsideValues(drillRun(plan, r.entry, r.options.hosts.flags).values("env"), r.entry.Settings)...)
+	}
+	digest := a.storedDigest(ctx, plan, env)
 	for _, j := range jobs {
 		j.Options.Batch.Plan = digest
 	}

@@ -78,7 +78,7 @@ func (a *app) countForPlan(ctx context.Context, o *runOptions, runner *batch.Run
 	if !run.isOfPlan() || run.omitsPlannedKey() {
 		return nil
 	}
-	digest := a.storedDigest(ctx, plan)
+	digest := a.storedDigest(ctx, plan, withOutsideValues(run.values("env"), run.settings))
 	runner.Prepare = func(j batch.Job) error {
 		if j.Options.Batch == nil {
 			return nil

@@ -6,13 +6,10 @@ import (
 	"strings"
 )
 
-// examples stand for a secret in a usage text, as in NAME:PASSWORD, or in an imported file.
-var examples = []string{"PASSWORD", "TOKEN", Redacted}
-
 // noteIfUnmaskable remembers the file of a secret that was just learned, if the secret still shows when it stands alone.
 func (m *Masker) noteIfUnmaskable(path, value string) {
 	value = strings.TrimSpace(value)
-	if !letter.MatchString(value) || slices.Contains(examples, value) || m.replaceSpans(value, nil) != value {
+	if !letter.MatchString(value) || value == Redacted || m.replaceSpans(value, nil) != value {
 		return
 	}
 	if m.unmaskable == nil {

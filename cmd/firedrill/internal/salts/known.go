@@ -47,7 +47,7 @@ func (k Known) Shown(plain string, hasSecret bool) string {
 	return k.plan.Apply(plain)
 }
 
-// What a user is told about a private salt.
+// These phrases explain a private salt in messages.
 const (
 	ForeignProblem = "it ran with another machine's salt"
 	ForeignAdvice  = "repeat it here, or " + Help

@@ -14,7 +14,7 @@ import (
 
 // skippedFirstStart explains the failure of a command that needs a user or a role.
 var skippedFirstStart = harness.Limitation{
-	Reason: "the unit's script got no start without data, at which it may create users",
+	Reason: "the drill did not run the unit's script on an empty etcd, where it may create users",
 	Terms:  []string{rpctypes.ErrUserNotFound.Error(), rpctypes.ErrRoleNotFound.Error()},
 }
 
