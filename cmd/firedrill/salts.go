@@ -47,7 +47,15 @@ func (s *sources) addFilesOf(o drill.Options, plan planfile.Plan) {
 }
 
 func (s *sources) hasSecret() bool {
-	return drill.InputsHaveSecret(s.options, s.files, s.values) || s.repeatsVariable()
+	return s.hasUnknownVariable() || drill.InputsHaveSecret(s.options, s.files, s.values) || s.repeatsVariable()
+}
+
+// hasUnknownVariable reports whether this command lacks the value of a variable. Any input may repeat that value.
+func (s *sources) hasUnknownVariable() bool {
+	return slices.ContainsFunc(s.variables, func(entry string) bool {
+		setsIt := func(other string) bool { return strings.HasPrefix(other, entry+"=") }
+		return !strings.Contains(entry, "=") && os.Getenv(entry) == "" && !slices.ContainsFunc(s.variables, setsIt)
+	})
 }
 
 // repeatsVariable reports whether a file or an option has the value of a variable, which a drill may mask there.
@@ -150,12 +158,13 @@ func (salt salter) all(plain map[string]string) map[string]string {
 }
 
 // storedDigest returns a plan's digest for its results. It has a salt of its own, because it covers the keys of all disasters.
-// variables is as in sources.
+// variables are the command's entries of --env whose values are not in the plan.
 func (a *app) storedDigest(ctx context.Context, plan planfile.Plan, variables []string) string {
 	var others sources // they only show which values are passwords, so they need not be committed
 	hasSecret := false
 	for _, d := range plan.Disasters {
-		s := sources{options: plannedRunbook(d.Settings), variables: variables}
+		s := sources{options: plannedRunbook(d.Settings)}
+		s.variables = append(withOutsideValues(d.Settings["env"].Values, d.Settings), variables...)
 		for _, key := range slices.Sorted(maps.Keys(d.Settings.For(option.Run))) {
 			s.values = append(s.values, d.Settings[key].Written()...)
 		}

@@ -421,6 +421,38 @@ func TestAPasswordThatAnotherInputRevealsCannotBeConfirmed(t *testing.T) {
 	}
 }
 
+func TestAStatusWithoutAVariableOfThePlanCannotConfirmItsValue(t *testing.T) {
+	const file = "runbooks/restore.sh"
+	s, _ := newSecretApp(t, "", file)
+	writeInput(t, file, plainScript+"mytool Winter24\n")
+	plain := fmt.Sprintf("%x", sha256.Sum256([]byte(fileText(t, file))))
+	s.call("status --json", exitInconclusive, plain)
+
+	writeInput(t, planfile.Name, smallPlan+"    env: [WORD]\n")
+	t.Setenv("WORD", "")
+	s.call("status --json", exitInconclusive, `"runbook_sha256":"hmac-`)
+	if strings.Contains(s.stdout.String(), plain) {
+		t.Errorf("got the plain checksum %s, want a salted one", plain)
+	}
+}
+
+func TestADisasterThatDoesNotRunKeepsItsPasswordPrivate(t *testing.T) {
+	const other = "  member-lost:\n    runbook: runbooks/restore.sh\n    env: [WORD]\n    arg: [Winter24]\n"
+	for _, line := range []string{"test data-lost", "run data-lost --cluster ./cluster --runbook runbooks/restore.sh"} {
+		for _, value := range []string{"Winter24", ""} {
+			t.Run(line+" with WORD="+value, func(t *testing.T) {
+				s, _ := newSecretApp(t, "", planfile.Name)
+				writeInput(t, planfile.Name, smallPlan+other)
+				t.Setenv("WORD", value)
+				s.call(line, exitHeld)
+				if plain := s.nearbyPlan(planfile.Name).Digest(); strings.Contains(s.published(), plain) {
+					t.Errorf("got the plain checksum %s, want a salted one", plain)
+				}
+			})
+		}
+	}
+}
+
 func TestAPrivateSaltComesWithItsReason(t *testing.T) {
 	for salt, reason := range map[string]string{"": "the plan has no `salt`", strongSalt: "not all of them are committed"} {
 		t.Run(reason, func(t *testing.T) {
