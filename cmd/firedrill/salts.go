@@ -52,10 +52,7 @@ func (s *sources) hasSecret() bool {
 
 // hasUnknownVariable reports whether this command lacks the value of a variable. Any input may repeat that value.
 func (s *sources) hasUnknownVariable() bool {
-	return slices.ContainsFunc(s.variables, func(entry string) bool {
-		setsIt := func(other string) bool { return strings.HasPrefix(other, entry+"=") }
-		return !strings.Contains(entry, "=") && os.Getenv(entry) == "" && !slices.ContainsFunc(s.variables, setsIt)
-	})
+	return slices.ContainsFunc(s.variables, func(entry string) bool { return !strings.Contains(entry, "=") && os.Getenv(entry) == "" })
 }
 
 // repeatsVariable reports whether a file or an option has the value of a variable, which a drill may mask there.
@@ -164,7 +161,7 @@ func (a *app) storedDigest(ctx context.Context, plan planfile.Plan, variables []
 	hasSecret := false
 	for _, d := range plan.Disasters {
 		s := sources{options: plannedRunbook(d.Settings)}
-		s.variables = append(withOutsideValues(d.Settings["env"].Values, d.Settings), variables...)
+		s.variables = withOutsideValues(slices.Concat(d.Settings["env"].Values, variables), d.Settings)
 		for _, key := range slices.Sorted(maps.Keys(d.Settings.For(option.Run))) {
 			s.values = append(s.values, d.Settings[key].Written()...)
 		}
@@ -183,11 +180,16 @@ func (a *app) storedDigest(ctx context.Context, plan planfile.Plan, variables []
 	return plan.Salt().Apply(plan.Digest())
 }
 
-// withOutsideValues returns the entries of --env whose values are not in the plan.
-func withOutsideValues(env []string, settings planfile.Settings) []string {
-	return slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
-		return strings.Contains(entry, "=") && slices.Contains(settings["env"].Values, entry)
-	})
+// withOutsideValues returns the entries of --env whose values are not in the plan. It omits a name that a later entry sets.
+func withOutsideValues(env []string, settings planfile.Settings) (outside []string) {
+	for i, entry := range env {
+		isInPlan := strings.Contains(entry, "=") && slices.Contains(settings["env"].Values, entry)
+		isSetLater := slices.ContainsFunc(env[i+1:], func(later string) bool { return strings.HasPrefix(later, entry+"=") })
+		if !isInPlan && !isSetLater {
+			outside = append(outside, entry)
+		}
+	}
+	return outside
 }
 
 // sourcesOfSweep returns the sources of the runbook's checksum in a sweep that stores no inputs of a plan.

@@ -436,6 +436,30 @@ func TestAStatusWithoutAVariableOfThePlanCannotConfirmItsValue(t *testing.T) {
 	}
 }
 
+func TestACommittedPlanNeedsNoPrivateSaltForAVariableOfCI(t *testing.T) {
+	s, _ := newSecretApp(t, strongSalt, planfile.Name)
+	writeInput(t, planfile.Name, strongSalt+smallPlan+"    env: [WORD]\n")
+	s.commit()
+	t.Setenv("WORD", "")
+	checksum := s.nearbyPlan(planfile.Name).Salt().Apply(fmt.Sprintf("%x", sha256.Sum256([]byte(plainScript))))
+	s.call("status --json", exitInconclusive, checksum+`"`)
+
+	s.call("test --env WORD=Winter24", exitHeld)
+	s.call("rehearse", exitHeld)
+	s.changeMachine()
+	s.call("status --json", exitHeld, checksum+`"`)
+}
+
+func TestAVariableThatThePlanOverridesNeedsNoPrivateSalt(t *testing.T) {
+	s, _ := newSecretApp(t, "", planfile.Name)
+	writeInput(t, planfile.Name, "env: [SITE]\n"+smallPlan+"    env: [SITE=]\n")
+	t.Setenv("SITE", "")
+	s.call("test", exitHeld)
+	if exists(s.saltFile) {
+		t.Error("got a private salt, want none")
+	}
+}
+
 func TestADisasterThatDoesNotRunKeepsItsPasswordPrivate(t *testing.T) {
 	const other = "  member-lost:\n    runbook: runbooks/restore.sh\n    env: [WORD]\n    arg: [Winter24]\n"
 	for _, line := range []string{"test data-lost", "run data-lost --cluster ./cluster --runbook runbooks/restore.sh"} {

@@ -50,7 +50,7 @@ func (a *app) statusCommand() *cobra.Command {
 				return errors.Join(err, metrics.Write(unknown.WriteMetrics))
 			}
 			if a.console.JSON() {
-				s.AddRunbookChecksums()
+				s.AddRunbookChecksums(c.Context())
 			}
 			a.code = codeOf(s.Verdict)
 			return errors.Join(a.console.Result(s.Text(a.console.Style), console.Line(s)), metrics.Write(s.WriteMetrics))

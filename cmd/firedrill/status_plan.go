@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"sync"
@@ -156,12 +157,15 @@ func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request, cl
 	p.ClusterChecksum = today.Checksums[status.ClusterKey]
 
 	hasSecret := sync.OnceValue(inputs.sources.hasSecret)
+	isPrivate := func(ctx context.Context) bool {
+		return hasSecret() && whyPrivate(ctx, plan, inputs.sources.paths()) != ""
+	}
 	o := r.options.drill
 	within := cmp.Or(o.Within, max(r.scenario.Within, drill.RunbookWithin))
 	for _, planned := range batch.Planned(append(jobs, more...)) {
 		planned.Batch = today
 		p.Drills = append(p.Drills, planned)
-		p.HasSecret = append(p.HasSecret, hasSecret)
+		p.IsPrivate = append(p.IsPrivate, isPrivate)
 		p.Limits = append(p.Limits, status.Limits{RTO: r.options.rto, Within: within, Strict: o.Strict, AcceptedHazards: o.AcceptedHazards})
 	}
 

@@ -40,8 +40,8 @@ func (k Known) Differs(stored, plain string) bool {
 }
 
 // Shown returns a plain checksum as a command shows it that stores no result.
-func (k Known) Shown(plain string, hasSecret bool) string {
-	if hasSecret {
+func (k Known) Shown(plain string, isPrivate bool) string {
+	if isPrivate {
 		return k.private.Apply(plain)
 	}
 	return k.plan.Apply(plain)

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -73,14 +74,14 @@ func (s *Status) drillRow(planned reports.Report, row Row, gaps []gap) Row {
 
 // AddRunbookChecksums gives each drill's row the checksum of today's runbook, as its run has stored it. Without such a run, it
 // searches the inputs for secrets, so only an output that shows the checksums calls it.
-func (s *Status) AddRunbookChecksums() {
+func (s *Status) AddRunbookChecksums(ctx context.Context) {
 	for i, planned := range s.plan.Drills {
 		row := &s.Drills[i]
 		plain := planned.Batch.RunbookSHA256
 		if row.run != nil && s.plan.Salts.Same(row.run.Drill.Batch.RunbookSHA256, plain) {
 			row.RunbookSHA256 = row.run.Drill.Batch.RunbookSHA256
 		} else {
-			row.RunbookSHA256 = s.plan.Salts.Shown(plain, s.hasPrivateRun() || s.plan.HasSecret[i]())
+			row.RunbookSHA256 = s.plan.Salts.Shown(plain, s.hasPrivateRun() || s.plan.IsPrivate[i](ctx))
 		}
 	}
 }

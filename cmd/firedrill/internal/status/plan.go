@@ -2,6 +2,7 @@ package status
 
 import (
 	"cmp"
+	"context"
 	"path/filepath"
 	"slices"
 	"time"
@@ -32,8 +33,8 @@ type Plan struct {
 
 	// Drills have the fields that identify each drill, and today's checksums in their Batch.
 	Drills         []reports.Report
-	Limits         []Limits      // of each of Drills
-	HasSecret      []func() bool // searches the inputs of each of Drills
+	Limits         []Limits                     // of each of Drills
+	IsPrivate      []func(context.Context) bool // whether each of Drills needs the private salt; it searches the inputs
 	Obstacles      []Obstacle
 	WithoutRunbook []string
 	Outdated       []Starter

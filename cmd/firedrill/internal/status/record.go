@@ -22,7 +22,7 @@ func (s *Status) Record(ctx context.Context) (render.Record, error) {
 	}
 
 	if s.plan != nil {
-		s.AddRunbookChecksums()
+		s.AddRunbookChecksums(ctx)
 	}
 
 	var record render.Record
