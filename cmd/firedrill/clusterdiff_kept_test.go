@@ -10,6 +10,7 @@ import (
 
 	"github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
@@ -47,6 +48,7 @@ func TestRealHostsDriftAndAreUpdated(t *testing.T) {
 	})
 	if isUpdated {
 		t.Chdir(dir)
+		writeInput(t, planfile.Name, fileText(t, planfile.Name)+"rate: 40\n") // a pass counts only at the plan's rate
 		wantOutput(t, `(?m)^HELD `, []string{"test", "--victim", "db-2", "--replacement", "prepared"})
 		output := wantStatus(t, `(?m)^  passed .*  data-lost`)
 		for _, row := range regexp.MustCompile(`.*  data-lost.*`).FindAllString(output, -1) {
