@@ -37,8 +37,9 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	calls, failureCalls := derived.Calls(&ev)
 	d.recorder.SetCalls(calls, failureCalls, derived.IgnoredPlaces(&ev))
 	ev = d.recorder.Evidence()
+	d.limitations = ev.Limitations
 	if d.recorder.Output != nil {
-		d.recorder.Withhold(stored.DecideLacks(&ev))
+		d.recorder.Withhold(stored.Decide(&ev))
 		ev = d.recorder.Evidence()
 	}
 	if err := stored.Write(d.recorder.Dir, &ev); err != nil {

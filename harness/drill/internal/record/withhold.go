@@ -52,15 +52,16 @@ var ownFields = map[string]string{
 // ownEvents are the kinds of event that need no redaction, for the same reason.
 var ownEvents = []harness.EventKind{harness.HostLine, harness.FaultEvent, harness.ServiceEvent, harness.TrialEvent, harness.KubernetesEvent}
 
-// Withhold redacts a user's data from the finished evidence. Missing dependencies of the runbook and the backup job can only be
-// determined from unredacted output. So the caller passes them in, and they are stored instead of the traces.
-func (r *Recorder) Withhold(lacks []harness.Lack, job *harness.BackupJobRecord) {
+// Withhold redacts a user's data from the finished evidence. Some results can only be determined from unredacted output. So the
+// caller passes in those of stored.Decide, and they are stored instead of the traces.
+func (r *Recorder) Withhold(decided *harness.Evidence) {
 	r.learnOwnWords()
 	r.update(func(ev *harness.Evidence) {
 		ev.OutputWithheld = true
-		ev.Runbook.Lacks = lacks
+		ev.Limitations = decided.Limitations
+		ev.Runbook.Lacks = decided.Runbook.Lacks
 		ev.RunbookTrace = nil
-		ev.BackupJob = editedCopy(job, func(job *harness.BackupJobRecord) {
+		ev.BackupJob = editedCopy(decided.BackupJob, func(job *harness.BackupJobRecord) {
 			job.Trace = nil
 			job.TraceAfter = nil
 		})

@@ -25,7 +25,7 @@ import (
 // withheld returns evidence as a drill with a user's data stores it.
 func withheld(ev harness.Evidence) *harness.Evidence {
 	r := &Recorder{evidence: ev, Output: withhold.New()}
-	r.Withhold(stored.DecideLacks(&ev))
+	r.Withhold(stored.Decide(&ev))
 	return new(r.Evidence())
 }
 
@@ -208,5 +208,17 @@ func TestTheReasonForALimitationIsNotWithheld(t *testing.T) {
 	ev := withheld(harness.Evidence{Limitations: []harness.Limitation{{Reason: reason, Terms: []string{"hunter2"}}}})
 	if l := ev.Limitations[0]; l.Reason != reason || l.Terms[0] == "hunter2" {
 		t.Errorf("got %+v, want the whole reason, and the term withheld", l)
+	}
+}
+
+func TestWithholdingKeepsWhetherALimitationExplainsAFailure(t *testing.T) {
+	for term, want := range map[string]bool{"hunter2": true, "hunter3": false} {
+		ev := withheld(harness.Evidence{
+			Limitations: []harness.Limitation{{Reason: "the drill has renamed a backup", Terms: []string{term}}},
+			Procedure:   harness.ProcedureRecord{Failure: &harness.StepFailure{Output: "open etcd-hunter2.db: no such file or directory"}},
+		})
+		if got := stored.WasLimited(ev); got != want {
+			t.Errorf("got %t for the term %s, want %t", got, term, want)
+		}
 	}
 }

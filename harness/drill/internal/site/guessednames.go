@@ -24,7 +24,7 @@ func (s *Site) AssumeName(name, host string) {
 	s.Recorder.AddAssumption("%s resolves to %s", shown, host)
 	if label, _, hasDomain := strings.Cut(name, "."); hasDomain && !strings.ContainsAny(label, "0123456789") {
 		const reason = "the drill resolved %s to %s, but it may be another server; if it is that node, list it under `aliases` in cluster.yaml"
-		s.Recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, shown, host), Terms: []string{s.Recorder.Output.Text(name)}})
+		s.Recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, shown, host), Terms: []string{name}})
 	}
 }
 

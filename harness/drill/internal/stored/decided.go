@@ -1,12 +1,24 @@
 package stored
 
-import "github.com/etcd-firedrill/firedrill/harness"
+import (
+	"slices"
 
-// DecideLacks returns the missing dependencies that Judge would derive from the traces of a runbook and of a backup job.
-// Storing these results instead of the traces does not change the verdict.
-func DecideLacks(ev *harness.Evidence) ([]harness.Lack, *harness.BackupJobRecord) {
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// Decide returns a copy of the evidence with what Judge would derive from the exact output of programs: the missing dependencies
+// of the runbook and of the backup job, and the limitations that may explain a failure. Storing these results instead of the
+// traces and the exact output does not change the verdict.
+func Decide(ev *harness.Evidence) *harness.Evidence {
 	traces := *ev
 	traces.Unimitated = nil // Judge always adds the unsupported parts of manifests itself
 	decided := withLacks(&traces)
-	return decided.Runbook.Lacks, decided.BackupJob
+
+	decided.Limitations = slices.Clone(ev.Limitations)
+	for i, l := range ev.Limitations {
+		if mayExplain(ev, l) {
+			decided.Limitations[i].Terms = nil
+		}
+	}
+	return decided
 }
