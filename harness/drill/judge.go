@@ -39,8 +39,7 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	ev = d.recorder.Evidence()
 	d.limitations = ev.Limitations
 	if d.recorder.Output != nil {
-		d.recorder.Withhold(stored.Decide(&ev))
-		ev = d.recorder.Evidence()
+		ev = d.recorder.Withhold(stored.Decide(&ev))
 	}
 	if err := stored.Write(d.recorder.Dir, &ev); err != nil {
 		return reports.Report{}, err

@@ -15,7 +15,10 @@ import (
 func (r *Recorder) Evidence() harness.Evidence {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	ev := r.evidence
+	return withOwnMaps(r.evidence)
+}
+
+func withOwnMaps(ev harness.Evidence) harness.Evidence {
 	ev.Marks = maps.Clone(ev.Marks)
 	ev.Gone = maps.Clone(ev.Gone)
 	ev.Components = maps.Clone(ev.Components)

@@ -54,7 +54,9 @@ var ownEvents = []harness.EventKind{harness.HostLine, harness.FaultEvent, harnes
 
 // Withhold redacts a user's data from the finished evidence. Some results can only be determined from unredacted output. So the
 // caller passes in those of stored.Decide, and they are stored instead of the traces.
-func (r *Recorder) Withhold(decided *harness.Evidence) {
+//
+// Only the returned copy may be stored, because hosts can still add to the Recorder.
+func (r *Recorder) Withhold(decided *harness.Evidence) (redacted harness.Evidence) {
 	r.learnOwnWords()
 	r.update(func(ev *harness.Evidence) {
 		ev.OutputWithheld = true
@@ -66,7 +68,9 @@ func (r *Recorder) Withhold(decided *harness.Evidence) {
 			job.TraceAfter = nil
 		})
 		withholdIn(r.Output, ev)
+		redacted = withOwnMaps(*ev)
 	})
+	return redacted
 }
 
 // learnOwnWords makes the filter allow the words that appear unredacted in the evidence anyway, such as the members' settings.

@@ -25,8 +25,7 @@ import (
 // withheld returns evidence as a drill with a user's data stores it.
 func withheld(ev harness.Evidence) *harness.Evidence {
 	r := &Recorder{evidence: ev, Output: withhold.New()}
-	r.Withhold(stored.Decide(&ev))
-	return new(r.Evidence())
+	return new(r.Withhold(stored.Decide(&ev)))
 }
 
 func TestValueIsWithheldWhereverAProgramIsQuoted(t *testing.T) {

@@ -5,6 +5,7 @@ package site
 import (
 	"context"
 	"crypto/tls"
+	"encoding/json"
 	"errors"
 	"io"
 	"os"
@@ -20,6 +21,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
 
 // localHost has the files and the programs of this machine.
@@ -98,4 +100,17 @@ func TestAGuessedNameWithoutANumberMayBeAnotherMachine(t *testing.T) {
 		s.AssumeName(name, "m1")
 		NewWithT(t).Expect(s.Recorder.Evidence().Limitations).To(HaveLen(want), name)
 	}
+}
+
+func TestAGuessedNameIsWithheldOnlyAfterItWasMatched(t *testing.T) {
+	const name = "hunter.example"
+	g := NewWithT(t)
+	s := &Site{Recorder: &record.Recorder{Output: withhold.New()}}
+	s.AssumeName(name, "m1")
+	ev := s.Recorder.Evidence()
+	g.Expect(ev.Limitations).To(ConsistOf(HaveField("Terms", ConsistOf(name))))
+
+	text, err := json.Marshal(s.Recorder.Withhold(&ev))
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(string(text)).NotTo(ContainSubstring("hunter"))
 }
