@@ -194,7 +194,7 @@ func withOutsideValues(env []string, settings planfile.Settings) (outside []stri
 
 // sourcesOfSweep returns the sources of the runbook's checksum in a sweep that stores no inputs of a plan.
 func sourcesOfSweep(r policy.Runbook, plan planfile.Plan) sources {
-	s := sources{variables: r.Env, values: r.Set}
+	s := sources{variables: withOutsideValues(r.Env, nil), values: r.Set}
 	s.options = drill.Options{RunbookName: r.File, Cluster: r.Cluster, NotCopied: r.Exclude}
 	s.options.Runbook = drill.RunbookOptions{Args: r.Arg, Input: r.Input, Root: r.ProjectRoot, MaskValues: true}
 	if r.File != "" {
