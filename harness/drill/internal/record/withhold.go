@@ -56,7 +56,7 @@ var ownEvents = []harness.EventKind{harness.HostLine, harness.FaultEvent, harnes
 // caller passes in those of stored.Decide, and they are stored instead of the traces.
 //
 // Only the returned copy may be stored, because hosts can still add to the Recorder.
-func (r *Recorder) Withhold(decided *harness.Evidence) (redacted harness.Evidence) {
+func (r *Recorder) Withhold(decided harness.Evidence) (redacted harness.Evidence) {
 	r.learnOwnWords()
 	r.update(func(ev *harness.Evidence) {
 		ev.OutputWithheld = true

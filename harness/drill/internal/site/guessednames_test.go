@@ -110,7 +110,7 @@ func TestAGuessedNameIsWithheldOnlyAfterItWasMatched(t *testing.T) {
 	ev := s.Recorder.Evidence()
 	g.Expect(ev.Limitations).To(ConsistOf(HaveField("Terms", ConsistOf(name))))
 
-	text, err := json.Marshal(s.Recorder.Withhold(&ev))
+	text, err := json.Marshal(s.Recorder.Withhold(ev))
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(string(text)).NotTo(ContainSubstring("hunter"))
 }
