@@ -55,7 +55,7 @@ var ownEvents = []harness.EventKind{harness.HostLine, harness.FaultEvent, harnes
 // Withhold redacts a user's data from the finished evidence. Some results can only be determined from unredacted output. So the
 // caller passes in those of stored.Decide, and they are stored instead of the traces.
 //
-// Only the returned copy may be stored, because hosts can still add to the Recorder.
+// Only the returned copy may be stored, because hosts can still add unredacted data to the Recorder.
 func (r *Recorder) Withhold(decided harness.Evidence) (redacted harness.Evidence) {
 	r.learnOwnWords()
 	r.update(func(ev *harness.Evidence) {
