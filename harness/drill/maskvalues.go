@@ -28,7 +28,9 @@ func MaskArgs(path string, args []string) []string {
 	return passwords.Args(args)
 }
 
-// HasSecret reports whether an import would replace a part of a file's text. It is for firedrill's own use.
+// HasSecret reports whether an import would replace a part of a file's text.
+//
+// Deprecated: firedrill no longer calls it. Use InputsHaveSecret to search the inputs of a drill.
 func HasSecret(path, text string) bool {
 	return !strings.Contains(text, "\x00") && len(password.Redact(path, text).Replaced) > 0
 }
