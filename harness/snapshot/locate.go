@@ -173,9 +173,10 @@ func sendFile(ctx context.Context, f *os.File, was fs.FileInfo, w io.Writer) (ti
 	return was.ModTime(), checkUnchanged(f, was)
 }
 
-// checkComplete returns an error if a file is still being written. It waits first if the last change was a moment ago.
+// checkComplete returns an error if a file is still being written. It waits first if the last change was a moment ago, or is in the
+// future, as on a file server whose clock is ahead.
 func checkComplete(ctx context.Context, f *os.File, was fs.FileInfo) error {
-	if remaining := settleTime - time.Since(was.ModTime()); remaining > 0 {
+	if remaining := settleTime - max(time.Since(was.ModTime()), 0); remaining > 0 {
 		if err := wait.For(ctx, remaining); err != nil {
 			return context.Cause(ctx)
 		}

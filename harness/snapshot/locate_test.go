@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -71,5 +72,32 @@ func TestAFileHasChangedIfItsTimeOrItsSizeHas(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 		s.Close()
+	}
+}
+
+func TestOnlyAFileThatMayStillGrowIsWaitedFor(t *testing.T) {
+	for age, want := range map[time.Duration]time.Duration{
+		time.Hour:   0,
+		time.Second: settleTime - time.Second,
+		-time.Hour:  settleTime,
+	} {
+		dir := t.TempDir()
+		lay(t, dir, []file{{"1.db", nil}})
+		path := filepath.Join(dir, "1.db")
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			if err := os.Chtimes(path, began, began.Add(-age)); err != nil {
+				t.Fatal(err)
+			}
+			s, err := openFile(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer s.Close()
+
+			if err := s.complete(t.Context()); err != nil || time.Since(began) != want {
+				t.Errorf("at the age of %s: got a wait of %s and the error %v, want a wait of %s", age, time.Since(began), err, want)
+			}
+		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -45,9 +46,13 @@ func discard(f *os.File) {
 	_ = os.Remove(f.Name()) // the store's Close removes the whole directory
 }
 
-// examine describes a file that was just written. A copy of a member's database counts, because etcdutl restores it with
+// examine describes a finished copy of a file. A copy of a member's database counts, because etcdutl restores it with
 // --skip-hash-check.
 func (c *catalog) examine(ctx context.Context, local *os.File) (*content, error) {
+	// Fetch waits to see whether a recently modified file still grows. Nothing writes to this one.
+	if err := os.Chtimes(local.Name(), time.Time{}, time.Unix(0, 0)); err != nil {
+		return nil, err
+	}
 	source, err := snapshot.Locate(ctx, local.Name(), snapshot.Query{})
 	if err != nil {
 		return nil, err
